@@ -15,6 +15,11 @@ internal static class LockRequests
     public static LockRequest New(TimeSpan? ttl = null, TimeSpan? wait = null) =>
         new() { Id = RequestId.New(), Ttl = ttl ?? Ttl, Wait = wait ?? TimeSpan.Zero };
 
+    /// <summary>A request in a mode; of a semaphore it asks for one of two permits.</summary>
+    public static LockRequest In(LockMode mode, TimeSpan? ttl = null) => mode == LockMode.Semaphore
+        ? New(ttl, Patience) with { Mode = mode, Limit = 2, Permits = 1 }
+        : New(ttl, Patience) with { Mode = mode };
+
     public static async Task<AcquireReply> TryAsync(this ILockService service, LockKey key, TimeSpan? ttl = null) =>
         await service.AcquireAsync(key, New(ttl)).Soon();
 
@@ -37,6 +42,17 @@ internal static class LockRequests
             Patience);
         return grant!;
     }
+
+    /// <summary>Renews as soon as the store answers, and for so long that it must be asked.</summary>
+    public static Task RenewSoonAsync(this ILockService service, LockGrant grant) => Poll.UntilAsync(
+        async () =>
+        {
+            var reply = await service.RenewAsync(grant.Key, grant.LeaseId, 3 * Ttl);
+            Assert.NotEqual(RenewOutcome.Lost, reply.Outcome);
+            return reply.Outcome == RenewOutcome.Renewed;
+        },
+        "a renewal",
+        Patience);
 
     public static async Task ReleaseAsync(this ILockService service, LockGrant grant)
     {

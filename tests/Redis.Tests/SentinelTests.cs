@@ -25,7 +25,7 @@ public sealed class SentinelTests(SentinelFixture sentinel) : IClassFixture<Sent
 
         var master = await redis.MasterAsync();
         await redis.FailOverAsync();
-        await UntilRenewedAsync(holder, grant);
+        await holder.RenewSoonAsync(grant);
         await master.RestartAsync(keepData: false);
         var late = await Service(rig, redis).TryAsync(Key);
         var renewed = await holder.RenewAsync(Key, grant.LeaseId, Minute);
@@ -47,11 +47,11 @@ public sealed class SentinelTests(SentinelFixture sentinel) : IClassFixture<Sent
         var grant = await service.TakeAsync("there and back");
 
         await redis.FailOverAsync();
-        await UntilRenewedAsync(service, grant);
+        await service.RenewSoonAsync(grant);
         await redis.UntilReplicatedAsync(async () =>
             Assert.Equal(RenewOutcome.Renewed, (await service.RenewAsync(grant.Key, grant.LeaseId, Minute)).Outcome));
         await redis.FailOverAsync();
-        await UntilRenewedAsync(service, grant);
+        await service.RenewSoonAsync(grant);
 
         Assert.Equal(master, await redis.MasterAsync());
         await service.ReleaseAsync(grant);
@@ -89,14 +89,4 @@ public sealed class SentinelTests(SentinelFixture sentinel) : IClassFixture<Sent
             Masters = [$"{redis.ConnectionString},{PatientRedis.Words},connectTimeout=5000,{more}"],
             Replicas = replicas,
         });
-
-    private static Task UntilRenewedAsync(LocalLockService service, LockGrant grant) => Poll.UntilAsync(
-        async () =>
-        {
-            var reply = await service.RenewAsync(grant.Key, grant.LeaseId, Minute);
-            Assert.NotEqual(RenewOutcome.Lost, reply.Outcome);
-            return reply.Outcome == RenewOutcome.Renewed;
-        },
-        "a renewal",
-        LockRequests.Patience);
 }
