@@ -23,6 +23,15 @@ internal sealed partial class RedlockLeaseStore
             return StoreReply.Done;
         }
 
+        if (effect.Old.IsOfGroup && effect.Lease.IsIn(effect.Old))
+        {
+            // An upgrade: its votes stand where those of a reader stood who still holds the lock, so they stay. After
+            // an unknown outcome the next extension gives them their old id.
+            return round.Read(Refusal) is { Refusal.Kind: StoreRefusalKind.FenceTooLow } tooLow
+                ? tooLow
+                : Unanswered(round);
+        }
+
         var unsure = round.Read(quorum => _masters.Where((_, at) => !quorum.HasRefused(at)).ToArray());
         await _cleanup.RunAsync(unsure, key, effect, timeout).ConfigureAwait(false);
         var reply = won ? StoreReply.Failed : round.Read(Refusal);
