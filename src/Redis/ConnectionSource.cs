@@ -9,11 +9,10 @@ internal sealed class ConnectionSource : IAsyncDisposable
     private readonly ConnectionFailures? _failures;
     private readonly SentinelTunnel? _sentinel;
 
-    /// <param name="connectionString">Where the master is.</param>
-    /// <param name="longestCommand">How long a command may take.</param>
-    public ConnectionSource(string connectionString, TimeSpan longestCommand)
+    /// <param name="configuration">Where the master is.</param>
+    /// <param name="time">The clocks.</param>
+    public ConnectionSource(ConfigurationOptions configuration, TimeProvider time)
     {
-        var configuration = ConnectionStrings.Read(connectionString, longestCommand);
         configuration.SetDefaultPorts();
 
         // Commands fail at once while there is no connection, instead of waiting for one.
@@ -27,20 +26,30 @@ internal sealed class ConnectionSource : IAsyncDisposable
         configuration.LoggerFactory = _failures = new ConnectionFailures();
         _sentinel = configuration.Tunnel as SentinelTunnel;
         Name = NameOf(_sentinel?.EndPoints ?? configuration.EndPoints);
-        _connect = () => Background.Detach<Task<IConnectionMultiplexer>>(
-            async () => await ConnectionMultiplexer.ConnectAsync(configuration).ConfigureAwait(false));
+        ConnectTimeout = TimeSpan.FromMilliseconds(configuration.ConnectTimeout);
+        Search = new MasterSearch(configuration, time);
+        _connect = () => Background.Detach(Search.ConnectAsync);
     }
 
     /// <param name="connection">The application's connection, which stays open whatever happens here.</param>
-    public ConnectionSource(IConnectionMultiplexer connection)
+    /// <param name="time">The clocks.</param>
+    public ConnectionSource(IConnectionMultiplexer connection, TimeProvider time)
     {
         IsShared = true;
         Name = NameOf(connection.GetEndPoints(configuredOnly: true));
+        Search = new MasterSearch(options: null, time);
+        Search.Add(connection);
         _connect = () => Task.FromResult(connection);
     }
 
     /// <summary>The address, for logs and pages.</summary>
     public string Name { get; }
+
+    /// <summary>What brings its connections back to the master.</summary>
+    public MasterSearch Search { get; }
+
+    /// <summary>How long it may take to connect; for the application's, the client library's default.</summary>
+    public TimeSpan ConnectTimeout { get; } = TimeSpan.FromSeconds(5);
 
     /// <summary>Whether the connection is the application's.</summary>
     public bool IsShared { get; }
@@ -57,25 +66,16 @@ internal sealed class ConnectionSource : IAsyncDisposable
     /// for later; one that was made here refuses them by itself.</summary>
     public bool MaySend(IConnectionMultiplexer connection) => !IsShared || connection.IsConnected;
 
-    /// <summary>Has a connection look which server is the master.</summary>
-    public async Task LookForMasterAsync(IConnectionMultiplexer connection)
-    {
-        if (_sentinel is null)
-        {
-            await connection.ConfigureAsync().ConfigureAwait(false);
-        }
-        else
-        {
-            _sentinel.Reconnect();
-        }
-    }
-
     /// <summary>Closes a connection that was made here.</summary>
     public Task CloseAsync(IConnectionMultiplexer connection) =>
         IsShared ? Task.CompletedTask : connection.CloseAsync(allowCommandsToComplete: false);
 
     /// <summary>Closes what finds the master.</summary>
-    public ValueTask DisposeAsync() => _sentinel?.DisposeAsync() ?? default;
+    public ValueTask DisposeAsync()
+    {
+        Search.Clear();
+        return _sentinel?.DisposeAsync() ?? default;
+    }
 
     private static string NameOf(IEnumerable<System.Net.EndPoint> endPoints) =>
         string.Join(',', endPoints.Select(static endPoint => endPoint switch

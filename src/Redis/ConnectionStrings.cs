@@ -25,7 +25,9 @@ internal static class ConnectionStrings
     /// StackExchange.Redis replaces after four times its time limit for a command, which is 5 s by default.</summary>
     /// <param name="text">The connection string. What it says of time limits counts.</param>
     /// <param name="longestCommand">How long a command may take. Default: a second.</param>
-    public static ConfigurationOptions Read(string text, TimeSpan longestCommand = default)
+    /// <param name="watchesRole">Whether servers are asked each second if they are the master, not each minute: one
+    /// that becomes a replica says nothing by itself. Default: no.</param>
+    public static ConfigurationOptions Read(string text, TimeSpan longestCommand = default, bool watchesRole = false)
     {
         var options = Parse(text);
 
@@ -42,6 +44,11 @@ internal static class ConnectionStrings
 
             // It counts the silence in whole seconds, and four limits must be over.
             options.AsyncTimeout = (int)limit.TotalMilliseconds - 1;
+        }
+
+        if (watchesRole && !Names(text, "configCheckSeconds"))
+        {
+            options.ConfigCheckSeconds = 1;
         }
 
         SentinelTunnel.Dig(options);

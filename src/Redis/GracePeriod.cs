@@ -5,11 +5,11 @@ namespace LockActors.Redis;
 
 /// <summary>When one Redis may place new leases. A server that restarted, or a replica that took over, may have
 /// forgotten some, and their holders put them back first.</summary>
+/// <remarks>Also where replicas are waited for: <c>WAIT</c> does not say which of them have a lease, and on one whose
+/// clock is ahead it is over.</remarks>
 /// <param name="length">How long they have.</param>
-/// <param name="longestTtl">The longest time to live of a lease.</param>
-/// <param name="isReplicated">Whether replicas have each lease that counts.</param>
 /// <param name="time">The clocks.</param>
-internal sealed class GracePeriod(TimeSpan length, TimeSpan longestTtl, bool isReplicated, TimeProvider time)
+internal sealed class GracePeriod(TimeSpan length, TimeProvider time)
 {
     private readonly Lock _gate = new();
     private string _since = "";
@@ -68,8 +68,7 @@ internal sealed class GracePeriod(TimeSpan length, TimeSpan longestTtl, bool isR
             }
 
             var (since, served, uptime) = ((string?)reply[0] ?? "", Span(reply[1]), Span(reply[2]));
-            var hasAll = isReplicated && uptime >= longestTtl;
-            var left = hasAll || served >= length ? TimeSpan.Zero
+            var left = served >= length ? TimeSpan.Zero
                 : served < TimeSpan.Zero ? length
                 : length - served;
             (_until, IsOver) = (now + left, left == TimeSpan.Zero);

@@ -6,7 +6,7 @@ internal enum IfMissing
     /// <summary>Nothing: the lease is lost.</summary>
     Refuse = 0,
 
-    /// <summary>Places it again: a majority of other masters has it.</summary>
+    /// <summary>Places it again: a majority of other masters has it, or it ran out early on a replica.</summary>
     Place = 1,
 
     /// <summary>Puts it back where Redis knows of no lease as late: then it forgot this one. A lease that was removed

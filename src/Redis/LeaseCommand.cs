@@ -23,7 +23,10 @@ internal sealed record LeaseCommand(LeaseVerb Verb, LockKey Key, RedisKey[] Keys
     public bool Places => Verb == LeaseScripts.Place || Verb == LineScripts.Queue || Verb == ReaderScripts.Join;
 
     /// <summary>Whether a holder counts on this. What was removed has no holder, and may come back.</summary>
-    public bool MustOutlastFailover => Places || Extends;
+    public bool MustOutlastFailover => (Places || Extends) && !IsReclaim;
+
+    /// <summary>Whether this puts a lease back in a grace period, which is too short to wait for replicas.</summary>
+    public bool IsReclaim { get; init; }
 
     private bool Extends => Verb == LeaseScripts.Extend || Verb == ReaderScripts.Keep;
 

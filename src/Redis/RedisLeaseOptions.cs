@@ -31,7 +31,7 @@ public sealed record RedisLeaseOptions
     public string KeyPrefix { get; set; } = "lock:";
 
     /// <summary>How long one Redis has for one command before its outcome counts as unknown. Default: 1 s; range: 10
-    /// ms to 30 s.</summary>
+    /// ms to 30 s. The first command has at least the time of a connection (<c>connectTimeout</c>, 5 s).</summary>
     public TimeSpan CommandTimeout { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>How long one master of a quorum has for its vote; never more than 5% of the time to live, but at least
@@ -123,11 +123,14 @@ public sealed record RedisLeaseOptions
         : MaxTtl;
 
     /// <summary>Where the connections to all masters come from.</summary>
-    internal IReadOnlyList<ConnectionSource> Sources() =>
+    /// <param name="time">The clocks.</param>
+    /// <param name="watchesRole">Whether a takeover must be noticed also while nothing is written. Default: no.</param>
+    internal IReadOnlyList<ConnectionSource> Sources(TimeProvider time, bool watchesRole = false) =>
     [
-        .. Masters.Select(
-            master => new ConnectionSource(master, CommandTimeout > NodeTimeout ? CommandTimeout : NodeTimeout)),
-        .. Connections.Select(static connection => new ConnectionSource(connection())),
+        .. Masters.Select(master => new ConnectionSource(
+            ConnectionStrings.Read(master, CommandTimeout > NodeTimeout ? CommandTimeout : NodeTimeout, watchesRole),
+            time)),
+        .. Connections.Select(connection => new ConnectionSource(connection(), time)),
     ];
 
     /// <summary>Where a connection string leads, with the port that is meant where none is named.</summary>

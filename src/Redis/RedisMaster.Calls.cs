@@ -19,6 +19,13 @@ internal sealed partial class RedisMaster
     /// before the next change is sent.</summary>
     private readonly LeaseArrivals? _arrivals;
 
+    private volatile bool _hasEndedCall;
+
+    /// <summary>How long a call has. The first ones connect, in a program whose code is still being compiled.</summary>
+    /// <param name="usual">How long later ones have.</param>
+    public TimeSpan TimeFor(TimeSpan usual) =>
+        _hasEndedCall || usual > _source.ConnectTimeout ? usual : _source.ConnectTimeout;
+
     /// <summary>Has the master carry out a command, and tells what it said.</summary>
     /// <param name="command">The command.</param>
     /// <param name="timeout">How long it may take.</param>
@@ -195,14 +202,14 @@ internal sealed partial class RedisMaster
     {
         if (result.Length == 1)
         {
-            Fail(call, new RedisServerException(RedisErrorKind.Unknown, CommandFlags.None, result[0].ToString()));
+            Fail(call, ServerErrors.Of(result[0]));
             return;
         }
 
         if (!call.IsOver)
         {
-            NoteAnswer();
             var reply = MasterReply.Of(result, call.Command.Verb.Answers);
+            NoteAnswer(hasWritten: !reply.IsRefusal && !call.Command.Lease.IsNone);
             reply = missing is null || reply.IsRefusal ? reply : MasterReply.Unanswered($"{Name}: {missing}");
             End(call, reply, result);
         }
@@ -216,9 +223,14 @@ internal sealed partial class RedisMaster
         {
             Abandon(call.Connection!);
         }
-        else if (error is RedisServerException && error.Message.StartsWith("READONLY", StringComparison.Ordinal))
+        else if (ServerErrors.IsOfReplica(error))
         {
             WatchServer();
+            _source.Search.Begin();
+        }
+        else if (error is RedisConnectionException)
+        {
+            _source.Search.BeginIfLost();
         }
 
         if (!call.IsOver)
@@ -239,6 +251,7 @@ internal sealed partial class RedisMaster
             return;
         }
 
+        _hasEndedCall = true;
         _deadlines.Remove(call);
         _arrivals?.Remove(call);
         Changes.End();

@@ -6,42 +6,22 @@ namespace LockActors.Redis;
 /// command.</summary>
 internal sealed partial class RedisMaster
 {
-    private static readonly TimeSpan LookForMasterEvery = TimeSpan.FromSeconds(1);
+    private const string IsReplica = "it is a replica now and refuses writes (READONLY)";
 
     private volatile string? _failure;
-    private TimeSpan _lookForMasterAt = TimeSpan.MinValue;
+
+    /// <summary>Whether the failure is that of a server which may still answer reads.</summary>
+    private volatile bool _refusesWrites;
 
     /// <summary>Why the last command failed, with the address; null when it did not.</summary>
     public string? Failure => _failure;
 
     private bool IsConnected => Connection is { IsConnected: true };
 
-    /// <summary>Whether only replicas are left behind the connection.</summary>
-    private bool HasNoMaster => Connection is { IsConnected: true } connection
-        && connection.GetServers().All(static server => server.IsReplica || !server.IsConnected);
-
-    /// <summary>The client library looks once a minute only whether a replica has become the master.</summary>
-    private void LookForMaster()
+    private void NoteAnswer(bool hasWritten)
     {
-        lock (_gate)
-        {
-            if (_time.Monotonic() < _lookForMasterAt)
-            {
-                return;
-            }
-
-            _lookForMasterAt = _time.Monotonic() + LookForMasterEvery;
-        }
-
-        if (Connection is { } connection)
-        {
-            Background.Run(() => _source.LookForMasterAsync(connection), static _ => { });
-        }
-    }
-
-    private void NoteAnswer()
-    {
-        if (_failure is not null && Interlocked.Exchange(ref _failure, null) is not null)
+        if (_failure is not null && (hasWritten || !_refusesWrites)
+            && Interlocked.Exchange(ref _failure, null) is not null)
         {
             _log.AnswersAgain(Name);
         }
@@ -52,13 +32,9 @@ internal sealed partial class RedisMaster
     private string NoteFailure(Exception error, LeaseCall call)
     {
         var (command, timeout) = (call.Command, call.Timeout);
-        if (error is RedisConnectionException && HasNoMaster)
-        {
-            LookForMaster();
-        }
-
         var cause = CauseOf(error, timeout, command.Keys);
         var failure = $"{Name}: {cause}";
+        _refusesWrites = error is RedisServerException || cause == IsReplica;
         var last = Interlocked.Exchange(ref _failure, failure);
 
         // Each time limit makes another text of the same silence. After the end nothing is tried again.
@@ -87,7 +63,8 @@ internal sealed partial class RedisMaster
             $"the key {keys[1]} was written by another program and is not a fence (WRONGTYPE); delete it",
         TimeoutException or RedisConnectionException when !IsConnected && _source.LastFailure is { } failure =>
             NameOf(failure),
-        RedisConnectionException when HasNoMaster => "it is a replica now and refuses writes (READONLY)",
+        RedisConnectionException when _source.Search.HasNoMaster => IsReplica,
+        RedisServerException => ServerErrors.IsOfReplica(error) ? IsReplica : ServerErrors.TextOf(error),
         TimeoutException when _replicated?.Missing is { } missing => missing,
         TimeoutException => $"no answer in {Ranges.Show(timeout)}",
         RedisConnectionException => NameOf(error),

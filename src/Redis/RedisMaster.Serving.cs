@@ -33,6 +33,41 @@ internal sealed partial class RedisMaster
     /// <summary>Whether the server is known to place no new lease now.</summary>
     public bool IsInGracePeriod => _grace is { IsOver: false } grace && grace.Left() > TimeSpan.Zero;
 
+    /// <summary>The same, once a server that has just begun to answer has said since when it serves; null when it
+    /// does not in time.</summary>
+    public async ValueTask<bool?> IsInGracePeriodAsync(TimeSpan timeout)
+    {
+        var until = _time.Monotonic() + timeout;
+        TimeSpan? left = null;
+        while (_grace is not null && (left = _grace.Left()) is null)
+        {
+            var (look, rest) = (LookAtServer(_grace), until - _time.Monotonic());
+            if (rest > TimeSpan.Zero)
+            {
+                await look.WaitAsync(rest, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+
+            if (!look.IsCompletedSuccessfully)
+            {
+                return null;
+            }
+        }
+
+        return left > TimeSpan.Zero;
+    }
+
+    /// <summary>Whether a placing that waited for its connection goes back: another server may answer by now.</summary>
+    internal bool TakesBack(LeaseCall call)
+    {
+        if (_grace is not { IsOver: false } grace || !call.Command.Places)
+        {
+            return false;
+        }
+
+        Follow(call, PlaceInTimeAsync(call, grace));
+        return true;
+    }
+
     private void SendInTime(LeaseCall call)
     {
         if (_grace is not { } grace || !call.Command.Places)
@@ -118,12 +153,15 @@ internal sealed partial class RedisMaster
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         while (!_disposed && !grace.IsKnown)
         {
-            await LookAtServer(grace).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var look = LookAtServer(grace);
+            await look.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!grace.IsKnown)
             {
-                if (IsConnected)
+                // Of several masters one may be a replica by now.
+                if (look.Exception?.InnerException is { } error
+                    && (error is IOException || ServerErrors.IsOfReplica(error) || _source.Search.HasNoMaster))
                 {
-                    LookForMaster();
+                    _source.Search.Begin();
                 }
 
                 await Task.Delay(LookAgainAfter, _time).ConfigureAwait(false);
@@ -161,6 +199,11 @@ internal sealed partial class RedisMaster
             {
                 // Then nothing is known of the server.
             }
+        }
+
+        if (reply is { Length: 1 })
+        {
+            throw ServerErrors.Of(reply[0]);
         }
 
         var news = grace.Take(reply, epoch);

@@ -151,11 +151,7 @@ internal sealed partial class RedisMaster
                 _askAt = _epoch == epoch ? asked + AskAgainAfter : _askAt;
             }
 
-            if (HasNoMaster)
-            {
-                LookForMaster();
-            }
-
+            _source.Search.BeginIfLost();
             if (!Interlocked.Exchange(ref _isAgeUnknown, true) && !_disposed)
             {
                 _log.AgeUnknown(Name, error is TimeoutException ? "no answer in time" : error.Message);

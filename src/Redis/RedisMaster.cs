@@ -33,13 +33,13 @@ internal sealed partial class RedisMaster : IAsyncDisposable
     /// <param name="time">The clocks.</param>
     /// <param name="log">The log.</param>
     public RedisMaster(RedisLeaseOptions options, TimeProvider time, ILogger log)
-        : this(options.Sources()[0], time, log)
+        : this(options.Sources(time, watchesRole: options.EffectiveGracePeriod > TimeSpan.Zero)[0], time, log)
     {
         _longestTtl = options.MaxTtl;
         _servingKey = RedisKeys.Serving(options.KeyPrefix);
         _grace = options.YoungMasters == YoungMasters.Allow ? null
-            : new GracePeriod(options.EffectiveGracePeriod, options.MaxTtl, options.Replicas > 0, time);
-        _replicated = options.Replicas > 0 ? new ReplicatedBatches(options, log) : null;
+            : new GracePeriod(options.EffectiveGracePeriod, time);
+        _replicated = options.Replicas > 0 ? new ReplicatedBatches(options, ConnectOnceAsync, log) : null;
     }
 
     private RedisMaster(ConnectionSource source, TimeProvider time, ILogger log)
@@ -47,6 +47,7 @@ internal sealed partial class RedisMaster : IAsyncDisposable
         _source = source;
         _time = time;
         _log = log;
+        source.Search.Found += ForgetServer;
         _deadlines = new Deadlines<LeaseCall>(time, static (call, _) => call.Master.TimeOut(call), static _ => { });
     }
 
@@ -201,8 +202,13 @@ internal sealed partial class RedisMaster : IAsyncDisposable
 
     private void Changed(string what)
     {
+        ForgetServer();
+        _log.ConnectionChanged(Name, what);
+    }
+
+    private void ForgetServer()
+    {
         ForgetStanding();
         WatchServer();
-        _log.ConnectionChanged(Name, what);
     }
 }

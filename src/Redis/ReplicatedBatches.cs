@@ -10,15 +10,17 @@ namespace LockActors.Redis;
 /// <remarks><c>WAIT</c> answers for its own connection alone, and holds up what comes behind it there. So a batch has a
 /// connection for itself, and calls gather until one is free.</remarks>
 /// <param name="options">How leases are kept.</param>
+/// <param name="connect">Makes a connection to the master.</param>
 /// <param name="log">The log.</param>
-internal sealed class ReplicatedBatches(RedisLeaseOptions options, ILogger log) : IAsyncDisposable
+internal sealed class ReplicatedBatches(
+    RedisLeaseOptions options, Func<Task<IConnectionMultiplexer>> connect, ILogger log) : IAsyncDisposable
 {
     private const int Connections = 2;
 
     private readonly Lock _gate = new();
     private readonly Queue<LeaseCall> _waiting = [];
     private readonly ReplicatedConnection[] _connections =
-        [.. Enumerable.Range(0, Connections).Select(_ => new ReplicatedConnection(options.Sources()[0]))];
+        [.. Enumerable.Range(0, Connections).Select(_ => new ReplicatedConnection(connect))];
 
     private int _busy;
     private volatile string? _missing;
@@ -95,7 +97,14 @@ internal sealed class ReplicatedBatches(RedisLeaseOptions options, ILogger log) 
     {
         try
         {
-            var (replies, acknowledged) = await RunAsync(connection, calls).ConfigureAwait(false);
+            var database = (await connection.OpenAsync().ConfigureAwait(false)).GetDatabase();
+            calls.RemoveAll(static call => call.Master.TakesBack(call));
+            if (calls.Count == 0)
+            {
+                return;
+            }
+
+            var (replies, acknowledged) = await RunAsync(database, calls).ConfigureAwait(false);
             Judge(calls[0].Master.Name, acknowledged);
             for (var i = 0; i < calls.Count; i++)
             {
@@ -120,19 +129,13 @@ internal sealed class ReplicatedBatches(RedisLeaseOptions options, ILogger log) 
             {
                 await connection.DisposeAsync().ConfigureAwait(false);
             }
-            else if (error is RedisConnectionException)
-            {
-                connection.LookForMaster();
-            }
 
             calls.ForEach(call => call.Master.Fail(call, error));
         }
     }
 
-    private async Task<(RedisResult Replies, long Acknowledged)> RunAsync(
-        ReplicatedConnection connection, List<LeaseCall> calls)
+    private async Task<(RedisResult Replies, long Acknowledged)> RunAsync(IDatabase database, List<LeaseCall> calls)
     {
-        var database = (await connection.OpenAsync().ConfigureAwait(false)).GetDatabase();
         var (keys, values) = LeaseBatch.Join(calls);
         try
         {

@@ -3,8 +3,8 @@ using StackExchange.Redis;
 namespace LockActors.Redis;
 
 /// <summary>A connection that carries one batch at a time, and the <c>WAIT</c> behind it.</summary>
-/// <param name="source">Where it comes from.</param>
-internal sealed class ReplicatedConnection(ConnectionSource source) : IAsyncDisposable
+/// <param name="connect">Makes it.</param>
+internal sealed class ReplicatedConnection(Func<Task<IConnectionMultiplexer>> connect) : IAsyncDisposable
 {
     private Task<IConnectionMultiplexer>? _connecting;
 
@@ -15,22 +15,13 @@ internal sealed class ReplicatedConnection(ConnectionSource source) : IAsyncDisp
     {
         if (_connecting is null or { IsFaulted: true })
         {
-            _connecting = source.ConnectAsync();
+            _connecting = connect();
         }
 
         var connection = await _connecting.ConfigureAwait(false);
         return RedisMaster.IsCluster(connection)
             ? throw new IOException("Replicas is not supported on a Redis Cluster; set it to 0")
             : connection;
-    }
-
-    /// <summary>Has the client library look which server is the master now.</summary>
-    public void LookForMaster()
-    {
-        if (_connecting is { IsCompletedSuccessfully: true } connected)
-        {
-            Background.Run(() => source.LookForMasterAsync(connected.Result), static _ => { });
-        }
     }
 
     /// <summary>Drops the connection: the next batch makes a new one.</summary>
@@ -40,9 +31,7 @@ internal sealed class ReplicatedConnection(ConnectionSource source) : IAsyncDisp
         _connecting = null;
         if (connecting is { IsCompletedSuccessfully: true })
         {
-            await source.CloseAsync(connecting.Result).ConfigureAwait(false);
+            await connecting.Result.CloseAsync(allowCommandsToComplete: false).ConfigureAwait(false);
         }
-
-        await source.DisposeAsync().ConfigureAwait(false);
     }
 }

@@ -1,7 +1,7 @@
+using System.Globalization;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
-using System.Runtime.CompilerServices;
 using System.Security.Cryptography.X509Certificates;
 using StackExchange.Redis;
 using StackExchange.Redis.Configuration;
@@ -20,9 +20,7 @@ internal sealed class SentinelTunnel : Tunnel, IAsyncDisposable
     private readonly Lock _gate = new();
     private readonly ConfigurationOptions _sentinels;
     private readonly string _service;
-
-    /// <summary>The connections that were made; ended ones go by themselves.</summary>
-    private readonly ConditionalWeakTable<Socket, SentinelTunnel> _open = [];
+    private readonly OpenSockets _open = new();
     private Task<ConnectionMultiplexer>? _connecting;
     private volatile EndPoint? _master;
 
@@ -34,6 +32,9 @@ internal sealed class SentinelTunnel : Tunnel, IAsyncDisposable
         _sentinels.Password = options.SentinelPassword;
         _sentinels.AbortOnConnectFail = false;
         _sentinels.BacklogPolicy = BacklogPolicy.FailFast;
+
+        // All are asked, and one that hangs must leave time to connect to the master.
+        _sentinels.AsyncTimeout = Math.Min(options.AsyncTimeout, options.ConnectTimeout / 2);
     }
 
     /// <summary>Where the Sentinels are.</summary>
@@ -75,22 +76,6 @@ internal sealed class SentinelTunnel : Tunnel, IAsyncDisposable
         }
     }
 
-    /// <summary>Has all connections made anew.</summary>
-    public void Reconnect()
-    {
-        foreach (var (socket, _) in _open)
-        {
-            try
-            {
-                socket.Shutdown(SocketShutdown.Both);
-            }
-            catch (Exception error) when (error is SocketException or ObjectDisposedException)
-            {
-                // It has ended, or is not made yet.
-            }
-        }
-    }
-
     /// <inheritdoc/>
     public override async ValueTask<EndPoint?> GetSocketConnectEndpointAsync(
         EndPoint endpoint, CancellationToken cancellationToken) =>
@@ -102,7 +87,7 @@ internal sealed class SentinelTunnel : Tunnel, IAsyncDisposable
     {
         if (socket is not null)
         {
-            _open.TryAdd(socket, this);
+            _open.Add(socket);
         }
 
         return default;
@@ -144,38 +129,54 @@ internal sealed class SentinelTunnel : Tunnel, IAsyncDisposable
         _ => "",
     };
 
-    /// <summary>The master's address; null when no Sentinel tells one. StackExchange.Redis loses what is thrown
-    /// here.</summary>
+    /// <summary>The master's address; null when no Sentinel tells one. One that started from an old file names a master
+    /// of the past, so the latest failover counts, and then the number of Sentinels.</summary>
+    /// <remarks>StackExchange.Redis loses what is thrown here.</remarks>
     private async Task<EndPoint?> FindAsync()
     {
         try
         {
             var sentinels = await SentinelsAsync().ConfigureAwait(false);
-            foreach (var sentinel in sentinels.GetServers().Where(static server => server.IsConnected))
-            {
-                if (await AskAsync(sentinel).ConfigureAwait(false) is { } master)
-                {
-                    return master;
-                }
-            }
+            var answers = await Task.WhenAll(
+                sentinels.GetServers().Where(static server => server.IsConnected).Select(AskAsync))
+                .ConfigureAwait(false);
+            return answers.Where(static answer => answer.Master is not null)
+                .GroupBy(static answer => answer.Master, static answer => answer.Epoch)
+                .MaxBy(static epochs => (epochs.Max(), epochs.Count()))?.Key;
         }
         catch (Exception error) when (error is RedisException or TimeoutException or IOException)
         {
             // The attempt that follows says why: it goes to the Sentinel.
+            return null;
         }
-
-        return null;
     }
 
-    private async Task<EndPoint?> AskAsync(IServer sentinel)
+    private async Task<(EndPoint? Master, long Epoch)> AskAsync(IServer sentinel)
     {
         try
         {
-            return await sentinel.SentinelGetMasterAddressByNameAsync(_service).ConfigureAwait(false);
+            // In this order, so that no old address gets a new epoch.
+            var epoch = await EpochAsync(sentinel).ConfigureAwait(false);
+            return (await sentinel.SentinelGetMasterAddressByNameAsync(_service).ConfigureAwait(false), epoch);
         }
         catch (Exception error) when (error is RedisException or TimeoutException)
         {
-            return null;
+            return default;
+        }
+    }
+
+    /// <summary>The number of the last failover that a Sentinel knows; 0 where an access rule hides it.</summary>
+    private async Task<long> EpochAsync(IServer sentinel)
+    {
+        try
+        {
+            var fields = await sentinel.SentinelMasterAsync(_service).ConfigureAwait(false);
+            var text = Array.Find(fields, static field => field.Key == "config-epoch").Value;
+            return long.TryParse(text, CultureInfo.InvariantCulture, out var epoch) ? epoch : 0;
+        }
+        catch (RedisServerException)
+        {
+            return 0;
         }
     }
 
@@ -201,7 +202,7 @@ internal sealed class SentinelTunnel : Tunnel, IAsyncDisposable
     {
         if ($"{message}".StartsWith($"{_service} ", StringComparison.Ordinal))
         {
-            Reconnect();
+            _open.Reconnect();
         }
     }
 }

@@ -16,7 +16,7 @@ public sealed class AccessRuleTests
     /// <summary>And for a user of a Sentinel.</summary>
     internal const string DocumentedOfSentinel =
         "user asks on >PASSWORD resetchannels &+switch-master -@all +hello +ping +client|setname +client|id"
-        + " +info +subscribe +unsubscribe +sentinel|get-master-addr-by-name";
+        + " +info +subscribe +unsubscribe +sentinel|get-master-addr-by-name +sentinel|master";
 
     /// <summary>For the end of a connection string.</summary>
     internal const string User = $"user=locks,password={Password}";

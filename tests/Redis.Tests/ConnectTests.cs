@@ -61,6 +61,26 @@ public sealed class ConnectTests
         }
     }
 
+    [RedisTheory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task FirstTry_OfAProcess_HasTheTimeThatAConnectionHas(int masters)
+    {
+        await using var rig = await RedisRig.StartAsync(masters);
+        var proxies = rig.Servers.Select(server => new SlowProxy(server, TimeSpan.FromMilliseconds(300))).ToArray();
+        var service = rig.Service(options => options with
+        {
+            Masters = [.. options.Masters.Zip(proxies, static (master, proxy) => $"{master},{proxy.Tunnel}")],
+            CommandTimeout = TimeSpan.FromMilliseconds(10),
+            NodeTimeout = TimeSpan.FromMilliseconds(10),
+        });
+
+        var reply = await service.TryAsync(Key);
+
+        Assert.Equal((LockOutcome.Granted, null), (reply.Outcome, reply.Cause));
+        await Task.WhenAll(proxies.Select(static proxy => proxy.DisposeAsync().AsTask()));
+    }
+
     /// <summary>A program that has just started is slow: its code is compiled as it runs.</summary>
     [RedisFact]
     public async Task FirstVote_OfAProcess_HasTheTimeThatOneRedisHas()

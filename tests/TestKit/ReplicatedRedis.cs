@@ -55,6 +55,14 @@ public sealed partial class ReplicatedRedis : IAsyncDisposable
         _master = 1 - _master;
     }
 
+    /// <summary>The two change places, as for maintenance. The old master keeps its connections.</summary>
+    public async Task SwitchOverAsync()
+    {
+        _master = 1 - _master;
+        await Replica.AskAsync($"REPLICAOF {Path.EndPoint.Replace(':', ' ')}");
+        await Master.AskAsync("REPLICAOF NO ONE");
+    }
+
     /// <summary>Starts the old master again, without its data, as the replica of the new one. It never is a master
     /// meanwhile, which clients would write to.</summary>
     public async Task RestartReplicaAsync()

@@ -8,8 +8,8 @@ namespace LockActors.TestKit;
 public abstract class TcpRelay : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
-    private readonly IPEndPoint _server;
     private readonly Task _accepting;
+    private volatile IPEndPoint _server;
     private int _accepted;
 
     /// <summary>Starts to listen.</summary>
@@ -33,6 +33,9 @@ public abstract class TcpRelay : IAsyncDisposable
 
     /// <summary>Ends with the relay.</summary>
     protected CancellationToken Stopping => _stop.Token;
+
+    /// <summary>Leads new connections to another server, as a cloud's endpoint does. Open ones stay.</summary>
+    public void LeadTo(RedisServer server) => _server = IPEndPoint.Parse(server.EndPoint);
 
     /// <inheritdoc/>
     public virtual async ValueTask DisposeAsync()

@@ -18,13 +18,15 @@ internal sealed partial class RedlockLeaseStore
         }
 
         await _connecting.Value.ConfigureAwait(false);
-        var first = _options.CommandTimeout < most ? _options.CommandTimeout : most;
+        var first = _masters.Select(TimeForCommand).Append(most).Min();
         return first > usual ? first : usual;
     }
 
+    private TimeSpan TimeForCommand(RedisMaster master) => master.TimeFor(_options.CommandTimeout);
+
     private async Task ConnectAsync()
     {
-        var asked = _masters.Select(master => master.StandingAsync(_options.CommandTimeout).AsTask()).ToList();
+        var asked = _masters.Select(master => master.StandingAsync(TimeForCommand(master)).AsTask()).ToList();
         while (asked.Count > 0 && _masters.Count(static master => master.Standing() == MasterStanding.Voter) < Majority)
         {
             asked.Remove(await Task.WhenAny(asked).ConfigureAwait(false));

@@ -38,7 +38,7 @@ internal sealed partial class RedlockLeaseStore
     /// minority is not waited for.</summary>
     private async Task<MasterState[]> AskAllAsync(LeaseCommand load)
     {
-        var asked = _masters.Select(master => master.LoadAsync(load, _options.CommandTimeout).AsTask()).ToList();
+        var asked = _masters.Select(master => master.LoadAsync(load, TimeForCommand(master)).AsTask()).ToList();
         var all = Task.WhenAll(asked);
         await Task.WhenAny(all, Task.Delay(_options.NodeTimeout, _time)).ConfigureAwait(false);
         while (!all.IsCompleted && Answers().Length < Majority)

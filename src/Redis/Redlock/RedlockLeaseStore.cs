@@ -41,7 +41,7 @@ internal sealed partial class RedlockLeaseStore : ILeaseStore, ILeaseStoreHealth
         _cleanup = new RedlockCleanup(_commands, time, log);
         var members = new QuorumMembers(
             options.YoungMasters == YoungMasters.Exclude ? options.MaxTtl : TimeSpan.Zero);
-        _masters = [.. options.Sources().Select(source => new RedisMaster(source, time, log, members))];
+        _masters = [.. options.Sources(time).Select(source => new RedisMaster(source, time, log, members))];
         if (_masters.Length % 2 == 0)
         {
             log.EvenMasters(_masters.Length, _masters.Length - 1);

@@ -1,0 +1,70 @@
+using System.Runtime.CompilerServices;
+using LockActors.Actors;
+using LockActors.Engine;
+
+namespace LockActors.Redis;
+
+internal sealed partial class RedisLeaseStore
+{
+    public ValueTask<StoreReply> ExtendAsync(LockKey key, StoreEffect effect) =>
+        Line is { } line && effect.WaitedFor is not null && !effect.Lease.IsOfGroup
+            ? ChangeAsync(_commands.Await(key, effect, line))
+        : effect.Ttl == TimeSpan.Zero ? ChangeAsync(Extension(key, effect, IfMissing.Refuse))
+        : RenewAsync(key, effect);
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<StoreReply> RenewAsync(LockKey key, StoreEffect effect)
+    {
+        var renewal = Extension(key, effect, IfMissing.PutBack);
+        if (!_master.IsInGracePeriod)
+        {
+            // A renewal may reach a new master before this process knows that it is one.
+            var reply = await ChangeAsync(renewal).ConfigureAwait(false);
+            var isTooEarly = reply.Outcome == StoreOutcome.Refused
+                ? await _master.IsInGracePeriodAsync(Timeout).ConfigureAwait(false)
+                : false;
+            if (isTooEarly != true)
+            {
+                return isTooEarly is null ? StoreReply.Unanswered(_master.Failure) : reply;
+            }
+        }
+
+        var reclaimed = await ReclaimAsync(key, effect).ConfigureAwait(false);
+        return reclaimed.Outcome == StoreOutcome.Done && _options.Replicas > 0
+            ? await ChangeAsync(renewal).ConfigureAwait(false)
+            : reclaimed;
+    }
+
+    /// <summary>Puts a lease back while no new one is placed.</summary>
+    private async ValueTask<StoreReply> ReclaimAsync(LockKey key, StoreEffect effect)
+    {
+        var reply = await PutAsync(effect, IfMissing.PutBack).ConfigureAwait(false);
+        if (reply.Outcome != StoreOutcome.Refused)
+        {
+            return reply;
+        }
+
+        // It is the last one that was granted, and ran out early: the replica's clock is ahead, or it missed renewals.
+        if (reply.Refusal.Kind == StoreRefusalKind.Absent && reply.Refusal.Fence.Value == FenceText.LastToken(effect))
+        {
+            return await PutAsync(effect, IfMissing.Place).ConfigureAwait(false);
+        }
+
+        // A replica that lagged may still have a lease of another process. With a lower token it ended before this one.
+        return reply.Refusal.Kind == StoreRefusalKind.HeldByOther
+            && await AskAsync(key).ConfigureAwait(false) is { } state
+            && FenceText.LeaseOf(state.Fence, state.Held, state.Left) is { } older
+            && older.Token < effect.Token
+            && await _master.IsInGracePeriodAsync(Timeout).ConfigureAwait(false) == true
+            ? await PutAsync(effect with { LastEnded = older.Lease }, IfMissing.PutBack).ConfigureAwait(false)
+            : reply;
+
+        ValueTask<StoreReply> PutAsync(StoreEffect lease, IfMissing ifMissing) =>
+            ChangeAsync(Extension(key, lease, ifMissing) with { IsReclaim = true });
+    }
+
+    private LeaseCommand Extension(LockKey key, in StoreEffect effect, IfMissing ifMissing) =>
+        Line is { } line && effect.Lease.IsOfGroup
+            ? _commands.Keep(key, effect, line, ifMissing)
+            : _commands.Extend(key, effect, ifMissing);
+}

@@ -1,0 +1,157 @@
+using LockActors.Actors;
+using LockActors.TestKit;
+
+namespace LockActors.Redis.Tests;
+
+/// <summary>A replica becomes the master. Each service stands for a process.</summary>
+public sealed class TakeoverTests : IAsyncLifetime
+{
+    private const string Lock = "lock:takeover";
+    private static readonly LockKey Key = "takeover";
+
+    private readonly RedisRig _rig = new() { Servers = [] };
+    private ReplicatedRedis _redis = null!;
+    private RedisPath _address = null!;
+
+    public async Task InitializeAsync()
+    {
+        _redis = await ReplicatedRedis.StartAsync();
+        _address = RedisPath.To(_redis.Master);
+    }
+
+    public async Task DisposeAsync()
+    {
+        await _rig.DisposeAsync();
+        await _address.DisposeAsync();
+        await _redis.DisposeAsync();
+    }
+
+    /// <summary><c>WAIT</c> says how many replicas have a lease, not that this one has.</summary>
+    [RedisFact]
+    public async Task Takeover_ByAReplicaOlderThanAnyLease_HasAGracePeriodAlsoWithReplicas()
+    {
+        var second = TimeSpan.FromSeconds(1);
+        await Poll.UntilAsync(
+            async () => !(await _redis.Replica.AskAsync("INFO server"))
+                .Contains("uptime_in_seconds:0", StringComparison.Ordinal),
+            "an old replica",
+            LockRequests.Patience);
+        await SwitchOverAsync();
+        await _redis.UntilCaughtUpAsync();
+        var asked = TimeProvider.System.GetTimestamp();
+
+        await _rig.Store(options => Over(options, replicas: 1) with { MaxTtl = second }).WarmAsync();
+
+        Assert.InRange(TimeProvider.System.GetElapsedTime(asked), second * 0.99, TimeSpan.MaxValue);
+    }
+
+    /// <summary>Leases travel as the moment of their end: they are over there, and their fences are not.</summary>
+    [RedisTheory]
+    [InlineData(LockMode.Exclusive, 1)]
+    [InlineData(LockMode.Shared, 0)]
+    [InlineData(LockMode.Semaphore, 0)]
+    public async Task Takeover_ByAReplicaWhoseClockIsAhead_HasItsLeasesPutBack(LockMode mode, int replicas)
+    {
+        var holders = new List<(LocalLockService Service, LockGrant Grant)>();
+        while (holders.Count < (mode == LockMode.Exclusive ? 1 : 2))
+        {
+            var service = _rig.Service(options => Over(options, replicas));
+            holders.Add((service, (await service.AcquireAsync(Key, LockRequests.In(mode))).Grant!));
+        }
+
+        await _redis.UntilCaughtUpAsync();
+        await _redis.FailOverAsync();
+        await _redis.Master.AskAsync($"DEL {Lock}");
+        _address.LeadTo(_redis.Master);
+
+        await Poll.UntilAsync(
+            async () => await _redis.Master.AskAsync($"EXISTS {Lock}") == "1", "a lease", LockRequests.Patience);
+        if (replicas > 0)
+        {
+            await _redis.RestartReplicaAsync();
+        }
+
+        await Task.WhenAll(holders.Select(static holder => holder.Service.RenewSoonAsync(holder.Grant)));
+        if (mode == LockMode.Semaphore)
+        {
+            Assert.Matches(@"^permits2:\w+ \d+ 1\b.*;\w+ \d+ 1\b", await _redis.Master.AskAsync($"GET {Lock}"));
+        }
+    }
+
+    [RedisTheory]
+    [InlineData(false, 0, YoungMasters.Exclude)]
+    [InlineData(false, 1, YoungMasters.Allow)]
+    [InlineData(true, 1, YoungMasters.Exclude)]
+    public async Task Master_ThatIsAReplicaNowAndKeepsItsConnections_IsLeft(
+        bool namesBoth, int replicas, YoungMasters young)
+    {
+        var service = _rig.Service(
+            options => Over(options, replicas, namesBoth ? _redis.EndPoints : null) with { YoungMasters = young });
+        var grant = await service.TakeAsync(Key);
+
+        await SwitchOverAsync();
+
+        await service.RenewSoonAsync(grant);
+        Assert.Equal(grant.LeaseId.Reveal(), await _redis.Master.AskAsync($"GET {Lock}"));
+    }
+
+    /// <summary>Its next renewal may come after the grace period.</summary>
+    [RedisFact]
+    public async Task Holder_ThatWritesNothing_NoticesTheTakeover()
+    {
+        await _rig.Service(options => Over(options, replicas: 0) with { Masters = [_address.EndPoint] })
+            .TakeSoonAsync(Key, 2 * LockRequests.Patience);
+
+        await _redis.SwitchOverAsync();
+        await _redis.Master.AskAsync($"DEL {Lock}");
+        _address.LeadTo(_redis.Master);
+
+        await Poll.UntilAsync(
+            async () => await _redis.Master.AskAsync($"EXISTS {Lock}") == "1", "the lease", LockRequests.Patience / 2);
+    }
+
+    [RedisFact]
+    public async Task Master_OfAQuorum_ThatIsAReplicaNow_IsLeft()
+    {
+        await using var other = await RedisRig.StartAsync();
+        var service = other.Service(
+            options => options with { Masters = [.. options.Masters, .. Over(options, replicas: 0).Masters] });
+        await service.TakeSoonAsync("before");
+
+        await SwitchOverAsync();
+
+        await service.TakeSoonAsync(Key);
+    }
+
+    /// <summary>What waits for replicas has connections of its own, which are made when they are needed.</summary>
+    [RedisFact]
+    public async Task Placing_ByANewConnection_WhileTheFirstLeadsToTheOldMaster_WaitsForTheGracePeriod()
+    {
+        using var log = new LogLines(Microsoft.Extensions.Logging.LogLevel.Warning);
+        await using var store = (RedisLeaseStore)RedisLeaseStores.Create(
+            Over(new RedisLeaseOptions { CommandTimeout = TimeSpan.FromSeconds(20) }, replicas: 1), log: log);
+        await store.LoadAsync(Key);
+        await Poll.UntilAsync(() => !log.All.IsEmpty, "a look at the young server", LockRequests.Patience);
+        await SwitchOverAsync();
+        await _rig.Store(options => Over(options, replicas: 0)).LoadAsync("teaches the script");
+
+        await store.PlaceAsync(Key, Placings.Of(1));
+
+        Assert.Equal("0", await _redis.Master.AskAsync($"EXISTS {Lock}"));
+    }
+
+    private async Task SwitchOverAsync()
+    {
+        await _redis.SwitchOverAsync();
+        _address.LeadTo(_redis.Master);
+    }
+
+    /// <summary>The client library's own look at the servers is switched off.</summary>
+    private RedisLeaseOptions Over(RedisLeaseOptions options, int replicas, string? addresses = null) => options with
+    {
+        Masters = [$"{addresses ?? _address.EndPoint},{PatientRedis.Words},connectTimeout=10000,configCheckSeconds=0"],
+        YoungMasters = YoungMasters.Exclude,
+        GracePeriod = LockRequests.Patience,
+        Replicas = replicas,
+    };
+}
