@@ -25,6 +25,9 @@ internal static class Native
     private const int Interrupted = 4;
     private const int CloseOnExec = 0x80000;
 
+    /// <summary>SIGRTMIN (Linux): 34 with glibc, 35 with musl.</summary>
+    public static int FirstRealTime => CurrentFirstRealTime();
+
     /// <summary>Sends a signal; not on Windows, which has none. The process may have ended meanwhile, which is what is
     /// wanted or no matter.</summary>
     public static void Send(int process, int signal) => _ = Kill(process, signal);
@@ -106,6 +109,9 @@ internal static class Native
 
     [DllImport("libc", EntryPoint = "prctl")]
     private static extern int ProcessControl(int option, nuint a, nuint b, nuint c, nuint d);
+
+    [DllImport("libc", EntryPoint = "__libc_current_sigrtmin")]
+    private static extern int CurrentFirstRealTime();
 
     [DllImport("libc", EntryPoint = "signal")]
     private static extern nint SetHandler(int signal, nint handler);

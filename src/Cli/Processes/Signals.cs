@@ -20,16 +20,6 @@ internal sealed class Signals
     private const int SigQuit = 3;
     private const int SigStop = 19;
     private const int SigTerminalStop = 20;
-    private const int FirstRealTime = 35;
-
-    /// <summary>On Linux all that .NET can handle: SIGHUP, SIGINT, SIGQUIT, SIGUSR1, SIGUSR2, SIGALRM, SIGTERM,
-    /// SIGSTKFLT, SIGXCPU, SIGVTALRM, SIGPROF, SIGIO, SIGPWR and the real-time signals that neither libc nor .NET
-    /// uses.</summary>
-    private static readonly int[] OnLinux =
-    [
-        SigHup, SigInt, SigQuit, 10, 12, 14, Native.SigTerm, 16, 24, 26, 27, 29, 30,
-        .. Enumerable.Range(FirstRealTime, SignalSet.Last - FirstRealTime + 1),
-    ];
 
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _ended = new();
@@ -44,11 +34,25 @@ internal sealed class Signals
         return signals;
     }
 
+    /// <summary>On Linux all that .NET can handle: SIGHUP, SIGINT, SIGQUIT, SIGUSR1, SIGUSR2, SIGALRM, SIGTERM,
+    /// SIGSTKFLT, SIGXCPU, SIGVTALRM, SIGPROF, SIGIO, SIGPWR and the real-time signals that neither libc nor .NET
+    /// uses.</summary>
+    /// <param name="firstRealTime">SIGRTMIN, with which .NET suspends threads for a garbage collection.</param>
+    public static int[] OnLinux(int firstRealTime) =>
+    [
+        SigHup, SigInt, SigQuit, 10, 12, 14, Native.SigTerm, 16, 24, 26, 27, 29, 30,
+        .. Enumerable.Range(firstRealTime + 1, SignalSet.Last - firstRealTime),
+    ];
+
     private void Register()
     {
         var ignored = SignalSet.ReadInherited();
         Registrations.AddRange(OperatingSystem.IsLinux()
-            ? [.. OnLinux.Where(signal => !SignalSet.Has(ignored, signal)).Select(Register), .. RegisterStop()]
+            ?
+            [
+                .. OnLinux(Native.FirstRealTime).Where(signal => !SignalSet.Has(ignored, signal)).Select(Register),
+                .. RegisterStop(),
+            ]
             :
             [
                 Register(PosixSignal.SIGINT, SigInt),
