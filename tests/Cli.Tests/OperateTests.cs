@@ -204,6 +204,7 @@ public sealed class OperateTests(SharedServer shared) : IClassFixture<SharedServ
     [Theory]
     [InlineData("bash", "complete -o default -F _lockctl lockctl")]
     [InlineData("zsh", "bashcompinit")]
+    [InlineData("zsh", "&& compinit")]
     [InlineData("fish", "complete -c lockctl -n '__fish_seen_subcommand_from key' -a new")]
     public async Task Completion_OfAShell_KnowsCommandsAndOptions(string shell, string has)
     {

@@ -6,6 +6,13 @@ namespace LockActors.Cli.Commands;
 /// <summary>lockctl completion: what a shell needs to complete commands and options.</summary>
 internal static class CompletionCommand
 {
+    /// <summary>The completions of bash need those of zsh, which not every .zshrc has started.</summary>
+    private const string BashInZsh = """
+        (( $+functions[compdef] )) || { autoload -Uz compinit && compinit -i; }
+        autoload -U +X bashcompinit && bashcompinit
+
+        """;
+
     public static Command Create(RootCommand root, Session session)
     {
         var shell = new Argument<string>("SHELL") { Description = "bash, zsh or fish." };
@@ -21,7 +28,7 @@ internal static class CompletionCommand
             session.Output.Write(parsed.GetValue(shell) switch
             {
                 "fish" => Fish(root),
-                "zsh" => "autoload -U +X bashcompinit && bashcompinit\n" + Bash(root),
+                "zsh" => BashInZsh + Bash(root),
                 _ => Bash(root),
             });
             return ExitCodes.Ok;
