@@ -6,10 +6,8 @@ namespace LockActors.Cli;
 /// <summary>The command line.</summary>
 internal static class LockCtl
 {
-    /// <summary>Carries out a command; its exit code.</summary>
-    /// <param name="args">The command line.</param>
-    /// <param name="session">Where it runs.</param>
-    public static async Task<int> RunAsync(string[] args, Session session)
+    /// <summary>All commands with their options.</summary>
+    public static RootCommand CreateRoot(Session session)
     {
         var common = new CommonOptions(session);
         var root = new RootCommand("Distributed locks for the command line.")
@@ -33,9 +31,16 @@ internal static class LockCtl
         root.Add(CompleteKeysCommand.Create(root, common));
         root.Add(HelpCommand.Create(root, session));
         Help.Use(root);
+        return root;
+    }
 
+    /// <summary>Carries out a command; its exit code.</summary>
+    /// <param name="args">The command line.</param>
+    /// <param name="session">Where it runs.</param>
+    public static async Task<int> RunAsync(string[] args, Session session)
+    {
         // A key may begin with '@', and may be '-abc'.
-        var parsed = root.Parse(
+        var parsed = CreateRoot(session).Parse(
             args.Length == 0 ? ["help"] : args,
             new ParserConfiguration { ResponseFileTokenReplacer = null, EnablePosixBundling = false });
         if (parsed.Errors.Count > 0)

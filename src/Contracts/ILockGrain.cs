@@ -32,7 +32,7 @@ public interface ILockGrain : IGrainWithStringKey
     /// <param name="claim">What was granted.</param>
     [Obsolete("Use RenewAsync.")]
     [Alias("Reclaim")]
-    ValueTask<RenewResult> ReclaimAsync(ClaimCall claim);
+    ValueTask<RenewResult> ReclaimAsync(ClaimCall claim) => RenewAsync(claim.LeaseId, claim.Ttl);
 
     /// <summary>Releases one hold of the lease; the last one frees the lock.</summary>
     /// <param name="leaseId">The lease.</param>
@@ -53,7 +53,7 @@ public interface ILockGrain : IGrainWithStringKey
     /// changes nothing.</param>
     [OneWay]
     [Alias("Detach")]
-    ValueTask DetachAsync(Guid requestId, long ask);
+    ValueTask DetachAsync(Guid requestId, long ask) => ValueTask.CompletedTask;
 
     /// <summary>Ends the lease that is held, on an operator's word.</summary>
     /// <param name="token">The fencing token of the lease to end; null for whichever is held.</param>

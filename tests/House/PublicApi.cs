@@ -28,20 +28,29 @@ internal static class PublicApi
         propertyStyle: SymbolDisplayPropertyStyle.ShowReadWriteDescriptor,
         miscellaneousOptions: Miscellaneous);
 
-    /// <summary>Reads the assembly's metadata without loading it.</summary>
-    public static string OfAssembly(string path)
+    /// <summary>Reads the metadata of a built library without loading it.</summary>
+    public static IAssemblySymbol Read(string library)
     {
-        var folder = Path.GetDirectoryName(path) ?? throw new ArgumentException("A full path is needed.", nameof(path));
+        var path = Repository.FullPath(
+            $"artifacts/bin/LockActors.{library}/{Repository.Configuration}/LockActors.{library}.dll");
+        var folder = Path.GetDirectoryName(path)!;
         var platform = ((string?)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES") ?? "").Split(Path.PathSeparator);
         var others = Directory.GetFiles(folder, "*.dll").Where(file => file != path).Concat(platform)
             .DistinctBy(Path.GetFileName).Select(file => MetadataReference.CreateFromFile(file));
         var reference = MetadataReference.CreateFromFile(path);
         var compilation = CSharpCompilation.Create("House", references: [reference, .. others]);
-        return Describe((IAssemblySymbol)compilation.GetAssemblyOrModuleSymbol(reference)!);
+        return (IAssemblySymbol)compilation.GetAssemblyOrModuleSymbol(reference)!;
     }
 
+    /// <summary>Only the members without a body, which each type that implements or derives must have.</summary>
+    public static string DescribeAbstract(IAssemblySymbol assembly) =>
+        string.Concat(AllTypes(assembly.GlobalNamespace).Where(IsWritten)
+            .Select(static type => Describe(type, type.GetMembers().Where(static member => member.IsAbstract)))
+            .Prepend($"# {assembly.Name}\n"));
+
     public static string Describe(IAssemblySymbol assembly) =>
-        string.Concat(AllTypes(assembly.GlobalNamespace).Where(IsWritten).Select(Describe)
+        string.Concat(AllTypes(assembly.GlobalNamespace).Where(IsWritten)
+            .Select(static type => Describe(type, type.GetMembers()))
             .Concat(assembly.GetForwardedTypes().Select(
                 static type => $"\nforwards {type.ToDisplayString(TypeFormat)}\n"))
             .Order(StringComparer.Ordinal).Prepend($"# {assembly.Name}\n"));
@@ -66,9 +75,9 @@ internal static class PublicApi
         symbol.GetAttributes().Any(attribute => attribute.AttributeClass?.Name
             is "GeneratedCodeAttribute" or "CompilerGeneratedAttribute" or "EmbeddedAttribute");
 
-    private static string Describe(INamedTypeSymbol type)
+    private static string Describe(INamedTypeSymbol type, IEnumerable<ISymbol> all)
     {
-        var members = type.GetMembers().Where(IsListed).Select(member => $"    {Line(member)}\n");
+        var members = all.Where(IsListed).Select(member => $"    {Line(member)}\n");
         return $"\n{Head(type)}\n{string.Concat(members.Order(StringComparer.Ordinal))}";
     }
 

@@ -24,8 +24,7 @@ public sealed class PublicApiTests
     public void Library_ShowsWhatWasApproved(string name)
     {
         var approved = Repository.FullPath($"tests/House/Approved/LockActors.{name}.txt");
-        var actual = PublicApi.OfAssembly(Repository.FullPath(
-            $"artifacts/bin/LockActors.{name}/{Repository.Configuration}/LockActors.{name}.dll"));
+        var actual = PublicApi.Describe(PublicApi.Read(name));
         if (Environment.GetEnvironmentVariable("LOCKACTORS_APPROVE") == "1")
         {
             File.WriteAllText(approved, actual);

@@ -9,7 +9,7 @@ internal static partial class PublicNames
     public static IEnumerable<string> Current()
     {
         var code = Text("src");
-        var (server, lockctl) = (Text("src/Silo"), Text("src/Cli"));
+        var server = Text("src/Silo");
         return
         [
             .. Event().Matches(code).Select(static found => $"event {found.Groups[1].Value} {found.Groups[2].Value}"),
@@ -20,7 +20,8 @@ internal static partial class PublicNames
             .. Repository.SourceFiles.Where(static file => file.IsUnder("src/Contracts") || file.IsUnder("src/Grains"))
                 .SelectMany(Wire),
             .. Flag().Matches(server).Select(static found => $"server {found.Groups[1].Value}"),
-            .. Flag().Matches(lockctl).Select(static found => $"lockctl {found.Groups[1].Value}"),
+            .. Repository.ReadText("tests/Cli.Tests/Approved/commands.txt")
+                .Split('\n', StringSplitOptions.RemoveEmptyEntries),
             .. ExitCode().Matches(server).Select(
                 static found => $"exit {found.Groups[2].Value} server {found.Groups[1].Value}"),
             .. Constant().Matches(Repository.ReadText("src/Cli/ExitCodes.cs")).Select(

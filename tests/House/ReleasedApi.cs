@@ -27,6 +27,13 @@ internal sealed partial class ReleasedApi
         _types.Values.SelectMany(type => MissingIn(later, type))
             .Where(missing => !withdrawn.Any(start => missing.StartsWith(start, StringComparison.Ordinal)));
 
+    /// <summary>The members that types of this release have in another one only.</summary>
+    public IEnumerable<string> AddedIn(ReleasedApi later) =>
+        from type in _types.Values
+        where later._types.ContainsKey(type.Name)
+        from member in later._types[type.Name].Members.Except(type.Members)
+        select $"{type.Name}: {member}";
+
     private static IEnumerable<string> MissingIn(ReleasedApi later, ApiType type)
     {
         if (!later._types.TryGetValue(type.Name, out var now) || now.Kind != type.Kind)

@@ -7,6 +7,10 @@ public sealed class ReleasedTests
     private const string Folder = "tests/House/Released";
     private const string Names = "names.txt";
 
+    private static readonly Lazy<ReleasedApi[]> All = new(static () => Array.ConvertAll(
+        Directory.GetDirectories(Repository.FullPath(Folder)),
+        static path => Read($"{Folder}/{Path.GetFileName(path)}")));
+
     /// <summary>The releases.</summary>
     public static TheoryData<string> Releases { get; } =
         [.. Directory.GetDirectories(Repository.FullPath(Folder)).Select(static path => Path.GetFileName(path))];
@@ -17,7 +21,18 @@ public sealed class ReleasedTests
         Read($"{Folder}/{release}").MissingIn(Read("tests/House/Approved"), Withdrawn()),
         "Bring it back, under its old name and marked [Obsolete]; a type that moved is forwarded.");
 
-    /// <summary>Log events, instruments, spans, settings, flags, exit codes, and the ids of what Orleans
+    [Theory]
+    [MemberData(nameof(PublicApiTests.Libraries), MemberType = typeof(PublicApiTests))]
+    public void Implementations_NeedNoNewMember(string library)
+    {
+        var needed = new ReleasedApi([PublicApi.DescribeAbstract(PublicApi.Read(library))]);
+
+        Report.None(
+            All.Value.SelectMany(release => release.AddedIn(needed)).Distinct(),
+            "Give it a body: an application's own implementation, such as a test double, does not have it.");
+    }
+
+    /// <summary>Log events, instruments, spans, settings, each command's flags, exit codes, and the ids of what Orleans
     /// sends.</summary>
     [Theory]
     [MemberData(nameof(Releases))]
@@ -32,6 +47,14 @@ public sealed class ReleasedTests
             Repository.ReadText($"{Folder}/{release}/openapi.v1.json"),
             Repository.ReadText("tests/Server.Tests/Approved/openapi.v1.json"))
             .Except(Withdrawn()));
+
+    [Theory]
+    [InlineData("{'a':{'f':{}},'b':{'f':{}}}", "{'a':{'f':{}},'b':{}}", "http /b/f")]
+    [InlineData("{'properties':{'title':{}}}", "{'properties':{}}", "http /properties/title")]
+    [InlineData("{'ABody':{}}", "{'ABody':{'required':['f']}}", "http /ABody/required: f is new")]
+    [InlineData("{'f':{'minimum':0}}", "{'f':{'minimum':1}}", "http /f/minimum: 0")]
+    public void Route_ThatLacksAFieldOrNeedsMore_IsNamed(string released, string now, string expected) =>
+        Report.Some(ReleasedHttp.Missing(released.Replace('\'', '"'), now.Replace('\'', '"')), expected);
 
     [Theory]
     [InlineData("# A\n\nclass N.B\n    public int C { get; }\n", "N.B: public int D(string)")]

@@ -59,7 +59,7 @@ internal sealed class CommonOptions
         CustomParser = static result => [.. result.Tokens.Select(word => ReadKey(result, word.Value, "--and: "))],
     };
 
-    public static Option<HolderName> Holder() => new("--holder")
+    public static Option<HolderName> Holder() => new("--holder", "--owner")
     {
         Description = "The name of the holder, for people to read (default: lockctl@HOST/PID and four letters).",
         HelpName = "NAME",
