@@ -12,6 +12,8 @@ namespace LockActors.DistributedLock;
 public sealed class DistributedLockProvider(ILockClient client)
     : IDistributedLockProvider, IDistributedUpgradeableReaderWriterLockProvider, IDistributedSemaphoreProvider
 {
+    private const int MostPermits = 10_000;
+
     private readonly ILockClient _client = client ?? throw new ArgumentNullException(nameof(client));
 
     /// <summary>Names a lock; nothing is taken yet.</summary>
@@ -40,10 +42,11 @@ public sealed class DistributedLockProvider(ILockClient client)
     /// <param name="maxCount">How many handles there may be at a time. Range: 1 to 10,000. All who use the semaphore at
     /// a time name the same number; another one is refused.</param>
     /// <exception cref="ArgumentNullException">The name is null.</exception>
-    /// <exception cref="ArgumentOutOfRangeException">The number is below 1.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The number is out of its range.</exception>
     public IDistributedSemaphore CreateSemaphore(string name, int maxCount)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(maxCount, 1);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(maxCount, MostPermits);
         return new NamedSemaphore(_client, name, maxCount);
     }
 }

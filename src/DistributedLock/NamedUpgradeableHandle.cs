@@ -13,17 +13,29 @@ internal sealed class NamedUpgradeableHandle(ILockHandle handle)
     public void UpgradeToWriteLock(TimeSpan? timeout, CancellationToken cancellationToken) =>
         SyncCall.Run(UpgradeToWriteLockAsync(timeout, cancellationToken));
 
-    public async ValueTask<bool> TryUpgradeToWriteLockAsync(TimeSpan timeout, CancellationToken cancellationToken)
+    // Not asynchronous: a caller's mistake throws at the call.
+    public ValueTask<bool> TryUpgradeToWriteLockAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var wait = WaitTime.Require(timeout);
-        cancellationToken.ThrowIfCancellationRequested();
-        return await Handle.TryUpgradeAsync(wait, cancellationToken).ConfigureAwait(false);
+        var (wait, held) = (WaitTime.Require(timeout), Handle);
+        if (held.Mode != LockMode.Upgradeable)
+        {
+            throw new InvalidOperationException($"'{held.Key}' is upgraded already.");
+        }
+
+        return cancellationToken.IsCancellationRequested
+            ? ValueTask.FromCanceled<bool>(cancellationToken)
+            : held.TryUpgradeAsync(wait, cancellationToken);
     }
 
-    public async ValueTask UpgradeToWriteLockAsync(TimeSpan? timeout, CancellationToken cancellationToken)
+    public ValueTask UpgradeToWriteLockAsync(TimeSpan? timeout, CancellationToken cancellationToken)
     {
         var wait = timeout ?? Timeout.InfiniteTimeSpan;
-        if (!await TryUpgradeToWriteLockAsync(wait, cancellationToken).ConfigureAwait(false))
+        return RequireAsync(TryUpgradeToWriteLockAsync(wait, cancellationToken), wait);
+    }
+
+    private async ValueTask RequireAsync(ValueTask<bool> upgrade, TimeSpan wait)
+    {
+        if (!await upgrade.ConfigureAwait(false))
         {
             // A wait without end is given up for nothing else.
             throw wait == Timeout.InfiniteTimeSpan
