@@ -4,26 +4,22 @@ namespace LockActors.Client;
 /// is not renewed for ever.</summary>
 internal struct HandleReference
 {
-    // Strong until the first renewal: most locks are released before, and a weak reference is not for free.
-    private LockHandle? _handle;
-    private WeakReference<LockHandle>? _weak;
+    private WeakReference<LockHandle>? _handle;
+    private bool _wasRenewed;
 
     public LockHandle Set(LockHandle handle)
     {
-        _weak = null;
-        return _handle = handle;
+        (_handle ??= new(handle)).SetTarget(handle);
+        _wasRenewed = false;
+        return handle;
     }
 
-    /// <summary>Whether the handle is gone. Asked before each renewal; only from the second on it can be yes.</summary>
+    /// <summary>Whether the handle is gone. Asked before each renewal; only from the second on it can be yes, for
+    /// short work may go on under a handle that its code does not mention again.</summary>
     public bool IsGone()
     {
-        if (_weak is null)
-        {
-            _weak = new WeakReference<LockHandle>(_handle!);
-            _handle = null;
-            return false;
-        }
-
-        return !_weak.TryGetTarget(out _);
+        var isGone = _wasRenewed && !_handle!.TryGetTarget(out _);
+        _wasRenewed = true;
+        return isGone;
     }
 }

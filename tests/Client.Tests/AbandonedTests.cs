@@ -6,11 +6,13 @@ namespace LockActors.Client.Tests;
 /// <summary>Handles that are dropped without a release.</summary>
 public class AbandonedTests : HandleTestBase
 {
-    [Fact]
-    public void Handle_ThatWasDropped_StopsRenewingAndIsReleased()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(15)]
+    public void Handle_ThatWasDropped_StopsRenewingAndIsReleased(int collectedAt)
     {
         Drop();
-        Clock.Advance(15);
+        Clock.Advance(collectedAt);
         Collect();
         Clock.Advance(60);
         Assert.Equal([10], SecondsOf(Service.Renewals));
