@@ -11,22 +11,26 @@ internal static class ApplicationHandlers
         "Microsoft.Extensions.Http.PolicyHttpMessageHandler",
     ];
 
-    /// <summary>Takes out handlers that repeat requests: to them the answer 408, "not acquired in time", is a failure
-    /// like any other, and after some of them they let nothing through. The client tries again by itself.</summary>
+    /// <summary>Not an option of the request: a handler on the way may send a copy.</summary>
+    private static readonly AsyncLocal<bool> IsForLocks = new();
+
+    /// <summary>Leads the requests of locks around handlers that repeat them: to those the answer 408, "not acquired in
+    /// time", is a failure like any other, and after some of them they let nothing through. The client tries again by
+    /// itself. The handlers stay in the chain, which a factory shares with the application's own clients.</summary>
     /// <param name="handler">The first handler.</param>
-    /// <returns>The first handler that is left.</returns>
+    /// <returns>The handler for the requests of locks.</returns>
     public static HttpMessageHandler Prepare(HttpMessageHandler handler)
     {
-        var first = Skip(handler);
+        HttpMessageHandler first = new Entrance(handler);
         var last = first;
         while (last is DelegatingHandler { InnerHandler: { } inner } outer)
         {
             last = Skip(inner);
-            if (last != inner)
+            if (last != inner && outer is not Bypass)
             {
                 try
                 {
-                    outer.InnerHandler = last;
+                    outer.InnerHandler = new Bypass(inner, new HttpMessageInvoker(last, disposeHandler: false));
                 }
                 catch (InvalidOperationException)
                 {
@@ -77,5 +81,24 @@ internal static class ApplicationHandlers
                 // The application has sent requests through it before, so it stays as it is.
             }
         }
+    }
+
+    private sealed class Entrance(HttpMessageHandler first) : DelegatingHandler(first)
+    {
+        // Asynchronous, so that the mark does not reach the caller.
+        protected override async Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            IsForLocks.Value = true;
+            return await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private sealed class Bypass(HttpMessageHandler repeating, HttpMessageInvoker behind) : DelegatingHandler(repeating)
+    {
+        protected override Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken cancellationToken) => IsForLocks.Value
+                ? behind.SendAsync(request, cancellationToken)
+                : base.SendAsync(request, cancellationToken);
     }
 }

@@ -1,3 +1,4 @@
+using System.Net;
 using LockActors.Client.Http;
 using LockActors.Server.Tests;
 using LockActors.TestKit;
@@ -54,6 +55,29 @@ public sealed class ResilienceTests
         Assert.Equal(1, trip.Count("acquire"));
     }
 
+    [Fact]
+    public async Task Requests_OfTheApplicationThroughTheSameHandlers_AreStillRepeated()
+    {
+        var server = new TimingOut();
+        var services = new ServiceCollection();
+        AddHandlers(services, "polly");
+        services.AddHttpClient("locks").ConfigurePrimaryHttpMessageHandler(() => server);
+        await using var provider = services.BuildServiceProvider();
+        var handlers = provider.GetRequiredService<IHttpMessageHandlerFactory>();
+        var address = new Uri("http://127.0.0.1:1");
+        var options = new HttpLockOptions { CreateHandler = () => handlers.CreateHandler("locks") };
+        using var first = new HttpLockService(address, options, new SimClock());
+        using var second = new HttpLockService(address, options, new SimClock());
+        using var own = provider.GetRequiredService<IHttpClientFactory>().CreateClient("locks");
+
+        await first.ConfirmAsync(Key, Some.Lease(1));
+        await second.ConfirmAsync(Key, Some.Lease(1));
+        var ofLocks = server.Requests;
+        using var answer = await own.GetAsync(address);
+
+        Assert.Equal((2, 3), (ofLocks, server.Requests - ofLocks));
+    }
+
     private static void AddHandlers(IServiceCollection services, string handlers) =>
         services.ConfigureHttpClientDefaults(http => _ = handlers switch
         {
@@ -61,4 +85,16 @@ public sealed class ResilienceTests
             "hedging" => http.AddStandardHedgingHandler(),
             _ => http.AddTransientHttpErrorPolicy(static policy => policy.RetryAsync(2)),
         });
+
+    private sealed class TimingOut : HttpMessageHandler
+    {
+        public int Requests { get; private set; }
+
+        protected override Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            Requests++;
+            return Task.FromResult(new HttpResponseMessage(HttpStatusCode.RequestTimeout));
+        }
+    }
 }
