@@ -29,7 +29,6 @@ public static class LockServerServiceCollectionExtensions
             options.Configure(configure);
         }
 
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<LockServerOptions>, SameCaller>());
         services.AddRouting();
         AddHealth(services);
         services.AddLockServerSecurity();

@@ -40,4 +40,9 @@ internal static partial class ServerLog
     [LoggerMessage(6011, LogLevel.Error,
         "A call for lock {Key} that came with others failed.", EventName = nameof(CallFailed))]
     public static partial void CallFailed(this ILogger log, Exception error, LoggedName key);
+
+    [LoggerMessage(6012, LogLevel.Warning,
+        "The API keys named {Name} differ in role or prefixes, and count as different callers. Give each its own name.",
+        EventName = nameof(KeyNameAmbiguous))]
+    public static partial void KeyNameAmbiguous(this ILogger log, string name);
 }

@@ -45,6 +45,9 @@ public sealed record ApiKeyEntry
     /// <summary>The longest time to live that it may ask for. Default: null, that of the service.</summary>
     public TimeSpan? MaxTtl { get; init; }
 
+    /// <summary>Whether the server has a key of the same name with another role or other prefixes.</summary>
+    internal bool HasAmbiguousName { get; init; }
+
     /// <summary>Makes a new key and what a server keeps of it.</summary>
     /// <param name="entry">What the key is to be allowed.</param>
     /// <param name="secret">The key, which nothing else remembers.</param>

@@ -24,10 +24,11 @@ internal static class CallerBinding
     {
         const int IdBytes = 16;
         Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
-        var text = new byte[1 + IdBytes + Encoding.UTF8.GetByteCount(caller.Name)];
+        var name = SameCaller.NameOf(caller);
+        var text = new byte[1 + IdBytes + Encoding.UTF8.GetByteCount(name)];
         text[0] = kind;
         id.TryWriteBytes(text.AsSpan(1));
-        Encoding.UTF8.GetBytes(caller.Name, text.AsSpan(1 + IdBytes));
+        Encoding.UTF8.GetBytes(name, text.AsSpan(1 + IdBytes));
         SHA256.HashData(text, hash);
         return new Guid(hash[..IdBytes]);
     }

@@ -1,14 +1,15 @@
 using System.Security.Claims;
 using LockActors.Wire;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace LockActors.Server.Security;
 
 /// <summary>The API keys that this server knows.</summary>
-internal sealed class KeyRing(IOptions<LockServerOptions> options)
+internal sealed class KeyRing(IOptions<LockServerOptions> options, ILogger<KeyRing> log)
 {
     private readonly (ApiKeyEntry Entry, ClaimsPrincipal Principal)[] _keys =
-        [.. options.Value.Keys.Select(static entry => (entry, PrincipalOf(entry)))];
+        [.. TellApart(options.Value, log).Select(static entry => (entry, PrincipalOf(entry)))];
 
     /// <summary>Whether there is no key: then callers on this machine may do everything, and others only where
     /// <see cref="LockServerOptions.Open"/> says so.</summary>
@@ -31,6 +32,13 @@ internal sealed class KeyRing(IOptions<LockServerOptions> options)
         }
 
         return found;
+    }
+
+    private static IEnumerable<ApiKeyEntry> TellApart(LockServerOptions options, ILogger log)
+    {
+        var ambiguous = SameCaller.AmbiguousNames(options.Keys).ToList();
+        ambiguous.ForEach(log.KeyNameAmbiguous);
+        return options.Keys.Select(key => key with { HasAmbiguousName = ambiguous.Contains(key.Name) });
     }
 
     private static ClaimsPrincipal PrincipalOf(ApiKeyEntry entry) => new(new KeyIdentity(entry, Schemes.Bearer));

@@ -73,6 +73,6 @@ internal static class RequestLimit
 
     private static string CallerOf(HttpContext context) =>
         KeyIdentity.Of(context.User) is { Entry: var entry } && entry != KeyIdentity.Anyone
-            ? $"key {entry.Name}"
+            ? $"key {SameCaller.NameOf(entry)}"
             : AddressOf(context);
 }

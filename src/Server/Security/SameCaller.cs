@@ -1,17 +1,15 @@
 using LockActors.Wire;
-using Microsoft.Extensions.Options;
 
 namespace LockActors.Server.Security;
 
-/// <summary>Keys of one name are those of one caller, which is how a key is rotated: so they may do the same.</summary>
-internal sealed class SameCaller : IValidateOptions<LockServerOptions>
+/// <summary>Keys of one name that may do the same are those of one caller, which is how a key is rotated.</summary>
+internal static class SameCaller
 {
-    /// <summary>Why two of these keys cannot be those of one caller; null when all names are well.</summary>
-    public static string? ProblemOf(IEnumerable<ApiKeyEntry> keys) => keys
+    /// <summary>The names that several callers have.</summary>
+    public static IEnumerable<string> AmbiguousNames(IEnumerable<ApiKeyEntry> keys) => keys
         .GroupBy(static key => key.Name, StringComparer.Ordinal)
-        .FirstOrDefault(static same => same.DistinctBy(Of).Count() > 1) is { } different
-            ? $"has two keys named {different.Key} whose roles or prefixes differ"
-            : null;
+        .Where(static same => same.DistinctBy(Of).Count() > 1)
+        .Select(static same => same.Key);
 
     /// <summary>The caller that a key belongs to: for what is kept or counted for each.</summary>
     public static string Of(ApiKeyEntry key)
@@ -21,8 +19,7 @@ internal sealed class SameCaller : IValidateOptions<LockServerOptions>
         return $"{name} {key.Role} {string.Join(' ', prefixes)}";
     }
 
-    public ValidateOptionsResult Validate(string? name, LockServerOptions options) =>
-        ProblemOf(options.Keys) is { } problem
-            ? ValidateOptionsResult.Fail($"{nameof(LockServerOptions)}.{nameof(LockServerOptions.Keys)} {problem}.")
-            : ValidateOptionsResult.Success;
+    /// <summary>The caller by its name alone where that tells it apart: so it stays the same when its role or prefixes
+    /// change, and on servers of earlier releases.</summary>
+    public static string NameOf(ApiKeyEntry key) => key.HasAmbiguousName ? $"\0{Of(key)}" : key.Name;
 }

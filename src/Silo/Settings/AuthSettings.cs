@@ -41,9 +41,9 @@ internal sealed record AuthSettings : IValidatableObject
             entries.AddRange(ReadFile(problems));
         }
 
-        if (SameCaller.ProblemOf(entries) is { } different)
+        if (SameCaller.AmbiguousNames(entries).FirstOrDefault() is { } name)
         {
-            problems.Add(new(different, [nameof(Keys)]));
+            problems.Add(new($"has two keys named {name} whose roles or prefixes differ", [nameof(Keys)]));
         }
 
         if (SessionKeys is not null && Checks.Opens(

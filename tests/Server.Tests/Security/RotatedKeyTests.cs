@@ -1,8 +1,10 @@
 using System.Net;
 using LockActors.Actors;
 using LockActors.Server.Security;
+using LockActors.TestKit;
 using LockActors.Wire;
-using Microsoft.Extensions.Options;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace LockActors.Server.Tests.Security;
 
@@ -30,18 +32,25 @@ public sealed class RotatedKeyTests
         Assert.Equal(HttpStatusCode.OK, more.StatusCode);
     }
 
-    [Fact]
-    public async Task EmbeddedServer_WithTwoTenantsOfOneName_DoesNotStart()
+    [Theory]
+    [InlineData("requestId")]
+    [InlineData("reentrancyScope")]
+    public async Task EmbeddedServer_WithTwoRolesOfOneName_WarnsAndKeepsTheCallersApart(string field)
     {
-        _keys.Add(new ApiKeyEntry { Name = "a", Role = ApiRole.Admin, Prefixes = ["b/"] });
+        var other = _keys.Add(new ApiKeyEntry { Name = "locker", Role = ApiRole.Admin });
+        using var log = new LogLines(LogLevel.Warning);
+        await using var server = await RunningServer.StartAsync(
+            configure: options => options.Keys = _keys.Entries,
+            services: services => services.AddSingleton<ILoggerProvider>(log));
+        Assert.Single(log.All, static line => line.Contains("keys named locker", StringComparison.Ordinal));
+        var body = $"{{\"{field}\":\"{Guid.NewGuid()}\",\"ttlMs\":600000}}";
 
-        var error = await Assert.ThrowsAsync<OptionsValidationException>(
-            () => RunningServer.StartAsync(configure: options => options.Keys = _keys.Entries));
+        using var taken = await Keys.SendAsync(server, _keys.Locker, "POST", "/v1/locks/k/acquire", body);
+        using var rival = await Keys.SendAsync(server, other, "POST", "/v1/locks/k/acquire", body);
+        using var again = await Keys.SendAsync(server, _keys.Locker, "POST", "/v1/locks/k/acquire", body);
 
-        Assert.Contains(
-            "LockServerOptions.Keys has two keys named a whose roles or prefixes differ",
-            error.Message,
-            StringComparison.Ordinal);
+        Assert.Equal((HttpStatusCode.OK, HttpStatusCode.OK), (taken.StatusCode, again.StatusCode));
+        Assert.Equal(HttpStatusCode.Conflict, rival.StatusCode);
     }
 
     [Fact]
