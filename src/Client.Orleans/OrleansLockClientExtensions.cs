@@ -3,6 +3,7 @@ using LockActors;
 using LockActors.Client.Orleans;
 using LockActors.Monitoring;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 
 namespace Microsoft.Extensions.DependencyInjection;
@@ -54,17 +55,18 @@ public static class OrleansLockClientExtensions
                 provider.GetRequiredService<IGrainFactory>(), provider.GetRequiredService<TimeProvider>()));
         }
 
-        CancelOnTimeout(services, transport);
+        LeaveDeadGatewaysSoon(services, transport);
         return builder.UseService(transport, provider => new OrleansLockService(
             provider.GetRequiredService<IGrainFactory>(), options, provider.GetRequiredService<TimeProvider>()));
     }
 
-    /// <summary>A call that no caller waits for any more must not go on in the cluster.</summary>
-    private static void CancelOnTimeout(IServiceCollection services, string transport)
+    /// <summary>A silo that hangs with its connections open gets a client's calls until the client reads the list of
+    /// gateways again, by default after a minute.</summary>
+    private static void LeaveDeadGatewaysSoon(IServiceCollection services, string transport)
     {
         try
         {
-            ConfigureMessaging(services);
+            ConfigureGateways(services);
         }
         catch (FileNotFoundException error)
         {
@@ -78,6 +80,12 @@ public static class OrleansLockClientExtensions
     /// <summary>The first use of Orleans.Core, which this package does not bring: it is loaded when this starts, so it
     /// must not become part of its caller.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private static void ConfigureMessaging(IServiceCollection services) =>
-        services.Configure<ClientMessagingOptions>(static messaging => messaging.CancelRequestOnTimeout = true);
+    private static void ConfigureGateways(IServiceCollection services)
+    {
+        var soon = new ConfigureOptions<GatewayOptions>(
+            static gateways => gateways.GatewayListRefreshPeriod = TimeSpan.FromSeconds(2));
+
+        // First, so that the application's own setting overrides it wherever that stands.
+        services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<GatewayOptions>>(soon));
+    }
 }

@@ -57,19 +57,6 @@ public sealed partial class OrleansLockService : ILockService, IDisposable
             .ConfigureAwait(false) is { } result ? Read(result, sent) : new(RenewOutcome.Unavailable);
     }
 
-    /// <inheritdoc/>
-    public async ValueTask<RenewReply> RenewAsync(
-        LockKey key, LeaseId lease, TimeSpan ttl, CancellationToken cancellationToken = default)
-    {
-        var sent = _time.Monotonic();
-        return await _transport.CallAsync(
-            static (grain, it) => grain.RenewAsync(it.Lease, it.Ttl),
-            (Lease: lease.ToBits(), Ttl: ttl),
-            key,
-            cancellationToken)
-            .ConfigureAwait(false) is { } result ? Read(result, sent) : new(RenewOutcome.Unavailable);
-    }
-
     /// <inheritdoc cref="ILockService.ReclaimAsync"/>
     [Obsolete("Use RenewAsync.")]
     public ValueTask<RenewReply> ReclaimAsync(

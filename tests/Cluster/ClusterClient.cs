@@ -1,6 +1,6 @@
 using LockActors.Client;
-using LockActors.Client.Orleans;
 using LockActors.Contracts;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Orleans.Configuration;
@@ -12,19 +12,18 @@ namespace LockActors.Cluster;
 internal sealed class ClusterClient : IAsyncDisposable
 {
     private readonly IHost _host;
-    private readonly OrleansLockService _service;
 
     private ClusterClient(IHost host, IClusterClient cluster)
     {
         _host = host;
         Cluster = cluster;
-        _service = new OrleansLockService(cluster);
-        Locks = new LockClient(_service);
+        Service = host.Services.GetRequiredService<ILockService>();
+        Locks = new LockClient(Service);
     }
 
     public IClusterClient Cluster { get; }
 
-    public ILockService Service => _service;
+    public ILockService Service { get; }
 
     public LockClient Locks { get; }
 
@@ -37,13 +36,9 @@ internal sealed class ClusterClient : IAsyncDisposable
                 client.UseRedisClustering(membership);
                 client.Configure<ClusterOptions>(
                     options => (options.ClusterId, options.ServiceId) = (clusterId, "lockactors"));
-                client.Configure<GatewayOptions>(
-                    static options => options.GatewayListRefreshPeriod = TimeSpan.FromSeconds(2));
-                client.Configure<ClientMessagingOptions>(static options =>
-                {
-                    options.ResponseTimeout = TimeSpan.FromSeconds(5);
-                    options.CancelRequestOnTimeout = true;
-                });
+                client.Configure<ClientMessagingOptions>(
+                    static options => options.ResponseTimeout = TimeSpan.FromSeconds(5));
+                client.Services.AddOrleansLockService();
             })
             .Build();
         await host.StartAsync();
@@ -83,7 +78,6 @@ internal sealed class ClusterClient : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         Locks.Dispose();
-        _service.Dispose();
         await _host.StopAsync();
         _host.Dispose();
     }

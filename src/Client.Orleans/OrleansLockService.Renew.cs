@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using LockActors.Contracts;
 
 namespace LockActors.Client.Orleans;
@@ -12,8 +13,26 @@ public sealed partial class OrleansLockService
 
     private readonly SingleRenewals _single;
 
+    /// <summary>Leases with a renewal that was sent to their lock's grain and is not answered yet.</summary>
+    private readonly ConcurrentDictionary<LeaseId, bool> _unanswered = new();
+
     /// <inheritdoc/>
     public int MaxRenewals => _single.Limit(MostRenewals);
+
+    /// <inheritdoc/>
+    public async ValueTask<RenewReply> RenewAsync(
+        LockKey key, LeaseId lease, TimeSpan ttl, CancellationToken cancellationToken = default)
+    {
+        if (_unanswered.ContainsKey(lease) && MaxRenewals > 1)
+        {
+            // Another message to the same grain would go by the same gateway.
+            return (await RenewManyAsync([new(key, lease, ttl)], cancellationToken).ConfigureAwait(false))[0];
+        }
+
+        var sent = _time.Monotonic();
+        return await _transport.CallAsync(RenewDirectlyAsync, new LeaseRenewal(key, lease, ttl), key, cancellationToken)
+            .ConfigureAwait(false) is { } result ? Read(result, sent) : new(RenewOutcome.Unavailable);
+    }
 
     /// <inheritdoc/>
     public async ValueTask<IReadOnlyList<RenewReply>> RenewManyAsync(
@@ -48,6 +67,19 @@ public sealed partial class OrleansLockService
         {
             var none = new RenewReply(RenewOutcome.Unavailable, Cause: error.Message);
             return [.. Enumerable.Repeat(none, renewals.Count)];
+        }
+    }
+
+    private async ValueTask<RenewResult> RenewDirectlyAsync(ILockGrain grain, LeaseRenewal renewal)
+    {
+        _unanswered[renewal.Lease] = true;
+        try
+        {
+            return await grain.RenewAsync(renewal.Lease.ToBits(), renewal.Ttl).ConfigureAwait(false);
+        }
+        finally
+        {
+            _unanswered.TryRemove(renewal.Lease, out _);
         }
     }
 }

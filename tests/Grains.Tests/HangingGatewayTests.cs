@@ -1,0 +1,76 @@
+using LockActors.Client.Orleans;
+using LockActors.Contracts;
+using LockActors.TestKit;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+using NSubstitute;
+using NSubstitute.Extensions;
+using Orleans.Configuration;
+
+namespace LockActors.Grains.Tests;
+
+/// <summary>A silo hangs with its connections open. Orleans goes on sending it the calls of the same grains, until the
+/// client reads the list of gateways again.</summary>
+public sealed class HangingGatewayTests
+{
+    private readonly ServiceCollection _services = new();
+
+    [Fact]
+    public void UseOrleans_ReadsTheGatewaysEveryTwoSeconds()
+    {
+        _services.AddLockClient().UseOrleans();
+
+        Assert.Equal(TimeSpan.FromSeconds(2), Options<GatewayOptions>().GatewayListRefreshPeriod);
+    }
+
+    [Fact]
+    public void UseOrleans_LeavesThePeriodOfTheApplication_EvenIfItIsTheDefault()
+    {
+        var usual = new GatewayOptions().GatewayListRefreshPeriod;
+        _services.Configure<GatewayOptions>(options => options.GatewayListRefreshPeriod = usual);
+        _services.AddLockClient().UseOrleans();
+
+        Assert.Equal(usual, Options<GatewayOptions>().GatewayListRefreshPeriod);
+    }
+
+    [Fact]
+    public void UseOrleans_DoesNotCancelCallsOfTheApplicationThatTimeOut()
+    {
+        _services.AddLockClient().UseOrleans();
+
+        Assert.False(Options<ClientMessagingOptions>().CancelRequestOnTimeout);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Renew_WhileTheLastOneIsNotAnswered_GoesAnotherWay(bool isGivenUp)
+    {
+        var (lease, ttl) = (LeaseId.New(), TimeSpan.FromSeconds(30));
+        var answer = new TaskCompletionSource<RenewResult>();
+        var (direct, other) = (Substitute.For<ILockGrain>(), Substitute.For<ILockRenewalGrain>());
+        direct.ReturnsForAll(_ => new ValueTask<RenewResult>(answer.Task));
+        other.ReturnsForAll(_ => new ValueTask<RenewResult[]>([new() { Outcome = RenewOutcome.Renewed }]));
+        var grains = Substitute.For<IGrainFactory>();
+        grains.GetGrain<ILockGrain>("k").Returns(direct);
+        grains.GetGrain<ILockRenewalGrain>(Arg.Any<long>()).Returns(other);
+        using var service = new OrleansLockService(grains, time: new SimClock());
+        _ = service.RenewAsync("k", lease, ttl, new CancellationToken(isGivenUp)).AsTask();
+
+        var again = service.RenewAsync("k", lease, ttl).AsTask();
+        answer.SetResult(new() { Outcome = RenewOutcome.Lost });
+
+        Assert.Equal(RenewOutcome.Renewed, (await again.Soon()).Outcome);
+        await Poll.UntilAsync(
+            async () => (await service.RenewAsync("k", lease, ttl)).Outcome == RenewOutcome.Lost,
+            "renewals to go directly again",
+            TimeSpan.FromMinutes(1));
+    }
+
+    private T Options<T>()
+        where T : class
+    {
+        using var provider = _services.BuildServiceProvider();
+        return provider.GetRequiredService<IOptions<T>>().Value;
+    }
+}
