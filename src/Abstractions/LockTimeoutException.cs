@@ -19,17 +19,17 @@ public class LockTimeoutException : LockException
     /// does, as far as is known.</param>
     public LockTimeoutException(
         LockKey key, TimeSpan waited, HolderSnapshot? holder = null, TimeSpan? heldOutsideFor = null)
-        : this(key, waited, holder, heldOutsideFor, isOwn: false)
+        : this(key, waited, holder, heldOutsideFor, advice: null)
     {
     }
 
     private LockTimeoutException(
-        LockKey key, TimeSpan waited, HolderSnapshot? holder, TimeSpan? heldOutsideFor, bool isOwn)
+        LockKey key, TimeSpan waited, HolderSnapshot? holder, TimeSpan? heldOutsideFor, string? advice)
         : this(
             key,
             waited,
             $"Lock '{key}' was not acquired within {waited.TotalSeconds:0.###} s{Says(holder, heldOutsideFor)}."
-            + (isOwn ? " The calling code holds it already; with a ReentrancyScope it may hold it twice." : ""))
+            + (advice is null ? "" : $" {advice}"))
     {
         (Holder, HeldOutsideFor) = (holder, heldOutsideFor);
     }
@@ -53,16 +53,15 @@ public class LockTimeoutException : LockException
     /// <param name="key">The lock.</param>
     /// <param name="waited">How long the caller was willing to wait.</param>
     /// <param name="time">The clocks.</param>
-    /// <param name="isOwn">Whether the calling code held the lock when it asked for it, and could have held it twice
-    /// with a scope. Default: no.</param>
+    /// <param name="advice">A sentence for code that held the lock when it asked for it. Default: none.</param>
     internal static async ValueTask<LockTimeoutException> ExplainAsync(
-        ILockService service, LockKey key, TimeSpan waited, TimeProvider time, bool isOwn = false)
+        ILockService service, LockKey key, TimeSpan waited, TimeProvider time, string? advice = null)
     {
         try
         {
             var look = await service.GetAsync(key, CancellationToken.None).AsTask()
                 .WaitAsync(BestEffortRetry.Courtesy, time).ConfigureAwait(false);
-            return new(key, waited, look.Holder, look.HeldOutsideFor, isOwn && look.Holder is not null);
+            return new(key, waited, look.Holder, look.HeldOutsideFor, look.Holder is null ? null : advice);
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {

@@ -5,6 +5,7 @@ namespace LockActors.Client;
 public sealed partial record AcquireOptions
 {
     private static readonly TimeSpan UsualWait = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan UsualPatience = TimeSpan.FromSeconds(10);
 
     /// <summary>How long to wait for the lock. Default: 30 s, but zero for <see cref="ILockClient.TryAcquireAsync"/>,
     /// whatever the client says; range: 0 or more, or <see cref="Timeout.InfiniteTimeSpan"/>, which waits until the
@@ -88,9 +89,11 @@ public sealed partial record AcquireOptions
     }
 
     /// <summary>Whether a wait that could never end is given up: the lock's holder waits, perhaps through others, for a
-    /// lock that the caller holds (<see cref="LockDeadlockException"/>). Default: true. Set it to false in a task that
-    /// the holder of a lock starts and does not await, and for a lock that such a task releases: that the holder goes
-    /// on cannot be seen from outside. The lock does not count as held by its caller then, either.</summary>
+    /// lock that the caller holds (<see cref="LockDeadlockException"/>). Default: true, once the same waits have stood
+    /// for 10 s, or for a third of <see cref="Wait"/> if that is less: a holder may have started a task that it does
+    /// not await, and go on. Set it to true to be told within 2 s. Set it to false in such a task if its starter holds
+    /// on for longer, and for a lock that such a task releases. The lock does not count as held by its caller then,
+    /// either.</summary>
     public bool DetectDeadlocks
     {
         get => GivenDetectDeadlocks ?? true;
@@ -111,6 +114,11 @@ public sealed partial record AcquireOptions
         MaxHold is { } limit && limit != Timeout.InfiniteTimeSpan ? limit : TimeSpan.MaxValue;
 
     internal TimeSpan WaitOrMaxValue => Wait == Timeout.InfiniteTimeSpan ? TimeSpan.MaxValue : Wait;
+
+    /// <summary>For how long a cycle of waits must stand before this caller takes it for a deadlock.</summary>
+    internal TimeSpan DeadlockPatience => GivenDetectDeadlocks is true
+        ? TimeSpan.Zero
+        : TimeSpan.FromTicks(Math.Min(WaitOrMaxValue.Ticks / 3, UsualPatience.Ticks));
 
     private TimeSpan? GivenWait { get; init; }
 

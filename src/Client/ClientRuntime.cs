@@ -42,7 +42,7 @@ internal sealed class ClientRuntime : IDisposable
 
     public Deadlines<HeldLease> Watch { get; }
 
-    /// <summary>How long a deadlock must stand before a wait is given up for it.</summary>
+    /// <summary>How long a deadlock must stand at least before a wait is given up for it.</summary>
     public TimeSpan DeadlockPatience { get; set; } = TimeSpan.FromMilliseconds(750);
 
     public LeaseKeeper Keeper { get; }

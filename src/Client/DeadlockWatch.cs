@@ -12,6 +12,9 @@ internal sealed class DeadlockWatch : IDisposable
     private static readonly TimeSpan UsualPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(10);
 
+    // Timers take less for no pause at all.
+    private static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(1);
+
     private readonly ClientRuntime _runtime;
     private readonly LockKey _key;
     private readonly RequestId _request;
@@ -44,11 +47,16 @@ internal sealed class DeadlockWatch : IDisposable
         AcquireOptions options,
         FlowLocks flow,
         CancellationToken cancellationToken) => flow.MayDeadlock(key, options)
-            ? AcquireWatchedAsync(runtime, key, request, flow, cancellationToken)
+            ? AcquireWatchedAsync(runtime, key, request, options.DeadlockPatience, flow, cancellationToken)
             : runtime.Service.AcquireAsync(key, request, cancellationToken);
 
     private static async ValueTask<AcquireReply> AcquireWatchedAsync(
-        ClientRuntime runtime, LockKey key, LockRequest request, FlowLocks flow, CancellationToken cancellationToken)
+        ClientRuntime runtime,
+        LockKey key,
+        LockRequest request,
+        TimeSpan patience,
+        FlowLocks flow,
+        CancellationToken cancellationToken)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var asked = runtime.Service.AcquireAsync(key, request, either.Token);
@@ -58,7 +66,7 @@ internal sealed class DeadlockWatch : IDisposable
         }
 
         using var watch = new DeadlockWatch(runtime, key, request.Id, flow, either);
-        Background.Run(watch.RunAsync, runtime.Log.BackgroundWorkFailed);
+        Background.Run(() => watch.RunAsync(patience), runtime.Log.BackgroundWorkFailed);
         try
         {
             return await asked.ConfigureAwait(false);
@@ -83,26 +91,34 @@ internal sealed class DeadlockWatch : IDisposable
         }
     }
 
-    private async Task RunAsync()
+    private async Task RunAsync(TimeSpan patience)
     {
         var (token, asked) = (_over.Token, _runtime.Time.GetUtcNow());
-        var (pause, since) = (FirstLook, TimeSpan.MaxValue);
+        var pause = FirstLook;
+
+        // A request may be in several cycles, of which each look finds one.
+        var firstSeen = new Dictionary<string, TimeSpan>(StringComparer.Ordinal);
         while (await WaitAsync(pause, token).ConfigureAwait(false))
         {
             pause = PauseAfter(_runtime.Time.Monotonic() - _begun);
             var cycle = await LookAsync(asked, pause, token).ConfigureAwait(false);
-            var now = _runtime.Time.Monotonic();
-            since = cycle.Count == 0 ? TimeSpan.MaxValue : since < now ? since : now;
-            if (now - since >= _runtime.DeadlockPatience)
+            if (cycle.Count == 0)
+            {
+                firstSeen.Clear();
+                continue;
+            }
+
+            var (now, name) = (_runtime.Time.Monotonic(), LockDeadlockException.Describe(cycle));
+            firstSeen.TryAdd(name, now);
+            patience = patience > _runtime.DeadlockPatience ? patience : _runtime.DeadlockPatience;
+            var left = firstSeen[name] + patience - now;
+            if (left < ShortestPause)
             {
                 await GiveUpAsync(cycle).ConfigureAwait(false);
                 return;
             }
 
-            if (cycle.Count > 0 && since + _runtime.DeadlockPatience - now is var left && left < pause)
-            {
-                pause = left;
-            }
+            pause = left < pause ? left : pause;
         }
     }
 

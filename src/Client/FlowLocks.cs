@@ -14,11 +14,11 @@ internal sealed class FlowLocks
 
     private FlowLocks? _before;
     private LockKey _key;
+    private AcquireOptions? _options;
 
     // Not the handle itself: one that the application forgets must be found out.
     private HeldLease? _lease;
     private int _turn;
-    private bool _isWithoutScope;
     private volatile bool _isEnded;
 
     private FlowLocks(FlowLocks? before) => _before = before;
@@ -31,6 +31,8 @@ internal sealed class FlowLocks
 
     private bool IsHeld => _isEnded && _lease is { } lease && lease.IsHeldIn(_turn);
 
+    private LockMode? Mode => _lease?.Mode ?? _options?.Mode;
+
     /// <summary>Whether the lock was released, or not acquired.</summary>
     private bool IsOver => _isEnded && !IsHeld;
 
@@ -39,11 +41,7 @@ internal sealed class FlowLocks
     /// <param name="key">The lock. Default: several.</param>
     public static FlowLocks Enter(AcquireOptions options, LockKey key = default)
     {
-        var flow = new FlowLocks(Tidy(Newest.Value))
-        {
-            _key = key,
-            _isWithoutScope = options.Mode == LockMode.Exclusive && options.ReentrancyScope.IsNone,
-        };
+        var flow = new FlowLocks(Tidy(Newest.Value)) { _key = key, _options = options };
         if (options.DetectDeadlocks)
         {
             Newest.Value = flow;
@@ -106,20 +104,27 @@ internal sealed class FlowLocks
         return claimed;
     }
 
-    /// <summary>Whether the code holds the lock already that it asks for, and with a scope could hold it
-    /// twice.</summary>
-    public bool LacksScope(LockKey key)
+    /// <summary>What to tell code that waited to hold a lock alone which it holds already; null for other
+    /// code.</summary>
+    public string? AdviceFor(LockKey key)
     {
-        var one = _isWithoutScope ? _before : null;
-        while (one is not null && !(one.IsHeld && one._key == key && one._lease!.Mode == LockMode.Exclusive))
+        var one = Mode == LockMode.Exclusive ? _before : null;
+        while (one is not null && !(one.IsHeld && one._key == key))
         {
             one = one._before;
         }
 
-        return one is not null;
+        return one?.Mode switch
+        {
+            LockMode.Exclusive when _options is { ReentrancyScope.IsNone: true } =>
+                "The calling code holds it already; with a ReentrancyScope it may hold it twice.",
+            LockMode.Shared or LockMode.Upgradeable =>
+                "The calling code reads it; release it first, or read with LockMode.Upgradeable and upgrade.",
+            _ => null,
+        };
     }
 
-    /// <summary>Whether a wait may be part of a deadlock: the code holds other locks, or perhaps shares this
+    /// <summary>Whether a wait may be part of a deadlock: the code holds other locks, or shares this
     /// one.</summary>
     public bool MayDeadlock(LockKey key, AcquireOptions options)
     {
@@ -129,7 +134,7 @@ internal sealed class FlowLocks
         }
 
         var one = _before;
-        while (one is not null && (one.IsOver || (options.Mode == LockMode.Exclusive && one._key == key)))
+        while (one is not null && (one.IsOver || (one._key == key && one.Mode == LockMode.Exclusive)))
         {
             one = one._before;
         }

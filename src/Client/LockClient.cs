@@ -64,7 +64,7 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
     internal async ValueTask<LockTimeoutException> ExplainAsync(LockKey key, TimeSpan waited, FlowLocks flow) =>
         flow.Deadlock is { } cycle
             ? new LockDeadlockException(key, waited, cycle)
-            : await LockTimeoutException.ExplainAsync(_service, key, waited, _time, flow.LacksScope(key))
+            : await LockTimeoutException.ExplainAsync(_service, key, waited, _time, flow.AdviceFor(key))
                 .ConfigureAwait(false);
 
     /// <summary>Stops renewing, and ends every wait with <see cref="ObjectDisposedException"/>. Locks that are still

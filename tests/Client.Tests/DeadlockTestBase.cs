@@ -9,7 +9,9 @@ public abstract class DeadlockTestBase : LocalTestBase
 
     private protected static readonly TimeSpan Moment = TimeSpan.FromMinutes(1);
 
-    private protected static readonly AcquireOptions Patient = new() { Wait = TimeSpan.FromMinutes(10) };
+    /// <summary>Waits for long, and is told of a deadlock at once.</summary>
+    private protected static readonly AcquireOptions Patient =
+        new() { Wait = TimeSpan.FromMinutes(10), DetectDeadlocks = true };
 
     /// <summary>Runs flows that wait for a gate before they go on from their first lock.</summary>
     private protected async Task<T[]> RunAsync<T>(params Func<Task, Task<T>>[] flows)

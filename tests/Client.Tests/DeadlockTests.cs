@@ -59,14 +59,33 @@ public class DeadlockTests : DeadlockTestBase
     }
 
     [Fact]
-    public async Task Timeout_OfAnotherMode_AdvisesNoScope()
+    public async Task Timeout_OfAReaderThatWantsToWrite_AdvisesAnUpgrade()
     {
         await using var reader = await First.AcquireAsync("a", new() { Mode = LockMode.Shared });
 
         var error = await Assert.ThrowsAsync<LockTimeoutException>(
             async () => await First.AcquireAsync("a", new() { Wait = TimeSpan.Zero }));
 
+        Assert.Contains("The calling code reads it", error.Message, StringComparison.Ordinal);
+        Assert.Contains(nameof(LockMode.Upgradeable), error.Message, StringComparison.Ordinal);
         Assert.DoesNotContain(nameof(ReentrancyScope), error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Reader_ThatWantsToWriteWhileAnotherUpgrades_IsTold_AndTheOtherWrites()
+    {
+        var upgrades = await OutsideThisFlow(
+            () => First.AcquireAsync("k", Patient with { Mode = LockMode.Upgradeable }).AsTask());
+        var reads = await Second.AcquireAsync("k", Reading);
+        var upgrade = await OutsideThisFlow(() => Task.FromResult(upgrades.TryUpgradeAsync().AsTask()));
+        Clock.Advance(Step);
+
+        var writes = Second.AcquireAsync("k", Patient).AsTask();
+        await EndAsync(writes);
+
+        await Assert.ThrowsAsync<LockDeadlockException>(() => writes);
+        await reads.ReleaseAsync();
+        Assert.True(await upgrade.Soon());
     }
 
     /// <summary>As tests and scripts do: one flow plays several parties, and releases what they wait for.</summary>
@@ -156,7 +175,8 @@ public class DeadlockTests : DeadlockTestBase
     [Fact]
     public async Task Upgrade_WithoutEnd_ThatIsPartOfADeadlock_SaysSo_ThroughDistributedLock()
     {
-        var locks = new DistributedLockProvider(First);
+        using var client = new LockClient(Service, new() { Acquire = Patient }, Clock);
+        var locks = new DistributedLockProvider(client);
         await using var a = await locks.CreateLock("a").AcquireAsync();
         await using var raises = await locks.CreateUpgradeableReaderWriterLock("k").AcquireUpgradeableReadLockAsync();
         var reader = OutsideThisFlow(() => TakeAsync(Second, Task.CompletedTask, ["k", "a"], Reading));
