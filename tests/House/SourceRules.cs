@@ -60,7 +60,7 @@ internal static class SourceRules
 
     /// <summary>The interfaces of other libraries have synchronous members.</summary>
     private static bool MayNotBlock(SourceFile file) =>
-        file.IsUnder("src") && file.Path != "src/Client/SyncCall.cs";
+        file.IsUnder("src") && file.Path != "src/Client/Internal/SyncCall.cs";
 
     private static bool BlocksOnATask(InvocationExpressionSyntax call) =>
         call.Expression is MemberAccessExpressionSyntax
