@@ -49,18 +49,34 @@ public sealed class MembershipConnectionTests
 
         // On a busy machine; the client library's own limit makes it 21 s.
         Assert.InRange(LivedTime.Since(lost), TimeSpan.Zero, TimeSpan.FromSeconds(14));
+    }
 
-        static async Task<bool> AnswersAsync(Func<Task> ask)
+    [RedisFact]
+    public async Task Connection_WhoseAddressLeadsToAnotherServer_LeavesTheOldMaster()
+    {
+        await using var redis = await ReplicatedRedis.StartAsync();
+        await using var address = RedisPath.To(redis.Master);
+        using var host = Compose($"{address.EndPoint},{PatientRedis.Words}");
+        var options = host.Services.GetRequiredService<IOptions<RedisClusteringOptions>>().Value;
+        await using var connection = (await options.CreateMultiplexer(options)).Multiplexer;
+
+        await redis.SwitchOverAsync();
+        address.LeadTo(redis.Master);
+
+        await Poll.UntilAsync(
+            () => AnswersAsync(() => connection.GetDatabase().StringSetAsync("row", "")), "a write", Patience / 2);
+    }
+
+    private static async Task<bool> AnswersAsync(Func<Task> ask)
+    {
+        try
         {
-            try
-            {
-                await ask();
-                return true;
-            }
-            catch (Exception error) when (error is TimeoutException or RedisException or RedisClusteringException)
-            {
-                return false;
-            }
+            await ask();
+            return true;
+        }
+        catch (Exception error) when (error is TimeoutException or RedisException or RedisClusteringException)
+        {
+            return false;
         }
     }
 

@@ -30,7 +30,12 @@ internal static class ClusterSetup
         silo.ConfigureEndpoints(settings.AdvertisedAddress, settings.SiloPort, settings.GatewayPort);
         if (settings.Clustering == ClusteringKind.Redis)
         {
-            silo.UseRedisClustering(redis => redis.ConfigurationOptions = ConnectionStrings.Read(settings.Redis));
+            silo.UseRedisClustering(redis =>
+            {
+                redis.ConfigurationOptions = ConnectionStrings.Read(settings.Redis, watchesRole: true);
+                var search = new MasterSearch(redis.ConfigurationOptions, TimeProvider.System);
+                redis.CreateMultiplexer = async _ => (await search.ConnectAsync(), IsShared: false);
+            });
         }
         else
         {
