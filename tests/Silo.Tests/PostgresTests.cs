@@ -156,6 +156,28 @@ public sealed class PostgresTests(PostgresFixture fixture) : IClassFixture<Postg
         Assert.Equal(1, await Postgres.CountAsync("SELECT count(*) FROM lockactors.lease WHERE lock = 'lock/0'"));
     }
 
+    /// <summary>A lease must be seen twice, and PostgreSQL reads a table in any order.</summary>
+    [PostgresFact]
+    public async Task Retention_OfMoreLeasesThanABatch_SeesTheSameOnesAgain()
+    {
+        var connections = new PostgresConnections($"{Postgres.Connection};Search Path=lockactors");
+        await new PostgresSchema(connections).CreateAsync(CancellationToken.None);
+        await Postgres.ExecuteAsync(
+            """
+            INSERT INTO lockactors.lease (service, kind, lock, payload, modified)
+            SELECT 's', 'k', n, '"Lease":', now() - interval '1 day' FROM generate_series(4, 1, -1) AS n
+            """);
+        var clock = new SimClock();
+        using var retention =
+            new PostgresRetention(connections, Ttl, clock, NullLogger<PostgresRetention>.Instance) { Batch = 2 };
+        await retention.SweepAsync(CancellationToken.None);
+
+        await Postgres.ExecuteAsync("CLUSTER lockactors.lease USING lease_pkey");
+        clock.Advance(Ttl);
+
+        Assert.Equal(2, await retention.SweepAsync(CancellationToken.None));
+    }
+
     /// <summary>Rows look old at once when the database's clock steps forward. What a silo has seen unchanged for
     /// longer than any lease lasts is old.</summary>
     [PostgresFact]

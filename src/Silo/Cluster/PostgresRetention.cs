@@ -13,7 +13,6 @@ internal sealed class PostgresRetention(
     PostgresConnections connections, TimeSpan retention, TimeProvider time, ILogger<PostgresRetention> log)
     : BackgroundService
 {
-    private const int Batch = 10_000;
     private static readonly TimeSpan Pause = TimeSpan.FromMinutes(1);
 
     private const string DeleteFree =
@@ -24,17 +23,21 @@ internal sealed class PostgresRetention(
             LIMIT @batch FOR UPDATE SKIP LOCKED))
         """;
 
+    /// <summary>The oldest first, so that each sweep sees the same ones until they go.</summary>
     private const string FindLeases =
         """
         SELECT service, kind, lock, version FROM lease
         WHERE modified < now() - @retention AND position('"Lease":'::bytea IN payload) > 0
-        LIMIT @batch
+        ORDER BY modified, service, kind, lock LIMIT @batch
         """;
 
     private const string DeleteLease =
         "DELETE FROM lease WHERE service = @service AND kind = @kind AND lock = @lock AND version = @version";
 
     private Dictionary<Row, TimeSpan> _leases = [];
+
+    /// <summary>How many rows one statement takes.</summary>
+    internal int Batch { get; init; } = 10_000;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
