@@ -57,12 +57,69 @@ public sealed class PgBouncerTests(PostgresFixture fixture) : IClassFixture<Post
             $"ALTER ROLE postgres IN DATABASE {Postgres.Database} SET search_path = lockactors");
         await using var bouncer = await PgBouncer.StartAsync(Postgres, "transaction");
 
-        await new PostgresSchema(new PostgresConnections($"{bouncer.Connection(Postgres)};Search Path=lockactors"))
-            .CreateAsync(CancellationToken.None);
+        await CreateAsync(bouncer.Connection(Postgres));
 
         Assert.Equal(3, await Postgres.CountAsync(
             "SELECT count(*) FROM lockactors.orleansquery WHERE querytext LIKE '% lockactors.lease%'"));
     }
+
+    [PgBouncerTheory]
+    [InlineData("", "DEFAULT")]
+    [InlineData("Search Path=public", "DEFAULT")]
+    [InlineData("", "lockactors, public")]
+    public async Task Tables_ThatAnEarlierReleaseLeftInPublic_AreUsed(string setting, string pathOfRole)
+    {
+        await using var bouncer = await LeaveTablesInPublicAsync(pathOfRole);
+
+        await CreateAsync($"{bouncer.Connection(Postgres)};{setting}");
+
+        Assert.Equal(1, await Postgres.CountAsync("SELECT count(*) FROM pg_tables WHERE tablename = 'lease'"));
+        Assert.Equal(3, await Postgres.CountAsync(
+            "SELECT count(*) FROM public.orleansquery WHERE querytext LIKE '% public.lease%'"));
+    }
+
+    [PgBouncerTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Tables_BesideTheOnesThatHoldTheLeases_AreNotMade(bool isPooled)
+    {
+        await using var bouncer = await LeaveTablesInPublicAsync("lockactors");
+
+        var refusal = await Assert.ThrowsAsync<ServerHostException>(
+            () => CreateAsync(isPooled ? bouncer.Connection(Postgres) : Postgres.Connection));
+
+        Assert.Contains("Search Path=public", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(1, await Postgres.CountAsync("SELECT count(*) FROM pg_tables WHERE tablename = 'lease'"));
+    }
+
+    /// <summary>Silos without the pooler use the other ones.</summary>
+    [PgBouncerTheory]
+    [InlineData("58d0167")]
+    public async Task Tables_InPublicAndInTheNamedSchema_AreNotChosenFrom(string release)
+    {
+        await using var bouncer = await LeaveTablesInPublicAsync("DEFAULT");
+        await Postgres.ExecuteAsync($"DROP SCHEMA lockactors; {StoredData.Read(release, "leases.sql")}");
+
+        var refusal = await Assert.ThrowsAsync<ServerHostException>(() => CreateAsync(bouncer.Connection(Postgres)));
+
+        Assert.Contains("'lockactors' and 'public'", refusal.Message, StringComparison.Ordinal);
+    }
+
+    /// <summary>What 58d0167 made behind a pooler that drops the search path, and such a pooler.</summary>
+    private async Task<PgBouncer> LeaveTablesInPublicAsync(string pathOfRole)
+    {
+        await Postgres.ExecuteAsync(StoredData.Read("58d0167", "leases.sql"));
+        await Postgres.ExecuteAsync(
+            $"""
+            DROP SCHEMA public; ALTER SCHEMA lockactors RENAME TO public; CREATE SCHEMA lockactors;
+            ALTER ROLE postgres IN DATABASE {Postgres.Database} SET search_path = {pathOfRole}
+            """);
+        return await PgBouncer.StartAsync(Postgres, "transaction", "search_path");
+    }
+
+    private static Task CreateAsync(string connection) => new PostgresSchema(
+        new PostgresConnections(PostgresConnectionString.Read(connection, Ttl).ConnectionString))
+        .CreateAsync(CancellationToken.None);
 
     private async Task ShareAsync(string mode, string ignored)
     {

@@ -16,23 +16,20 @@ internal sealed class PostgresSchema(PostgresConnections connections) : ILifecyc
     internal async Task CreateAsync(CancellationToken cancellationToken)
     {
         await using var connection = await connections.OpenFirstAsync(cancellationToken);
-        if (await HasTablesAsync(connection, cancellationToken))
-        {
-            if (connections.ArePooled)
-            {
-                await RenewStatementsAsync(connection, cancellationToken);
-            }
-
-            return;
-        }
-
         await using var transaction = await connection.BeginTransactionAsync(cancellationToken);
         await RunAsync(connection, $"SELECT pg_advisory_xact_lock({Turn})", cancellationToken);
-        if (!await HasTablesAsync(connection, cancellationToken))
+        var layout = await PostgresLayout.ReadAsync(connection, cancellationToken);
+        var schema = layout.Choose(connections.Schema);
+        var quoted = PostgresLayout.Quote(schema);
+        await RunAsync(connection, $"SET LOCAL search_path = {quoted}", cancellationToken);
+        if (!layout.WithTables.Contains(schema))
         {
-            var quoted = connections.Schema.Replace("\"", "\"\"", StringComparison.Ordinal);
-            await RunAsync(connection, $"CREATE SCHEMA IF NOT EXISTS \"{quoted}\"", cancellationToken);
+            await RunAsync(connection, $"CREATE SCHEMA IF NOT EXISTS {quoted}", cancellationToken);
             await RunAsync(connection, Script(), cancellationToken);
+        }
+        else if (connections.ArePooled)
+        {
+            await RenewStatementsAsync(connection, cancellationToken);
         }
 
         await transaction.CommitAsync(cancellationToken);
@@ -50,13 +47,6 @@ internal sealed class PostgresSchema(PostgresConnections connections) : ILifecyc
         {
             // What another role has set up works as long as the pooler has no such connections.
         }
-    }
-
-    private static async Task<bool> HasTablesAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
-    {
-        await using var command = new NpgsqlCommand(
-            "SELECT to_regclass('lease') IS NOT NULL AND to_regclass('orleansquery') IS NOT NULL", connection);
-        return (bool)(await command.ExecuteScalarAsync(cancellationToken))!;
     }
 
     private static async Task RunAsync(NpgsqlConnection connection, string sql, CancellationToken cancellationToken)

@@ -6,7 +6,8 @@ namespace LockActors.Silo.Settings;
 /// <summary>Checks and completes the connection string of PostgreSQL.</summary>
 internal static class PostgresConnectionString
 {
-    private const string Schema = "lockactors";
+    /// <summary>Where the tables are unless <c>Search Path</c> says otherwise.</summary>
+    public const string Schema = "lockactors";
 
     /// <summary>Three silos of so many fit into the 100 connections that PostgreSQL takes by default.</summary>
     private const int MostConnections = 30;
