@@ -13,7 +13,7 @@ x-redis: &redis
   networks: [redis]
   restart: unless-stopped
   healthcheck:
-    test: ["CMD", "redis-cli", "ping"]
+    test: ["CMD", "redis-cli", "-e", "ping"]
     interval: 2s
     timeout: 2s
     retries: 15

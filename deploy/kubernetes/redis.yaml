@@ -44,7 +44,7 @@ spec:
           ports:
             - { name: redis, containerPort: 6379 }
           readinessProbe:
-            exec: { command: ["redis-cli", "ping"] }
+            exec: { command: ["redis-cli", "-e", "ping"] }
             periodSeconds: 5
           livenessProbe:
             exec: { command: ["redis-cli", "ping"] }

@@ -43,6 +43,14 @@ public sealed partial class DeployTests
         Assert.Contains("lockctl key new", output, StringComparison.Ordinal);
     }
 
+    /// <summary>Without <c>-e</c> an error reply, such as that of a Redis that loads its data, ends with 0.</summary>
+    [Theory]
+    [InlineData("docker-compose.yml", "healthcheck", "\"-e\", ")]
+    [InlineData("deploy/kubernetes/redis.yaml", "readinessProbe", "\"-e\", ")]
+    [InlineData("deploy/kubernetes/redis.yaml", "livenessProbe", "")]
+    public void Redis_ThatStillLoads_IsAliveAndNotReady(string file, string probe, string flag) =>
+        Assert.Matches($"{probe}:\n.*\"redis-cli\", {flag}\"ping\"", Repository.ReadText(file));
+
     /// <summary>To be open is something that an operator writes.</summary>
     [Fact]
     public void NoDeployedServer_IsOpen() => Report.None(
