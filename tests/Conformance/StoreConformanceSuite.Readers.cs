@@ -47,22 +47,40 @@ public abstract partial class StoreConformanceSuite
     }
 
     [SkippableFact]
-    public async Task Reader_ThatExpires_LeavesTheOthers()
+    public async Task Holder_ThatExpires_LeavesTheOtherOne_InEachMode()
     {
         if (!HasReaders)
         {
             return;
         }
 
-        var lasting = await GrantedAsync(Key, Reading());
-        var brief = await GrantedAsync(Key, Reading() with { Ttl = Brief });
+        var upgradeable = Request() with { Mode = LockMode.Upgradeable };
+        var pairs = new List<(LockGrant Lasting, LockGrant Brief)>();
+        await HoldAsync(HasReaders, Reading(), Reading());
+        await HoldAsync(HasSemaphores, Taking(1), Taking(2));
+        await HoldAsync(HasUpgrades, upgradeable, Reading());
+        await HoldAsync(HasUpgrades, Reading(), upgradeable with { Id = RequestId.New() });
 
         await Subject.PassAsync(Brief * 1.25);
 
-        Assert.Equal(RenewOutcome.Lost, (await Service.RenewAsync(Key, brief.LeaseId, Ttl)).Outcome);
-        Assert.Equal(RenewOutcome.Renewed, (await Service.RenewAsync(Key, lasting.LeaseId, Ttl)).Outcome);
-        Assert.Equal(LockOutcome.Busy, (await Service.AcquireAsync(Key, Request())).Outcome);
-        Assert.Equal(ReleaseOutcome.Released, (await Service.ReleaseAsync(Key, lasting.LeaseId)).Outcome);
+        foreach (var (lasting, brief) in pairs)
+        {
+            var key = lasting.Key;
+            Assert.Equal(RenewOutcome.Lost, (await Service.RenewAsync(key, brief.LeaseId, Ttl)).Outcome);
+            Assert.Equal(RenewOutcome.Renewed, (await Service.RenewAsync(key, lasting.LeaseId, Ttl)).Outcome);
+            Assert.Equal(LockOutcome.Busy, (await Service.AcquireAsync(key, Request())).Outcome);
+            Assert.Equal(ReleaseOutcome.Released, (await Service.ReleaseAsync(key, lasting.LeaseId)).Outcome);
+            await GrantedAsync(key);
+        }
+
+        async Task HoldAsync(bool hasMode, LockRequest lasting, LockRequest brief)
+        {
+            if (hasMode)
+            {
+                var key = NewKey();
+                pairs.Add((await GrantedAsync(key, lasting), await GrantedAsync(key, brief with { Ttl = Brief })));
+            }
+        }
     }
 
     [SkippableFact]
