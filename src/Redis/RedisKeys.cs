@@ -15,10 +15,10 @@ internal sealed class RedisKeys(string prefix)
     /// <summary>A lock is placed, and removed soon after: its names are made once.</summary>
     private readonly Named?[] _recent = new Named?[RecentKeys];
 
-    /// <summary>Where it stands which server serves the locks, and since when. No lock has a name that gives this
-    /// one.</summary>
+    /// <summary>Where it stands which server serves the locks, and since when; and which takeover was seen last. No
+    /// lock has a name that gives these.</summary>
     /// <param name="prefix">What every name begins with.</param>
-    public static RedisKey Serving(string prefix) => $"{{{prefix}}}:server";
+    public static RedisKey[] Serving(string prefix) => [$"{{{prefix}}}:server", $"{{{prefix}}}:takeover"];
 
     public string NameOf(LockKey key) => Find(key).Name;
 

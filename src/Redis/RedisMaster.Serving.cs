@@ -16,9 +16,9 @@ internal sealed partial class RedisMaster
     private readonly GracePeriod? _grace;
 
     private readonly TimeSpan _longestTtl;
-    private readonly RedisKey _servingKey;
+    private readonly RedisKey[]? _servingKeys;
     private Task? _looking;
-    private Task _watching = Task.CompletedTask;
+    private bool _isWatching;
 
     private long _changedAt = long.MinValue;
 
@@ -139,34 +139,37 @@ internal sealed partial class RedisMaster
         }
 
         grace.Forget();
-        lock (_gate)
+        WatchUntilKnown(grace);
+    }
+
+    private void WatchUntilKnown(GracePeriod grace)
+    {
+        if (!_disposed && !grace.IsKnown && !Interlocked.Exchange(ref _isWatching, true))
         {
-            if (_watching.IsCompleted)
-            {
-                _watching = Background.Detach(() => WatchServerAsync(grace));
-            }
+            _ = Background.Detach(() => WatchServerAsync(grace));
         }
     }
 
     private async Task WatchServerAsync(GracePeriod grace)
     {
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        while (!_disposed && !grace.IsKnown)
-        {
-            var look = LookAtServer(grace);
-            await look.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!grace.IsKnown)
-            {
-                // Of several masters one may be a replica by now.
-                if (look.Exception?.InnerException is { } error
-                    && (error is IOException || ServerErrors.IsOfReplica(error) || _source.Search.HasNoMaster))
-                {
-                    _source.Search.Begin();
-                }
+        var look = LookAtServer(grace);
+        await look.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-                await Task.Delay(LookAgainAfter, _time).ConfigureAwait(false);
-            }
+        // Of several masters one may be a replica by now.
+        if (look.Exception?.InnerException is { } error
+            && (error is IOException || ServerErrors.IsOfReplica(error) || _source.Search.HasNoMaster))
+        {
+            _source.Search.Begin();
         }
+
+        if (!grace.IsKnown)
+        {
+            await Task.Delay(LookAgainAfter, _time).ConfigureAwait(false);
+        }
+
+        Interlocked.Exchange(ref _isWatching, false);
+        WatchUntilKnown(grace);
     }
 
     /// <summary>One question is for all who wait for its answer.</summary>
@@ -192,7 +195,7 @@ internal sealed partial class RedisMaster
             Background.Watch(teaching, static _ => { });
             try
             {
-                reply = await EvaluateAsync(connection, LeaseScripts.Serving, [RedisValue.Null], [_servingKey])
+                reply = await EvaluateAsync(connection, LeaseScripts.Serving, [RedisValue.Null], _servingKeys)
                     .WaitAsync(UnhurriedQuestion, _time).ConfigureAwait(false);
             }
             catch (RedisServerException error) when (IsForbidden(error))
@@ -216,6 +219,11 @@ internal sealed partial class RedisMaster
         {
             Volatile.Write(ref _changedAt, _time.Monotonic().Ticks);
             _log.ServerChanged(Name, InSeconds(grace.Left() ?? TimeSpan.Zero));
+        }
+
+        // Also when a connection ended in the grace period: leases may have been on their way back.
+        if (news.IsAnother || (MayHaveEndedLeases && IsInGracePeriod))
+        {
             MayHaveForgotten?.Invoke();
         }
     }

@@ -36,7 +36,7 @@ internal sealed partial class RedisMaster : IAsyncDisposable
         : this(options.Sources(time, watchesRole: options.EffectiveGracePeriod > TimeSpan.Zero)[0], time, log)
     {
         _longestTtl = options.MaxTtl;
-        _servingKey = RedisKeys.Serving(options.KeyPrefix);
+        _servingKeys = RedisKeys.Serving(options.KeyPrefix);
         _grace = options.YoungMasters == YoungMasters.Allow ? null
             : new GracePeriod(options.EffectiveGracePeriod, time);
         _replicated = options.Replicas > 0 ? new ReplicatedBatches(options, ConnectOnceAsync, log) : null;

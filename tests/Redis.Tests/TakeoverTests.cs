@@ -45,6 +45,18 @@ public sealed class TakeoverTests : IAsyncLifetime
         Assert.InRange(TimeProvider.System.GetElapsedTime(asked), second * 0.99, TimeSpan.MaxValue);
     }
 
+    /// <summary>It has not restarted, and no word of the master in between has reached it.</summary>
+    [RedisFact]
+    public async Task Takeover_ByAnEarlierMaster_HasAGracePeriod()
+    {
+        await SwitchOverAsync();
+        await SwitchOverAsync();
+
+        var reply = await _rig.Store(options => Over(options, replicas: 0)).PlaceAsync(Key, Placings.Of(1));
+
+        Assert.Contains("(GracePeriod)", reply.Cause, StringComparison.Ordinal);
+    }
+
     /// <summary>Leases travel as the moment of their end: they are over there, and their fences are not.</summary>
     [RedisTheory]
     [InlineData(LockMode.Exclusive, 1)]
@@ -60,12 +72,10 @@ public sealed class TakeoverTests : IAsyncLifetime
         }
 
         await _redis.UntilCaughtUpAsync();
-        await _redis.FailOverAsync();
-        await _redis.Master.AskAsync($"DEL {Lock}");
+        await _redis.FailOverAsync(first: $"DEL {Lock}");
         _address.LeadTo(_redis.Master);
 
-        await Poll.UntilAsync(
-            async () => await _redis.Master.AskAsync($"EXISTS {Lock}") == "1", "a lease", LockRequests.Patience);
+        await UntilPutBackAsync();
         if (replicas > 0)
         {
             await _redis.RestartReplicaAsync();
@@ -106,8 +116,12 @@ public sealed class TakeoverTests : IAsyncLifetime
         await _redis.Master.AskAsync($"DEL {Lock}");
         _address.LeadTo(_redis.Master);
 
-        await Poll.UntilAsync(
-            async () => await _redis.Master.AskAsync($"EXISTS {Lock}") == "1", "the lease", LockRequests.Patience / 2);
+        await UntilPutBackAsync();
+
+        // As if the connection had ended before the lease arrived.
+        await _redis.Master.AskAsync($"DEL {Lock}");
+        await _redis.Master.AskAsync("CLIENT KILL USER default");
+        await UntilPutBackAsync();
     }
 
     [RedisFact]
@@ -139,6 +153,9 @@ public sealed class TakeoverTests : IAsyncLifetime
 
         Assert.Equal("0", await _redis.Master.AskAsync($"EXISTS {Lock}"));
     }
+
+    private Task UntilPutBackAsync() => Poll.UntilAsync(
+        async () => await _redis.Master.AskAsync($"EXISTS {Lock}") == "1", "the lease", LockRequests.Patience / 2);
 
     private async Task SwitchOverAsync()
     {

@@ -47,10 +47,11 @@ public sealed partial class ReplicatedRedis : IAsyncDisposable
 
     /// <summary>Kills the master and makes the replica the new one, without the writes that did not reach it. A path
     /// that was cut is mended for later.</summary>
-    public async Task FailOverAsync()
+    /// <param name="first">A command that the new master runs before those of any client. Default: none.</param>
+    public async Task FailOverAsync(string first = "")
     {
         await Master.KillAsync();
-        await Replica.AskAsync("REPLICAOF NO ONE");
+        await Replica.AskAsync($"REPLICAOF NO ONE\r\n{first}");
         Path.Mend();
         _master = 1 - _master;
     }
