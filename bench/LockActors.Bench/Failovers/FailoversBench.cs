@@ -20,41 +20,52 @@ internal static class FailoversBench
 
     public static async Task RunAsync(int count)
     {
-        (string Name, Func<string, Task<ILockTaker>> Open)[] systems =
+        var usual = Ours(static _ => { });
+        var replicated = Ours(static leases => leases.Replicas = 1);
+        (string Name, Func<string, Task<ILockTaker>> Open, Takeover How)[] systems =
         [
-            ("LockActors without a grace period", Ours(static leases => leases.GracePeriod = TimeSpan.Zero)),
-            ("LockActors", Ours(static _ => { })),
-            ("LockActors with Replicas = 1", Ours(static leases => leases.Replicas = 1)),
-            ("LockActors with Replicas = 1, without a grace period", Ours(static leases =>
-            {
-                // As it is where the replica has run for longer than a lease can last.
-                leases.Replicas = 1;
-                leases.GracePeriod = TimeSpan.Zero;
-            })),
-            ("DistributedLock.Redis", OpenPeerAsync),
+            ("LockActors without a grace period", Ours(static leases => leases.GracePeriod = TimeSpan.Zero),
+                Takeover.AfterKill),
+            ("LockActors", usual, Takeover.AfterKill),
+            ("LockActors with Replicas = 1", replicated, Takeover.AfterKill),
+            ("LockActors with Replicas = 1 of 2; the one that lags takes over", replicated,
+                Takeover.BesideFasterReplica),
+            ("LockActors with Replicas = 1; its clock is 12 s ahead", replicated, Takeover.WithClockAhead),
+            ("LockActors; one address whose server changes", usual, Takeover.BehindOneAddress),
+            ("DistributedLock.Redis", OpenPeerAsync, Takeover.AfterKill),
         ];
         var rows = await Task.WhenAll(systems.Select(async system =>
-            $"| {system.Name} | {await FailOverAsync(system.Name, system.Open, count)}"));
+            $"| {system.Name} | {await FailOverAsync(system.Name, system.Open, system.How, count)}"));
         var lag = Lag.TotalMilliseconds;
         Console.WriteLine($"{count} failovers, each up to {lag} ms after a grant; the replica lags as much\n");
         Console.WriteLine(Header);
         Array.ForEach(rows, Console.WriteLine);
     }
 
-    private static async Task<Holds> FailOverAsync(string name, Func<string, Task<ILockTaker>> open, int count)
+    private static async Task<Holds> FailOverAsync(
+        string name, Func<string, Task<ILockTaker>> open, Takeover how, int count)
     {
         await using var redis = await ReplicatedRedis.StartAsync(Lag);
+        await using var address = how == Takeover.BehindOneAddress ? RedisPath.To(redis.Master) : null;
+        await using var faster = how == Takeover.BesideFasterReplica ? await RedisServer.StartAsync() : null;
+        await FollowAsync();
         using var stop = new CancellationTokenSource();
         var holds = new Holds(LockUsers.Keys.Length);
-        await LockUsers.StartAsync(() => open(redis.EndPoints), holds, stop.Token);
+        await LockUsers.StartAsync(() => open(address?.EndPoint ?? redis.EndPoints), holds, stop.Token);
         for (var i = 1; i <= count; i++)
         {
             await UntilAsync(holds.NextLong);
             await Task.Delay(Random.Shared.Next((int)Lag.TotalMilliseconds));
             var killed = Stopwatch.GetTimestamp();
-            await redis.FailOverAsync();
+            await (how switch
+            {
+                Takeover.BehindOneAddress => redis.SwitchOverAsync(),
+                Takeover.WithClockAhead => redis.FailOverAsync($"DEL lock:{string.Join(" lock:", LockUsers.Keys)}"),
+                _ => redis.FailOverAsync(),
+            });
             var granted = holds.BeginOutage(killed);
-            await redis.RestartReplicaAsync();
+            await FollowAsync();
+            await (redis.Replica.IsRunning ? redis.UntilCaughtUpAsync() : redis.RestartReplicaAsync());
             await UntilAsync(granted);
             holds.EndOutage();
             Console.Error.WriteLine($"{name}, failover {i} of {count}: {holds}");
@@ -62,6 +73,12 @@ internal static class FailoversBench
 
         await stop.CancelAsync();
         return holds;
+
+        Task FollowAsync()
+        {
+            address?.LeadTo(redis.Master);
+            return faster?.AskAsync($"REPLICAOF 127.0.0.1 {redis.Master.Port}") ?? Task.CompletedTask;
+        }
     }
 
     /// <summary>A system that does not come back is measured as well.</summary>
