@@ -14,6 +14,15 @@ public class KeptHistoryTests(ITestOutputHelper output) : HistoryTestBase(output
         Keeps, Keeps, null));
 
     [Fact]
+    public void Histories_OfALeaseThatIsKeptPastASilentWaiter() => Enumerate(
+        Steps - 1,
+        new Alphabet(
+            Calls | StepKind.Try | StepKind.Poll | StepKind.Renew | StepKind.AskAgain | StepKind.WaitABit,
+            Keeps, null, Keeps),
+        new(StepKind.Poll, 0), new(StepKind.Poll, 1), new(StepKind.Poll, 2), new(StepKind.Release, 0),
+        new(StepKind.WaitABit), new(StepKind.Poll, 0));
+
+    [Fact]
     public void Histories_OfKeptLeasesThatAreRevokedWhileClocksStep() => Enumerate(Steps, new Alphabet(
         Calls | StepKind.Try | StepKind.Renew | StepKind.Revoke | StepKind.WaitABit | StepKind.WaitLong
             | StepKind.Freeze | StepKind.ClockStepsBack,

@@ -31,6 +31,8 @@ internal sealed class Party(int number)
     /// <summary>When its last call was answered or began.</summary>
     public TimeSpan HeardAt { get; set; }
 
+    public TimeSpan GrantedAt { get; set; }
+
     /// <summary>Its newest acquire, and the one before that of the same attempt.</summary>
     public CallId LastAsk { get; private set; }
 

@@ -44,11 +44,12 @@ internal sealed partial class World
         _alphabet.Enabled(_parties, _effect.Verb != StoreVerb.None, !_calls.Exists(call => call.IsOpen), steps);
 
     /// <summary>Whether a party that was told nothing else keeps its lease although others wait: then it must be told
-    /// in time.</summary>
+    /// in time. A waiter that the grant passed over for its silence counts when it asks again.</summary>
     private bool KeepsOn(Party party)
     {
         if (!party.MayKeep || party.ValidUntil <= _now
-            || _machine.Snapshot(Some.Key, _now, withWaiters: false).WaiterCount == 0)
+            || _machine.Snapshot(Some.Key, _now, withWaiters: false).WaiterCount == 0
+            || !Array.Exists(_parties, other => other.IsPending && !IsSilent(other, party.GrantedAt)))
         {
             return false;
         }
@@ -199,13 +200,15 @@ internal sealed partial class World
     {
         foreach (var party in _parties)
         {
-            if (party.IsPending && _now - party.HeardAt >= Limits.ConfirmWindow
-                && !_calls.Exists(call => call.IsOpen && call.Party == party))
+            if (party.IsPending && IsSilent(party, _now))
             {
                 _fifo.IsSilent(party.Request);
             }
         }
     }
+
+    private bool IsSilent(Party party, TimeSpan since) =>
+        since - party.HeardAt >= Limits.ConfirmWindow && !_calls.Exists(call => call.IsOpen && call.Party == party);
 
     private void Grant(in Answer answer, Party? party)
     {
@@ -219,6 +222,7 @@ internal sealed partial class World
         party.Lease = answer.Lease;
         party.Token = answer.Token;
         party.MayKeep = answer.MayKeep;
+        party.GrantedAt = _now;
         party.IsGrantUnread = answer.Call == party.LastAsk;
         BeginValidity(party, answer);
     }
