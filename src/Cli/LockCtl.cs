@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Help;
 using LockActors.Cli.Commands;
 
 namespace LockActors.Cli;
@@ -30,7 +31,7 @@ internal static class LockCtl
         root.Add(CompletionCommand.Create(root, session));
         root.Add(CompleteKeysCommand.Create(root, common));
         root.Add(HelpCommand.Create(root, session));
-        Help.Use(root);
+        root.Options.OfType<HelpOption>().Single().Action = new Help();
         return root;
     }
 

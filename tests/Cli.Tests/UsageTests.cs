@@ -110,14 +110,14 @@ public sealed class UsageTests
     }
 
     [Theory]
-    [InlineData("", "acquire KEY")]
-    [InlineData("help", "acquire KEY")]
-    [InlineData("--help", "acquire KEY")]
-    [InlineData("help|acquire", "--wait TIME")]
-    [InlineData("acquire|-h", "--wait TIME")]
-    [InlineData("help|key|new", "--role ROLE")]
+    [InlineData("", "acquire <KEY>")]
+    [InlineData("help", "acquire <KEY>")]
+    [InlineData("--help", "acquire <KEY>")]
+    [InlineData("help|acquire", "--wait <TIME>")]
+    [InlineData("acquire|-h", "--wait <TIME>")]
+    [InlineData("help|key|new", "--role <ROLE>")]
     [InlineData("run|--help", "--grace")]
-    [InlineData("help|revoke", " revoke KEY --reason TEXT [options]")]
+    [InlineData("help|revoke", "--reason <TEXT> (REQUIRED)")]
     public async Task Help_IsNoError(string line, string has)
     {
         var result = await Called.LockCtlAsync(Nowhere, line.Length == 0 ? [] : line.Split('|'));
@@ -138,6 +138,13 @@ public sealed class UsageTests
         Assert.DoesNotContain("[default", help, StringComparison.Ordinal);
         Assert.All(defaults, value => Assert.Equal(2, help.Split($"default: {value}").Length));
     }
+
+    [Theory]
+    [InlineData("run", "LOCK_SCOPE")]
+    [InlineData("release", "LOCK_LEASE")]
+    public async Task Help_WithASecretInTheEnvironment_IsTheSame(string command, string variable) => Assert.Equal(
+        await Called.Begin(Nowhere, [command, "--help"]).EndAsync(),
+        await Called.Begin(Nowhere, [command, "--help"], null, (variable, new string('7', 32))).EndAsync());
 
     [Theory]
     [InlineData("500ms", 500)]

@@ -13,11 +13,11 @@ internal static class HelpCommand
             Arity = ArgumentArity.ZeroOrMore,
         };
         var command = new Command("help", "Shows this help, or that of a command.") { words };
-        command.SetAction(parsed => Show(session, root, parsed.GetValue(words) ?? []));
+        command.SetAction(parsed => Show(session, root, parsed, parsed.GetValue(words) ?? []));
         return command;
     }
 
-    private static int Show(Session session, Command root, string[] words)
+    private static int Show(Session session, Command root, ParseResult parsed, string[] words)
     {
         var command = root;
         foreach (var word in words)
@@ -33,7 +33,6 @@ internal static class HelpCommand
             command = found;
         }
 
-        session.Output.Write(Help.Of(command));
-        return ExitCodes.Ok;
+        return Help.Show(command, parsed);
     }
 }
