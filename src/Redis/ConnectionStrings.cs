@@ -13,7 +13,7 @@ internal static class ConnectionStrings
     private static readonly TimeSpan ShortestLimit = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestLimit = TimeSpan.FromSeconds(5);
 
-    /// <summary>The options that a wrong one is compared with.</summary>
+    /// <summary>Suggestions for a misspelt option. Which options exist, StackExchange.Redis decides.</summary>
     private static readonly string[] Options =
     [
         "abortConnect", "allowAdmin", "asyncTimeout", "channelPrefix", "checkCertificateRevocation", "configChannel",
@@ -157,8 +157,8 @@ internal static class ConnectionStrings
 
         var name = part.Split('=', 2)[0].TrimEnd();
         var place = $"option {number} after HOST:PORT";
-        return Options.FirstOrDefault(option => Typos(option, name) == 0) is { } known
-            ? $"has a value of {known} that StackExchange.Redis does not understand ({place})"
+        return IsOption(name)
+            ? $"has a value of {name} that StackExchange.Redis does not understand ({place})"
             : Options.MinBy(option => Typos(option, name)) is { } meant && Typos(meant, name) <= MostTypos
                 ? $"has an option that StackExchange.Redis does not know ({place}: did you mean {meant}?)"
                 : $"has an option that StackExchange.Redis does not know ({place})";
@@ -181,11 +181,15 @@ internal static class ConnectionStrings
         return options;
     }
 
-    private static bool Parses(string text)
+    /// <summary>A known option takes a value, or refuses it even where unknown options are ignored.</summary>
+    private static bool IsOption(string name) => name.Length > 0 && name.All(char.IsAsciiLetter)
+        && (Parses($"host:1,{name}=?") || !Parses($"host:1,{name}=?", ignoreUnknown: true));
+
+    private static bool Parses(string text, bool ignoreUnknown = false)
     {
         try
         {
-            ConfigurationOptions.Parse(text);
+            ConfigurationOptions.Parse(text, ignoreUnknown);
             return true;
         }
         catch (Exception error) when (error is ArgumentException or FormatException or OverflowException)

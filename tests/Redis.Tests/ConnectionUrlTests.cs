@@ -44,6 +44,10 @@ public sealed class ConnectionUrlTests
     [InlineData("redis://:s3cret@h:1?ssl=true", "options follow after a comma")]
     [InlineData("redis://:s3cret@h:1/0?ssl=true", "options follow after a comma")]
     [InlineData("redis://:s3cret@h:1,pasword=s3cret", "did you mean password?")]
+    [InlineData("redis://h:1,configCheckSeconds=s3cret", "has a value of configCheckSeconds that")]
+    [InlineData("redis://h:1,highIntegrity=s3cret", "has a value of highIntegrity that")]
+    [InlineData("redis://h:1,ssl=true,serviceName", "has a value of serviceName that")]
+    [InlineData("redis://h:1,password=a,$s3cret", "has an option that StackExchange.Redis does not know")]
     public void Validate_OfAWrongUrl_SaysWhatWithoutItsText(string text, string expected)
     {
         var error = Assert.Throws<ArgumentException>(new RedisLeaseOptions { Masters = [text] }.Validate).Message;
