@@ -2,7 +2,7 @@ using LockActors.Monitoring;
 
 namespace LockActors;
 
-/// <summary>A lock service: the one port between the users of locks and their keepers. It is implemented in
+/// <summary>A lock service: the one port between the users of locks and their grantors. It is implemented in
 /// process, over HTTP and over an Orleans cluster, and every implementation passes the same conformance
 /// suite.</summary>
 /// <remarks>

@@ -10,14 +10,14 @@ internal sealed class SeenRows(TimeProvider time)
     private const int PruneFrom = 1_024;
 
     /// <summary>What was not used for so long is read again before it is written.</summary>
-    private static readonly TimeSpan Kept = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan TrustedFor = TimeSpan.FromMinutes(1);
 
     private readonly ConcurrentDictionary<LockKey, Entry> _rows = new();
     private int _pruneAt = PruneFrom;
 
     /// <summary>What was last seen; null when that is not known, in doubt or too old.</summary>
     public SeenRow? Find(LockKey key) =>
-        _rows.TryGetValue(key, out var entry) && !entry.InDoubt && time.Monotonic() - entry.NotedAt < Kept
+        _rows.TryGetValue(key, out var entry) && !entry.InDoubt && time.Monotonic() - entry.NotedAt < TrustedFor
             ? entry.Seen
             : null;
 
@@ -54,7 +54,7 @@ internal sealed class SeenRows(TimeProvider time)
     {
         foreach (var (key, entry) in _rows)
         {
-            if (now - entry.NotedAt >= Kept && entry.Seen.HeldFor(now) <= TimeSpan.Zero)
+            if (now - entry.NotedAt >= TrustedFor && entry.Seen.HeldFor(now) <= TimeSpan.Zero)
             {
                 _rows.TryRemove(key, out _);
             }

@@ -8,15 +8,9 @@ namespace LockActors.Silo.Settings;
 /// <remarks>A bare number is refused: .NET would read it as days.</remarks>
 internal sealed class Times : TypeConverter
 {
-    private static readonly (string Name, TimeSpan Span)[] Units =
-    [
-        ("ms", TimeSpan.FromMilliseconds(1)), ("s", TimeSpan.FromSeconds(1)), ("m", TimeSpan.FromMinutes(1)),
-        ("h", TimeSpan.FromHours(1)), ("d", TimeSpan.FromDays(1)),
-    ];
-
     public static TimeSpan? Parse(string text)
     {
-        foreach (var (name, span) in Units)
+        foreach (var (name, span) in Ranges.Units)
         {
             if (text.EndsWith(name, StringComparison.Ordinal)
                 && double.TryParse(

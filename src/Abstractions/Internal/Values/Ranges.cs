@@ -5,7 +5,7 @@ namespace LockActors;
 /// <summary>Options that have a range.</summary>
 internal static class Ranges
 {
-    private static readonly (string Name, TimeSpan Span)[] Units =
+    public static readonly (string Name, TimeSpan Span)[] Units =
     [
         ("ms", TimeSpan.FromMilliseconds(1)), ("s", TimeSpan.FromSeconds(1)), ("m", TimeSpan.FromMinutes(1)),
         ("h", TimeSpan.FromHours(1)), ("d", TimeSpan.FromDays(1)),
