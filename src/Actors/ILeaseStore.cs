@@ -36,13 +36,13 @@ public interface ILeaseStore
     TimeSpan Linger { get; }
 
     /// <summary>Puts the lease where there is none and its tokens are higher than any before. The same lease again is
-    /// placed again.</summary>
+    /// placed again, unless it has another number of tokens there.</summary>
     /// <param name="key">The lock.</param>
     /// <param name="effect">The lease, its tokens and its time to live.</param>
     ValueTask<StoreReply> PlaceAsync(LockKey key, StoreEffect effect);
 
     /// <summary>Puts the new lease where the old one is, in one step, if the old one has at most
-    /// <see cref="StoreEffect.OldLeftAtMost"/> left.</summary>
+    /// <see cref="StoreEffect.OldLeftAtMost"/> left, in <see cref="StoreEffect.OldEpoch"/>.</summary>
     /// <param name="key">The lock.</param>
     /// <param name="effect">Both leases, the tokens and the time to live.</param>
     ValueTask<StoreReply> ReplaceAsync(LockKey key, StoreEffect effect);
@@ -50,13 +50,14 @@ public interface ILeaseStore
     /// <summary>Gives the lease this time to live, from now on, if the lease is there and has less left: an extension
     /// that lands late must not shorten a later one. A time to live of zero only looks whether the lease is there;
     /// where nothing is there, the refusal names the highest fencing token that the store still knows. A store that has
-    /// forgotten the lease, and knows of none as late, may take it back.</summary>
+    /// forgotten the lease, and knows of none as late, may take it back. The fence rises to
+    /// <see cref="StoreEffect.Fence"/>, and then by <see cref="StoreEffect.MoreTokens"/>.</summary>
     /// <param name="key">The lock.</param>
     /// <param name="effect">The lease and its time to live.</param>
     ValueTask<StoreReply> ExtendAsync(LockKey key, StoreEffect effect);
 
     /// <summary>Takes the lease away if it is there and has at most <see cref="StoreEffect.OldLeftAtMost"/>
-    /// left.</summary>
+    /// left, in <see cref="StoreEffect.OldEpoch"/>.</summary>
     /// <param name="key">The lock.</param>
     /// <param name="effect">The lease.</param>
     ValueTask<StoreReply> RemoveAsync(LockKey key, StoreEffect effect);

@@ -53,7 +53,7 @@ public sealed partial class LockActor
 
     private static Decision Feed(LockMachine machine, StoreReply reply, Moment now) => reply.Outcome switch
     {
-        StoreOutcome.Done => machine.StoreDone(now, reply.Joined, reply.OthersWait, reply.Permits),
+        StoreOutcome.Done => machine.StoreDone(now, reply.Joined, reply.OthersWait, reply.Permits, reply.Fence),
         StoreOutcome.Refused => machine.StoreRefused(reply.Refusal, now),
         _ => machine.StoreFailed(now),
     };

@@ -220,7 +220,7 @@ public sealed class ScriptTests : IAsyncLifetime
     [RedisFact]
     public async Task Remove_OfAnEarlierPlacing_LeavesTheLaterOneAlone()
     {
-        var again = First with { Token = new FencingToken(150), TokenBlock = 5 };
+        var again = First with { Token = new FencingToken(150) };
         await PlaceAsync(First);
         await PlaceAsync(again);
 

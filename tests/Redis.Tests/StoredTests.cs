@@ -28,7 +28,9 @@ public sealed class StoredTests
         Assert.Equal(
             new ReleaseReply(ReleaseOutcome.Released),
             await service.ReleaseAsync("stored/held", then.Lease, then.Request));
-        Assert.Equal(then.LastToken.Value + 1, (await service.TakeAsync("stored/held")).Token.Value);
+
+        // One token began the epoch of the service that went on with the lease.
+        Assert.Equal(then.LastToken.Value + 2, (await service.TakeAsync("stored/held")).Token.Value);
     }
 
     /// <summary>How often it was taken again is not stored, so one release does not free it.</summary>

@@ -3,7 +3,7 @@ using LockActors.Simulation.Shell;
 namespace LockActors.Simulation;
 
 /// <summary>Runs a range of seeds of the shell simulation in a process whose thread pool has one thread, and names the
-/// first that fails. One seed alone tells what happened last.</summary>
+/// first that fail. One seed alone tells what happened last.</summary>
 internal static class Program
 {
     public static Task<int> Main(string[] args)
@@ -14,8 +14,8 @@ internal static class Program
 
     private static async Task<int> RunAsync(Seeds seeds)
     {
-        var (steps, grants) = (0L, 0L);
-        for (var seed = seeds.First; seed <= seeds.Last; seed++)
+        var (steps, grants, failures) = (0L, 0L, 0);
+        for (var seed = seeds.First; seed <= seeds.Last && failures < 5; seed++)
         {
             var run = new ShellRun(seed, isTold: seeds.Count == 1);
             try
@@ -26,7 +26,7 @@ internal static class Program
             {
                 Console.WriteLine($"{Seeds.Repeat(seed)}, {run}: {error}");
                 Console.WriteLine(run.Trail);
-                return 1;
+                failures++;
             }
 
             steps += run.Simulator.Steps;
@@ -34,6 +34,6 @@ internal static class Program
         }
 
         Console.WriteLine($"{seeds.Count} runs, {steps:N0} events, {grants:N0} grants");
-        return grants > 10 * seeds.Count || seeds.Count == 1 ? 0 : 1;
+        return failures == 0 && (grants > 10 * seeds.Count || seeds.Count == 1) ? 0 : 1;
     }
 }

@@ -14,6 +14,11 @@ public class ShellSimulationTests(ITestOutputHelper output)
     [InlineData("2000001-2000050")]
     [InlineData("3000001-3000050")]
     [InlineData("4000001-4000050")]
+    [InlineData("10000001-10000030")]
+    [InlineData("11000040-11000070")]
+    [InlineData("12000001-12000030")]
+    [InlineData("13000460-13000490")]
+    [InlineData("14000001-14000030")]
     public async Task Shell_OfEverySeed_KeepsEveryRule(string usual)
     {
         var seeds = Seeds.AskedForOr(usual);

@@ -44,6 +44,9 @@ public readonly record struct LeaseId
     }
 
     /// <summary>The id of the same group, when another process speaks for it.</summary>
+    internal LeaseId OfNextProcess(ushort process) =>
+        OfProcess(process) == this ? OfProcess((ushort)(process ^ 1)) : OfProcess(process);
+
     internal LeaseId OfProcess(ushort process) => FromHalves(Halves.WithElement(
         1, (Halves.GetElement(1) & SemaphoreBit) | (process & (SemaphoreBit - 1))));
 

@@ -78,12 +78,13 @@ internal sealed partial class RedisLeaseStore : ILeaseStore, ILeaseStoreHealth, 
 
     public ValueTask<StoreReply> ReplaceAsync(LockKey key, StoreEffect effect) => PlaceAsync(key, effect);
 
-    public ValueTask<StoreReply> RemoveAsync(LockKey key, StoreEffect effect) => Line is { } line
+    public ValueTask<StoreReply> RemoveAsync(LockKey key, StoreEffect effect) =>
+        Line is { } line && effect.OldEpoch == 0
         ? PassOnAsync(
             line,
             _commands.NameOf(key),
             effect.Lease.IsOfGroup ? _commands.Drop(key, effect, line) : _commands.PassOn(key, effect, line))
-        : ChangeAsync(_commands.Remove(key, effect.Lease, effect.OldLeftAtMost));
+        : ChangeAsync(_commands.Remove(key, effect.Lease, effect.OldLeftAtMost, epoch: effect.OldEpoch));
 
     public ValueTask<StoreReply> RemoveOverlongAsync(LockKey key, StoreEffect effect) =>
         ChangeAsync(_commands.RemoveOverlong(key, effect.Longest, ""));
@@ -199,11 +200,12 @@ internal sealed partial class RedisLeaseStore : ILeaseStore, ILeaseStoreHealth, 
     {
         MasterResultCode.Done or MasterResultCode.PlacedAgain => StoreReply.Done,
         MasterResultCode.OthersWait => StoreReply.Done with { OthersWait = true },
-        MasterResultCode.Joined => StoreReply.Done with { Joined = reply.Fence },
+        MasterResultCode.Joined => StoreReply.Done with { Joined = reply.Fence, Fence = reply.LastToken },
         MasterResultCode.Kept => StoreReply.Done with
         {
             OthersWait = reply.HeldFor > TimeSpan.Zero,
             Permits = (int)reply.Fence.Value,
+            Fence = reply.LastToken,
         },
         MasterResultCode.OtherLimit => StoreReply.Refused(StoreRefusalKind.OtherLimit, fence: reply.Fence),
         MasterResultCode.HeldByOther => StoreReply.Refused(StoreRefusalKind.HeldByOther, reply.HeldFor, reply.Fence),

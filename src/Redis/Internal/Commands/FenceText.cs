@@ -32,7 +32,7 @@ internal static class FenceText
         return text[..length].ToArray();
     }
 
-    public static long LastToken(in StoreEffect effect) => effect.Token.Value + effect.TokenBlock - 1;
+    public static long LastToken(in StoreEffect effect) => effect.Fence.Value + effect.MoreTokens;
 
     /// <summary>The highest token that a text names; none for a text that is not one of ours.</summary>
     public static FencingToken TokenOf(string text)

@@ -12,6 +12,9 @@ namespace LockActors.Redis;
 internal readonly record struct MasterReply(
     MasterResultCode Answer, TimeSpan HeldFor = default, FencingToken Fence = default, string? Cause = null)
 {
+    /// <summary>The last token that a lease which shares the lock got; none for other answers.</summary>
+    public FencingToken LastToken { get; init; }
+
     public static MasterReply Unknown => default;
 
     /// <summary>Whether it made the change is not known.</summary>
@@ -23,8 +26,8 @@ internal readonly record struct MasterReply(
             or MasterResultCode.OthersWait or MasterResultCode.Joined
             or MasterResultCode.Kept);
 
-    /// <summary>Reads <see cref="RedisScript.Done"/> or <c>{code, milliseconds, fence}</c>. Unknown where that is no
-    /// answer which the script can give.</summary>
+    /// <summary>Reads <see cref="RedisScript.Done"/> or <c>{code, milliseconds, fence[, last]}</c>. Unknown where that
+    /// is no answer which the script can give.</summary>
     public static MasterReply Of(RedisResult reply, ReadOnlySpan<MasterResultCode> possible)
     {
         if (reply == RedisScript.Done)
@@ -32,8 +35,9 @@ internal readonly record struct MasterReply(
             return new(MasterResultCode.Done);
         }
 
-        if (reply.Length != 3 || !TryRead(reply[0], out var code) || !TryRead(reply[1], out var milliseconds)
-            || !TryRead(reply[2], out var fence) || fence < 0 || !possible.Contains((MasterResultCode)code))
+        if (reply.Length < 3 || !TryRead(reply[0], out var code) || !TryRead(reply[1], out var milliseconds)
+            || !TryRead(reply[2], out var fence) || fence < 0 || !possible.Contains((MasterResultCode)code)
+            || reply.Length > ((MasterResultCode)code is MasterResultCode.Joined or MasterResultCode.Kept ? 4 : 3))
         {
             return Unknown;
         }
@@ -41,7 +45,10 @@ internal readonly record struct MasterReply(
         return new(
             (MasterResultCode)code,
             milliseconds < 0 ? TimeSpan.MaxValue : Expiry.In(milliseconds),
-            new FencingToken(fence));
+            new FencingToken(fence))
+        {
+            LastToken = reply.Length == 4 && TryRead(reply[3], out var last) ? new(last) : default,
+        };
     }
 
     private static bool TryRead(RedisResult element, out long number)

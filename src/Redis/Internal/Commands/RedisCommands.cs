@@ -29,6 +29,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
             Retention(effect),
             ValueOf(effect.Old),
             LeftAtMost(effect.OldLeftAtMost),
+            effect.OldEpoch,
         ])
     {
         Lease = effect.Lease,
@@ -51,7 +52,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
             FenceText.Of(effect),
             Retention(effect),
             (int)ifMissing,
-            effect.IsReentered ? 1 : 0,
+            effect.MoreTokens,
             effect.Longest > TimeSpan.Zero ? Milliseconds(effect.Longest) : long.MaxValue,
             ifMissing == IfMissing.PutBack ? ValueOf(effect.LastEnded) : RedisValue.EmptyString,
             ValueOf(effect.Old),
@@ -67,11 +68,13 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
     /// <param name="leftAtMost">The most time it may have left.</param>
     /// <param name="lastToken">The last token of the placing that is undone; the same lease placed again stays.
     /// Default: whichever.</param>
-    public LeaseCommand Remove(LockKey key, LeaseId lease, TimeSpan leftAtMost, long lastToken = AnyToken) => new(
-        LeaseScripts.Remove, key, _keys.Of(key), [ValueOf(lease), LeftAtMost(leftAtMost), lastToken])
-    {
-        Lease = lease,
-    };
+    /// <param name="epoch">How many tokens it must have. Default: 0, any.</param>
+    public LeaseCommand Remove(
+        LockKey key, LeaseId lease, TimeSpan leftAtMost, long lastToken = AnyToken, int epoch = 0) =>
+        new(LeaseScripts.Remove, key, _keys.Of(key), [ValueOf(lease), LeftAtMost(leftAtMost), lastToken, epoch])
+        {
+            Lease = lease,
+        };
 
     /// <summary>Places a lease like <see cref="Place"/> if no process waits longer, and enters the line
     /// otherwise.</summary>
