@@ -52,7 +52,6 @@ public sealed partial class LockActor
                     (request, Lease: LeaseId.New()),
                     out answer);
                 call = new CallId(_lastCall);
-                SettleLoading_NeedsTurn();
             }
         }
 

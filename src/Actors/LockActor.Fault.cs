@@ -48,13 +48,9 @@ public sealed partial class LockActor
 
         Volatile.Write(ref _isOver, true);
         Volatile.Write(ref _retired, true);
-
-        // Calls must not wait for a load that will not come: they find the fault within their turn.
-        _loaded = true;
         _answer = new Answer { Call = _call, Kind = AnswerKind.Unavailable };
         _open.Answer(new Answer { Kind = AnswerKind.Unavailable });
         _drained?.TrySetResult();
-        _changeOver?.TrySetResult();
         EndOutsideWatch_NeedsTurn();
         _table.Monitor.RecordFault(Key, error);
         Background.Guard(() => _table.Replace(this), failure => _table.Monitor.RecordFault(Key, failure));

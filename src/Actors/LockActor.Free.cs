@@ -49,7 +49,7 @@ public sealed partial class LockActor
                     return false;
                 }
 
-                if (_open.Count > 0 || _loading is not null || _machine.ForgetsAt(_table.Memory) > due
+                if (_open.Count > 0 || _machine.ForgetsAt(_table.Memory) > due
                     || !_machine.IsIdle(Now(), TimeSpan.Zero))
                 {
                     ReportIdle_NeedsTurn();

@@ -24,8 +24,6 @@ public sealed partial class LockActor
                 Run_NeedsTurn(
                     static (machine, request, now) => machine.Acquire(default, request, LeaseId.New(), now), request);
             }
-
-            SettleLoading_NeedsTurn();
         }
     }
 
@@ -42,9 +40,6 @@ public sealed partial class LockActor
             var left = _isOver || _machine.IsIdle(now, _table.Limits.LivenessWindow)
                 ? null
                 : _machine.Leave(now.Monotonic);
-
-            // Calls must not wait for a load that will not come.
-            _loaded = true;
             Volatile.Write(ref _isOver, true);
             _open.Answer(new Answer { Kind = AnswerKind.Unavailable });
             return left;

@@ -5,11 +5,10 @@ namespace LockActors.Actors;
 
 public sealed partial class LockActor
 {
-    private static readonly TimeSpan LoadRetry = TimeSpan.FromMilliseconds(100);
-
-    private bool _loaded;
     private bool _toldOverlong;
-    private Task<bool>? _loading;
+
+    /// <summary>What a load found, on its way to the machine.</summary>
+    private StrongBox<StoredState>? _found;
 
     /// <summary>Why the store's last answer was none.</summary>
     private string? _cause;
@@ -17,9 +16,6 @@ public sealed partial class LockActor
     /// <summary>The change that the store is making; there is never more than one.</summary>
     private ConfiguredValueTaskAwaitable<StoreReply>.ConfiguredValueTaskAwaiter _change;
     private Action? _onReply;
-
-    /// <summary>Made for callers that wait until the change under way is over.</summary>
-    private TaskCompletionSource? _changeOver;
 
     /// <summary>Whether the turn under way is that of a store's answer, and the first call that it answered: that one
     /// goes on right after the turn, on the thread that brought the answer.</summary>
@@ -30,7 +26,9 @@ public sealed partial class LockActor
     {
         try
         {
-            return ActorInstruments.IsMeasured ? Measure(effect) : Ask(effect);
+            return effect.Verb == StoreVerb.Load ? FindAsync()
+                : ActorInstruments.IsMeasured ? Measure(effect)
+                : Ask(effect);
         }
         catch (Exception error) when (error is not InvariantViolationException)
         {
@@ -51,12 +49,31 @@ public sealed partial class LockActor
         _ => throw new InvariantViolationException($"the store can {effect.Verb}"),
     };
 
-    private static Decision Feed(LockMachine machine, StoreReply reply, Moment now) => reply.Outcome switch
+    private async ValueTask<StoreReply> FindAsync()
     {
-        StoreOutcome.Done => machine.StoreDone(now, reply.Joined, reply.OthersWait, reply.Permits, reply.Fence),
-        StoreOutcome.Refused => machine.StoreRefused(reply.Refusal, now),
-        _ => machine.StoreFailed(now),
-    };
+        var state = await _table.Store.LoadAsync(Key).ConfigureAwait(false);
+        _found = state.IsKnown ? new(state) : null;
+        return state.IsKnown ? StoreReply.Done : StoreReply.Unanswered(state.Cause);
+    }
+
+    private Decision Feed_NeedsTurn(in StoreReply reply, Moment now)
+    {
+        if (_found?.Value is { } found)
+        {
+            // The reason of the change before it stays: it may be on its way to a caller.
+            _found = null;
+            NoteOverlong_NeedsTurn(found.Lease?.Left ?? TimeSpan.Zero);
+            return _machine.StoreLoaded(found.Leases, found.Fence, now);
+        }
+
+        _cause = reply.Cause;
+        return reply.Outcome switch
+        {
+            StoreOutcome.Done => _machine.StoreDone(now, reply.Joined, reply.OthersWait, reply.Permits, reply.Fence),
+            StoreOutcome.Refused => _machine.StoreRefused(reply.Refusal, now),
+            _ => _machine.StoreFailed(now),
+        };
+    }
 
     /// <summary>An acquire that the store left without an answer tells why. One whose wait ended while the store
     /// failed, and no client held the lock, did not lose it to another one.</summary>
@@ -91,10 +108,6 @@ public sealed partial class LockActor
         }
     }
 
-    /// <summary>Completes when the store has answered the change under way.</summary>
-    private Task ChangeOver_NeedsTurn() =>
-        (_changeOver ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
-
     /// <summary>Goes on when the store answers. The actor keeps the place itself: a task for each change was a tenth of
     /// what a lock allocates.</summary>
     private void Follow_NeedsTurn(ValueTask<StoreReply> change)
@@ -122,11 +135,8 @@ public sealed partial class LockActor
 
             _follows = true;
             NoteOverlong_NeedsTurn(reply.Refusal.HeldFor);
-            _cause = reply.Cause;
-            Run_NeedsTurn(Feed, reply);
-            SettleLoading_NeedsTurn();
-            _changeOver?.TrySetResult();
-            (answered, _answered, _changeOver, _follows) = (_answered, null, null, false);
+            Run_NeedsTurn(static (_, it, now) => it.Actor.Feed_NeedsTurn(it.reply, now), (Actor: this, reply));
+            (answered, _answered, _follows) = (_answered, null, false);
         }
 
         answered?.Answer();
@@ -163,135 +173,6 @@ public sealed partial class LockActor
         {
             _toldOverlong = true;
             _table.Monitor.RecordOverlong(Key, left, longest);
-        }
-    }
-
-    /// <summary>Takes over what the store knows of the key, once. False when the store does not answer; the next call
-    /// tries again.</summary>
-    public Task<bool> LoadAsync()
-    {
-        lock (_turn)
-        {
-            return _loaded ? Task.FromResult(!_isOver) : BeginLoading_NeedsTurn();
-        }
-    }
-
-    /// <summary>A lease that was placed tells all that the store could. Otherwise the store is asked as soon as a
-    /// request must know; it stands in the queue meanwhile, so its wait and its place count from its arrival. Within
-    /// the turn.</summary>
-    private void SettleLoading_NeedsTurn()
-    {
-        if (_loaded)
-        {
-            return;
-        }
-
-        _loaded = !_machine.AwaitsRestore;
-        if (_machine.NeedsRestore && !_leaves)
-        {
-            BeginLoading_NeedsTurn();
-        }
-    }
-
-    /// <summary>Asks the store, unless it is being asked.</summary>
-    private Task<bool> BeginLoading_NeedsTurn()
-    {
-        _machine.ExpectRestore();
-        return _loading ??= LoadOnceAsync();
-    }
-
-    private async Task<bool> LoadOnceAsync()
-    {
-        // Outside the turn, and not on a context of the first caller, which may never run it.
-        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        if (await IsPlacedAsync().ConfigureAwait(false))
-        {
-            return !IsOver;
-        }
-
-        var askedAt = _table.Time.Monotonic();
-        try
-        {
-            return Take(await _table.Store.LoadAsync(Key).ConfigureAwait(false), askedAt);
-        }
-        catch (InvariantViolationException error)
-        {
-            lock (_turn)
-            {
-                _loading = null;
-                Fault_NeedsTurn(error);
-                return false;
-            }
-        }
-        catch (Exception)
-        {
-            return Take(StoredState.Unknown, askedAt);
-        }
-    }
-
-    /// <summary>Waits for a placing that is under way, which may make the question pointless.</summary>
-    private async ValueTask<bool> IsPlacedAsync()
-    {
-        while (true)
-        {
-            Task change;
-            lock (_turn)
-            {
-                if (_loaded)
-                {
-                    _loading = null;
-                    return true;
-                }
-
-                if (!_machine.IsChanging)
-                {
-                    return false;
-                }
-
-                change = ChangeOver_NeedsTurn();
-            }
-
-            await change.ConfigureAwait(false);
-        }
-    }
-
-    private bool Take(in StoredState state, TimeSpan askedAt)
-    {
-        lock (_turn)
-        {
-            _loading = null;
-            if (!state.IsKnown)
-            {
-                // An answer leaves the reason of the change before it, which may be on its way to a caller.
-                _cause = state.Cause;
-                Run_NeedsTurn(static (machine, _, now) => machine.RestoreFailed(now), 0);
-                if (_machine.NeedsRestore)
-                {
-                    Background.Watch(LoadAgainAsync(), static _ => { });
-                }
-
-                return false;
-            }
-
-            NoteOverlong_NeedsTurn(state.Lease?.Left ?? TimeSpan.Zero);
-            Run_NeedsTurn(
-                static (machine, it, now) => machine.Restore(it.Lease, it.Fence, it.askedAt, now),
-                (Lease: state.LeaseFor(_table.Service), state.Fence, askedAt));
-            _loaded = true;
-            return !_isOver;
-        }
-    }
-
-    /// <summary>A store that cannot be asked what it knows is asked again for as long as requests wait.</summary>
-    private async Task LoadAgainAsync()
-    {
-        await Task.Delay(LoadRetry, _table.Time).ConfigureAwait(false);
-        lock (_turn)
-        {
-            if (!_loaded && _machine.NeedsRestore)
-            {
-                BeginLoading_NeedsTurn();
-            }
         }
     }
 }

@@ -14,7 +14,7 @@ public sealed partial class LockActor
             (Lease: lease, Ttl: TimeSpan.Zero),
             static (machine, call, it, now) => machine.Confirm(call, it.Lease, now),
             static (in Answer answer) => Replies.ToRenew(answer),
-            new RenewReply(RenewOutcome.Unavailable),
+            lease,
             cancellationToken);
 
     /// <summary>Gives the lease a new time to live.</summary>
@@ -29,7 +29,7 @@ public sealed partial class LockActor
             (in Answer answer) => answer.Kind == AnswerKind.Unavailable
                 ? new RenewReply(RenewOutcome.Unavailable, Cause: Volatile.Read(ref _cause))
                 : Replies.ToRenew(answer),
-            new RenewReply(RenewOutcome.Unavailable),
+            lease,
             cancellationToken);
 
     /// <summary>Releases one hold of the lease.</summary>
@@ -42,7 +42,7 @@ public sealed partial class LockActor
             (Lease: lease, Hold: hold),
             static (machine, call, it, now) => machine.Release(call, it.Lease, it.Hold, now),
             static (in Answer answer) => Replies.ToRelease(answer),
-            new ReleaseReply(ReleaseOutcome.Unavailable),
+            lease,
             cancellationToken);
 
     /// <summary>Undoes a request.</summary>
@@ -55,20 +55,15 @@ public sealed partial class LockActor
                 request,
                 static (machine, call, it, now) => machine.Cancel(call, it, now),
                 static (in Answer answer) => Replies.ToCancel(answer),
-                CancelOutcome.Unavailable,
+                default(LeaseId),
                 cancellationToken);
 
     /// <summary>A request that only waits can be undone before the store has told what it knows.</summary>
     private bool TryLeaveQueue(RequestId request)
     {
-        if (_loaded)
-        {
-            return false;
-        }
-
         lock (_turn)
         {
-            if (_loaded || !_machine.IsQueued(request))
+            if (!_machine.AwaitsRestore || !_machine.IsQueued(request))
             {
                 return false;
             }
@@ -82,12 +77,7 @@ public sealed partial class LockActor
     /// <param name="token">The token of the lease to end; null for whichever is held.</param>
     /// <param name="cancellationToken">Ends waiting for the answer.</param>
     public ValueTask<RevokeOutcome> RevokeAsync(FencingToken? token, CancellationToken cancellationToken = default) =>
-        RunAsync(
-            token,
-            static (machine, call, it, now) => machine.Revoke(call, it, now),
-            static (in Answer answer) => Replies.ToRevoke(answer),
-            RevokeOutcome.Unavailable,
-            cancellationToken);
+        RevokeAsync(new Inquiry { Revokes = true, Token = token }, cancellationToken);
 
     /// <summary>Ends the lease that is held, and remembers who did so and why.</summary>
     /// <param name="token">The token of the lease to end; null for whichever is held.</param>
@@ -95,62 +85,60 @@ public sealed partial class LockActor
     /// <param name="cancellationToken">Ends waiting for the answer.</param>
     public ValueTask<RevokeOutcome> RevokeAsync(
         FencingToken? token, RevokeNote note, CancellationToken cancellationToken = default) =>
-        RunAsync(
-            (Token: token, Note: note),
-            static (machine, call, it, now) => machine.Revoke(call, it.Token, now, it.Note),
-            static (in Answer answer) => Replies.ToRevoke(answer),
-            RevokeOutcome.Unavailable,
-            cancellationToken);
+        RevokeAsync(new Inquiry { Revokes = true, Token = token, Note = note }, cancellationToken);
+
+    private ValueTask<RevokeOutcome> RevokeAsync(Inquiry revoke, CancellationToken cancellationToken) => RunAsync(
+        revoke,
+        static (machine, call, it, now) =>
+            machine.IsWorthAsking ? machine.Inquire(call, it, now) : machine.Revoke(call, it.Token, now, it.Note),
+        static (in Answer answer) => Replies.ToRevoke(answer),
+        holder: null,
+        cancellationToken);
 
     private delegate T Reading<T>(in Answer answer);
 
+    /// <param name="state">What the command needs.</param>
+    /// <param name="command">The command.</param>
+    /// <param name="read">Makes the reply.</param>
+    /// <param name="holder">The lease that the call is about, if any: the store is asked first where that may be held
+    /// elsewhere, or it has not told anything yet. Null for a command that has the store asked by itself.</param>
+    /// <param name="cancellationToken">Ends waiting for the answer.</param>
     private ValueTask<T> RunAsync<TState, T>(
         TState state,
         Func<LockMachine, CallId, TState, Moment, Decision> command,
         Reading<T> read,
-        T unavailable,
+        LeaseId? holder,
         CancellationToken cancellationToken)
     {
-        if (!_loaded)
-        {
-            return RunLoadedAsync(state, command, read, unavailable, cancellationToken);
-        }
-
         LockActor? successor;
         OpenCall? open = null;
         Answer answer = default;
+        bool mustAsk;
         lock (_turn)
         {
             successor = Successor_NeedsTurn();
-            if (successor is null)
+            mustAsk = holder is { } lease && (_machine.AwaitsRestore || _machine.MayBeHeldElsewhere(lease));
+            if (successor is null && !mustAsk)
             {
                 open = Call_NeedsTurn(command, state, out answer);
             }
         }
 
-        if (successor is not null)
-        {
-            return successor.RunAsync(state, command, read, unavailable, cancellationToken);
-        }
-
-        return open is null ? new(read(answer)) : AwaitAsync(open, read, cancellationToken);
+        return successor is not null ? successor.RunAsync(state, command, read, holder, cancellationToken)
+            : mustAsk ? RunLoadedAsync(state, command, read, holder!.Value, cancellationToken)
+            : open is null ? new(read(answer))
+            : AwaitAsync(open, read, cancellationToken);
     }
 
     private async ValueTask<T> RunLoadedAsync<TState, T>(
         TState state,
         Func<LockMachine, CallId, TState, Moment, Decision> command,
         Reading<T> read,
-        T unavailable,
-        CancellationToken cancellationToken)
-    {
-        if (await LoadAsync().ConfigureAwait(false))
-        {
-            return await RunAsync(state, command, read, unavailable, cancellationToken).ConfigureAwait(false);
-        }
-
-        ReportIdle();
-        return unavailable;
-    }
+        LeaseId holder,
+        CancellationToken cancellationToken) =>
+        await InquireAsync(new Inquiry { Holder = holder }).ConfigureAwait(false)
+            ? await RunAsync(state, command, read, default(LeaseId), cancellationToken).ConfigureAwait(false)
+            : read(new Answer { Kind = AnswerKind.Unavailable });
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private static async ValueTask<T> AwaitAsync<T>(

@@ -40,8 +40,8 @@ public sealed partial class LockActor : IDeadlineOwner
         {
             Service = table.Service,
             SharesReaders = store.SharesReaders,
+            AsksToLoad = true,
         };
-        _loaded = !store.IsDurable;
     }
 
     /// <summary>The lock.</summary>
@@ -79,33 +79,6 @@ public sealed partial class LockActor : IDeadlineOwner
         {
             return _machine.Snapshot(Key, _table.Time.Monotonic(), withWaiters);
         }
-    }
-
-    /// <summary>What operators see of the lock, with what the store alone knows: a client outside this service may hold
-    /// what is free here.</summary>
-    /// <returns>Null when the store does not answer.</returns>
-    public async ValueTask<LockSnapshot?> DescribeAsync()
-    {
-        if (!await LoadAsync().ConfigureAwait(false) || IsOver)
-        {
-            return null;
-        }
-
-        var found = Snapshot(withWaiters: true);
-        if (found.State is not (LockState.Free or LockState.HeldOutside or LockState.HeldOverlong)
-            || await _table.Store.LookOutsideAsync(Key).ConfigureAwait(false) is not { } outside)
-        {
-            return found;
-        }
-
-        // The lock may have been taken here meanwhile.
-        found = Snapshot(withWaiters: true);
-        return found.State switch
-        {
-            LockState.Free => found with { State = LockState.HeldOutside, HeldOutsideFor = outside },
-            LockState.HeldOutside or LockState.HeldOverlong => found with { HeldOutsideFor = outside },
-            _ => found,
-        };
     }
 
     private Moment Now() => new(_table.Time.Monotonic(), _table.Time.UnixMicroseconds());
@@ -169,10 +142,8 @@ public sealed partial class LockActor : IDeadlineOwner
             }
 
             // Answered within the turn, as memory does: it is still the same moment, and clocks cost a third of a lock.
-            var reply = change.Result;
-            _cause = reply.Cause;
             decision.Return();
-            decision = Feed(_machine, reply, _machine.At);
+            decision = Feed_NeedsTurn(change.Result, _found is null ? _machine.At : Now());
         }
 
         if (_drained is not null && !_machine.OwesStore)

@@ -13,18 +13,20 @@ public readonly record struct StoredState(
     /// <summary>The leases by which several lock services read together. Default: there are none.</summary>
     public IReadOnlyList<LeaseId> Readers { get => field ?? []; init; }
 
-    /// <summary>The lease that is there, as far as a service goes on with it: not the one of another's
-    /// readers.</summary>
-    internal RestoredLease? LeaseFor(uint service)
-    {
-        if (Lease is not { Lease.IsOfGroup: true } lease)
-        {
-            return Lease;
-        }
+    /// <summary>The time and the permits that each of <see cref="Readers"/> has. Default: not told.</summary>
+    internal (LeaseId Lease, TimeSpan Left, int Permits)[]? Shares { get; init; }
 
-        var own = Readers.Append(lease.Lease).FirstOrDefault(reader => reader.Service == service);
-        return own.IsNone ? null : lease with { Lease = own };
-    }
+    /// <summary>All leases that are there. Of several, the store knows the holder of the first.</summary>
+    internal RestoredLease[] Leases => Lease is not { } first ? [] : Readers.Count == 0 ? [first] :
+    [
+        .. (Shares ?? Readers.Select(lease => (Lease: lease, first.Left, Permits: 0))).Select(share => first with
+        {
+            Lease = share.Lease,
+            Left = share.Left,
+            Permits = share.Permits,
+            Holder = share.Lease == first.Lease ? first.Holder : default,
+        }),
+    ];
 
     /// <summary>The store did not answer.</summary>
     public static StoredState Unknown => default;

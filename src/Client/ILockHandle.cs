@@ -55,7 +55,8 @@ public interface ILockHandle : IAsyncDisposable
     /// is held until <see cref="ValidFor"/> ends.</exception>
     ValueTask RenewAsync(CancellationToken cancellationToken = default);
 
-    /// <summary>Releases the lock. Again, or after it was lost, it does nothing.</summary>
+    /// <summary>Releases the lock. Again, or after it was lost, it does nothing. Over Redis without a server, the
+    /// answer costs a round trip that disposing does not.</summary>
     /// <param name="cancellationToken">Ends waiting for the answer; the release goes on.</param>
     /// <returns>Whether the lock was still held when it was released.</returns>
     ValueTask<bool> ReleaseAsync(CancellationToken cancellationToken = default);

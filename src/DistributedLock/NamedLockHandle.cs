@@ -22,7 +22,7 @@ internal class NamedLockHandle(ILockHandle handle) : IDistributedSynchronization
     {
         if (Interlocked.Exchange(ref _handle, null) is { } held)
         {
-            await held.ReleaseAsync().ConfigureAwait(false);
+            await LockHandle.EndAsync(held).ConfigureAwait(false);
         }
     }
 }

@@ -48,4 +48,7 @@ public enum AnswerKind
     /// <summary>To no call: others want a lease that its client keeps, who gives it back as soon as its holder is
     /// done.</summary>
     Recalled,
+
+    /// <summary>To a lock actor that had the lease store asked: it told what it has.</summary>
+    Loaded,
 }

@@ -26,6 +26,13 @@ public sealed partial record RestoredLease
     /// <summary>Whether its scope has held it more than once. Default: false.</summary>
     public bool IsReentered { get; init; }
 
+    /// <summary>How many permits of a semaphore it stands for; 0 where the store does not count them.</summary>
+    internal int Permits { get; init; }
+
+    /// <summary>How it shares the lock.</summary>
+    internal LockMode Mode =>
+        Lease.IsOfSemaphore ? LockMode.Semaphore : Lease.IsOfGroup ? LockMode.Shared : LockMode.Exclusive;
+
     /// <summary>The time it has left, from when the store was asked.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public required TimeSpan Left { get; init; }

@@ -1,6 +1,6 @@
 namespace LockActors.Engine;
 
-/// <summary>The four changes that a lease store makes; each is conditional and safe to repeat.</summary>
+/// <summary>What a lease store is asked; each change is conditional and safe to repeat.</summary>
 public enum StoreVerb
 {
     /// <summary>Nothing to do.</summary>
@@ -20,4 +20,7 @@ public enum StoreVerb
 
     /// <summary>Take away whatever lasts longer than any lease can (<see cref="StoreEffect.Longest"/>).</summary>
     RemoveOverlong,
+
+    /// <summary>Tell what is there. Only the machine of a lock actor asks for this.</summary>
+    Load,
 }

@@ -59,5 +59,6 @@ public sealed class LockSet : IAsyncDisposable
     }
 
     /// <inheritdoc/>
-    public async ValueTask DisposeAsync() => await ReleaseAsync(CancellationToken.None).ConfigureAwait(false);
+    public ValueTask DisposeAsync() =>
+        new(Task.WhenAll(_handles.Reverse().Select(static handle => LockHandle.EndAsync(handle).AsTask())));
 }

@@ -44,10 +44,11 @@ internal sealed partial class RedisLeaseStore
             return reply;
         }
 
-        // It is the last one that was granted, and ran out early: the replica's clock is ahead, or it missed renewals.
-        if (reply.Refusal.Kind == StoreRefusalKind.Absent && reply.Refusal.Fence.Value == FenceText.LastToken(effect))
+        // It ran out early, unless Redis knows of a later one: the replica's clock is ahead, or it missed renewals.
+        if (reply.Refusal.Kind == StoreRefusalKind.Absent)
         {
-            return await PutAsync(effect, IfMissing.Place).ConfigureAwait(false);
+            var placed = await PutAsync(effect, IfMissing.Place).ConfigureAwait(false);
+            return placed.Refusal.Kind == StoreRefusalKind.FenceTooLow ? reply : placed;
         }
 
         // A replica that lagged may still have a lease of another process. With a lower token it ended before this one.

@@ -96,10 +96,12 @@ internal sealed partial class RedisLeaseStore : ILeaseStore, ILeaseStoreHealth, 
             return StoredState.Unanswered(_master.Failure);
         }
 
+        var shares = FenceText.SharesIn(state.Held, state.Left);
         return new StoredState(
             IsKnown: true, FenceText.LeaseOf(state.Fence, state.Held, state.Left), FenceText.TokenOf(state.Fence))
         {
-            Readers = FenceText.ReadersIn(state.Held),
+            Readers = [.. shares.Select(static share => share.Lease)],
+            Shares = shares,
         };
     }
 

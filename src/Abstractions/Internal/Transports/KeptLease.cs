@@ -10,4 +10,8 @@ internal static class KeptLease
     /// <summary>How long a lease may be kept, counted from its grant: clients outside the lock service cannot recall
     /// it.</summary>
     public static readonly TimeSpan Longest = TimeSpan.FromSeconds(10);
+
+    /// <summary>The part of <see cref="Longest"/> in which no client keeps a lease, so that foreign clients find the
+    /// key free.</summary>
+    public static readonly TimeSpan Rest = TimeSpan.FromSeconds(1);
 }

@@ -165,8 +165,8 @@ internal sealed partial class HeldLease
     }
 
     /// <summary>Ends the last turn.</summary>
-    /// <returns>Whether the service must be told. A lock that the service called lost needs no release; one that was
-    /// lost by this process's own clock may still stand there.</returns>
+    /// <returns>Whether the service must be told. A lock that was lost by this process's own clock may still stand
+    /// there, and after one that the store lost, the service grants nothing until its holder is done.</returns>
     private bool End_NeedsLock(TimeSpan now)
     {
         var wasLost = _state == State.Lost;
@@ -178,7 +178,7 @@ internal sealed partial class HeldLease
         _state = State.Released;
         _watch.Stop(this, _runtime.Watch);
         ForgetKept();
-        return !wasLost || _reason == EndReason.Expired;
+        return !wasLost || _reason is EndReason.Expired or EndReason.Lost or EndReason.None;
     }
 
     /// <summary>Leaves the lease to its holder's <see cref="AcquireOptions.MinHold"/>. Its time to live covers that,

@@ -165,8 +165,10 @@ internal sealed partial class HeldLease : IDeadlineOwner
     /// <param name="turn">The turn.</param>
     /// <param name="cancellationToken">Ends waiting for the answer.</param>
     /// <param name="unused">Whether no caller ever worked under the lock: then it is free at once.</param>
+    /// <param name="verifies">Whether the answer is worth a look into a store that other processes change.</param>
     /// <returns>Whether the lock was still held.</returns>
-    public ValueTask<bool> ReleaseAsync(int turn, CancellationToken cancellationToken, bool unused = false)
+    public ValueTask<bool> ReleaseAsync(
+        int turn, CancellationToken cancellationToken, bool unused = false, bool verifies = false)
     {
         TimeSpan now;
         LocalQueue? queue;
@@ -195,8 +197,8 @@ internal sealed partial class HeldLease : IDeadlineOwner
             }
         }
 
-        var release = now < _keepUntil && !unused
-            ? ReleaseLateAsync(needsAnswer)
+        var release = now < _keepUntil && !unused ? ReleaseLateAsync(needsAnswer)
+            : verifies && needsAnswer ? LeaseRelease.VerifyAndSendAsync(_runtime, _grant, _hold)
             : LeaseRelease.SendAsync(_runtime, _grant, _hold);
 
         // Only now, so that the next local waiter finds the lock free, or stands in line with the other waiters.

@@ -42,6 +42,18 @@ internal static class LeaseRelease
             : outcome == ReleaseOutcome.Released;
     }
 
+    /// <summary>The same for a caller that reads the answer. A service answers a release before its store has, where
+    /// another process may have revoked the lease.</summary>
+    public static async ValueTask<bool> VerifyAndSendAsync(ClientRuntime runtime, LockGrant grant, RequestId? hold)
+    {
+        if (runtime.Service is ISharesLeaseStore service)
+        {
+            await service.RefreshAsync(grant.Key).ConfigureAwait(false);
+        }
+
+        return await SendAsync(runtime, grant, hold).ConfigureAwait(false);
+    }
+
     private static ValueTask<ReleaseReply> AttemptAsync(ClientRuntime runtime, LockGrant grant, RequestId? hold) =>
         runtime.Service.ReleaseAsync(grant.Key, grant.LeaseId, hold, CancellationToken.None);
 

@@ -45,21 +45,32 @@ internal static class FenceText
             : default;
     }
 
-    /// <summary>The leases of readers that a lock's value names; empty for another value, and for a single
-    /// one.</summary>
-    public static LeaseId[] ReadersIn(string held) => !held.Contains(':', StringComparison.Ordinal) ? [] :
-    [
-        .. held[(held.IndexOf(':', StringComparison.Ordinal) + 1)..].Split(';')
-            .Select(static entry => LeaseId.TryParse(entry.Split(' ')[0], out var lease) ? lease : default)
-            .Where(static lease => lease.IsOfGroup),
-    ];
+    /// <summary>The leases that share a lock by its value, and are not over; empty for another value.</summary>
+    /// <param name="held">The value.</param>
+    /// <param name="left">How long it lasts: as long as its last lease.</param>
+    public static (LeaseId Lease, TimeSpan Left, int Permits)[] SharesIn(string held, TimeSpan left)
+    {
+        var entries = held[(held.IndexOf(':', StringComparison.Ordinal) + 1)..].Split(';')
+            .Select(static entry => entry.Split(' '))
+            .Select(static words => (
+                Lease: LeaseId.TryParse(words[0], out var lease) ? lease : default,
+                Until: NumberAt(words, 1),
+                Permits: (int)NumberAt(words, 2)))
+            .Where(static entry => entry.Lease.IsOfGroup).ToArray();
+        var last = entries.Length == 0 ? 0 : entries.Max(static entry => entry.Until);
+        return
+        [
+            .. entries.Where(entry => last - entry.Until < left.TotalMilliseconds)
+                .Select(entry => (entry.Lease, left - TimeSpan.FromMilliseconds(last - entry.Until), entry.Permits)),
+        ];
+    }
 
     /// <summary>The lease that a text describes, if that is the one which holds the lock. Of readers the text describes
     /// the first.</summary>
     public static RestoredLease? LeaseOf(string text, string held, TimeSpan left)
     {
         var parts = text.Split('|', Parts);
-        var readers = ReadersIn(held);
+        var readers = SharesIn(held, left);
         if (parts.Length < PartsWithoutScope || (parts[2] != held && readers.Length == 0)
             || !LeaseId.TryParse(readers.Length > 0 ? parts[2] : held, out var lease)
             || !RequestId.TryParse(parts[3].TrimEnd(Reentered), out var request)
@@ -86,4 +97,7 @@ internal static class FenceText
             Left = left,
         };
     }
+
+    private static long NumberAt(string[] words, int at) => long.TryParse(
+        words.ElementAtOrDefault(at), NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 0;
 }

@@ -131,8 +131,11 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
     }
 
     /// <summary>Removes a lease of readers.</summary>
-    public LeaseCommand Drop(LockKey key, in StoreEffect effect, LeaseLine line) =>
-        PassOn(key, effect, line) with { Verb = ReaderScripts.Drop };
+    public LeaseCommand Drop(LockKey key, in StoreEffect effect, LeaseLine line)
+    {
+        var passOn = PassOn(key, effect, line);
+        return passOn with { Verb = ReaderScripts.Drop, Values = [.. passOn.Values, effect.WithOthers ? 1 : 0] };
+    }
 
     /// <summary>Leaves the line.</summary>
     public LeaseCommand Leave(LockKey key, LeaseLine line) =>
