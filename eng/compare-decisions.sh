@@ -1,0 +1,29 @@
+#!/usr/bin/env bash
+# Runs the same random histories through the engine of a commit and that of this tree, and compares every decision.
+# Usage: eng/compare-decisions.sh COMMIT [HISTORIES]
+set -euo pipefail
+# shellcheck source-path=SCRIPTDIR source=build.sh
+source "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/build.sh"
+
+commit=$(git -C "$root" rev-parse --short "${1:?Usage: eng/compare-decisions.sh COMMIT [HISTORIES]}")
+histories=${2:-3000}
+earlier=$artifacts/decisions/$commit
+
+decide() { # TREE ARGUMENT...
+  dotnet "$1/artifacts/bin/LockActors.Decisions/release/LockActors.Decisions.dll" "${@:2}"
+}
+
+mkdir -p "$earlier"
+git -C "$root" archive "$commit" | tar -x -C "$earlier"
+cp -r "$root/tests/Decisions" "$earlier/tests"
+for tree in "$root" "$earlier"; do
+  dotnet build "$tree/tests/Decisions" -c Release -p:RunAnalyzers=false -v quiet -nologo -clp:NoSummary
+  decide "$tree" hashes "$histories" >"$tree/artifacts/decisions.txt"
+done
+
+mapfile -t seeds < <(paste "$artifacts/decisions.txt" "$earlier/artifacts/decisions.txt" | awk '$2 != $4 { print $1 }')
+echo "$((histories - ${#seeds[@]})) of $histories histories are alike."
+if ((${#seeds[@]} > 0)); then
+  echo "The first difference, in history ${seeds[0]}:"
+  diff -U 8 <(decide "$earlier" show "${seeds[0]}") <(decide "$root" show "${seeds[0]}") | sed -n 3,20p
+fi
