@@ -8,6 +8,7 @@ source "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/build.sh"
 commit=$(git -C "$root" rev-parse --short "${1:?Usage: eng/compare-decisions.sh COMMIT [HISTORIES]}")
 histories=${2:-3000}
 earlier=$artifacts/decisions/$commit
+log=$artifacts/decisions/build.log
 
 decide() { # TREE ARGUMENT...
   dotnet "$1/artifacts/bin/LockActors.Decisions/release/LockActors.Decisions.dll" "${@:2}"
@@ -17,7 +18,8 @@ mkdir -p "$earlier"
 git -C "$root" archive "$commit" | tar -x -C "$earlier"
 cp -r "$root/tests/Decisions" "$earlier/tests"
 for tree in "$root" "$earlier"; do
-  dotnet build "$tree/tests/Decisions" -c Release -p:RunAnalyzers=false -v quiet -nologo -clp:NoSummary
+  dotnet build "$tree/tests/Decisions" -c Release -p:RunAnalyzers=false -v quiet -nologo >"$log" ||
+    { cat "$log" && exit 1; }
   decide "$tree" hashes "$histories" >"$tree/artifacts/decisions.txt"
 done
 

@@ -6,12 +6,12 @@ public sealed partial class LockMachine
 {
     private static readonly TimeSpan LoadRetry = TimeSpan.FromMilliseconds(100);
 
-    private List<Inquiry>? _inquiries;
-    private int _inquiriesInFlight;
-    private TimeSpan _loadAt = TimeSpan.MinValue;
+    /// <summary>Whether what the lease store knows is still to come.</summary>
+    public bool AwaitsRestore { get; private set; }
 
-    /// <summary>Loads and changes alternate where both wait.</summary>
-    private bool _hasJustLoaded;
+    /// <summary>Whether the lease store must be asked what it knows before anything else can happen: a request waits
+    /// for it, or an earlier lease may have to be removed.</summary>
+    public bool NeedsRestore => AwaitsRestore && !_store.IsBusy && (_queue.Count > 0 || _staleLeases.Count > 0);
 
     /// <summary>Whether the machine asks for its first load by <see cref="StoreVerb.Load"/>. Otherwise its caller looks
     /// at <see cref="NeedsRestore"/>.</summary>
@@ -19,9 +19,36 @@ public sealed partial class LockMachine
 
     /// <summary>Whether the store may know better who holds the lock, and can be asked without waiting for a change
     /// that will tell anyway.</summary>
-    internal bool IsWorthAsking => _awaitsRestore || (_isDurable && !_draining && (_lease.IsHeld
-        ? !IsStoreFailing && (_effect.Verb != StoreVerb.Extend || _lease.Restored || _holders.AreSeveral)
-        : _placing is null || _heldOutside));
+    internal bool IsWorthAsking => AwaitsRestore || (_isDurable && !_draining && (_lease.IsHeld
+        ? !_store.IsFailing && (!_store.IsExtending || _lease.Restored || _holders.AreSeveral)
+        : _placing is null || _pause.Outside is not null));
+
+    /// <summary>The lease store is asked what it knows: nothing is placed before <see cref="Restore"/>.</summary>
+    public void ExpectRestore() => _placesUnseen = false;
+
+    /// <summary>Takes over what the lease store knows of the key. Once, before anything but requests for the
+    /// lock.</summary>
+    /// <param name="lease">The lease that was found; null when the key is free.</param>
+    /// <param name="fence">The highest fencing token that the store has seen.</param>
+    /// <param name="askedAt">A moment before the store was asked, from which the lease's remaining time counts.</param>
+    /// <param name="now">The time.</param>
+    public Decision Restore(RestoredLease? lease, FencingToken fence, TimeSpan askedAt, Moment now)
+    {
+        Begin(now);
+        Inherit(lease, fence, askedAt);
+        return FinishRestore();
+    }
+
+    /// <summary>The lease store did not tell what it knows; it will be asked again. Requests that do not want to wait
+    /// are told that the store does not answer.</summary>
+    /// <param name="now">The time, after waiting for the store ended.</param>
+    public Decision RestoreFailed(Moment now)
+    {
+        Invariant.Require(AwaitsRestore);
+        Begin(now);
+        FailLoading();
+        return Finish();
+    }
 
     /// <summary>Whether another process may have granted or renewed a lease that is not held here.</summary>
     internal bool MayBeHeldElsewhere(LeaseId lease) =>
@@ -35,28 +62,24 @@ public sealed partial class LockMachine
     {
         Begin(now);
         inquiry.Call = call;
-        (_inquiries ??= []).Add(inquiry);
-        _placesUnseen = false;
+        _inquiries.Add(inquiry);
         return Finish();
     }
 
-    /// <summary>The store told what it has.</summary>
-    /// <param name="leases">One lease, or one for each lock service that shares the lock.</param>
-    /// <param name="fence">Its highest fencing token.</param>
-    /// <param name="now">The time, after the store answered.</param>
+    /// <summary>The store told what it has: one lease, or one for each lock service that shares the lock.</summary>
     internal Decision StoreLoaded(RestoredLease[] leases, FencingToken fence, Moment now)
     {
         Begin(now);
-        Invariant.Require(TakeEffect().Verb == StoreVerb.Load);
-        var isFirst = _awaitsRestore;
-        var inquiries = TakeInquiries(isFirst ? int.MaxValue : _inquiriesInFlight);
+        Invariant.Require(_store.End(out _) == Purpose.Load);
+        var isFirst = AwaitsRestore;
         if (isFirst)
         {
-            Inherit(Array.Find(leases, IsOfThisService), fence, _effectSince);
+            Inherit(Array.Find(leases, IsOfThisService), fence, _store.Since);
         }
 
-        var isMissing = _lease.IsHeld && !Array.Exists(leases, IsHeldHere);
-        if (isMissing && !_lease.Restored)
+        var isMissing = _lease.IsHeld && !Array.Exists(leases, lease => _lease.IsStoredAs(lease.Lease));
+        var isInDoubt = isMissing && !_lease.Restored;
+        if (isInDoubt)
         {
             // That puts it back, or tells that it is lost.
             TellStoreAgain();
@@ -66,58 +89,53 @@ public sealed partial class LockMachine
             EndAll(EndReason.Lost);
         }
 
-        foreach (var inquiry in inquiries)
+        foreach (var inquiry in _inquiries.Take(all: isFirst))
         {
-            if (IsChanging || (isMissing && _lease is { IsHeld: true, Restored: false } && !inquiry.IsRepeated))
+            inquiry.Others = Array.FindAll(leases, IsOfAnotherProcess);
+            if (_store.IsBusy || (isInDoubt && !inquiry.IsRepeated))
             {
                 inquiry.IsRepeated = true;
-                _inquiries!.Add(inquiry);
+                _inquiries.Add(inquiry);
+            }
+            else if (inquiry.Revokes && inquiry.ToRevoke(fence) is { } found)
+            {
+                RevokeFound(inquiry, found.Lease);
+            }
+            else if (inquiry.Revokes)
+            {
+                RevokeHere(inquiry.Call, inquiry.Token, inquiry.Note);
             }
             else
             {
-                Answer(inquiry, leases, fence);
+                Answer(inquiry, fence);
             }
         }
 
         return isFirst ? FinishRestore() : Finish();
     }
 
-    private void Answer(Inquiry inquiry, RestoredLease[] leases, FencingToken fence)
+    private void Answer(Inquiry inquiry, FencingToken fence)
     {
-        inquiry.Others = Array.FindAll(
-            leases,
-            lease => lease.Left > TimeSpan.Zero && !IsOverlong(lease.Left)
-                && (IsHeldHere(lease) ? _lease.Restored : !IsOver(lease)));
-        if (inquiry.Revokes)
+        if (!_lease.IsHeld && inquiry.OfHolder() is { } lease && IsOfThisService(lease))
         {
-            RevokeFound(inquiry, fence);
-            return;
-        }
-
-        var own = Array.Find(inquiry.Others, lease => lease.Lease.IsOfGroup
-            ? inquiry.Holder.IsIn(lease.Lease)
-            : inquiry.Holder == lease.Lease);
-        if (own is not null && !_lease.IsHeld && IsOfThisService(own))
-        {
-            EndOutside();
-            _lastToken = Math.Max(_lastToken, fence.Value);
-            TakeBack(own, fence, _effectSince);
+            _pause.OnOutsideEnded(Now);
+            Adopt(lease, fence, _store.Since);
             HearWhatHoldersSaid();
         }
 
-        _decision.Add(new Answer { Call = inquiry.Call, Kind = AnswerKind.Loaded });
+        _decision.Tell(inquiry.Call, AnswerKind.Loaded);
     }
 
     private void FailLoading()
     {
-        if (_awaitsRestore)
+        if (AwaitsRestore)
         {
-            _storeFailures++;
-            _loadAt = _now.Monotonic + LoadRetry;
+            _store.Retry.Tries++;
+            _store.LoadAt = Now + LoadRetry;
             DismissNoWait(AnswerKind.Unavailable);
         }
 
-        foreach (var inquiry in TakeInquiries(int.MaxValue))
+        foreach (var inquiry in _inquiries.Take(all: true))
         {
             if (inquiry.Revokes && _lease.IsHeld)
             {
@@ -125,26 +143,43 @@ public sealed partial class LockMachine
             }
             else
             {
-                _decision.Add(new Answer { Call = inquiry.Call, Kind = AnswerKind.Unavailable });
+                _decision.Tell(inquiry.Call, AnswerKind.Unavailable);
             }
         }
     }
 
-    private void StartLoading()
+    /// <summary>The first request was placed, or refused for its token alone: no other lease is there.</summary>
+    private void EndUnseen()
     {
-        _placesUnseen = false;
-        _inquiriesInFlight = _inquiries?.Count ?? 0;
-        Start(new StoreEffect { Verb = StoreVerb.Load });
-    }
-
-    private Inquiry[] TakeInquiries(int most)
-    {
-        Inquiry[] taken = [.. _inquiries?.Take(most) ?? []];
-        _inquiries?.RemoveRange(0, taken.Length);
-        return taken;
+        _queue.OrderUntil = AwaitsRestore ? Now + _limits.LivenessWindow : _queue.OrderUntil;
+        AwaitsRestore = false;
     }
 
     private bool IsOfThisService(RestoredLease lease) => !lease.Lease.IsOfGroup || lease.Lease.Service == Service;
 
-    private bool IsHeldHere(RestoredLease lease) => lease.Lease == _lease.Id || lease.Lease == _lease.Former;
+    private bool IsOfAnotherProcess(RestoredLease lease) => lease.Left > TimeSpan.Zero
+        && !_limits.IsOverlong(lease.Left) && (_lease.IsStoredAs(lease.Lease) ? _lease.Restored : !IsOver(lease));
+
+    /// <summary>Whether the lease has no holder, so that the next grant replaces it, or it is removed. This machine
+    /// tried to place it: the store did not answer, or a minority of masters took it before a majority refused. Or it
+    /// was given up at the machine before this one, which left before the store had removed it.</summary>
+    private bool IsOver(RestoredLease lease)
+    {
+        if (_staleLeases.Contains(lease.Lease))
+        {
+            return true;
+        }
+
+        if (_queue.Find(lease.Request) is { } waiter && waiter.Lease == lease.Lease)
+        {
+            _staleLeases.Add(waiter, Now);
+        }
+        else if (ReasonOf(lease.Lease) is EndReason.Released or EndReason.Revoked)
+        {
+            _staleLeases.Add(new(
+                lease.Lease, Drift.GrantorDeadline(Now, Earlier(lease.Left, _limits.Longest())), Guarded: false));
+        }
+
+        return _staleLeases.Contains(lease.Lease);
+    }
 }

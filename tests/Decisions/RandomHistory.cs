@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Text;
 using LockActors.Actors;
 using LockActors.Engine;
@@ -126,7 +127,7 @@ internal sealed class RandomHistory(int seed)
         };
         var wait = _random.Next(4) == 0 ? 0 : _random.Next(1, 30);
         var keeps = Theme == 0 && _random.Next(3) == 0;
-        return new LockRequest
+        var request = new LockRequest
         {
             Id = Some.Request(++_request),
             Mode = mode,
@@ -139,9 +140,14 @@ internal sealed class RandomHistory(int seed)
             Hold = TimeSpan.FromSeconds(_random.Next(3) == 0 ? 0 : wait),
             TokenBlock = 1 + _random.Next(2),
             NeedsConfirm = _random.Next(2) == 0,
-            Caller = keeps ? _keeper : null,
-            MayKeep = keeps,
         };
+        Set("Caller", keeps ? _keeper : null);
+        Set("MayKeep", keeps);
+        return request;
+
+        // Earlier trees do not show their internals to this project.
+        void Set(string name, object? value) => typeof(LockRequest)
+            .GetProperty(name, BindingFlags.Instance | BindingFlags.NonPublic)!.SetValue(request, value);
     }
 
     private void Ask(LockRequest request)

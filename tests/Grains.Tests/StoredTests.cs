@@ -44,7 +44,7 @@ public sealed class StoredTests
         Assert.Equal(1, Assert.Single(Follow(_machine.Release(NextCall(), lease, second, Now))).HoldsLeft);
         var answers = Follow(_machine.Release(NextCall(), lease, first, Now));
         var granted = Assert.Single(answers, static answer => answer.Kind == AnswerKind.Granted);
-        Assert.Equal((waiter, 4_000_000_000_000_003), (granted.Request, granted.Token.Value));
+        Assert.Equal((waiter, 4_000_000_000_000_004), (granted.Request, granted.Token.Value));
     }
 
     /// <summary>An application's grain storage may write by Orleans' own serializer instead of JSON.</summary>

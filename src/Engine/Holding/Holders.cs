@@ -3,6 +3,8 @@ namespace LockActors.Engine;
 /// <summary>Who holds the lock: one, or several who share it by one lease in the store.</summary>
 internal struct Holders()
 {
+    public Permits Permits = new();
+
     /// <summary>Made for a lock that is shared.</summary>
     private Dictionary<LeaseId, Holder>? _byLease;
     private Dictionary<RequestId, Holder>? _byRequest;
@@ -14,19 +16,6 @@ internal struct Holders()
 
     public LockMode Mode { get; private set; }
 
-    /// <summary>How many permits there are; 0 for readers, and while that is not known.</summary>
-    public int Limit { get; set; }
-
-    /// <summary>How many permits this service has, where others take some as well.</summary>
-    public int Reserved { get; set; }
-
-    /// <summary>How many tokens the store has set aside for further holders of permits; null where this service alone
-    /// has any.</summary>
-    public int? TokensLeft { get; set; }
-
-    /// <summary>How many permits are taken.</summary>
-    public int Taken { get; private set; }
-
     /// <summary>Stands for those whom only a machine before this one knew; null when there can be none.</summary>
     public Holder? Unknown { get; set; }
 
@@ -34,6 +23,9 @@ internal struct Holders()
     public bool IsClosed { get; set; }
 
     public readonly bool AreSeveral => _byLease is not null;
+
+    /// <summary>Whether it is a semaphore whose taken permits are all known.</summary>
+    public readonly bool CountsPermits => AreSeveral && Mode == LockMode.Semaphore && Unknown is null;
 
     /// <summary>How many there are; all that are not known count as one.</summary>
     public readonly int Count => (_byLease?.Count ?? (Only is null ? 0 : 1)) + (Unknown is null ? 0 : 1);
@@ -46,11 +38,10 @@ internal struct Holders()
     public readonly TimeSpan NextDue => Only?.Deadline ?? _nextDue;
 
     /// <summary>The lock is granted in a mode, and has no holder yet.</summary>
-    public void Begin(LockMode mode, int limit = 0, int reserved = int.MaxValue)
+    public void Begin(LockMode mode, int? reserved = null)
     {
         Clear();
-        (Mode, Limit, Reserved) = (mode, limit, reserved);
-        TokensLeft = reserved < int.MaxValue ? 0 : null;
+        (Mode, Permits.Limit, Permits.Reserved, Permits.TokensLeft) = (Sharing(mode), 0, reserved, 0);
         if (mode != LockMode.Exclusive)
         {
             (_byLease, _byRequest) = ([], []);
@@ -61,17 +52,57 @@ internal struct Holders()
     {
         _spare = Only ?? _spare;
         (Only, Unknown, _byLease, _byRequest) = (null, null, null, null);
-        (Taken, IsClosed, _nextDue) = (0, false, TimeSpan.MaxValue);
+        (Permits.Taken, IsClosed, _nextDue) = (0, false, TimeSpan.MaxValue);
     }
 
-    /// <summary>One to fill and add. A lock that is taken again and again needs no other.</summary>
-    public Holder New()
+    /// <summary>How holders share a lock that is granted in a mode first.</summary>
+    public static LockMode Sharing(LockMode mode) => mode == LockMode.Upgradeable ? LockMode.Shared : mode;
+
+    /// <summary>How a holder shares the lock: one reader among them may be upgradeable.</summary>
+    public readonly LockMode ModeOf(Holder holder) =>
+        Mode == LockMode.Shared && holder.IsUpgradeable ? LockMode.Upgradeable : Mode;
+
+    /// <summary>A request holds the lock from now on, until a deadline that stands until its time is known. A lock that
+    /// is taken again and again has the same object each time.</summary>
+    public Holder Admit(Waiter waiter, in Lease lease, FencingToken token, TimeSpan deadline)
     {
-        var holder = _spare ?? new Holder();
+        var (holder, request) = (_spare ?? new Holder(), waiter.Request);
         _spare = null;
         holder.Clear();
-        return holder;
+
+        // An upgradeable reader counts as two.
+        var permits = request.Mode == LockMode.Upgradeable ? 2 : request.Permits;
+        (holder.Lease, holder.Token) = (AreSeveral ? waiter.Own.In(lease.Id, permits) : lease.Id, token);
+        (holder.Name, holder.Scope, holder.GrantedTo) = (request.Holder, request.ReentrancyScope, waiter.Call);
+        (holder.Ttl, holder.Deadline, Permits.Limit) = (request.Ttl, deadline, request.Limit);
+        holder.Hold(waiter.Id);
+        return Add(holder);
     }
+
+    /// <summary>The token of the next holder. Each holder of permits has its own, which tells it apart.</summary>
+    public FencingToken NextToken(ref Lease lease, ref Tokens tokens, Moment now) =>
+        Mode != LockMode.Semaphore ? lease.Token
+        : Count == 0 ? new(lease.Fence)
+        : Permits.Reserved is null ? new(lease.Fence = tokens.Next(now).Value)
+        : new(lease.Fence - --Permits.TokensLeft);
+
+    /// <summary>There may be holders whom only a machine before this one knew. For people they are the one whom the
+    /// store names.</summary>
+    public Holder ExpectUnknown(in Lease lease, TimeSpan until)
+    {
+        NoteDue(until);
+        return Unknown = Holder.NamedBy(lease, until);
+    }
+
+    /// <summary>One of those has shown up.</summary>
+    public Holder Meet(LeaseId id, in Lease lease) => Add(new()
+    {
+        Lease = id,
+        Token = lease.Token,
+        GrantedAt = lease.GrantedAt,
+        Deadline = Unknown!.Deadline,
+        FullDeadline = Unknown.Deadline,
+    });
 
     public readonly Holder? Find(LeaseId lease) =>
         _byLease is not null ? _byLease.GetValueOrDefault(lease) : Only?.Lease == lease ? Only : null;
@@ -90,10 +121,8 @@ internal struct Holders()
     {
         LockMode.Shared => Mode == LockMode.Shared,
         LockMode.Upgradeable =>
-            Mode == LockMode.Shared && request.Raises.IsNone && Unknown is null && Taken == _byLease!.Count,
-        LockMode.Semaphore =>
-            Mode == LockMode.Semaphore && Unknown is null && TokensLeft != 0
-                && Taken + request.Permits <= Math.Min(request.Limit, Reserved),
+            Mode == LockMode.Shared && request.Raises.IsNone && Unknown is null && Permits.Taken == _byLease!.Count,
+        LockMode.Semaphore => CountsPermits && Permits.Fits(request),
         _ => false,
     };
 
@@ -111,26 +140,23 @@ internal struct Holders()
         _ => false,
     };
 
-    /// <summary>How many permits a request takes: an upgradeable reader counts as two.</summary>
-    public static int PermitsOf(LockRequest request) => request.Mode == LockMode.Upgradeable ? 2 : request.Permits;
-
-    public void Add(Holder holder)
+    public Holder Add(Holder holder)
     {
         if (_byLease is null)
         {
             Invariant.Require(Only is null);
-            Only = holder;
-            return;
+            return Only = holder;
         }
 
         _byLease.Add(holder.Lease, holder);
-        Taken += holder.Lease.Permits;
+        Permits.Taken += holder.Lease.Permits;
         if (!holder.Request.IsNone)
         {
             _byRequest!.Add(holder.Request, holder);
         }
 
         NoteDue(holder.Deadline);
+        return holder;
     }
 
     public void Remove(Holder holder)
@@ -143,11 +169,11 @@ internal struct Holders()
         }
 
         Invariant.Require(_byLease.Remove(holder.Lease));
-        Taken -= holder.Lease.Permits;
+        Permits.Taken -= holder.Lease.Permits;
         _byRequest!.Remove(holder.Request);
     }
 
-    public void NoteDue(TimeSpan due) => _nextDue = due < _nextDue ? due : _nextDue;
+    public void NoteDue(TimeSpan due) => _nextDue = Earlier(due, _nextDue);
 
     /// <summary>The ones whose time is over, and from now on the moment at which the next one's is.</summary>
     public List<Holder> Due(TimeSpan now)

@@ -23,4 +23,16 @@ internal sealed class Inquiry
 
     /// <summary>The leases that were found, and that other processes granted.</summary>
     public RestoredLease[] Others { get; set; } = [];
+
+    /// <summary>Whether the revoke has ended holders here.</summary>
+    public bool HasRevokedHere { get; set; }
+
+    /// <summary>The lease of <see cref="Holder"/> among them.</summary>
+    public RestoredLease? OfHolder() =>
+        Array.Find(Others, lease => lease.Lease.IsOfGroup ? Holder.IsIn(lease.Lease) : Holder == lease.Lease);
+
+    /// <summary>The one of them that lasts longest, if <see cref="Token"/> is one of theirs.</summary>
+    public RestoredLease? ToRevoke(FencingToken fence) =>
+        Others.MaxBy(static lease => lease.Left) is not { } found || Token < found.Token
+        || Token > (found.Lease.IsOfGroup ? fence : found.Token) ? null : found;
 }

@@ -15,13 +15,13 @@ internal sealed class Holder
     public CallId GrantedTo;
 
     /// <summary>Whether another call of its request may still be on its way, after a wait or a retry.</summary>
-    public bool HasAskedBefore;
+    public bool HasAskedBefore = true;
 
     /// <summary>Whether it may have more requests than are known, after a restart. Then it ends by its time and not by
     /// a release, which might not be the last.</summary>
     public bool MayHaveMoreRequests;
 
-    public bool Confirmed;
+    public bool Confirmed = true;
 
     /// <summary>The time to live that it was given last.</summary>
     public TimeSpan Ttl;
@@ -51,6 +51,23 @@ internal sealed class Holder
 
     /// <summary>Whether it may become the writer. It counts as two, so that its id tells.</summary>
     public bool IsUpgradeable => Lease.Permits > 1;
+
+    /// <summary>Whether it was given any time, here or by a machine before this one.</summary>
+    public bool WasTold => FullDeadline > TimeSpan.Zero;
+
+    /// <summary>The holder whom the store names for a lease.</summary>
+    public static Holder NamedBy(in Lease lease, TimeSpan until) => new()
+    {
+        Lease = lease.Id,
+        Name = lease.Holder,
+        Scope = lease.Scope,
+        Request = lease.Request,
+        Token = lease.Token,
+        Ttl = lease.Ttl,
+        GrantedAt = lease.GrantedAt,
+        MayHaveMoreRequests = lease.IsReentered,
+        Deadline = until,
+    };
 
     public bool Has(RequestId request) =>
         !request.IsNone && (Request == request || (_more?.Contains(request) ?? false));
@@ -96,7 +113,7 @@ internal sealed class Holder
             (CountedFrom, ValidFor) = (countedFrom, validFor);
         }
 
-        FullDeadline = deadline > FullDeadline ? deadline : FullDeadline;
+        FullDeadline = Later(deadline, FullDeadline);
     }
 
     /// <summary>The client has shown that it knows of the grant.</summary>
@@ -106,7 +123,7 @@ internal sealed class Holder
         if (!Confirmed)
         {
             Confirmed = true;
-            Deadline = FullDeadline > Deadline ? FullDeadline : Deadline;
+            Deadline = Later(FullDeadline, Deadline);
         }
     }
 

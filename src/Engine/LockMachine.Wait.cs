@@ -1,0 +1,159 @@
+using LockActors.Monitoring;
+
+namespace LockActors.Engine;
+
+/// <summary>How requests wait, and how they leave without the lock.</summary>
+public sealed partial class LockMachine
+{
+    /// <summary>Undoes a request whatever became of it: it leaves the queue, gives back its hold, or, when it is not
+    /// known, will be refused should it arrive late.</summary>
+    /// <param name="call">The call to answer.</param>
+    /// <param name="request">The request.</param>
+    /// <param name="now">The time.</param>
+    public Decision Cancel(CallId call, RequestId request, Moment now)
+    {
+        Invariant.Require(!request.IsNone);
+        Begin(now);
+        var (holder, waiter) = (_holders.Find(request), FindWaiter(request));
+        if (holder is not null)
+        {
+            EndRequest(holder, request, EndReason.Cancelled);
+            NoteEnded(request, default, EndReason.Cancelled);
+        }
+        else if (waiter is not null)
+        {
+            Leave(waiter, AnswerKind.Ended, EndReason.Cancelled);
+        }
+        else if (ReasonOf(request) == EndReason.None)
+        {
+            NoteEnded(request, default, EndReason.Cancelled);
+        }
+
+        _decision.Tell(call, holder is null && waiter is null ? AnswerKind.Unknown : AnswerKind.Cancelled, request);
+        return Finish();
+    }
+
+    /// <summary>The client of an acquire is gone, because its connection broke. The request stays: it keeps its
+    /// place for the liveness window, and is passed over until it is made again. A grant whose answer reached no
+    /// client holds for the confirm window.</summary>
+    /// <param name="call">The acquire, whose answer reached no client. One that another call of its request has
+    /// replaced changes nothing. None for a waiter that polls.</param>
+    /// <param name="request">The request.</param>
+    /// <param name="now">The time.</param>
+    public Decision Detach(CallId call, RequestId request, Moment now)
+    {
+        Invariant.Require(!request.IsNone);
+        Begin(now);
+        if (FindWaiter(request) is { } waiter && waiter.Call == call && (waiter == _placing || !waiter.NoWait))
+        {
+            waiter.IsGone = true;
+            if (!call.IsNone)
+            {
+                ExpectPoll(waiter);
+            }
+        }
+        else if (!call.IsNone && _holders.Find(request) is { Count: 1 } holder && holder.GrantedTo == call)
+        {
+            (holder.GrantedTo, holder.Confirmed) = (default, false);
+            _holders.NoteDue(holder.Deadline = Earlier(holder.Deadline, ConfirmDeadline));
+        }
+
+        return Finish();
+    }
+
+    private Waiter? FindWaiter(RequestId request) =>
+        _placing is { CancelledWhilePlacing: false } && _placing.Id == request ? _placing : _queue.Find(request);
+
+    /// <summary>Leaves the call of a waiter open for a time; that of a request without a wait until its
+    /// answer.</summary>
+    private void HoldOpen(Waiter waiter, TimeSpan hold)
+    {
+        if (waiter.NoWait)
+        {
+            return;
+        }
+
+        if (hold > TimeSpan.Zero && !waiter.Call.IsNone)
+        {
+            waiter.HoldUntil = Now + hold;
+            _queue.NoteDue(waiter);
+        }
+        else
+        {
+            ExpectPoll(waiter);
+        }
+    }
+
+    /// <summary>Answers the call of a waiter with its place, which it keeps if it asks again in time.</summary>
+    private void ExpectPoll(Waiter waiter)
+    {
+        _decision.TellPlace(waiter);
+        (waiter.Call, waiter.LiveUntil, waiter.WasExtended) = (default, Now + _limits.LivenessWindow, false);
+        if (waiter != _placing && !_draining)
+        {
+            _queue.NoteDue(waiter);
+        }
+    }
+
+    private void NoteQueued(Waiter waiter) => _decision.Note(
+        LockEventKind.Queued, waiter.Request, Now - waiter.Since,
+        position: waiter.Behind is null ? _queue.Count : WaiterQueue.PositionOf(waiter));
+
+    /// <summary>The one place where a waiter leaves for good.</summary>
+    private void Leave(Waiter waiter, AnswerKind kind, EndReason reason)
+    {
+        _decision.Note(Answers.KindOfLeaving(reason), waiter.Request, Now - waiter.Since);
+        NoteEnded(waiter.Id, waiter.Lease, reason);
+        if (!waiter.Call.IsNone)
+        {
+            _decision.Tell(waiter.Call, kind, waiter.Id, reason);
+        }
+
+        (waiter.Call, waiter.CancelledWhilePlacing) = (default, waiter == _placing);
+        if (waiter != _placing)
+        {
+            _queue.Remove(waiter);
+            Discard(waiter);
+        }
+    }
+
+    /// <summary>Requests that do not want to wait stand first in the queue, for one answer of the store.</summary>
+    private void DismissNoWait(AnswerKind kind)
+    {
+        while (_queue.First is { NoWait: true } first)
+        {
+            _queue.Remove(first);
+            Dismiss(first, kind);
+        }
+    }
+
+    private void Dismiss(Waiter waiter, AnswerKind kind)
+    {
+        _decision.Tell(waiter.Call, kind, waiter.Id, position: _queue.Count + 1);
+        Discard(waiter);
+    }
+
+    /// <summary>A request that waited, or was placed, cannot be granted.</summary>
+    private void Refuse(Waiter waiter, LimitViolation why)
+    {
+        NoteEnded(waiter.Id, default, EndReason.Dropped);
+        Reject(waiter, why);
+    }
+
+    private void Reject(Waiter waiter, LimitViolation why, FencingToken token = default)
+    {
+        _decision.Reject(waiter.Call, waiter.Request, why, token);
+        Discard(waiter);
+    }
+
+    /// <summary>A request is over. What may stand in the store by it must go.</summary>
+    private void Discard(Waiter waiter)
+    {
+        if (waiter.MayBePlaced)
+        {
+            _staleLeases.Add(waiter, Now);
+        }
+
+        waiter.Return();
+    }
+}

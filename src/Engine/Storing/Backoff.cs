@@ -1,0 +1,15 @@
+namespace LockActors.Engine;
+
+/// <summary>When to ask again: after 50 ms, then twice as late each time, up to 2 s.</summary>
+internal struct Backoff()
+{
+    public static readonly TimeSpan First = TimeSpan.FromMilliseconds(50);
+    public static readonly TimeSpan Last = TimeSpan.FromSeconds(2);
+
+    public TimeSpan At = LongAgo;
+    public int Tries;
+
+    public static TimeSpan Delay(int tries) => tries >= 6 ? Last : First * (1 << tries);
+
+    public void Wait(TimeSpan now) => At = now + Delay(Tries++);
+}
