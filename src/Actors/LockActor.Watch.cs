@@ -49,7 +49,7 @@ public sealed partial class LockActor
         {
             if (_history is not null)
             {
-                _table.Monitor.Keep(Key, _history);
+                _table.Monitor.PutAside(Key, _history);
                 _history = null;
             }
         }

@@ -19,7 +19,7 @@ public readonly record struct StoreReply(StoreOutcome Outcome, StoreRefusal Refu
     /// <summary>The token of the readers whom the lease joined. Default: none, it has its own.</summary>
     public FencingToken Joined { get; init; }
 
-    /// <summary>The last of the tokens that a lease of permits got. Default: none, the ones that it asked for.</summary>
+    /// <summary>The last of the tokens that a lease of permits got. Default: none, as it asked.</summary>
     public FencingToken Fence { get; init; }
 
     /// <summary>Whether other lock services wait for the lock. Default: no, or that is not known.</summary>

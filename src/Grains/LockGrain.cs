@@ -7,8 +7,8 @@ using Orleans.Placement;
 
 namespace LockActors.Grains;
 
-/// <summary>The address of a <see cref="LockActor"/>: turns calls into its commands. All decisions are the
-/// actor's.</summary>
+/// <summary>One lock key. Its activation owns the lease, the fencing tokens, the queue of waiters and the timers, in
+/// its <see cref="LockActor"/>; this class turns grain calls into the actor's commands.</summary>
 /// <remarks>Reentrant, because the actor orders its own turns: a call that waits for the lease store does not hold up
 /// other calls.</remarks>
 [Reentrant]

@@ -136,7 +136,7 @@ public sealed class ProcessMonitor
     internal KeyHistory Begin(LockKey key) =>
         _aside.Take(key) ?? new KeyHistory(_stripes[(uint)key.GetHashCode() % Stripes], _budget);
 
-    internal void Keep(LockKey key, KeyHistory history) => _aside.Keep(key, history);
+    internal void PutAside(LockKey key, KeyHistory history) => _aside.PutAside(key, history);
 
     internal void RecordFault(LockKey key, Exception error)
     {

@@ -66,6 +66,6 @@ internal sealed partial class RedisLeaseStore
 
     private LeaseCommand Extension(LockKey key, in StoreEffect effect, IfMissing ifMissing) =>
         Line is { } line && effect.Lease.IsOfGroup
-            ? _commands.Keep(key, effect, line, ifMissing)
+            ? _commands.ExtendShared(key, effect, line, ifMissing)
             : _commands.Extend(key, effect, ifMissing);
 }

@@ -60,18 +60,12 @@ internal sealed partial class RedisLeaseStore : ILeaseStore, ILeaseStoreHealth, 
         }
 
         var name = _commands.NameOf(key);
-        var joins = effect.Lease.IsOfGroup || effect.Old.IsOfGroup;
         if (line.Find(name) is { } place)
         {
-            return QueueAsync(place, joins ? _commands.Join(key, effect, line) : _commands.Queue(key, effect, line));
+            return QueueAsync(place, _commands.Queue(key, effect, line));
         }
 
-        if (joins)
-        {
-            return ChangeAsync(_commands.Join(key, effect, line));
-        }
-
-        var mayHaveOthers = line.HasPassedOn(name)
+        var mayHaveOthers = effect.Lease.IsOfGroup || effect.Old.IsOfGroup || line.HasPassedOn(name)
             || (!effect.Old.IsNone && line.IsToLook(name, _time.Monotonic()));
         return ChangeAsync(mayHaveOthers ? _commands.Queue(key, effect, line) : _commands.Place(key, effect));
     }
@@ -80,11 +74,8 @@ internal sealed partial class RedisLeaseStore : ILeaseStore, ILeaseStoreHealth, 
 
     public ValueTask<StoreReply> RemoveAsync(LockKey key, StoreEffect effect) =>
         Line is { } line && effect.OldEpoch == 0
-        ? PassOnAsync(
-            line,
-            _commands.NameOf(key),
-            effect.Lease.IsOfGroup ? _commands.Drop(key, effect, line) : _commands.PassOn(key, effect, line))
-        : ChangeAsync(_commands.Remove(key, effect.Lease, effect.OldLeftAtMost, epoch: effect.OldEpoch));
+            ? PassOnAsync(line, _commands.NameOf(key), _commands.PassOn(key, effect, line))
+            : ChangeAsync(_commands.Remove(key, effect.Lease, effect.OldLeftAtMost, epoch: effect.OldEpoch));
 
     public ValueTask<StoreReply> RemoveOverlongAsync(LockKey key, StoreEffect effect) =>
         ChangeAsync(_commands.RemoveOverlong(key, effect.Longest, ""));
@@ -203,7 +194,7 @@ internal sealed partial class RedisLeaseStore : ILeaseStore, ILeaseStoreHealth, 
         MasterResultCode.Done or MasterResultCode.PlacedAgain => StoreReply.Done,
         MasterResultCode.OthersWait => StoreReply.Done with { OthersWait = true },
         MasterResultCode.Joined => StoreReply.Done with { Joined = reply.Fence, Fence = reply.LastToken },
-        MasterResultCode.Kept => StoreReply.Done with
+        MasterResultCode.HasPermits => StoreReply.Done with
         {
             OthersWait = reply.HeldFor > TimeSpan.Zero,
             Permits = (int)reply.Fence.Value,

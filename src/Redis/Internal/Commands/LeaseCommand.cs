@@ -20,7 +20,7 @@ internal sealed record LeaseCommand(LeaseVerb Verb, LockKey Key, RedisKey[] Keys
     public FencingToken Token { get; init; }
 
     /// <summary>Whether this may give the lock to another holder.</summary>
-    public bool Places => Verb == LeaseScripts.Place || Verb == LineScripts.Queue || Verb == ReaderScripts.Join;
+    public bool Places => Verb == LeaseScripts.Place || Verb == LineScripts.Queue;
 
     /// <summary>Whether a holder counts on this. What was removed has no holder, and may come back.</summary>
     public bool MustOutlastFailover => (Places || Extends) && !IsReclaim;
@@ -28,7 +28,7 @@ internal sealed record LeaseCommand(LeaseVerb Verb, LockKey Key, RedisKey[] Keys
     /// <summary>Whether this puts a lease back in a grace period, which is too short to wait for replicas.</summary>
     public bool IsReclaim { get; init; }
 
-    private bool Extends => Verb == LeaseScripts.Extend || Verb == ReaderScripts.Keep;
+    private bool Extends => Verb == LeaseScripts.Extend || Verb == ReaderScripts.ExtendShared;
 
     /// <summary>The longest that a lease can have left; zero if that does not matter.</summary>
     public TimeSpan Longest { get; init; }

@@ -24,7 +24,7 @@ internal readonly record struct MasterReply(
     public bool IsRefusal =>
         Answer is not (MasterResultCode.Unknown or MasterResultCode.Done or MasterResultCode.PlacedAgain
             or MasterResultCode.OthersWait or MasterResultCode.Joined
-            or MasterResultCode.Kept);
+            or MasterResultCode.HasPermits);
 
     /// <summary>Reads <see cref="RedisScript.Done"/> or <c>{code, milliseconds, fence[, last]}</c>. Unknown where that
     /// is no answer which the script can give.</summary>
@@ -37,7 +37,7 @@ internal readonly record struct MasterReply(
 
         if (reply.Length < 3 || !TryRead(reply[0], out var code) || !TryRead(reply[1], out var milliseconds)
             || !TryRead(reply[2], out var fence) || fence < 0 || !possible.Contains((MasterResultCode)code)
-            || reply.Length > ((MasterResultCode)code is MasterResultCode.Joined or MasterResultCode.Kept ? 4 : 3))
+            || reply.Length > (HasFourParts((MasterResultCode)code) ? 4 : 3))
         {
             return Unknown;
         }
@@ -50,6 +50,9 @@ internal readonly record struct MasterReply(
             LastToken = reply.Length == 4 && TryRead(reply[3], out var last) ? new(last) : default,
         };
     }
+
+    private static bool HasFourParts(MasterResultCode code) =>
+        code is MasterResultCode.Joined or MasterResultCode.HasPermits;
 
     private static bool TryRead(RedisResult element, out long number)
     {

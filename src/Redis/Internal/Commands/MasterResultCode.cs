@@ -32,7 +32,7 @@ internal enum MasterResultCode
 
     /// <summary>A lease of a semaphore has its time, and as many permits as are told; a millisecond says that other
     /// processes wait.</summary>
-    Kept = 9,
+    HasPermits = 9,
 
     /// <summary>The semaphore has another limit, which is told.</summary>
     OtherLimit = 10,

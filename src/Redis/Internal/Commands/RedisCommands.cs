@@ -9,6 +9,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
 {
     private const long AnyToken = -1;
     private const long NoWait = -1;
+    private const int NotShared = -1;
 
     private readonly RedisKeys _keys = new(options.KeyPrefix);
 
@@ -81,11 +82,12 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
     public LeaseCommand Queue(LockKey key, in StoreEffect effect, LeaseLine line)
     {
         var place = Place(key, effect);
+        var limit = effect.Lease.IsOfGroup || effect.Old.IsOfGroup ? effect.Limit : NotShared;
         return place with
         {
             Verb = LineScripts.Queue,
             Keys = _keys.AllOf(key),
-            Values = Concat([line.Ticket, Waited(effect), line.Channel], place.Values),
+            Values = Concat([limit, effect.Permits, line.Ticket, Waited(effect), line.Channel], place.Values),
         };
     }
 
@@ -106,35 +108,25 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         LineScripts.PassOn,
         key,
         _keys.LineOf(key),
-        [ValueOf(effect.Lease), LeftAtMost(effect.OldLeftAtMost), line.Channel])
+        [
+            ValueOf(effect.Lease),
+            effect is { WithOthers: true, Lease.IsOfGroup: true } ? "all" : LeftAtMost(effect.OldLeftAtMost),
+            line.Channel,
+        ])
     {
         Lease = effect.Lease,
     };
 
-    /// <summary>Places a lease, with one of readers before or after it.</summary>
-    public LeaseCommand Join(LockKey key, in StoreEffect effect, LeaseLine line)
-    {
-        var queue = Queue(key, effect, line);
-        return queue with { Verb = ReaderScripts.Join, Values = [.. queue.Values, effect.Limit, effect.Permits] };
-    }
-
     /// <summary>Extends a lease of readers, or looks whether it is there.</summary>
-    public LeaseCommand Keep(LockKey key, in StoreEffect effect, LeaseLine line, IfMissing ifMissing)
+    public LeaseCommand ExtendShared(LockKey key, in StoreEffect effect, LeaseLine line, IfMissing ifMissing)
     {
         var extend = Extend(key, effect, ifMissing);
         return extend with
         {
-            Verb = ReaderScripts.Keep,
+            Verb = ReaderScripts.ExtendShared,
             Keys = _keys.AllOf(key),
             Values = [.. extend.Values, line.Ticket, line.Channel, effect.Limit, effect.Permits],
         };
-    }
-
-    /// <summary>Removes a lease of readers.</summary>
-    public LeaseCommand Drop(LockKey key, in StoreEffect effect, LeaseLine line)
-    {
-        var passOn = PassOn(key, effect, line);
-        return passOn with { Verb = ReaderScripts.Drop, Values = [.. passOn.Values, effect.WithOthers ? 1 : 0] };
     }
 
     /// <summary>Leaves the line.</summary>
