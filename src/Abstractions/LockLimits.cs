@@ -9,8 +9,8 @@ public sealed partial record LockLimits
     /// <summary>The limits of a service that was told nothing else.</summary>
     public static readonly LockLimits Default = new();
 
-    private const int MostPermits = 10_000;
-    private const int MostAtOnce = 100;
+    internal const int MostPermits = 10_000;
+    internal const int MostAtOnce = 100;
 
     /// <summary>No service can be set to allow a time to live outside these two.</summary>
     internal static readonly TimeSpan LowestTtl = TimeSpan.FromMilliseconds(10);

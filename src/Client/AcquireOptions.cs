@@ -12,36 +12,40 @@ public sealed partial record AcquireOptions
     /// lock is acquired or the call is cancelled; zero does not wait.</summary>
     public TimeSpan Wait
     {
-        get => GivenWait ?? UsualWait;
-        init => GivenWait = value;
+        get => GivenWait ?? Usual(UsualWait);
+        init => GivenWait = Given(value, UsualWait);
     }
 
     /// <summary>How long the lease lasts without a renewal. Default: 30 s. The service's limits apply. A lock whose
     /// holder dies stays blocked for this long.</summary>
     public TimeSpan Ttl
     {
-        get => GivenTtl ?? LockRequest.DefaultTtl;
-        init => GivenTtl = value;
+        get => GivenTtl ?? Usual(LockRequest.DefaultTtl);
+        init => GivenTtl = Given(value, LockRequest.DefaultTtl);
     }
 
     /// <summary>Whether to hold the lock alone, or together with others who share it. Default:
     /// <see cref="LockMode.Exclusive"/>, or <see cref="LockMode.Semaphore"/> with a <see cref="Limit"/>.</summary>
     public LockMode Mode
     {
-        get => GivenMode ?? (Limit != 0 ? LockMode.Semaphore : LockMode.Exclusive);
-        init => GivenMode = value;
+        get => GivenMode ?? Usual(UsualMode);
+        init => GivenMode = Given(value, UsualMode);
     }
 
     /// <summary>Makes the lock a semaphore with so many permits. All who use it at a time name the same number.
-    /// Default: 0, it is none; range: 1 to 10,000.</summary>
-    public int Limit { get; init; }
+    /// Default: none, which reads as 0; range: 1 to 10,000.</summary>
+    public int Limit
+    {
+        get => GivenLimit ?? Usual(0);
+        init => GivenLimit = Given(value, 0);
+    }
 
     /// <summary>How many permits of the semaphore to take. Default: 1; range: 1 to <see cref="Limit"/>, at most
     /// 100.</summary>
     public int Permits
     {
-        get => GivenPermits ?? 1;
-        init => GivenPermits = value;
+        get => GivenPermits ?? Usual(1);
+        init => GivenPermits = Given(value, 1);
     }
 
     /// <summary>The name of the caller, shown to people. Default: none, that of the client
@@ -57,8 +61,8 @@ public sealed partial record AcquireOptions
     /// <summary>Whether the client renews the lease. Default: <see cref="Renewal.Auto"/>.</summary>
     public Renewal Renewal
     {
-        get => GivenRenewal ?? default;
-        init => GivenRenewal = value;
+        get => GivenRenewal ?? Usual(Renewal.Auto);
+        init => GivenRenewal = Given(value, Renewal.Auto);
     }
 
     /// <summary>How long the client goes on renewing at the most; then the lease runs out. Default: null, as the client
@@ -73,8 +77,8 @@ public sealed partial record AcquireOptions
     /// (<see cref="LockLimits.MaxTtl"/>).</summary>
     public TimeSpan MinHold
     {
-        get => GivenMinHold ?? default;
-        init => GivenMinHold = value;
+        get => GivenMinHold ?? Usual(TimeSpan.Zero);
+        init => GivenMinHold = Given(value, TimeSpan.Zero);
     }
 
     /// <summary>How long the client keeps the lease after its release, while no other client wants the lock: who takes
@@ -84,8 +88,8 @@ public sealed partial record AcquireOptions
     /// back at once; range: 0 to 10 s.</summary>
     public TimeSpan KeepIdle
     {
-        get => GivenKeepIdle ?? default;
-        init => GivenKeepIdle = value;
+        get => GivenKeepIdle ?? Usual(TimeSpan.Zero);
+        init => GivenKeepIdle = Given(value, TimeSpan.Zero);
     }
 
     /// <summary>Whether a wait that could never end is given up: the lock's holder waits, perhaps through others, for a
@@ -96,15 +100,15 @@ public sealed partial record AcquireOptions
     /// either.</summary>
     public bool DetectDeadlocks
     {
-        get => GivenDetectDeadlocks ?? true;
-        init => GivenDetectDeadlocks = value;
+        get => GivenDetectDeadlocks ?? Usual(true);
+        init => GivenDetectDeadlocks = Given(value, true);
     }
 
     /// <summary>What happens when the lock is lost. Default: <see cref="LossPolicy.Cancel"/>.</summary>
     public LossPolicy LossPolicy
     {
-        get => GivenLossPolicy ?? default;
-        init => GivenLossPolicy = value;
+        get => GivenLossPolicy ?? Usual(LossPolicy.Cancel);
+        init => GivenLossPolicy = Given(value, LossPolicy.Cancel);
     }
 
     /// <summary>The time to live that covers <see cref="MinHold"/> also if this process dies.</summary>
@@ -120,6 +124,8 @@ public sealed partial record AcquireOptions
         ? TimeSpan.Zero
         : TimeSpan.FromTicks(Math.Min(WaitOrMaxValue.Ticks / 3, UsualPatience.Ticks));
 
+    private LockMode UsualMode => GivenLimit is null ? LockMode.Exclusive : LockMode.Semaphore;
+
     private TimeSpan? GivenWait { get; init; }
 
     private TimeSpan? GivenTtl { get; init; }
@@ -130,11 +136,14 @@ public sealed partial record AcquireOptions
 
     private LockMode? GivenMode { get; init; }
 
+    private int? GivenLimit { get; init; }
+
     private int? GivenPermits { get; init; }
 
     /// <summary>Whether these options say what kind of lock it is, so that the semaphore of other ones is not
     /// meant.</summary>
-    private bool IsOfOwnKind => Limit != 0 || GivenMode is not (null or LockMode.Semaphore);
+    private bool IsOfOwnKind =>
+        GivenMode is null ? GivenLimit is not null : GivenMode != LockMode.Semaphore || Limit != 0;
 
     private bool? GivenDetectDeadlocks { get; init; }
 
@@ -157,13 +166,33 @@ public sealed partial record AcquireOptions
             ? new(
                 "waitMs",
                 $"{nameof(Wait)} is {Ranges.Show(Wait)}; it must be 0 or more, or Timeout.InfiniteTimeSpan.")
-        : null;
+        : GivenLimit is null && GivenPermits is null or 1 ? null
+        : FindViolationOfSemaphore();
 
-    /// <summary>Names <see cref="MinHold"/> where the service refuses the time to live that it needs.</summary>
-    internal LimitViolation Explain(LimitViolation violation) =>
-        violation.Field == "ttlMs" && MinHold > Ttl
-            ? new("minHold", $"{nameof(MinHold)} is longer than a lease may be. {violation.Message}")
-            : violation;
+    /// <summary>Says in the names of these options what the service refuses in those of its API.</summary>
+    internal LimitViolation Explain(LockKey key, LimitViolation violation) => violation.Field switch
+    {
+        "ttlMs" when MinHold > Ttl =>
+            new("minHold", $"{nameof(MinHold)} is longer than a lease may be. {violation.Message}"),
+        "limit" => FindViolationOfSemaphore()
+            ?? new("limit", $"{nameof(Limit)} is refused for '{key}': {violation.Message}"),
+        _ => violation,
+    };
+
+    private LimitViolation? FindViolationOfSemaphore()
+    {
+        if (Mode != LockMode.Semaphore)
+        {
+            return Limit != 0 ? new("limit", $"{nameof(Limit)} is for a semaphore, but {nameof(Mode)} is {Mode}.")
+                : Permits != 1 ? new("permits", $"{nameof(Permits)} is for a semaphore; set {nameof(Limit)} too.")
+                : null;
+        }
+
+        return Ranges.ProblemOf(Limit, 1, LockLimits.MostPermits, nameof(Limit)) is { } ofLimit ? new("limit", ofLimit)
+            : Ranges.ProblemOf(Permits, 1, Math.Min(Limit, LockLimits.MostAtOnce), nameof(Permits)) is { } ofPermits
+                ? new("permits", ofPermits)
+            : null;
+    }
 
     /// <summary>How a call takes a lock that only tries: it waits when it says so itself, whatever its client
     /// says.</summary>
@@ -178,8 +207,8 @@ public sealed partial record AcquireOptions
     {
         GivenWait = GivenWait ?? others.GivenWait,
         GivenTtl = GivenTtl ?? others.GivenTtl,
-        GivenMode = GivenMode ?? (Limit != 0 ? null : others.GivenMode),
-        Limit = IsOfOwnKind ? Limit : others.Limit,
+        GivenMode = GivenMode ?? (GivenLimit is null ? others.GivenMode : null),
+        GivenLimit = IsOfOwnKind ? GivenLimit : others.GivenLimit,
         GivenPermits = GivenPermits ?? (IsOfOwnKind ? null : others.GivenPermits),
         Holder = Holder.IsNone ? others.Holder : Holder,
         ReentrancyScope = ReentrancyScope.IsNone ? others.ReentrancyScope : ReentrancyScope,

@@ -49,7 +49,7 @@ public sealed partial class LockClient
                     _blocksRefused = true;
                     break;
                 case LockOutcome.Rejected:
-                    throw new LockRejectedException(key, options.Explain(reply.Violation!));
+                    throw new LockRejectedException(key, options.Explain(key, reply.Violation!));
                 case LockOutcome.Ended when wait > TimeSpan.Zero:
                     break;
                 default:

@@ -1,3 +1,4 @@
+using LockActors.Actors;
 using LockActors.Client.Http;
 using LockActors.Redis;
 using Microsoft.Extensions.Configuration;
@@ -47,6 +48,52 @@ public sealed class ConfigurationTests
     }
 
     [Fact]
+    public void AcquireOptions_EachFromSettings_AreAsInCode()
+    {
+        var time = TimeSpan.FromSeconds(7);
+        (string Name, string Value, AcquireOptions InCode)[] all =
+        [
+            ("Wait", "00:00:07", new() { Wait = time }),
+            ("Ttl", "00:00:07", new() { Ttl = time }),
+            ("Mode", "Exclusive", new() { Mode = LockMode.Exclusive }),
+            ("Limit", "5", new() { Limit = 5 }),
+            ("Permits", "1", new() { Permits = 1 }),
+            ("Holder", "ann", new() { Holder = "ann" }),
+            ("Renewal", "Manual", new() { Renewal = Renewal.Manual }),
+            ("MaxHold", "00:00:07", new() { MaxHold = time }),
+            ("MinHold", "00:00:07", new() { MinHold = time }),
+            ("KeepIdle", "00:00:07", new() { KeepIdle = time }),
+            ("DetectDeadlocks", "true", new() { DetectDeadlocks = true }),
+            ("LossPolicy", "Continue", new() { LossPolicy = LossPolicy.Continue }),
+        ];
+
+        Assert.All(all, static one => Assert.Equal(
+            one.InCode, Section(($"Acquire:{one.Name}", one.Value)).Get<LockClientOptions>()!.Acquire));
+        Assert.Equal(
+            [nameof(AcquireOptions.ReentrancyScope)],
+            typeof(AcquireOptions).GetProperties().Where(static one => !one.IsDefined(typeof(ObsoleteAttribute), false))
+                .Select(static one => one.Name).Except(all.Select(static one => one.Name)));
+    }
+
+    [Theory]
+    [InlineData(0, 1, "Limit is 0; it must be 1 to 10000.")]
+    [InlineData(null, 2, "Permits is for a semaphore; set Limit too.")]
+    [InlineData(3, 4, "Permits is 4; it must be 1 to 3.")]
+    [InlineData(4, 1, "Limit is refused for 'exports': limit is 3 here; 4 was asked for.")]
+    public async Task Semaphore_ThatIsRefused_IsExplainedByItsOptions(int? limit, int permits, string expected)
+    {
+        using var service = new LocalLockService();
+        using var client = new LockClient(service);
+        await using var held = await client.AcquireAsync("exports", new() { Limit = 3 });
+        var options = limit is null ? new() : new AcquireOptions { Limit = limit.Value };
+
+        var error = await Assert.ThrowsAsync<LockRejectedException>(
+            async () => await client.TryAcquireAsync("exports", options with { Permits = permits }));
+
+        Assert.Equal(expected, error.Message);
+    }
+
+    [Fact]
     public void RedisLeaseOptions_AreBound()
     {
         var services = new ServiceCollection();
@@ -68,6 +115,8 @@ public sealed class ConfigurationTests
     [Theory]
     [InlineData("MaxLocalHandoffs", "64", "LockClientOptions: MaxLocalHandoffs is 64; it must be 0 to 63.")]
     [InlineData("Acquire:Ttl", "30", "LockClientOptions: Acquire.Ttl is 30d; it must be 10ms to 1d.")]
+    [InlineData("Acquire:Limit", "-1", "LockClientOptions: Acquire.Limit is -1; it must be 1 to 10000.")]
+    [InlineData("Acquire:Limit", "0", "LockClientOptions: Acquire.Limit is 0; it must be 1 to 10000.")]
     [InlineData("Acquire:Wait", "-1", "LockClientOptions: Acquire.Wait is -1d; it must be 0 or more")]
     [InlineData("Acquire:MaxHold", "00:00", "LockClientOptions: Acquire.MaxHold is 0s; it must be more than zero")]
     [InlineData("HoldFor", "01:00:00", "HttpLockOptions: HoldFor is 1h; it must be 100ms to 1m.")]

@@ -66,7 +66,7 @@ public sealed class ModeTests : LocalTestBase
         var error = await Assert.ThrowsAsync<LockRejectedException>(
             async () => await First.AcquireAsync("k", Takes with { Limit = -1 }));
 
-        Assert.Contains("limit is -1", error.Message, StringComparison.Ordinal);
+        Assert.Contains("Limit is -1", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

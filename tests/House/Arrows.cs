@@ -22,6 +22,7 @@ internal static class Arrows
         ["EntityFrameworkCore"] = ["Fencing"],
         ["FusionCache"] = ["Client"],
         ["Hosting"] = ["Client"],
+        ["Jobs"] = ["Client"],
         ["Client.Http"] = ["Client", "Wire"],
         ["Contracts"] = ["Abstractions"],
         ["Grains"] = ["Actors", "Contracts"],

@@ -18,6 +18,7 @@ internal static class EventIds
         ["Actors"] = 5000,
         ["Server"] = 6000,
         ["Client.Orleans"] = 7000,
+        ["Jobs"] = 8000,
         ["Cli"] = 9000,
     };
 

@@ -66,6 +66,9 @@ public sealed class NuspecTests(Packed packed)
           Microsoft.Orleans.Server 10.4.2
         LockActors.Hosting
           LockActors.Client
+        LockActors.Jobs
+          Cronos 0.13.0
+          LockActors.Client
         LockActors.OpenTelemetry
           LockActors.Abstractions
           OpenTelemetry.Api.ProviderBuilderExtensions 1.15.3

@@ -12,7 +12,7 @@ public sealed class RestoreTests(Packed packed)
     [
         "LockActors", "LockActors.Aspire.Client", "LockActors.Client.Orleans", "LockActors.DistributedLock",
         "LockActors.EntityFrameworkCore", "LockActors.FusionCache", "LockActors.Hosting", "LockActors.Redis",
-        "LockActors.OpenTelemetry",
+        "LockActors.Jobs", "LockActors.OpenTelemetry",
     ];
 
     /// <summary>Orleans asks for newer packages than ours do, and ours for nothing beyond that.</summary>
