@@ -86,4 +86,8 @@ public sealed record AcquireCall
     /// <summary>How many permits to take. Default: 1.</summary>
     [Id(13)]
     public int Permits { get; init; } = 1;
+
+    /// <summary>The name of the API key that asked for the lock over HTTP, for operators. Default: none.</summary>
+    [Id(16)]
+    public string? ApiKeyName { get; init; }
 }

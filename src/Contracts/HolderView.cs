@@ -58,12 +58,17 @@ public sealed record HolderView
     [Id(10)]
     public bool Kept { get; init; }
 
+    /// <summary>The name of the API key that asked for the lock over HTTP, where it is known.</summary>
+    [Id(11)]
+    public string? ApiKeyName { get; init; }
+
     internal static HolderView Of(HolderSnapshot holder) => new()
     {
         Name = holder.Name,
         Token = holder.Token.Value,
         Mode = holder.Mode,
         HoldCount = holder.HoldCount,
+        ApiKeyName = holder.ApiKeyName,
         Ttl = holder.Ttl,
         HeldFor = holder.HeldFor,
         ExpiresIn = holder.ExpiresIn,
@@ -79,6 +84,7 @@ public sealed record HolderView
         Token = new FencingToken(Token),
         Mode = Mode,
         HoldCount = HoldCount,
+        ApiKeyName = ApiKeyName,
         Ttl = Ttl,
         HeldFor = HeldFor,
         ExpiresIn = ExpiresIn,

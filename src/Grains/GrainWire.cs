@@ -44,6 +44,7 @@ internal static class GrainWire
             ReentrancyScope = ReentrancyScope.FromBits(call.Scope),
             Mode = call.Mode,
             Limit = call.Limit,
+            ApiKeyName = call.ApiKeyName,
             Raises = LeaseId.FromBits(call.Raises),
             Permits = call is { Permits: 0, Mode: not LockMode.Semaphore } ? 1 : call.Permits, // Of an earlier client.
             Ttl = call.Ttl,

@@ -39,6 +39,7 @@ public static class LockServerServiceCollectionExtensions
         }
 
         services.TryAddSingleton(TimeProvider.System);
+        services.TryAddSingleton<Bodies>();
         services.TryAddSingleton<LockApi>();
         services.TryAddSingleton<Readiness>();
         services.TryAddSingleton<ServiceProblems>();

@@ -84,4 +84,7 @@ public sealed partial record LockRequest
     /// <summary>Whether a grant that had to wait is provisional until the caller confirms it, within
     /// <see cref="LockLimits.ConfirmWindow"/>. Default: false.</summary>
     public bool NeedsConfirm { get; init; }
+
+    /// <summary>The name of the API key that asked for the lock over HTTP, for operators.</summary>
+    internal string? ApiKeyName { get; init; }
 }

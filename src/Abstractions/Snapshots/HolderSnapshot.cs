@@ -36,4 +36,7 @@ public sealed partial record HolderSnapshot
 
     /// <summary>False while a pushed grant waits for its confirmation.</summary>
     public bool Confirmed { get; init; } = true;
+
+    /// <summary>The name of the API key that asked for the lock over HTTP, where it is known.</summary>
+    public string? ApiKeyName { get; init; }
 }

@@ -21,4 +21,7 @@ public sealed record BatchReply
 
     /// <summary>Why the call was refused.</summary>
     public WireProblem? Problem { get; init; }
+
+    /// <summary>With status 429, what the header <c>Retry-After</c> says of a single request.</summary>
+    public long? RetryAfterMs { get; init; }
 }

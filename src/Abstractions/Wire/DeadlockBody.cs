@@ -57,6 +57,11 @@ public sealed class DeadlockBody
             return new("askedAt", "askedAt is required: a date and time such as 2030-01-31T12:00:00Z.");
         }
 
+        if (RememberMs < 0)
+        {
+            return new("rememberMs", $"rememberMs is {RememberMs}; it must be 0 or more.");
+        }
+
         if (Held is null)
         {
             return new("held", "held is required: the leases that the caller holds, each with key and leaseId.");

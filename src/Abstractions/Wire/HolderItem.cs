@@ -51,6 +51,9 @@ public sealed record HolderItem
     /// <summary>False while a pushed grant waits for its confirmation.</summary>
     public bool Confirmed { get; init; } = true;
 
+    /// <summary>The name of the API key that asked for the lock over HTTP, for readers of all locks.</summary>
+    public string? ApiKeyName { get; init; }
+
     internal static HolderItem Of(HolderSnapshot holder) => new()
     {
         Name = holder.Name,
@@ -60,6 +63,7 @@ public sealed record HolderItem
         Kept = holder.Kept ? true : null,
         WaitsFor = holder.WaitsFor.Count == 0 ? null : [.. holder.WaitsFor.Select(static key => key.Value)],
         HoldCount = holder.HoldCount,
+        ApiKeyName = holder.ApiKeyName,
         TtlMs = WireTime.Ceiling(holder.Ttl),
         HeldForMs = WireTime.Floor(holder.HeldFor),
         ExpiresInMs = WireTime.Floor(holder.ExpiresIn),
@@ -76,6 +80,7 @@ public sealed record HolderItem
         Kept = Kept ?? false,
         WaitsFor = [.. (WaitsFor ?? []).Select(LockKey.Parse)],
         HoldCount = HoldCount,
+        ApiKeyName = ApiKeyName,
         Ttl = WireTime.Read(TtlMs),
         HeldFor = WireTime.Read(HeldForMs),
         ExpiresIn = WireTime.Read(ExpiresInMs),

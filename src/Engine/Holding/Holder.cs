@@ -6,6 +6,7 @@ internal sealed class Holder
 {
     public LeaseId Lease;
     public HolderName Name;
+    public string? ApiKeyName;
     public ReentrancyScope Scope;
     public FencingToken Token;
     public TimeSpan GrantedAt;

@@ -74,6 +74,7 @@ internal struct Holders()
         var permits = request.Mode == LockMode.Upgradeable ? 2 : request.Permits;
         (holder.Lease, holder.Token) = (AreSeveral ? waiter.Own.In(lease.Id, permits) : lease.Id, token);
         (holder.Name, holder.Scope, holder.GrantedTo) = (request.Holder, request.ReentrancyScope, waiter.Call);
+        holder.ApiKeyName = request.ApiKeyName;
         (holder.Ttl, holder.Deadline, Permits.Limit) = (request.Ttl, deadline, request.Limit);
         holder.Hold(waiter.Id);
         return Add(holder);

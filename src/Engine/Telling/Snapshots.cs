@@ -6,6 +6,7 @@ internal static class Snapshots
     public static HolderSnapshot Of(Holder holder, LockMode mode, bool isKept, TimeSpan now) => new()
     {
         Name = NameOf(holder.Name, holder.Request),
+        ApiKeyName = holder.ApiKeyName,
         Token = holder.Token,
         Mode = mode,
         Permits = mode == LockMode.Semaphore ? holder.Lease.Permits : 0,

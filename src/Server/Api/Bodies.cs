@@ -9,12 +9,15 @@ using Microsoft.Net.Http.Headers;
 namespace LockActors.Server.Api;
 
 /// <summary>Reads bodies: small, JSON, and nothing in them that is not known.</summary>
-internal static class Bodies
+internal sealed class Bodies
 {
     public const int MaxBytes = 16 * 1024;
 
     /// <summary>For bodies that carry as many leases as one may.</summary>
     public const int MaxBytesOfMany = 4 * 1024 * 1024;
+
+    /// <summary>For all bodies under way together. Those up to <see cref="MaxBytes"/> always pass.</summary>
+    public const int MaxBytesUnderWay = 4 * MaxBytesOfMany;
 
     private const string Json = "application/json";
 
@@ -22,8 +25,14 @@ internal static class Bodies
         StatusCodes.Status415UnsupportedMediaType,
         "The body must be JSON in UTF-8, sent with Content-Type: application/json.");
 
+    private static readonly ApiError NoRoom = new(
+        StatusCodes.Status503ServiceUnavailable,
+        $"Too many large bodies are under way; the limit is {MaxBytesUnderWay} bytes for all. Retry, or send less.");
+
+    private long _underWay;
+
     /// <summary>Reads a body; an empty one counts as <c>{}</c>.</summary>
-    public static async ValueTask<(T? Body, ApiError? ApiError)> ReadAsync<T>(
+    public async ValueTask<(T? Body, ApiError? ApiError)> ReadAsync<T>(
         HttpRequest request, JsonTypeInfo<T> type, int maxBytes = MaxBytes)
         where T : class
     {
@@ -48,29 +57,46 @@ internal static class Bodies
         }
     }
 
-    private static async ValueTask<(T? Body, ApiError? ApiError)> ReadAsync<T>(
+    private async ValueTask<(T? Body, ApiError? ApiError)> ReadAsync<T>(
         PipeReader reader, HttpRequest request, JsonTypeInfo<T> type, int maxBytes)
         where T : class
     {
-        while (true)
+        // What has come counts, not what is announced: a slow client must not take the room of other clients.
+        long counted = 0;
+        try
         {
-            var result = await reader.ReadAsync(request.HttpContext.RequestAborted).ConfigureAwait(false);
-            var bytes = result.Buffer;
-            if (bytes.Length > maxBytes)
+            while (true)
             {
-                reader.AdvanceTo(bytes.End);
-                return (null, TooLarge(maxBytes));
-            }
+                var result = await reader.ReadAsync(request.HttpContext.RequestAborted).ConfigureAwait(false);
+                var bytes = result.Buffer;
+                var refusal = bytes.Length > maxBytes ? TooLarge(maxBytes)
+                    : bytes.Length > MaxBytes && Count(bytes.Length, ref counted) > MaxBytesUnderWay ? NoRoom
+                    : null;
+                if (refusal is not null || result.IsCompleted)
+                {
+                    var read = refusal is null ? Parse(request, bytes, type) : (null, refusal);
+                    reader.AdvanceTo(bytes.End);
+                    return read;
+                }
 
-            if (result.IsCompleted)
-            {
-                var read = Parse(request, bytes, type);
-                reader.AdvanceTo(bytes.End);
-                return read;
+                reader.AdvanceTo(bytes.Start, bytes.End);
             }
-
-            reader.AdvanceTo(bytes.Start, bytes.End);
         }
+        finally
+        {
+            if (counted > 0)
+            {
+                Count(0, ref counted);
+            }
+        }
+    }
+
+    /// <returns>The bytes of all bodies under way.</returns>
+    private long Count(long length, ref long counted)
+    {
+        var all = Interlocked.Add(ref _underWay, length - counted);
+        counted = length;
+        return all;
     }
 
     private static (T? Body, ApiError? ApiError) Parse<T>(
@@ -97,16 +123,25 @@ internal static class Bodies
         }
         catch (JsonException error)
         {
-            return (null, JsonErrors.Explain(error, type));
+            return (null, WhyNoText(request, bytes) ?? JsonErrors.Explain(error, type));
         }
     }
+
+    /// <summary>Compression, or a byte order mark.</summary>
+    private static ApiError? WhyNoText(HttpRequest request, ReadOnlySequence<byte> bytes) =>
+        request.Headers.ContentEncoding is [not "identity", ..] || bytes.FirstSpan is [0x1F, 0x8B, ..]
+            ? Malformed("The body must not be compressed.", null)
+        : bytes.FirstSpan is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] or [0xEF, 0xBB, 0xBF, ..]
+            ? Malformed("The body must be a JSON object in UTF-8 without a byte order mark (BOM).", null)
+        : null;
 
     private static bool HasMore(ref Utf8JsonReader reader) => reader.Read();
 
     private static bool IsJson(string? contentType) => contentType == Json
         || (MediaTypeHeaderValue.TryParse(contentType, out var type)
             && type.MediaType.Equals(Json, StringComparison.OrdinalIgnoreCase)
-            && (!type.Charset.HasValue || type.Charset.Equals("utf-8", StringComparison.OrdinalIgnoreCase)));
+            && (!type.Charset.HasValue
+                || HeaderUtilities.RemoveQuotes(type.Charset).Equals("utf-8", StringComparison.OrdinalIgnoreCase)));
 
     private static ApiError TooLarge(int maxBytes) =>
         new(StatusCodes.Status413PayloadTooLarge, $"The body is too large; the limit is {maxBytes} bytes.");

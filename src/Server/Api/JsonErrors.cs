@@ -41,6 +41,11 @@ internal static class JsonErrors
 
     public static ApiError Explain(JsonException error, JsonTypeInfo type)
     {
+        if (error.Message.StartsWith("The maximum configured depth", StringComparison.Ordinal))
+        {
+            return Refuse($"The body is nested too deeply; the limit is {type.Options.MaxDepth} levels.", null);
+        }
+
         var field = FieldOf(error.Path);
         if (field is null)
         {
@@ -49,7 +54,7 @@ internal static class JsonErrors
 
         if (error.Message.StartsWith("Duplicate", StringComparison.Ordinal))
         {
-            return Refuse($"{field} appears in the body more than once.", field);
+            return Refuse($"{ApiError.Cut(error.Path!["$.".Length..])} appears in the body more than once.", field);
         }
 
         // What is not JSON at all has the reader's error inside; what does not fit its type has not.
@@ -68,8 +73,8 @@ internal static class JsonErrors
 
         var name = NameOf(wrong);
         return IsKnown(type, wrong.Split('.'))
-            ? Refuse($"{wrong} must be {Expected.GetValueOrDefault(name, "of another type")}.", field)
-            : Refuse($"{wrong} is not a field of this request.", field);
+            ? Refuse($"{ApiError.Cut(wrong)} must be {Expected.GetValueOrDefault(name, "of another type")}.", field)
+            : Refuse($"{ApiError.Cut(wrong)} is not a field of this request.", field);
     }
 
     private static bool IsKnown(JsonTypeInfo type, ReadOnlySpan<string> steps)
@@ -104,7 +109,7 @@ internal static class JsonErrors
         }
 
         var end = path.IndexOfAny(['.', '['], 2);
-        return end < 0 ? path[2..] : path[2..end];
+        return ApiError.Cut(end < 0 ? path[2..] : path[2..end]);
     }
 
     private static string PlaceOf(JsonException error) => error.LineNumber is { } line

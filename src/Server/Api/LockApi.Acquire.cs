@@ -34,6 +34,7 @@ internal sealed partial class LockApi
         var request = asked with
         {
             Id = IdOf(caller, asked.Id),
+            ApiKeyName = caller == KeyIdentity.Anyone ? null : caller.Name,
             ReentrancyScope = caller.Bind(asked.ReentrancyScope),
             Hold = (asked.Hold ?? asked.Wait) > maxHold ? maxHold : asked.Hold,
 

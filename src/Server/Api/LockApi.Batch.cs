@@ -26,13 +26,13 @@ internal sealed partial class LockApi
             return;
         }
 
-        // Each call counts as a request.
         var calls = body.Calls!;
         var caller = KeyIdentity.Of(context.User)!.Entry;
-        var let = 1 + RequestLimit.TakeMore(rate.Value.GlobalLimiter, context, calls.Count - 1);
-        await AnswerEachAsync(context.Response, [.. calls.Select((call, at) => at < let
+        var let = RequestLimit.Admit(
+            rate.Value.GlobalLimiter, context, calls.Count(static call => call.Acquire is not null));
+        await AnswerEachAsync(context.Response, [.. calls.Select(call => call.Acquire is null || let-- > 0
             ? RunAsync(caller, call)
-            : Task.FromResult(Refuse(RequestLimit.Refusal())))]).ConfigureAwait(false);
+            : Task.FromResult(Refuse(RequestLimit.Refusal(context))))]).ConfigureAwait(false);
     }
 
     /// <summary>Sends each answer when it is known, and together what is known at the same moment.</summary>
@@ -87,7 +87,12 @@ internal sealed partial class LockApi
         }
     }
 
-    private static BatchReply Refuse(ApiError error) => new() { Status = error.Status, Problem = error.ToProblem() };
+    private static BatchReply Refuse(ApiError error) => new()
+    {
+        Status = error.Status,
+        Problem = error.ToProblem(),
+        RetryAfterMs = error.Status == StatusCodes.Status429TooManyRequests ? TimeSpan.MillisecondsPerSecond : null,
+    };
 
     private static Task WriteAsync(HttpContext context, BatchReply reply) => reply switch
     {

@@ -103,7 +103,7 @@ internal sealed partial class LockApi
     }
 
     /// <summary>Who revokes and why; null after refusing the request.</summary>
-    private static async ValueTask<RevokeNote?> ReadNoteAsync(HttpContext context)
+    private async ValueTask<RevokeNote?> ReadNoteAsync(HttpContext context)
     {
         if (await ReadBodyAsync(context, WireJson.Default.RevokeBody, Bodies.MaxBytes).ConfigureAwait(false)
             is not { } body)

@@ -33,12 +33,7 @@ internal sealed partial class LockApi
             return;
         }
 
-        // Each lease counts as a request. What exceeds the limit is left for the next batch.
-        var let = 1 + RequestLimit.TakeMore(rate.Value.GlobalLimiter, context, renewals.Length - 1);
-        Task<RenewReply>[] running =
-        [
-            .. renewals.Select((one, at) => at < let ? RenewOneAsync(caller, one) : Task.FromResult(Unanswered)),
-        ];
+        Task<RenewReply>[] running = [.. renewals.Select(one => RenewOneAsync(caller, one))];
         await ((Task)Task.WhenAll(running)).WaitAsync(Patience, time)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var replies = running.Select(static one => one.IsCompleted ? one.Result : Unanswered);

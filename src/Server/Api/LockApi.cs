@@ -15,6 +15,7 @@ namespace LockActors.Server.Api;
 internal sealed partial class LockApi(
     ILockService service,
     TenantLimits tenants,
+    Bodies bodies,
     TimeProvider time,
     IOptions<LockServerOptions> options,
     IOptions<RateLimiterOptions> rate,
@@ -49,7 +50,7 @@ internal sealed partial class LockApi(
     }
 
     /// <summary>The key and the body of a request; null after refusing it.</summary>
-    private static async ValueTask<(LockKey Key, T Body)?> ReadAsync<T>(
+    private async ValueTask<(LockKey Key, T Body)?> ReadAsync<T>(
         HttpContext context, JsonTypeInfo<T> type, int maxBytes = Bodies.MaxBytes)
         where T : class
     {
@@ -58,10 +59,12 @@ internal sealed partial class LockApi(
     }
 
     /// <summary>The body of a request; null after refusing it.</summary>
-    private static async ValueTask<T?> ReadBodyAsync<T>(HttpContext context, JsonTypeInfo<T> type, int maxBytes)
+    private async ValueTask<T?> ReadBodyAsync<T>(HttpContext context, JsonTypeInfo<T> type, int maxBytes)
         where T : class
     {
-        var (body, refusal) = await Bodies.ReadAsync(context.Request, type, maxBytes).ConfigureAwait(false);
+        var (body, refusal) = Queries.MisplacedIn(context.Request, type) is { } misplaced
+            ? (null, ApiError.Of(misplaced))
+            : await bodies.ReadAsync(context.Request, type, maxBytes).ConfigureAwait(false);
         if (body is null)
         {
             await context.Response.WriteProblemAsync(refusal!).ConfigureAwait(false);

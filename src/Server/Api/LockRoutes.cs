@@ -51,14 +51,16 @@ internal static class LockRoutes
         routes.Api(HttpMethods.Post, "/v1/batch", locks.RunBatchAsync)
             .Describe("batch", Tag, "Runs several acquires and releases at the same time; each gets its own answer.")
             .Takes<BatchBody>()
+            .WithMetadata(RequestLimit.Passes)
             .Answers<BatchReply>(200, "A line of JSON for each call, as soon as it is answered.", BatchReply.MediaType)
-            .Refuses(BadBody)
+            .Refuses([.. BadBody, 503])
             .RequireAuthorization(Access.Lock);
         routes.Api(HttpMethods.Post, "/v1/renew", locks.RenewManyAsync)
             .Describe("renewMany", Tag, "Renews several leases; each gets its own answer.")
             .Takes<RenewManyBody>()
+            .WithMetadata(RequestLimit.Passes)
             .Answers<RenewManyAnswer>(200, "One answer per lease, in the same order.")
-            .Refuses(BadBody)
+            .Refuses([.. BadBody, 503])
             .RequireAuthorization(Access.Lock);
     }
 
@@ -72,6 +74,7 @@ internal static class LockRoutes
         routes.Api(HttpMethods.Delete, RawKey.Pattern, locks.RevokeAsync)
             .Describe("revokeLock", Tag, "Ends another client's lease.")
             .Takes<RevokeBody>()
+            .WithMetadata(RequestLimit.Passes)
             .Takes(
                 QueryDoc.Number(
                     "token",
@@ -111,6 +114,7 @@ internal static class LockRoutes
         routes.Api(HttpMethods.Post, RawKey.Pattern + "/release", locks.ReleaseAsync)
             .Describe("releaseLock", Tag, "Releases one hold of a lease; the last frees the lock.")
             .Takes<ReleaseBody>()
+            .WithMetadata(RequestLimit.Passes)
             .Answers<ReleaseAnswer>(200, "Released.")
             .Answers<ReleaseAnswer>(410, "Not held by this lease.")
             .Answers<ReleaseAnswer>(503, Unknown)
@@ -121,6 +125,7 @@ internal static class LockRoutes
             routes.Api(HttpMethods.Post, RawKey.Pattern + verb, handle)
                 .Describe(id, Tag, summary)
                 .Takes<TBody>()
+                .WithMetadata(RequestLimit.Passes)
                 .Answers<RenewAnswer>(200, "Renewed; validMs counts from when the request was sent.")
                 .Answers<RenewAnswer>(410, "The lease is lost; reason says why.")
                 .Answers<RenewAnswer>(503, Unknown)
@@ -133,6 +138,7 @@ internal static class LockRoutes
         routes.Api(HttpMethods.Post, RawKey.Pattern + "/cancel", locks.CancelAsync)
             .Describe("cancelAcquire", Tag, "Cancels an acquire request, whether it waits or was granted.")
             .Takes<CancelBody>()
+            .WithMetadata(RequestLimit.Passes)
             .Answers<CancelAnswer>(200, "Cancelled; it holds no lock and no place in the queue.")
             .Answers<CancelAnswer>(503, Unknown)
             .Refuses(BadBody)

@@ -1,5 +1,7 @@
 using System.Globalization;
+using System.Text.Json.Serialization.Metadata;
 using LockActors.Monitoring;
+using LockActors.Server.Requests;
 using Microsoft.AspNetCore.Http;
 
 namespace LockActors.Server.Api;
@@ -65,7 +67,7 @@ internal static class Queries
         {
             if (LockEventKindConverter.Find(name) is not { } kind)
             {
-                return new("kinds", $"'{Cut(name)}' is not an event kind; separate kinds by commas.");
+                return new("kinds", $"'{ApiError.Cut(name)}' is not an event kind; separate kinds by commas.");
             }
 
             kinds.Add(kind);
@@ -81,13 +83,22 @@ internal static class Queries
         return null;
     }
 
+    /// <summary>A field of the body without which the caller would get another lease than it expects. Other parameters
+    /// may be those of a proxy.</summary>
+    public static LimitViolation? MisplacedIn(HttpRequest request, JsonTypeInfo body) =>
+        request.QueryString.HasValue
+        && body.Properties.Select(static field => field.Name).Where(static name => name is "mode" or "ttlMs")
+            .FirstOrDefault(request.Query.ContainsKey) is { } misplaced
+            ? new(misplaced, $"{misplaced} is a field of the JSON body, not a parameter of the query.")
+            : null;
+
     public static LimitViolation? UnknownIn(IQueryCollection given, params ReadOnlySpan<string> known)
     {
         foreach (var (name, values) in given)
         {
             if (!known.Contains(name))
             {
-                return new(name, $"{name} is not a parameter of this request.");
+                return new(ApiError.Cut(name), $"{ApiError.Cut(name)} is not a parameter of this request.");
             }
 
             if (values.Count > 1)
@@ -127,6 +138,4 @@ internal static class Queries
         state = found;
         return null;
     }
-
-    private static string Cut(string text) => text.Length > 40 ? text[..40] : text;
 }

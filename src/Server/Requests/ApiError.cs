@@ -14,6 +14,9 @@ internal sealed record ApiError(int Status, string Detail, string? Field = null)
         violation.Message,
         violation.Field);
 
+    /// <summary>A name that a caller sent, short enough to be sent back.</summary>
+    public static string Cut(string name) => name.Length > 64 ? $"{name[..64]}..." : name;
+
     public WireProblem ToProblem() => new()
     {
         Title = TitleOf(Status),

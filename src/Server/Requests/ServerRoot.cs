@@ -6,6 +6,9 @@ namespace LockActors.Server.Requests;
 /// <param name="PrefixSegments">How many segments of the path stand before the server's own.</param>
 internal sealed record ServerRoot(int PrefixSegments)
 {
+    /// <summary>The name under which a session, and each of its requests, has the path of its cookies.</summary>
+    public const string CookiePath = "lockactors-cookie-path";
+
     /// <summary>The path below which the server of a request is mapped, with the application's path base; empty at the
     /// root.</summary>
     public static PathString Of(HttpContext context) => context.Request.PathBase + PrefixOf(context);
@@ -14,23 +17,25 @@ internal sealed record ServerRoot(int PrefixSegments)
     public static PathString RestOf(HttpContext context) =>
         new(context.Request.Path.Value?[(PrefixOf(context).Value?.Length ?? 0)..]);
 
-    /// <summary>The path for cookies, which other pages of the application do not get. If a proxy took off a prefix,
-    /// the page that the request comes from still has it.</summary>
+    /// <summary>The path for cookies, which other pages of the host do not get. If a proxy took off a prefix, the page
+    /// of the login still has it, and the session remembers it.</summary>
     public static string CookiePathOf(HttpContext context)
     {
-        if (Of(context) is not { HasValue: true } root)
+        if (context.Items[CookiePath] is string ofSession)
         {
-            return "/";
+            return ofSession;
         }
 
-        var path = root.ToUriComponent();
+        var path = Of(context).ToUriComponent();
         var page = Uri.TryCreate(context.Request.Headers.Referer, UriKind.Absolute, out var url)
             ? url.AbsolutePath
             : "/";
         var folder = page[..page.LastIndexOf('/')];
-        return folder.EndsWith(path, StringComparison.Ordinal) && !folder.Contains(';', StringComparison.Ordinal)
-            ? folder
-            : path;
+        var isOurs = path.Length > 0
+            ? folder.EndsWith(path, StringComparison.Ordinal)
+            : HttpMethods.IsPost(context.Request.Method) && page[folder.Length..] == context.Request.Path.Value;
+        path = isOurs && !folder.Contains(';', StringComparison.Ordinal) ? folder : path;
+        return path.Length > 0 ? path : "/";
     }
 
     /// <summary>The way from the page that is asked for to the first page of the server, as a relative URL: a proxy may

@@ -13,7 +13,7 @@ internal sealed class Csrf(IDataProtectionProvider protection, ILoggerFactory lo
 {
     public const string CookieName = "lockactors-csrf";
     public const string HeaderName = "X-LockActors-Csrf";
-    private const string PairName = "lockactors-csrf-pair";
+    public const string PairName = "lockactors-csrf-pair";
 
     private readonly ServiceProvider _services = new ServiceCollection()
         .AddSingleton<IDataProtectionProvider>(protection.CreateProtector("LockActors"))

@@ -1,3 +1,4 @@
+using System.Security.Claims;
 using System.Text.Encodings.Web;
 using LockActors.Server.Requests;
 using LockActors.Wire;
@@ -69,7 +70,7 @@ internal sealed class LoginApi(KeyRing ring, Sessions sessions, Origins origins,
         }
         else if (sessions.Open(form["key"].ToString().Trim()) is { } principal)
         {
-            await context.SignInAsync(Schemes.Session, principal).ConfigureAwait(false);
+            await SignInAsync(context, principal).ConfigureAwait(false);
             context.User = principal;
             csrf.Issue(context);
             context.Response.Redirect(IsLocal(returnUrl) ? returnUrl : ServerRoot.WayFrom(context));
@@ -127,6 +128,23 @@ internal sealed class LoginApi(KeyRing ring, Sessions sessions, Origins origins,
     internal static bool IsLocal(string url) =>
         (url is "/" or ['.', '/', ..] || url is ['/', not ('/' or '\\'), ..])
         && url.All(static letter => char.IsAscii(letter) && !char.IsControl(letter));
+
+    private static Task SignInAsync(HttpContext context, ClaimsPrincipal principal)
+    {
+        context.Items.Remove(ServerRoot.CookiePath);
+        var path = ServerRoot.CookiePathOf(context);
+        if (path != "/" && !ServerRoot.Of(context).HasValue)
+        {
+            // Cookies that an earlier release set for the whole host would hide the new ones.
+            string[] names = [SecurityServices.CookieName, Csrf.CookieName, Csrf.PairName];
+            foreach (var name in names.Where(context.Request.Cookies.ContainsKey))
+            {
+                context.Response.Cookies.Delete(name);
+            }
+        }
+
+        return context.SignInAsync(Schemes.Session, principal, new() { Items = { [ServerRoot.CookiePath] = path } });
+    }
 
     private static async ValueTask<IFormCollection?> ReadFormAsync(HttpRequest request)
     {

@@ -1,32 +1,53 @@
+using System.Diagnostics.Metrics;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Threading.RateLimiting;
 using LockActors.Server.Requests;
+using LockActors.Wire;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.RateLimiting;
 
 namespace LockActors.Server.Security;
 
-/// <summary>How many requests a second one caller may send. A request that is held counts once, when it
-/// comes.</summary>
+/// <summary>How many requests a second one caller may send. A request that is held counts once, when it comes. What
+/// keeps or ends a lock does not count: refusing it would cost held locks, and make waiters ask for longer.</summary>
 internal static class RequestLimit
 {
+    /// <summary>Marks the endpoints that keep or end locks.</summary>
+    public static readonly object Passes = new();
+
     private const int Network = 8;
 
+    private static readonly Counter<long> Limited = new Meter(LockActorsTelemetry.MeterName).CreateCounter<long>(
+        "lockactors.requests.limited", "{request}", "Requests above the rate of their caller.");
+
     public static PartitionedRateLimiter<HttpContext> Create(int perSecond) =>
-        PartitionedRateLimiter.Create<HttpContext, string>(context => RateLimitPartition.GetTokenBucketLimiter(
-            CallerOf(context), _ => new TokenBucketRateLimiterOptions
+        PartitionedRateLimiter.Create<HttpContext, string>(context => TryPass(context)
+            ? RateLimitPartition.GetNoLimiter("")
+            : RateLimitPartition.GetTokenBucketLimiter(CallerOf(context), _ => new TokenBucketRateLimiterOptions
             {
                 TokenLimit = perSecond,
                 TokensPerPeriod = Math.Max(perSecond / 10, 1),
                 ReplenishmentPeriod = TimeSpan.FromSeconds(Math.Max(perSecond / 10, 1) / (double)perSecond),
             }));
 
-    /// <summary>Takes from what its caller may send as much as a request asks for that stands for several, beside what
-    /// it took when it came.</summary>
-    /// <returns>How many more it may have; fewer than asked for when the caller sends too much.</returns>
-    public static int TakeMore(PartitionedRateLimiter<HttpContext>? limiter, HttpContext context, int more)
+    /// <summary>Counts each acquire of a batch as a request.</summary>
+    /// <returns>How many of them may run.</returns>
+    public static int Admit(PartitionedRateLimiter<HttpContext>? limiter, HttpContext context, int acquires)
+    {
+        // The limiter of an application has counted the batch itself.
+        var counted = limiter is null || context.Items.ContainsKey(Passes) ? 0 : 1;
+        return counted + TakeMore(limiter, context, acquires - counted);
+    }
+
+    /// <summary>Once for a request, and only for a caller that may hold locks.</summary>
+    private static bool TryPass(HttpContext context) =>
+        context.GetEndpoint()?.Metadata.Contains(Passes) == true
+        && KeyIdentity.Of(context.User) is { Entry.Role: >= ApiRole.Lock }
+        && context.Items.TryAdd(Passes, null);
+
+    private static int TakeMore(PartitionedRateLimiter<HttpContext>? limiter, HttpContext context, int more)
     {
         if (limiter is null)
         {
@@ -55,12 +76,15 @@ internal static class RequestLimit
         var seconds = Math.Max((long)Math.Ceiling(after.TotalSeconds), 1);
         var response = rejected.HttpContext.Response;
         response.Headers.RetryAfter = seconds.ToString(CultureInfo.InvariantCulture);
-        return new ValueTask(response.WriteProblemAsync(Refusal(seconds)));
+        return new ValueTask(response.WriteProblemAsync(Refusal(rejected.HttpContext, seconds)));
     }
 
     /// <summary>Refuses what exceeds the limit.</summary>
-    public static ApiError Refusal(long seconds = 1) => new(
-        StatusCodes.Status429TooManyRequests, $"Too many requests; retry in {seconds} s.");
+    public static ApiError Refusal(HttpContext context, long seconds = 1)
+    {
+        Limited.Add(1, KeyValuePair.Create<string, object?>("lock.caller", KeyIdentity.Of(context.User)?.Entry.Name));
+        return new(StatusCodes.Status429TooManyRequests, $"Too many requests; retry in {seconds} s.");
+    }
 
     /// <summary>The address of a caller, of which IPv6 gives each a whole network.</summary>
     public static string AddressOf(HttpContext context)

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Security.Claims;
 using System.Security.Cryptography;
+using LockActors.Server.Requests;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Http;
@@ -68,6 +69,7 @@ internal sealed class Sessions(KeyRing ring, IOptions<LockServerOptions> options
         }
         else
         {
+            context.HttpContext.Items[ServerRoot.CookiePath] = context.Properties.GetString(ServerRoot.CookiePath);
             context.ReplacePrincipal(PrincipalOf(known, session));
         }
 

@@ -13,7 +13,7 @@ internal sealed class TenantUsage(ApiKeyEntry entry, ILockService service, TimeP
 
     private readonly SemaphoreSlim _reading = new(1);
     private readonly Lock _turn = new();
-    private readonly Dictionary<(LockKey, RequestId), (TimeSpan First, TimeSpan Last)> _waiting = [];
+    private readonly Dictionary<(LockKey, RequestId), (TimeSpan First, TimeSpan Last, bool Waits)> _waiting = [];
     private HashSet<LockKey> _keys = [];
 
     /// <summary>When the last listing began: what came before is in it.</summary>
@@ -61,14 +61,15 @@ internal sealed class TenantUsage(ApiKeyEntry entry, ILockService service, TimeP
                 return $"{caller.Name} uses {_keys.Count} locks; its limit is {caller.MaxLocks}.";
             }
 
-            var waiters = _listed + _waiting.Values.Count(seen => seen.First >= _askedAt);
-            if (isUsed && request.Wait > TimeSpan.Zero && waiters >= caller.MaxWaiters)
+            var waiters = _listed + _waiting.Values.Count(seen => seen.Waits && seen.First >= _askedAt);
+            var waits = isUsed && request.Wait > TimeSpan.Zero;
+            if (waits && waiters >= caller.MaxWaiters)
             {
                 return $"{caller.Name} has {waiters} waiters; its limit is {caller.MaxWaiters}.";
             }
 
             _keys.Add(key);
-            _waiting[(key, request.Id)] = (now, now);
+            _waiting[(key, request.Id)] = (now, now, waits);
             return null;
         }
     }
@@ -81,6 +82,10 @@ internal sealed class TenantUsage(ApiKeyEntry entry, ILockService service, TimeP
             if (outcome != LockOutcome.Queued)
             {
                 _waiting.Remove((key, request));
+            }
+            else if (_waiting.TryGetValue((key, request), out var known))
+            {
+                _waiting[(key, request)] = known with { Waits = true };
             }
 
             if (outcome is not (LockOutcome.Granted or LockOutcome.Queued))

@@ -19,10 +19,7 @@ internal static class TenantView
         };
 
     private static HolderSnapshot For(this HolderSnapshot holder, ApiKeyEntry reader) =>
-        holder.WaitsFor.All(reader.Covers) ? holder : holder with
-        {
-            WaitsFor = [.. holder.WaitsFor.Where(reader.Covers)],
-        };
+        holder with { ApiKeyName = null, WaitsFor = [.. holder.WaitsFor.Where(reader.Covers)] };
 
     public static LockPage For(this LockPage page, ApiKeyEntry reader) => reader.Prefixes.IsEmpty ? page : page with
     {

@@ -66,7 +66,7 @@ public sealed class StuckLockTests(Browser browser)
                 [LockServerHealthChecks.Tag]));
         await using var open = await OpenPage.OpenAsync(browser, server.Address, "#/locks/k");
 
-        await open.Expect(".holder").ToContainTextAsync("The lease store does not answer");
+        await open.Expect(".holder").ToContainTextAsync("The lease store takes no writes");
         await open.Expect(".holder").ToContainTextAsync("redis-1:6379");
     }
 

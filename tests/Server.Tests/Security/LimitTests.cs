@@ -2,6 +2,7 @@ using System.Net;
 using LockActors.Actors;
 using LockActors.Client;
 using LockActors.Client.Http;
+using LockActors.Server.Security;
 using LockActors.Silo.Settings;
 using LockActors.TestKit;
 using LockActors.Wire;
@@ -35,21 +36,68 @@ public sealed class LimitTests
     }
 
     [Fact]
-    public async Task Rate_OfABatch_CountsItsLeases()
+    public async Task Rate_ThatIsUsedUp_LetsPassWhatKeepsOrEndsALock()
     {
-        var settings = _keys.Settings with { Http = new HttpSettings { RequestsPerSecond = 10 } };
+        var settings = _keys.Settings with { Http = new HttpSettings { RequestsPerSecond = 1 } };
         await using var server = await RunningServer.StartAsync(settings: settings);
-        using var service = new HttpLockService(server.Address, new HttpLockOptions { ApiKey = _keys.Locker });
-        var madeUp = Enumerable.Range(0, 100)
-            .Select(number => new LeaseRenewal($"made/up/{number}", LeaseId.New(), TimeSpan.FromSeconds(10))).ToList();
+        var lease = $"\"leaseId\":\"{LeaseId.New().Reveal()}\"";
+        var release = $"{{\"key\":\"k\",\"release\":{{{lease}}}}}";
+        var renewal = $"{{\"key\":\"k\",{lease}}}";
+        (string Path, string Body, string Answer)[] passing =
+        [
+            ("locks/k/renew", $"{{{lease}}}", "lost"), ("locks/k/confirm", $"{{{lease}}}", "lost"),
+            ("locks/k/release", $"{{{lease}}}", "notHeld"), ("batch", $"{{\"calls\":[{release}]}}", "notHeld"),
+            ("renew", $"{{\"renewals\":[{renewal}]}}", "lost"),
+            ("locks/k/cancel", $"{{\"requestId\":\"{Guid.NewGuid()}\"}}", "\"status\":\""),
+        ];
 
-        var replies = await service.RenewManyAsync(madeUp);
+        foreach (var (path, body, answer) in passing)
+        {
+            Assert.All(await SendAsync(_keys.Locker, path, body), text => Assert.Matches(answer, text));
+        }
 
-        // The request itself, and no more leases than a caller has left at the most.
-        var asked = replies.Count(reply => reply.Outcome == RenewOutcome.Lost);
-        Assert.InRange(asked, 1, 11);
-        Assert.All(replies.Take(asked), reply => Assert.Equal(RenewOutcome.Lost, reply.Outcome));
-        Assert.All(replies.Skip(asked), reply => Assert.Equal(RenewOutcome.Unavailable, reply.Outcome));
+        Assert.Matches("Too many", string.Concat(await SendAsync("wrong", "locks/k/renew", "{}")));
+        var acquires = await SendAsync(_keys.Locker, "batch", """{"calls":[{"key":"k","acquire":{}}]}""");
+        Assert.Matches("\"retryAfterMs\":1000", string.Concat(acquires));
+
+        Task<string[]> SendAsync(string key, string path, string body) => Task.WhenAll(Enumerable.Range(0, 30).Select(
+            async _ =>
+            {
+                using var response = await Keys.SendAsync(server, key, "POST", $"/v1/{path}", body);
+                return await response.Content.ReadAsStringAsync();
+            }));
+    }
+
+    [Fact]
+    public async Task Waiters_OfAKey_AreNotItsRequestsForFreeLocks()
+    {
+        var clock = new SimClock();
+        using var service = new LocalLockService(time: clock);
+        await service.AcquireAsync("held", Some.LockRequest(1));
+        var caller = new ApiKeyEntry { Name = "few", MaxWaiters = 1 };
+        var usage = new TenantUsage(caller, service, clock);
+
+        Assert.Null(await TakeAsync("free"));
+        Assert.Null(await TakeAsync("held"));
+        Assert.Equal("few has 1 waiters; its limit is 1.", await TakeAsync("held"));
+
+        ValueTask<string?> TakeAsync(LockKey key) =>
+            usage.TakeAsync(caller, key, new() { Id = RequestId.New(), Wait = TimeSpan.FromMinutes(1) }, default);
+    }
+
+    [Fact]
+    public async Task Holder_ForReadersOfAllLocks_HasTheNameOfItsApiKey()
+    {
+        await using var server = await RunningServer.StartAsync(settings: _keys.Settings);
+        using var taken = await Keys.SendAsync(server, _keys.Locker, "POST", "/v1/locks/a/1/acquire", "{}");
+
+        foreach (var path in new[] { "/v1/locks", "/v1/locks/a/1" })
+        {
+            using var all = await Keys.SendAsync(server, _keys.Reader, "GET", path);
+            using var tenant = await Keys.SendAsync(server, _keys.TenantA, "GET", path);
+            Assert.Matches("\"apiKeyName\":\"locker\"", await all.Content.ReadAsStringAsync());
+            Assert.DoesNotMatch("locker", await tenant.EnsureSuccessStatusCode().Content.ReadAsStringAsync());
+        }
     }
 
     [Fact]

@@ -24,13 +24,17 @@ internal sealed partial class NginxFiles : IDisposable
     {
         // artifacts/bin/PROJECT/CONFIGURATION
         var manual = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "../../../..", "docs/OPERATIONS.md"));
-        var passed = $"http://{server.Address.Authority}{(path == "/" ? "" : "/")};";
+        var passed = $"http://locks{(path == "/" ? "" : "/")};";
         (string Shown, string Here)[] changes =
         [
             ("listen 443 ssl;", $"listen 127.0.0.1:{port} ssl;"),
             ("/etc/nginx/", $"{_folder.FullName}/"),
             ("location / {", $"location {path} {{"),
-            ("http://127.0.0.1:8080;", passed),
+            ("http://locks;", passed),
+
+            // The first silo is away.
+            ("127.0.0.1:8080", $"unix:{PathOf("away")}"),
+            ("127.0.0.1:8081", server.Address.Authority),
         ];
         return changes.Aggregate(Block().Match(manual).Groups[1].Value, static (text, change) =>
         {
@@ -43,6 +47,6 @@ internal sealed partial class NginxFiles : IDisposable
 
     private string PathOf(string name) => Path.Combine(_folder.FullName, name);
 
-    [GeneratedRegex("```nginx\n(server [^`]+)```")]
+    [GeneratedRegex("```nginx\n(upstream [^`]+)```")]
     private static partial Regex Block();
 }

@@ -53,13 +53,18 @@ public sealed class ProxyTests
 
         using var asked = await http.GetAsync(nginx.Address);
         using var form = new FormUrlEncodedContent([new("key", _keys.Reader), new("returnUrl", "./?x=1")]);
+        cookies.Add(nginx.Address, new Cookie("lockactors-session", "of-an-earlier-release", "/"));
+        http.DefaultRequestHeaders.Referrer = asked.RequestMessage!.RequestUri;
         using var login = await http.PostAsync(new Uri(nginx.Address, "login"), form);
+        http.DefaultRequestHeaders.Referrer = new Uri(nginx.Address, "/other/page");
+        using var session = await http.GetAsync(new Uri(nginx.Address, "v1/session"));
 
         Assert.Equal(
             new Uri(nginx.Address, "login?returnUrl=.%2F").ToString(), $"{asked.RequestMessage!.RequestUri}");
         Assert.Equal(
             (HttpStatusCode.OK, new Uri(nginx.Address, "?x=1")), (login.StatusCode, login.RequestMessage!.RequestUri));
         Assert.Equal(3, cookies.GetAllCookies().Count(static cookie => cookie.Secure));
+        Assert.All(cookies.GetAllCookies(), cookie => Assert.Equal(path.TrimEnd('/'), cookie.Path.TrimEnd('/')));
     }
 
     private static async Task<RunningServer> StartAsync(ServerSettings settings)

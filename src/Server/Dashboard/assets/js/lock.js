@@ -153,7 +153,7 @@ async function causeOfPause(signal) {
 
 function noHolder(lock, cause) {
   const [title, hint] = cause
-    ? ["The lease store does not answer", `${cause} Waiters get the lock when it answers again.`]
+    ? ["The lease store takes no writes", `${cause} Waiters get the lock when it does again.`]
     : NO_HOLDER[lock.state] ?? ["No holder", "Waiters get it as soon as it is free."];
   return [title, lock.heldOutsideForMs ? `It ends in ${span(lock.heldOutsideForMs)} unless it is renewed. ${hint}` : hint];
 }
@@ -181,7 +181,7 @@ function holderParts() {
       bar, more, waits, h("div", { class: "numbers" }, facts.map(([name, value]) => h("div", {}, h("span", {}, name), value)))),
     paint(lock) {
       const holder = lock.holder;
-      text(name, holderOf(lock));
+      text(name, holderOf(lock) + (holder.apiKeyName ? ` (API key ${shown(holder.apiKeyName)})` : ""));
       text(more, holder.kept ? "In use or idle: its client keeps the lease until others want it."
         : (lock.holders ?? []).slice(1).map(other).join(", "));
       const awaited = JSON.stringify(holder.waitsFor ?? []);
