@@ -22,8 +22,22 @@ groups:
         annotations:
           summary: No lock silo tells its metrics.
           runbook_url: docs/OPERATIONS.md#lockserviceabsent
+      - alert: LockSiloMissing
+        expr: up == 0 and on (job) max_over_time(lockactors_leases_held[1h])
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "The lock silo {{ $labels.instance }} does not answer."
+          runbook_url: docs/OPERATIONS.md#locksilomissing
+      - alert: LockSiloNotReady
+        expr: sum by (lock_check) (lockactors_checks_failing) > 0
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: "Lock silos are not ready: the check {{ $labels.lock_check }} fails on {{ $value }}."
+          runbook_url: docs/OPERATIONS.md#locksilonotready
       - alert: LockStoreFails
-        expr: sum(rate(lockactors_store_errors_total[5m])) > 0
+        expr: sum(rate(lockactors_store_errors_total[5m])) > 0 or sum(lockactors_checks_failing{lock_check="store"}) > 0
         for: 2m
         labels: { severity: critical }
         annotations:

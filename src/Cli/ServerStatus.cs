@@ -22,6 +22,9 @@ internal sealed record ServerStatus
     /// <summary>What keeps it from being ready.</summary>
     public IReadOnlyList<string> Failing { get; init; } = [];
 
+    /// <summary>Why each of them fails, if it told.</summary>
+    public IReadOnlyDictionary<string, string>? Reasons { get; init; }
+
     /// <summary>Its locks in numbers, if it told them.</summary>
     public OverviewAnswer? Overview { get; init; }
 
@@ -51,7 +54,7 @@ internal sealed record ServerStatus
         if (Cluster is { } cluster)
         {
             rows.Add(["store", Describe(cluster)]);
-            rows.AddRange(cluster.Masters.Select(static (master, index) =>
+            rows.AddRange(cluster.Masters.Select((master, index) =>
                 new[] { index == 0 ? "masters" : "", Describe(master) }));
         }
 
@@ -65,6 +68,9 @@ internal sealed record ServerStatus
         ["ready"] = IsReady,
         ["problem"] = Problem ?? Refusal,
         ["failing"] = new JsonArray([.. Failing.Select(static name => (JsonNode)name)]),
+        ["reasons"] = Reasons is null
+            ? null
+            : new JsonObject(Reasons.Select(static one => KeyValuePair.Create(one.Key, (JsonNode?)one.Value))),
         ["held"] = Overview?.Held,
         ["waiting"] = Overview?.Waiting,
         ["contended"] = Overview?.Contended,
@@ -76,11 +82,14 @@ internal sealed record ServerStatus
         { IsReady: true } => "ready",
         { IsReachable: false } => $"not reachable: {Problem}",
         { Failing.Count: 0 } => "not ready",
-        _ => $"not ready: {Explain(Failing)}",
+        _ => $"not ready: {Explain(Failing, Reasons)}",
     };
 
     /// <summary>What keeps a server from being ready, in words.</summary>
-    public static string Explain(IEnumerable<string> failing) => string.Join(", ", failing.Select(Explain));
+    public static string Explain(IEnumerable<string> failing, IReadOnlyDictionary<string, string>? reasons = null) =>
+        string.Join(", ", failing.Select(check => check == "store" && reasons?.GetValueOrDefault(check) is { } reason
+            ? $"{check} ({Shown.Line(reason)})"
+            : Explain(check)));
 
     private static string Contended(OverviewAnswer counts) => counts.Contended == 1
         ? "1 lock has waiters"
@@ -90,7 +99,7 @@ internal sealed record ServerStatus
     {
         "draining" => "draining (it is stopping)",
         "locks" => "locks (the lock service does not answer)",
-        "store" => "store (the lease store does not answer)",
+        "store" => "store (the lease store takes no writes)",
         "membership" => "membership (the silo is not an active member of its cluster)",
         _ => failing,
     };
@@ -116,12 +125,14 @@ internal sealed record ServerStatus
         };
     }
 
-    private static string Describe(StoreMaster master) => $"{master.EndPoint} " + master switch
+    private string Describe(StoreMaster master) => $"{master.EndPoint} " + master switch
     {
         { Up: false } => "does not answer",
         { ReadOnly: true } => "refuses writes: it is a replica",
         { Votes: false, VotesIn: { } left } => $"answers, and votes in {Durations.Show(left)}: it has just started",
         { Votes: false } => "answers, and does not vote",
+        _ when Reasons?.GetValueOrDefault("store")?.Contains($"{master.EndPoint}: ", StringComparison.Ordinal) is true
+            => "answers, and takes no writes",
         { Latency: { } latency } => string.Create(
             CultureInfo.InvariantCulture, $"answers within {latency.TotalMilliseconds:0.0} ms"),
         _ => "answers",

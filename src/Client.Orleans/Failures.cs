@@ -11,4 +11,16 @@ internal static class Failures
         InvariantViolationException => false,
         _ => error is InvalidOperationException or System.Net.Sockets.SocketException,
     };
+
+    /// <summary>Whether silos do not know the lock grain, or lack the services that it is made of.</summary>
+    public static bool LacksGrains(Exception error) => error.GetBaseException().Message is var message
+        && (message.Contains("resolve service for type 'LockActors.", StringComparison.Ordinal)
+            || message.Contains("an implementation for interface", StringComparison.Ordinal));
+
+    /// <summary>Why a call failed, for people. What Orleans says of a message may list its arguments, lease ids among
+    /// them, so that part is left out.</summary>
+    public static string CauseOf(Exception error) => LacksGrains(error)
+        ? "a silo has no lock grains; call AddLockGrains() of the package LockActors.Grains on every silo"
+        : $"{error.GetType().Name}: {error.Message.Split(["Request [", "OneWay [", "\n"], 2, default)[0]}"
+            .TrimEnd(' ', '.', ':', '"');
 }

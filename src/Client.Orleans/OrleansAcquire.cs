@@ -38,6 +38,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
             Holder = request.Holder.IsNone ? null : request.Holder.Value,
             Scope = request.ReentrancyScope.ToBits(),
             ReentrantOwner = request.ReentrancyScope.ToOwner(),
+            ApiKeyName = request.ApiKeyName,
             Mode = request.Mode,
             Limit = request.Limit,
             Raises = request.Raises.ToBits(),
@@ -210,7 +211,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     private async ValueTask<AcquireReply> CallGrainAsync(
         AcquireCall call, TimeSpan sent, CancellationToken cancellationToken)
     {
-        var result = await _transport.CallAsync(
+        var (result, cause) = await _transport.CallAsync(
             static (grain, call) => grain.AcquireAsync(call),
             call,
             Key,
@@ -219,7 +220,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         _answered = result is not null;
         if (result is null)
         {
-            return new AcquireReply(LockOutcome.Unavailable);
+            return new AcquireReply(LockOutcome.Unavailable, Cause: cause);
         }
 
         if (result.Outcome == LockOutcome.Queued)

@@ -38,7 +38,7 @@ public sealed partial class OrleansLockMonitor(IGrainFactory grains, TimeProvide
         }
         catch (Exception error) when (Failures.IsOperating(error, cancellationToken))
         {
-            throw new LockUnavailableException(key);
+            throw new LockUnavailableException(key, Failures.CauseOf(error));
         }
     }
 

@@ -30,8 +30,10 @@ public sealed partial class OrleansLockService
         }
 
         var sent = _time.Monotonic();
-        return await _transport.CallAsync(RenewDirectlyAsync, new LeaseRenewal(key, lease, ttl), key, cancellationToken)
-            .ConfigureAwait(false) is { } result ? Read(result, sent) : new(RenewOutcome.Unavailable);
+        var (result, cause) = await _transport
+            .CallAsync(RenewDirectlyAsync, new LeaseRenewal(key, lease, ttl), key, cancellationToken)
+            .ConfigureAwait(false);
+        return result is null ? new(RenewOutcome.Unavailable, Cause: cause) : Read(result, sent);
     }
 
     /// <inheritdoc/>
@@ -65,7 +67,7 @@ public sealed partial class OrleansLockService
         }
         catch (Exception error) when (Failures.IsOperating(error, cancellationToken))
         {
-            var none = new RenewReply(RenewOutcome.Unavailable, Cause: error.Message);
+            var none = new RenewReply(RenewOutcome.Unavailable, Cause: Failures.CauseOf(error));
             return [.. Enumerable.Repeat(none, renewals.Count)];
         }
     }

@@ -52,9 +52,10 @@ public sealed partial class OrleansLockService : ILockService, IDisposable
         LockKey key, LeaseId lease, CancellationToken cancellationToken = default)
     {
         var sent = _time.Monotonic();
-        return await _transport.CallAsync(
+        var (result, cause) = await _transport.CallAsync(
             static (grain, lease) => grain.ConfirmAsync(lease), lease.ToBits(), key, cancellationToken)
-            .ConfigureAwait(false) is { } result ? Read(result, sent) : new(RenewOutcome.Unavailable);
+            .ConfigureAwait(false);
+        return result is null ? new(RenewOutcome.Unavailable, Cause: cause) : Read(result, sent);
     }
 
     /// <inheritdoc cref="ILockService.ReclaimAsync"/>
@@ -69,7 +70,7 @@ public sealed partial class OrleansLockService : ILockService, IDisposable
         await _transport.CallAsync(
             static (grain, it) => grain.ReleaseAsync(it.Lease, it.Hold),
             (Lease: lease.ToBits(), Hold: hold?.Value), key, cancellationToken)
-            .ConfigureAwait(false) is { } result
+            .ConfigureAwait(false) is ({ } result, _)
                 ? new(result.Outcome, result.Reason, result.HoldsLeft)
                 : new(ReleaseOutcome.Unavailable);
 
@@ -82,7 +83,7 @@ public sealed partial class OrleansLockService : ILockService, IDisposable
             return await _transport.GrainOf(key).CancelAsync(request.Value).AsTask().WaitAsync(cancellationToken)
                 .ConfigureAwait(false);
         }
-        catch (Exception error) when (Failures.IsOperating(error, cancellationToken))
+        catch (Exception error) when (Failures.IsOperating(error, cancellationToken) || Failures.LacksGrains(error))
         {
             return CancelOutcome.Unavailable;
         }
@@ -112,9 +113,9 @@ public sealed partial class OrleansLockService : ILockService, IDisposable
     /// <inheritdoc/>
     public async ValueTask<LockSnapshot> GetAsync(LockKey key, CancellationToken cancellationToken = default)
     {
-        var view = await _transport.CallAsync(static (grain, _) => Describe(grain), 0, key, cancellationToken)
+        var (view, cause) = await _transport.CallAsync(static (grain, _) => Describe(grain), 0, key, cancellationToken)
             .ConfigureAwait(false);
-        return view?.ToSnapshot() ?? throw new LockUnavailableException(key);
+        return view?.ToSnapshot() ?? throw new LockUnavailableException(key, cause);
     }
 
     /// <summary>Stops polling. Requests that still wait end with <see cref="ObjectDisposedException"/> and are taken

@@ -68,14 +68,14 @@ internal sealed class OrleansTransport : IDisposable
     /// <summary>The grain that renews many leases at once.</summary>
     public ILockRenewalGrain RenewalGrain(int number) => _grains.GetGrain<ILockRenewalGrain>(number);
 
-    /// <summary>One call of a grain; null when no answer came.</summary>
+    /// <summary>One call of a grain: its answer, or why none came.</summary>
     /// <param name="call">The call.</param>
     /// <param name="state">What it is given.</param>
     /// <param name="key">The lock.</param>
     /// <param name="cancellationToken">Ends waiting for the answer.</param>
     /// <param name="limit">How long the answer may take. Default: null, as long as the runtime waits.</param>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<T?> CallAsync<TState, T>(
+    public async ValueTask<(T? Answer, string? Cause)> CallAsync<TState, T>(
         Func<ILockGrain, TState, ValueTask<T>> call,
         TState state,
         LockKey key,
@@ -86,14 +86,15 @@ internal sealed class OrleansTransport : IDisposable
         try
         {
             var answer = call(GrainOf(key), state);
-            return cancellationToken.CanBeCanceled || limit is not null
+            var result = cancellationToken.CanBeCanceled || limit is not null
                 ? await answer.AsTask().WaitAsync(limit ?? Timeout.InfiniteTimeSpan, _time, cancellationToken)
                     .ConfigureAwait(false)
                 : await answer.ConfigureAwait(false);
+            return (result, null);
         }
-        catch (Exception error) when (Failures.IsOperating(error, cancellationToken))
+        catch (Exception error) when (Failures.IsOperating(error, cancellationToken) || Failures.LacksGrains(error))
         {
-            return null;
+            return (null, Failures.CauseOf(error));
         }
     }
 }

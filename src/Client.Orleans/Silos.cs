@@ -27,7 +27,7 @@ internal sealed class Silos(IGrainFactory grains, TimeProvider time)
     }
 
     /// <summary>Silos that stop or are dead too, as long as the membership table shows them; of each name and address
-    /// the newest.</summary>
+    /// the newest. Not a silo that left in order: it declared itself dead.</summary>
     public async ValueTask<IReadOnlyList<MembershipEntry>> AllAsync(CancellationToken cancellationToken)
     {
         var hosts = await CallManagementAsync(static management => management.GetDetailedHosts(), cancellationToken)
@@ -35,7 +35,9 @@ internal sealed class Silos(IGrainFactory grains, TimeProvider time)
         return
         [
             .. hosts.GroupBy(host => host.SiloAddress.Endpoint)
-                .Select(same => same.MaxBy(host => host.SiloAddress.Generation)!),
+                .Select(same => same.MaxBy(host => host.SiloAddress.Generation)!)
+                .Where(static host => host is not { Status: SiloStatus.Dead, SuspectTimes: [.., var last] }
+                    || !last.Item1.Equals(host.SiloAddress)),
         ];
     }
 
@@ -62,6 +64,7 @@ internal sealed class Silos(IGrainFactory grains, TimeProvider time)
         Func<IManagementGrain, Task<T>> ask, CancellationToken cancellationToken)
     {
         var first = Volatile.Read(ref _answeredLast);
+        var cause = "";
         for (var i = 0; i < Keys; i++)
         {
             var key = (first + i) % Keys;
@@ -75,9 +78,10 @@ internal sealed class Silos(IGrainFactory grains, TimeProvider time)
             catch (Exception error) when (Failures.IsOperating(error, cancellationToken))
             {
                 // The next one lives elsewhere, as likely as not.
+                cause = Failures.CauseOf(error);
             }
         }
 
-        throw new LockUnavailableException(default, "the cluster did not list its silos");
+        throw new LockUnavailableException(default, $"the cluster did not list its silos: {cause}");
     }
 }

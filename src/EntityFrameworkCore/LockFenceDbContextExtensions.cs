@@ -9,6 +9,28 @@ namespace Microsoft.EntityFrameworkCore;
 /// <summary>Lets a database refuse what a holder saves too late.</summary>
 public static class LockFenceDbContextExtensions
 {
+    /// <summary>Makes the table of the fences unless it is there. Call it at the start, after migrations or
+    /// <c>EnsureCreated</c>; several instances may do so at once.</summary>
+    /// <param name="context">The context, with <see cref="LockFenceOptionsExtensions.UseLockFences"/>.</param>
+    /// <param name="cancellationToken">Ends waiting for the database.</param>
+    public static async Task CreateLockFencesAsync(
+        this DbContext context, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(context);
+        var (table, database) = (InterceptorOf(context).Table, context.Database);
+
+        // By the context, whose interceptors may log in.
+        await database.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await table.CreateAsync(database.GetDbConnection(), cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            await database.CloseConnectionAsync().ConfigureAwait(false);
+        }
+    }
+
     /// <summary>Puts all that the context does from now on under a lock: no earlier holder can save any more, and this
     /// one can save until a later one has called this. To be called before the context reads what is to be
     /// changed.</summary>
@@ -28,9 +50,7 @@ public static class LockFenceDbContextExtensions
     {
         ArgumentNullException.ThrowIfNull(context);
         ArgumentNullException.ThrowIfNull(handle);
-        var interceptor = FindInterceptor(context) ?? throw new InvalidOperationException(
-            $"{context.GetType().Name} has no fences: add {nameof(LockFenceOptionsExtensions.UseLockFences)}() to its "
-            + "options.");
+        var interceptor = InterceptorOf(context);
         FenceInterceptor.RefuseAmbientTransaction(context);
         var token = handle.TokenThatFences();
         interceptor.Add(context, handle.Key, token);
@@ -69,7 +89,10 @@ public static class LockFenceDbContextExtensions
         }
     }
 
-    private static FenceInterceptor? FindInterceptor(DbContext context) =>
+    private static FenceInterceptor InterceptorOf(DbContext context) =>
         context.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.Interceptors?
-            .OfType<FenceInterceptor>().LastOrDefault();
+            .OfType<FenceInterceptor>().LastOrDefault()
+        ?? throw new InvalidOperationException(
+            $"{context.GetType().Name} has no fences: add {nameof(LockFenceOptionsExtensions.UseLockFences)}() to its "
+            + "options.");
 }

@@ -60,6 +60,22 @@ public sealed class RunTests(SharedServer shared) : IClassFixture<SharedServer>
         }
     }
 
+    [Theory]
+    [InlineData("0")]
+    [InlineData("5m")]
+    public async Task Command_ThatEndsBeforeARenewalTellsOfTheRevoke_EndsAsLost(string atLeast)
+    {
+        using var run = Started.LockCtl(
+            _server.Address, ["run", _key, "--ttl", "10m", "--at-least", atLeast, .. UntilInputEnds]);
+        await run.ReadLineAsync();
+
+        await _server.Service.RevokeAsync(_key);
+        run.CloseInput();
+
+        Assert.Equal(ExitCodes.Lost, await run.ExitCodeAsync());
+        Assert.Contains("was lost while the command ran", await run.Error, StringComparison.Ordinal);
+    }
+
     /// <summary>Every day KilledTests of tests/Processes shows it, with another client.</summary>
     [Fact]
     [Trait(TestLength.Name, TestLength.Long)]

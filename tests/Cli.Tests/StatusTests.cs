@@ -82,7 +82,8 @@ public sealed class StatusTests
         {
             Server = "http://a",
             IsReachable = true,
-            Failing = ["locks"],
+            Failing = ["locks", "store"],
+            Reasons = new Dictionary<string, string> { ["store"] = "r5: OOM" },
             Overview = new OverviewAnswer
             {
                 At = default,
@@ -111,6 +112,7 @@ public sealed class StatusTests
                     new StoreMaster { EndPoint = "r2", Up = true, VotesIn = TimeSpan.FromSeconds(90) },
                     new StoreMaster { EndPoint = "r3", Up = true, ReadOnly = true },
                     new StoreMaster { EndPoint = "r4" },
+                    new StoreMaster { EndPoint = "r5", Up = true, Votes = true },
                 ],
             },
         };
@@ -118,15 +120,16 @@ public sealed class StatusTests
         Assert.Equal(
             """
             server   http://a
-            state    not ready: locks (the lock service does not answer)
+            state    not ready: locks (the lock service does not answer), store (r5: OOM)
             locks    3 held, 5 waiting (2 locks have waiters) below team/
             silos    one is active, 3 held, 0 waiting
                      two is dead and did not answer
-            store    redlock, 1 of 4 masters vote
+            store    redlock, 2 of 5 masters vote
             masters  r1 answers within 1.0 ms
                      r2 answers, and votes in 1m30s: it has just started
                      r3 refuses writes: it is a replica
                      r4 does not answer
+                     r5 answers, and takes no writes
             """.ReplaceLineEndings("\n"),
             status.Describe());
     }

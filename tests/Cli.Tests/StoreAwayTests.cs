@@ -41,7 +41,7 @@ public sealed class StoreAwayTests : IAsyncLifetime
         var (code, _, error) = await waiting.EndAsync();
         Assert.Equal(ExitCodes.Signal + SigTerm, code);
         Assert.Matches(
-            $@"^lockctl: {_server.Address} is not ready: store \(the lease store does not answer\); "
+            $@"^lockctl: {_server.Address} is not ready: store \(the lease store takes no writes\); "
             + @"retrying for 59m59s\n$",
             error);
     }

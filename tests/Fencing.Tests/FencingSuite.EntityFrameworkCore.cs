@@ -1,3 +1,5 @@
+using System.Data;
+using System.Data.Common;
 using LockActors.Client;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
@@ -39,6 +41,26 @@ public abstract partial class FencingSuite
         order.Late = 7;
         Assert.Equal(1, shop.SaveChanges());
         Assert.Equal(handle.Token.Value, await TokenInDatabaseAsync());
+    }
+
+    [SkippableTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Fence_WithoutItsTable_NamesTheCallsThatMakeIt(bool byContext)
+    {
+        var table = new FenceTable($"fences_{Interlocked.Increment(ref _keys)}");
+        var options = new DbContextOptionsBuilder<Shop>();
+        database.Configure(options);
+        options.UseLockFences(table);
+        await using var shop = new Shop(options.Options);
+        var handle = await _lock.NextAsync(_key);
+
+        var error = await Assert.ThrowsAnyAsync<DbException>(() => shop.FenceAsync(handle));
+        await (byContext ? shop.CreateLockFencesAsync() : table.CreateAsync(shop.Database.GetDbConnection()));
+
+        Assert.Matches($"{table.Name} does not exist.*CreateLockFencesAsync", error.Message);
+        Assert.Equal(ConnectionState.Closed, shop.Database.GetDbConnection().State);
+        await shop.FenceAsync(handle);
     }
 
     [SkippableFact]

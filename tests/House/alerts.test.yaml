@@ -95,3 +95,35 @@ tests:
             exp_annotations:
               summary: Requests wait 30m 0s for a lock.
               runbook_url: docs/OPERATIONS.md#lockwaitslong
+  - name: A store that fails without lock traffic raises alerts, and so does one killed silo, but no other program.
+    interval: 1m
+    input_series:
+      - { series: 'lockactors_checks_failing{instance="a", lock_check="store"}', values: "0x4 1x5" }
+      - { series: 'lockactors_leases_held{job="locks", instance="a"}', values: "0x10" }
+      - { series: 'up{job="locks", instance="a"}', values: "1x10" }
+      - { series: 'up{job="locks", instance="b"}', values: "1x4 0x5" }
+      - { series: 'up{job="shop", instance="c"}', values: "0x10" }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: LockSiloNotReady }
+      - { eval_time: 4m, alertname: LockSiloMissing }
+      - eval_time: 6m
+        alertname: LockSiloNotReady
+        exp_alerts:
+          - exp_labels: { severity: critical, lock_check: store }
+            exp_annotations:
+              summary: "Lock silos are not ready: the check store fails on 1."
+              runbook_url: docs/OPERATIONS.md#locksilonotready
+      - eval_time: 6m
+        alertname: LockSiloMissing
+        exp_alerts:
+          - exp_labels: { severity: warning, job: locks, instance: b }
+            exp_annotations:
+              summary: "The lock silo b does not answer."
+              runbook_url: docs/OPERATIONS.md#locksilomissing
+      - eval_time: 7m
+        alertname: LockStoreFails
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations:
+              summary: "The lease store does not answer, or refuses; new locks are unavailable until it does."
+              runbook_url: docs/OPERATIONS.md#lockstorefails

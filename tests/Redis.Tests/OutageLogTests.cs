@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net.Sockets;
 using LockActors.Actors;
 using LockActors.TestKit;
 using Microsoft.Extensions.Logging;
@@ -32,15 +33,31 @@ public sealed class OutageLogTests
         Assert.Contains("accepts commands again", log.All.Last(), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Refusal_FollowedByTheEndOfItsSocket_StaysTheCause()
+    {
+        using var failures = new ConnectionFailures();
+
+        foreach (var code in new[] { SocketError.ConnectionRefused, SocketError.OperationAborted })
+        {
+            failures.Log(LogLevel.Error, default, "", new SocketException((int)code), static (text, _) => text);
+        }
+
+        Assert.Equal(SocketError.ConnectionRefused, Assert.IsType<SocketException>(failures.Last).SocketErrorCode);
+    }
+
     [RedisFact]
-    public async Task Redis_ThatIsYoungerThanALease_IsToldOnceForEachStart()
+    public async Task Redis_ThatIsYoungerThanALease_IsToldOnceForEachRestart()
     {
         const int Broken = 5;
         await using var server = await RedisServer.StartAsync();
-        using var log = new LogLines(LogLevel.Warning);
+        using var log = new LogLines(LogLevel.Information);
         await using var store = Store(server, log);
         await UntilKnownAsync(store);
-        await UntilToldAsync(1);
+        await Poll.UntilAsync(
+            async () => await store.CheckAsync(Key) is null, "the end of the grace period", LockRequests.Patience);
+        Assert.Equal(0, Told());
+        Assert.DoesNotContain(log.All, static line => line.Contains("connection restored", StringComparison.Ordinal));
         for (var i = 0; i < Broken; i++)
         {
             await BreakConnectionsAsync(server);
@@ -50,8 +67,8 @@ public sealed class OutageLogTests
         await server.RestartAsync(keepData: false);
         await UntilKnownAsync(store);
 
-        await UntilToldAsync(2);
-        Assert.Equal(2, Told());
+        await UntilToldAsync(1);
+        Assert.Equal(1, Told());
 
         int Told() => log.All.Count(line => line.StartsWith(
             $"Redis {server.EndPoint} started 00:00:", StringComparison.Ordinal));

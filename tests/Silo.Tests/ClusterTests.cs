@@ -37,6 +37,12 @@ public sealed class ClusterTests
                 ChildProcess.Patience);
             Assert.Equal(RenewOutcome.Renewed, renewed);
         }
+
+        await Poll.UntilAsync(
+            async () => await second.AskAsync("/v1/cluster") is (HttpStatusCode.OK, var members)
+                && !members.Contains($":{first.SiloPort}:", StringComparison.Ordinal),
+            "a cluster that does not miss the silo",
+            ChildProcess.Patience);
     }
 
     [RedisFact]
@@ -48,10 +54,15 @@ public sealed class ClusterTests
 
         await store.KillAsync();
 
+        await FailingAsync(1);
         await silo.IsNotReadyForItsStoreAsync(store.EndPoint);
         Assert.Equal(HttpStatusCode.OK, (await silo.AskAsync("/health/live")).Status);
         await store.RestartAsync(keepData: false);
         await silo.IsReadyAsync();
+        await FailingAsync(0);
+
+        Task FailingAsync(int count) => Poll.UntilAsync(
+            () => silo.Gauge.Measure().Sum(static check => check.Value) == count, "the gauge", ChildProcess.Patience);
     }
 
     [RedisFact]

@@ -76,6 +76,8 @@ public sealed class LoneSiloTests : IAsyncLifetime
 
         Assert.Equal(ServerHostException.UnavailableExitCode, refusal.ExitCode);
         Assert.Contains($"redis-cli HDEL '{name}' '{future}'", refusal.Message, StringComparison.Ordinal);
+        var said = DateTimeOffset.Parse(refusal.Message.Split("said ")[1].Split(',')[0], CultureInfo.InvariantCulture);
+        Assert.InRange((said - TimeProvider.System.GetUtcNow()).TotalHours, 23, 25);
         Assert.True(await table.HashDeleteAsync(name, future));
         await (await RunningSilo.StartAsync(settings)).DisposeAsync();
     }

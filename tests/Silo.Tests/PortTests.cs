@@ -49,6 +49,13 @@ public sealed class PortTests
         await using var silo = await RunningSilo.StartAsync(new SiloSettings());
 
         AssertRefused((silo.SiloPort, FreePorts.Find(1)[0]));
+        foreach (var port in OperatingSystem.IsLinux() ? new[] { silo.SiloPort, silo.GatewayPort } : [])
+        {
+            // As the silo of an Orleans application does it.
+            using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+            socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);
+            Assert.Throws<SocketException>(() => socket.Bind(new IPEndPoint(IPAddress.Loopback, port)));
+        }
     }
 
     [Fact]

@@ -152,7 +152,8 @@ internal sealed class CommonOptions
 
     public static Option<TimeSpan> AtLeast() => Duration(
         "--at-least",
-        "How long the lock stays taken at least, so that a short command runs once on machines whose clocks differ",
+        "How long the lock stays taken at least, so that a short command runs once on machines whose clocks differ; "
+        + "lockctl returns only after this time",
         TimeSpan.Zero,
         LongestOfAServer,
         shown: "0");

@@ -116,14 +116,27 @@ internal static class RunCommand
             await locks.FinishReleasesAsync(session.Time).ConfigureAwait(false);
         }
 
+        LockKey? lost = null;
+        TimeSpan left;
         await using (held.ConfigureAwait(false))
         {
             var since = session.Time.GetTimestamp();
-            var end = await RunHoldingAsync(session, held, VariablesOf(keys, held), path, words, grace)
+            code = await RunHoldingAsync(session, held, VariablesOf(keys, held), path, words, grace)
                 .ConfigureAwait(false);
-            await StayAsync(session, held, options.MinHold - session.Time.GetElapsedTime(since)).ConfigureAwait(false);
-            return end;
+            left = options.MinHold - session.Time.GetElapsedTime(since);
+            if (left > TimeSpan.Zero && held.IsHeld && !signals.AskedToEnd)
+            {
+                lost = await StayAsync(session, held, left).ConfigureAwait(false);
+            }
         }
+
+        if (code != ExitCodes.Lost && (left > TimeSpan.Zero ? lost : locks.Lost) is { } key)
+        {
+            session.Say($"lock '{key}' was lost while the command ran; the command ended with {code}");
+            return ExitCodes.Lost;
+        }
+
+        return code;
     }
 
     /// <summary>Finds the command; false, after saying why, when it cannot be run.</summary>
@@ -151,13 +164,16 @@ internal static class RunCommand
 
     /// <summary>Keeps the locks for a short command. A lease that lockctl left to its end would count as
     /// lost.</summary>
-    private static async Task StayAsync(Session session, LockSet held, TimeSpan left)
+    /// <returns>A lock that was lost before. The release comes too late to tell that, so a renewal asks.</returns>
+    private static async Task<LockKey?> StayAsync(Session session, LockSet held, TimeSpan left)
     {
-        if (left > TimeSpan.Zero && held.IsHeld && !session.Signals.AskedToEnd)
-        {
-            using var end = CancellationTokenSource.CreateLinkedTokenSource(held.LostToken, session.Signals.Ended);
-            await Task.Delay(left, session.Time, end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(held.LostToken, session.Signals.Ended);
+        var stay = Task.Delay(left, session.Time, end.Token);
+        await Task.WhenAll(held.Handles.Select(one => one.RenewAsync(session.Signals.Ended).AsTask()))
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var lost = held.Handles.FirstOrDefault(static one => !one.IsHeld)?.Key;
+        await stay.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return lost;
     }
 
     /// <summary>What the command is told of its locks.</summary>

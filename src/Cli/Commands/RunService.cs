@@ -13,6 +13,9 @@ internal sealed class RunService(ILockService service) : ILockService
     /// <summary>The lock that was asked for last.</summary>
     public LockKey Asked { get; private set; }
 
+    /// <summary>A lock whose release was answered with its loss.</summary>
+    public LockKey? Lost { get; private set; }
+
     public int MaxRenewals => service.MaxRenewals;
 
     /// <summary>Repeats the releases that have no answer yet. A client that does not get all its locks waits only a
@@ -33,11 +36,18 @@ internal sealed class RunService(ILockService service) : ILockService
     public async ValueTask<ReleaseReply> ReleaseAsync(
         LockKey key, LeaseId lease, RequestId? hold = null, CancellationToken cancellationToken = default)
     {
-        _unanswered[lease] = (key, hold);
+        var isFirst = _unanswered.TryAdd(lease, (key, hold));
         var reply = await service.ReleaseAsync(key, lease, hold, cancellationToken).ConfigureAwait(false);
         if (reply.Outcome != ReleaseOutcome.Unavailable)
         {
             _unanswered.TryRemove(lease, out _);
+        }
+
+        // A repeated release may find nothing because the first one worked.
+        if (reply is { Outcome: ReleaseOutcome.NotHeld, Reason: not EndReason.Released }
+            && (isFirst || reply.Reason == EndReason.Revoked))
+        {
+            Lost = key;
         }
 
         return reply;

@@ -47,6 +47,7 @@ internal static class ShowCommand
         if (found.Holder is { } holder)
         {
             rows.Add(["holder", Shown.Name(holder.Name) + (holder.Kept ? ", kept until others want the lock" : "")]);
+            rows.AddRange(holder.ApiKeyName is { } apiKey ? new[] { new[] { "API key", Shown.Name(apiKey) } } : []);
             if (WireNames.UnlessExclusive(holder.Mode) is { } mode)
             {
                 rows.Add(["mode", mode]);

@@ -49,6 +49,7 @@ internal static class StatusCommand
             IsReachable = true,
             IsReady = ready?.Status == WireStatus.Ready,
             Failing = ready?.Failing ?? [],
+            Reasons = ready?.Reasons,
         };
 
         // The whole service counts its locks by asking every silo; the two are asked at once.

@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using System.Text.RegularExpressions;
 
@@ -36,11 +37,17 @@ public sealed partial class FenceTable
 
     /// <summary>Makes the table unless it is there. For a start that several instances make at once, or a
     /// migration.</summary>
-    /// <param name="connection">An open connection that may create tables.</param>
+    /// <param name="connection">A connection that may create tables. A closed one is opened meanwhile.</param>
     /// <param name="cancellationToken">Ends waiting for the database.</param>
     public async Task CreateAsync(DbConnection connection, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(connection);
+        var wasClosed = connection.State == ConnectionState.Closed;
+        if (wasClosed)
+        {
+            await connection.OpenAsync(cancellationToken).ConfigureAwait(false);
+        }
+
         await using var create = connection.CreateCommand();
         create.CommandText = SqlFor(connection).Create;
         try
@@ -53,6 +60,13 @@ public sealed partial class FenceTable
             if (!await IsThereAsync(create, cancellationToken).ConfigureAwait(false))
             {
                 throw;
+            }
+        }
+        finally
+        {
+            if (wasClosed)
+            {
+                await connection.CloseAsync().ConfigureAwait(false);
             }
         }
     }
@@ -70,7 +84,14 @@ public sealed partial class FenceTable
         DbTransaction transaction, LockKey key, FencingToken token, CancellationToken cancellationToken = default)
     {
         await using var command = NewRaise(transaction, key, token);
-        Check(key, await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false));
+        try
+        {
+            Check(key, await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false));
+        }
+        catch (DbException error) when (MissingFenceTableException.IsCause(error))
+        {
+            throw new MissingFenceTableException(Name, error);
+        }
     }
 
     /// <summary>The same as <see cref="RaiseAsync"/>, for code that is synchronous.</summary>
@@ -81,7 +102,14 @@ public sealed partial class FenceTable
     public void Raise(DbTransaction transaction, LockKey key, FencingToken token)
     {
         using var command = NewRaise(transaction, key, token);
-        Check(key, command.ExecuteScalar());
+        try
+        {
+            Check(key, command.ExecuteScalar());
+        }
+        catch (DbException error) when (MissingFenceTableException.IsCause(error))
+        {
+            throw new MissingFenceTableException(Name, error);
+        }
     }
 
     private async Task<bool> IsThereAsync(DbCommand look, CancellationToken cancellationToken)

@@ -7,7 +7,7 @@ internal sealed class FutureStart(MembershipListing table, ILocalSiloDetails sil
     : ILifecycleParticipant<ISiloLifecycle>
 {
     /// <summary>Generations of silos are seconds since then.</summary>
-    private static readonly DateTime Epoch = new(2010, 1, 1, 0, 0, 0, DateTimeKind.Utc);
+    private static readonly DateTime Epoch = new(2022, 1, 1, 0, 0, 0, DateTimeKind.Utc);
 
     public void Participate(ISiloLifecycle lifecycle) =>
         lifecycle.Subscribe(nameof(FutureStart), ServiceLifecycleStage.RuntimeInitialize, RequireNoneAsync);

@@ -51,6 +51,7 @@ internal static class SiloComposition
         builder.Services.AddOrleansLockService();
         builder.Services.AddSiloHealth();
         builder.Services.AddHostedService<StartCheck>();
+        builder.Services.AddHostedService<ReadinessGauge>();
         if (cluster.Clustering == ClusteringKind.Redis)
         {
             builder.Services.AddMembershipWatch();

@@ -4,11 +4,11 @@ using LockActors.Silo.Settings;
 
 namespace LockActors.Silo.Cluster;
 
-/// <summary>The ports of a silo. They are occupied from the choice until Orleans listens on them, so that of two silos
-/// that start at the same time each has ports of its own.</summary>
+/// <summary>The ports of a silo. They are occupied from the choice on, so that no other silo of this machine
+/// shares them, whichever starts first.</summary>
 /// <remarks>Orleans itself would not notice a port that another silo uses: it listens with <c>SO_REUSEPORT</c>, and the
 /// kernel then hands each connection to either of the two.</remarks>
-internal sealed partial class SiloPorts : ILifecycleParticipant<ISiloLifecycle>
+internal sealed partial class SiloPorts : ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
     /// <summary>How many pairs of ports a silo tries that may choose, each one above the last.</summary>
     private const int Pairs = 100;
@@ -16,11 +16,13 @@ internal sealed partial class SiloPorts : ILifecycleParticipant<ISiloLifecycle>
     /// <summary>Orleans listens one stage later.</summary>
     private const int LastStage = ServiceLifecycleStage.RuntimeInitialize - 2;
 
+    private readonly IPAddress _address;
     private readonly bool _moved;
     private readonly Socket?[] _reserved;
 
-    private SiloPorts(int silo, int gateway, bool moved, Socket?[] reserved)
+    private SiloPorts(IPAddress address, int silo, int gateway, bool moved, Socket?[] reserved)
     {
+        _address = address;
         Silo = silo;
         Gateway = gateway;
         _moved = moved;
@@ -47,7 +49,7 @@ internal sealed partial class SiloPorts : ILifecycleParticipant<ISiloLifecycle>
             Socket? second = null;
             if (gateway == 0 || TryReserve(address, gateway + step, out second))
             {
-                return new SiloPorts(silo + step, gateway == 0 ? 0 : gateway + step, step > 0, [first, second]);
+                return new(address, silo + step, gateway == 0 ? 0 : gateway + step, step > 0, [first, second]);
             }
 
             first?.Dispose();
@@ -65,14 +67,23 @@ internal sealed partial class SiloPorts : ILifecycleParticipant<ISiloLifecycle>
             + "choose others with --silo-port N and --gateway-port N.";
 
     /// <inheritdoc/>
-    public void Participate(ISiloLifecycle lifecycle) => lifecycle.Subscribe(
-        nameof(SiloPorts),
-        LastStage,
-        _ =>
+    public void Participate(ISiloLifecycle lifecycle)
+    {
+        lifecycle.Subscribe(nameof(SiloPorts), LastStage, FreeAsync);
+        lifecycle.Subscribe(nameof(Guard), ServiceLifecycleStage.Active, GuardAsync, FreeAsync);
+
+        Task FreeAsync(CancellationToken _)
         {
             Free();
             return Task.CompletedTask;
-        });
+        }
+
+        Task GuardAsync(CancellationToken _)
+        {
+            (_reserved[0], _reserved[1]) = (Guard(Silo), Guard(Gateway));
+            return Task.CompletedTask;
+        }
+    }
 
     /// <summary>Logs the ports once the server has started, unless they are those of the settings.</summary>
     public void LogWhenStarted(IHostApplicationLifetime lifetime, ILogger<SiloPorts> log)
@@ -85,6 +96,36 @@ internal sealed partial class SiloPorts : ILifecycleParticipant<ISiloLifecycle>
 
     /// <summary>Frees the ports for Orleans.</summary>
     public void Free() => Array.ForEach(_reserved, static socket => socket?.Dispose());
+
+    public void Dispose() => Free();
+
+    /// <summary>Binds a socket beside the one of Orleans, and takes back its consent to share the port. Linux then
+    /// refuses the port to other programs. Null where that cannot be done.</summary>
+    private Socket? Guard(int port)
+    {
+        if (port == 0 || !OperatingSystem.IsLinux())
+        {
+            return null;
+        }
+
+        var guard = new Socket(_address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            guard.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);
+            guard.Bind(new IPEndPoint(_address, port));
+            guard.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, false);
+
+            // Linux remembers that all sockets of the port consented, until one binds it that does not.
+            using var other = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+            other.Bind(new IPEndPoint(new IPAddress([127, 0, 0, 254]), port));
+            return guard;
+        }
+        catch (SocketException)
+        {
+            guard.Dispose();
+            return null;
+        }
+    }
 
     private static bool TryReserve(IPAddress address, int port, out Socket? reserved)
     {

@@ -24,8 +24,8 @@ internal sealed class AppendedFile : IDisposable
 
     public bool IsClosed => _handle.IsClosed;
 
-    /// <summary>Writes at the end of the file at the path. Where that one cannot be opened the last file takes the
-    /// bytes, before the exception is thrown.</summary>
+    /// <summary>Writes a line at the end of the file at the path. Where that one cannot be opened the last file takes
+    /// it, before the exception is thrown.</summary>
     /// <exception cref="IOException">The path cannot be opened, or the file takes no more.</exception>
     public void Append(ReadOnlySpan<byte> bytes)
     {
@@ -38,6 +38,11 @@ internal sealed class AppendedFile : IDisposable
         }
         finally
         {
+            if (EndsWithinALine())
+            {
+                bytes = (byte[])[(byte)'\n', .. bytes];
+            }
+
             // Linux ignores the offset of a file that is open for appending, so a file that was truncated has no gap.
             RandomAccess.Write(_handle, bytes, OperatingSystem.IsLinux() ? 0 : RandomAccess.GetLength(_handle));
         }
@@ -54,6 +59,27 @@ internal sealed class AppendedFile : IDisposable
     }
 
     public void Dispose() => _handle.Dispose();
+
+    /// <summary>A full disk takes a part of a line, perhaps from an earlier process.</summary>
+    private bool EndsWithinALine()
+    {
+        try
+        {
+            if (RandomAccess.GetLength(_handle) is not (> 0 and var length))
+            {
+                return false;
+            }
+
+            using var file = File.OpenHandle(_path, share: FileShare.ReadWrite | FileShare.Delete);
+            Span<byte> last = stackalloc byte[1];
+            return RandomAccess.Read(file, last, length - 1) == 1 && last[0] != '\n';
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or NotSupportedException)
+        {
+            // The server need not be able to read the file.
+            return false;
+        }
+    }
 
     /// <summary>Where an open file is now: Linux says so, also that it was moved or deleted. Null elsewhere, where the
     /// path is opened for each write.</summary>

@@ -111,6 +111,10 @@ internal sealed record AuthSettings : IValidatableObject
             {
                 hasSecret = true;
             }
+            else if (Checks.Undecoded(line, number) is { } undecoded)
+            {
+                problems.Add(new($"names a file that {undecoded}", [nameof(KeyFile)]));
+            }
             else if (ApiKeyEntry.TryParse(line, out var key, out var error))
             {
                 entries.Add(key);

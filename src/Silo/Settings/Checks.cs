@@ -42,4 +42,10 @@ internal static class Checks
             return new($"is '{value}'; it must be {limit}", [member]);
         }
     }
+
+    /// <summary>Says where a line of a file had bytes that .NET could not decode; null where it had none.</summary>
+    public static string? Undecoded(string line, int index) =>
+        line.IndexOf('\uFFFD', StringComparison.Ordinal) is >= 0 and var at
+            ? $"is not UTF-8 at line {index + 1}, character {at + 1}; save it as UTF-8"
+            : null;
 }

@@ -1,3 +1,5 @@
+using System.Text;
+using System.Text.Json;
 using Microsoft.Extensions.Configuration.EnvironmentVariables;
 using Microsoft.Extensions.Configuration.Memory;
 
@@ -139,21 +141,27 @@ internal sealed class SettingsSources
 
     private static IConfigurationRoot ReadFile(string file)
     {
-        var full = Path.GetFullPath(file);
         try
         {
-            return new ConfigurationBuilder().AddJsonFile(full, optional: false, reloadOnChange: false).Build();
+            var text = File.ReadAllText(file);
+            if (text.Split('\n').Select(Checks.Undecoded).OfType<string>().FirstOrDefault() is { } undecoded)
+            {
+                throw Refuse($"{Path.GetFileName(file)} {undecoded}.");
+            }
+
+            return new ConfigurationBuilder().AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(text))).Build();
         }
-        catch (FileNotFoundException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new ServerHostException(
-                $"{CommandLine.SettingsFlag} names '{file}', which does not exist.", ServerHostException.UsageExitCode);
+            var why = Path.Exists(file) ? "cannot be read" : "does not exist";
+            throw Refuse($"{CommandLine.SettingsFlag} names '{file}', which {why}.");
         }
-        catch (InvalidDataException error)
+        catch (Exception error) when (error is JsonException or FormatException or InvalidOperationException)
         {
-            throw new ServerHostException(
-                $"{Path.GetFileName(file)} is not a JSON file of settings: {error.GetBaseException().Message}",
-                ServerHostException.UsageExitCode);
+            throw Refuse(
+                $"{Path.GetFileName(file)} is not a JSON file of settings: {error.GetBaseException().Message}");
         }
+
+        static ServerHostException Refuse(string why) => new(why, ServerHostException.UsageExitCode);
     }
 }

@@ -35,6 +35,19 @@ public sealed class AuditFileTests : IDisposable
     }
 
     [Fact]
+    public void Write_AfterHalfALine_BeginsANewOne()
+    {
+        using var file = new AuditFile(Current, TimeProvider.System, new Notices());
+        File.WriteAllText(Current, "{\"at");
+
+        Write(file, "after");
+        Write(file, "later");
+
+        File.WriteAllLines(Rotated, File.ReadAllLines(Current)[1..]);
+        Assert.Equal(["after", "later"], KeysIn(Rotated));
+    }
+
+    [Fact]
     public void Write_AfterTheFileIsReplacedOrDeleted_GoesToTheOneAtThePath()
     {
         using var file = new AuditFile(Current, TimeProvider.System, new Notices());

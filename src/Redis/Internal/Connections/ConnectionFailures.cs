@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 
 namespace LockActors.Redis;
@@ -22,7 +23,9 @@ internal sealed class ConnectionFailures : ILoggerFactory, ILogger
         Exception? exception,
         Func<TState, Exception?, string> formatter)
     {
-        if (exception is not null && IsEnabled(logLevel))
+        // After a failure the library closes its socket, and logs that too.
+        if (exception is not null && IsEnabled(logLevel)
+            && exception.GetBaseException() is not SocketException { SocketErrorCode: SocketError.OperationAborted })
         {
             _last = exception;
         }

@@ -210,7 +210,7 @@ internal sealed partial class RedisMaster
         }
 
         var news = grace.Take(reply, epoch);
-        if (news.Age is { } age && age < _longestTtl)
+        if (news is { IsAnother: true, Age: { } age } && age < _longestTtl)
         {
             _log.RedisIsYoung(Name, InSeconds(age), InSeconds(_longestTtl - age));
         }

@@ -16,6 +16,7 @@ internal sealed partial class RedisMaster : IAsyncDisposable
     private readonly Lock _gate = new();
     private Task<IConnectionMultiplexer>? _connecting;
     private volatile bool _disposed;
+    private bool _isLost;
 
     /// <param name="source">Where its connection comes from.</param>
     /// <param name="time">The clocks.</param>
@@ -193,17 +194,22 @@ internal sealed partial class RedisMaster : IAsyncDisposable
         connection.ConfigurationChanged -= OnConfigurationChanged;
     }
 
-    private void OnLost(object? sender, ConnectionFailedEventArgs change) => Changed("lost");
+    private void OnLost(object? sender, ConnectionFailedEventArgs change) => Changed(isLost: true);
 
-    private void OnRestored(object? sender, ConnectionFailedEventArgs change) => Changed("restored");
+    private void OnRestored(object? sender, ConnectionFailedEventArgs change) => Changed(isLost: false);
 
     /// <summary>A replica may be the master now, whose connection was there before.</summary>
     private void OnConfigurationChanged(object? sender, EndPointEventArgs change) => WatchServer();
 
-    private void Changed(string what)
+    private void Changed(bool isLost)
     {
         ForgetServer();
-        _log.ConnectionChanged(Name, what);
+
+        // The client library also calls a first connection restored.
+        if (Interlocked.Exchange(ref _isLost, isLost) != isLost)
+        {
+            _log.ConnectionChanged(Name, isLost ? "lost" : "restored");
+        }
     }
 
     private void ForgetServer()

@@ -1,0 +1,42 @@
+using System.Diagnostics.Metrics;
+using LockActors.Server;
+using LockActors.Server.Api;
+using LockActors.Wire;
+
+namespace LockActors.Silo.Cluster;
+
+/// <summary>Tells monitoring which checks fail, also while no client asks for a lock. A gauge cannot wait, so each
+/// reading starts the checks for the next one.</summary>
+internal sealed class ReadinessGauge(Readiness readiness) : IHostedService, IDisposable
+{
+    private static readonly string[] Checks = [LockServerHealthChecks.Store, LockServerHealthChecks.Membership];
+
+    private readonly Meter _meter = new(LockActorsTelemetry.MeterName);
+    private volatile IReadOnlyList<ServiceProblem> _failing = [];
+    private volatile Task _looking = Task.CompletedTask;
+
+    public Task StartAsync(CancellationToken cancellationToken)
+    {
+        _meter.CreateObservableGauge("lockactors.checks.failing", Measure, "{check}", "1 while a check fails.");
+        return Task.CompletedTask;
+    }
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public void Dispose() => _meter.Dispose();
+
+    public IEnumerable<Measurement<int>> Measure()
+    {
+        if (_looking.IsCompleted)
+        {
+            _looking = Background.Detach(() => Task.Run(LookAsync));
+        }
+
+        return Checks.Select(check => new Measurement<int>(
+            _failing.Count(problem => problem.Check == check),
+            KeyValuePair.Create<string, object?>("lock.check", check)));
+    }
+
+    private async Task LookAsync() =>
+        _failing = await readiness.FailingAsync(CancellationToken.None).ConfigureAwait(false);
+}
