@@ -37,7 +37,7 @@ public sealed class Packed : IAsyncLifetime
         await Settings.WriteAsync(_folder, Feed);
         _applications =
         [
-            .. ApplicationTests.Applications, .. RestoreTests.Applications, .. TutorialTests.Steps(Server.Address),
+            .. ApplicationTests.Applications, .. RestoreTests.Applications, .. TutorialTests.Steps,
             AspireTests.AppHost, SchedulerTests.Application,
         ];
         foreach (var application in _applications)

@@ -1,6 +1,6 @@
 namespace LockActors.Packages;
 
-/// <summary>The recipes of the guide for Hangfire and Quartz: each runs a job twice at once.</summary>
+/// <summary>The recipes of the guide for Hangfire, Quartz and Coravel: each job is started twice at once.</summary>
 [Collection(PackedCollection.Name)]
 public sealed class SchedulerTests(Packed packed)
 {
@@ -13,7 +13,7 @@ public sealed class SchedulerTests(Packed packed)
 
         var builder = Host.CreateApplicationBuilder(args);
         builder.Services.AddLockClient().UseLocal();
-        await Block0.RunAsync(builder.Services);
+        builder.Services.AddHangfire(static hangfire => hangfire.UseInMemoryStorage());
         builder.Services.AddHangfireServer(static options => options.WorkerCount = 2);
         builder.Services.AddQuartz(static quartz => quartz.AddJobListener<Runs>());
         builder.Services.AddQuartzHostedService();
@@ -22,11 +22,11 @@ public sealed class SchedulerTests(Packed packed)
 
         var jobs = host.Services.GetRequiredService<IRecurringJobManager>();
         var seen = host.Services.GetRequiredService<JobStorage>().GetMonitoringApi();
-        jobs.AddOrUpdate("report", static () => Report.Make("Hangfire"), Cron.Never);
+        jobs.AddOrUpdate<HangfireReport>("report", static job => job.RunAsync(default), Cron.Never);
         jobs.Trigger("report");
         jobs.Trigger("report");
-        await Report.FinishAsync(() => seen.DeletedListCount() == 1, () => seen.SucceededListCount() == 1);
-        Console.WriteLine($"Hangfire: {Report.Begun["Hangfire"]} of 2 runs, {seen.FailedCount()} failed");
+        await Report.FinishAsync(() => seen.SucceededListCount() == 1, () => seen.SucceededListCount() == 2);
+        Console.WriteLine($"Hangfire: {Report.Begun["hourly"]} of 2 runs, {seen.FailedCount()} failed");
 
         var scheduler = await host.Services.GetRequiredService<ISchedulerFactory>().GetScheduler();
         var job = JobBuilder.Create<QuartzReport>().WithIdentity("report").StoreDurably().Build();
@@ -34,7 +34,12 @@ public sealed class SchedulerTests(Packed packed)
         await scheduler.TriggerJob(job.Key);
         await scheduler.TriggerJob(job.Key);
         await Report.FinishAsync(static () => Runs.Ended.Count == 1, static () => Runs.Ended.Count == 2);
-        Console.WriteLine($"Quartz: {Report.Begun["Quartz"]} of 2 runs, {Runs.Ended.Count(static ok => !ok)} failed");
+        Console.WriteLine($"Quartz: {Report.Begun["daily"]} of 2 runs, {Runs.Ended.Count(static ok => !ok)} failed");
+
+        var invocable = ActivatorUtilities.CreateInstance<CoravelReport>(host.Services);
+        Task[] both = [invocable.Invoke(), invocable.Invoke()];
+        await Report.FinishAsync(() => both.Any(run => run.IsCompleted), () => both.All(run => run.IsCompleted));
+        Console.WriteLine($"Coravel: {Report.Begun["weekly"]} of 2 runs, {both.Count(run => run.IsFaulted)} failed");
         await host.StopAsync();
 
         public static class Report
@@ -43,10 +48,10 @@ public sealed class SchedulerTests(Packed packed)
 
             public static ConcurrentDictionary<string, int> Begun { get; } = [];
 
-            public static async Task Make(string scheduler)
+            public static async Task MakeAsync(ILockHandle handle, CancellationToken stop)
             {
-                Begun.AddOrUpdate(scheduler, 1, static (_, runs) => runs + 1);
-                await Finish.WaitAsync();
+                Begun.AddOrUpdate(handle.Key.Value, 1, static (_, runs) => runs + 1);
+                await Finish.WaitAsync(stop);
             }
 
             public static async Task FinishAsync(Func<bool> isOneSkipped, Func<bool> isOtherDone)
@@ -65,12 +70,6 @@ public sealed class SchedulerTests(Packed packed)
             }
         }
 
-        internal sealed class QuartzReport : IJob
-        {
-            public async ValueTask Execute(IJobExecutionContext context, CancellationToken stop) =>
-                await Report.Make("Quartz");
-        }
-
         internal sealed class Runs : IJobListener
         {
             public static ConcurrentBag<bool> Ended { get; } = [];
@@ -87,14 +86,13 @@ public sealed class SchedulerTests(Packed packed)
     /// <summary>Hangfire by itself asks for a version of Newtonsoft.Json with a known vulnerability.</summary>
     internal static Application Application { get; } = new(
         "Schedulers", LockActors.Packages.Application.Web, "LockActors",
-        "Hangfire.NetCore 1.8.25", "Hangfire.InMemory 1.0.0", "Newtonsoft.Json 13.0.4", "Quartz 4.7.3")
+        "Hangfire.NetCore 1.8.25", "Hangfire.InMemory 1.0.0", "Newtonsoft.Json 13.0.4", "Quartz 4.7.3", "Coravel 6.0.2")
     {
-        Files = Source.BlocksOf("docs/GUIDE.md").Where(IsRecipe).Index().ToDictionary(
-            static block => $"Recipe{block.Index}.cs",
-            static block => block.Item.StartsWith("using ", StringComparison.Ordinal)
-                ? block.Item
-                : Pages.Method(0, block.Item, "IServiceCollection services", ["Hangfire", "Quartz"]))
-            .Append(new("Program.cs", Program)).ToDictionary(),
+        Files = new Dictionary<string, string>
+        {
+            ["Program.cs"] = Program,
+            ["Jobs.cs"] = Source.BlocksOf("docs/GUIDE.md").Single(IsRecipe),
+        },
     };
 
     [Fact]
@@ -104,8 +102,8 @@ public sealed class SchedulerTests(Packed packed)
 
         await Dotnet.SaidAsync(application, "Hangfire: 1 of 2 runs, 0 failed");
         await Dotnet.SaidAsync(application, "Quartz: 1 of 2 runs, 0 failed");
+        await Dotnet.SaidAsync(application, "Coravel: 1 of 2 runs, 0 failed");
     }
 
-    internal static bool IsRecipe(string block) =>
-        block.Contains("Hangfire", StringComparison.Ordinal) || block.Contains("Quartz", StringComparison.Ordinal);
+    internal static bool IsRecipe(string block) => block.Contains("Quartz", StringComparison.Ordinal);
 }

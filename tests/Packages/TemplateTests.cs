@@ -11,6 +11,7 @@ public sealed class TemplateTests(Packed packed)
 
     /// <summary>The name of the application is that of its class, which is the likeliest of all.</summary>
     private const string Name = "Worker";
+    private const string OverRedis = "WorkerOverRedis";
 
     /// <summary>Makes the application as a user does.</summary>
     internal static async Task MakeAsync(string folder, string package, string server)
@@ -19,6 +20,8 @@ public sealed class TemplateTests(Packed packed)
         await Dotnet.SucceedAsync(folder, "new", "install", package, "--debug:custom-hive", hive);
         await Dotnet.SucceedAsync(
             folder, "new", "lockactors-worker", "-o", Name, "--server", server, "--debug:custom-hive", hive);
+        await Dotnet.SucceedAsync(
+            folder, "new", "lockactors-worker", "-o", OverRedis, "--over", "redis", "--debug:custom-hive", hive);
     }
 
     [Fact]
@@ -32,6 +35,17 @@ public sealed class TemplateTests(Packed packed)
 
         first.Process.Terminate();
         await Dotnet.SaidAsync(second, Working);
+    }
+
+    [RedisFact]
+    public async Task Job_OverRedis_Runs()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        var built = packed.Built(OverRedis);
+        using var worker = Dotnet.Start(
+            Path.GetDirectoryName(built)!, built, "--Locks:Redis", redis.EndPoint, "--Schedule", "* * * * * *");
+
+        await Dotnet.SaidAsync(worker, "Running the job of");
     }
 
     private ChildProcess Start() => Dotnet.Start(Path.GetDirectoryName(packed.Built(Name))!, packed.Built(Name));

@@ -3,16 +3,16 @@ using System.Text.RegularExpressions;
 namespace LockActors.Packages;
 
 /// <summary>The code of docs/TUTORIAL.md.</summary>
-/// <param name="Reports">The file that every step has.</param>
-/// <param name="Programs">The program of each step.</param>
+/// <param name="Program">The file that every step has.</param>
+/// <param name="Jobs">The job of each step.</param>
 /// <param name="Packages">What each step adds.</param>
 internal sealed partial record Tutorial(
-    string Reports, IReadOnlyList<string> Programs, IReadOnlyList<IReadOnlyList<string>> Packages)
+    string Program, IReadOnlyList<string> Jobs, IReadOnlyList<IReadOnlyList<string>> Packages)
 {
     public static Tutorial Read()
     {
         var text = File.ReadAllText(Path.Combine(Source.Root, "docs", "TUTORIAL.md"));
-        var steps = text.Split("\n## ")[1..4];
+        var steps = text.Split("\n## ")[1..3];
         var code = Code().Matches(text).Select(static match => match.Groups[1].Value).ToList();
         return new Tutorial(
             code[0],

@@ -7,9 +7,8 @@ namespace LockActors.Packages;
 [Collection(PackedCollection.Name)]
 public sealed class TutorialTests(Packed packed) : IDisposable
 {
-    private const string Server = "http://127.0.0.1:8080";
-    private const string Listening = "Now listening on: ";
-    private const string Done = "The report is there.";
+    private const string Making = "Making the report of";
+    private const string Done = "Succeeded after";
 
     private static readonly Tutorial Page = Tutorial.Read();
 
@@ -17,13 +16,13 @@ public sealed class TutorialTests(Packed packed) : IDisposable
     private readonly string _folder = packed.NewFolder();
 
     /// <summary>An application for each step.</summary>
-    internal static IEnumerable<Application> Steps(string server) => Page.Programs.Select(
-        (program, step) => new Application(NameOf(step), Application.Web, Page.PackagesOf(step))
+    internal static IEnumerable<Application> Steps => Page.Jobs.Select(
+        (job, step) => new Application(NameOf(step), Application.Web, Page.PackagesOf(step))
         {
             Files = new Dictionary<string, string>
             {
-                ["Program.cs"] = program.Replace(Server, server, StringComparison.Ordinal),
-                ["Reports.cs"] = Page.Reports,
+                ["Program.cs"] = Page.Program,
+                ["NightlyReport.cs"] = job,
             },
         });
 
@@ -32,56 +31,47 @@ public sealed class TutorialTests(Packed packed) : IDisposable
     [Fact]
     public void Steps_AsTheyStand_Compile()
     {
-        Assert.Equal(3, Page.Programs.Count);
-        Assert.All(Enumerable.Range(0, Page.Programs.Count), step => packed.Built(NameOf(step)));
+        Assert.Equal(2, Page.Jobs.Count);
+        Assert.All(Enumerable.Range(0, Page.Jobs.Count), step => packed.Built(NameOf(step)));
     }
 
-    [Theory]
+    [RedisFact]
     [Trait(TestLength.Name, TestLength.Long)]
-    [InlineData(0, 2)]
-    [InlineData(1, 1)]
-    [InlineData(2, 1)]
-    public async Task Step_WithTwoInstances_MakesSoManyReports(int step, int reports)
+    public async Task TwoInstances_MakeEachReportOnce()
     {
-        await Task.WhenAll(Dotnet.SaidAsync(Start(step), Done), Dotnet.SaidAsync(Start(step), Done));
+        await using var redis = await RedisServer.StartAsync();
+        await Task.WhenAll(Dotnet.SaidAsync(Start(0, redis), "due"), Dotnet.SaidAsync(Start(0, redis), "due"));
 
-        Assert.Equal(reports, await ReportsAsync(step));
+        await Poll.UntilAsync(() => Reports().Count() >= 3, "three reports", TimeSpan.FromMinutes(5));
+
+        Assert.Distinct(Reports());
+
+        IEnumerable<string> Reports() => _instances.SelectMany(static instance => instance.Lines)
+            .Where(static line => line.Contains(Making, StringComparison.Ordinal));
     }
 
-    /// <summary>The last thing to try.</summary>
-    [Fact]
+    [RedisFact]
     [Trait(TestLength.Name, TestLength.Long)]
     public async Task InstanceThatStoodStill_IsRefusedByTheDatabase()
     {
-        var last = Page.Programs.Count - 1;
-        var frozen = Start(last);
-        await Dotnet.SaidAsync(frozen, "Making the report.");
+        await using var redis = await RedisServer.StartAsync();
+        var frozen = Start(1, redis);
+        await Dotnet.SaidAsync(frozen, Making);
         await frozen.Process.FreezeAsync();
-        var next = Start(last);
 
-        await Dotnet.SaidAsync(next, Done);
+        await Dotnet.SaidAsync(Start(1, redis), Done);
         await frozen.Process.ThawAsync();
 
         await Dotnet.SaidAsync(frozen, "LockLostException");
-        Assert.Equal(1, await ReportsAsync(last));
     }
 
     private static string NameOf(int step) => $"Tutorial{step + 1}";
 
-    private ChildProcess Start(int step)
+    private ChildProcess Start(int step, RedisServer redis)
     {
-        var instance = Dotnet.Start(_folder, packed.Built(NameOf(step)), "--urls", "http://127.0.0.1:0");
+        var instance = Dotnet.Start(
+            _folder, packed.Built(NameOf(step)), "--urls", "http://127.0.0.1:0", "--Redis", redis.EndPoint);
         _instances.Add(instance);
         return instance;
-    }
-
-    private async Task<int> ReportsAsync(int step)
-    {
-        var reader = Start(step);
-        await Dotnet.SaidAsync(reader, Listening);
-        var line = reader.Lines.First(static line => line.Contains(Listening, StringComparison.Ordinal));
-        using var http = new HttpClient();
-        var reports = await http.GetStringAsync(new Uri(line.Split(Listening)[1].Trim()));
-        return reports.Split("by").Length - 1;
     }
 }
