@@ -26,9 +26,7 @@ public sealed class ChaosTests(RedisCluster cluster, ITestOutputHelper output) :
             $"seed {seed}: {history.Attempts.Count} attempts, {history.Granted.Count()} grants, faults: "
             + string.Join(", ", history.Faults.Select(fault => fault.What)));
         history.Check(
-            Checkers.OneHolder.Check,
-            Checkers.EveryoneAnswered.Within(Workload.Wait),
-            history => output.WriteLine($"{Checkers.FirstComeFirstServed.Check(history)} pairs in order"),
+            history => output.WriteLine($"{history.InOrder} waiters in order"),
             history => Assert.True(history.Granted.Count() > FewestGrants, "the load took too few locks"));
         await NothingIsLeftAsync();
     }

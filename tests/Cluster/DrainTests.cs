@@ -61,15 +61,13 @@ public sealed class DrainTests(RedisCluster cluster) : ClusterTestBase(cluster)
         // Order is compared only where no fault is near, and tests before this one may have ended silos.
         var (since, now) = (history.Faults.Max(fault => fault.Until), History.Now());
         await Faults.PassAsync(
-            (since > now ? since - now : TimeSpan.Zero) + Checkers.FirstComeFirstServed.Settling
+            (since > now ? since - now : TimeSpan.Zero) + History.Settling
             + TimeSpan.FromSeconds(5));
         load.End();
         await running.WaitAsync(Long);
 
         history.Check(
-            Checkers.OneHolder.Check,
-            Checkers.EveryoneAnswered.Within(Workload.Wait),
-            static history => Assert.True(Checkers.FirstComeFirstServed.Check(history) > 0),
+            static history => Assert.True(history.InOrder > 0),
             static history => Assert.DoesNotContain(
                 history.Granted, attempt => attempt.Release is "NotHeld" or "False"));
         await NothingIsLeftAsync();

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
+using LockActors.TestKit.Histories;
 
 namespace LockActors.Cluster;
 
@@ -7,6 +8,13 @@ namespace LockActors.Cluster;
 /// cluster or a silo ended unasked.</summary>
 internal sealed class History(int seed, IReadOnlyList<SiloProcess> silos)
 {
+    /// <summary>So long after a fault the queue may still be on its way, or come back from the waiters'
+    /// polls.</summary>
+    public static readonly TimeSpan Settling = TimeSpan.FromSeconds(8);
+
+    /// <summary>A last call to a silo that does not answer, and the one that takes the request back.</summary>
+    private static readonly TimeSpan Overtime = TimeSpan.FromSeconds(40);
+
     private static readonly JsonSerializerOptions OneLine = new() { WriteIndented = false };
 
     private readonly ConcurrentQueue<Attempt> _attempts = new();
@@ -20,6 +28,9 @@ internal sealed class History(int seed, IReadOnlyList<SiloProcess> silos)
 
     public IEnumerable<Attempt> Granted => _attempts.Where(attempt => attempt.Outcome == LockOutcome.Granted);
 
+    /// <summary>How many grants went to waiters that were promised their place.</summary>
+    public int InOrder => Calls().Count(static call => call is { IsGrant: true, Queued: not null });
+
     public static TimeSpan Now() => TimeProvider.System.Monotonic();
 
     public Attempt Begin(Attempt attempt)
@@ -30,11 +41,12 @@ internal sealed class History(int seed, IReadOnlyList<SiloProcess> silos)
 
     public void Add(Fault fault) => _faults.Enqueue(fault);
 
-    /// <summary>Runs the checks; a failure names the seed and the file in which all of this stands.</summary>
+    /// <summary>Runs the checker and further checks; a failure names the seed and a file with the history.</summary>
     public void Check(params Action<History>[] checks)
     {
         try
         {
+            HistoryChecker.Require(Calls(), new Promises { LongestCall = Workload.Wait + Overtime });
             foreach (var check in checks)
             {
                 check(this);
@@ -57,5 +69,25 @@ internal sealed class History(int seed, IReadOnlyList<SiloProcess> silos)
                 .Select(attempt => JsonSerializer.Serialize(attempt, OneLine)),
         ]);
         return path;
+    }
+
+    /// <summary>Order is promised between faults, and a lease until the only store loses it.</summary>
+    private IEnumerable<Call> Calls()
+    {
+        var faults = Faults;
+        var ofClients = Granted.Where(static one => one.ByClient)
+            .Select(static one => (one.Key, one.Token)).ToHashSet();
+        return _attempts.Select(one => new Call($"worker {one.Worker}", one.Key, Verb.Exclusive, one.Start)
+        {
+            Queued = faults.Any(fault => fault.From <= one.End && fault.Until + Settling >= one.Start)
+                ? null
+                : one.QueuedAt,
+            MayPass = one.ByClient && ofClients.Contains((one.Key, one.Token - 1)),
+            Answered = one.End,
+            Answer = one.Outcome == LockOutcome.Granted ? Answer.Yes : Answer.Unknown,
+            Token = one.Token,
+            Until = faults.Where(fault => fault.LosesLeases && fault.Until > one.End)
+                .Select(static fault => fault.From).Append(one.ValidUntil).Min(),
+        });
     }
 }

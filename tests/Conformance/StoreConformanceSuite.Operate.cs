@@ -29,7 +29,7 @@ public abstract partial class StoreConformanceSuite
 
         Assert.False(string.IsNullOrEmpty(shown.Member));
         Assert.Equal(shown.Member, listed.Member);
-        if (Service is ILockMonitor monitor)
+        if (Subject.Service is ILockMonitor monitor)
         {
             Assert.Contains(shown.Member, (await monitor.ClusterAsync()).Members.Select(member => member.Address));
         }

@@ -19,19 +19,26 @@ public abstract partial class StoreConformanceSuite : IAsyncLifetime
 
     private static int _keys;
 
+    private Recorder? _recorder;
+
     /// <summary>The key of this test.</summary>
     private protected LockKey Key { get; } = NewKey();
 
     /// <summary>What is tested.</summary>
     private protected ServiceUnderTest Subject { get; private set; } = null!;
 
-    private protected ILockService Service => Subject.Service;
+    /// <summary>The history of these calls is checked when the case ends.</summary>
+    private protected ILockService Service => _recorder!.Service;
 
     /// <inheritdoc/>
-    public async Task InitializeAsync() => Subject = await StartAsync();
+    public async Task InitializeAsync() => _recorder = new Recorder(Subject = await StartAsync());
 
     /// <inheritdoc/>
-    public async Task DisposeAsync() => await Subject.DisposeAsync();
+    public async Task DisposeAsync()
+    {
+        await Subject.DisposeAsync();
+        _recorder?.Check();
+    }
 
     /// <summary>Starts the service.</summary>
     protected abstract Task<ServiceUnderTest> StartAsync();

@@ -30,7 +30,7 @@ internal static class Program
             }
 
             steps += run.Simulator.Steps;
-            grants += run.Beliefs.Grants;
+            grants += run.Holders.Grants;
         }
 
         Console.WriteLine($"{seeds.Count} runs, {steps:N0} events, {grants:N0} grants");

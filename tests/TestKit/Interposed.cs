@@ -20,5 +20,6 @@ public class Interposed : DispatchProxy
     }
 
     protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) =>
-        _answer(targetMethod!.Name, args ?? []) ?? targetMethod.Invoke(_inner, args);
+        _answer(targetMethod!.Name, args ?? [])
+        ?? targetMethod.Invoke(_inner, BindingFlags.DoNotWrapExceptions, null, args, null);
 }

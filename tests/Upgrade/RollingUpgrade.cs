@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using LockActors.TestKit;
+using LockActors.TestKit.Histories;
 
 namespace LockActors.Upgrade;
 
@@ -8,6 +8,12 @@ namespace LockActors.Upgrade;
 internal static class RollingUpgrade
 {
     private static readonly TimeSpan Steady = TimeSpan.FromSeconds(5);
+
+    /// <summary>While a silo leaves and another joins, keys move.</summary>
+    private static readonly TimeSpan LongestGap = TimeSpan.FromSeconds(3);
+
+    /// <summary>Otherwise a release frees the lock at once.</summary>
+    private static readonly TimeSpan LongestHandOff = TimeSpan.FromSeconds(1);
 
     /// <returns>Whether every promise was kept.</returns>
     public static async Task<bool> RunAsync(Build from, Build to, int rounds)
@@ -48,7 +54,7 @@ internal static class RollingUpgrade
                     ($"of {to.Name}", replacements[silos.Count - 1].Until),
                 ],
                 replacements,
-                [.. clients.SelectMany(static client => Hold.Read(client.Name, client.Process.Lines))],
+                [.. clients.SelectMany(static client => ClientLog.Read(client.Name, client.Process.Lines))],
                 silos);
         }
         finally
@@ -79,10 +85,10 @@ internal static class RollingUpgrade
     }
 
     /// <returns>When each replacement began, and when keys had found their new places.</returns>
-    private static async Task<List<(long From, long Until)>> ReplaceAsync(
-        IEnumerable<Silo> silos, Build to, long began)
+    private static async Task<List<(TimeSpan From, TimeSpan Until)>> ReplaceAsync(
+        IEnumerable<Silo> silos, Build to, TimeSpan began)
     {
-        var replacements = new List<(long From, long Until)>();
+        var replacements = new List<(TimeSpan From, TimeSpan Until)>();
         foreach (var silo in silos)
         {
             var start = Now();
@@ -99,19 +105,24 @@ internal static class RollingUpgrade
         await LoadAsync();
         return replacements;
 
-        string Since(long at) => $"{(at - began) / 1_000_000.0:0.0} s";
+        string Since(TimeSpan at) => $"{(at - began).TotalSeconds:0.0} s";
     }
 
     private static bool Tell(
-        IReadOnlyList<(string Name, long From)> stages,
-        IReadOnlyList<(long From, long Until)> replacements,
-        IReadOnlyCollection<Hold> holds,
+        IReadOnlyList<(string Name, TimeSpan From)> stages,
+        IReadOnlyList<(TimeSpan From, TimeSpan Until)> replacements,
+        IReadOnlyCollection<Call> holds,
         IReadOnlyCollection<Silo> silos)
     {
-        var rules = new Rules(replacements);
-        var faults = rules.Check(holds).ToList();
+        var faults = HistoryChecker.Check(holds, new Promises
+        {
+            NothingFails = true,
+            LongestIdle = (from, until) =>
+                replacements.Any(one => one.From <= until && one.Until >= from) ? LongestGap : LongestHandOff,
+        });
+        var idle = HistoryChecker.LongestIdle(holds);
         Report.Write(stages, holds, faults);
-        Console.WriteLine($"The longest time without service was {rules.WorstGap / 1000} ms.");
+        Console.WriteLine($"The longest time without service was {idle.TotalMilliseconds:0} ms.");
         var remarks = silos.Sum(static silo => silo.Remarks.Count);
         Console.WriteLine($"Orleans logged {remarks} errors about messages on their way while silos left or joined.");
         var errors = silos.SelectMany(static silo => silo.Errors).ToList();
@@ -129,5 +140,5 @@ internal static class RollingUpgrade
     }
 
     /// <summary>As the clients count.</summary>
-    private static long Now() => Stopwatch.GetTimestamp() / (Stopwatch.Frequency / 1_000_000);
+    private static TimeSpan Now() => TimeProvider.System.Monotonic();
 }

@@ -91,13 +91,14 @@ internal sealed class ClientProcess
 
     private async Task HoldAsync(ILockHandle handle, double mostSeconds, LockMode mode = LockMode.Exclusive)
     {
-        _run.Beliefs.Begin(handle, Node, mode);
+        _run.Holders.Begin(handle, Node);
         await PauseAsync(mostSeconds);
         if (mode == LockMode.Upgradeable)
         {
             try
             {
                 await handle.TryUpgradeAsync(Simulator.Between(0, 10));
+                _run.Holders.Read();
                 await PauseAsync(mostSeconds);
             }
             catch (Exception error) when (error is LockLostException or LockUnavailableException)
@@ -106,7 +107,7 @@ internal sealed class ClientProcess
             }
         }
 
-        _run.Beliefs.End(handle);
+        _run.Holders.End(handle);
         if (Simulator.Chance(0.5))
         {
             await handle.DisposeAsync();

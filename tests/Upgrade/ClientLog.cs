@@ -1,0 +1,31 @@
+using System.Globalization;
+using LockActors.TestKit.Histories;
+
+namespace LockActors.Upgrade;
+
+/// <summary>Reads the lines <c>hold KEY ASKED FROM UNTIL DONE TOKEN END</c> of a client. Times are microseconds of the
+/// machine's monotonic clock.</summary>
+internal static class ClientLog
+{
+    /// <summary>A request that a leaving silo held up comes to its place when its client asks again.</summary>
+    private static readonly TimeSpan LongestMove = TimeSpan.FromSeconds(1);
+
+    public static IEnumerable<Call> Read(string client, IEnumerable<string> lines) => lines
+        .Select(static line => line.Split(' ', 8))
+        .Where(static words => words is ["hold", _, _, _, _, _, _, _])
+        .Select(words => new Call(client, words[1], Verb.Exclusive, Time(words[2]))
+        {
+            Queued = Time(words[2]) + LongestMove,
+            Answered = Time(words[3]),
+            Answer = words[6] == "0" ? Answer.Unknown : Answer.Yes,
+
+            // A hold within one microsecond counts too.
+            Until = Time(words[4]) + TimeSpan.FromTicks(1),
+            Token = Number(words[6]),
+            Failure = words[7] == "released" ? null : words[7],
+        });
+
+    private static TimeSpan Time(string word) => TimeSpan.FromMicroseconds(Number(word));
+
+    private static long Number(string word) => long.Parse(word, CultureInfo.InvariantCulture);
+}
