@@ -4,12 +4,18 @@ set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=../eng/build.sh
 source "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../eng/build.sh"
 
+# What measures faults is a part of the chaos program.
+case ${1:-} in
+  failovers | kills | drain) name=Chaos project=tests/Chaos ;;
+  *) name=Bench project=bench/LockActors.Bench ;;
+esac
+
 log=$artifacts/bench-build.log
 mkdir -p "$artifacts"
-echo "Building LockActors.Bench in Release ..." >&2
-if ! dotnet build "$root/bench/LockActors.Bench" -c Release -v quiet -nologo >"$log" 2>&1; then
+echo "Building LockActors.$name in Release ..." >&2
+if ! dotnet build "$root/$project" -c Release -v quiet -nologo >"$log" 2>&1; then
   cat "$log" >&2
   exit 69
 fi
 unset MSBUILDDISABLENODEREUSE
-exec dotnet "$(executable Bench LockActors.Bench)" "$@"
+exec dotnet "$(executable "$name" "LockActors.$name")" "$@"

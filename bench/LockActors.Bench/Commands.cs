@@ -1,11 +1,9 @@
 using System.Globalization;
 using System.Text.Json;
 using LockActors.Bench.Clusters;
-using LockActors.Bench.Failovers;
 using LockActors.Bench.Micro;
 using LockActors.Bench.Processes;
 using LockActors.Bench.Systems;
-using LockActors.Cluster;
 
 namespace LockActors.Bench;
 
@@ -33,11 +31,6 @@ internal static class Commands
             "recalls" => RecallsBench.RunAsync(),
             "first" => FirstSecondsBench.RunAsync(Number(rest.FirstOrDefault(), 5), [.. rest.Skip(1)]),
             "shares" => SharesBench.RunAsync(Number(rest.FirstOrDefault(), 10)),
-            "kills" => Kills.RunAsync(
-                Number(rest.FirstOrDefault(), 20),
-                Enum.Parse<LeaseHome>(rest.ElementAtOrDefault(1) ?? nameof(LeaseHome.Redis))),
-            "failovers" => FailoversBench.RunAsync(Number(rest.LastOrDefault(), 100)),
-            "drain" => Drains.RunAsync(Number(rest.FirstOrDefault(), 10_000)),
             "rows" => Rows.RunAsync(Number(rest.FirstOrDefault(), 100_000)),
             "placement" => Placements.RunAsync(TimeSpan.FromSeconds(Number(rest.FirstOrDefault(), 5))),
             "asking" => Asking.RunAsync(rest.FirstOrDefault()),

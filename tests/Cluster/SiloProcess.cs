@@ -71,13 +71,16 @@ internal sealed class SiloProcess : IDisposable
     public int Id => _process?.Id ?? throw new InvalidOperationException("The silo does not run.");
 
     /// <summary>What it said last.</summary>
-    public string Tail
+    public string Tail => string.Join('\n', Lines.TakeLast(30));
+
+    /// <summary>What it said, over all restarts.</summary>
+    public string[] Lines
     {
         get
         {
             lock (_gate)
             {
-                return string.Join('\n', _lines.TakeLast(30));
+                return [.. _lines];
             }
         }
     }
@@ -85,6 +88,7 @@ internal sealed class SiloProcess : IDisposable
     /// <summary>Starts it and waits until it is ready.</summary>
     public async Task StartAsync()
     {
+        var said = Lines.Length;
         lock (_gate)
         {
             _isWanted = true;
@@ -93,7 +97,13 @@ internal sealed class SiloProcess : IDisposable
 
         _keptUp = KeepUpAsync();
         await Poll.UntilAsync(
-            IsReadyAsync, () => $"silo {Number} to be ready; it says:\n{Tail}", Patience);
+            async () => HasItsPort() && await IsReadyAsync(),
+            () => $"silo {Number} to be ready; it says:\n{Tail}",
+            Patience);
+
+        // Another program may have taken the port. The silo of an application does not tell.
+        bool HasItsPort() => _program != "LockActors.Silo" || Lines.Skip(said).Any(
+            static line => line.StartsWith(TestKit.SiloProcess.Listening, StringComparison.Ordinal));
     }
 
     /// <summary>Starts it if it was killed, and lets it go on if it was frozen.</summary>

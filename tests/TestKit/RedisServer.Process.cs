@@ -12,7 +12,8 @@ public sealed partial class RedisServer
     /// <summary>False when redis-server ended instead of answering.</summary>
     private async Task<bool> TryStartAsync(int port)
     {
-        _process = Process.Start(StartInfo(port)) ?? throw new InvalidOperationException("redis-server did not start.");
+        _process = Process.Start(WithClock(StartInfo(port)))
+            ?? throw new InvalidOperationException("redis-server did not start.");
         await Poll.UntilAsync(
             async () => _process.HasExited || await AnswersAsync(port),
             $"redis-server on port {port}", _options.StartTimeout);

@@ -57,6 +57,7 @@ public sealed partial class RedisServer : IAsyncDisposable
 
         _process.Kill();
         await _process.WaitForExitAsync();
+        RemoveClock(_process);
         _process.Dispose();
         _process = null;
     }

@@ -10,6 +10,9 @@ public sealed record RedisServerOptions
     /// just started. Default: false; after a restart they always do.</summary>
     public bool MayHaveForgotten { get; init; }
 
+    /// <summary>Whether its wall clock can be stepped, by libfaketime. Default: false.</summary>
+    public bool HasOwnClock { get; init; }
+
     /// <summary>Further arguments of redis-server, such as <c>--maxmemory 1mb</c>. Default: none.</summary>
     public IReadOnlyList<string> ExtraArguments { get; init; } = [];
 

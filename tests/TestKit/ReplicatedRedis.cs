@@ -33,10 +33,12 @@ public sealed partial class ReplicatedRedis : IAsyncDisposable
 
     /// <summary>Starts both, and waits until the replica follows.</summary>
     /// <param name="lag">How long each write is on its way to the replica. Default: no longer than it is.</param>
-    public static async Task<ReplicatedRedis> StartAsync(TimeSpan lag = default)
+    /// <param name="options">How to start both. Default: as they come.</param>
+    public static async Task<ReplicatedRedis> StartAsync(TimeSpan lag = default, RedisServerOptions? options = null)
     {
         // Redis would wait 5 s for further replicas before it sends the first one its data.
-        var options = new RedisServerOptions { ExtraArguments = ["--repl-diskless-sync-delay", "0"] };
+        options ??= new RedisServerOptions();
+        options = options with { ExtraArguments = ["--repl-diskless-sync-delay", "0", .. options.ExtraArguments] };
         var redis = new ReplicatedRedis(
             await Task.WhenAll(RedisServer.StartAsync(options), RedisServer.StartAsync(options)));
         Array.ForEach(redis._paths, path => path.Lag = lag);

@@ -4,7 +4,7 @@ using LockActors.Redis;
 using LockActors.TestKit;
 using StackExchange.Redis;
 
-namespace LockActors.Bench.Failovers;
+namespace LockActors.Chaos.Measurements;
 
 /// <summary>What locks are worth when a Redis fails over to a replica that lags. Every system has a master and a
 /// replica of its own, and all run beside each other.</summary>
@@ -55,7 +55,7 @@ internal static class FailoversBench
         for (var i = 1; i <= count; i++)
         {
             await UntilAsync(holds.NextLong);
-            await Task.Delay(Random.Shared.Next((int)Lag.TotalMilliseconds));
+            await RealTime.PassAsync(Random.Shared.Next((int)Lag.TotalMilliseconds));
             var killed = Stopwatch.GetTimestamp();
             await (how switch
             {

@@ -1,15 +1,16 @@
 using System.Diagnostics;
 using System.Globalization;
+using LockActors.TestKit.Histories;
 
-namespace LockActors.Bench.Failovers;
+namespace LockActors.Chaos.Measurements;
 
-/// <summary>Compares what all clients of a system hold, and counts what must not be.</summary>
+/// <summary>Writes down what all clients of a system hold, and how long they get nothing.</summary>
 /// <param name="locks">How many locks they share.</param>
 internal sealed class Holds(int locks)
 {
     private readonly Lock _gate = new();
-    private readonly List<Hold> _current = [];
-    private readonly Dictionary<LockKey, FencingToken> _highest = [];
+    private readonly Dictionary<Hold, Call> _current = [];
+    private readonly List<Call> _history = [];
 
     /// <summary>Of each outage, the milliseconds from the kill to the next grant.</summary>
     private readonly List<double> _outages = [];
@@ -17,10 +18,6 @@ internal sealed class Holds(int locks)
     private TaskCompletionSource _nextLong = new();
     private TaskCompletionSource _allGranted = new();
     private long _killed;
-
-    private int _grants;
-    private int _overlaps;
-    private int _oldTokens;
     private int _lost;
 
     /// <summary>Ends when a client begins to hold a lock for long.</summary>
@@ -45,14 +42,18 @@ internal sealed class Holds(int locks)
                 return;
             }
 
-            _grants++;
-            _overlaps += _current.Exists(other => other.Key == hold.Key && other.IsHeld) ? 1 : 0;
-            _current.Add(hold);
-            if (hold.Token is { } token)
+            var call = new Call("a client", hold.Key.Value, Verb.Exclusive, RealTime.Now)
             {
-                var highest = _highest.GetValueOrDefault(hold.Key);
-                _oldTokens += token <= highest ? 1 : 0;
-                _highest[hold.Key] = token > highest ? token : highest;
+                Answer = Answer.Yes,
+                Token = hold.Token?.Value,
+            };
+            _history.Add(_current[hold] = call);
+
+            // Not every system tells a validity: a hold lasts as long as it was seen held.
+            var now = RealTime.Now;
+            foreach (var held in _current.Where(static held => held.Key.IsHeld))
+            {
+                held.Value.Until = now + TimeSpan.FromTicks(1);
             }
 
             if (hold.IsLong)
@@ -104,10 +105,14 @@ internal sealed class Holds(int locks)
         lock (_gate)
         {
             var outages = _outages.Order().ToArray();
-            var oldTokens = _highest.Count == 0 ? "none given" : $"{_oldTokens}";
+            var findings = HistoryChecker.Check(_history);
+            var overlaps = findings.Count(static finding => finding.Rule == Rule.Exclusion);
+            var oldTokens = _history.Exists(static call => call.Token is not null)
+                ? $"{findings.Count(static finding => finding.Rule is Rule.TokensRise or Rule.TokensDiffer)}"
+                : "none given";
             return string.Create(
                 CultureInfo.InvariantCulture,
-                $"{outages.Length} | {_grants:N0} | {_overlaps} | {_lost} | {oldTokens} |"
+                $"{outages.Length} | {_history.Count:N0} | {overlaps} | {_lost} | {oldTokens} |"
                 + $" {outages[outages.Length / 2]:N0} | {outages[^1]:N0} |");
         }
     }

@@ -1,4 +1,4 @@
-namespace LockActors.Bench.Failovers;
+namespace LockActors.Chaos.Measurements;
 
 /// <summary>How a replica that lags becomes the master.</summary>
 internal enum Takeover

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using LockActors.Client;
 using LockActors.Cluster;
 
-namespace LockActors.Bench.Clusters;
+namespace LockActors.Chaos.Measurements;
 
 /// <summary>How long a killed silo (SIGKILL) is felt.</summary>
 internal static class Kills

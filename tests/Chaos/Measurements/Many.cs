@@ -1,6 +1,6 @@
 using LockActors.Cluster;
 
-namespace LockActors.Bench.Clusters;
+namespace LockActors.Chaos.Measurements;
 
 /// <summary>Takes many locks at once.</summary>
 internal static class Many

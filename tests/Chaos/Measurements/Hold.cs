@@ -1,7 +1,7 @@
 using LockActors.Bench.Systems;
 using LockActors.Client;
 
-namespace LockActors.Bench.Failovers;
+namespace LockActors.Chaos.Measurements;
 
 /// <summary>A lock that a client was granted.</summary>
 internal sealed record Hold(ILockTaker Taker, LockKey Key, object Taken, bool IsLong)

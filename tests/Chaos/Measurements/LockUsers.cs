@@ -1,13 +1,13 @@
 using LockActors.Bench.Systems;
 
-namespace LockActors.Bench.Failovers;
+namespace LockActors.Chaos.Measurements;
 
 /// <summary>Eight clients, which share nothing but four locks. Each takes one of these again and again, holds it for
 /// 5 ms or, every other time, for 1 to 3 s, and pauses for up to a second.</summary>
 internal static class LockUsers
 {
     private const int Clients = 8;
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
+    private const int Pause = 10;
 
     public static readonly LockKey[] Keys = ["failover/0", "failover/1", "failover/2", "failover/3"];
 
@@ -32,15 +32,15 @@ internal static class LockUsers
             {
                 var hold = new Hold(taker, key, await taker.TakeAsync(key), isLong);
                 holds.Begin(hold);
-                await Task.Delay(isLong ? Random.Shared.Next(1000, 3000) : 5, stop);
+                await RealTime.PassAsync(isLong ? Random.Shared.Next(1000, 3000) : 5, stop);
                 holds.End(hold);
                 await taker.ReleaseAsync(key, hold.Taken);
-                await Task.Delay(Random.Shared.Next(1000), stop);
+                await RealTime.PassAsync(Random.Shared.Next(1000), stop);
             }
             catch (Exception) when (!stop.IsCancellationRequested)
             {
                 // Each system says in a way of its own that there is no master.
-                await Task.Delay(Pause, stop);
+                await RealTime.PassAsync(Pause, stop);
             }
         }
     }

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using LockActors.Cluster;
 
-namespace LockActors.Bench.Clusters;
+namespace LockActors.Chaos.Measurements;
 
 /// <summary>How long a silo takes to leave in order while many keys are held, and what their holders notice.</summary>
 internal static class Drains

@@ -1,0 +1,89 @@
+using System.ComponentModel;
+using LockActors.Chaos.Stores;
+using LockActors.TestKit;
+using SiloProcess = LockActors.Cluster.SiloProcess;
+
+namespace LockActors.Chaos;
+
+/// <summary>All that share one store: two silos, a client over HTTP, one over Orleans, and two processes that reach
+/// Redis by themselves.</summary>
+internal sealed class Fleet : IDisposable
+{
+    private readonly string _clusterId = $"chaos-{Guid.NewGuid():N}";
+
+    public Fleet(Store store, RedisServer membership, Random random)
+    {
+        AppDomain.CurrentDomain.ProcessExit += EndAll;
+        string[] args =
+        [
+            "--cluster-id", _clusterId, "--clustering", "redis", "--cluster-redis", membership.EndPoint,
+            "--Limits:MaxTtl", $"{Load.Ttl}",
+        ];
+        for (var i = 0; i < 2; i++)
+        {
+            Silos.Add(new SiloProcess(i, "LockActors.Silo", args, store.OpenForSilo()));
+            if (store.Open() is [_, ..] masters)
+            {
+                Clients.Add(new($"redis{i}", random.Next(), ["redis", .. masters]));
+            }
+        }
+
+        Clients.Add(new("http", random.Next(), ["http", $"{Silos[0].Http1}"]));
+        Clients.Add(new("orleans", random.Next(), ["orleans", membership.EndPoint, _clusterId]));
+    }
+
+    public List<SiloProcess> Silos { get; } = [];
+
+    public List<ClientProcess> Clients { get; } = [];
+
+    public IEnumerable<string> Errors => Silos.SelectMany(static silo => silo.Lines)
+        .Where(static line => line.Contains("broke an invariant", StringComparison.Ordinal))
+        .Concat(Clients.SelectMany(static client => client.Errors));
+
+    public Harm[] Harms =>
+    [
+        Harm.Of("kill a client", Clients, static one => one.Current.KillAsync(), static one => one.StartAsync()),
+        Harm.Of(
+            "freeze a client", Clients,
+            static one => one.Current.Process.FreezeAsync(), static one => one.Current.Process.ThawAsync()),
+        Harm.Of("kill a silo", Silos, static silo => silo.KillAsync(), static silo => silo.StartAsync()),
+        Harm.Of("drain a silo", Silos, static silo => SignalAsync(silo.DrainAsync), static silo => silo.StartAsync()),
+        Harm.Of(
+            "freeze a silo", Silos,
+            static silo => SignalAsync(silo.FreezeAsync), static silo => SignalAsync(silo.ThawAsync)),
+    ];
+
+    public async Task StartAsync()
+    {
+        foreach (var silo in Silos)
+        {
+            await silo.StartAsync();
+        }
+
+        await Task.WhenAll(Clients.Select(static client => client.StartAsync()));
+    }
+
+    public void Dispose()
+    {
+        AppDomain.CurrentDomain.ProcessExit -= EndAll;
+        EndAll(null, EventArgs.Empty);
+    }
+
+    private static async Task SignalAsync(Func<Task> signal)
+    {
+        try
+        {
+            await signal();
+        }
+        catch (Exception error) when (error is Win32Exception or IOException or InvalidOperationException)
+        {
+            // It found just now that it was declared dead, and ended by itself.
+        }
+    }
+
+    private void EndAll(object? sender, EventArgs e)
+    {
+        Clients.ForEach(static client => client.Dispose());
+        Silos.ForEach(static silo => silo.Dispose());
+    }
+}

@@ -1,0 +1,203 @@
+using System.Text.Json;
+using LockActors.Actors;
+using LockActors.Client;
+using LockActors.Client.Http;
+using LockActors.Cluster;
+using LockActors.Redis;
+using LockActors.TestKit;
+using LockActors.TestKit.Histories;
+using Microsoft.Extensions.Logging;
+
+namespace LockActors.Chaos;
+
+/// <summary>A client process. It takes locks in every mode that its way has, looks at them and revokes some, until it
+/// reads a line. It prints a call whenever it learns more of it, because it may be killed at any moment.</summary>
+internal sealed class Load(string name, ILockService service, LockClient client, LockMode[] modes)
+{
+    /// <summary>Also the longest one, and the grace period: so exclusion does not rest on a fast machine.</summary>
+    public static readonly TimeSpan Ttl = TimeSpan.FromSeconds(3);
+
+    private const int Workers = 4;
+    private const int Limit = 3;
+
+    /// <summary>A key with a mode is mostly taken in that mode, so that holders meet.</summary>
+    private static readonly (string Name, LockMode? Mode)[] Keys =
+    [
+        ("writers", LockMode.Exclusive), ("readers", LockMode.Shared), ("permits", LockMode.Semaphore),
+        ("mixed/1", null), ("mixed/2", null),
+    ];
+
+    private readonly Task _end = Task.Factory.StartNew(
+        static () => Console.ReadLine(), default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    /// <summary>Little is promised of a key after a revoke with an unknown outcome, so this one changes.</summary>
+    private static string RevokedKey => $"revoked/{(long)RealTime.Now.TotalSeconds / 20}";
+
+    public static async Task RunAsync(string name, int seed, string[] way)
+    {
+        using var errors = new LogLines(LogLevel.Critical);
+        var service = way switch
+        {
+            ["http", var server] => new HttpLockService(new Uri(server)),
+            ["orleans", var membership, var id] => (await ClusterClient.ConnectAsync(membership, id)).Service,
+            _ => OverRedis(way[1..], errors),
+        };
+        LockMode[] modes = way switch
+        {
+            ["redis", _] => [LockMode.Exclusive, LockMode.Shared, LockMode.Semaphore],
+            ["redis", ..] => [LockMode.Exclusive],
+            _ => [LockMode.Exclusive, LockMode.Shared, LockMode.Semaphore, LockMode.Upgradeable],
+        };
+        using var client = new LockClient(service);
+        var (load, random) = (new Load(name, service, client, modes), new Random(seed));
+        Console.WriteLine("ready");
+        await foreach (var work in Task.WhenEach(
+            Enumerable.Range(0, Workers).Select(worker => load.WorkAsync(worker, new Random(random.Next())))
+                .Append(load.OperateAsync(new Random(random.Next()), errors))))
+        {
+            await work;
+        }
+
+        await Task.WhenAll(Keys.Select(key => load.TakeAtLastAsync(key.Name)));
+        Console.WriteLine("over");
+        await Task.Run(Console.ReadLine);
+    }
+
+    private static LocalLockService OverRedis(string[] masters, ILogger errors) => new(new LocalLockOptions
+    {
+        Limits = new LockLimits { MaxTtl = Ttl },
+        Store = RedisLeaseStores.Create(new RedisLeaseOptions { Masters = masters, MaxTtl = Ttl, GracePeriod = Ttl }),
+        Audit = errors,
+    });
+
+    private static void Print(Call call) => Console.WriteLine(JsonSerializer.Serialize(call));
+
+    private async Task WorkAsync(int worker, Random random)
+    {
+        while (!_end.IsCompleted)
+        {
+            var (key, usual) = random.Next(6) == 0 ? (RevokedKey, null) : Keys[random.Next(Keys.Length)];
+            var mode = usual is { } own && modes.Contains(own) && random.Next(8) > 0
+                ? own
+                : modes[random.Next(modes.Length)];
+            var options = new AcquireOptions
+            {
+                Ttl = Ttl,
+                Wait = TimeSpan.FromMilliseconds(random.Next(4) == 0 ? 0 : random.Next(3000)),
+                Mode = mode,
+                Limit = mode == LockMode.Semaphore ? Limit : 0,
+                Permits = mode == LockMode.Semaphore ? random.Next(1, Limit) : 1,
+                KeepIdle = mode == LockMode.Exclusive && random.Next(4) == 0 ? Ttl / 6 : TimeSpan.Zero,
+            };
+            await TakeAsync($"{name}.{worker}", key, options, random.Next(random.Next(16) == 0 ? 4000 : 60));
+            await RealTime.PassAsync(random.Next(100));
+        }
+    }
+
+    /// <summary>When the faults are over, no client may be shut out of any key.</summary>
+    private Task TakeAtLastAsync(string key) => Poll.UntilAsync(
+        () => TakeAsync(name, key, new AcquireOptions { Ttl = Ttl, Wait = Ttl }, 1),
+        $"'{key}' after the last fault",
+        TimeSpan.FromMinutes(2));
+
+    private async Task<bool> TakeAsync(string worker, string key, AcquireOptions options, int milliseconds)
+    {
+        var call = new Call(worker, key, Enum.Parse<Verb>($"{options.Mode}"), RealTime.Now)
+        {
+            Ttl = Ttl,
+            Limit = options.Limit,
+            Permits = options.Permits,
+        };
+        ILockHandle? handle = null;
+        try
+        {
+            handle = await client.TryAcquireAsync(key, options);
+            call.Answer = Answer.No;
+            if (handle is not null)
+            {
+                await HoldAsync(call, handle, milliseconds);
+                var writer = new Call(worker, key, Verb.Exclusive, RealTime.Now) { Ttl = Ttl, MayPass = true };
+                if (call.Verb == Verb.Upgradeable && await handle.TryUpgradeAsync(options.Wait))
+                {
+                    End(call);
+                    await HoldAsync(call = writer, handle, milliseconds);
+                }
+            }
+        }
+        catch (LockException error) when (error is LockUnavailableException or LockLostException)
+        {
+            call.Failure = error.Message;
+        }
+
+        End(call);
+        await (handle?.DisposeAsync() ?? ValueTask.CompletedTask);
+        return handle is not null;
+    }
+
+    /// <summary>A holder that is killed or frozen counts until the end of the validity that it was told last.</summary>
+    private static async Task HoldAsync(Call call, ILockHandle handle, int milliseconds)
+    {
+        (call.Answered, call.Answer, call.Token) = (RealTime.Now, Answer.Yes, handle.Token.Value);
+        const int Step = 200;
+        for (var left = milliseconds; left >= 0; left -= Step)
+        {
+            // In this order, so that a pause between the two makes the validity no longer.
+            var (now, validFor) = (RealTime.Now, handle.ValidFor);
+            if (validFor <= TimeSpan.Zero)
+            {
+                call.Failure = "lost";
+                return;
+            }
+
+            (call.Until, call.ValidFor) = (now + validFor, validFor > call.ValidFor ? validFor : call.ValidFor);
+            Print(call);
+            await RealTime.PassAsync(Math.Min(left, Step));
+        }
+    }
+
+    private static void End(Call call)
+    {
+        call.Answered ??= RealTime.Now;
+        call.End(RealTime.Now);
+        Print(call);
+    }
+
+    private async Task OperateAsync(Random random, LogLines errors)
+    {
+        while (!_end.IsCompleted)
+        {
+            await RealTime.PassAsync(random.Next(400));
+            Xunit.Assert.True(errors.All.IsEmpty, string.Join('\n', errors.All));
+            var revokes = random.Next(25) == 0;
+            var key = revokes ? RevokedKey : Keys[random.Next(Keys.Length)].Name;
+            var call = new Call(name, key, Verb.Get, RealTime.Now);
+            LockSnapshot? shown = null;
+            try
+            {
+                shown = await service.GetAsync(call.Key);
+                call.Answer = shown.State == LockState.Free ? Answer.No : Answer.Yes;
+            }
+            catch (LockUnavailableException error)
+            {
+                call.Failure = error.Message;
+            }
+
+            End(call);
+            if (revokes && shown?.Holder is { } holder)
+            {
+                await RevokeAsync(call.Key, holder.Token);
+            }
+        }
+    }
+
+    /// <summary>"Not held" stays an unknown outcome: it also answers the repeat of a revoke that happened.</summary>
+    private async Task RevokeAsync(string key, FencingToken token)
+    {
+        var call = new Call(name, key, Verb.Revoke, RealTime.Now) { Token = token.Value };
+        Print(call);
+        if (await service.RevokeAsync(key, token) == RevokeOutcome.Revoked)
+        {
+            Print(call with { Answer = Answer.Yes, Answered = RealTime.Now, Until = RealTime.Now + Ttl });
+        }
+    }
+}

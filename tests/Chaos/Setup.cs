@@ -1,0 +1,11 @@
+namespace LockActors.Chaos;
+
+/// <summary>Where the leases of a run are.</summary>
+internal enum Setup
+{
+    Redis,
+    Replicas,
+    Sentinel,
+    Quorum,
+    Postgres,
+}

@@ -1,0 +1,66 @@
+using LockActors.TestKit;
+
+namespace LockActors.Chaos.Stores;
+
+/// <summary>The servers that keep the leases, and the faults under which exclusion is promised there.</summary>
+internal abstract class Store(params IAsyncDisposable[] servers) : IAsyncDisposable
+{
+    private readonly List<ReplicationPath[]> _paths = [];
+
+    public abstract Harm[] Harms { get; }
+
+    /// <summary>What one process sends and is sent is held up, and arrives late.</summary>
+    protected Harm Cut => Harm.Of(
+        "cut a process off", _paths,
+        static paths => Task.Run(() => Array.ForEach(paths, static path => path.Cut())),
+        static paths => Task.Run(() => Array.ForEach(paths, static path => path.Mend())));
+
+    public static async Task<Store> StartAsync(Setup setup)
+    {
+        var options = new RedisServerOptions { HasOwnClock = true };
+        return setup switch
+        {
+            Setup.Replicas => new Replicas(await ReplicatedRedis.StartAsync(TimeSpan.FromMilliseconds(200), options)),
+            Setup.Sentinel => new Sentinel(await RedisSentinel.StartAsync()),
+            Setup.Postgres => new Postgres(await PostgresServer.StartAsync()),
+            _ => new Masters(await Task.WhenAll(
+                Enumerable.Repeat(options, setup == Setup.Quorum ? 3 : 1).Select(RedisServer.StartAsync))),
+        };
+    }
+
+    /// <summary>The masters for one more process; none where only silos reach the store.</summary>
+    public abstract string[] Open();
+
+    /// <summary>The settings for one more silo.</summary>
+    public virtual Dictionary<string, string> OpenForSilo() => Open()
+        .Select(static (master, i) => ($"LOCKACTORS_STORE__MASTERS__{i}", master))
+        .Append(("LOCKACTORS_STORE__GRACEPERIOD", $"{Load.Ttl}")).ToDictionary();
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var part in _paths.SelectMany(static paths => paths).Concat(servers))
+        {
+            await part.DisposeAsync();
+        }
+    }
+
+    protected static Harm[] HarmsOf(params RedisServer[] servers) =>
+    [
+        Harm.Of("freeze a Redis", servers, static one => one.FreezeAsync(), static one => one.ThawAsync()),
+        new("kill connections", async random =>
+        {
+            for (var i = 0; i < 20; i++)
+            {
+                await servers[random.Next(servers.Length)].AskAsync("CLIENT KILL TYPE normal");
+                await RealTime.PassAsync(random.Next(100));
+            }
+        }),
+    ];
+
+    /// <summary>Addresses of the servers that <see cref="Cut"/> cuts together.</summary>
+    protected string[] PathsTo(params RedisServer[] targets)
+    {
+        _paths.Add(Array.ConvertAll(targets, ReplicationPath.To));
+        return Array.ConvertAll(_paths[^1], static path => path.EndPoint);
+    }
+}

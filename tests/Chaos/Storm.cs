@@ -1,0 +1,96 @@
+using System.Collections.Concurrent;
+using System.Text.Json;
+using LockActors.Chaos.Stores;
+using LockActors.Cluster;
+using LockActors.TestKit;
+using LockActors.TestKit.Histories;
+
+namespace LockActors.Chaos;
+
+/// <summary>One run: faults of the store and faults of processes go on side by side, and then the history is checked.
+/// The seed decides their order, victims and lengths, but not how processes interleave.</summary>
+internal sealed class Storm(Setup setup, int seed)
+{
+    private readonly ConcurrentQueue<Fault> _faults = new();
+    private readonly List<string> _problems = [];
+
+    public async Task<bool> RunAsync(TimeSpan length)
+    {
+        var random = new Random(seed ^ ((int)setup << 24));
+        await using var membership = await RedisServer.StartAsync();
+        await using var store = await Store.StartAsync(setup);
+        using var fleet = new Fleet(store, membership, random);
+        try
+        {
+            await fleet.StartAsync();
+            var until = RealTime.Now + length;
+            await Task.WhenAll(
+                HarmAsync(store.Harms, new Random(random.Next()), until),
+                HarmAsync(fleet.Harms, new Random(random.Next()), until));
+            await Task.WhenAll(fleet.Clients.Select(static client => client.EndAsync()));
+        }
+        catch (Exception error)
+        {
+            // The history so far may tell why.
+            _problems.Add($"The run broke off: {error.Message.Split('\n')[0]}\n{error.StackTrace}");
+        }
+
+        var calls = fleet.Clients.SelectMany(static client => client.Calls).OrderBy(static call => call.Asked).ToList();
+        _problems.AddRange(fleet.Errors);
+        _problems.AddRange(HistoryChecker.Check(calls.Where(IsPromised)).Select(static finding => $"{finding}"));
+        Report(calls, fleet);
+        return _problems.Count == 0;
+    }
+
+    private static string Count(IEnumerable<string> names) =>
+        string.Join(", ", names.Order().CountBy(static name => name).Select(static one => $"{one.Key} {one.Value}"));
+
+    /// <summary>Each fault has its turn before any comes again.</summary>
+    private async Task HarmAsync(Harm[] harms, Random random, TimeSpan until)
+    {
+        for (var turn = 0; RealTime.Now < until; turn = (turn + 1) % harms.Length)
+        {
+            if (turn == 0)
+            {
+                random.Shuffle(harms);
+            }
+
+            await RealTime.PassAsync(random.Next(1000, 4000));
+            var (harm, from) = (harms[turn], RealTime.Now);
+            await harm.DoAsync(random);
+            _faults.Enqueue(new Fault(harm.Name, from, RealTime.Now, harm.Forgets));
+
+            // The grace period: the next fault is to meet holders.
+            await RealTime.PassAsync(harm.Forgets ? (int)Load.Ttl.TotalMilliseconds : 0);
+        }
+    }
+
+    /// <summary>A lock is shown as the store knows it, so a forgotten one is shown as free.</summary>
+    private bool IsPromised(Call call) => call.Verb != Verb.Get
+        || !_faults.Any(one => one.LosesLeases && one.From < call.Answered && call.Asked < one.Until + Load.Ttl);
+
+    private void Report(List<Call> calls, Fleet fleet)
+    {
+        var grants = calls.FindAll(static call => call.IsGrant);
+        var done = calls.Where(static call => call.Answer == Answer.Yes);
+        Console.WriteLine(
+            $"{setup}, seed {seed}: {_faults.Count} faults, {grants.Count} grants, "
+            + $"{grants.Count(static grant => grant.Failure == "lost")} lost, {_problems.Count} problems");
+        Console.WriteLine($"  {Count(_faults.Select(static fault => fault.What))}");
+        Console.WriteLine($"  {Count(done.Select(static call => call.MayPass ? "Upgrade" : $"{call.Verb}"))}");
+        Console.WriteLine($"  {Count(grants.Select(static grant => grant.Client.Split('.')[0]))}");
+        if (_problems.Count == 0)
+        {
+            return;
+        }
+
+        var folder = Directory.CreateDirectory($"{AppContext.BaseDirectory}histories/{setup}-{seed}").FullName;
+        File.WriteAllLines($"{folder}/calls.jsonl", calls.Select(static call => JsonSerializer.Serialize(call)));
+        File.WriteAllLines($"{folder}/problems.txt", _problems);
+        File.WriteAllLines(
+            $"{folder}/faults.txt",
+            _faults.Select(static one => $"{one.From.TotalSeconds:F3} to {one.Until.TotalSeconds:F3} {one.What}"));
+        fleet.Silos.ForEach(silo => File.WriteAllLines($"{folder}/silo{silo.Number}.log", silo.Lines));
+        Console.WriteLine($"{string.Join('\n', _problems.Take(20))}\nThe history and the logs are in {folder}.");
+    }
+}
