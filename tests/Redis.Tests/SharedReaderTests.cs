@@ -40,6 +40,23 @@ public sealed class SharedReaderTests : OneRedisTestBase
             async () => !await Plain.KeyExistsAsync(Lock), "the end of the last lease", LockRequests.Patience);
     }
 
+    [RedisFact]
+    public async Task Upgrade_WhileAnotherProcessWaitsLonger_KeepsTheLock()
+    {
+        var service = Rig.Service();
+        var reader = (await AcquireAsync(Reading)).Grant!;
+        await Plain.StringSetAsync("{lock:shared}:line", "1 other 99999999999999");
+
+        var upgrade = await AcquireAsync(Reading with { Raises = reader.LeaseId });
+
+        Assert.Equal(LockOutcome.Granted, upgrade.Outcome);
+        Assert.True(await Plain.KeyExistsAsync("{lock:shared}:line"));
+
+        // As a grain asks: without a server there are no upgrades.
+        Task<AcquireReply> AcquireAsync(LockRequest request) => service.Table.Get(Key)
+            .AcquireAsync(request with { Mode = LockMode.Upgradeable }, service, CancellationToken.None).Soon();
+    }
+
     /// <summary>A process that stands still for a second loses its place, and the next round shows the
     /// order.</summary>
     [RedisFact]

@@ -53,7 +53,9 @@ internal sealed partial class RedisLeaseStore : ILeaseStore, ILeaseStoreHealth, 
             effect = effect with { Old = effect.LastEnded, OldLeftAtMost = TimeSpan.MaxValue };
         }
 
-        if (Line is not { } line)
+        // An upgrade does not queue: the line would pass the lock on from under its reader.
+        var isUpgrade = effect.Old.IsOfGroup && effect.Lease.IsIn(effect.Old);
+        if (isUpgrade || Line is not { } line)
         {
             return effect.Lease.IsOfSemaphore ? PlaceOnceConnectedAsync(key, effect)
                 : ChangeAsync(_commands.Place(key, effect));
