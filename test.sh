@@ -40,6 +40,7 @@ install_tools() {
   command -v docker-compose >/dev/null || missing+=(docker-compose)
   command -v initdb >/dev/null || compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || missing+=(postgresql)
   command -v pgbouncer >/dev/null || [[ -x /usr/sbin/pgbouncer ]] || missing+=(pgbouncer)
+  command -v faketime >/dev/null || missing+=(faketime)
   # Where systemd runs, these packages start servers that listen on every address.
   if [[ ! -d /run/systemd/system ]]; then
     command -v promtool >/dev/null || missing+=(prometheus)
@@ -78,5 +79,6 @@ build
 wait "$installing"
 run_tests "$filter"
 count_tests
+count_chaos
 check_lengths
 finish

@@ -38,6 +38,10 @@ run_tests() { # FILTER
   mkdir -p "$results/running"
   mapfile -t all < <(projects)
   echo "Running ${#all[@]} test projects, $slots at a time."
+  if [[ -z $1 ]]; then
+    run_chaos &
+    running=1
+  fi
   for project in "${all[@]}"; do
     if ((running == slots)); then
       wait -n
@@ -47,6 +51,24 @@ run_tests() { # FILTER
     running=$((running + 1))
   done
   wait
+}
+
+# A program, because no everyday test may take a minute.
+run_chaos() {
+  local flags=(--minutes 1 --setups replicas --seed 1)
+  [[ ${LOCKACTORS_LONG:-} == 1 ]] && flags=(--minutes 10)
+  DOTNET_TieredPGO=0 dotnet "$(executable Chaos LockActors.Chaos)" "${flags[@]}" >"$results/chaos.log" 2>&1
+  echo $? >"$results/chaos.code"
+}
+
+count_chaos() {
+  [[ -f $results/chaos.log ]] || return 0
+  cat "$results/chaos.log"
+  case $(cat "$results/chaos.code") in
+    0) passed=$((passed + 1)) ;;
+    69) skipped=$((skipped + 1)) ;;
+    *) fail "chaos" ;;
+  esac
 }
 
 run_project() { # PROJECT COUNT FILTER

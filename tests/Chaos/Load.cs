@@ -14,8 +14,8 @@ namespace LockActors.Chaos;
 /// reads a line. It prints a call whenever it learns more of it, because it may be killed at any moment.</summary>
 internal sealed class Load(string name, ILockService service, LockClient client, LockMode[] modes)
 {
-    /// <summary>Also the longest one, and the grace period: so exclusion does not rest on a fast machine.</summary>
-    public static readonly TimeSpan Ttl = TimeSpan.FromSeconds(3);
+    /// <summary>Also the longest one, and the usual grace period: so exclusion needs no fast machine.</summary>
+    public static readonly TimeSpan Ttl = new RedisLeaseOptions().GracePeriod;
 
     private const int Workers = 4;
     private const int Limit = 3;
@@ -66,7 +66,7 @@ internal sealed class Load(string name, ILockService service, LockClient client,
     private static LocalLockService OverRedis(string[] masters, ILogger errors) => new(new LocalLockOptions
     {
         Limits = new LockLimits { MaxTtl = Ttl },
-        Store = RedisLeaseStores.Create(new RedisLeaseOptions { Masters = masters, MaxTtl = Ttl, GracePeriod = Ttl }),
+        Store = RedisLeaseStores.Create(new RedisLeaseOptions { Masters = masters, MaxTtl = Ttl }),
         Audit = errors,
     });
 

@@ -37,8 +37,14 @@ internal sealed class Storm(Setup setup, int seed)
 
         var calls = fleet.Clients.SelectMany(static client => client.Calls).OrderBy(static call => call.Asked).ToList();
         _problems.AddRange(fleet.Errors);
-        _problems.AddRange(HistoryChecker.Check(calls.Where(IsPromised)).Select(static finding => $"{finding}"));
+        var findings = HistoryChecker.Check(calls.Where(IsPromised)).ToLookup(one => JoinedEndedReaders(one, calls));
+        _problems.AddRange(findings[false].Select(static finding => $"{finding}"));
         Report(calls, fleet);
+        if (findings.Contains(true))
+        {
+            Console.WriteLine($"  {findings[true].Count()} readers got an old token after a takeover: docs/SAFETY.md");
+        }
+
         return _problems.Count == 0;
     }
 
@@ -68,6 +74,19 @@ internal sealed class Storm(Setup setup, int seed)
     /// <summary>A lock is shown as the store knows it, so a forgotten one is shown as free.</summary>
     private bool IsPromised(Call call) => call.Verb != Verb.Get
         || !_faults.Any(one => one.LosesLeases && one.From < call.Answered && call.Asked < one.Until + Load.Ttl);
+
+    /// <summary>A replica that lagged may have a lease of readers that had ended, and none of the higher tokens that
+    /// followed. A reader that joins it gets its token.</summary>
+    private bool JoinedEndedReaders(Finding finding, List<Call> calls)
+    {
+        var reader = finding.Call;
+        var higher = calls.Where(call =>
+            call.IsGrant && call.Key == reader.Key && call.Token > reader.Token && call.Answered <= reader.Answered);
+        return setup is Setup.Replicas or Setup.Sentinel
+            && finding is { Rule: Rule.TokensRise, Call.Verb: Verb.Shared or Verb.Upgradeable }
+            && _faults.Any(takeover => takeover.LosesLeases && takeover.From < reader.Answered
+                && higher.All(call => call.Asked < takeover.Until));
+    }
 
     private void Report(List<Call> calls, Fleet fleet)
     {

@@ -33,8 +33,7 @@ internal abstract class Store(params IAsyncDisposable[] servers) : IAsyncDisposa
 
     /// <summary>The settings for one more silo.</summary>
     public virtual Dictionary<string, string> OpenForSilo() => Open()
-        .Select(static (master, i) => ($"LOCKACTORS_STORE__MASTERS__{i}", master))
-        .Append(("LOCKACTORS_STORE__GRACEPERIOD", $"{Load.Ttl}")).ToDictionary();
+        .Select(static (master, i) => ($"LOCKACTORS_STORE__MASTERS__{i}", master)).ToDictionary();
 
     public async ValueTask DisposeAsync()
     {
