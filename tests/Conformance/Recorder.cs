@@ -28,9 +28,9 @@ internal sealed class Recorder
         switch (method, args)
         {
             case (nameof(Service.AcquireAsync), [LockKey key, LockRequest request, CancellationToken cancel]):
-                return AcquireAsync(key, request, cancel);
+                return new ValueTask<AcquireReply>(AcquireAsync(key, request, cancel));
             case (nameof(Service.RenewAsync), [LockKey key, LeaseId lease, TimeSpan ttl, CancellationToken cancel]):
-                return RenewAsync(key, lease, ttl, cancel);
+                return new ValueTask<RenewReply>(RenewAsync(key, lease, ttl, cancel));
             case (nameof(Service.ReleaseAsync), [LockKey key, LeaseId lease, ..]):
                 Note(now => _held.GetValueOrDefault((key, lease))?.End(now));
                 break;
@@ -46,7 +46,7 @@ internal sealed class Recorder
         return null;
     }
 
-    private async ValueTask<AcquireReply> AcquireAsync(LockKey key, LockRequest request, CancellationToken cancel)
+    private async Task<AcquireReply> AcquireAsync(LockKey key, LockRequest request, CancellationToken cancel)
     {
         var asked = TimeSpan.Zero;
         Note(now => asked = now);
@@ -85,7 +85,7 @@ internal sealed class Recorder
         _calls.Add(_requests[request.Id] = _held[(grant.Key, grant.LeaseId)] = call);
     }
 
-    private async ValueTask<RenewReply> RenewAsync(LockKey key, LeaseId lease, TimeSpan ttl, CancellationToken cancel)
+    private async Task<RenewReply> RenewAsync(LockKey key, LeaseId lease, TimeSpan ttl, CancellationToken cancel)
     {
         var reply = await _inner.RenewAsync(key, lease, ttl, cancel).ConfigureAwait(false);
         if (reply.Outcome == RenewOutcome.Renewed)
