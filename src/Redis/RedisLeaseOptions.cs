@@ -42,6 +42,11 @@ public sealed record RedisLeaseOptions
     /// rely on the clocks of the silos. Default: 1 hour; range: <see cref="MaxTtl"/> to 30 days.</summary>
     public TimeSpan FenceRetention { get; set; } = TimeSpan.FromHours(1);
 
+    /// <summary>Whether the fence of a lock that is used once ends a minute after its lease. One mark for each hash
+    /// slot keeps tokens rising instead. Only when no release up to c5a0f79 uses this Redis: those know no marks.
+    /// Default: false.</summary>
+    public bool ShortFences { get; set; }
+
     /// <summary>How long a released lease without waiters stays in Redis, so that the next acquire replaces it in
     /// one step. It stays only where the key was taken again within this time before. Default: 5 ms; range: 0 to 1 s.
     /// Clients outside this service wait that much longer, and a silo that is killed in this time leaves the key

@@ -43,6 +43,9 @@ internal sealed record StoreSettings : IValidatableObject
     [Range(typeof(TimeSpan), "00:00:00.010", "30.00:00:00")]
     public TimeSpan? FenceRetention { get; init; }
 
+    /// <summary>Whether the fence of a lock that is used once ends a minute after its lease. Default: false.</summary>
+    public bool ShortFences { get; init; }
+
     /// <summary>How long a released lease that has no waiter stays in Redis. Default: the store's own; range: 0 to 1
     /// s.</summary>
     [Range(typeof(TimeSpan), "00:00:00", "00:00:01")]
@@ -79,6 +82,7 @@ internal sealed record StoreSettings : IValidatableObject
             CommandTimeout = CommandTimeout ?? usual.CommandTimeout,
             NodeTimeout = NodeTimeout ?? usual.NodeTimeout,
             FenceRetention = FenceRetention ?? retention,
+            ShortFences = ShortFences,
             Linger = Linger ?? usual.Linger,
             Replicas = Replicas,
             GracePeriod = GracePeriod ?? usual.GracePeriod,

@@ -31,6 +31,8 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
             ValueOf(effect.Old),
             LeftAtMost(effect.OldLeftAtMost),
             effect.OldEpoch,
+            _keys.MarkOf(key),
+            options.ShortFences ? 1 : 0,
         ])
     {
         Lease = effect.Lease,

@@ -14,6 +14,7 @@ internal sealed class RedisKeys(string prefix)
 
     /// <summary>A lock is placed, and removed soon after: its names are made once.</summary>
     private readonly Named?[] _recent = new Named?[RecentKeys];
+    private readonly SlotMarks _marks = new(prefix);
 
     /// <summary>Where it stands which server serves the locks, and since when; and which takeover was seen last. No
     /// lock has a name that gives these.</summary>
@@ -21,6 +22,9 @@ internal sealed class RedisKeys(string prefix)
     public static RedisKey[] Serving(string prefix) => [$"{{{prefix}}}:server", $"{{{prefix}}}:takeover"];
 
     public string NameOf(LockKey key) => Find(key).Name;
+
+    /// <summary>An argument, not a key of the script: an access rule for single locks may forbid it.</summary>
+    public RedisValue MarkOf(LockKey key) => Find(key).Mark;
 
     /// <summary>The lock and its fence. Not to be changed.</summary>
     public RedisKey[] Of(LockKey key) => Find(key).Keys;
@@ -45,7 +49,7 @@ internal sealed class RedisKeys(string prefix)
 
         var name = prefix + Escape(key.Value);
         RedisKey[] keys = [name, $"{{{name}}}:fence"];
-        return recent = new Named(key, name, keys, [name, $"{{{name}}}:line"]);
+        return recent = new Named(key, name, keys, [name, $"{{{name}}}:line"], _marks.Beside(name));
     }
 
     private static string Escape(string key) => key.AsSpan().IndexOfAny('{', '}', '%') < 0
@@ -54,5 +58,5 @@ internal sealed class RedisKeys(string prefix)
             .Replace("{", "%7B", StringComparison.Ordinal)
             .Replace("}", "%7D", StringComparison.Ordinal);
 
-    private sealed record Named(LockKey Key, string Name, RedisKey[] Keys, RedisKey[] Line);
+    private sealed record Named(LockKey Key, string Name, RedisKey[] Keys, RedisKey[] Line, RedisValue Mark);
 }

@@ -1,0 +1,76 @@
+using LockActors.Actors;
+using LockActors.Engine;
+using LockActors.TestKit;
+using StackExchange.Redis;
+
+namespace LockActors.Redis.Tests;
+
+/// <summary>Fences that end early, and the marks that stand for them.</summary>
+public sealed class MarkTests : OneRedisTestBase
+{
+    private const string Fence = "{lock:once}:fence";
+
+    private static readonly RedisKey Mark = (string)new SlotMarks("lock:").Beside("lock:once")!;
+
+    private static long Now => TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds() * 1000;
+
+    /// <summary>The names are stored. These were found with another implementation of the sum.</summary>
+    [Theory]
+    [InlineData("lock:", "orders/42", "{lock:10215}:top")]
+    [InlineData("", "Prüfung", "{16308}:top")]
+    [InlineData("app:é:", "a", "{app:é:8146}:top")]
+    public void Mark_IsTheSmallestNumberInTheSlotOfItsLock(string prefix, string key, string mark) =>
+        Assert.Equal(mark, new SlotMarks(prefix).Beside(prefix + key));
+
+    [RedisTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Token_AfterAShortFenceHasEnded_MustExceedTheMark(bool writesMarks)
+    {
+        var token = Now;
+        await PlaceAsync(Store(shortFences: true), token);
+        Assert.InRange((await Plain.KeyTimeToLiveAsync(Fence))!.Value.TotalMinutes, 1, 2);
+        await Plain.KeyDeleteAsync(["lock:once", Fence]);
+        var behind = Store(writesMarks);
+
+        Assert.Equal(new(StoreRefusalKind.FenceTooLow, Fence: new(token)), (await PlaceAsync(behind, token)).Refusal);
+        Assert.Equal(0, await Plain.KeyExistsAsync(["lock:once", Fence]));
+        Assert.Equal(StoreOutcome.Done, (await PlaceAsync(behind, token + 1)).Outcome);
+    }
+
+    [RedisTheory]
+    [InlineData(false, 0)]
+    [InlineData(true, TimeSpan.MicrosecondsPerDay)]
+    public async Task Fence_ByDefaultOrFarAheadOfTheClock_IsLongAndMarksNothing(bool shortFences, long ahead)
+    {
+        await PlaceAsync(Store(shortFences), Now + ahead);
+
+        Assert.InRange((await Plain.KeyTimeToLiveAsync(Fence))!.Value.TotalMinutes, 59, 61);
+        Assert.False(await Plain.KeyExistsAsync(Mark));
+    }
+
+    [RedisFact]
+    public async Task Fence_OfAUserWhoMayNotWriteMarks_StaysLong()
+    {
+        await Plain.ExecuteAsync("ACL", "SETUSER", "default", "resetkeys", "~lock:once", "~{lock:once}*", "~{lock:}*");
+
+        Assert.Equal(StoreOutcome.Done, (await PlaceAsync(Store(shortFences: true), Now)).Outcome);
+        Assert.InRange((await Plain.KeyTimeToLiveAsync(Fence))!.Value.TotalMinutes, 59, 61);
+    }
+
+    [RedisFact]
+    public async Task Fence_ThatRefusesAToken_StaysAsItWas()
+    {
+        await Plain.StringSetAsync(Fence, "500|500|");
+
+        var reply = await PlaceAsync(Store(shortFences: false), 400);
+
+        Assert.Equal(StoreRefusalKind.FenceTooLow, reply.Refusal.Kind);
+        Assert.Equal([RedisValue.Null, "500|500|"], await Plain.StringGetAsync(["lock:once", Fence]));
+    }
+
+    private static ValueTask<StoreReply> PlaceAsync(ILeaseStore store, long token) =>
+        store.PlaceAsync("once", Placings.Of(1) with { Token = new(token) });
+
+    private ILeaseStore Store(bool shortFences) => Rig.Store(options => options with { ShortFences = shortFences });
+}
