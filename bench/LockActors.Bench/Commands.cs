@@ -29,6 +29,7 @@ internal static class Commands
             "processes" => ProcessesBench.RunAsync(),
             "readers" => ReadersBench.RunAsync(),
             "recalls" => RecallsBench.RunAsync(),
+            "visits" => VisitsBench.RunAsync(),
             "first" => FirstSecondsBench.RunAsync(Number(rest.FirstOrDefault(), 5), [.. rest.Skip(1)]),
             "shares" => SharesBench.RunAsync(Number(rest.FirstOrDefault(), 10)),
             "rows" => Rows.RunAsync(Number(rest.FirstOrDefault(), 100_000)),

@@ -26,6 +26,8 @@ internal sealed class ActorTable : IDisposable
     {
         (Limits, Store, Memory, Time, Monitor) = (limits, store, memory, time, monitor);
         store.MayHaveForgotten += Index.Reclaim;
+        Recalls = store as IRecallingStore;
+        Recalls?.Wanted += OnWanted;
         ActorInstruments.Watch(this, Index.All);
         _remove = Remove;
         _deadlines = new Deadlines<LockActor>(
@@ -39,6 +41,8 @@ internal sealed class ActorTable : IDisposable
     public LockLimits Limits { get; }
 
     public ILeaseStore Store { get; }
+
+    public IRecallingStore? Recalls { get; }
 
     public TimeSpan Memory { get; }
 
@@ -136,6 +140,7 @@ internal sealed class ActorTable : IDisposable
     public void Dispose()
     {
         Store.MayHaveForgotten -= Index.Reclaim;
+        Recalls?.Wanted -= OnWanted;
         _free.Dispose();
         _deadlines.Dispose();
     }
@@ -166,6 +171,8 @@ internal sealed class ActorTable : IDisposable
             Enter(fresh);
         }
     }
+
+    private void OnWanted(LockKey key) => Find(key)?.OnWantedOutside();
 
     private void Enter(LockActor actor)
     {

@@ -8,7 +8,7 @@ namespace LockActors.Actors;
 /// <summary>The in-process host: the actors of one process by key. Everything but the way over the network is the
 /// same as in a cluster.</summary>
 public sealed partial class LocalLockService
-    : ILockService, ILockMonitor, IRequestOwner, ISharesLeaseStore, IDisposable, IAsyncDisposable
+    : ILockService, ILockMonitor, IRequestOwner, ISharesLeaseStore, ILetsLeasesLinger, IDisposable, IAsyncDisposable
 {
     private readonly ActorTable _table;
 
@@ -34,6 +34,8 @@ public sealed partial class LocalLockService
 
     internal ActorTable Table => _table;
 
+    bool ILetsLeasesLinger.LetsLeasesLinger => _table.Recalls is not null && _table.Store.Linger > TimeSpan.Zero;
+
     /// <inheritdoc/>
     public ValueTask<AcquireReply> AcquireAsync(
         LockKey key, LockRequest request, CancellationToken cancellationToken = default)
@@ -46,6 +48,12 @@ public sealed partial class LocalLockService
         if ((_table.Limits.Check(key, request) ?? CheckMode(request)) is { } violation)
         {
             return new(AcquireReply.Reject(violation));
+        }
+
+        if (request.MayKeep && _table.Recalls?.Listen() != true)
+        {
+            // Other processes could not ask for the lease; and in memory, keeping it saves nothing.
+            request = request with { MayKeep = false };
         }
 
         var first = _table.Get(key).AcquireAsync(request, this, cancellationToken);

@@ -67,6 +67,14 @@ public sealed partial class LockActor
     /// <returns>Completes when the store has made the changes, however long that takes.</returns>
     internal Task BeginDrain(bool movesOn = false)
     {
+        (object? Keeper, LeaseId Lease) kept;
+        lock (_turn)
+        {
+            kept = _machine.Kept;
+        }
+
+        // A client of this process gives an idle lease back within the call, so that it is removed with the rest.
+        (kept.Keeper as ILeaseKeeper)?.Recall(kept.Lease);
         lock (_turn)
         {
             if (_retired)

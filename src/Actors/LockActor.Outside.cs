@@ -5,6 +5,15 @@ public sealed partial class LockActor
 {
     private IDisposable? _outsideWatch;
 
+    /// <summary>Another process wants the lock, whose lease may be idle here.</summary>
+    internal void OnWantedOutside()
+    {
+        lock (_turn)
+        {
+            Run_NeedsTurn(static (machine, _, now) => machine.WantedOutside(now), 0);
+        }
+    }
+
     private void WatchOutside_NeedsTurn()
     {
         if (_outsideWatch is not null)

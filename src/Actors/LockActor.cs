@@ -40,6 +40,7 @@ public sealed partial class LockActor : IDeadlineOwner
         {
             Service = table.Service,
             SharesReaders = store.SharesReaders,
+            Address = table.Recalls?.Address,
             AsksToLoad = true,
         };
     }
@@ -170,7 +171,13 @@ public sealed partial class LockActor : IDeadlineOwner
     {
         if (answer.Call.IsNone)
         {
-            if (answer is { Kind: AnswerKind.Granted or AnswerKind.Recalled, Caller: not null })
+            if (answer is { Kind: AnswerKind.Recalled, Caller: ILeaseKeeper keeper })
+            {
+                // Its release is a turn of its own.
+                ThreadPool.UnsafeQueueUserWorkItem(
+                    static it => it.keeper.Recall(it.Lease), (keeper, answer.Lease), preferLocal: false);
+            }
+            else if (answer is { Kind: AnswerKind.Granted or AnswerKind.Recalled, Caller: not null })
             {
                 Address?.Push(answer);
             }

@@ -47,9 +47,10 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
             Wait = request.Wait,
             WaitedFor = request.WaitedFor,
             TokenBlock = request.TokenBlock,
+            MayLinger = request.MayLinger,
             Ask = Random.Shared.NextInt64(1, long.MaxValue),
         };
-        if (request.Keeper is { } keeper)
+        if (request is { MayKeep: true, Keeper: { } keeper })
         {
             transport.Grants.Know(keeper);
             _call = _call with { MayKeep = true, Observer = transport.Observer };
@@ -247,6 +248,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         CountedFrom = countedFrom,
         Confirmed = notice.Confirmed,
         MayKeep = notice.MayKeep,
+        KeepFor = notice.KeepFor,
     };
 
     /// <summary>Waits for a signal or a time.</summary>

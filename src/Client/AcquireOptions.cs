@@ -84,8 +84,8 @@ public sealed partial record AcquireOptions
     /// <summary>How long the client keeps the lease after its release, while no other client wants the lock: who takes
     /// it next in this client needs no message to the service, and gets a new fencing token all the same. Another
     /// client that asks is granted the lock as soon as it is free here, or within 5 s if this process dies. For
-    /// exclusive locks over Orleans whose lease is renewed; elsewhere it changes nothing. Default: zero, the lease goes
-    /// back at once; range: 0 to 10 s.</summary>
+    /// exclusive locks whose lease is renewed, over Orleans, and over one Redis, where 1 s is the most that counts;
+    /// elsewhere it changes nothing. Default: zero; range: 0 to 10 s.</summary>
     public TimeSpan KeepIdle
     {
         get => GivenKeepIdle ?? Usual(TimeSpan.Zero);

@@ -24,7 +24,7 @@ public sealed partial class LockClient
         if (queue is null)
         {
             // The service would recall what this client holds.
-            return lease is { IsHeld: true }
+            return lease is { IsHeldAndKept: true }
                 ? null
                 : await AcquireFromServiceAsync(key, options, wait, waitUntil, null, flow, cancellationToken)
                     .ConfigureAwait(false);

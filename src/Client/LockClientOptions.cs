@@ -21,7 +21,7 @@ public sealed class LockClientOptions
 
     /// <summary>How often a lease is passed from waiter to waiter of this client, on the same key, before it goes back
     /// to the service and others get their turn. Default: 16; range: 0 to 63; 0 turns the local hand-off
-    /// off.</summary>
+    /// off, and with it the 5 ms for which the lease of a lock in frequent use stays in this client.</summary>
     public int MaxLocalHandoffs { get; set; } = 16;
 
     /// <summary>How long a lease is passed on within this client, counted from its grant. Default: null, a third of

@@ -83,6 +83,11 @@ public sealed record AcquireCall
     [Id(15)]
     public bool MayKeep { get; init; }
 
+    /// <summary>Whether the caller takes the lock again and again, and asks for <see cref="GrantNotice.KeepFor"/>.
+    /// Default: false.</summary>
+    [Id(16)]
+    public bool MayLinger { get; init; }
+
     /// <summary>How many permits to take. Default: 1.</summary>
     [Id(13)]
     public int Permits { get; init; } = 1;

@@ -43,6 +43,11 @@ public sealed record GrantNotice
     [Id(9)]
     public bool MayKeep { get; init; }
 
+    /// <summary>For how long the caller may keep the lease between its own holders without hearing of recalls.
+    /// Default: zero.</summary>
+    [Id(10)]
+    public TimeSpan KeepFor { get; init; }
+
     /// <summary>Of a grant that is pushed: the <see cref="AcquireCall.WaitedFor"/> of the last call that the grain had
     /// heard. The grant came after that call, so a holder counts <see cref="ValidFor"/> from before it sent it.
     /// Default: zero, the first call.</summary>

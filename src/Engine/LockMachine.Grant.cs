@@ -16,7 +16,7 @@ public sealed partial class LockMachine
         }
 
         _placing = placing;
-        placing.IsToKeep = Recall.IsAskedBy(placing, _limits) && NextWaiter is null && _recall?.IsResting(Now) != true;
+        PlanKeeping(placing);
         var token = _tokens.NextBlock(placing, At);
         Start(Purpose.Grant, placing.Placing(token, _staleLeases.First, Ended?.LastGivenUp ?? default, _limits, Now));
     }
@@ -39,7 +39,7 @@ public sealed partial class LockMachine
         if (!winner.CancelledWhilePlacing)
         {
             _lease = new(effect, _store.Since, Now);
-            Keep(winner.IsToKeep && NextWaiter is null ? winner.Caller : null);
+            BeginKeeping(winner);
             _holders.Begin(winner.Request.Mode, reserved: SharesReaders ? winner.Request.Permits : null);
             var holder = Admit(winner, _store.Since);
             TellLeaseTime(holder);
@@ -92,6 +92,10 @@ public sealed partial class LockMachine
                 _staleLeases.Clear(effect.Old);
                 _staleLeases.Add(new(last, Now + _limits.MaxTtl, Guarded: false, Ended.LastEpoch));
                 PlaceAgain(placing);
+                break;
+            case var _ when placing.NextTry(refusal.Tag, Now) is { } again:
+                _pause.InDoubtUntil = again;
+                ReturnToQueue(placing);
                 break;
             default:
                 _staleLeases.Clear(effect.Old);
@@ -226,15 +230,4 @@ public sealed partial class LockMachine
             AnswerHeld(asked, holder);
         }
     }
-
-    private void Keep(object? keeper)
-    {
-        if (keeper is not null)
-        {
-            (_recall ??= new()).Begin(keeper, _lease.GrantedAt, hasForeignClients: _isDurable);
-        }
-    }
-
-    private void RecallLease() =>
-        _decision.Add(new Answer { Caller = _recall!.Keeper, Kind = AnswerKind.Recalled, Lease = _lease.Id });
 }

@@ -54,7 +54,7 @@ public sealed partial class LockMachine
     public LockSnapshot Snapshot(LockKey key, TimeSpan now, bool withWaiters)
     {
         var holders = HoldersAt(now).Take(withWaiters ? int.MaxValue : 1)
-            .Select(each => Snapshots.Of(each, _holders.ModeOf(each), _recall?.Keeper is not null, now)).ToArray();
+            .Select(each => Snapshots.Of(each, _holders.ModeOf(each), IsKeptUntilRecalled, now)).ToArray();
         return new()
         {
             Key = key,

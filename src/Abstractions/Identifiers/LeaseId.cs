@@ -3,8 +3,8 @@ using System.Runtime.Intrinsics;
 
 namespace LockActors;
 
-/// <summary>The secret that proves a lease: 128 unguessable bits, and the value of the lock's key in Redis. Who knows
-/// it may renew and release the lease.</summary>
+/// <summary>The secret that proves a lease: 128 bits that cannot be guessed, and the value of the lock's key in Redis.
+/// Who knows it may renew and release the lease.</summary>
 /// <remarks><see cref="ToString"/> hides it, so that it reaches no log by accident; <see cref="Reveal"/> shows
 /// it.</remarks>
 public readonly record struct LeaseId
@@ -29,6 +29,11 @@ public readonly record struct LeaseId
 
     /// <summary>The service that granted a lock to a group.</summary>
     internal uint Service => (uint)Halves.GetElement(0);
+
+    internal IdleTag Tag => IsOfGroup ? default : new(Service);
+
+    internal LeaseId With(IdleTag tag) =>
+        FromHalves(Halves.WithElement(0, (Halves.GetElement(0) & ~(ulong)uint.MaxValue) | tag.Bits));
 
     /// <summary>How many permits a lease of a group has. It is in the id, so that it outlives the memory of the
     /// service.</summary>

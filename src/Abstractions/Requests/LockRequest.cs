@@ -73,12 +73,15 @@ public sealed partial record LockRequest
     /// caller learns it when it asks again.</summary>
     internal object? Caller { get; init; }
 
-    /// <summary>Whether <see cref="Caller"/> may keep the lease when its holder is done, and hears when others want
-    /// it. For a lock service that can tell it.</summary>
+    /// <summary>Whether the client asks to keep the lease when its holder is done, until it is recalled.</summary>
     internal bool MayKeep { get; init; }
 
-    /// <summary>Who keeps leases for this client, and gives them back when they are recalled. Default: null, they
-    /// go back at once.</summary>
+    /// <summary>Whether the client takes the lock again and again, and asks to keep the lease for
+    /// <see cref="KeptLease.Linger"/> after its grant.</summary>
+    internal bool MayLinger { get; init; }
+
+    /// <summary>Who keeps leases for this client, and gives them back when they are recalled. What it gives back does
+    /// not linger in the store. Default: null, <see cref="Caller"/> hears of recalls.</summary>
     internal ILeaseKeeper? Keeper { get; init; }
 
     /// <summary>Whether a grant that had to wait is provisional until the caller confirms it, within

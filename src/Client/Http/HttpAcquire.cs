@@ -36,12 +36,23 @@ internal sealed class HttpAcquire(
         AttemptTimes times, CancellationToken cancellationToken)
     {
         var held = times.Hold > TimeSpan.Zero ? times.Hold : TimeSpan.Zero;
-        var body = AcquireBody.Of(Request with { WaitedFor = times.WaitedFor, Hold = times.Hold });
+        var body = AcquireBody.Of(Request with
+        {
+            WaitedFor = times.WaitedFor,
+            Hold = times.Hold,
+            MayLinger = Request.MayLinger && calls.Keep is { MayBeThere: true },
+        });
         _last = await PostAsync(calls.Holders.MayBeThere ? body : body with { Holder = null }).ConfigureAwait(false);
         if (_last.ReadViolation() is { Field: "holder", Message: NotAField })
         {
             calls.Holders.IsMissing();
-            _last = await PostAsync(body with { Holder = null }).ConfigureAwait(false);
+            _last = await PostAsync(body with { Holder = null, Keep = null }).ConfigureAwait(false);
+        }
+        else if (body.Keep == true && _last.ReadViolation() is { Field: "keep" })
+        {
+            // Servers of several releases stand behind one address.
+            calls.Keep!.IsMissing();
+            return await AttemptAsync(times, cancellationToken).ConfigureAwait(false);
         }
 
         if ((_last.ReadViolation() ?? _last.ReadRefusal()) is { } violation)
@@ -50,6 +61,11 @@ internal sealed class HttpAcquire(
         }
 
         var answer = _last.Read(WireJson.Default.AcquireAnswer);
+        if (answer?.KeepMs is not null)
+        {
+            calls.Keep ??= new(Time);
+        }
+
         return answer is { Status: WireStatus.Granted, Key: { } locked } && locked != Key.Value
             ? await GiveBackAsync(locked, answer.LeaseId).ConfigureAwait(false)
             : answer?.ToReply(Key, _last.Sent)

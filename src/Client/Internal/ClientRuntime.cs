@@ -20,7 +20,9 @@ internal sealed class ClientRuntime : IDisposable
         BestEffortRetry = new BestEffortRetry(time, options.CleanupTimeout);
         Throttle = new RenewalThrottle(options.MaxConcurrentRenewals, time);
         Batch = new RenewalBatch(this);
-        Keeper = new LeaseKeeper(log.BackgroundWorkFailed);
+        Keeper = new LeaseKeeper(service, log.BackgroundWorkFailed);
+        Frequent = MaxHandoffs > 0 && service is ILetsLeasesLinger { LetsLeasesLinger: true } ? new() : null;
+        LongestIdle = service is ISharesLeaseStore ? KeptLease.LongestIdleInSharedStore : KeptLease.Longest;
         Watch = new Deadlines<HeldLease>(
             time,
             static (lease, due) => lease.OnDue(due),
@@ -46,6 +48,12 @@ internal sealed class ClientRuntime : IDisposable
     public TimeSpan DeadlockPatience { get; set; } = TimeSpan.FromMilliseconds(750);
 
     public LeaseKeeper Keeper { get; }
+
+    /// <summary>Null where no lease lingers in this client.</summary>
+    public FrequentKeys? Frequent { get; }
+
+    /// <summary>The most of <see cref="AcquireOptions.KeepIdle"/> that counts.</summary>
+    public TimeSpan LongestIdle { get; }
 
     /// <summary>How often a lease is passed on here while other clients may wait for it.</summary>
     public int MaxHandoffs { get; }

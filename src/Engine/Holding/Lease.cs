@@ -47,6 +47,9 @@ internal struct Lease
     /// <summary>Whether the activation before this one told of it, in order.</summary>
     public bool HandedOver;
 
+    /// <summary>Whether its client keeps what it takes again, so that it need not linger in the store.</summary>
+    public bool ClientKeeps;
+
     /// <summary>The lease that the store has just taken.</summary>
     public Lease(in StoreEffect placed, TimeSpan askedAt, TimeSpan now)
     {

@@ -7,6 +7,14 @@ internal sealed class Recall
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
 
+    /// <summary>After a lease that was kept briefly, some are not, so that foreign clients find the key free.</summary>
+    private static readonly TimeSpan BriefRest = KeptLease.Linger / 6;
+
+    /// <summary>So long another process has to take a lock that it wanted.</summary>
+    private static readonly TimeSpan TurnOfOthers = TimeSpan.FromMilliseconds(20);
+
+    private TimeSpan _yieldUntil = LongAgo;
+    private bool _isWantedOutside;
     private TimeSpan _againAt;
     private TimeSpan _pause;
 
@@ -17,31 +25,47 @@ internal sealed class Recall
     private TimeSpan _keepUntil = LongAgo;
     private TimeSpan _restedAt = LongAgo;
 
-    /// <summary>Who keeps the lease that is held; null when its client gives it back.</summary>
+    /// <summary>How the lease that is held is kept.</summary>
+    public Keeping Keeping { get; private set; }
+
+    /// <summary>Who hears of its recall; null for a client that gives it back by itself.</summary>
     public object? Keeper { get; private set; }
 
     /// <summary>When it was first recalled.</summary>
     public TimeSpan? Since { get; private set; }
 
     /// <summary>Whether a request asks to keep its lease, and is of a kind that can.</summary>
-    public static bool IsAskedBy(Waiter placing, LockLimits limits) => limits.MinTtl <= KeptLease.Ttl
-        && placing is { Request: { MayKeep: true, Mode: LockMode.Exclusive, ReentrancyScope.IsNone: true } }
-        && placing.Caller is not null;
+    public static bool IsAskedBy(LockRequest request) =>
+        (request.MayKeep || request.MayLinger) && request is { Mode: LockMode.Exclusive, ReentrancyScope.IsNone: true };
 
-    public bool IsResting(TimeSpan now) => _keepUntil <= now && _restedAt > now;
+    /// <summary>How such a request may keep it.</summary>
+    public Keeping Allow(Waiter placing, LockLimits limits, TimeSpan now) => Yields(now) ? Keeping.None
+        : placing.Request.MayKeep && (placing.Request.Keeper ?? placing.Caller) is not null
+            && limits.MinTtl <= KeptLease.Ttl && (_keepUntil > now || _restedAt <= now) ? Keeping.UntilRecalled
+        : placing.Request.MayLinger ? Keeping.Briefly
+        : Keeping.None;
 
-    public bool MayKeep(TimeSpan now) => Keeper is not null && _keepUntil > now;
+    /// <summary>Whether leases leave the store with their holders for now, for other processes.</summary>
+    public bool Yields(TimeSpan now) => _yieldUntil > now;
 
-    public bool MayRecall(TimeSpan now) => Keeper is not null && _againAt <= now;
+    /// <summary>What the client is told.</summary>
+    public Keeping At(TimeSpan now) =>
+        _isWantedOutside || (Keeping == Keeping.UntilRecalled && _keepUntil <= now) ? Keeping.None : Keeping;
+
+    public bool MayRecall(TimeSpan now) => Keeping != Keeping.None && _againAt <= now;
 
     public bool IsAwaited(TimeSpan now) => _triesUntil > now;
 
-    public void Await(TimeSpan now) => _triesUntil = Keeper is null ? _triesUntil : now + FirstPause;
+    public void Await(TimeSpan now) => _triesUntil = Keeping == Keeping.None ? _triesUntil
+        : now + (Keeping == Keeping.Briefly ? KeptLease.TryOfLingering : KeptLease.TryOfKept);
 
-    public void Begin(object keeper, TimeSpan since, bool hasForeignClients)
+    public void OnWantedOutside(TimeSpan now) =>
+        (_yieldUntil, _isWantedOutside) = (now + TurnOfOthers, Keeping != Keeping.None);
+
+    public void Begin(Keeping keeping, object? keeper, TimeSpan since, bool hasForeignClients)
     {
-        Keeper = keeper;
-        if (_restedAt <= since)
+        (Keeping, Keeper) = (keeping, keeper);
+        if (keeping == Keeping.UntilRecalled && _restedAt <= since)
         {
             _keepUntil = hasForeignClients ? since + KeptLease.Longest - KeptLease.Rest : Never;
         }
@@ -49,8 +73,12 @@ internal sealed class Recall
 
     public void End(TimeSpan now)
     {
-        _restedAt = Keeper is null ? _restedAt : now + KeptLease.Rest;
-        (Keeper, Since, _againAt, _pause, _triesUntil) = (null, null, default, default, default);
+        _restedAt = Keeping == Keeping.UntilRecalled ? now + KeptLease.Rest : _restedAt;
+        _yieldUntil = _isWantedOutside ? now + TurnOfOthers
+            : Keeping == Keeping.Briefly ? now + BriefRest
+            : _yieldUntil;
+        (Keeping, Keeper, Since, _isWantedOutside) = (Keeping.None, null, null, false);
+        (_againAt, _pause, _triesUntil) = (default, default, default);
     }
 
     /// <summary>Whether to recall now: again and again while a waiter wants the lease, for messages get lost.</summary>
@@ -67,11 +95,14 @@ internal sealed class Recall
         return true;
     }
 
-    public TimeSpan Due(Waiter? next, in Lease lease) => Keeper is null ? Never
+    public TimeSpan Due(Waiter? next, in Lease lease) => Keeping == Keeping.None ? Never
         : next is null ? RestDue
         : next.NoWait && !lease.Restored ? Earlier(_againAt, _triesUntil)
         : _againAt;
 
-    /// <summary>One recall is enough for the rest: each renewal says it again.</summary>
-    private TimeSpan RestDue => Since is null ? _keepUntil : Never;
+    /// <summary>One recall is enough where no request waits here: each renewal says it again.</summary>
+    private TimeSpan RestDue => Since is not null ? Never
+        : _isWantedOutside ? LongAgo
+        : Keeping == Keeping.UntilRecalled ? _keepUntil
+        : Never;
 }

@@ -11,6 +11,9 @@ internal struct Tokens
     /// it was used.</summary>
     private const int MostAheadWhenKept = 65_536;
 
+    /// <summary>For a lease that is kept briefly: about one for each microsecond of that time.</summary>
+    private const int BriefBlock = 4096;
+
     /// <summary>A lease that seems older, in microseconds, has a token of another kind: a year.</summary>
     private const long LongestTold = 365 * TimeSpan.MicrosecondsPerDay;
 
@@ -41,13 +44,15 @@ internal struct Tokens
         var first = Next(now);
         if (!placing.MayBePlaced)
         {
-            var most = placing.IsToKeep ? MostAheadWhenKept
-                : placing.Request.Mode == LockMode.Exclusive ? placing.Request.TokenBlock
-                : 1;
-
             // A kept lease leaves the next one little room.
             var ahead = _last - now.UnixMicroseconds;
-            var room = placing.IsToKeep || ahead > MostAhead ? MostAheadWhenKept : MostAhead;
+            var (most, room) = placing.Keeping switch
+            {
+                Keeping.UntilRecalled => (MostAheadWhenKept, MostAheadWhenKept),
+                Keeping.Briefly when ahead < BriefBlock => (BriefBlock, 2 * BriefBlock),
+                _ => (placing.Request.Mode == LockMode.Exclusive ? placing.Request.TokenBlock : 1,
+                    ahead > MostAhead ? MostAheadWhenKept : MostAhead),
+            };
             placing.Block = (int)Math.Clamp(room - ahead, 1, most);
         }
 

@@ -32,7 +32,7 @@ internal struct StaleLeases(TimeSpan linger)
     /// this time: should the silo be killed meanwhile, it blocks the key until it expires.</summary>
     public void Add(in Lease lease, bool isGivenUp, bool mayLinger, TimeSpan now)
     {
-        var lingers = lease.GrantedAt <= _releasedAt + linger && mayLinger && _lingered++ < MaxLingers;
+        var lingers = Follows(lease.GrantedAt) && mayLinger && _lingered++ < MaxLingers;
         (_releasedAt, RemoveAt) = (now, lingers ? now + linger : now);
         Add(new(lease.Id, lease.Deadline, Guarded: !isGivenUp, isGivenUp ? 0 : lease.Epoch));
         if (!lease.Former.IsNone)
@@ -54,6 +54,9 @@ internal struct StaleLeases(TimeSpan linger)
         Clear(lease);
         _lingered = 0;
     }
+
+    /// <summary>Whether a grant comes so soon after a release that its lease may linger.</summary>
+    public readonly bool Follows(TimeSpan grantedAt) => grantedAt <= _releasedAt + linger;
 
     public readonly bool Contains(LeaseId lease) => _entries?.Exists(entry => entry.Lease == lease) ?? false;
 

@@ -6,4 +6,8 @@ namespace LockActors.Engine;
 /// end.</param>
 /// <param name="Fence">The highest fencing token in the store.</param>
 public readonly record struct StoreRefusal(
-    StoreRefusalKind Kind, TimeSpan HeldFor = default, FencingToken Fence = default);
+    StoreRefusalKind Kind, TimeSpan HeldFor = default, FencingToken Fence = default)
+{
+    /// <summary>Of the lease that was found.</summary>
+    internal IdleTag Tag { get; init; }
+}

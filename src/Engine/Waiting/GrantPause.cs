@@ -4,7 +4,7 @@ namespace LockActors.Engine;
 /// the store lost.</summary>
 internal struct GrantPause()
 {
-    /// <summary>Until then another limit in the store may be that of a lease which was just released. Requests wait for
+    /// <summary>Until then the store may refuse for a lease that was released, and lingers. Requests wait for
     /// this even if they wait for nothing else.</summary>
     public TimeSpan InDoubtUntil = LongAgo;
 

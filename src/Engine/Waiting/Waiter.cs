@@ -58,8 +58,11 @@ internal sealed class Waiter
     /// <summary>It was cancelled while its lease was on the way into the store.</summary>
     public bool CancelledWhilePlacing;
 
-    /// <summary>Its lease is placed as one that its client may keep.</summary>
-    public bool IsToKeep;
+    /// <summary>How its client may keep the lease that is placed for it.</summary>
+    public Keeping Keeping;
+
+    /// <summary>Since when it has looked, without a wait, at a lease of another process that may be idle.</summary>
+    private TimeSpan? _triesSince;
 
     /// <summary>The store had another limit when it was asked.</summary>
     public bool HasMetOtherLimit;
@@ -118,7 +121,7 @@ internal sealed class Waiter
             LastEnded = lastGivenUp,
             Token = token,
             TokenBlock = Block,
-            Ttl = IsToKeep ? Earlier(Request.Ttl, KeptLease.Ttl) : Request.Ttl,
+            Ttl = Keeping == Keeping.UntilRecalled ? Earlier(Request.Ttl, KeptLease.Ttl) : Request.Ttl,
             Limit = Request.Limit,
             Permits = Request.Permits,
             Longest = limits.Longest(),
@@ -128,6 +131,16 @@ internal sealed class Waiter
             WaitedFor = NoWait ? null : now - Since,
         };
 
+    /// <summary>When a request without a wait looks again at a lease that may be idle; null when it is told now that
+    /// the lock is busy.</summary>
+    public TimeSpan? NextTry(IdleTag lease, TimeSpan now)
+    {
+        var since = _triesSince ??= now;
+        return NoWait && now < since + lease.Patience
+            ? Earlier(now + Later(TimeSpan.FromMilliseconds(1), (now - since) / 4), since + lease.Patience)
+            : null;
+    }
+
     public bool AskedBefore(Waiter other) =>
         Order < other.Order || (Order == other.Order && Number < other.Number);
 
@@ -135,8 +148,8 @@ internal sealed class Waiter
     public void Return()
     {
         Invariant.Require(Before is null && Behind is null);
-        (Request, Caller, _name) = (null!, null, null);
-        IsGone = IsToKeep = WasExtended = HasQueued = MayBePlaced = CancelledWhilePlacing = HasMetOtherLimit = false;
+        (Request, Caller, _name, _triesSince) = (null!, null, null, null);
+        IsGone = WasExtended = HasQueued = MayBePlaced = CancelledWhilePlacing = HasMetOtherLimit = false;
         if (_spareCount < MaxSpares)
         {
             (Behind, _spares, _spareCount) = (_spares, this, _spareCount + 1);

@@ -7,10 +7,16 @@ namespace LockActors.Redis;
 internal sealed partial class RedisLeaseStore
 {
     public ValueTask<StoreReply> ExtendAsync(LockKey key, StoreEffect effect) =>
-        Line is { } line && effect.WaitedFor is not null && !effect.Lease.IsOfGroup
-            ? ChangeAsync(_commands.Await(key, effect, line))
-        : effect.Ttl == TimeSpan.Zero ? ChangeAsync(Extension(key, effect, IfMissing.Refuse))
-        : RenewAsync(key, effect);
+        effect.Ttl == TimeSpan.Zero ? VerifyAsync(key, effect) : RenewAsync(key, effect);
+
+    /// <summary>Looks whether a lease of another process is still there, since a request here wants the lock.</summary>
+    private ValueTask<StoreReply> VerifyAsync(LockKey key, in StoreEffect effect)
+    {
+        Recall(key, effect.Lease.Tag);
+        return ChangeAsync(Line is { } line && effect.WaitedFor is not null && !effect.Lease.IsOfGroup
+            ? _commands.Await(key, effect, line)
+            : Extension(key, effect, IfMissing.Refuse));
+    }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<StoreReply> RenewAsync(LockKey key, StoreEffect effect)

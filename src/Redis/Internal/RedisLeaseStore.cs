@@ -26,6 +26,7 @@ internal sealed partial class RedisLeaseStore : ILeaseStore, ILeaseStoreHealth, 
         _options = options;
         _time = time;
         _commands = new RedisCommands(options);
+        _recalls = new RecallChannel(options.KeyPrefix, time);
         _probe = new WriteProbe(time);
         _master = new RedisMaster(options, time, log);
     }
@@ -59,6 +60,11 @@ internal sealed partial class RedisLeaseStore : ILeaseStore, ILeaseStoreHealth, 
         {
             return effect.Lease.IsOfSemaphore ? PlaceOnceConnectedAsync(key, effect)
                 : ChangeAsync(_commands.Place(key, effect));
+        }
+
+        if (effect.Lease.Tag.Patience > TimeSpan.Zero)
+        {
+            Listen();
         }
 
         var name = _commands.NameOf(key);
@@ -133,7 +139,11 @@ internal sealed partial class RedisLeaseStore : ILeaseStore, ILeaseStoreHealth, 
     public async ValueTask<IReadOnlyList<StoreMaster>> AskAsync(CancellationToken cancellationToken = default) =>
         [await _master.AskHealthAsync(_options.CommandTimeout).WaitAsync(cancellationToken).ConfigureAwait(false)];
 
-    public ValueTask DisposeAsync() => _master.DisposeAsync();
+    public ValueTask DisposeAsync()
+    {
+        _recalls.Close();
+        return _master.DisposeAsync();
+    }
 
     /// <summary>For a container that is not disposed asynchronously: does the same, and does not wait for it.</summary>
     public void Dispose() => Background.Run(() => DisposeAsync().AsTask(), static _ => { });
@@ -188,8 +198,12 @@ internal sealed partial class RedisLeaseStore : ILeaseStore, ILeaseStoreHealth, 
         _master.LoadAsync(_commands.Load(key), Timeout);
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<StoreReply> ChangeAsync(LeaseCommand command) =>
-        Reply(await _master.RunAsync(command, Timeout).ConfigureAwait(false));
+    private async ValueTask<StoreReply> ChangeAsync(LeaseCommand command)
+    {
+        var reply = await _master.RunAsync(command, Timeout).ConfigureAwait(false);
+        Recall(command.Key, reply.Tag);
+        return Reply(reply);
+    }
 
     private static StoreReply Reply(in MasterReply reply) => reply.Answer switch
     {
@@ -203,7 +217,8 @@ internal sealed partial class RedisLeaseStore : ILeaseStore, ILeaseStoreHealth, 
             Fence = reply.LastToken,
         },
         MasterResultCode.OtherLimit => StoreReply.Refused(StoreRefusalKind.OtherLimit, fence: reply.Fence),
-        MasterResultCode.HeldByOther => StoreReply.Refused(StoreRefusalKind.HeldByOther, reply.HeldFor, reply.Fence),
+        MasterResultCode.HeldByOther => new(
+            StoreOutcome.Refused, new(StoreRefusalKind.HeldByOther, reply.HeldFor, reply.Fence) { Tag = reply.Tag }),
         MasterResultCode.FenceTooLow => StoreReply.Refused(StoreRefusalKind.FenceTooLow, fence: reply.Fence),
         MasterResultCode.Absent => StoreReply.Refused(StoreRefusalKind.Absent, fence: reply.Fence),
         _ => StoreReply.Unanswered(reply.Cause),

@@ -61,7 +61,8 @@ internal sealed partial class RedlockLeaseStore
         // A split vote frees the key at once: all that lost clean up, and each tries again after a time of its own.
         var pause = TimeSpan.FromMilliseconds(Random.Shared.Next(ShortestPauseMs, LongestPauseMs));
         var free = quorum.FreeIn();
-        return StoreReply.Refused(
-            StoreRefusalKind.HeldByOther, free > TimeSpan.Zero ? free : pause, quorum.HighestFence);
+        var heldFor = free > TimeSpan.Zero ? free : pause;
+        return new(
+            StoreOutcome.Refused, new(StoreRefusalKind.HeldByOther, heldFor, quorum.HighestFence) { Tag = quorum.Tag });
     }
 }

@@ -10,7 +10,8 @@ namespace LockActors.Redis.Redlock;
 /// every master that has seen one as high, so a grant needs a majority that stored it, and tokens never go back. Docs:
 /// SAFETY.md tells what this promises, and what only the fencing token saves.
 /// </remarks>
-internal sealed partial class RedlockLeaseStore : ILeaseStore, ILeaseStoreHealth, IAsyncDisposable, IDisposable
+internal sealed partial class RedlockLeaseStore
+    : ILeaseStore, ILeaseStoreHealth, IRecallingStore, IAsyncDisposable, IDisposable
 {
     /// <summary>A new service on new masters would wait for no reason.</summary>
     private const string WayOut =

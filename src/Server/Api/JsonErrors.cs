@@ -36,6 +36,7 @@ internal static class JsonErrors
         ["calls"] = "a list of objects with key and either acquire or release",
         ["renewals"] = "a list of objects with key, leaseId and ttlMs",
         ["reason"] = "a string",
+        ["keep"] = "true or false",
         ["confirm"] = "true or false",
     };
 

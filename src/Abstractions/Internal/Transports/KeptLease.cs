@@ -14,4 +14,16 @@ internal static class KeptLease
     /// <summary>The part of <see cref="Longest"/> in which no client keeps a lease, so that foreign clients find the
     /// key free.</summary>
     public static readonly TimeSpan Rest = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long a lease in a store that processes share may be idle: foreign clients wait for all of
+    /// it.</summary>
+    public static readonly TimeSpan LongestIdleInSharedStore = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long after its grant the lease of a lock in frequent use may linger in its client.</summary>
+    public static readonly TimeSpan Linger = TimeSpan.FromMilliseconds(5);
+
+    /// <summary>How long a request without a wait waits for a lease that may linger, and for one that is
+    /// kept.</summary>
+    public static readonly TimeSpan TryOfLingering = 2 * Linger;
+    public static readonly TimeSpan TryOfKept = TimeSpan.FromMilliseconds(100);
 }

@@ -4,10 +4,16 @@ namespace LockActors.Client;
 /// another client wanted it first.</summary>
 internal sealed partial class HeldLease
 {
+    /// <summary>A lease that lingered for fewer turns did not pay for keeping other clients out.</summary>
+    private const int TurnsThatPay = 4;
+
     private TimeSpan _idleUntil;
 
-    /// <summary>Whether it has a holder here.</summary>
-    public bool IsHeld => _state == State.Held;
+    /// <summary>Of a lease that was idle, and is on its way back.</summary>
+    private TaskCompletionSource? _givenBack;
+
+    /// <summary>Whether it has a holder here, and a request to the service would recall it.</summary>
+    public bool IsHeldAndKept => _state == State.Held && _grant.MayKeep;
 
     public bool IsIdle => _state == State.Idle;
 
@@ -21,7 +27,8 @@ internal sealed partial class HeldLease
         lock (_gate)
         {
             var now = Now();
-            if (_state == State.Idle && _schedule.IsFreshAt(now) && !_runtime.IsClosed)
+            if (_state == State.Idle && _schedule.IsFreshAt(now) && !_runtime.IsClosed
+                && (_stay.MayKeep || now < _idleUntil))
             {
                 ClientInstruments.OnTakenAgain();
                 _state = State.Held;
@@ -40,9 +47,9 @@ internal sealed partial class HeldLease
     {
         lock (_gate)
         {
-            if (!_stay.MayKeep || !IsAlive)
+            if (!_stay.MayBeIdle || !IsAlive)
             {
-                return default;
+                return new(_givenBack?.Task ?? Task.CompletedTask);
             }
 
             _stay.Recall(_turn, _queue?.Count ?? 0, Now());
@@ -64,17 +71,33 @@ internal sealed partial class HeldLease
                 return;
             }
 
-            _state = State.Released;
+            (_state, _givenBack) = (State.Released, new(TaskCreationOptions.RunContinuationsAsynchronously));
             _watch.Stop(this, _runtime.Watch);
             (queue, _queue) = (_queue, null);
         }
 
-        ForgetKept();
         var release = LeaseRelease.SendAsync(_runtime, _grant, _hold);
+        release = queue is null || _turn < TurnsThatPay ? release : NoteReleased(release, queue, Now());
 
         // Only now, so that the next caller finds the lock free, or stands in line with the other waiters.
         queue?.EndIdle(this);
         await release.ConfigureAwait(false);
+        ForgetKept();
+        _givenBack.SetResult();
+    }
+
+    /// <summary>A caller that waits for the answer to its release cannot take the lock again before that.</summary>
+    private ValueTask<bool> NoteReleased(ValueTask<bool> release, LocalQueue queue, TimeSpan now)
+    {
+        _runtime.Frequent?.OnReleased(queue.KeyHash, now);
+        return release.IsCompleted || _runtime.Frequent is null ? release : OnceAnsweredAsync(release, queue.KeyHash);
+
+        async ValueTask<bool> OnceAnsweredAsync(ValueTask<bool> answer, int hash)
+        {
+            var wasHeld = await answer.ConfigureAwait(false);
+            _runtime.Frequent!.OnReleased(hash, Now());
+            return wasHeld;
+        }
     }
 
     /// <summary>Gives the lease to the next local waiter, or lets it stay for one that may come; then this turn is
@@ -86,9 +109,8 @@ internal sealed partial class HeldLease
             return false;
         }
 
-        // One that was renewed for longer would keep others waiting for longer, if this process died.
-        var mayKeep = _stay.MayKeep && _options.KeepIdle > TimeSpan.Zero
-            && _schedule.ValidUntil - now <= KeptLease.Ttl;
+        _idleUntil = _stay.IdleUntil(_options.KeepIdle, _schedule.ValidUntil, now);
+        var mayKeep = _idleUntil > now;
         var next = _queue.TakeNext(mayKeep);
         if (next is null && !mayKeep)
         {
@@ -104,14 +126,13 @@ internal sealed partial class HeldLease
         }
 
         _state = State.Idle;
-        _idleUntil = now + _options.KeepIdle < _stay.Until ? now + _options.KeepIdle : _stay.Until;
         WatchNext_NeedsLock();
         return true;
     }
 
     private void ForgetKept()
     {
-        if (_grant.MayKeep)
+        if (_grant.MayKeep || _grant.KeepFor > TimeSpan.Zero)
         {
             _runtime.Keeper.Remove(this);
         }

@@ -133,7 +133,7 @@ internal sealed partial class HeldLease : IDeadlineOwner
             handle = NewHandle_NeedsLock();
         }
 
-        if (_stay.MayKeep)
+        if (_stay.MayBeIdle)
         {
             _queue?.Hold(this);
             _runtime.Keeper.Add(this);
@@ -200,6 +200,8 @@ internal sealed partial class HeldLease : IDeadlineOwner
         var release = now < _keepUntil && !unused ? ReleaseLateAsync(needsAnswer)
             : verifies && needsAnswer ? LeaseRelease.VerifyAndSendAsync(_runtime, _grant, _hold)
             : LeaseRelease.SendAsync(_runtime, _grant, _hold);
+
+        release = queue is null ? release : NoteReleased(release, queue, now);
 
         // Only now, so that the next local waiter finds the lock free, or stands in line with the other waiters.
         queue?.PassOn();

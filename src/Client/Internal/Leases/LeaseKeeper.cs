@@ -11,6 +11,7 @@ internal sealed class LeaseKeeper : ILeaseKeeper
     private static readonly ConditionalWeakTable<LeaseKeeper, object?> Keepers = [];
 
     private readonly ConcurrentDictionary<LeaseId, HeldLease> _leases = new();
+    private readonly ILockService _service;
     private readonly Action<Exception> _onFailure;
 
     // The last recalls: one may overtake the grant of its lease.
@@ -19,15 +20,28 @@ internal sealed class LeaseKeeper : ILeaseKeeper
     private int _next;
     private volatile bool _isClosed;
 
-    public LeaseKeeper(Action<Exception> onFailure)
+    /// <summary>A program that has released its locks may end without disposing anything.</summary>
+    static LeaseKeeper() => AppDomain.CurrentDomain.ProcessExit += static (_, _) => CloseAll(null);
+
+    public LeaseKeeper(ILockService service, Action<Exception> onFailure)
     {
-        _onFailure = onFailure;
+        (_service, _onFailure) = (service, onFailure);
         Keepers.Add(this, null);
     }
 
     /// <summary>How many leases this process keeps now without a holder.</summary>
     public static int CountIdle() =>
         Keepers.Sum(static keeper => keeper.Key._leases.Values.Count(static lease => lease.IsIdle));
+
+    /// <summary>Gives back what is idle while that is still possible, and blocks for a second at most.</summary>
+    /// <param name="service">The service that is about to end; null for all.</param>
+    public static void CloseAll(ILockService? service)
+    {
+        var closed = Task.WhenAll(Keepers.Select(static each => each.Key)
+            .Where(keeper => service is null || keeper._service == service)
+            .Select(static keeper => keeper.CloseAsync()));
+        Task.WaitAny([closed], TimeSpan.FromSeconds(1));
+    }
 
     public void Add(HeldLease lease)
     {
@@ -44,7 +58,7 @@ internal sealed class LeaseKeeper : ILeaseKeeper
     {
         lock (_gate)
         {
-            _recalled[_next++ % Remembered] = lease;
+            _recalled[_next = (_next + 1) % Remembered] = lease;
         }
 
         if (_leases.TryGetValue(lease, out var kept))

@@ -12,8 +12,13 @@ namespace LockActors.Redis;
 internal readonly record struct MasterReply(
     MasterResultCode Answer, TimeSpan HeldFor = default, FencingToken Fence = default, string? Cause = null)
 {
-    /// <summary>The last token that a lease which shares the lock got; none for other answers.</summary>
-    public FencingToken LastToken { get; init; }
+    /// <summary>The last token that a lease which shares the lock got.</summary>
+    public FencingToken LastToken => new(Detail);
+
+    /// <summary>Of the lease for which a placing was refused.</summary>
+    public IdleTag Tag => Answer == MasterResultCode.HeldByOther ? new((uint)Detail) : default;
+
+    private long Detail { get; init; }
 
     public static MasterReply Unknown => default;
 
@@ -26,7 +31,7 @@ internal readonly record struct MasterReply(
             or MasterResultCode.OthersWait or MasterResultCode.Joined
             or MasterResultCode.HasPermits);
 
-    /// <summary>Reads <see cref="RedisScript.Done"/> or <c>{code, milliseconds, fence[, last]}</c>. Unknown where that
+    /// <summary>Reads <see cref="RedisScript.Done"/> or <c>{code, milliseconds, fence[, more]}</c>. Unknown where that
     /// is no answer which the script can give.</summary>
     public static MasterReply Of(RedisResult reply, ReadOnlySpan<MasterResultCode> possible)
     {
@@ -47,12 +52,12 @@ internal readonly record struct MasterReply(
             milliseconds < 0 ? TimeSpan.MaxValue : Expiry.In(milliseconds),
             new FencingToken(fence))
         {
-            LastToken = reply.Length == 4 && TryRead(reply[3], out var last) ? new(last) : default,
+            Detail = reply.Length == 4 && TryRead(reply[3], out var detail) ? detail : 0,
         };
     }
 
     private static bool HasFourParts(MasterResultCode code) =>
-        code is MasterResultCode.Joined or MasterResultCode.HasPermits;
+        code is MasterResultCode.Joined or MasterResultCode.HasPermits or MasterResultCode.HeldByOther;
 
     private static bool TryRead(RedisResult element, out long number)
     {

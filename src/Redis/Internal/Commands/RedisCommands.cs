@@ -131,6 +131,10 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         };
     }
 
+    /// <summary>Asks the process of a lease that may be idle to give it back.</summary>
+    public LeaseCommand Recall(LockKey key, IdleTag lease, LeaseLine line) =>
+        new(LineScripts.Recall, key, _keys.LineOf(key), [line.Channel, (int)lease.Address, key.Value]);
+
     /// <summary>Leaves the line.</summary>
     public LeaseCommand Leave(LockKey key, LeaseLine line) =>
         new(LineScripts.Leave, key, _keys.LineOf(key), [line.Ticket, line.Channel]);

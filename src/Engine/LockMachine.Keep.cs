@@ -1,0 +1,54 @@
+namespace LockActors.Engine;
+
+/// <summary>Leases that stay without a holder, in their client or in the store, because their lock is taken again.
+/// </summary>
+public sealed partial class LockMachine
+{
+    /// <summary>Where other processes recall such leases; null where there are none, or ids tell them
+    /// nothing.</summary>
+    internal ushort? Address { get; init; }
+
+    /// <summary>Who keeps which lease.</summary>
+    internal (object? Keeper, LeaseId Lease) Kept => (_recall?.Keeper, _lease.Id);
+
+    private bool IsKeptUntilRecalled => _recall?.Keeping == Keeping.UntilRecalled;
+
+    /// <summary>Another process wants the lock.</summary>
+    internal Decision WantedOutside(Moment now)
+    {
+        Begin(now);
+        (_recall ??= new()).OnWantedOutside(Now);
+        _staleLeases.RemoveAt = Now;
+        return Finish();
+    }
+
+    private static bool ClientKeeps(LockRequest request) => request.Keeper is not null || request.MayLinger;
+
+    /// <summary>Decides before a lease is placed whether it may be kept, and has its id say so. A lock that another
+    /// process just held is not the one of a single client.</summary>
+    private void PlanKeeping(Waiter placing)
+    {
+        var request = placing.Request;
+        placing.Keeping = Recall.IsAskedBy(request) && NextWaiter is null && (request.MayKeep || _pause.Outside is null)
+            ? (_recall ??= new()).Allow(placing, _limits, Now)
+            : Keeping.None;
+        if (Address is { } address && request.Mode == LockMode.Exclusive && !placing.MayBePlaced
+            && (placing.Keeping != Keeping.None || (!ClientKeeps(request) && _staleLeases.Follows(Now))))
+        {
+            placing.Lease = placing.Lease.With(IdleTag.Of(address, placing.Keeping == Keeping.UntilRecalled));
+        }
+    }
+
+    private void BeginKeeping(Waiter winner)
+    {
+        _lease.ClientKeeps = ClientKeeps(winner.Request);
+        if (winner.Keeping != Keeping.None && NextWaiter is null && !_recall!.Yields(Now))
+        {
+            var keeper = winner.Request.Keeper ?? (winner.Keeping == Keeping.UntilRecalled ? winner.Caller : null);
+            _recall.Begin(winner.Keeping, keeper, Now, hasForeignClients: _isDurable);
+        }
+    }
+
+    private void RecallLease() =>
+        _decision.Add(new Answer { Caller = _recall!.Keeper, Kind = AnswerKind.Recalled, Lease = _lease.Id });
+}

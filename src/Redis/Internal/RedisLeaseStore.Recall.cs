@@ -1,0 +1,28 @@
+using LockActors.Actors;
+
+namespace LockActors.Redis;
+
+internal sealed partial class RedisLeaseStore : IRecallingStore
+{
+    private readonly RecallChannel _recalls;
+
+    public event Action<LockKey>? Wanted
+    {
+        add => _recalls.Wanted += value;
+        remove => _recalls.Wanted -= value;
+    }
+
+    public ushort Address => _recalls.Address;
+
+    public bool Listen() => _master.Connection is { } connection && _recalls.Listen(connection);
+
+    /// <summary>Asks for a lease that may be idle in its process. A message that gets lost is sent again at the next
+    /// look.</summary>
+    private void Recall(LockKey key, IdleTag lease)
+    {
+        if (lease.Patience > TimeSpan.Zero && Line is { } line)
+        {
+            Background.Watch(ChangeAsync(_commands.Recall(key, lease, line)).AsTask(), static _ => { });
+        }
+    }
+}

@@ -1,0 +1,195 @@
+using LockActors.Actors;
+using LockActors.Client;
+using LockActors.TestKit;
+
+namespace LockActors.Redis.Tests;
+
+/// <summary>Leases that stay in their process without a holder. The clock of that process stands still, so only a
+/// recall, or the test, ends the stay.</summary>
+public sealed class IdleLeaseTests
+{
+    private const string Lock = "lock:again";
+
+    private static readonly LockKey Key = "again";
+    private static readonly AcquireOptions Usual = new() { Ttl = LockRequests.Ttl };
+    private static readonly AcquireOptions Keeping = Usual with { KeepIdle = TimeSpan.FromSeconds(10) };
+
+    private readonly SimClock _clock = new();
+
+    [RedisTheory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task Lock_InFrequentUse_IsTakenWithoutRedis_AndGoesBackAfterFiveMilliseconds(int masters)
+    {
+        await using var rig = await RedisRig.StartAsync(masters);
+        using var service = Service(rig.Store(), _clock);
+        await using var client = new LockClient(service, time: _clock);
+        var first = await UseAsync(client, times: 3);
+
+        Assert.Equal(first.Value + 100, (await UseAsync(client, times: 100)).Value);
+        Assert.Equal((first, LockRequests.Ttl), (Holder(service)!.Token, Holder(service)!.Ttl));
+
+        _clock.Advance(0.005);
+        Assert.Null(Holder(service));
+        using var other = Service(rig.Store(), new SimClock());
+        await UntilFreeAsync(rig);
+        Assert.True((await other.TakeAsync(Key)).Token.Value > first.Value + 100);
+    }
+
+    [RedisTheory]
+    [InlineData(2, 5, 16, LockMode.Exclusive)]
+    [InlineData(9, 0, 16, LockMode.Exclusive)]
+    [InlineData(9, 5, 0, LockMode.Exclusive)]
+    [InlineData(9, 5, 16, LockMode.Shared)]
+    public async Task Lease_OfAnyOtherLock_EndsWithItsRelease(int times, int lingerMs, int handoffs, LockMode mode)
+    {
+        await using var rig = await RedisRig.StartAsync();
+        using var service = Service(
+            rig.Store(options => options with { Linger = TimeSpan.FromMilliseconds(lingerMs) }), _clock);
+        await using var client = new LockClient(service, new() { MaxLocalHandoffs = handoffs }, _clock);
+
+        await UseAsync(client, times, Usual with { Mode = mode });
+
+        Assert.Null(Holder(service));
+        _clock.Advance(handoffs == 0 ? 0.005 : 0);
+        await UntilFreeAsync(rig);
+    }
+
+    [RedisTheory]
+    [InlineData("lingers in its client", false)]
+    [InlineData("lingers in its client", true)]
+    [InlineData("lingers in Redis", true)]
+    [InlineData("is kept", false)]
+    [InlineData("is kept", true)]
+    public async Task Try_OfAnotherProcess_RecallsALeaseThat(string how, bool knowsTheKey)
+    {
+        await using var rig = await RedisRig.StartAsync();
+        var otherClock = new SimClock();
+        using var other = Service(rig.Store(), otherClock);
+        await other.GetAsync(knowsTheKey ? Key : "another");
+        using var service = Service(await ListeningAsync(rig), _clock);
+        await using var client = new LockClient(
+            service, new() { MaxLocalHandoffs = how == "lingers in Redis" ? 0 : 16 }, _clock);
+        await UseAsync(client, times: 4, how == "is kept" ? Keeping : Usual);
+        var plain = await rig.PlainAsync();
+        Assert.True(await plain.KeyExistsAsync(Lock));
+
+        var trying = other.TryAsync(Key);
+        await Poll.UntilAsync(
+            async () => trying.IsCompleted || !await plain.KeyExistsAsync(Lock), "the recall", LockRequests.Ttl / 2);
+
+        Assert.Equal(LockOutcome.Granted, (await WhileTimePassesAsync(trying, otherClock)).Outcome);
+    }
+
+    [RedisTheory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task Try_WhileSuchALeaseHasAHolder_IsBusyAfterTenMilliseconds(int masters)
+    {
+        await using var rig = await RedisRig.StartAsync(masters);
+        var otherClock = new SimClock();
+        using var other = Service(rig.Store(), otherClock);
+        await other.GetAsync(Key);
+        using var service = Service(rig.Store(), _clock);
+        await using var client = new LockClient(service, time: _clock);
+        await UseAsync(client, times: 3);
+        await using var handle = await client.AcquireAsync(Key, Usual);
+        var trying = other.TryAsync(Key);
+        await Poll.UntilAsync(() => other.Table.DeadlineCount > 0, "the first look", LockRequests.Patience);
+
+        Assert.False(trying.IsCompleted);
+        otherClock.Advance(0.01);
+
+        Assert.Equal(LockOutcome.Busy, (await trying).Outcome);
+        Assert.True(handle.IsHeld);
+    }
+
+    [RedisTheory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task KeepIdle_LastsASecondAtMost_AndOnlyWhereRecallsAreHeard(int masters)
+    {
+        await using var rig = await RedisRig.StartAsync(masters);
+        using var service = Service(masters == 1 ? await ListeningAsync(rig) : rig.Store(), _clock);
+        await using var client = new LockClient(service, time: _clock);
+        await UseAsync(client, times: 1, Keeping);
+
+        _clock.Advance(0.99);
+        Assert.Equal(masters == 1, Holder(service) is { Kept: true });
+        _clock.Advance(0.01);
+        Assert.Null(Holder(service));
+    }
+
+    [RedisFact]
+    public async Task Lease_AfterItsProcessStoodStill_IsNotTakenAgain()
+    {
+        await using var rig = await RedisRig.StartAsync();
+        using var service = Service(rig.Store(), _clock);
+        await using var client = new LockClient(service, time: _clock);
+        await UseAsync(client, times: 3);
+        await (await rig.PlainAsync()).StringSetAsync(Lock, "theirs");
+
+        _clock.Pause(TimeSpan.FromMilliseconds(5));
+
+        Assert.Null(await client.TryAcquireAsync(Key, Usual));
+    }
+
+    [RedisFact]
+    public async Task Service_ThatEndsBeforeItsClient_LeavesNoIdleLease()
+    {
+        await using var rig = await RedisRig.StartAsync();
+        var service = Service(rig.Store(), _clock);
+        await using var client = new LockClient(service, time: _clock);
+        await UseAsync(client, times: 3);
+
+        await service.DisposeAsync();
+
+        Assert.False(await (await rig.PlainAsync()).KeyExistsAsync(Lock));
+    }
+
+    private static LocalLockService Service(ILeaseStore store, SimClock clock) => new(new() { Store = store }, clock);
+
+    private static HolderSnapshot? Holder(LocalLockService service) => service.Table.Get(Key).Snapshot(false).Holder;
+
+    private static async Task<ILeaseStore> ListeningAsync(RedisRig rig)
+    {
+        var store = rig.Store();
+        await store.WarmAsync();
+        await Poll.UntilAsync(((IRecallingStore)store).Listen, "the subscription", LockRequests.Patience);
+        return store;
+    }
+
+    private static async Task<FencingToken> UseAsync(LockClient client, int times, AcquireOptions? options = null)
+    {
+        var token = default(FencingToken);
+        for (var i = 0; i < times; i++)
+        {
+            await using var handle = await client.TryAcquireAsync(Key, options ?? Usual);
+            Assert.True(handle!.Token > token);
+            token = handle.Token;
+        }
+
+        return token;
+    }
+
+    private static async Task<T> WhileTimePassesAsync<T>(Task<T> work, SimClock clock)
+    {
+        await Poll.UntilAsync(Step, "the answer", LockRequests.Patience);
+        return await work;
+
+        bool Step()
+        {
+            clock.Advance(0.001);
+            return work.IsCompleted;
+        }
+    }
+
+    private static async Task UntilFreeAsync(RedisRig rig)
+    {
+        for (var master = 0; master < rig.Servers.Count; master++)
+        {
+            var plain = await rig.PlainAsync(master);
+            await Poll.UntilAsync(async () => !await plain.KeyExistsAsync(Lock), "a free key", LockRequests.Ttl / 2);
+        }
+    }
+}
