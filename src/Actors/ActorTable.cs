@@ -203,7 +203,7 @@ internal sealed class ActorTable : IDisposable
     private void Forget(LockActor actor)
     {
         _fence.Raise(actor.Floor);
-        if (actor.TakeEnded() is { } ended)
+        if (actor.TakeEnded() is { IsSettled: false } ended)
         {
             Former.Add(actor.Key, ended, Time.Monotonic());
         }

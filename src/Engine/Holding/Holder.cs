@@ -22,6 +22,9 @@ internal sealed class Holder
     /// a release, which might not be the last.</summary>
     public bool MayHaveMoreRequests;
 
+    /// <summary>Whether its client calls the actor directly.</summary>
+    public bool IsOfThisProcess;
+
     public bool Confirmed = true;
 
     /// <summary>The time to live that it was given last.</summary>

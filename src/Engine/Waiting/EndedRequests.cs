@@ -10,6 +10,11 @@ internal sealed class EndedRequests
     private EndedRequest[] _ring = [];
     private int _next;
     private EndedRequest _released;
+    private bool _wasOfThisProcess;
+
+    /// <summary>Whether no call can come late or again: only a client of this process was there, by one call for each
+    /// grant and release.</summary>
+    public bool IsSettled => _ring.Length == 0 && _wasOfThisProcess;
 
     /// <summary>When the last one ended.</summary>
     public TimeSpan At { get; private set; }
@@ -31,6 +36,7 @@ internal sealed class EndedRequests
         if (reason == EndReason.Released && holder is { Count: 1, HasAskedBefore: false })
         {
             (At, _released) = (now, new EndedRequest(holder.Request, holder.Lease, reason));
+            _wasOfThisProcess = holder.IsOfThisProcess;
             return;
         }
 

@@ -6,11 +6,21 @@ namespace LockActors.Redis;
 /// <summary>Sends the calls of one master. What costs most of a call is its way, so calls that come while one is under
 /// way go together in one script, as soon as a thread is free to send them: a batch is as large as the process is busy,
 /// and no call waits for the reply to another one.</summary>
-internal sealed class LeaseBatches
+/// <param name="time">The clocks.</param>
+internal sealed class LeaseBatches(TimeProvider time)
 {
+    /// <summary>Removals that follow each other so soon are those of a loop, whose next placing is about to come.
+    /// </summary>
+    private static readonly TimeSpan InALoop = TimeSpan.FromMilliseconds(1);
+
     private readonly Lock _gate = new();
     private List<LeaseCall>? _waiting;
     private int _underWay;
+    private TimeSpan _loopsUntil;
+    private LockKey _lastRemoved;
+
+    /// <summary>A removal that goes with the next call of its thread, or when a thread is free.</summary>
+    private LeaseCall? _removal;
 
     /// <summary>The keys of a Redis Cluster are in different places.</summary>
     private volatile bool _isCluster;
@@ -18,13 +28,46 @@ internal sealed class LeaseBatches
     /// <summary>Sends a call whose connection is there. Ends it in any case.</summary>
     public void Send(LeaseCall call)
     {
-        if (Interlocked.Increment(ref _underWay) == 1 || _isCluster)
+        var isAlone = Interlocked.Increment(ref _underWay) == 1;
+        if (_removal is not null && Interlocked.Exchange(ref _removal, null) is { } removal)
+        {
+            _ = SendAsync([removal, call]);
+        }
+        else if (isAlone && !_isCluster && IsRemovalOfALoop(call))
+        {
+            Volatile.Write(ref _removal, call);
+            ThreadPool.UnsafeQueueUserWorkItem(static batches => batches.SendRemoval(), this, preferLocal: true);
+        }
+        else if (isAlone || _isCluster)
         {
             _ = SendAsync([call]);
         }
         else if (Gather(call))
         {
             ThreadPool.UnsafeQueueUserWorkItem(static batches => batches.SendGathered(), this, preferLocal: false);
+        }
+    }
+
+    /// <summary>The next placing of the same lock would wait for the removal's answer, and cannot take it
+    /// along.</summary>
+    private bool IsRemovalOfALoop(LeaseCall call)
+    {
+        if (call.Command.Verb != LineScripts.PassOn)
+        {
+            return false;
+        }
+
+        var now = time.Monotonic();
+        var isOfALoop = now < _loopsUntil && call.Command.Key != _lastRemoved;
+        (_loopsUntil, _lastRemoved) = (now + InALoop, call.Command.Key);
+        return isOfALoop;
+    }
+
+    private void SendRemoval()
+    {
+        if (Interlocked.Exchange(ref _removal, null) is { } removal)
+        {
+            _ = SendAsync([removal]);
         }
     }
 
