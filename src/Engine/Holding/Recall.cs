@@ -52,7 +52,8 @@ internal sealed class Recall
     public Keeping At(TimeSpan now) =>
         _isWantedOutside || (Keeping == Keeping.UntilRecalled && _keepUntil <= now) ? Keeping.None : Keeping;
 
-    public bool MayRecall(TimeSpan now) => Keeping != Keeping.None && _againAt <= now;
+    /// <summary>Whether the lease may have no holder: one that was just recalled, and is still there, has.</summary>
+    public bool MayBeIdle(TimeSpan now) => Keeping == Keeping.Briefly || MayRecall(now);
 
     public bool IsAwaited(TimeSpan now) => _triesUntil > now;
 
@@ -99,6 +100,8 @@ internal sealed class Recall
         : next is null ? RestDue
         : next.NoWait && !lease.Restored ? Earlier(_againAt, _triesUntil)
         : _againAt;
+
+    private bool MayRecall(TimeSpan now) => Keeping != Keeping.None && _againAt <= now;
 
     /// <summary>One recall is enough where no request waits here: each renewal says it again.</summary>
     private TimeSpan RestDue => Since is not null ? Never
