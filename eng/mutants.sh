@@ -1,0 +1,64 @@
+#!/usr/bin/env bash
+# Plants the faults of tests/Mutants in a copy of HEAD, one at a time, and names the first layer of tests that fails.
+# Usage: eng/mutants.sh [--layer PROJECT] [NAME...]    A name may be the beginning of several. Ends with 1 if one escapes.
+set -euo pipefail
+# shellcheck source-path=SCRIPTDIR source=build.sh
+source "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/build.sh"
+
+tree=$artifacts/mutants
+log=$artifacts/mutants.log
+only=
+
+# The test projects that reach a file, the nearest first.
+layers_of() { # PATCH
+  case $(sed -n 's|^+++ b/src/\([^/]*\)/.*|\1|p' "$1") in
+    Engine | Abstractions) echo Engine.Tests Actors.Tests Simulation Redis.Tests Silo.Tests ;;
+    Actors) echo Actors.Tests Redis.Tests Grains.Tests Simulation Conformance ;;
+    Redis) echo Redis.Tests Silo.Tests Conformance ;;
+    Client) echo Client.Tests Redis.Tests Conformance Simulation ;;
+    Grains | Client.Orleans) echo Grains.Tests Simulation Silo.Tests ;;
+    Cli) echo Cli.Tests ;;
+    *) echo Silo.Tests Server.Tests ;;
+  esac
+}
+
+# Prints the first test that fails; false if none does.
+first_failure() { # PROJECT FILTER
+  DOTNET_TieredPGO=0 dotnet test "$tree/artifacts/bin/LockActors.$1/release/LockActors.$1.dll" \
+    --filter "($2)&Length!=Long" --blame-hang-timeout 3m --blame-hang-dump-type none -- xUnit.StopOnFail=true \
+    >"$log" 2>&1 && return 1
+  grep -m 1 -oE '[A-Za-z0-9]+\.[A-Za-z0-9_]+(\(.*)? \[FAIL\]' "$log" | sed -E 's/[( ].*//' || echo "a hang or a crash"
+}
+
+# Within a layer, the tests that the patch names run first, which only saves time.
+hunt() { # PATCH
+  local layer first test
+  first=$(sed -n 's/^Try first: //p' "$1")
+  for layer in ${only:-$(layers_of "$1")}; do
+    dotnet build "$tree/tests/$layer" -c Release -m:1 -p:RunAnalyzers=false -v quiet -nologo >"$log" 2>&1 ||
+      { echo "does not compile: $(grep -m 1 -o 'error .*' "$log")" && return 1; }
+    if { [[ -n $first ]] && test=$(first_failure "$layer" "$first"); } || test=$(first_failure "$layer" LockActors); then
+      echo "$layer: $test"
+      return
+    fi
+  done
+  echo ESCAPED
+  return 1
+}
+
+if [[ ${1:-} == --layer ]]; then
+  only=${2:?--layer needs a test project, such as Simulation}
+  shift 2
+fi
+[[ -d $tree ]] || git clone -q --no-checkout "$root" "$tree"
+git -C "$tree" fetch -q "$root" HEAD
+code=0
+for name in "${@:-}"; do
+  for patch in "$root/tests/Mutants/$name"*.patch; do
+    git -C "$tree" checkout -q -f --detach FETCH_HEAD
+    git -C "$tree" apply --unidiff-zero "$patch"
+    printf '%-36s ' "$(basename "$patch" .patch)"
+    hunt "$patch" || code=1
+  done
+done
+exit "$code"
