@@ -126,7 +126,7 @@ public sealed partial class LocalLockService
         var actor = _table.Get(key);
         if (await actor.DescribeAsync().AsTask().WaitAsync(cancellationToken).ConfigureAwait(false) is not { } found)
         {
-            throw new LockUnavailableException(key);
+            throw new LockUnavailableException(key, actor.StoreFailure?.TrimEnd('.'));
         }
 
         actor.ReportIdle();

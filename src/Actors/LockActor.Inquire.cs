@@ -5,6 +5,9 @@ namespace LockActors.Actors;
 /// <summary>Calls that ask the lease store first, since other processes use it too.</summary>
 public sealed partial class LockActor
 {
+    /// <summary>Why the store did not answer last; null when it did.</summary>
+    internal string? StoreFailure => Volatile.Read(ref _cause);
+
     /// <summary>Takes over what the store knows of the key, once. False when the store does not answer; the next call
     /// tries again.</summary>
     public Task<bool> LoadAsync() => _machine.AwaitsRestore ? InquireAsync(new()).AsTask() : Task.FromResult(!IsOver);

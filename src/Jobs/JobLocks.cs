@@ -108,13 +108,12 @@ internal sealed class JobLocks(JobDefinition job, ILockClient client, TimeProvid
                 error is LockUnavailableException or LockRejectedException { Violation.MayPass: true }
                 && time.GetUtcNow() + RetryPause < (next < latest ? next : latest))
             {
-                var pause = Task.Delay(RetryPause, time, stop);
                 if (isFirst)
                 {
                     log.JobRetries(job.Name, due, error.Message);
                 }
 
-                await pause.ConfigureAwait(false);
+                await Task.Delay(RetryPause, time, stop).ConfigureAwait(false);
             }
         }
     }

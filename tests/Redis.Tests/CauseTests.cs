@@ -74,6 +74,9 @@ public sealed class CauseTests
             LockRequests.Patience);
 
         Assert.Equal((false, $"{endPoint}: SocketException: Connection refused"), (state.IsKnown, state.Cause));
+        await using var service = new LocalLockService(new LocalLockOptions { Store = store });
+        var error = await Assert.ThrowsAsync<LockUnavailableException>(async () => await service.GetAsync(Key));
+        Assert.Contains(endPoint, error.Message, StringComparison.Ordinal);
     }
 
     [RedisTheory]

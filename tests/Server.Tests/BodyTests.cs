@@ -24,6 +24,7 @@ public sealed class BodyTests
             ("locks/d/deadlock", deadlock + ",\"rememberMs\":-1}", Json, "rememberMs is -1"),
             ("batch", """{"calls":[{"acquire":{"ttlMs":1,"ttlMs":2}}]}""", Json, @"\[0].acquire.ttlMs appears"),
             ("batch", """{"calls":[[[[[[[[[]]]]]]]]]}""", Json, "the limit is 8 levels"),
+            ("batch", $"{{\"calls\":[{string.Join(',', Enumerable.Repeat("{}", 50_000))}]}}", Json, "too many items"),
             ("batch", $"{{\"{new string('x', 1 << 20)}\":1}}", Json, "^.{0,200} is not a field.{0,200}$"),
         ];
         await using var server = await RunningServer.StartAsync();

@@ -19,6 +19,9 @@ internal sealed class Bodies
     /// <summary>For all bodies under way together. Those up to <see cref="MaxBytes"/> always pass.</summary>
     public const int MaxBytesUnderWay = 4 * MaxBytesOfMany;
 
+    /// <summary>Far more than a valid body has. A million empty objects take many times their bytes.</summary>
+    private const int MaxTokens = 100_000;
+
     private const string Json = "application/json";
 
     public static readonly ApiError NoJson = new(
@@ -116,6 +119,11 @@ internal sealed class Bodies
         try
         {
             var reader = new Utf8JsonReader(bytes, new JsonReaderOptions { MaxDepth = type.Options.MaxDepth });
+            if (bytes.Length > MaxTokens && HasTooManyTokens(reader))
+            {
+                return (null, Malformed($"The body has too many items; the limit is {MaxTokens} JSON tokens.", null));
+            }
+
             var body = JsonSerializer.Deserialize(ref reader, type);
             return body is not null && !HasMore(ref reader)
                 ? (body, null)
@@ -134,6 +142,17 @@ internal sealed class Bodies
         : bytes.FirstSpan is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] or [0xEF, 0xBB, 0xBF, ..]
             ? Malformed("The body must be a JSON object in UTF-8 without a byte order mark (BOM).", null)
         : null;
+
+    private static bool HasTooManyTokens(Utf8JsonReader reader)
+    {
+        var tokens = 0;
+        while (tokens <= MaxTokens && reader.Read())
+        {
+            tokens++;
+        }
+
+        return tokens > MaxTokens;
+    }
 
     private static bool HasMore(ref Utf8JsonReader reader) => reader.Read();
 
