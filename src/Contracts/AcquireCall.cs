@@ -93,6 +93,6 @@ public sealed record AcquireCall
     public int Permits { get; init; } = 1;
 
     /// <summary>The name of the API key that asked for the lock over HTTP, for operators. Default: none.</summary>
-    [Id(16)]
+    [Id(17)]
     public string? ApiKeyName { get; init; }
 }
