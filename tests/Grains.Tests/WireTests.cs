@@ -18,7 +18,7 @@ public sealed class WireTests
         BlockerView: 0 Name, 1 Token, 2 Awaits
         ClaimCall: 0 LeaseId, 1 Token, 2 TokenBlock, 3 RequestId, 4 Owner, 5 Ttl
         GrantNotice: 0 Key, 1 RequestId, 2 LeaseId, 3 Token, 4 TokenBlock, 5 Ttl, 6 ValidFor, 7 Confirmed,
-          8 WaitedFor, 9 MayKeep
+          8 WaitedFor, 9 MayKeep, 10 KeepFor
         HolderView: 0 Name, 1 Token, 2 Mode, 3 HoldCount, 4 Ttl, 5 HeldFor, 6 ExpiresIn, 7 Confirmed,
           8 Permits, 9 WaitsFor, 10 Kept, 11 ApiKeyName
         LockPageView: 0 Locks, 1 HasMore, 2 Total
