@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs a LockActors server, or its command line:
-#   ./run.sh [--port N] [--store none|redis|redlock|postgres] [--redis HOST:PORT,...] [--postgres CONNECTION]
+#   ./run.sh [--port N] [--store none|file|redis|redlock|postgres] [--redis HOST:PORT,...] [--postgres CONNECTION]
 #            [--redis-young allow] [--demo] [-- MORE...]
 #   ./run.sh --silos 3 [--store redis|redlock|postgres] [--redis HOST:PORT,...] [--postgres CONNECTION] [--port N]
 #            [--cluster-id NAME] [--demo] [-- MORE...]
@@ -9,7 +9,7 @@ set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=eng/build.sh
 source "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/eng/build.sh"
 
-usage="Usage: ./run.sh [--port N] [--store none|redis|redlock|postgres] [--redis HOST:PORT,...]"
+usage="Usage: ./run.sh [--port N] [--store none|file|redis|redlock|postgres] [--redis HOST:PORT,...]"
 usage+=" [--postgres CONNECTION] [--redis-young allow] [--demo] [--silos N] [--cluster-id NAME] [-- MORE...]"
 
 refuse() {
@@ -20,6 +20,16 @@ refuse() {
 build() {
   build_executables || exit 69
   unset MSBUILDDISABLENODEREUSE
+}
+
+# A file for each port, which the server uses unless another store is named. A settings file names its own.
+offer_file() { # ARGUMENT...
+  local port=${LOCKACTORS_HTTP__PORT:-${LockActors__Http__Port:-8080}} words
+  words=$(printf ' %s' "$@" | tr 'A-Z=' 'a-z ')
+  if [[ $words =~ .*\ --(http:)?port\ ([0-9]+) ]]; then port=${BASH_REMATCH[2]}; fi
+  if [[ $port != 0 && $words != *' --settings '* ]] && ! compgen -e | grep -qiE '^LockActors_+(Store__Path|Settings)$'; then
+    export LOCKACTORS_STORE__PATH=$artifacts/locks/$port.db
+  fi
 }
 
 if [[ ${1:-} == lockctl ]]; then
@@ -68,4 +78,5 @@ silo=$(executable Silo LockActors.Silo)
 if ((silos > 1)); then
   exec "$root/eng/cluster.sh" "$silo" --silos "$silos" ${arguments[@]+"${arguments[@]}"}
 fi
+offer_file ${arguments[@]+"${arguments[@]}"}
 exec dotnet "$silo" ${arguments[@]+"${arguments[@]}"}

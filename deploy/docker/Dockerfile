@@ -24,6 +24,8 @@ ENV LOCKACTORS_HTTP__ADDRESS=0.0.0.0 LOCKACTORS_HTTP__PORT=8080
 EXPOSE 8080
 STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=5s --timeout=4s --start-period=60s --retries=3 CMD ["./healthy.sh"]
+# Without Redis: mount a volume at /data, and set LOCKACTORS_STORE__PATH=/data/locks.db.
+RUN install -d -o "$APP_UID" /data
 USER $APP_UID
 
 FROM server AS silo

@@ -35,8 +35,8 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
         _runtime = new ClientRuntime(service, _options, _time, _log);
     }
 
-    /// <summary>What else ends with the client. Default: nothing.</summary>
-    internal IAsyncDisposable? Owned { get; init; }
+    /// <summary>What else ends with the client, in this order. Default: nothing.</summary>
+    internal IAsyncDisposable[] Owned { get; init; } = [];
 
     internal TimeProvider Time => _time;
 
@@ -72,10 +72,7 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
     public void Dispose()
     {
         Background.Watch(End(), _log.BackgroundWorkFailed);
-        if (Owned is { } owned)
-        {
-            Background.Run(() => owned.DisposeAsync().AsTask(), _log.BackgroundWorkFailed);
-        }
+        Background.Run(EndOwnedAsync, _log.BackgroundWorkFailed);
     }
 
     /// <summary>Does the same, and waits until a lock service that the client made for itself has given back what was
@@ -83,7 +80,12 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
     public async ValueTask DisposeAsync()
     {
         await End().WaitAsync(BestEffortRetry.Courtesy, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (Owned is { } owned)
+        await EndOwnedAsync().ConfigureAwait(false);
+    }
+
+    private async Task EndOwnedAsync()
+    {
+        foreach (var owned in Owned)
         {
             await owned.DisposeAsync().ConfigureAwait(false);
         }

@@ -5,8 +5,8 @@ using Orleans.Configuration;
 
 namespace LockActors.Grains;
 
-/// <summary>Keeps a silo whose leases are nowhere but in its memory from becoming active beside another: each would
-/// grant what the other one has granted.</summary>
+/// <summary>Keeps a silo whose leases are nowhere but in its memory or its file from becoming active beside another:
+/// each would grant what the other one has granted.</summary>
 /// <remarks>
 /// The silo looks after the membership table shows it as joining and before it can become active. So of two silos that
 /// start at the same time at least one sees the other: whichever wrote its row last read the table after both rows were
@@ -31,7 +31,7 @@ internal sealed class LoneSilo(
 
     public void Participate(ISiloLifecycle lifecycle)
     {
-        if (options.Value.Store is NoLeaseStore)
+        if (options.Value.Store is NoLeaseStore or ILeaseStoreHealth { Kind: "file" })
         {
             // The first look spares the other silo one that joins and is gone at once; the second decides.
             lifecycle.Subscribe(nameof(LoneSilo) + ".First", BeforeJoining, RequireAsync);
@@ -112,7 +112,8 @@ internal sealed class LoneSilo(
     }
 
     private OrleansConfigurationException Refusal(MembershipEntry other) => new(
-        $"Without a lease store a silo must be the only one, and silo {other.SiloAddress.Endpoint} is a member "
+        $"Without a {(options.Value.Store is NoLeaseStore ? "" : "shared ")}lease store a silo must be the only one, "
+        + $"and silo {other.SiloAddress.Endpoint} is a member "
         + $"of cluster {silo.ClusterId} ({other.Status}; one that crashed counts until it has been silent for "
         + $"{Silence.TotalSeconds:0} s). Give every silo the same ILeaseStore, for example by "
         + "AddLockGrains().StoreIn(name) or AddRedisLeaseStore (the server: --store redis --redis HOST:PORT), or this "

@@ -35,16 +35,7 @@ public static class RedisLocks
         var service = new LocalLockService(new LocalLockOptions { Store = store });
         return new LockClient(service, options, log: log?.CreateLogger<LockClient>())
         {
-            Owned = new Parts(service, (IAsyncDisposable)store),
+            Owned = [service, (IAsyncDisposable)store],
         };
-    }
-
-    private sealed class Parts(LocalLockService service, IAsyncDisposable store) : IAsyncDisposable
-    {
-        public async ValueTask DisposeAsync()
-        {
-            await service.DisposeAsync().ConfigureAwait(false);
-            await store.DisposeAsync().ConfigureAwait(false);
-        }
     }
 }

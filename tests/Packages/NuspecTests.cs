@@ -83,6 +83,10 @@ public sealed class NuspecTests(Packed packed)
           LockActors.Wire
           Microsoft.AspNetCore.OpenApi 10.0.0
           Microsoft.OpenApi 2.7.5
+        LockActors.Sqlite
+          LockActors.Actors
+          LockActors.Client
+          Microsoft.Data.Sqlite 10.0.14
         LockActors.Templates
         LockActors.Wire
           LockActors.Abstractions

@@ -32,6 +32,7 @@ internal static class Pages
                 "LockActors.Redis", "Microsoft.EntityFrameworkCore", "StackExchange.Redis",
             ],
             "LockActors", "LockActors.EntityFrameworkCore", "LockActors.Grains", "LockActors.Redis.Recipes",
+            "LockActors.Sqlite",
             "LockActors.Jobs", "Microsoft.Orleans.Server 10.4.2", "Npgsql.EntityFrameworkCore.PostgreSQL 10.0.3"),
         Of(
             "MIGRATING",

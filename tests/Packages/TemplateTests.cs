@@ -12,6 +12,7 @@ public sealed class TemplateTests(Packed packed)
     /// <summary>The name of the application is that of its class, which is the likeliest of all.</summary>
     private const string Name = "Worker";
     private const string OverRedis = "WorkerOverRedis";
+    private const string OverFile = "WorkerOverFile";
 
     /// <summary>Makes the application as a user does.</summary>
     internal static async Task MakeAsync(string folder, string package, string server)
@@ -22,6 +23,8 @@ public sealed class TemplateTests(Packed packed)
             folder, "new", "lockactors-worker", "-o", Name, "--server", server, "--debug:custom-hive", hive);
         await Dotnet.SucceedAsync(
             folder, "new", "lockactors-worker", "-o", OverRedis, "--over", "redis", "--debug:custom-hive", hive);
+        await Dotnet.SucceedAsync(
+            folder, "new", "lockactors-worker", "-o", OverFile, "--over", "file", "--debug:custom-hive", hive);
     }
 
     [Fact]
@@ -46,6 +49,14 @@ public sealed class TemplateTests(Packed packed)
             Path.GetDirectoryName(built)!, built, "--Locks:Redis", redis.EndPoint, "--Schedule", "* * * * * *");
 
         await Dotnet.SaidAsync(worker, "Running the job of");
+    }
+
+    [Fact]
+    public async Task Worker_OverAFile_NeedsNothingElse()
+    {
+        using var worker = Dotnet.Start(Path.GetDirectoryName(packed.Built(OverFile))!, packed.Built(OverFile));
+
+        await Dotnet.SaidAsync(worker, Working);
     }
 
     private ChildProcess Start() => Dotnet.Start(Path.GetDirectoryName(packed.Built(Name))!, packed.Built(Name));

@@ -38,6 +38,16 @@ public sealed class TwoActivationsTests
         await RunCasesAsync(store, store);
     }
 
+    [Fact]
+    public async Task Lease_InAFile_IsNotTakenBackFromItsHolder()
+    {
+        await using var folder = new TempFolder();
+        await using var store = new Sqlite.FileLeaseStore(
+            folder.PathOf("locks.db"), TimeProvider.System, TimeSpan.FromMinutes(1));
+
+        await RunCasesAsync(store, store);
+    }
+
     [PostgresFact]
     public async Task Lease_InPostgres_IsNotTakenBackFromItsHolder()
     {

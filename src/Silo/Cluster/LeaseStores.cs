@@ -8,7 +8,7 @@ using LockActors.Silo.Settings;
 namespace LockActors.Silo.Cluster;
 
 /// <summary>Makes the lease store that the settings ask for.</summary>
-internal static class LeaseStores
+internal static partial class LeaseStores
 {
     private const int OwnMasters = 3;
 
@@ -16,7 +16,11 @@ internal static class LeaseStores
     {
         if (settings.Store.EffectiveKind == LeaseStoreKind.None)
         {
-            services.AddSingleton<ILeaseStore>(NoLeaseStore.Instance);
+            services.AddSingleton<ILeaseStore>(static provider =>
+            {
+                provider.GetRequiredService<ILogger<NoLeaseStore>>().LeasesInMemory();
+                return NoLeaseStore.Instance;
+            });
             return;
         }
 
@@ -25,6 +29,12 @@ internal static class LeaseStores
         if (settings.Store.EffectiveKind == LeaseStoreKind.Postgres)
         {
             // It is the silo's own storage: SiloComposition adds it.
+            return;
+        }
+
+        if (settings.Store.EffectiveKind == LeaseStoreKind.File)
+        {
+            services.AddFileStore(settings.Store);
             return;
         }
 
@@ -49,6 +59,10 @@ internal static class LeaseStores
                 + "install it, or name yours with --redis HOST:PORT.");
         }
     }
+
+    [LoggerMessage(4015, LogLevel.Information,
+        "Leases are in memory, so a restart frees every lock. --store file, redis or postgres keeps them.")]
+    private static partial void LeasesInMemory(this ILogger log);
 
     private static void AddOwnRedis(
         this IServiceCollection services, OwnRedisServers servers, RedisLeaseOptions options)

@@ -22,7 +22,7 @@ internal sealed class CommandLine
     private static readonly (Option Flag, string Setting)[] Flags =
     [
         (Text("--port", "N", "the port to listen on (default 8080; 0 takes a free one)"), "Http:Port"),
-        (Text("--store", "none|redis|redlock|postgres",
+        (Text("--store", "none|file|redis|redlock|postgres",
             "where leases are kept (default none: in memory)"), "Store:Kind"),
         (Text("--redis", "HOST:PORT,...",
             "one Redis, or at least 3 masters for redlock; without it the server starts its own"), "Store:Masters"),

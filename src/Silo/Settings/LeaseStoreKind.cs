@@ -14,4 +14,7 @@ internal enum LeaseStoreKind
 
     /// <summary>In PostgreSQL, by Orleans' grain storage for ADO.NET.</summary>
     Postgres = 3,
+
+    /// <summary>In a SQLite file, for one server.</summary>
+    File = 4,
 }

@@ -64,7 +64,7 @@ internal sealed record ServerSettings : IValidatableObject
         var isAnotherSilosPartner = Silo.Clustering == ClusteringKind.Localhost
             && Silo.PrimaryEndPoint is { } primary
             && !primary.Equals(new IPEndPoint(Silo.AdvertisedAddress, Silo.SiloPort));
-        if (Store.EffectiveKind == LeaseStoreKind.None && isAnotherSilosPartner)
+        if (Store.EffectiveKind is LeaseStoreKind.None or LeaseStoreKind.File && isAnotherSilosPartner)
         {
             // Each would grant what the other one has granted.
             yield return new(

@@ -22,6 +22,10 @@ internal sealed record StoreSettings : IValidatableObject
     [Redact]
     public string Postgres { get; init; } = "";
 
+    /// <summary>The file of <see cref="LeaseStoreKind.File"/>, which is the store if no other one is named. Default:
+    /// <c>locks.db</c>.</summary>
+    public string Path { get; init; } = "";
+
     /// <summary>Whether Redlock masters that started recently have a vote. Default: exclude.</summary>
     public YoungMasterVote YoungMasters { get; init; }
 
@@ -63,7 +67,8 @@ internal sealed record StoreSettings : IValidatableObject
 
     public LeaseStoreKind EffectiveKind => Kind ?? Masters.Count switch
     {
-        0 => Postgres.Length > 0 ? LeaseStoreKind.Postgres : LeaseStoreKind.None,
+        0 when Postgres.Length > 0 => LeaseStoreKind.Postgres,
+        0 => Path.Length > 0 ? LeaseStoreKind.File : LeaseStoreKind.None,
         1 => LeaseStoreKind.Redis,
         _ => LeaseStoreKind.Redlock,
     };
@@ -95,6 +100,7 @@ internal sealed record StoreSettings : IValidatableObject
         var reason = (EffectiveKind, Masters.Count) switch
         {
             (LeaseStoreKind.None, > 0) => "is none, which takes no Redis master",
+            (LeaseStoreKind.File, > 0) => "is file, which takes no Redis master",
             (LeaseStoreKind.Postgres, > 0) => "is postgres, which takes no Redis master",
             (LeaseStoreKind.Postgres, _) when Postgres.Length == 0 =>
                 "is postgres, which needs Store:Postgres (--postgres 'Host=...;Database=...;Username=...')",

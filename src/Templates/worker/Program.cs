@@ -1,6 +1,8 @@
 var builder = Host.CreateApplicationBuilder(args);
 #if (over == "redis")
 builder.Services.AddLockClient().UseRedis(builder.Configuration["Locks:Redis"]!);
+#elif (over == "file")
+builder.Services.AddLockClient().UseFile(builder.Configuration["Locks:File"]!);
 #else
 builder.Services.AddLockClient().UseHttp(builder.Configuration["Locks:Server"]!);
 #endif

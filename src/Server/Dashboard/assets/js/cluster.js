@@ -5,7 +5,9 @@ import { listen } from "./live.js";
 import { hrefOfMember } from "./view.js";
 
 const REFRESH = 3000;
-const STORES = { none: "in memory", redis: "one Redis", redlock: "Redlock quorum", storage: "grain storage" };
+const STORES = {
+  none: "in memory", file: "a file", redis: "one Redis", redlock: "Redlock quorum", storage: "grain storage",
+};
 
 export function clusterPage(main) {
   const stop = new AbortController();

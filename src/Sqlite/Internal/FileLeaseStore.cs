@@ -1,0 +1,148 @@
+using LockActors.Actors;
+using LockActors.Engine;
+using LockActors.Monitoring;
+
+namespace LockActors.Sqlite;
+
+/// <summary>Keeps leases in a SQLite file that processes of one machine share. A grant or a renewal is answered once it
+/// is on disk.</summary>
+internal sealed class FileLeaseStore : ILeaseStore, ILeaseStoreHealth, IRecallingStore, IAsyncDisposable, IDisposable
+{
+    public static readonly TimeSpan UsualTimeout = TimeSpan.FromSeconds(5);
+
+    private readonly Guid _process = Guid.NewGuid();
+    private readonly string _path;
+    private readonly TimeProvider _time;
+    private readonly FileWatches _watches;
+    private readonly FileWriter _writer;
+
+    /// <exception cref="IOException">The file cannot keep leases.</exception>
+    public FileLeaseStore(string path, TimeProvider time, TimeSpan timeout)
+    {
+        (_path, _time, _watches) = (Path.GetFullPath(path), time, new(_process));
+        _writer = new(new LeaseFile(_path), _watches, time, timeout);
+    }
+
+    public bool IsDurable => true;
+
+    public bool PlacesUnseen => true;
+
+    public bool SharesReaders => true;
+
+    public TimeSpan Linger { get; init; } = KeptLease.Linger;
+
+    public string Kind => "file";
+
+    /// <summary>For a process that expects other ones beside it.</summary>
+    public static FileLeaseStore OpenShared(string path, TimeProvider time)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(path);
+        if (NetworkFileSystemOf(path) is { } name)
+        {
+            throw new IOException(
+                $"{path}: the file is on a network file system ({name}), where machines would not exclude each other; "
+                + "name one on a local disk");
+        }
+
+        var store = new FileLeaseStore(path, time, UsualTimeout);
+        AppDomain.CurrentDomain.ProcessExit += store.OnExit;
+        return store;
+    }
+
+    /// <summary>The name of the file system of a path, if other machines may have it too.</summary>
+    public static string? NetworkFileSystemOf(string path)
+    {
+        var place = Path.GetFullPath(path);
+        if (place.StartsWith(@"\\", StringComparison.Ordinal))
+        {
+            return "smb";
+        }
+
+        while (!Path.Exists(place) && Path.GetDirectoryName(place) is { } folder)
+        {
+            place = folder;
+        }
+
+        return new DriveInfo(place) is { DriveType: DriveType.Network } drive ? drive.DriveFormat : null;
+    }
+
+    public ValueTask<StoreReply> PlaceAsync(LockKey key, StoreEffect effect) => ChangeAsync(key, true, (row, now) =>
+    {
+        var reply = row.Place(effect, _process, now);
+        return reply.Refusal.Kind == StoreRefusalKind.HeldByOther ? Wait(key, effect, row, now, reply) : reply;
+    });
+
+    public ValueTask<StoreReply> ReplaceAsync(LockKey key, StoreEffect effect) => PlaceAsync(key, effect);
+
+    public ValueTask<StoreReply> ExtendAsync(LockKey key, StoreEffect effect) => ChangeAsync(
+        key, effect.Ttl > TimeSpan.Zero, (row, now) => Wait(key, effect, row, now, row.Extend(effect, _process, now)));
+
+    /// <summary>A removal that a power failure undoes leaves a lease without a holder, until its time is over.
+    /// </summary>
+    public ValueTask<StoreReply> RemoveAsync(LockKey key, StoreEffect effect) =>
+        ChangeAsync(key, flushes: false, (row, now) => row.Remove(effect, _process, now));
+
+    public async ValueTask<StoredState> LoadAsync(LockKey key)
+    {
+        var state = StoredState.Unknown;
+        var failure = await _writer.ChangeAsync(key, flushes: false, (row, now) => state = row.Describe(now))
+            .ConfigureAwait(false);
+        return failure is null ? state : StoredState.Unanswered(failure);
+    }
+
+    /// <summary>Writes, as a grant does: a disk that is full may still be read.</summary>
+    public ValueTask<string?> CheckAsync(LockKey spare) => _writer.ChangeAsync(
+        spare, flushes: false, static (row, _) => (row.Fence, row.IsChanged) = (row.Fence + 1, true));
+
+    public IDisposable? WatchOutside(LockKey key, Action onFreed)
+    {
+        var watch = _watches.Begin(key, onFreed, () => Background.Watch(
+            _writer.ChangeAsync(key, flushes: false, (row, _) => row.Leave(_process)).AsTask(), static _ => { }));
+        _writer.Wake();
+        return watch;
+    }
+
+    public async ValueTask<IReadOnlyList<StoreMaster>> AskAsync(CancellationToken cancellationToken = default)
+    {
+        var start = _time.Monotonic();
+        var isUp = (await LoadAsync(Kind).AsTask().WaitAsync(cancellationToken).ConfigureAwait(false)).IsKnown;
+        return [new() { EndPoint = _path, Up = isUp, Votes = isUp, Latency = isUp ? _time.Monotonic() - start : null }];
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        AppDomain.CurrentDomain.ProcessExit -= OnExit;
+        return new(_writer.CloseAsync());
+    }
+
+    public void Dispose() => DisposeAsync().AsTask().Wait(UsualTimeout);
+
+    /// <summary>Names the store in errors.</summary>
+    public override string ToString() => $"the file {_path}";
+
+    /// <summary>A release is answered before it is written, and a short program ends right after it.</summary>
+    private void OnExit(object? sender, EventArgs e)
+    {
+        Client.LeaseKeeper.CloseAll(null);
+        LoadAsync(Kind).AsTask().Wait(UsualTimeout);
+    }
+
+    /// <summary>Enters the line if the actor watches the lock, for then it will say when it waits no more.</summary>
+    private StoreReply Wait(LockKey key, in StoreEffect effect, LockRow row, TimeSpan now, in StoreReply reply)
+    {
+        if (effect.WaitedFor is { } waited && _watches.Has(key))
+        {
+            row.Enter(_process, waited, now);
+        }
+
+        return reply;
+    }
+
+    private async ValueTask<StoreReply> ChangeAsync(LockKey key, bool flushes, Func<LockRow, TimeSpan, StoreReply> edit)
+    {
+        var reply = StoreReply.Failed;
+        var failure = await _writer.ChangeAsync(key, flushes, (row, now) => reply = edit(row, now))
+            .ConfigureAwait(false);
+        return failure is null ? reply : StoreReply.Unanswered(failure);
+    }
+}

@@ -1,0 +1,205 @@
+using System.Text.Json;
+using Microsoft.Data.Sqlite;
+using SQLitePCL;
+
+namespace LockActors.Sqlite;
+
+/// <summary>The SQLite database: its format, its transactions and its rows. For one thread at a time.</summary>
+internal sealed class LeaseFile : IDisposable
+{
+    private const long Version = 1;
+
+    /// <summary>"LoAc" in the header of the file.</summary>
+    private const long ApplicationId = 0x4C6F4163;
+
+    private const string Tables =
+        """
+        CREATE TABLE locks (key TEXT PRIMARY KEY, fence INTEGER NOT NULL, state TEXT) WITHOUT ROWID;
+        CREATE TABLE swept (fence INTEGER NOT NULL);
+        INSERT INTO swept VALUES (0);
+        """;
+
+    private readonly SqliteConnection _connection;
+    private readonly Dictionary<string, SqliteCommand> _prepared = new(ReferenceEqualityComparer.Instance);
+    private bool _flushes = true;
+    private bool _wasDeleted;
+    private string _sweptTo = "";
+
+    /// <exception cref="IOException">The file cannot keep leases.</exception>
+    public LeaseFile(string path)
+    {
+        Path = path;
+        _connection = new(new SqliteConnectionStringBuilder { DataSource = path, Pooling = false }.ToString());
+        try
+        {
+            Directory.CreateDirectory(System.IO.Path.GetDirectoryName(path) ?? path);
+            _connection.Open();
+            Prepare();
+        }
+        catch (Exception error) when (error is SqliteException or IOException or UnauthorizedAccessException)
+        {
+            Dispose();
+            throw new IOException(Explain(error), error);
+        }
+    }
+
+    public string Path { get; }
+
+    /// <summary>Changes when another process has committed. Reads shared memory only.</summary>
+    public long Commits => (long)Command("PRAGMA data_version").ExecuteScalar()!;
+
+    public string Explain(Exception error) => $"{Path}: " + error switch
+    {
+        SqliteException { SqliteErrorCode: raw.SQLITE_FULL } => "the disk is full",
+        SqliteException { SqliteErrorCode: raw.SQLITE_IOERR } => "the disk failed, or is full",
+        SqliteException { SqliteErrorCode: raw.SQLITE_READONLY } => "the file or its folder is read-only",
+        SqliteException { SqliteErrorCode: raw.SQLITE_CANTOPEN } =>
+            "the file cannot be opened; it and its folder must be writable",
+        SqliteException { SqliteErrorCode: raw.SQLITE_BUSY } or TimeoutException =>
+            "another process stands still while it writes to the file, or the disk does",
+        SqliteException { SqliteErrorCode: raw.SQLITE_CORRUPT or raw.SQLITE_NOTADB } or JsonException =>
+            "the file is damaged, or is no lease file; move it away once no lock of it can be held",
+        _ => error.Message.TrimEnd('.'),
+    };
+
+    /// <summary>Begins to write, unless another process does. Not by a command, which would sleep for 150 ms
+    /// then.</summary>
+    /// <param name="flushes">Whether the commit must outlast a power failure.</param>
+    public bool TryBegin(bool flushes)
+    {
+        // The next process would make another file, and grant the same locks.
+        _wasDeleted |= !File.Exists(Path);
+        if (_wasDeleted)
+        {
+            throw new IOException("the file was deleted or moved while in use; restart its processes");
+        }
+
+        if (flushes != _flushes)
+        {
+            Run(flushes ? "PRAGMA synchronous = FULL" : "PRAGMA synchronous = NORMAL");
+            _flushes = flushes;
+        }
+
+        var code = raw.sqlite3_exec(_connection.Handle, "BEGIN IMMEDIATE");
+        SqliteException.ThrowExceptionForRC(code == raw.SQLITE_BUSY ? raw.SQLITE_OK : code, _connection.Handle);
+        return code == raw.SQLITE_OK;
+    }
+
+    public void Commit() => Command("COMMIT").ExecuteNonQuery();
+
+    /// <summary>After some errors SQLite has done so by itself.</summary>
+    public void RollBack() => raw.sqlite3_exec(_connection.Handle, "ROLLBACK");
+
+    /// <summary>A lock without a row has the highest fence of all rows that were swept.</summary>
+    public LockRow Read(string key, TimeSpan now)
+    {
+        using var found = Command(
+            "SELECT coalesce(locks.fence, swept.fence), state FROM swept LEFT JOIN locks ON key = ?1", key)
+            .ExecuteReader();
+        var row = !found.Read() ? null
+            : found.IsDBNull(1) ? new()
+            : JsonSerializer.Deserialize(found.GetString(1), RowJson.Default.LockRow);
+        (row ?? throw new JsonException()).Fence = found.GetInt64(0);
+        row.Expire(now);
+        return row;
+    }
+
+    public void Write(string key, LockRow row) => Command(
+        "REPLACE INTO locks VALUES (?1, ?2, ?3)",
+        key,
+        row.Fence,
+        row.IsFree ? DBNull.Value : JsonSerializer.Serialize(row, RowJson.Default.LockRow)).ExecuteNonQuery();
+
+    /// <summary>Looks at the next rows, and deletes those of free locks whose tokens are below one.</summary>
+    public void Sweep(int rows, long below, TimeSpan now)
+    {
+        var old = new List<string>();
+        using (var next = Command("SELECT key, fence FROM locks WHERE key > ?1 ORDER BY key LIMIT ?2", _sweptTo, rows)
+            .ExecuteReader())
+        {
+            for (; next.Read(); rows--)
+            {
+                _sweptTo = next.GetString(0);
+                if (next.GetInt64(1) < below)
+                {
+                    old.Add(_sweptTo);
+                }
+            }
+        }
+
+        _sweptTo = rows > 0 ? "" : _sweptTo;
+        foreach (var key in old.Where(key => Read(key, now).IsFree))
+        {
+            Command("UPDATE swept SET fence = max(fence, (SELECT fence FROM locks WHERE key = ?1))", key)
+                .ExecuteNonQuery();
+            Command("DELETE FROM locks WHERE key = ?1", key).ExecuteNonQuery();
+        }
+    }
+
+    public void Dispose() => _connection.Dispose();
+
+    /// <summary>Changes nothing in a file that is not one of ours.</summary>
+    private void Prepare()
+    {
+        Run("PRAGMA busy_timeout = 1000; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON");
+        Run("BEGIN IMMEDIATE");
+        if (Run("SELECT count(*) FROM sqlite_schema") is 0L)
+        {
+            Run($"{Tables} PRAGMA application_id = {ApplicationId}; PRAGMA user_version = {Version}");
+        }
+
+        if (Run("PRAGMA application_id") is not ApplicationId)
+        {
+            throw new IOException("the file is a database of another program; leases need one of their own");
+        }
+
+        if (Run("PRAGMA user_version") is not Version and var version)
+        {
+            throw new IOException($"the file has format {version}, of a newer release; this one reads {Version}");
+        }
+
+        // A file that is read-only says so only when it is written.
+        Run("UPDATE swept SET fence = fence; COMMIT");
+        if (Run("PRAGMA quick_check(1)") is not "ok")
+        {
+            throw new SqliteException(null, raw.SQLITE_CORRUPT);
+        }
+
+        if (Run("PRAGMA journal_mode = WAL") is not "wal")
+        {
+            throw new IOException("its file system has no shared memory, which SQLite's write-ahead log needs");
+        }
+
+        Run("PRAGMA busy_timeout = 0");
+    }
+
+    private object? Run(string sql)
+    {
+        using var command = new SqliteCommand(sql, _connection);
+        using var result = command.ExecuteReader();
+        var first = result.Read() ? result.GetValue(0) : null;
+        while (result.NextResult())
+        {
+            // Later statements run, and may throw, only when their results are asked for.
+        }
+
+        return first;
+    }
+
+    private SqliteCommand Command(string sql, params ReadOnlySpan<object> values)
+    {
+        if (!_prepared.TryGetValue(sql, out var command))
+        {
+            command = _prepared[sql] = new(sql, _connection);
+            command.Parameters.AddRange(
+                Enumerable.Range(1, values.Length).Select(static number => new SqliteParameter($"?{number}", null)));
+        }
+
+        for (var i = 0; i < values.Length; i++)
+        {
+            command.Parameters[i].Value = values[i];
+        }
+
+        return command;
+    }
+}

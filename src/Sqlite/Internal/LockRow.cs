@@ -1,0 +1,170 @@
+using System.Text.Json.Serialization;
+using LockActors.Actors;
+using LockActors.Engine;
+
+namespace LockActors.Sqlite;
+
+/// <summary>What the file has of one lock, and the rules by which it changes. Pure.</summary>
+/// <remarks>The names of its properties, and of those of its parts, are in the file.</remarks>
+internal sealed class LockRow
+{
+    /// <summary>So often a process that waits looks at least.</summary>
+    public static readonly TimeSpan LongestLook = TimeSpan.FromMilliseconds(500);
+
+    private const int LongestLine = 1024;
+
+    /// <summary>The highest fencing token; a column of its own.</summary>
+    [JsonIgnore]
+    public long Fence { get; set; }
+
+    /// <summary>Whether it must be written.</summary>
+    [JsonIgnore]
+    public bool IsChanged { get; set; }
+
+    /// <summary>The first token of the leases.</summary>
+    public long Token { get; set; }
+
+    /// <summary>Of a semaphore; otherwise 0.</summary>
+    public int Limit { get; set; }
+
+    /// <summary>One lease, or one for each lock service that shares the lock.</summary>
+    public List<StoredLease> Leases { get; set; } = [];
+
+    /// <summary>The processes that wait, in the order of their first waiters.</summary>
+    public List<Waiting> Line { get; set; } = [];
+
+    [JsonIgnore]
+    public bool IsFree => Leases.Count == 0 && Line.Count == 0;
+
+    private long Epoch => Fence - Token + 1;
+
+    public void Expire(TimeSpan now) => IsChanged |=
+        Leases.RemoveAll(lease => lease.Term.Left(now) <= TimeSpan.Zero)
+        + Line.RemoveAll(waiting => waiting.Term.Left(now) <= TimeSpan.Zero) > 0;
+
+    public StoredState Describe(TimeSpan now) => Leases is not [var first, ..] ? new(true, null, new(Fence))
+        : new(true, first.Describe(Token, first.Lease.IsOfGroup ? 1 : (int)Epoch, now), new(Fence))
+        {
+            Readers = [.. Leases.Select(static each => each.Lease).Where(static lease => lease.IsOfGroup)],
+            Shares = [.. Leases.Select(each => (each.Lease, each.Term.Left(now), each.Permits))],
+        };
+
+    /// <summary>Places a lease if it fits beside the other ones, and no process waits longer.</summary>
+    public StoreReply Place(StoreEffect effect, Guid process, TimeSpan now)
+    {
+        var (lease, isUpgrade) = (effect.Lease, effect.Old.IsOfGroup && effect.Lease.IsIn(effect.Old));
+        var old = FindAsLeft(effect.Old, effect, now);
+        var again = lease.IsOfGroup || Epoch == effect.TokenBlock ? Find(lease) : null;
+        var others = Leases.FindAll(each => each != old && each != again);
+        var joins = others is [{ Lease: var other }, ..]
+            && lease.IsOfGroup && other.IsOfGroup && lease.IsOfSemaphore == other.IsOfSemaphore;
+        if (joins && Limit != effect.Limit)
+        {
+            return StoreReply.Refused(StoreRefusalKind.OtherLimit, fence: new(Limit));
+        }
+
+        var permits = lease.IsOfSemaphore ? effect.Permits : 0;
+        var fits = others.Count == 0 || (joins && others.Sum(static each => each.Permits) + permits <= Limit);
+        var isNext = again is not null || (isUpgrade ? old is not null
+            : !Line.Exists(each => each.Process != process && each.Since < now - effect.WaitedFor.GetValueOrDefault()));
+        if (!fits || !isNext)
+        {
+            IsChanged |= !isUpgrade && old is not null && Leases.Remove(old);
+            return Held(others.Count > 0 ? others.Max(each => each.Term.Left(now)) : LongestLook);
+        }
+
+        if (!joins && effect.Token.Value <= Fence)
+        {
+            return StoreReply.Refused(StoreRefusalKind.FenceTooLow, fence: new(Fence));
+        }
+
+        Leave(process);
+        (Leases, IsChanged) = ([.. others, StoredLease.Of(effect, permits, now)], true);
+        (Token, Limit) = (joins ? Token : effect.Token.Value, effect.Limit);
+        Fence = joins && permits == 0 ? Fence : Math.Max(Fence + 1, effect.Fence.Value);
+        return joins ? StoreReply.Done with { Joined = new(Token), Fence = new(Fence) } : StoreReply.Done;
+    }
+
+    public StoreReply Extend(in StoreEffect effect, Guid process, TimeSpan now)
+    {
+        var own = Find(effect.Lease) ?? Find(effect.Old);
+        if (own is null || effect.Ttl == TimeSpan.Zero)
+        {
+            return own is null ? Missing(now) : StoreReply.Done;
+        }
+
+        var (left, isRenamed) = (own.Term.Left(now), own.Lease != effect.Lease);
+        if (isRenamed && left > effect.OldLeftAtMost)
+        {
+            return Held(left);
+        }
+
+        if (isRenamed && Leases.Count == 1 && Fence > effect.Fence.Value)
+        {
+            return StoreReply.Refused(StoreRefusalKind.FenceTooLow, fence: new(Fence));
+        }
+
+        var free = Limit - Leases.Sum(static each => each.Permits) + own.Permits;
+        own.Permits = effect.Permits > 0 && effect.Permits <= free ? effect.Permits : own.Permits;
+        (own.Id, own.Term) = (effect.Lease.ToBits(), new(now, left > effect.Ttl ? left : effect.Ttl));
+        own.IsReentered |= effect.IsReentered;
+        Token = isRenamed && Leases.Count == 1 ? effect.Token.Value : Token;
+        (Fence, IsChanged) = (Math.Max(Fence, effect.Fence.Value) + effect.MoreTokens, true);
+        return Done(process) with { Permits = own.Permits, Fence = new(Fence) };
+    }
+
+    public StoreReply Remove(in StoreEffect effect, Guid process, TimeSpan now)
+    {
+        if (FindAsLeft(effect.Lease, effect, now) is not { } own)
+        {
+            return Missing(now);
+        }
+
+        (Leases, IsChanged) = (effect.WithOthers ? [] : Leases.FindAll(each => each != own), true);
+        return Done(process);
+    }
+
+    /// <summary>A process keeps its place for three looks.</summary>
+    public void Enter(Guid process, TimeSpan waited, TimeSpan now)
+    {
+        Leave(process);
+        if (Line.Count < LongestLine)
+        {
+            var place = Line.FindLastIndex(each => each.Since <= now - waited) + 1;
+            Line.Insert(place, new(process, now - waited, new(now, 3 * LongestLook)));
+            IsChanged = true;
+        }
+    }
+
+    public void Leave(Guid process) => IsChanged |= Line.RemoveAll(each => each.Process == process) > 0;
+
+    private StoredLease? Find(LeaseId lease) => Leases.Find(each => each.Lease == lease);
+
+    /// <summary>A lease, unless another activation went on with it.</summary>
+    private StoredLease? FindAsLeft(LeaseId lease, in StoreEffect effect, TimeSpan now) =>
+        Find(lease) is { } found && found.Term.Left(now) <= effect.OldLeftAtMost
+        && (effect.OldEpoch == 0 || effect.OldEpoch == Epoch) ? found : null;
+
+    private StoreReply Done(Guid process) =>
+        StoreReply.Done with { OthersWait = Line.Exists(each => each.Process != process) };
+
+    private StoreReply Missing(TimeSpan now) => Leases is [var other, ..]
+        ? Held(other.Term.Left(now))
+        : StoreReply.Refused(StoreRefusalKind.Absent, fence: new(Fence));
+
+    private StoreReply Held(TimeSpan left) => new(
+        StoreOutcome.Refused,
+        new(StoreRefusalKind.HeldByOther, left, new(Fence)) { Tag = Leases is [var only] ? only.Lease.Tag : default });
+
+    /// <param name="Process">Who waits.</param>
+    /// <param name="Since">When its first waiter asked.</param>
+    /// <param name="Term">How long it has its place.</param>
+    internal readonly record struct Waiting(Guid Process, TimeSpan Since, Term Term);
+}
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault,
+    RespectNullableAnnotations = true)]
+[JsonSerializable(typeof(LockRow))]
+internal sealed partial class RowJson : JsonSerializerContext;

@@ -1,0 +1,48 @@
+using System.Text.Json.Serialization;
+using LockActors.Engine;
+
+namespace LockActors.Sqlite;
+
+/// <summary>A lease in a <see cref="LockRow"/>.</summary>
+internal sealed class StoredLease
+{
+    public required Guid Id { get; set; }
+
+    public required Term Term { get; set; }
+
+    public required Guid Request { get; set; }
+
+    public string? Holder { get; set; }
+
+    public Guid Scope { get; set; }
+
+    public bool IsReentered { get; set; }
+
+    /// <summary>Of a semaphore; otherwise 0.</summary>
+    public int Permits { get; set; }
+
+    [JsonIgnore]
+    public LeaseId Lease => LeaseId.FromBits(Id);
+
+    public static StoredLease Of(in StoreEffect effect, int permits, TimeSpan now) => new()
+    {
+        Id = effect.Lease.ToBits(),
+        Term = new(now, effect.Ttl),
+        Request = effect.Request.Value,
+        Holder = effect.Holder.IsNone ? null : effect.Holder.Value,
+        Scope = effect.ReentrancyScope.ToBits(),
+        Permits = permits,
+    };
+
+    public RestoredLease Describe(long token, int block, TimeSpan now) => new()
+    {
+        Lease = Lease,
+        Token = new(token),
+        TokenBlock = block,
+        Holder = HolderName.TryParse(Holder, out var holder, out _) ? holder : default,
+        ReentrancyScope = ReentrancyScope.FromBits(Scope),
+        Request = new(Request),
+        IsReentered = IsReentered,
+        Left = Term.Left(now),
+    };
+}

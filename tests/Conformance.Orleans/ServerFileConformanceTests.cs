@@ -1,0 +1,6 @@
+namespace LockActors.Conformance.Orleans;
+
+/// <summary>The cases of stores over HTTP on a server that keeps leases in a file.</summary>
+/// <param name="server">The server.</param>
+public sealed class ServerFileConformanceTests(FileServerProcess server)
+    : ServerStoreSuite(server), IClassFixture<FileServerProcess>;

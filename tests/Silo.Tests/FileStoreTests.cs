@@ -1,0 +1,38 @@
+using LockActors.Client.Http;
+using LockActors.TestKit;
+
+namespace LockActors.Silo.Tests;
+
+/// <summary>A server process that keeps its leases in a file.</summary>
+public sealed class FileStoreTests
+{
+    private static readonly HttpLockOptions Patient = new() { Timeout = TimeSpan.FromMinutes(1) };
+
+    [Fact]
+    public async Task Server_ThatIsKilled_IsFollowedByOneWithItsLeases_AndByNoneBefore()
+    {
+        await using var folder = new TempFolder();
+        var (first, address, _) = await SiloProcess.StartAsync(3, Arguments);
+        using var killed = first;
+        using var before = new HttpLockService(address, Patient);
+        var grant = (await before.AcquireAsync(Some.Key, Some.LockRequest(1, ttl: 600))).Grant!;
+        using var beside = new ChildProcess(Executables.OfThisBuild("LockActors.Silo", Arguments(FreePorts.Find(3))));
+        await beside.Process.WaitForExitAsync().Soon();
+        Assert.Contains(beside.Lines, static line => line.Contains("another server has this file"));
+
+        killed.Process.Kill();
+        await killed.Process.WaitForExitAsync();
+        (var second, address, _) = await SiloProcess.StartAsync(3, Arguments);
+        using var next = second;
+        using var after = new HttpLockService(address, Patient);
+
+        Assert.Equal(LockOutcome.Busy, (await after.AcquireAsync(Some.Key, Some.LockRequest(2))).Outcome);
+        Assert.Equal(RenewOutcome.Renewed, (await after.RenewAsync(Some.Key, grant.LeaseId, grant.Ttl)).Outcome);
+
+        string[] Arguments(int[] ports) =>
+        [
+            "--port", $"{ports[0]}", "--silo-port", $"{ports[1]}", "--gateway-port", $"{ports[2]}",
+            "--Store:Path", folder.PathOf("locks.db"), "--Store:CommandTimeout", "30s",
+        ];
+    }
+}

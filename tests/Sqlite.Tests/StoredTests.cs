@@ -1,0 +1,27 @@
+using LockActors.TestKit;
+
+namespace LockActors.Sqlite.Tests;
+
+/// <summary>A file of the first format, written at the moment at which the clock of a test begins.</summary>
+public sealed class StoredTests : FileTestBase
+{
+    private const long Fence = 4_000_000_000_000_000;
+
+    [Theory]
+    [InlineData(LockMode.Exclusive, 0)]
+    [InlineData(LockMode.Shared, 0)]
+    [InlineData(LockMode.Semaphore, 2)]
+    public async Task Lease_IsHeldUntilItsTimeIsOver(LockMode mode, int permits)
+    {
+        File.Copy(StoredData.PathOf("file-1", "locks.db"), Path);
+
+        var holder = (await Process().GetAsync($"{mode}")).Holder!;
+
+        Assert.Equal(("ann", Fence + 1, mode, permits), (holder.Name, holder.Token.Value, holder.Mode, holder.Permits));
+        Clock.Advance(29);
+        Assert.Equal(LockOutcome.Busy, (await AskAsync(Process(), key: $"{mode}")).Outcome);
+        Clock.Advance(1);
+        Assert.Equal(Fence + 2, (await AskAsync(Process(), key: $"{mode}")).Grant!.Token.Value);
+        Assert.Equal(Fence + 2, (await AskAsync(Process(), key: "free")).Grant!.Token.Value);
+    }
+}
