@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Globalization;
 using LockActors.Bench.Harness;
 using LockActors.Bench.Systems;
-using LockActors.Client;
 using LockActors.Redis;
 using LockActors.TestKit;
 using StackExchange.Redis;
@@ -10,7 +9,7 @@ using StackExchange.Redis;
 namespace LockActors.Bench.Micro;
 
 /// <summary>What leases that stay without a holder cost other clients of the same Redis: how long they wait for a lock
-/// in constant use, and how often a try is refused while the lock is taken for a moment every 2 ms.</summary>
+/// in constant use, and how often a try is refused while the lock is held for a moment every 2 ms.</summary>
 internal static class VisitsBench
 {
     private const int Rounds = 4;

@@ -152,9 +152,8 @@ internal sealed class FileWriter
 
     private void Pause()
     {
-#pragma warning disable RS0030 // A thread of its own waits for another process, which no clock of a test moves.
-        Thread.Sleep(Retry);
-#pragma warning restore RS0030
+        // Nothing tells of the other process. A timer would be coarser, and need the thread pool.
+        _ended.Task.Wait(Retry);
         _runsSince = RealTime;
     }
 
