@@ -7,7 +7,7 @@ using StackExchange.Redis;
 namespace LockActors.Redis.Tests;
 
 /// <summary>Every branch of every script.</summary>
-public sealed class ScriptTests : IAsyncLifetime
+public sealed partial class ScriptTests : IAsyncLifetime
 {
     private static readonly LockKey Key = "script";
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
@@ -215,28 +215,6 @@ public sealed class ScriptTests : IAsyncLifetime
         Assert.Equal(MasterResultCode.HeldByOther, await RemoveAsync(First.Lease, leftAtMost: First.Ttl / 2));
         Assert.Equal(MasterResultCode.Done, await RemoveAsync(First.Lease, leftAtMost: First.Ttl));
         Assert.Equal(MasterResultCode.Absent, await RemoveAsync(First.Lease));
-    }
-
-    [RedisFact]
-    public async Task Lease_InAnotherEpoch_IsNeitherPlacedAgainNorReplaced()
-    {
-        await PlaceAsync(First);
-        await ExtendAsync(First with { MoreTokens = 1 }, IfMissing.Refuse);
-        var replacing = Second with { Old = First.Lease, OldEpoch = 1 };
-
-        Assert.Equal(MasterResultCode.HeldByOther, (await PlaceAsync(First with { Token = Second.Token })).Answer);
-        Assert.Equal(MasterResultCode.HeldByOther, (await PlaceAsync(replacing)).Answer);
-        Assert.Equal(MasterResultCode.Done, (await PlaceAsync(replacing with { OldEpoch = 2 })).Answer);
-    }
-
-    [RedisFact]
-    public async Task Extend_BelowTheFence_GivesTheLeaseNoOtherId()
-    {
-        await PlaceAsync(Second);
-
-        var late = await ExtendAsync(First with { Old = Second.Lease, OldLeftAtMost = Second.Ttl }, IfMissing.Refuse);
-
-        Assert.Equal(MasterResultCode.FenceTooLow, late.Answer);
     }
 
     [RedisFact]

@@ -141,11 +141,10 @@ public sealed class TakeoverTests : IAsyncLifetime
     [RedisFact]
     public async Task Placing_ByANewConnection_WhileTheFirstLeadsToTheOldMaster_WaitsForTheGracePeriod()
     {
-        using var log = new LogLines(Microsoft.Extensions.Logging.LogLevel.Warning);
         await using var store = (RedisLeaseStore)RedisLeaseStores.Create(
-            Over(new RedisLeaseOptions { CommandTimeout = TimeSpan.FromSeconds(20) }, replicas: 1), log: log);
+            Over(new RedisLeaseOptions { CommandTimeout = TimeSpan.FromSeconds(20) }, replicas: 1));
         await store.LoadAsync(Key);
-        await Poll.UntilAsync(() => !log.All.IsEmpty, "a look at the young server", LockRequests.Patience);
+        Assert.False(await store.Master.IsInGracePeriodAsync(LockRequests.Patience));
         await SwitchOverAsync();
         await _rig.Store(options => Over(options, replicas: 0)).LoadAsync("teaches the script");
 

@@ -37,6 +37,8 @@ internal sealed partial class RedisLeaseStore : ILeaseStore, ILeaseStoreHealth, 
         remove => _master.MayHaveForgotten -= value;
     }
 
+    public RedisMaster Master => _master;
+
     public bool IsDurable => true;
 
     public bool PlacesUnseen => true;

@@ -1,0 +1,28 @@
+using LockActors.TestKit;
+
+namespace LockActors.Redis.Tests;
+
+public sealed partial class ScriptTests
+{
+    [RedisFact]
+    public async Task Lease_InAnotherEpoch_IsNeitherPlacedAgainNorReplaced()
+    {
+        await PlaceAsync(First);
+        await ExtendAsync(First with { MoreTokens = 1 }, IfMissing.Refuse);
+        var replacing = Second with { Old = First.Lease, OldEpoch = 1 };
+
+        Assert.Equal(MasterResultCode.HeldByOther, (await PlaceAsync(First with { Token = Second.Token })).Answer);
+        Assert.Equal(MasterResultCode.HeldByOther, (await PlaceAsync(replacing)).Answer);
+        Assert.Equal(MasterResultCode.Done, (await PlaceAsync(replacing with { OldEpoch = 2 })).Answer);
+    }
+
+    [RedisFact]
+    public async Task Extend_BelowTheFence_GivesTheLeaseNoOtherId()
+    {
+        await PlaceAsync(Second);
+
+        var late = await ExtendAsync(First with { Old = Second.Lease, OldLeftAtMost = Second.Ttl }, IfMissing.Refuse);
+
+        Assert.Equal(MasterResultCode.FenceTooLow, late.Answer);
+    }
+}
