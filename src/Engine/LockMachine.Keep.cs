@@ -22,10 +22,8 @@ public sealed partial class LockMachine
         return Finish();
     }
 
-    private static bool ClientKeeps(LockRequest request) => request.Keeper is not null || request.MayLinger;
-
-    /// <summary>Decides before a lease is placed whether it may be kept, and has its id say so. A lock that another
-    /// process just held is not the one of a single client.</summary>
+    /// <summary>Decides before a lease is placed whether it may be kept: not if another process just held
+    /// the lock. The id of every lease of a lock in frequent use tells tries that it will end soon.</summary>
     private void PlanKeeping(Waiter placing)
     {
         var request = placing.Request;
@@ -33,7 +31,7 @@ public sealed partial class LockMachine
             ? (_recall ??= new()).Allow(placing, _limits, Now)
             : Keeping.None;
         if (Address is { } address && request.Mode == LockMode.Exclusive && !placing.MayBePlaced
-            && (placing.Keeping != Keeping.None || (!ClientKeeps(request) && _staleLeases.Follows(Now))))
+            && (placing.Keeping != Keeping.None || _staleLeases.Follows(Now)))
         {
             placing.Lease = placing.Lease.With(IdleTag.Of(address, placing.Keeping == Keeping.UntilRecalled));
         }
@@ -41,7 +39,7 @@ public sealed partial class LockMachine
 
     private void BeginKeeping(Waiter winner)
     {
-        _lease.ClientKeeps = ClientKeeps(winner.Request);
+        _lease.ClientKeeps = winner.Request.Keeper is not null || winner.Request.MayLinger;
         if (winner.Keeping != Keeping.None && NextWaiter is null && !_recall!.Yields(Now))
         {
             var keeper = winner.Request.Keeper ?? (winner.Keeping == Keeping.UntilRecalled ? winner.Caller : null);

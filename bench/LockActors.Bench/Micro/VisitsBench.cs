@@ -85,6 +85,9 @@ internal static class VisitsBench
             }
 
             await Task.Delay(Random.Shared.Next(25, 35));
+
+            // Timers share their ticks, so the visit would always come just as the owner takes the lock.
+            Thread.SpinWait(Random.Shared.Next(100_000));
             await visit(key);
         }
 

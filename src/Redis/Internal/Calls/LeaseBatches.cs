@@ -65,6 +65,12 @@ internal sealed class LeaseBatches(TimeProvider time)
 
     private void SendRemoval()
     {
+        // An idle thread comes here sooner than the loop to its next placing.
+        for (var spins = 0; spins < 64 && Volatile.Read(ref _removal) is not null; spins++)
+        {
+            Thread.SpinWait(20);
+        }
+
         if (Interlocked.Exchange(ref _removal, null) is { } removal)
         {
             _ = SendAsync([removal]);
