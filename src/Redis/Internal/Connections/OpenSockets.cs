@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 
@@ -12,13 +13,18 @@ internal sealed class OpenSockets
     public void Add(Socket socket) => _open.TryAdd(socket, this);
 
     /// <summary>Ends all: the client library connects again, and keeps its subscriptions.</summary>
-    public void Reconnect()
+    /// <param name="master">Where a socket may lead and stay. Default: nowhere.</param>
+    public void Reconnect(IPEndPoint? master = null)
     {
         foreach (var (socket, _) in _open)
         {
             try
             {
-                socket.Shutdown(SocketShutdown.Both);
+                if (master is null || socket.RemoteEndPoint is not IPEndPoint far || far.Port != master.Port
+                    || !far.Address.MapToIPv6().Equals(master.Address.MapToIPv6()))
+                {
+                    socket.Shutdown(SocketShutdown.Both);
+                }
             }
             catch (Exception error) when (error is SocketException or ObjectDisposedException)
             {

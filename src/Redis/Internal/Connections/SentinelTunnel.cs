@@ -197,12 +197,15 @@ internal sealed class SentinelTunnel : Tunnel, IAsyncDisposable
         return sentinels;
     }
 
-    /// <summary>A master that hangs, or does not know yet that it is none, keeps its connections.</summary>
+    /// <summary>A master that hangs, or does not know yet that it is none, keeps its connections. Sentinel names
+    /// the new one before it sends this, so some may lead there already.</summary>
     private void OnSwitched(RedisChannel channel, RedisValue message)
     {
-        if ($"{message}".StartsWith($"{_service} ", StringComparison.Ordinal))
+        if ($"{message}".Split(' ') is [var service, .., var host, var port] && service == _service)
         {
-            _open.Reconnect();
+            _open.Reconnect(IPAddress.TryParse(host, out var address)
+                ? new IPEndPoint(address, int.Parse(port, CultureInfo.InvariantCulture))
+                : null);
         }
     }
 }
