@@ -15,9 +15,14 @@ public abstract class TcpRelay : IAsyncDisposable
     /// <summary>Starts to listen.</summary>
     /// <param name="server">The server behind it.</param>
     protected TcpRelay(RedisServer server)
+        : this(server.Port)
     {
-        ArgumentNullException.ThrowIfNull(server);
-        _server = IPEndPoint.Parse(server.EndPoint);
+    }
+
+    /// <summary>The same for any server on a port of this machine.</summary>
+    protected TcpRelay(int port)
+    {
+        _server = new(IPAddress.Loopback, port);
         Listener.Start();
         _accepting = AcceptAsync();
     }
@@ -90,9 +95,10 @@ public abstract class TcpRelay : IAsyncDisposable
         try
         {
             await far.ConnectAsync(_server, Stopping);
-            await Task.WhenAny(
-                CarryRequestsAsync(near.GetStream(), far.GetStream(), number),
-                CarryRepliesAsync(far.GetStream(), near.GetStream(), number));
+
+            // Before any read: a socket that was found reset gives no stream.
+            var (asking, asked) = (near.GetStream(), far.GetStream());
+            await Task.WhenAny(CarryRequestsAsync(asking, asked, number), CarryRepliesAsync(asked, asking, number));
         }
         catch (Exception error) when (error is OperationCanceledException or IOException or SocketException)
         {
