@@ -14,6 +14,7 @@ public class ShellSimulationTests(ITestOutputHelper output)
     [InlineData("2000001-2000050")]
     [InlineData("3000001-3000050")]
     [InlineData("4000001-4000050")]
+    [InlineData("5000001-5000010")]
     [InlineData("10000001-10000030")]
     [InlineData("11000040-11000070")]
     [InlineData("12000001-12000030")]

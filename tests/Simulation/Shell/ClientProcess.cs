@@ -23,7 +23,7 @@ internal sealed class ClientProcess
         Node = run.NewNode($"client {number}", TimeSpan.Zero);
         _ttl = run.Simulator.Between(2, 12);
         var options = new LockClientOptions { MaxLocalHandoffs = run.Simulator.Random.Next(3) };
-        if (run.Keeps && run.Simulator.Chance(0.8))
+        if (run.Keeps && run.Simulator.Chance(run.Loops ? 0.3 : 0.8))
         {
             options.Acquire = new AcquireOptions { KeepIdle = run.Simulator.Between(0.01, 4) };
 
@@ -55,7 +55,12 @@ internal sealed class ClientProcess
             await PauseAsync(_longestPause);
             try
             {
-                await TakeAsync();
+                for (var left = _run.Loops ? Simulator.Random.Next(12) : 0; left > 0 && !_run.IsHealed; left--)
+                {
+                    await TakeAsync(0.002);
+                }
+
+                await TakeAsync(_run.Loops && Simulator.Chance(0.9) ? 0.01 : _longestHold);
             }
             catch (Exception error) when (error is LockUnavailableException or OperationCanceledException)
             {
@@ -69,7 +74,7 @@ internal sealed class ClientProcess
         Done++;
     }
 
-    private async Task TakeAsync()
+    private async Task TakeAsync(double longestHold)
     {
         var wait = Simulator.Chance(0.2) ? TimeSpan.Zero : Simulator.Between(1, 60);
         using var cancel = new CancellationTokenSource(
@@ -85,7 +90,7 @@ internal sealed class ClientProcess
         var handle = await _client.TryAcquireAsync(Some.Key, options, cancel.Token);
         if (handle is not null)
         {
-            await HoldAsync(handle, _longestHold, mode);
+            await HoldAsync(handle, longestHold, mode);
         }
     }
 
