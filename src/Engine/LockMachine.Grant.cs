@@ -150,13 +150,13 @@ public sealed partial class LockMachine
 
     /// <summary>Whether a request may hold the lock beside its holders: no other one waits, or its scope holds the lock
     /// already, and would wait for itself.</summary>
-    private bool CanJoin(LockRequest request) => _lease.IsHeld && _holders.Fits(request)
+    private bool CanJoin(LockRequest request) => _lease.MayBeJoined && _holders.Fits(request)
         && ((NextWaiter is null && !_holders.IsClosed) || _holders.HasScope(request.ReentrancyScope));
 
     /// <summary>Admits from the head of the queue all requests that can hold the lock together.</summary>
     private void AdmitTogether()
     {
-        while (_lease.IsHeld && !_holders.IsClosed && NextWaiter is { } next && _holders.Fits(next.Request))
+        while (_lease.MayBeJoined && !_holders.IsClosed && NextWaiter is { } next && _holders.Fits(next.Request))
         {
             _queue.Remove(next);
             Join(next);

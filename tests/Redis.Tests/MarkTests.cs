@@ -69,6 +69,20 @@ public sealed class MarkTests : OneRedisTestBase
         Assert.Equal([RedisValue.Null, "500|500|"], await Plain.StringGetAsync(["lock:once", Fence]));
     }
 
+    /// <summary>Without a fence, the next renewal of the revoked lease would put it back.</summary>
+    [RedisFact]
+    public async Task Fence_AfterALongLeaseWasRevoked_OutlastsThatLease()
+    {
+        var store = Store(shortFences: true);
+        var revoked = Placings.Of(2) with { Ttl = TimeSpan.FromMinutes(30), Token = new(Now - 5_000_000) };
+        await store.PlaceAsync("once", revoked);
+        await Plain.KeyDeleteAsync("lock:once");
+
+        await PlaceAsync(store, Now);
+
+        Assert.InRange((await Plain.KeyTimeToLiveAsync(Fence))!.Value.TotalMinutes, 30, 31);
+    }
+
     private static ValueTask<StoreReply> PlaceAsync(ILeaseStore store, long token) =>
         store.PlaceAsync("once", Placings.Of(1) with { Token = new(token) });
 

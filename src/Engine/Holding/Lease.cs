@@ -44,6 +44,9 @@ internal struct Lease
     /// activation may still count it as unconfirmed.</summary>
     public bool Restored;
 
+    /// <summary>Whether the store may have forgotten its end: none joins it until a holder has renewed it.</summary>
+    public bool MayHaveEnded;
+
     /// <summary>Whether the activation before this one told of it, in order.</summary>
     public bool HandedOver;
 
@@ -64,7 +67,7 @@ internal struct Lease
     public Lease(RestoredLease found, FencingToken fence, LockLimits limits, TimeSpan askedAt, Moment now)
     {
         (Id, Holder, Scope, Request) = (found.Lease, found.Holder, found.ReentrancyScope, found.Request);
-        (Token, IsReentered, Restored) = (found.Token, found.IsReentered, true);
+        (Token, IsReentered, Restored, MayHaveEnded) = (found.Token, found.IsReentered, true, found.MayHaveEnded);
         (TokenBlock, Epoch) = Id.IsOfGroup ? (1, 0) : (found.TokenBlock, found.TokenBlock);
         Fence = Math.Max(Id.IsOfGroup ? fence.Value : 0, Token.Value + found.TokenBlock - 1);
         (Ttl, CountedFrom) = (limits.IsOverlong(found.Left) ? limits.MaxTtl : found.Left, askedAt);
@@ -72,6 +75,8 @@ internal struct Lease
     }
 
     public readonly bool IsHeld => !Id.IsNone;
+
+    public readonly bool MayBeJoined => IsHeld && !MayHaveEnded;
 
     /// <summary>Whether the store may know it by an id.</summary>
     public readonly bool IsStoredAs(LeaseId id) => IsHeld && (id == Id || id == Former);
@@ -118,7 +123,7 @@ internal struct Lease
     /// <summary>The store has extended it; it never takes time away.</summary>
     public void OnExtended(in StoreEffect effect, FencingToken fence, TimeSpan askedAt, TimeSpan now)
     {
-        (Former, Restored, Ttl, CountedFrom) = (default, false, effect.Ttl, askedAt);
+        (Former, Restored, MayHaveEnded, Ttl, CountedFrom) = (default, false, false, effect.Ttl, askedAt);
         Epoch += Epoch > 0 ? effect.MoreTokens : 0;
         Fence = Math.Max(Math.Max(Fence, fence.Value), effect.Fence.Value + effect.MoreTokens);
         IsReentered |= effect.IsReentered;

@@ -29,6 +29,9 @@ public sealed partial record RestoredLease
     /// <summary>How many permits of a semaphore it stands for; 0 where the store does not count them.</summary>
     internal int Permits { get; init; }
 
+    /// <summary>Whether the store may have forgotten the end of a shared lease, and higher tokens after it.</summary>
+    internal bool MayHaveEnded { get; init; }
+
     /// <summary>How it shares the lock.</summary>
     internal LockMode Mode =>
         Lease.IsOfSemaphore ? LockMode.Semaphore : Lease.IsOfGroup ? LockMode.Shared : LockMode.Exclusive;

@@ -60,7 +60,7 @@ internal sealed partial class RedisLeaseStore : ILeaseStore, ILeaseStoreHealth, 
         var isUpgrade = effect.Old.IsOfGroup && effect.Lease.IsIn(effect.Old);
         if (isUpgrade || Line is not { } line)
         {
-            return effect.Lease.IsOfSemaphore ? PlaceOnceConnectedAsync(key, effect)
+            return effect.Lease.IsOfGroup ? PlaceOnceConnectedAsync(key, effect)
                 : ChangeAsync(_commands.Place(key, effect));
         }
 
@@ -98,8 +98,10 @@ internal sealed partial class RedisLeaseStore : ILeaseStore, ILeaseStoreHealth, 
         }
 
         var shares = FenceText.SharesIn(state.Held, state.Left);
-        return new StoredState(
-            IsKnown: true, FenceText.LeaseOf(state.Fence, state.Held, state.Left), FenceText.TokenOf(state.Fence))
+        var lease = FenceText.LeaseOf(state.Fence, state.Held, state.Left) is { } found
+            ? found with { MayHaveEnded = state.MayHaveEnded }
+            : null;
+        return new StoredState(IsKnown: true, lease, FenceText.TokenOf(state.Fence))
         {
             Readers = [.. shares.Select(static share => share.Lease)],
             Shares = shares,
@@ -153,7 +155,7 @@ internal sealed partial class RedisLeaseStore : ILeaseStore, ILeaseStoreHealth, 
     /// <summary>Names the store in errors.</summary>
     public override string ToString() => $"Redis {_master.Name}";
 
-    /// <summary>Before there is a connection a lease would be placed alone, without its permits.</summary>
+    /// <summary>Before there is a connection a shared lease would be placed as an exclusive one is.</summary>
     private async ValueTask<StoreReply> PlaceOnceConnectedAsync(LockKey key, StoreEffect effect) =>
         await AskAsync(key).ConfigureAwait(false) is null ? StoreReply.Unanswered(_master.Failure)
             : await PlaceAsync(key, effect).ConfigureAwait(false);

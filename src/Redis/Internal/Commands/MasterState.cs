@@ -6,7 +6,8 @@ namespace LockActors.Redis;
 /// <param name="Held">The lock's value; empty when it is free.</param>
 /// <param name="Left">How much longer it lasts.</param>
 /// <param name="Fence">The text of the fence; empty when there is none.</param>
-internal readonly record struct MasterState(string Held, TimeSpan Left, string Fence)
+/// <param name="MayHaveEnded">Whether it is shared, and only an earlier master has heard from its holders.</param>
+internal readonly record struct MasterState(string Held, TimeSpan Left, string Fence, bool MayHaveEnded = false)
 {
     /// <summary>How long a foreign client keeps the key; null when none has it.</summary>
     public TimeSpan? Outside =>
@@ -14,10 +15,10 @@ internal readonly record struct MasterState(string Held, TimeSpan Left, string F
         : Left > TimeSpan.Zero ? Left
         : TimeSpan.MaxValue;
 
-    /// <summary>Reads <c>{value, milliseconds, fence}</c>; null where it is something else.</summary>
+    /// <summary>Reads <c>{value, milliseconds, fence[, 1]}</c>; null where it is something else.</summary>
     public static MasterState? Of(RedisResult reply)
     {
-        if (reply.Length != 3 || reply[0].Length >= 0 || reply[1].Length >= 0 || reply[2].Length >= 0
+        if (reply.Length is not (3 or 4) || reply[0].Length >= 0 || reply[1].Length >= 0 || reply[2].Length >= 0
             || !((RedisValue)reply[1]).TryParse(out long left))
         {
             return null;
@@ -26,6 +27,7 @@ internal readonly record struct MasterState(string Held, TimeSpan Left, string F
         return new MasterState(
             (string?)reply[0] ?? "",
             left < 0 ? TimeSpan.Zero : Expiry.In(left),
-            (string?)reply[2] ?? "");
+            (string?)reply[2] ?? "",
+            MayHaveEnded: reply.Length == 4);
     }
 }
