@@ -9,7 +9,7 @@ namespace LockActors.Chaos;
 internal static class CommandLine
 {
     public const string Usage = """
-        Usage: [--minutes N] [--seed N] [--setups redis,replicas,sentinel,quorum,postgres]
+        Usage: [--minutes N] [--seed N] [--setups redis,replicas,awaited,sentinel,quorum,postgres]
                failovers [N] | kills [N [HOME]] | drain [KEYS]
         The setups share the minutes of faults. Default: 5 minutes, all setups, a random seed.
         Exit codes: 0 every rule was kept, 1 not, 64 wrong arguments, 69 a program is missing.

@@ -21,10 +21,11 @@ internal sealed class Fleet : IDisposable
         ];
         for (var i = 0; i < 2; i++)
         {
-            Silos.Add(new SiloProcess(i, "LockActors.Silo", args, store.OpenForSilo()));
+            var shortFences = i == 1;
+            Silos.Add(new SiloProcess(i, "LockActors.Silo", args, store.OpenForSilo(shortFences)));
             if (store.Open() is [_, ..] masters)
             {
-                Clients.Add(new($"redis{i}", random.Next(), ["redis", .. masters]));
+                Clients.Add(new($"redis{i}", random.Next(), ["redis", $"{store.Awaited}", $"{shortFences}", .. masters]));
             }
         }
 

@@ -19,6 +19,8 @@ internal sealed class Load(string name, ILockService service, LockClient client,
 
     private const int Workers = 4;
     private const int Limit = 3;
+    private const int Turns = 12;
+    private const string LoopKey = "loops";
 
     /// <summary>A key with a mode is mostly taken in that mode, so that holders meet.</summary>
     private static readonly (string Name, LockMode? Mode)[] Keys =
@@ -44,7 +46,7 @@ internal sealed class Load(string name, ILockService service, LockClient client,
         };
         LockMode[] modes = way switch
         {
-            ["redis", _] => [LockMode.Exclusive, LockMode.Shared, LockMode.Semaphore],
+            ["redis", _, _, _] => [LockMode.Exclusive, LockMode.Shared, LockMode.Semaphore],
             ["redis", ..] => [LockMode.Exclusive],
             _ => [LockMode.Exclusive, LockMode.Shared, LockMode.Semaphore, LockMode.Upgradeable],
         };
@@ -58,15 +60,21 @@ internal sealed class Load(string name, ILockService service, LockClient client,
             await work;
         }
 
-        await Task.WhenAll(Keys.Select(key => load.TakeAtLastAsync(key.Name)));
+        await Task.WhenAll(Keys.Select(key => load.TakeAtLastAsync(key.Name)).Append(load.TakeAtLastAsync(LoopKey)));
         Console.WriteLine("over");
         await Task.Run(Console.ReadLine);
     }
 
-    private static LocalLockService OverRedis(string[] masters, ILogger errors) => new(new LocalLockOptions
+    private static LocalLockService OverRedis(string[] words, ILogger errors) => new(new LocalLockOptions
     {
         Limits = new LockLimits { MaxTtl = Ttl },
-        Store = RedisLeaseStores.Create(new RedisLeaseOptions { Masters = masters, MaxTtl = Ttl }),
+        Store = RedisLeaseStores.Create(new RedisLeaseOptions
+        {
+            Replicas = CommandLine.Number("replicas", words[0], 0),
+            ShortFences = bool.Parse(words[1]),
+            Masters = words[2..],
+            MaxTtl = Ttl,
+        }),
         Audit = errors,
     });
 
@@ -91,6 +99,20 @@ internal sealed class Load(string name, ILockService service, LockClient client,
             };
             await TakeAsync($"{name}.{worker}", key, options, random.Next(random.Next(16) == 0 ? 4000 : 60));
             await RealTime.PassAsync(random.Next(100));
+            if (mode == LockMode.Exclusive && random.Next(3) == 0)
+            {
+                await LoopAsync($"{name}.{worker}", options);
+            }
+        }
+    }
+
+    /// <summary>A lease stays in its client only while no other one waits, so loops have a quieter key.</summary>
+    private async Task LoopAsync(string worker, AcquireOptions options)
+    {
+        var left = Turns;
+        while (left > 0 && await TakeAsync(worker, LoopKey, options, 0))
+        {
+            left--;
         }
     }
 
@@ -151,7 +173,7 @@ internal sealed class Load(string name, ILockService service, LockClient client,
 
             (call.Until, call.ValidFor) = (now + validFor, validFor > call.ValidFor ? validFor : call.ValidFor);
             Print(call);
-            await RealTime.PassAsync(Math.Min(left, Step));
+            await (left > 0 ? RealTime.PassAsync(Math.Min(left, Step)) : Task.CompletedTask);
         }
     }
 

@@ -8,4 +8,5 @@ internal enum Setup
     Sentinel,
     Quorum,
     Postgres,
+    Awaited,
 }

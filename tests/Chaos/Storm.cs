@@ -11,6 +11,8 @@ namespace LockActors.Chaos;
 /// The seed decides their order, victims and lengths, but not how processes interleave.</summary>
 internal sealed class Storm(Setup setup, int seed)
 {
+    private static readonly TimeSpan LongestLag = TimeSpan.FromSeconds(2);
+
     private readonly ConcurrentQueue<Fault> _faults = new();
     private readonly List<string> _problems = [];
 
@@ -37,14 +39,9 @@ internal sealed class Storm(Setup setup, int seed)
 
         var calls = fleet.Clients.SelectMany(static client => client.Calls).OrderBy(static call => call.Asked).ToList();
         _problems.AddRange(fleet.Errors);
-        var findings = HistoryChecker.Check(calls.Where(IsPromised)).ToLookup(one => JoinedEndedReaders(one, calls));
-        _problems.AddRange(findings[false].Select(static finding => $"{finding}"));
+        var findings = HistoryChecker.Check(calls.Where(IsPromised).Select(AsPromised));
+        _problems.AddRange(findings.Select(static finding => $"{finding}"));
         Report(calls, fleet);
-        if (findings.Contains(true))
-        {
-            Console.WriteLine($"  {findings[true].Count()} readers got an old token after a takeover: docs/SAFETY.md");
-        }
-
         return _problems.Count == 0;
     }
 
@@ -75,18 +72,11 @@ internal sealed class Storm(Setup setup, int seed)
     private bool IsPromised(Call call) => call.Verb != Verb.Get
         || !_faults.Any(one => one.LosesLeases && one.From < call.Answered && call.Asked < one.Until + Load.Ttl);
 
-    /// <summary>A replica that lagged may have a lease of readers that had ended, and none of the higher tokens that
-    /// followed. A reader that joins it gets its token.</summary>
-    private bool JoinedEndedReaders(Finding finding, List<Call> calls)
-    {
-        var reader = finding.Call;
-        var higher = calls.Where(call =>
-            call.IsGrant && call.Key == reader.Key && call.Token > reader.Token && call.Answered <= reader.Answered);
-        return setup is Setup.Replicas or Setup.Sentinel
-            && finding is { Rule: Rule.TokensRise, Call.Verb: Verb.Shared or Verb.Upgradeable }
-            && _faults.Any(takeover => takeover.LosesLeases && takeover.From < reader.Answered
-                && higher.All(call => call.Asked < takeover.Until));
-    }
+    /// <summary>A takeover may undo a revoke of the last moment.</summary>
+    private Call AsPromised(Call call) => call.Verb == Verb.Revoke && setup is not (Setup.Redis or Setup.Quorum)
+        && _faults.Any(one => one.LosesLeases && one.From - LongestLag < call.Answered && call.Asked < one.Until)
+        ? call with { Answer = Answer.Unknown }
+        : call;
 
     private void Report(List<Call> calls, Fleet fleet)
     {
@@ -98,6 +88,10 @@ internal sealed class Storm(Setup setup, int seed)
         Console.WriteLine($"  {Count(_faults.Select(static fault => fault.What))}");
         Console.WriteLine($"  {Count(done.Select(static call => call.MayPass ? "Upgrade" : $"{call.Verb}"))}");
         Console.WriteLine($"  {Count(grants.Select(static grant => grant.Client.Split('.')[0]))}");
+        var tokens = grants.Where(static grant => grant.Verb == Verb.Exclusive)
+            .Select(static grant => (grant.Client, grant.Token)).ToHashSet();
+        var again = tokens.Where(one => tokens.Contains((one.Client, one.Token - 1)));
+        Console.WriteLine($"  taken again in client: {Count(again.Select(static one => one.Client.Split('.')[0]))}");
         if (_problems.Count == 0)
         {
             return;

@@ -8,6 +8,8 @@ internal sealed class Postgres(PostgresServer server) : Store(server)
     public override Harm[] Harms =>
     [
         Harm.Of("kill PostgreSQL", [server], static one => one.KillAsync(), static one => one.StartAgainAsync()),
+        Cut,
+        CutAll,
         new("kill connections", _ => server.ExecuteAsync(
             "SELECT pg_terminate_backend(pid) FROM pg_stat_activity "
             + "WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()")),
@@ -15,6 +17,8 @@ internal sealed class Postgres(PostgresServer server) : Store(server)
 
     public override string[] Open() => [];
 
-    public override Dictionary<string, string> OpenForSilo() =>
-        new() { ["LOCKACTORS_STORE__POSTGRES"] = server.Connection };
+    public override Dictionary<string, string> OpenForSilo(bool shortFences) => new()
+    {
+        ["LOCKACTORS_STORE__POSTGRES"] = $"{server.Connection};Port={Add(ReplicationPath.To(server))[0].Split(':')[1]}",
+    };
 }

@@ -9,11 +9,14 @@ internal abstract class Store(params IAsyncDisposable[] servers) : IAsyncDisposa
 
     public abstract Harm[] Harms { get; }
 
+    /// <summary>How many replicas must have a lease.</summary>
+    public int Awaited { get; init; }
+
     /// <summary>What one process sends and is sent is held up, and arrives late.</summary>
-    protected Harm Cut => Harm.Of(
-        "cut a process off", _paths,
-        static paths => Task.Run(() => Array.ForEach(paths, static path => path.Cut())),
-        static paths => Task.Run(() => Array.ForEach(paths, static path => path.Mend())));
+    protected Harm Cut => CutOf("cut a process off", _paths);
+
+    /// <summary>To its clients the store is frozen.</summary>
+    protected Harm CutAll => CutOf("cut all off", [[.. _paths.SelectMany(static paths => paths)]]);
 
     public static async Task<Store> StartAsync(Setup setup)
     {
@@ -21,6 +24,8 @@ internal abstract class Store(params IAsyncDisposable[] servers) : IAsyncDisposa
         return setup switch
         {
             Setup.Replicas => new Replicas(await ReplicatedRedis.StartAsync(TimeSpan.FromMilliseconds(200), options)),
+            Setup.Awaited =>
+                new Replicas(await ReplicatedRedis.StartAsync(TimeSpan.FromMilliseconds(20), options)) { Awaited = 1 },
             Setup.Sentinel => new Sentinel(await RedisSentinel.StartAsync()),
             Setup.Postgres => new Postgres(await PostgresServer.StartAsync()),
             _ => new Masters(await Task.WhenAll(
@@ -32,8 +37,10 @@ internal abstract class Store(params IAsyncDisposable[] servers) : IAsyncDisposa
     public abstract string[] Open();
 
     /// <summary>The settings for one more silo.</summary>
-    public virtual Dictionary<string, string> OpenForSilo() => Open()
-        .Select(static (master, i) => ($"LOCKACTORS_STORE__MASTERS__{i}", master)).ToDictionary();
+    public virtual Dictionary<string, string> OpenForSilo(bool shortFences) => Open()
+        .Select(static (master, i) => ($"LOCKACTORS_STORE__MASTERS__{i}", master))
+        .Append(("LOCKACTORS_STORE__REPLICAS", $"{Awaited}"))
+        .Append(("LOCKACTORS_STORE__SHORTFENCES", $"{shortFences}")).ToDictionary();
 
     public async ValueTask DisposeAsync()
     {
@@ -57,9 +64,16 @@ internal abstract class Store(params IAsyncDisposable[] servers) : IAsyncDisposa
     ];
 
     /// <summary>Addresses of the servers that <see cref="Cut"/> cuts together.</summary>
-    protected string[] PathsTo(params RedisServer[] targets)
+    protected string[] PathsTo(params RedisServer[] targets) => Add(Array.ConvertAll(targets, ReplicationPath.To));
+
+    protected string[] Add(params ReplicationPath[] paths)
     {
-        _paths.Add(Array.ConvertAll(targets, ReplicationPath.To));
-        return Array.ConvertAll(_paths[^1], static path => path.EndPoint);
+        _paths.Add(paths);
+        return Array.ConvertAll(paths, static path => path.EndPoint);
     }
+
+    private static Harm CutOf(string name, List<ReplicationPath[]> victims) => Harm.Of(
+        name, victims,
+        static paths => Task.Run(() => Array.ForEach(paths, static path => path.Cut())),
+        static paths => Task.Run(() => Array.ForEach(paths, static path => path.Mend())));
 }
