@@ -4,26 +4,9 @@ using LockActors.TestKit;
 namespace LockActors.Redis.Tests;
 
 /// <summary>A replica takes over that has shared leases, and has missed what became of them.</summary>
-public sealed class EndedSharesTests : IAsyncLifetime
+public sealed class EndedSharesTests : TakeoverTestBase
 {
     private static readonly LockKey Key = "shared";
-
-    private readonly RedisRig _rig = new() { Servers = [] };
-    private ReplicatedRedis _redis = null!;
-    private RedisPath _address = null!;
-
-    public async Task InitializeAsync()
-    {
-        _redis = await ReplicatedRedis.StartAsync();
-        _address = RedisPath.To(_redis.Master);
-    }
-
-    public async Task DisposeAsync()
-    {
-        await _rig.DisposeAsync();
-        await _address.DisposeAsync();
-        await _redis.DisposeAsync();
-    }
 
     [RedisTheory]
     [InlineData(LockMode.Shared, false)]
@@ -48,7 +31,7 @@ public sealed class EndedSharesTests : IAsyncLifetime
     {
         var first = Service();
         var reader = (await TryAsync(first, LockMode.Shared)).Grant!;
-        await _redis.UntilCaughtUpAsync();
+        await Pair.UntilCaughtUpAsync();
         await FailOverAsync();
         var next = isOfOneCluster ? NextSilo(first) : Service();
         Assert.Equal(LockOutcome.Busy, (await TryAsync(next, LockMode.Shared)).Outcome);
@@ -80,17 +63,17 @@ public sealed class EndedSharesTests : IAsyncLifetime
     {
         var grants = await Task.WhenAll(
             services.Select(service => service.AcquireAsync(Key, LockRequests.In(mode)).AsTask()));
-        await _redis.UntilCaughtUpAsync();
-        _redis.Path.Cut();
+        await Pair.UntilCaughtUpAsync();
+        Pair.Path.Cut();
         await Task.WhenAll(services.Zip(grants, static (service, reply) => service.ReleaseAsync(reply.Grant!)));
         await Poll.UntilAsync(
-            async () => await _redis.Master.AskAsync($"EXISTS lock:{Key}") == "0", "the end", LockRequests.Patience);
+            async () => await Pair.Master.AskAsync($"EXISTS lock:{Key}") == "0", "the end", LockRequests.Patience);
     }
 
     private async Task FailOverAsync()
     {
-        await _redis.FailOverAsync();
-        _address.LeadTo(_redis.Master);
+        await Pair.FailOverAsync();
+        Address.LeadTo(Pair.Master);
     }
 
     /// <summary>Silos of one cluster have one number, and go on with each other's leases.</summary>
@@ -102,5 +85,5 @@ public sealed class EndedSharesTests : IAsyncLifetime
     }
 
     private LocalLockService Service() =>
-        _rig.Service(options => options with { Masters = [$"{_address.EndPoint},{PatientRedis.Words}"] });
+        Rig.Service(options => options with { Masters = [$"{Address.EndPoint},{PatientRedis.Words}"] });
 }

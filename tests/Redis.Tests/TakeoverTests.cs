@@ -4,27 +4,10 @@ using LockActors.TestKit;
 namespace LockActors.Redis.Tests;
 
 /// <summary>A replica becomes the master. Each service stands for a process.</summary>
-public sealed class TakeoverTests : IAsyncLifetime
+public sealed class TakeoverTests : TakeoverTestBase
 {
     private const string Lock = "lock:takeover";
     private static readonly LockKey Key = "takeover";
-
-    private readonly RedisRig _rig = new() { Servers = [] };
-    private ReplicatedRedis _redis = null!;
-    private RedisPath _address = null!;
-
-    public async Task InitializeAsync()
-    {
-        _redis = await ReplicatedRedis.StartAsync();
-        _address = RedisPath.To(_redis.Master);
-    }
-
-    public async Task DisposeAsync()
-    {
-        await _rig.DisposeAsync();
-        await _address.DisposeAsync();
-        await _redis.DisposeAsync();
-    }
 
     /// <summary><c>WAIT</c> says how many replicas have a lease, not that this one has.</summary>
     [RedisFact]
@@ -32,15 +15,15 @@ public sealed class TakeoverTests : IAsyncLifetime
     {
         var second = TimeSpan.FromSeconds(1);
         await Poll.UntilAsync(
-            async () => !(await _redis.Replica.AskAsync("INFO server"))
+            async () => !(await Pair.Replica.AskAsync("INFO server"))
                 .Contains("uptime_in_seconds:0", StringComparison.Ordinal),
             "an old replica",
             LockRequests.Patience);
         await SwitchOverAsync();
-        await _redis.UntilCaughtUpAsync();
+        await Pair.UntilCaughtUpAsync();
         var asked = TimeProvider.System.GetTimestamp();
 
-        await _rig.Store(options => Over(options, replicas: 1) with { MaxTtl = second }).WarmAsync();
+        await Rig.Store(options => Over(options, replicas: 1) with { MaxTtl = second }).WarmAsync();
 
         Assert.InRange(TimeProvider.System.GetElapsedTime(asked), second * 0.99, TimeSpan.MaxValue);
     }
@@ -52,7 +35,7 @@ public sealed class TakeoverTests : IAsyncLifetime
         await SwitchOverAsync();
         await SwitchOverAsync();
 
-        var reply = await _rig.Store(options => Over(options, replicas: 0)).PlaceAsync(Key, Placings.Of(1));
+        var reply = await Rig.Store(options => Over(options, replicas: 0)).PlaceAsync(Key, Placings.Of(1));
 
         Assert.Contains("(GracePeriod)", reply.Cause, StringComparison.Ordinal);
     }
@@ -67,24 +50,24 @@ public sealed class TakeoverTests : IAsyncLifetime
         var holders = new List<(LocalLockService Service, LockGrant Grant)>();
         while (holders.Count < (mode == LockMode.Exclusive ? 1 : 2))
         {
-            var service = _rig.Service(options => Over(options, replicas));
+            var service = Rig.Service(options => Over(options, replicas));
             holders.Add((service, (await service.AcquireAsync(Key, LockRequests.In(mode))).Grant!));
         }
 
-        await _redis.UntilCaughtUpAsync();
-        await _redis.FailOverAsync(first: $"DEL {Lock}");
-        _address.LeadTo(_redis.Master);
+        await Pair.UntilCaughtUpAsync();
+        await Pair.FailOverAsync(first: $"DEL {Lock}");
+        Address.LeadTo(Pair.Master);
 
         await UntilPutBackAsync();
         if (replicas > 0)
         {
-            await _redis.RestartReplicaAsync();
+            await Pair.RestartReplicaAsync();
         }
 
         await Task.WhenAll(holders.Select(static holder => holder.Service.RenewSoonAsync(holder.Grant)));
         if (mode == LockMode.Semaphore)
         {
-            Assert.Matches(@"^permits2:\w+ \d+ 1\b.*;\w+ \d+ 1\b", await _redis.Master.AskAsync($"GET {Lock}"));
+            Assert.Matches(@"^permits2:\w+ \d+ 1\b.*;\w+ \d+ 1\b", await Pair.Master.AskAsync($"GET {Lock}"));
         }
     }
 
@@ -95,32 +78,32 @@ public sealed class TakeoverTests : IAsyncLifetime
     public async Task Master_ThatIsAReplicaNowAndKeepsItsConnections_IsLeft(
         bool namesBoth, int replicas, YoungMasters young)
     {
-        var service = _rig.Service(
-            options => Over(options, replicas, namesBoth ? _redis.EndPoints : null) with { YoungMasters = young });
+        var service = Rig.Service(
+            options => Over(options, replicas, namesBoth ? Pair.EndPoints : null) with { YoungMasters = young });
         var grant = await service.TakeAsync(Key);
 
         await SwitchOverAsync();
 
         await service.RenewSoonAsync(grant);
-        Assert.Equal(grant.LeaseId.Reveal(), await _redis.Master.AskAsync($"GET {Lock}"));
+        Assert.Equal(grant.LeaseId.Reveal(), await Pair.Master.AskAsync($"GET {Lock}"));
     }
 
     /// <summary>Its next renewal may come after the grace period.</summary>
     [RedisFact]
     public async Task Holder_ThatWritesNothing_NoticesTheTakeover()
     {
-        await _rig.Service(options => Over(options, replicas: 0) with { Masters = [_address.EndPoint] })
+        await Rig.Service(options => Over(options, replicas: 0) with { Masters = [Address.EndPoint] })
             .TakeSoonAsync(Key, 2 * LockRequests.Patience);
 
-        await _redis.SwitchOverAsync();
-        await _redis.Master.AskAsync($"DEL {Lock}");
-        _address.LeadTo(_redis.Master);
+        await Pair.SwitchOverAsync();
+        await Pair.Master.AskAsync($"DEL {Lock}");
+        Address.LeadTo(Pair.Master);
 
         await UntilPutBackAsync();
 
         // As if the connection had ended before the lease arrived.
-        await _redis.Master.AskAsync($"DEL {Lock}");
-        await _redis.Master.AskAsync("CLIENT KILL USER default");
+        await Pair.Master.AskAsync($"DEL {Lock}");
+        await Pair.Master.AskAsync("CLIENT KILL USER default");
         await UntilPutBackAsync();
     }
 
@@ -146,26 +129,26 @@ public sealed class TakeoverTests : IAsyncLifetime
         await store.LoadAsync(Key);
         Assert.False(await store.Master.IsInGracePeriodAsync(LockRequests.Patience));
         await SwitchOverAsync();
-        await _rig.Store(options => Over(options, replicas: 0)).LoadAsync("teaches the script");
+        await Rig.Store(options => Over(options, replicas: 0)).LoadAsync("teaches the script");
 
         await store.PlaceAsync(Key, Placings.Of(1));
 
-        Assert.Equal("0", await _redis.Master.AskAsync($"EXISTS {Lock}"));
+        Assert.Equal("0", await Pair.Master.AskAsync($"EXISTS {Lock}"));
     }
 
     private Task UntilPutBackAsync() => Poll.UntilAsync(
-        async () => await _redis.Master.AskAsync($"EXISTS {Lock}") == "1", "the lease", LockRequests.Patience / 2);
+        async () => await Pair.Master.AskAsync($"EXISTS {Lock}") == "1", "the lease", LockRequests.Patience / 2);
 
     private async Task SwitchOverAsync()
     {
-        await _redis.SwitchOverAsync();
-        _address.LeadTo(_redis.Master);
+        await Pair.SwitchOverAsync();
+        Address.LeadTo(Pair.Master);
     }
 
     /// <summary>The client library's own look at the servers is switched off.</summary>
     private RedisLeaseOptions Over(RedisLeaseOptions options, int replicas, string? addresses = null) => options with
     {
-        Masters = [$"{addresses ?? _address.EndPoint},{PatientRedis.Words},connectTimeout=10000,configCheckSeconds=0"],
+        Masters = [$"{addresses ?? Address.EndPoint},{PatientRedis.Words},connectTimeout=10000,configCheckSeconds=0"],
         YoungMasters = YoungMasters.Exclude,
         GracePeriod = LockRequests.Patience,
         Replicas = replicas,
