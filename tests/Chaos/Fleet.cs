@@ -25,7 +25,8 @@ internal sealed class Fleet : IDisposable
             Silos.Add(new SiloProcess(i, "LockActors.Silo", args, store.OpenForSilo(shortFences)));
             if (store.Open() is [_, ..] masters)
             {
-                Clients.Add(new($"redis{i}", random.Next(), ["redis", $"{store.Awaited}", $"{shortFences}", .. masters]));
+                Clients.Add(
+                    new($"redis{i}", random.Next(), ["redis", $"{store.Awaited}", $"{shortFences}", .. masters]));
             }
         }
 
