@@ -32,6 +32,7 @@ internal static class Commands
             "visits" => VisitsBench.RunAsync(),
             "first" => FirstSecondsBench.RunAsync(Number(rest.FirstOrDefault(), 5), [.. rest.Skip(1)]),
             "shares" => SharesBench.RunAsync(Number(rest.FirstOrDefault(), 10)),
+            "file" => FileBench.RunAsync(),
             "rows" => Rows.RunAsync(Number(rest.FirstOrDefault(), 100_000)),
             "placement" => Placements.RunAsync(TimeSpan.FromSeconds(Number(rest.FirstOrDefault(), 5))),
             "asking" => Asking.RunAsync(rest.FirstOrDefault()),

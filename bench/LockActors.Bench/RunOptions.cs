@@ -36,6 +36,8 @@ internal sealed class RunOptions
           visits               waits and tries of other clients of a Redis, for a lock in frequent use
           first [N [SILOS]]    the first 10 seconds of N new silos, of these assemblies in turns, and of N new clients
           shares [SECONDS]     three processes that loop on one lock, each with a client of its own
+          file                 leases in a file below TMPDIR, beside Redis, memory and DistributedLock.FileSystem
+          file-kills [N]       N kills of a server and of processes that share a file, with their history checked
           kills [N [HOME]]     what N kills of silos cost; HOME is Redis, Postgres or RedisGrainStorage
           failovers [N]        two holders, lost locks and outages when Redis fails over to a replica that lags
           drain [KEYS]         how long a silo takes to leave while keys are held

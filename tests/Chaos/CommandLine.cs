@@ -10,7 +10,7 @@ internal static class CommandLine
 {
     public const string Usage = """
         Usage: [--minutes N] [--seed N] [--setups redis,replicas,awaited,sentinel,quorum,postgres]
-               failovers [N] | kills [N [HOME]] | drain [KEYS]
+               failovers [N] | kills [N [HOME]] | file-kills [N] | drain [KEYS]
         The setups share the minutes of faults. Default: 5 minutes, all setups, a random seed.
         Exit codes: 0 every rule was kept, 1 not, 64 wrong arguments, 69 a program is missing.
         """;
@@ -21,6 +21,9 @@ internal static class CommandLine
         {
             case ["failovers"] or ["failovers", _] or ["failovers", "--count", _]:
                 return Measure(FailoversBench.RunAsync, args.Skip(1).LastOrDefault("100"));
+            case ["file-kills"] or ["file-kills", _]:
+                var kills = Number("The count", args.Skip(1).FirstOrDefault("100"), 1);
+                return () => FileKills.RunAsync(kills);
             case ["drain"] or ["drain", _]:
                 return Measure(Drains.RunAsync, args.Skip(1).FirstOrDefault("10000"));
             case ["kills", ..] when args.Length <= 3:

@@ -40,13 +40,14 @@ internal sealed class Load(string name, ILockService service, LockClient client,
         using var errors = new LogLines(LogLevel.Critical);
         var service = way switch
         {
+            ["file", var path] => FileKills.Open(path),
             ["http", var server] => new HttpLockService(new Uri(server)),
             ["orleans", var membership, var id] => (await ClusterClient.ConnectAsync(membership, id)).Service,
             _ => OverRedis(way[1..], errors),
         };
         LockMode[] modes = way switch
         {
-            ["redis", _, _, _] => [LockMode.Exclusive, LockMode.Shared, LockMode.Semaphore],
+            ["redis", _, _, _] or ["file", _] => [LockMode.Exclusive, LockMode.Shared, LockMode.Semaphore],
             ["redis", ..] => [LockMode.Exclusive],
             _ => [LockMode.Exclusive, LockMode.Shared, LockMode.Semaphore, LockMode.Upgradeable],
         };

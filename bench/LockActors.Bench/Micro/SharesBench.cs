@@ -20,22 +20,28 @@ internal static class SharesBench
         var port = (await server.StandardOutput.ReadLineAsync())!.Split(':')[^1];
         foreach (var kind in (Kind[])[Kind.DistributedLock, Kind.RedLockNet, Kind.InProcess, Kind.Http])
         {
-            string[] arguments = ["share", $"{kind}", port, redis.EndPoint, $"{seconds}"];
-            var clients = Enumerable.Range(0, ProcessCount).Select(_ => Start("LockActors.Bench", arguments)).ToArray();
-            foreach (var client in clients)
-            {
-                await client.StandardOutput.ReadLineAsync();
-            }
-
-            Array.ForEach(clients, client => client.StandardInput.WriteLine());
-            var reports = await Task.WhenAll(clients.Select(client => client.StandardOutput.ReadLineAsync()));
-            var holds = string.Join(" / ", reports.Select(static report => report!.Split(' ')[0]));
-            var longest = reports.Max(static report => Number(report!.Split(' ')[1]));
-            Console.WriteLine($"{new Contender(kind, 1).Name}: {holds} holds, longest wait {longest:0} ms");
-            Array.ForEach(clients, client => client.Dispose());
+            var shares = await ShareAsync(ProcessCount, kind, port, redis.EndPoint, seconds);
+            Console.WriteLine($"{new Contender(kind, 1).Name}: {shares}");
         }
 
         server.Kill();
+    }
+
+    public static async Task<string> ShareAsync(int processes, Kind kind, string port, string store, int seconds)
+    {
+        string[] arguments = ["share", $"{kind}", port, store, $"{seconds}"];
+        var clients = Enumerable.Range(0, processes).Select(_ => Start("LockActors.Bench", arguments)).ToArray();
+        foreach (var client in clients)
+        {
+            await client.StandardOutput.ReadLineAsync();
+        }
+
+        Array.ForEach(clients, client => client.StandardInput.WriteLine());
+        var reports = await Task.WhenAll(clients.Select(client => client.StandardOutput.ReadLineAsync()));
+        var holds = string.Join(" / ", reports.Select(static report => report!.Split(' ')[0]));
+        var longest = reports.Max(static report => Number(report!.Split(' ')[1]));
+        Array.ForEach(clients, client => client.Dispose());
+        return $"{holds} holds, longest wait {longest:0} ms";
     }
 
     /// <summary>One of the processes: says that it is ready, begins when told to, and reports.</summary>

@@ -66,6 +66,10 @@ internal static class ClientRole
                     ? RedisLeaseStores.Create(leases)
                     : NoLeaseStore.Instance;
                 return new ClientTaker(new LockClient(new LocalLockService(new LocalLockOptions { Store = store })));
+            case Kind.File:
+                return new ClientTaker(Sqlite.FileLocks.Create(masters[0]));
+            case Kind.FileSystem:
+                return new FileSystemTaker(new(masters[0]));
             case Kind.Http:
                 return new ClientTaker(new LockClient(
                     new HttpLockService(new Uri($"http://{IPAddress.Loopback}:{port}"))));

@@ -31,4 +31,10 @@ internal enum Kind
 
     /// <summary>The server of this project, as one or several processes, by the Orleans client.</summary>
     Cluster,
+
+    /// <summary>LockActors in the client's process, over a file.</summary>
+    File,
+
+    /// <summary>DistributedLock.FileSystem.</summary>
+    FileSystem,
 }
