@@ -55,7 +55,7 @@ internal sealed record ServerStatus
         {
             rows.Add(["store", Describe(cluster)]);
             rows.AddRange(cluster.Masters.Select((master, index) =>
-                new[] { index == 0 ? "masters" : "", Describe(master) }));
+                new[] { index == 0 && cluster.Store != "file" ? "masters" : "", Describe(master) }));
         }
 
         return Output.Table(rows);

@@ -23,8 +23,12 @@ public static class FileLockClientExtensions
         LocalLockServiceExtensions.Use(builder, "UseFile()", null);
 
         // Not the application's clock: all processes must read the same one.
-        builder.Services.AddKeyedSingleton<ILeaseStore>(
-            builder.Name, (_, _) => FileLeaseStore.OpenShared(path, TimeProvider.System));
+        builder.Services.AddKeyedSingleton<ILeaseStore>(builder.Name, (provider, _) =>
+        {
+            var store = FileLeaseStore.OpenShared(path, TimeProvider.System);
+            store.Service = () => provider.GetKeyedService<ILockService>(builder.Name) as LocalLockService;
+            return store;
+        });
         return builder;
     }
 }

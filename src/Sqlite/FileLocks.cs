@@ -19,6 +19,7 @@ public static class FileLocks
         options?.Validate();
         var store = FileLeaseStore.OpenShared(path, TimeProvider.System);
         var service = new LocalLockService(new LocalLockOptions { Store = store });
+        store.Service = () => service;
         return new LockClient(service, options, log: log?.CreateLogger<LockClient>()) { Owned = [service, store] };
     }
 }

@@ -107,7 +107,7 @@ public sealed class ShowTests
             """
             key        k
             state      heldOutside
-                       a Redis client outside this service holds its key
+                       a client outside this service holds its key
             time left  1h59m
             kept by    S127.0.0.1:11111:1
             waiting    0

@@ -76,6 +76,20 @@ public sealed class StatusTests
     }
 
     [Fact]
+    public void Describe_OfAFile_NamesNoMasters()
+    {
+        StoreMaster file = new() { EndPoint = "/locks.db", Up = true, Votes = true };
+        var status = new ServerStatus
+        {
+            Server = "http://a",
+            IsReachable = true,
+            Cluster = new LockCluster { Store = "file", Members = [], Masters = [file] },
+        };
+
+        Assert.EndsWith("store   file\n        /locks.db answers", status.Describe());
+    }
+
+    [Fact]
     public void Describe_OfACluster_TellsSilosAndMastersInWords()
     {
         var status = new ServerStatus

@@ -28,6 +28,13 @@ public sealed class BadFileTests : FileTestBase
     }
 
     [Fact]
+    public void Folder_IsRefusedAndNotMade()
+    {
+        Assert.Contains("is a folder", Assert.Throws<IOException>(() => FileLocks.Create($"{Path}/")).Message);
+        Assert.False(Directory.Exists(Path));
+    }
+
+    [Fact]
     public async Task Write_ThatFails_GrantsNothingUntilWritesWorkAgain()
     {
         var process = Process();

@@ -40,7 +40,7 @@ internal static class ShowCommand
 
         if (found.HeldOutsideFor is { } outside)
         {
-            rows.Add(["", "a Redis client outside this service holds its key"]);
+            rows.Add(["", "a client outside this service holds its key"]);
             rows.Add(["time left", Durations.Show(outside)]);
         }
 

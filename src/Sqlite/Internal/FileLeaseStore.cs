@@ -33,6 +33,9 @@ internal sealed class FileLeaseStore : ILeaseStore, ILeaseStoreHealth, IRecallin
 
     public string Kind => "file";
 
+    /// <summary>The service over this store, which may have releases left when the process ends.</summary>
+    public Func<LocalLockService?>? Service { get; set; }
+
     /// <summary>For a process that expects other ones beside it.</summary>
     public static FileLeaseStore OpenShared(string path, TimeProvider time)
     {
@@ -121,10 +124,16 @@ internal sealed class FileLeaseStore : ILeaseStore, ILeaseStoreHealth, IRecallin
     public override string ToString() => $"the file {_path}";
 
     /// <summary>A release is answered before it is written, and a short program ends right after it.</summary>
+    public async Task FinishAsync()
+    {
+        await (Service?.Invoke()?.DisposeAsync() ?? default).ConfigureAwait(false);
+        await LoadAsync(Kind).ConfigureAwait(false);
+    }
+
     private void OnExit(object? sender, EventArgs e)
     {
         Client.LeaseKeeper.CloseAll(null);
-        LoadAsync(Kind).AsTask().Wait(UsualTimeout);
+        Task.WaitAny([FinishAsync()], 2 * UsualTimeout);
     }
 
     /// <summary>Enters the line if the actor watches the lock, for then it will say when it waits no more.</summary>

@@ -15,8 +15,11 @@ internal sealed class FileWriter
     private static readonly TimeSpan LongestRun = TimeSpan.FromMilliseconds(25);
     private static readonly TimeSpan Retry = TimeSpan.FromMilliseconds(1);
 
+    /// <summary>Without spinning, which takes the processor from the process that is waited for.</summary>
+    private static readonly ManualResetEventSlim Never = new(false, spinCount: 0);
+
     private readonly ConcurrentQueue<Change> _changes = new();
-    private readonly ManualResetEventSlim _signal = new();
+    private readonly ManualResetEventSlim _signal = new(false, spinCount: 0);
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly LeaseFile _file;
     private readonly FileWatches _watches;
@@ -153,7 +156,7 @@ internal sealed class FileWriter
     private void Pause()
     {
         // Nothing tells of the other process. A timer would be coarser, and need the thread pool.
-        _ended.Task.Wait(Retry);
+        Never.Wait(Retry);
         _runsSince = RealTime;
     }
 

@@ -19,6 +19,8 @@ internal sealed class LeaseFile : IDisposable
         INSERT INTO swept VALUES (0);
         """;
 
+    private static readonly Lock Creating = new();
+
     private readonly SqliteConnection _connection;
     private readonly Dictionary<string, SqliteCommand> _prepared = new(ReferenceEqualityComparer.Instance);
     private bool _flushes = true;
@@ -32,11 +34,12 @@ internal sealed class LeaseFile : IDisposable
         _connection = new(new SqliteConnectionStringBuilder { DataSource = path, Pooling = false }.ToString());
         try
         {
-            Directory.CreateDirectory(System.IO.Path.GetDirectoryName(path) ?? path);
+            Create(path);
             _connection.Open();
             Prepare();
         }
-        catch (Exception error) when (error is SqliteException or IOException or UnauthorizedAccessException)
+        catch (Exception error)
+            when (error is SqliteException or JsonException or IOException or UnauthorizedAccessException)
         {
             Dispose();
             throw new IOException(Explain(error), error);
@@ -52,7 +55,8 @@ internal sealed class LeaseFile : IDisposable
     {
         SqliteException { SqliteErrorCode: raw.SQLITE_FULL } => "the disk is full",
         SqliteException { SqliteErrorCode: raw.SQLITE_IOERR } => "the disk failed, or is full",
-        SqliteException { SqliteErrorCode: raw.SQLITE_READONLY } => "the file or its folder is read-only",
+        SqliteException { SqliteErrorCode: raw.SQLITE_READONLY } =>
+            "the file, its -wal or -shm file, or its folder is read-only for this user",
         SqliteException { SqliteErrorCode: raw.SQLITE_CANTOPEN } =>
             "the file cannot be opened; it and its folder must be writable",
         SqliteException { SqliteErrorCode: raw.SQLITE_BUSY } or TimeoutException =>
@@ -138,6 +142,41 @@ internal sealed class LeaseFile : IDisposable
 
     public void Dispose() => _connection.Dispose();
 
+    /// <summary>SQLite would let only the owner write, whatever the umask or the folder's access list allows.</summary>
+    private static void Create(string path)
+    {
+        if (System.IO.Path.EndsInDirectorySeparator(path) || Directory.Exists(path))
+        {
+            throw new IOException("the path is a folder; name a file in it");
+        }
+
+        Directory.CreateDirectory(System.IO.Path.GetDirectoryName(path)!);
+
+        // Closing a file ends all locks that this process has on it, so no connection may have it yet.
+        lock (Creating)
+        {
+            if (!File.Exists(path))
+            {
+                File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite).Dispose();
+            }
+        }
+    }
+
+    /// <summary>Has the code of a change compiled before its first transaction, in which all processes would wait for
+    /// that.</summary>
+    private void Rehearse()
+    {
+        var (row, now) = (Read("", default), TimeSpan.FromSeconds(1));
+        row.Leases.Add(new() { Id = Guid.AllBitsSet, Request = Guid.AllBitsSet, Term = new(now, now) });
+        row.Enter(Guid.AllBitsSet, default, now);
+        var json = RowJson.Default.LockRow;
+        row = JsonSerializer.Deserialize(JsonSerializer.Serialize(row, json), json)!;
+        row.Expire(now);
+        row.Place(default, default, now);
+        row.Describe(now);
+        Sweep(0, 0, now);
+    }
+
     /// <summary>Changes nothing in a file that is not one of ours.</summary>
     private void Prepare()
     {
@@ -170,6 +209,7 @@ internal sealed class LeaseFile : IDisposable
             throw new IOException("its file system has no shared memory, which SQLite's write-ahead log needs");
         }
 
+        Rehearse();
         Run("PRAGMA busy_timeout = 0");
     }
 

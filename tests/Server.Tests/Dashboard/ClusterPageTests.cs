@@ -41,6 +41,20 @@ public sealed class ClusterPageTests(Browser browser)
     }
 
     [ChromiumFact]
+    public async Task File_HasNeitherAVoteNorARunTime()
+    {
+        using var local = new LocalLockService();
+        StoreMaster file = new() { EndPoint = "/var/lib/lockactors/locks.db", Up = true, Votes = true };
+        await using var server =
+            await StartAsync(local, new LockCluster { Members = [], Store = "file", Masters = [file] });
+        await using var open = await OpenPage.OpenAsync(browser, server.Address, "#/cluster");
+
+        await open.Expect("#masters .pill").ToHaveTextAsync("Up");
+        await open.Expect("#masters dt").ToHaveTextAsync("Latency");
+        open.HasNoComplaints();
+    }
+
+    [ChromiumFact]
     public async Task Silo_ThatIsDead_StandsOutInRed_InLightAndInDark()
     {
         using var local = new LocalLockService();

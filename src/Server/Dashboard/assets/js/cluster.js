@@ -44,7 +44,7 @@ export function clusterPage(main) {
       replace(members, cluster.members.map(memberCard));
       replace(masters, cluster.masters.length === 0
         ? h("div", { class: "card" }, empty("No servers", "Leases are kept in memory; there is nothing else to watch."))
-        : cluster.masters.map(masterCard));
+        : cluster.masters.map(master => masterCard(master, cluster.store === "file")));
       link.hidden = !cluster.members.some(member => member.address.includes("@") || member.address.includes(":"));
     } catch (error) {
       if (error.status) text(summary, error.status === 403 ? "" : error.message);
@@ -81,15 +81,16 @@ function memberCard(member) {
       h("dd", { title: member.since && full(member.since) }, member.since ? ago(member.since) : "–")));
 }
 
-function masterCard(master) {
+function masterCard(master, isFile) {
   const tone = master.votes ? "up" : master.up ? "wait" : "bad";
-  const name = master.votes ? "Votes" : !master.up ? "Down" : master.readOnly ? "Read-only" : "Young";
+  const name = master.votes ? (isFile ? "Up" : "Votes")
+    : !master.up ? "Down" : master.readOnly ? "Read-only" : "Young";
   return h("section", { class: "card member", "data-tone": tone, "aria-label": master.endPoint },
     h("header", {}, h("h3", { class: "mono", title: master.endPoint }, master.endPoint),
       h("span", { class: "pill", "data-state": tone }, name)),
     h("dl", { class: "facts" },
       h("dt", {}, "Latency"), h("dd", {}, span(master.latencyMs)),
-      h("dt", {}, "Running for"), h("dd", {}, span(master.runTimeMs)),
+      isFile ? null : [h("dt", {}, "Running for"), h("dd", {}, span(master.runTimeMs))],
       master.votesInMs ? [h("dt", {}, "Votes in"), h("dd", {}, span(master.votesInMs))] : null));
 }
 
