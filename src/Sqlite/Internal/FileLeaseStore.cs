@@ -126,7 +126,11 @@ internal sealed class FileLeaseStore : ILeaseStore, ILeaseStoreHealth, IRecallin
     /// <summary>A release is answered before it is written, and a short program ends right after it.</summary>
     public async Task FinishAsync()
     {
-        await (Service?.Invoke()?.DisposeAsync() ?? default).ConfigureAwait(false);
+        if (Service?.Invoke() is { } service)
+        {
+            await service.DisposeAsync().ConfigureAwait(false);
+        }
+
         await LoadAsync(Kind).ConfigureAwait(false);
     }
 

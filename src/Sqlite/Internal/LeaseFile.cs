@@ -22,7 +22,7 @@ internal sealed class LeaseFile : IDisposable
     private static readonly Lock Creating = new();
 
     private readonly SqliteConnection _connection;
-    private readonly Dictionary<string, SqliteCommand> _prepared = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<string, sqlite3_stmt> _prepared = new(ReferenceEqualityComparer.Instance);
     private bool _flushes = true;
     private bool _wasDeleted;
     private string _sweptTo = "";
@@ -49,7 +49,14 @@ internal sealed class LeaseFile : IDisposable
     public string Path { get; }
 
     /// <summary>Changes when another process has committed. Reads shared memory only.</summary>
-    public long Commits => (long)Command("PRAGMA data_version").ExecuteScalar()!;
+    public long Commits
+    {
+        get
+        {
+            using var version = Ask("PRAGMA data_version");
+            return version.Next() ? version.Number(0) : 0;
+        }
+    }
 
     public string Explain(Exception error) => $"{Path}: " + error switch
     {
@@ -89,7 +96,7 @@ internal sealed class LeaseFile : IDisposable
         return code == raw.SQLITE_OK;
     }
 
-    public void Commit() => Command("COMMIT").ExecuteNonQuery();
+    public void Commit() => Ask("COMMIT").Run();
 
     /// <summary>After some errors SQLite has done so by itself.</summary>
     public void RollBack() => raw.sqlite3_exec(_connection.Handle, "ROLLBACK");
@@ -97,34 +104,33 @@ internal sealed class LeaseFile : IDisposable
     /// <summary>A lock without a row has the highest fence of all rows that were swept.</summary>
     public LockRow Read(string key, TimeSpan now)
     {
-        using var found = Command(
-            "SELECT coalesce(locks.fence, swept.fence), state FROM swept LEFT JOIN locks ON key = ?1", key)
-            .ExecuteReader();
-        var row = !found.Read() ? null
-            : found.IsDBNull(1) ? new()
-            : JsonSerializer.Deserialize(found.GetString(1), RowJson.Default.LockRow);
-        (row ?? throw new JsonException()).Fence = found.GetInt64(0);
+        using var found = Ask("SELECT coalesce(locks.fence, swept.fence), state FROM swept LEFT JOIN locks ON key = ?1")
+            .With(1, key);
+        var row = !found.Next() ? null
+            : found.IsNull(1) ? new()
+            : JsonSerializer.Deserialize(found.Bytes(1), RowJson.Default.LockRow);
+        (row ?? throw new JsonException()).Fence = found.Number(0);
         row.Expire(now);
         return row;
     }
 
-    public void Write(string key, LockRow row) => Command(
-        "REPLACE INTO locks VALUES (?1, ?2, ?3)",
-        key,
-        row.Fence,
-        row.IsFree ? DBNull.Value : JsonSerializer.Serialize(row, RowJson.Default.LockRow)).ExecuteNonQuery();
+    public void Write(string key, LockRow row) => Ask("REPLACE INTO locks VALUES (?1, ?2, ?3)")
+        .With(1, key)
+        .With(2, row.Fence)
+        .With(3, row.IsFree ? null : JsonSerializer.SerializeToUtf8Bytes(row, RowJson.Default.LockRow))
+        .Run();
 
     /// <summary>Looks at the next rows, and deletes those of free locks whose tokens are below one.</summary>
     public void Sweep(int rows, long below, TimeSpan now)
     {
         var old = new List<string>();
-        using (var next = Command("SELECT key, fence FROM locks WHERE key > ?1 ORDER BY key LIMIT ?2", _sweptTo, rows)
-            .ExecuteReader())
+        using (var next = Ask("SELECT key, fence FROM locks WHERE key > ?1 ORDER BY key LIMIT ?2")
+            .With(1, _sweptTo).With(2, rows))
         {
-            for (; next.Read(); rows--)
+            for (; next.Next(); rows--)
             {
-                _sweptTo = next.GetString(0);
-                if (next.GetInt64(1) < below)
+                _sweptTo = next.Text(0);
+                if (next.Number(1) < below)
                 {
                     old.Add(_sweptTo);
                 }
@@ -134,13 +140,21 @@ internal sealed class LeaseFile : IDisposable
         _sweptTo = rows > 0 ? "" : _sweptTo;
         foreach (var key in old.Where(key => Read(key, now).IsFree))
         {
-            Command("UPDATE swept SET fence = max(fence, (SELECT fence FROM locks WHERE key = ?1))", key)
-                .ExecuteNonQuery();
-            Command("DELETE FROM locks WHERE key = ?1", key).ExecuteNonQuery();
+            Ask("UPDATE swept SET fence = max(fence, (SELECT fence FROM locks WHERE key = ?1))").With(1, key)
+                .Run();
+            Ask("DELETE FROM locks WHERE key = ?1").With(1, key).Run();
         }
     }
 
-    public void Dispose() => _connection.Dispose();
+    public void Dispose()
+    {
+        foreach (var statement in _prepared.Values)
+        {
+            statement.Dispose();
+        }
+
+        _connection.Dispose();
+    }
 
     /// <summary>SQLite would let only the owner write, whatever the umask or the folder's access list allows.</summary>
     private static void Create(string path)
@@ -170,7 +184,7 @@ internal sealed class LeaseFile : IDisposable
         row.Leases.Add(new() { Id = Guid.AllBitsSet, Request = Guid.AllBitsSet, Term = new(now, now) });
         row.Enter(Guid.AllBitsSet, default, now);
         var json = RowJson.Default.LockRow;
-        row = JsonSerializer.Deserialize(JsonSerializer.Serialize(row, json), json)!;
+        row = JsonSerializer.Deserialize(JsonSerializer.SerializeToUtf8Bytes(row, json), json)!;
         row.Expire(now);
         row.Place(default, default, now);
         row.Describe(now);
@@ -226,20 +240,15 @@ internal sealed class LeaseFile : IDisposable
         return first;
     }
 
-    private SqliteCommand Command(string sql, params ReadOnlySpan<object> values)
+    private Query Ask(string sql)
     {
-        if (!_prepared.TryGetValue(sql, out var command))
+        var database = _connection.Handle!;
+        if (!_prepared.TryGetValue(sql, out var statement))
         {
-            command = _prepared[sql] = new(sql, _connection);
-            command.Parameters.AddRange(
-                Enumerable.Range(1, values.Length).Select(static number => new SqliteParameter($"?{number}", null)));
+            SqliteException.ThrowExceptionForRC(raw.sqlite3_prepare_v2(database, sql, out statement), database);
+            _prepared[sql] = statement;
         }
 
-        for (var i = 0; i < values.Length; i++)
-        {
-            command.Parameters[i].Value = values[i];
-        }
-
-        return command;
+        return new(database, statement);
     }
 }
