@@ -78,6 +78,7 @@ public sealed class IdleLeaseTests
         await Poll.UntilAsync(
             async () => trying.IsCompleted || !await plain.KeyExistsAsync(Lock), "the recall", LockRequests.Ttl / 2);
 
+        await Poll.UntilAsync(() => Holder(service) is null, "the release", LockRequests.Patience);
         Assert.Equal(LockOutcome.Granted, (await WhileTimePassesAsync(trying, otherClock)).Outcome);
     }
 

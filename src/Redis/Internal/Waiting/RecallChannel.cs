@@ -9,13 +9,16 @@ namespace LockActors.Redis;
 /// <param name="time">The clocks.</param>
 internal sealed class RecallChannel(string prefix, TimeProvider time)
 {
-    /// <summary>An access rule may forbid it for good.</summary>
-    private static readonly TimeSpan Retry = TimeSpan.FromSeconds(10);
+    /// <summary>The first try fails while the connection for messages is being made. An access rule may forbid every
+    /// one.</summary>
+    private static readonly TimeSpan FirstRetry = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan LongestRetry = TimeSpan.FromSeconds(10);
 
     private readonly Lock _gate = new();
     private IConnectionMultiplexer? _connection;
     private Task _listening = Task.CompletedTask;
     private TimeSpan _retryAt;
+    private TimeSpan _retry;
 
     public event Action<LockKey>? Wanted;
 
@@ -28,9 +31,9 @@ internal sealed class RecallChannel(string prefix, TimeProvider time)
         {
             if (_connection != connection || (_listening.IsFaulted && _retryAt <= time.Monotonic()))
             {
-                (_connection, _retryAt) = (connection, time.Monotonic() + Retry);
-                _listening = Background.Detach(() => Task.Run(
-                    () => connection.GetSubscriber().SubscribeAsync(ChannelOf(connection), OnMessage)));
+                _retry = _connection != connection ? FirstRetry : _retry < LongestRetry ? 2 * _retry : _retry;
+                (_connection, _retryAt) = (connection, time.Monotonic() + _retry);
+                _listening = Background.Detach(() => Task.Run(() => SubscribeAsync(connection)));
                 Background.Watch(_listening, static _ => { });
             }
 
@@ -46,6 +49,14 @@ internal sealed class RecallChannel(string prefix, TimeProvider time)
             Background.Run(
                 () => connection.GetSubscriber().UnsubscribeAsync(ChannelOf(connection), OnMessage), static _ => { });
         }
+    }
+
+    private async Task SubscribeAsync(IConnectionMultiplexer connection)
+    {
+        // The client library keeps the handler of a try that failed.
+        var (subscriber, channel) = (connection.GetSubscriber(), ChannelOf(connection));
+        await subscriber.UnsubscribeAsync(channel, OnMessage).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await subscriber.SubscribeAsync(channel, OnMessage).ConfigureAwait(false);
     }
 
     private RedisChannel ChannelOf(IConnectionMultiplexer connection) =>
