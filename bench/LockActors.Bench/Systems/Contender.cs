@@ -68,7 +68,7 @@ internal sealed record Contender(Kind Kind, int Masters, int Silos = 0, LeaseHom
 
     /// <summary>Whether the table of aims has it, or needs it for a ratio.</summary>
     public bool IsAim => IsPeer || (Kind, Masters) is (Kind.Spin, _) or (Kind.InProcess, > 0) or (Kind.CoHostedEcho, _)
-        or (Kind.CoHosted, < 5) or (Kind.Tcp or Kind.TcpKept, > 0);
+        or (Kind.CoHosted, < 5) or (Kind.Tcp or Kind.TcpKept, > 0) or (Kind.Http, 1);
 
     /// <summary>Whether its memory is measured, and what it costs to renew its leases. RedLock.net blocks a thread of
     /// the pool for each renewal, so that a client with thousands of locks stands still.</summary>
