@@ -4,15 +4,27 @@ namespace LockActors.Client;
 /// is not renewed for ever.</summary>
 internal struct HandleReference
 {
+    /// <summary>A new weak reference for each lease is work for the garbage collector.</summary>
+    [ThreadStatic]
+    private static WeakReference<LockHandle>? _spare;
+
     private WeakReference<LockHandle>? _handle;
     private bool _wasRenewed;
 
     public LockHandle Set(LockHandle handle)
     {
-        (_handle ??= new(handle)).SetTarget(handle);
+        if (_handle is null)
+        {
+            (_handle, _spare) = (_spare ?? new(handle), null);
+        }
+
+        _handle.SetTarget(handle);
         _wasRenewed = false;
         return handle;
     }
+
+    /// <summary>The last turn is over.</summary>
+    public void Clear() => (_spare, _handle) = (_handle, null);
 
     /// <summary>Whether the handle is gone. Asked before each renewal; only from the second on it can be yes, for
     /// short work may go on under a handle that its code does not mention again.</summary>

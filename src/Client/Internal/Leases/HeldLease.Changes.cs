@@ -176,6 +176,7 @@ internal sealed partial class HeldLease
         }
 
         _state = State.Released;
+        _handle.Clear();
         _watch.Stop(this, _runtime.Watch);
         ForgetKept();
         return !wasLost || _reason is EndReason.Expired or EndReason.Lost or EndReason.None;
