@@ -72,13 +72,24 @@ public class BatchTests : HandleTestBase
     {
         using var client = new LockClient(Service, new LockClientOptions { MaxConcurrentRenewals = 1 }, Clock);
         var gate = new TaskCompletionSource<RenewReply>();
+        var next = new TaskCompletionSource<TimeSpan>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var ofThird = TimeSpan.FromSeconds(33);
         Service.OnRenew = _ => new(gate.Task);
         await client.AcquireAsync("one");
         var second = await client.AcquireAsync("two");
+        await client.AcquireAsync("three", new() { Ttl = ofThird });
         Clock.Advance(10);
         await second.ReleaseAsync();
+        Service.OnRenew = ttl =>
+        {
+            next.TrySetResult(ttl);
+            return new(Service.Renewed(ttl));
+        };
+
         Inline.Run(() => gate.SetResult(Service.Renewed(TimeSpan.FromSeconds(30))));
         Clock.Advance(1);
-        Assert.Single(Service.Renewals);
+
+        // Slots are given in order, so the second has had its own by then.
+        Assert.Equal(ofThird, await next.Task.Soon());
     }
 }
