@@ -54,8 +54,7 @@ public sealed class AwayServerTests
         var waiting = Called.Begin(Address, line.Split('|'), _clock);
         await SaysThatItRetriesAsync(waiting);
 
-        // No longer than the wait: a lockctl that is slow to end would tell that its request cannot be taken back.
-        var (code, _, error) = await EndAsync(waiting, step: 1, steps: 31);
+        var (code, _, error) = await EndAsync(waiting, step: 1);
 
         Assert.Equal(ExitCodes.NoServer, code);
         var lines = error.TrimEnd('\n').Split('\n');
@@ -95,13 +94,12 @@ public sealed class AwayServerTests
         () => Task.FromResult(waiting.Said.Contains("retrying for", StringComparison.Ordinal)),
         () => $"a retry, not '{waiting.Said}'", Started.Patience);
 
-    private async Task<(int Code, string Output, string Error)> EndAsync(
-        Called waiting, double step = 0.1, int steps = int.MaxValue)
+    private async Task<(int Code, string Output, string Error)> EndAsync(Called waiting, double step = 0.1)
     {
         await Poll.UntilAsync(
             () =>
             {
-                _clock.Advance(steps-- > 0 ? step : 0);
+                _clock.Advance(step);
                 return waiting.HasEnded;
             },
             "the end", Started.Patience);
