@@ -5,6 +5,11 @@ public sealed partial class LockActor
 {
     private IDisposable? _outsideWatch;
 
+    /// <summary>A watch lasts from one holder outside to the next: the place in the store's line ends with it.
+    /// </summary>
+    private bool NeedsOutsideWatch =>
+        _machine.WaitsForOutside || (_outsideWatch is not null && _machine.MayWaitForOutside);
+
     /// <summary>Another process wants the lock, whose lease may be idle here.</summary>
     internal void OnWantedOutside()
     {

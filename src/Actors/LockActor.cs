@@ -152,7 +152,7 @@ public sealed partial class LockActor : IDeadlineOwner
             _drained.TrySetResult();
         }
 
-        if (!_leaves && _machine.WaitsForOutside != (_outsideWatch is not null))
+        if (!_leaves && NeedsOutsideWatch != (_outsideWatch is not null))
         {
             WatchOutside_NeedsTurn();
         }

@@ -19,8 +19,13 @@ public sealed partial class LockMachine
 
     /// <summary>Whether a waiter wants the key, and it was held by a foreign client, or by a lease of another process,
     /// when it was last looked at.</summary>
-    public bool WaitsForOutside => (MustVerify || _pause.Outside is not null)
-        && (_queue.FirstThatWaits is not null || _placing is { NoWait: false, CancelledWhilePlacing: false });
+    public bool WaitsForOutside => (MustVerify || _pause.Outside is not null) && IsAwaited;
+
+    /// <summary>Whether a waiter wants the key, and only the lease store can tell if another process has it.</summary>
+    internal bool MayWaitForOutside => !_lease.IsHeld && IsAwaited;
+
+    private bool IsAwaited =>
+        _queue.FirstThatWaits is not null || _placing is { NoWait: false, CancelledWhilePlacing: false };
 
     /// <summary>When the lock is free if no holder gets more time.</summary>
     private TimeSpan HeldUntil => _holders.Only?.Deadline ?? _lease.Deadline;

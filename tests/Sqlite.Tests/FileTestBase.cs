@@ -26,7 +26,7 @@ public abstract class FileTestBase : IAsyncLifetime
 
     private protected static Task<AcquireReply> AskAsync(
         ILockService service, LockMode mode = LockMode.Exclusive, int permits = 1, bool waits = false,
-        string key = "a") => service.AcquireAsync(key, new()
+        string key = "a", TimeSpan waited = default) => service.AcquireAsync(key, new()
         {
             Id = RequestId.New(),
             Holder = HolderName.Parse("ann"),
@@ -34,6 +34,7 @@ public abstract class FileTestBase : IAsyncLifetime
             Limit = mode == LockMode.Semaphore ? 3 : 0,
             Permits = permits,
             Wait = waits ? Minute : TimeSpan.Zero,
+            WaitedFor = waited,
         }).AsTask().Soon();
 
     private protected LocalLockService Process(SimClock? clock = null, TimeSpan? timeout = null)

@@ -110,10 +110,10 @@ public sealed class ProcessesTests : FileTestBase
 
     private async Task<Task<AcquireReply>> QueueAsync(ILockService process, long place)
     {
-        var waiting = AskAsync(process, waits: true);
+        // The clock stands still: a step between a look and its commit would move the waiter back by that step.
+        var waiting = AskAsync(process, waits: true, waited: TimeSpan.FromSeconds(1.0 / place));
         await Poll.UntilAsync(
             () => place.Equals(Sql("SELECT json_array_length(state, '$.line') FROM locks")), "its place", Minute);
-        Clock.Advance(0.001);
         return waiting;
     }
 }

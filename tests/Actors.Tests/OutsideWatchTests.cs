@@ -1,0 +1,32 @@
+using LockActors.Engine;
+using LockActors.TestKit;
+
+namespace LockActors.Actors.Tests;
+
+/// <summary>A service has its place in the line of a shared store for as long as it watches the lock.</summary>
+public sealed class OutsideWatchTests
+{
+    [Fact]
+    public async Task Watch_WhenTheAwaitedLeaseEnds_LastsUntilTheWaiterHolds()
+    {
+        var clock = new SimClock();
+        var store = new GatedLeaseStore(clock) { IsDurable = true };
+        using var holder = new LocalLockService(new LocalLockOptions { Store = store }, clock);
+        using var waiter = new LocalLockService(new LocalLockOptions { Store = store }, clock);
+        var held = (await holder.AcquireAsync(Some.Key, Some.LockRequest(1)).Soon()).Grant!;
+        var waiting = waiter.AcquireAsync(Some.Key, Some.LockRequest(2, wait: 10)).AsTask();
+        await holder.ReleaseAsync(Some.Key, held.LeaseId).Soon();
+        var watch = store.OutsideWatch!;
+        store.IsGated = true;
+
+        watch();
+        await (await store.NextAsync()).AnswerAsync(StoreReply.Refused(StoreRefusalKind.Absent, fence: held.Token));
+
+        var placing = await store.NextAsync();
+        Assert.Equal(StoreVerb.Place, placing.Effect.Verb);
+        Assert.Same(watch, store.OutsideWatch);
+        await placing.GoAsync();
+        Assert.True((await waiting.Soon()).IsGranted);
+        Assert.Null(store.OutsideWatch);
+    }
+}
