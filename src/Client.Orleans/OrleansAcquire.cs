@@ -50,10 +50,10 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
             MayLinger = request.MayLinger,
             Ask = Random.Shared.NextInt64(1, long.MaxValue),
         };
-        if (request is { MayKeep: true, Keeper: { } keeper })
+        if (request.Keeper is { } keeper && (request.MayKeep || request.MayLinger))
         {
             transport.Grants.Know(keeper);
-            _call = _call with { MayKeep = true, Observer = transport.Observer };
+            _call = _call with { MayKeep = request.MayKeep, Observer = transport.Observer };
         }
     }
 
@@ -105,7 +105,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         _transport.ThrowIfClosed();
         var sent = Time.Monotonic();
         var waits = _call.Wait > TimeSpan.Zero && times.Hold > TimeSpan.Zero;
-        if (!_listens && !(waits && (_call.MayKeep || _transport.Hints.IsLikely(Key, sent))))
+        if (!_listens && !(waits && (_call.Observer is not null || _transport.Hints.IsLikely(Key, sent))))
         {
             var call = times.WaitedFor - _call.WaitedFor < Moment ? _call : _call with { WaitedFor = times.WaitedFor };
             var reply = await CallGrainAsync(call, sent, cancellationToken).ConfigureAwait(false);

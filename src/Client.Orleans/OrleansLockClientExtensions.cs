@@ -3,6 +3,7 @@ using LockActors;
 using LockActors.Client.Orleans;
 using LockActors.Monitoring;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 
@@ -56,8 +57,13 @@ public static class OrleansLockClientExtensions
         }
 
         LeaveDeadGatewaysSoon(services, transport);
-        return builder.UseService(transport, provider => new OrleansLockService(
-            provider.GetRequiredService<IGrainFactory>(), options, provider.GetRequiredService<TimeProvider>()));
+        return builder.UseService(transport, provider =>
+        {
+            var service = new OrleansLockService(
+                provider.GetRequiredService<IGrainFactory>(), options, provider.GetRequiredService<TimeProvider>());
+            service.GiveBackWhen(provider.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? default);
+            return service;
+        });
     }
 
     /// <summary>A silo that hangs with its connections open gets a client's calls until the client reads the list of

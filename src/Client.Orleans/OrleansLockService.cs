@@ -7,11 +7,12 @@ namespace LockActors.Client.Orleans;
 /// pushed to one observer of this process, and a slow poll is the fallback and the sign of life.</summary>
 /// <remarks>Calls that fail on the way are tried again with the same request id as long as there is time to
 /// wait.</remarks>
-public sealed partial class OrleansLockService : ILockService, IDisposable
+public sealed partial class OrleansLockService : ILockService, ILetsLeasesLinger, IDisposable
 {
     private readonly OrleansTransport _transport;
     private readonly TimeProvider _time;
     private readonly Silos _silos;
+    private CancellationToken _stopping;
 
     /// <summary>Makes the service.</summary>
     /// <param name="grains">The cluster client, or the grain factory of a silo.</param>
@@ -28,6 +29,10 @@ public sealed partial class OrleansLockService : ILockService, IDisposable
         _silos = new Silos(grains, _time);
         _transport = new OrleansTransport(grains, options, _time);
     }
+
+    /// <summary>Only where the service hears of the end of Orleans in time: a lease that cannot be given back blocks
+    /// its lock for a whole time to live.</summary>
+    bool ILetsLeasesLinger.LetsLeasesLinger => _stopping is { CanBeCanceled: true, IsCancellationRequested: false };
 
     /// <inheritdoc/>
     public ValueTask<AcquireReply> AcquireAsync(
@@ -118,9 +123,20 @@ public sealed partial class OrleansLockService : ILockService, IDisposable
         return view?.ToSnapshot() ?? throw new LockUnavailableException(key, cause);
     }
 
-    /// <summary>Stops polling. Requests that still wait end with <see cref="ObjectDisposedException"/> and are taken
-    /// back.</summary>
-    public void Dispose() => _transport.Dispose();
+    /// <summary>Gives back the idle leases of its clients, and stops polling. Requests that still wait end with
+    /// <see cref="ObjectDisposedException"/> and are taken back.</summary>
+    public void Dispose()
+    {
+        LeaseKeeper.CloseAll(this);
+        _transport.Dispose();
+    }
+
+    /// <summary>Holds up the stop of the application, and so that of Orleans, until idle leases are back.</summary>
+    internal void GiveBackWhen(CancellationToken stopping)
+    {
+        _stopping = stopping;
+        stopping.Register(() => LeaseKeeper.CloseAll(this));
+    }
 
     private static async ValueTask<LockView> Describe(ILockGrain grain) =>
         await grain.DescribeAsync().ConfigureAwait(false)

@@ -22,7 +22,7 @@ internal sealed class OrleansTransport : IDisposable
             time,
             static (waiting, _) => waiting.Signal(),
             static _ => { }); // Signal completes a source and cannot fail.
-        _observer = new Lazy<ILockObserver>(() => _grains.CreateObjectReference<ILockObserver>(Grants));
+        _observer = new Lazy<ILockObserver>(CreateObserver);
     }
 
     public OrleansLockOptions Options { get; }
@@ -97,4 +97,12 @@ internal sealed class OrleansTransport : IDisposable
             return (null, Failures.CauseOf(error));
         }
     }
+
+    /// <summary>Orleans refuses this on the thread of a grain, and the first caller may be one. A thread of the pool
+    /// could be long in coming while callers wait here.</summary>
+    private ILockObserver CreateObserver() => Task.Factory.StartNew(
+        () => _grains.CreateObjectReference<ILockObserver>(Grants),
+        CancellationToken.None,
+        TaskCreationOptions.LongRunning,
+        TaskScheduler.Default).GetAwaiter().GetResult();
 }

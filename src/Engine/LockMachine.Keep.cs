@@ -42,8 +42,7 @@ public sealed partial class LockMachine
         _lease.ClientKeeps = winner.Request.Keeper is not null || winner.Request.MayLinger;
         if (winner.Keeping != Keeping.None && NextWaiter is null && !_recall!.Yields(Now))
         {
-            var keeper = winner.Request.Keeper ?? (winner.Keeping == Keeping.UntilRecalled ? winner.Caller : null);
-            _recall.Begin(winner.Keeping, keeper, Now, hasForeignClients: _isDurable);
+            _recall.Begin(winner.Keeping, winner.Request.Keeper ?? winner.Caller, Now, hasForeignClients: _isDurable);
         }
     }
 

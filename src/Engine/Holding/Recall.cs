@@ -28,7 +28,7 @@ internal sealed class Recall
     /// <summary>How the lease that is held is kept.</summary>
     public Keeping Keeping { get; private set; }
 
-    /// <summary>Who hears of its recall; null for a client that gives it back by itself.</summary>
+    /// <summary>Who is told of its recall. A client that cannot hear it gives the lease back by itself.</summary>
     public object? Keeper { get; private set; }
 
     /// <summary>When it was first recalled.</summary>

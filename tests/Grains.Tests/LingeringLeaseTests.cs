@@ -1,0 +1,138 @@
+using LockActors.Client;
+using LockActors.Client.Orleans;
+using LockActors.Contracts;
+using LockActors.TestKit;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace LockActors.Grains.Tests;
+
+/// <summary>A lock that an Orleans application takes again and again. All clocks stand still.</summary>
+public sealed class LingeringLeaseTests : IClassFixture<OneSilo>, IDisposable
+{
+    private readonly LockKey _key = $"lingering/{Guid.NewGuid():N}";
+    private readonly SimClock _clock = new();
+    private readonly OneSilo _silo;
+    private readonly IHost _application;
+    private readonly OrleansLockService _other;
+
+    public LingeringLeaseTests(OneSilo silo)
+    {
+        _silo = silo;
+        _application = NewApplication(silo.Grains, _clock);
+        _other = new(silo.Grains, time: new SimClock());
+    }
+
+    public interface ILockUser : IGrainWithStringKey
+    {
+        Task<LockState> UseThreeTimesAsync(int keepIdle);
+    }
+
+    private ILockClient Locks => _application.Services.GetRequiredService<ILockClient>();
+
+    public void Dispose()
+    {
+        _application.Dispose();
+        _other.Dispose();
+    }
+
+    [Fact]
+    public async Task Lock_FromItsThirdUse_StaysInItsClientForFiveMilliseconds()
+    {
+        var third = await UseAsync(Locks, _key, times: 3);
+
+        Assert.Equal(third + 100, await UseAsync(Locks, _key, times: 100));
+        Assert.Equal(third, (await _other.GetAsync(_key)).Holder!.Token.Value);
+        _clock.Advance(0.005);
+        await UntilFreeAsync();
+    }
+
+    [Fact]
+    public async Task Try_ByAGrainCall_RecallsTheLease()
+    {
+        var last = await UseAsync(Locks, _key, times: 5);
+        Assert.Equal(LockState.Held, await StateAsync());
+
+        var tried = await _silo.Grains.GetGrain<ILockGrain>(_key.Value).AcquireAsync(new AcquireCall()).AsTask().Soon();
+
+        Assert.True(tried.Grant!.Token > last);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task Service_ThatIsDisposedOf_GivesAnIdleLeaseBack(int keepIdle)
+    {
+        await UseAsync(Locks, _key, times: 3, keepIdle);
+        Assert.Equal(LockState.Held, await StateAsync());
+
+        ((IDisposable)_application.Services.GetRequiredService<ILockService>()).Dispose();
+
+        await UntilFreeAsync();
+    }
+
+    [Fact]
+    public async Task Application_ThatStops_GivesBackTheLeaseOfEveryClient()
+    {
+        await using var own = new LockClient(_application.Services.GetRequiredService<ILockService>(), time: _clock);
+        await UseAsync(own, _key, times: 3);
+        Assert.Equal(LockState.Held, await StateAsync());
+
+        _application.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
+
+        await UntilFreeAsync();
+    }
+
+    [Fact]
+    public async Task Service_ThatNoHostTellsOfItsStop_LetsNoLeaseLinger()
+    {
+        await using var locks = new LockClient(_other, time: new SimClock());
+
+        await UseAsync(locks, _key, times: 5);
+
+        Assert.Equal(LockState.Free, await StateAsync());
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task Client_WithinAGrain_KeepsItsLeaseToo(int keepIdle) =>
+        Assert.Equal(LockState.Held, await _silo.Grains.GetGrain<ILockUser>(_key.Value).UseThreeTimesAsync(keepIdle));
+
+    private static IHost NewApplication(IGrainFactory grains, TimeProvider time)
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddSingleton(grains).AddSingleton(time).AddLockClient().UseOrleans();
+        return builder.Build();
+    }
+
+    /// <returns>The last token.</returns>
+    private static async Task<long> UseAsync(ILockClient locks, LockKey key, int times, int keepIdle = 0)
+    {
+        var token = 0L;
+        for (var i = 0; i < times; i++)
+        {
+            var handle = await locks.AcquireAsync(key, new() { KeepIdle = TimeSpan.FromSeconds(keepIdle) });
+            token = handle.Token.Value;
+            Assert.True(await handle.ReleaseAsync());
+        }
+
+        return token;
+    }
+
+    private async Task<LockState> StateAsync() => (await _other.GetAsync(_key)).State;
+
+    private Task UntilFreeAsync() =>
+        Poll.UntilAsync(async () => await StateAsync() == LockState.Free, "a free lock", TimeSpan.FromSeconds(20));
+
+    public sealed class LockUser : Grain, ILockUser
+    {
+        public async Task<LockState> UseThreeTimesAsync(int keepIdle)
+        {
+            using var application = NewApplication(GrainFactory, new SimClock());
+            LockKey key = this.GetPrimaryKeyString();
+            await UseAsync(application.Services.GetRequiredService<ILockClient>(), key, times: 3, keepIdle);
+            return (await application.Services.GetRequiredService<ILockService>().GetAsync(key)).State;
+        }
+    }
+}
