@@ -15,8 +15,9 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(1);
 
     private readonly OrleansTransport _transport;
-    private readonly AcquireCall _call;
     private readonly TimeSpan _madeAt;
+    private readonly bool _mayBeRecalled;
+    private AcquireCall _call;
 
     // Made with the first need: most requests are granted at once.
     private Lock? _gate;
@@ -47,13 +48,14 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
             Wait = request.Wait,
             WaitedFor = request.WaitedFor,
             TokenBlock = request.TokenBlock,
+            MayKeep = request is { MayKeep: true, Keeper: not null },
             MayLinger = request.MayLinger,
             Ask = Random.Shared.NextInt64(1, long.MaxValue),
         };
         if (request.Keeper is { } keeper && (request.MayKeep || request.MayLinger))
         {
             transport.Grants.Know(keeper);
-            _call = _call with { MayKeep = request.MayKeep, Observer = transport.Observer };
+            _mayBeRecalled = true;
         }
     }
 
@@ -103,9 +105,14 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         AttemptTimes times, CancellationToken cancellationToken)
     {
         _transport.ThrowIfClosed();
+        if (_mayBeRecalled)
+        {
+            _call = _call with { Observer = await _transport.GetObserverAsync().ConfigureAwait(false) };
+        }
+
         var sent = Time.Monotonic();
         var waits = _call.Wait > TimeSpan.Zero && times.Hold > TimeSpan.Zero;
-        if (!_listens && !(waits && (_call.Observer is not null || _transport.Hints.IsLikely(Key, sent))))
+        if (!_listens && !(waits && (_mayBeRecalled || _transport.Hints.IsLikely(Key, sent))))
         {
             var call = times.WaitedFor - _call.WaitedFor < Moment ? _call : _call with { WaitedFor = times.WaitedFor };
             var reply = await CallGrainAsync(call, sent, cancellationToken).ConfigureAwait(false);
@@ -155,8 +162,9 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     private async ValueTask<AcquireReply> CallAndListenAsync(
         TimeSpan waitedFor, TimeSpan until, CancellationToken cancellationToken)
     {
+        var observer = await _transport.GetObserverAsync().ConfigureAwait(false);
         var sent = Time.Monotonic();
-        var call = _call with { Observer = _transport.Observer, WaitedFor = waitedFor };
+        var call = _call with { Observer = observer, WaitedFor = waitedFor };
         var asking = CallGrainAsync(call, sent, cancellationToken).AsTask();
         if (await IsPushedBeforeAsync(asking).ConfigureAwait(false))
         {

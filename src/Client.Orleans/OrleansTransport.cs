@@ -10,7 +10,7 @@ internal sealed class OrleansTransport : IDisposable
     private readonly IGrainFactory _grains;
     private readonly TimeProvider _time;
     private readonly LockGrains _locks;
-    private readonly Lazy<ILockObserver> _observer;
+    private readonly ObserverReference _observer;
     private bool _isClosed;
 
     public OrleansTransport(IGrainFactory grains, OrleansLockOptions options, TimeProvider time)
@@ -22,7 +22,7 @@ internal sealed class OrleansTransport : IDisposable
             time,
             static (waiting, _) => waiting.Signal(),
             static _ => { }); // Signal completes a source and cannot fail.
-        _observer = new Lazy<ILockObserver>(CreateObserver);
+        _observer = new ObserverReference(grains, Grants);
     }
 
     public OrleansLockOptions Options { get; }
@@ -34,7 +34,7 @@ internal sealed class OrleansTransport : IDisposable
     /// <summary>When waiting requests ask again.</summary>
     public Deadlines<OrleansAcquire> Polls { get; }
 
-    public ILockObserver Observer => _observer.Value;
+    public ValueTask<ILockObserver> GetObserverAsync() => _observer.GetAsync();
 
     /// <summary>Wakes what waits, to find the service closed.</summary>
     public void Dispose()
@@ -46,10 +46,7 @@ internal sealed class OrleansTransport : IDisposable
 
         Grants.SignalAll();
         Polls.Dispose();
-        if (_observer.IsValueCreated)
-        {
-            _grains.DeleteObjectReference<ILockObserver>(_observer.Value);
-        }
+        _observer.Dispose();
     }
 
     public void ThrowIfClosed() =>
@@ -97,12 +94,4 @@ internal sealed class OrleansTransport : IDisposable
             return (null, Failures.CauseOf(error));
         }
     }
-
-    /// <summary>Orleans refuses this on the thread of a grain, and the first caller may be one. A thread of the pool
-    /// could be long in coming while callers wait here.</summary>
-    private ILockObserver CreateObserver() => Task.Factory.StartNew(
-        () => _grains.CreateObjectReference<ILockObserver>(Grants),
-        CancellationToken.None,
-        TaskCreationOptions.LongRunning,
-        TaskScheduler.Default).GetAwaiter().GetResult();
 }
