@@ -148,6 +148,9 @@ internal sealed class ActorTable : IDisposable
     /// <summary>Wakes an actor at a moment, or a little later. For actors, within their turn.</summary>
     public void WakeAt(LockActor actor, TimeSpan due) => _deadlines.Set(actor, due);
 
+    /// <summary>Takes back <see cref="WakeAt"/>. For actors, within their turn.</summary>
+    public void LetSleep(LockActor actor) => _deadlines.Remove(actor);
+
     /// <summary>A key became free, and its actor may go. For actors, within their turn.</summary>
     /// <param name="actor">The actor.</param>
     /// <param name="due">When it will have nothing left to remember.</param>

@@ -162,6 +162,12 @@ public sealed partial class LockActor : IDeadlineOwner
             _wakeAt = decision.Deadline;
             _table.WakeAt(this, _wakeAt);
         }
+        else if (decision.Deadline == Decision.NoDeadline && _wakeAt != Decision.NoDeadline && !_isAmongFreeKeys)
+        {
+            // Most keys are used once. One that is used again keeps its place among the deadlines.
+            _wakeAt = Decision.NoDeadline;
+            _table.LetSleep(this);
+        }
 
         decision.Return();
         ReportIdle_NeedsTurn();

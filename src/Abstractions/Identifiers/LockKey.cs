@@ -13,9 +13,11 @@ public readonly record struct LockKey : IComparable<LockKey>
     /// <summary>The longest key, in UTF-16 code units: 512.</summary>
     public const int MaxLength = 512;
 
+    // A key passes some twenty tables on its way, the last of them when its text has left the processor's cache.
+    private readonly int _hash;
     private readonly string? _value;
 
-    private LockKey(string value) => _value = value;
+    private LockKey(string value) => (_hash, _value) = (value.GetHashCode(StringComparison.Ordinal), value);
 
     /// <summary>No client takes this lock; health checks look at it.</summary>
     internal static LockKey HealthProbe => new("lockactors/health");
@@ -59,6 +61,9 @@ public readonly record struct LockKey : IComparable<LockKey>
 
     /// <inheritdoc/>
     public int CompareTo(LockKey other) => string.CompareOrdinal(Value, other.Value);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => _hash;
 
     /// <inheritdoc/>
     public override string ToString() => Value;

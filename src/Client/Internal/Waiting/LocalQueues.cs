@@ -16,12 +16,11 @@ internal sealed class LocalQueues
     /// <param name="options">How to take it.</param>
     public LocalPlace Enter(LockKey key, AcquireOptions options)
     {
-        var hash = key.GetHashCode();
-        var shelf = _shelves[(uint)hash % ShelfCount];
+        var shelf = _shelves[(uint)key.GetHashCode() % ShelfCount];
         lock (shelf.Gate)
         {
             ObjectDisposedException.ThrowIf(_isClosed, typeof(LockClient));
-            var lease = new WantedLease(hash, key, options.Ttl, options.Holder);
+            var lease = new WantedLease(key, options.Ttl, options.Holder);
             return shelf.Lines.TryGetValue(lease, out var line)
                 ? line.Enter_NeedsLock(options)
                 : new LocalPlace(shelf.Lines[lease] = new LocalQueue(shelf, lease));
@@ -45,10 +44,7 @@ internal sealed class LocalQueues
     }
 
     /// <summary>What a lease must be to serve all who stand in one line.</summary>
-    internal readonly record struct WantedLease(int KeyHash, LockKey Key, TimeSpan Ttl, HolderName Holder)
-    {
-        public override int GetHashCode() => HashCode.Combine(KeyHash, Ttl, Holder);
-    }
+    internal readonly record struct WantedLease(LockKey Key, TimeSpan Ttl, HolderName Holder);
 
     /// <summary>The lines of some keys, under one lock.</summary>
     internal sealed class Shelf
@@ -78,7 +74,7 @@ internal sealed class LocalQueue(LocalQueues.Shelf shelf, LocalQueues.WantedLeas
     private HeldLease? _lease;
     private bool _isIdle;
 
-    public int KeyHash => lease.KeyHash;
+    public int KeyHash => lease.Key.GetHashCode();
 
     /// <summary>How many wait.</summary>
     public int Count
