@@ -36,6 +36,42 @@ public sealed class OutsideTests
         Assert.Equal(LockOutcome.Granted, (await second.Soon()).Outcome);
     }
 
+    /// <summary>A client that never compares the value needs none.</summary>
+    [RedisTheory]
+    [InlineData(1, LockMode.Exclusive)]
+    [InlineData(1, LockMode.Shared)]
+    [InlineData(1, LockMode.Semaphore)]
+    [InlineData(3, LockMode.Exclusive)]
+    public async Task AnOutsideHolder_WithAnEmptyValue_KeepsItsLock(int masters, LockMode mode)
+    {
+        await using var rig = await RedisRig.StartAsync(masters);
+        var service = rig.Service();
+        await service.TakeSoonAsync("connected");
+        for (var i = 0; i < masters; i++)
+        {
+            await (await rig.PlainAsync(i)).StringSetAsync(Name, "", Minute);
+        }
+
+        var tried = await service.AcquireAsync(Key, LockRequests.In(mode) with { Wait = TimeSpan.Zero }).Soon();
+
+        Assert.Equal(LockOutcome.Busy, tried.Outcome);
+        Assert.Equal(LockState.HeldOutside, (await rig.Service().GetAsync(Key)).State);
+    }
+
+    [RedisFact]
+    public async Task AnOutsideHolder_WithAnEmptyValue_IsNotReplacedByATurn()
+    {
+        await using var rig = await RedisRig.StartAsync();
+        var (plain, service) = (await rig.PlainAsync(), rig.Service());
+        await service.TakeSoonAsync("connected");
+        await plain.StringSetAsync(Name, "", Minute);
+        await plain.StringSetAsync($"{{{Name}}}:line", "1 first 9000000000000");
+
+        await service.AcquireAsync(Key, LockRequests.In(LockMode.Shared) with { Wait = TimeSpan.Zero }).Soon();
+
+        Assert.Equal("", (string?)await plain.StringGetAsync(Name));
+    }
+
     /// <summary>No request of ours has met it yet.</summary>
     [RedisTheory]
     [InlineData(1)]

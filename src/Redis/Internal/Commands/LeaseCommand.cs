@@ -20,7 +20,7 @@ internal sealed record LeaseCommand(LeaseVerb Verb, LockKey Key, RedisKey[] Keys
     public FencingToken Token { get; init; }
 
     /// <summary>Whether this may give the lock to another holder.</summary>
-    public bool Places => Verb == LeaseScripts.Place || Verb == LineScripts.Queue;
+    public bool Places => Verb == LeaseScripts.PlaceNew || Verb == LeaseScripts.Place || Verb == LineScripts.Queue;
 
     /// <summary>Whether a holder counts on this. What was removed has no holder, and may come back.</summary>
     public bool MustOutlastFailover => (Places || Extends) && !IsReclaim;

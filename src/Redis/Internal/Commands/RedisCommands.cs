@@ -17,28 +17,9 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
 
     /// <summary>Places a lease, or replaces the one that the effect names. A lease to replace that is gone need not be
     /// there: the actor that released it knows that it is not held.</summary>
-    public LeaseCommand Place(LockKey key, in StoreEffect effect) => new(
-        LeaseScripts.Place,
-        key,
-        _keys.Of(key),
-        [
-            ValueOf(effect.Lease),
-            Milliseconds(effect.Ttl),
-            effect.Token.Value,
-            FenceText.LastToken(effect),
-            FenceText.Of(effect),
-            Retention(effect),
-            ValueOf(effect.Old),
-            LeftAtMost(effect.OldLeftAtMost),
-            effect.OldEpoch,
-            _keys.MarkOf(key),
-            options.ShortFences ? 1 : 0,
-        ])
-    {
-        Lease = effect.Lease,
-        Token = new FencingToken(FenceText.LastToken(effect)),
-        Longest = effect.Longest,
-    };
+    public LeaseCommand Place(LockKey key, in StoreEffect effect) => effect.Old.IsNone && !options.ShortFences
+        ? Placing(LeaseScripts.PlaceNew, key, _keys.Of(key), effect, ValuesOfPlaceNew(key, effect))
+        : Placing(LeaseScripts.Place, key, _keys.Of(key), effect, ValuesOfPlace(key, effect));
 
     /// <summary>Extends a lease, or looks whether it is there.</summary>
     /// <param name="key">The lock.</param>
@@ -83,14 +64,10 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
     /// otherwise.</summary>
     public LeaseCommand Queue(LockKey key, in StoreEffect effect, LeaseLine line)
     {
-        var place = Place(key, effect);
         var limit = effect.Lease.IsOfGroup || effect.Old.IsOfGroup ? effect.Limit : NotShared;
-        return place with
-        {
-            Verb = LineScripts.Queue,
-            Keys = _keys.AllOf(key),
-            Values = Concat([limit, effect.Permits, line.Ticket, Waited(effect), line.Channel], place.Values),
-        };
+        var values = Concat(
+            [limit, effect.Permits, line.Ticket, Waited(effect), line.Channel], ValuesOfPlace(key, effect));
+        return Placing(LineScripts.Queue, key, _keys.AllOf(key), effect, values);
     }
 
     /// <summary>Looks whether a lease is there, and enters the line.</summary>
@@ -148,6 +125,40 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
 
     /// <summary>Asks what a master knows of a lock.</summary>
     public LeaseCommand Load(LockKey key) => new(LeaseScripts.Load, key, _keys.Of(key), []);
+
+    private static LeaseCommand Placing(
+        LeaseVerb verb, LockKey key, RedisKey[] keys, in StoreEffect effect, RedisValue[] values) =>
+        new(verb, key, keys, values)
+        {
+            Lease = effect.Lease,
+            Token = new FencingToken(FenceText.LastToken(effect)),
+            Longest = effect.Longest,
+        };
+
+    private RedisValue[] ValuesOfPlaceNew(LockKey key, in StoreEffect effect) =>
+    [
+        ValueOf(effect.Lease),
+        Milliseconds(effect.Ttl),
+        effect.Token.Value,
+        FenceText.Of(effect),
+        Retention(effect),
+        _keys.MarkOf(key),
+    ];
+
+    private RedisValue[] ValuesOfPlace(LockKey key, in StoreEffect effect) =>
+    [
+        ValueOf(effect.Lease),
+        Milliseconds(effect.Ttl),
+        effect.Token.Value,
+        FenceText.LastToken(effect),
+        FenceText.Of(effect),
+        Retention(effect),
+        ValueOf(effect.Old),
+        LeftAtMost(effect.OldLeftAtMost),
+        effect.OldEpoch,
+        _keys.MarkOf(key),
+        options.ShortFences ? 1 : 0,
+    ];
 
     /// <summary>A lease as it is sent and stands in Redis; empty for none.</summary>
     private static RedisValue ValueOf(LeaseId lease)

@@ -47,7 +47,7 @@ internal sealed class GracePeriod(TimeSpan length, TimeProvider time)
     }
 
     /// <summary>Takes what the server said of itself.</summary>
-    /// <param name="reply">The answer of <see cref="Scripts.LeaseScripts.Serving"/>; null where it may not tell, and
+    /// <param name="reply">The answer of <see cref="Scripts.ServerScripts.Serving"/>; null where it may not tell, and
     /// nothing is known of it.</param>
     /// <param name="epoch">When it was asked.</param>
     /// <returns>What is new about it.</returns>

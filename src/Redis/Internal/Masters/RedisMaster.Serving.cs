@@ -195,7 +195,7 @@ internal sealed partial class RedisMaster
             Background.Watch(teaching, static _ => { });
             try
             {
-                reply = await EvaluateAsync(connection, LeaseScripts.Serving, [RedisValue.Null], _servingKeys)
+                reply = await EvaluateAsync(connection, ServerScripts.Serving, [RedisValue.Null], _servingKeys)
                     .WaitAsync(UnhurriedQuestion, _time).ConfigureAwait(false);
             }
             catch (RedisServerException error) when (IsForbidden(error))

@@ -198,7 +198,7 @@ internal sealed partial class RedisMaster
     /// <summary>Asks by a script: the client library counts <c>INFO</c> among the commands of administrators.</summary>
     private async Task<string> InfoAsync(
         IConnectionMultiplexer connection, string section, TimeSpan timeout, bool byAny = false) =>
-        (string?)await EvaluateAsync(connection, LeaseScripts.Info, [section, RedisValue.Null], byAny: byAny)
+        (string?)await EvaluateAsync(connection, ServerScripts.Info, [section, RedisValue.Null], byAny: byAny)
             .WaitAsync(timeout, _time).ConfigureAwait(false) ?? "";
 
     private static TimeSpan AgeOf(string info) => TimeSpan.FromSeconds(
