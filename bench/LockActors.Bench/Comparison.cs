@@ -10,12 +10,8 @@ internal static class Comparison
 {
     private const double Disturbed = 0.1;
 
-    /// <summary>Before anything is measured each system works for this long in all, so that its code is
-    /// compiled.</summary>
-    private static readonly TimeSpan Start = TimeSpan.FromSeconds(2);
-
-    private static readonly Scenario[] Starters =
-        [new("warm-up", KeyChoice.Own, 16), new("warm-up", KeyChoice.Fresh, 16), new("warm-up", KeyChoice.Hot, 16)];
+    /// <summary>A system is warm when its runtime compiles for less than this part of the time.</summary>
+    private const double Compiled = 0.03;
 
     public static async Task<List<Round>> RunAsync(
         RunOptions options,
@@ -66,10 +62,6 @@ internal static class Comparison
             if (await fleet.TryStartAsync(contender, stop))
             {
                 started.Add(contender);
-                foreach (var starter in Starters)
-                {
-                    await fleet.WarmUpAsync(contender, starter, Start / Starters.Length, stop);
-                }
             }
         }
 
@@ -82,13 +74,29 @@ internal static class Comparison
     {
         try
         {
-            await fleet.WarmUpAsync(contender, scenario, options.WarmUp, stop);
+            await WarmUpAsync(fleet, contender, scenario, options, stop);
             return await fleet.RunAsync(contender, scenario, options.Duration, stop);
         }
         catch (ChildEndedException problem)
         {
             Console.Error.WriteLine($"{contender.Name} is left out from here on: {problem.Message}");
             return null;
+        }
+    }
+
+    /// <summary>On busy cores the runtime takes many seconds to optimize the code of a server, and a part of the
+    /// machine meanwhile.</summary>
+    private static async Task WarmUpAsync(
+        Fleet fleet, Contender contender, Scenario scenario, RunOptions options, CancellationToken stop)
+    {
+        for (var warmed = TimeSpan.Zero; warmed < options.LongestWarmUp; warmed += options.WarmUp)
+        {
+            var before = await fleet.CompilingAsync(contender, stop);
+            await fleet.WarmUpAsync(contender, scenario, options.WarmUp, stop);
+            if (await fleet.CompilingAsync(contender, stop) - before < Compiled * options.WarmUp.TotalSeconds)
+            {
+                return;
+            }
         }
     }
 

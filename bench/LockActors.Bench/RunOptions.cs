@@ -19,7 +19,8 @@ internal sealed class RunOptions
           --scenarios A,B      only scenarios whose names have them, as in "own 64,hot"
           --seconds N          how long each run lasts                     (2; quick: 0.5)
           --rounds N           how often each system has its turn          (3; quick: 2)
-          --warm-up N          seconds of each scenario before each run    (0.5; quick: 0.2)
+          --warm-up N          seconds of each scenario before each run,   (0.5; quick: 0.2)
+                                 repeated while the runtime compiles code
           --keys N             how many leases are held in the part leases (100,000)
           --write              write docs/benchmarks too
           --list               the names of systems and scenarios
@@ -41,6 +42,7 @@ internal sealed class RunOptions
           kills [N [HOME]]     what N kills of silos cost; HOME is Redis, Postgres or RedisGrainStorage
           failovers [N]        two holders, lost locks and outages when Redis fails over to a replica that lags
           drain [KEYS]         how long a silo takes to leave while keys are held
+          fences [KEYS]        memory that keys leave in Redis, with and without ShortFences
           rows [KEYS]          rows that keys leave in PostgreSQL
           placement [SECONDS]  the ways to place grains on three silos
           asking [SILO.dll]    what is left in a silo of keys that are out of use, and how long lists take
@@ -73,6 +75,9 @@ internal sealed class RunOptions
     public TimeSpan Duration => TimeSpan.FromSeconds(_seconds ?? (IsQuick ? 0.5 : 2));
 
     public TimeSpan WarmUp => TimeSpan.FromSeconds(_warmUp ?? (IsQuick ? 0.2 : 0.5));
+
+    /// <summary>How long warm-ups follow each other while code is being compiled.</summary>
+    public TimeSpan LongestWarmUp => TimeSpan.FromSeconds(IsQuick ? 0.6 : 30);
 
     public int Rounds => _rounds ?? (IsQuick ? 2 : 3);
 

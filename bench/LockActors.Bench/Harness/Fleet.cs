@@ -54,6 +54,13 @@ internal sealed class Fleet : IAsyncDisposable
         Contender contender, Scenario scenario, TimeSpan duration, CancellationToken stop) =>
         _clients[contender].AskAsync<Measured>(Order.Run(scenario, duration), stop);
 
+    /// <summary>For how many seconds the processes of a system have compiled code. Node does not tell.</summary>
+    public async Task<double> CompilingAsync(Contender contender, CancellationToken stop)
+    {
+        var levels = contender.Kind == Kind.NodeRedlock ? null : await AskAsync(contender, Work.Usage, 0, stop);
+        return (levels?.Client.Compiling ?? 0) + (levels?.Silo?.Compiling ?? 0);
+    }
+
     public async Task<Round> RunAsync(
         Contender contender, Scenario scenario, TimeSpan duration, CancellationToken stop)
     {

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using LockActors.Bench.Harness;
 using LockActors.Bench.Systems;
+using LockActors.Client;
 using LockActors.Redis;
 using LockActors.TestKit;
 using StackExchange.Redis;
@@ -24,7 +25,8 @@ internal static class VisitsBench
         await using var visitor = RedisLocks.Create(leases);
         await using var usual = RedisLocks.Create(leases);
         await using var plain = RedisLocks.Create(leases with { Linger = TimeSpan.Zero });
-        var owners = new[] { ("default", usual), ("Linger = 0", plain) }
+        await using var asking = RedisLocks.Create(leases, new LockClientOptions { MaxLocalHandoffs = 0 });
+        var owners = new[] { ("default", usual), ("MaxLocalHandoffs = 0", asking), ("Linger = 0", plain) }
             .Select(static each => (Name: each.Item1, Locks: new ClientTaker(each.Item2), Process: new Waits(),
                 Foreign: new Waits(), Tries: new List<bool>())).ToArray();
         await WaitAsync(owners[0].Locks, new ClientTaker(visitor), new Waits(), seconds: 2);
