@@ -13,6 +13,13 @@ internal static class Comparison
     /// <summary>A system is warm when its runtime compiles for less than this part of the time.</summary>
     private const double Compiled = 0.03;
 
+    /// <summary>Each system begins with a mix of work, for this long in all: the runtime optimizes code for the work
+    /// that it saw first.</summary>
+    private static readonly TimeSpan Start = TimeSpan.FromSeconds(2);
+
+    private static readonly Scenario[] Starters =
+        [new("warm-up", KeyChoice.Own, 16), new("warm-up", KeyChoice.Fresh, 16), new("warm-up", KeyChoice.Hot, 16)];
+
     public static async Task<List<Round>> RunAsync(
         RunOptions options,
         IReadOnlyList<Contender> contenders,
@@ -62,6 +69,10 @@ internal static class Comparison
             if (await fleet.TryStartAsync(contender, stop))
             {
                 started.Add(contender);
+                foreach (var starter in Starters)
+                {
+                    await fleet.WarmUpAsync(contender, starter, Start / Starters.Length, stop);
+                }
             }
         }
 
