@@ -3,7 +3,6 @@ using LockActors;
 using LockActors.Client.Orleans;
 using LockActors.Monitoring;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 
@@ -50,6 +49,7 @@ public static class OrleansLockClientExtensions
 
         var services = builder.Services;
         services.TryAddSingleton(TimeProvider.System);
+        services.TryAddTransient(static _ => new HostEnd());
         if (builder.Name is null)
         {
             services.TryAddSingleton<ILockMonitor>(static provider => new OrleansLockMonitor(
@@ -61,7 +61,7 @@ public static class OrleansLockClientExtensions
         {
             var service = new OrleansLockService(
                 provider.GetRequiredService<IGrainFactory>(), options, provider.GetRequiredService<TimeProvider>());
-            service.GiveBackWhen(provider.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? default);
+            service.GiveBackAtTheEndOf(provider);
             return service;
         });
     }

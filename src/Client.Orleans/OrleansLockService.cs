@@ -12,7 +12,8 @@ public sealed partial class OrleansLockService : ILockService, ILetsLeasesLinger
     private readonly OrleansTransport _transport;
     private readonly TimeProvider _time;
     private readonly Silos _silos;
-    private CancellationToken _stopping;
+    private bool _hasHost;
+    private volatile bool _hasEnded;
 
     /// <summary>Makes the service.</summary>
     /// <param name="grains">The cluster client, or the grain factory of a silo.</param>
@@ -32,7 +33,7 @@ public sealed partial class OrleansLockService : ILockService, ILetsLeasesLinger
 
     /// <summary>Only where the service hears of the end of Orleans in time: a lease that cannot be given back blocks
     /// its lock for a whole time to live.</summary>
-    bool ILetsLeasesLinger.LetsLeasesLinger => _stopping is { CanBeCanceled: true, IsCancellationRequested: false };
+    bool ILetsLeasesLinger.LetsLeasesLinger => _hasHost && !_hasEnded;
 
     /// <inheritdoc/>
     public ValueTask<AcquireReply> AcquireAsync(
@@ -131,12 +132,12 @@ public sealed partial class OrleansLockService : ILockService, ILetsLeasesLinger
         _transport.Dispose();
     }
 
-    /// <summary>Holds up the stop of the application, and so that of Orleans, until idle leases are back.</summary>
-    internal void GiveBackWhen(CancellationToken stopping)
+    /// <summary>Holds up the end of the application, and so that of Orleans, until idle leases are back.</summary>
+    internal void GiveBackAtTheEndOf(IServiceProvider application) => _hasHost = HostEnd.TryWatch(application, () =>
     {
-        _stopping = stopping;
-        stopping.Register(() => LeaseKeeper.CloseAll(this));
-    }
+        _hasEnded = true;
+        LeaseKeeper.CloseAll(this);
+    });
 
     private static async ValueTask<LockView> Describe(ILockGrain grain) =>
         await grain.DescribeAsync().ConfigureAwait(false)

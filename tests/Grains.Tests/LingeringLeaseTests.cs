@@ -83,6 +83,24 @@ public sealed class LingeringLeaseTests : IClassFixture<OneSilo>, IDisposable
         await UntilFreeAsync();
     }
 
+    /// <summary>Orleans makes some of its parts while it starts, so after a hosted service got its lock client.
+    /// </summary>
+    [Fact]
+    public async Task Application_ThatIsDisposedOfWithoutAStop_GivesBackBeforeOrleansEnds()
+    {
+        LockState? atTheEnd = null;
+        var application = NewApplication(
+            _silo.Grains, _clock, new LatePart(async () => atTheEnd = await StateAsync()));
+        var locks = application.Services.GetRequiredService<ILockClient>();
+        application.Services.GetRequiredService<LatePart>();
+        await application.StartAsync();
+        await UseAsync(locks, _key, times: 3);
+
+        await ((IAsyncDisposable)application).DisposeAsync();
+
+        Assert.Equal(LockState.Free, atTheEnd);
+    }
+
     [Fact]
     public async Task Service_ThatNoHostTellsOfItsStop_LetsNoLeaseLinger()
     {
@@ -99,10 +117,11 @@ public sealed class LingeringLeaseTests : IClassFixture<OneSilo>, IDisposable
     public async Task Client_WithinAGrain_KeepsItsLeaseToo(int keepIdle) =>
         Assert.Equal(LockState.Held, await _silo.Grains.GetGrain<ILockUser>(_key.Value).UseThreeTimesAsync(keepIdle));
 
-    private static IHost NewApplication(IGrainFactory grains, TimeProvider time)
+    private static IHost NewApplication(IGrainFactory grains, TimeProvider time, LatePart? part = null)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddSingleton(grains).AddSingleton(time).AddLockClient().UseOrleans();
+        builder.Services.AddSingleton(_ => part!);
         return builder.Build();
     }
 
@@ -124,6 +143,11 @@ public sealed class LingeringLeaseTests : IClassFixture<OneSilo>, IDisposable
 
     private Task UntilFreeAsync() =>
         Poll.UntilAsync(async () => await StateAsync() == LockState.Free, "a free lock", TimeSpan.FromSeconds(20));
+
+    private sealed class LatePart(Func<Task> onDisposal) : IAsyncDisposable
+    {
+        public async ValueTask DisposeAsync() => await onDisposal();
+    }
 
     public sealed class LockUser : Grain, ILockUser
     {

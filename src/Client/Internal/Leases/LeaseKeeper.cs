@@ -33,14 +33,15 @@ internal sealed class LeaseKeeper : ILeaseKeeper
     public static int CountIdle() =>
         Keepers.Sum(static keeper => keeper.Key._leases.Values.Count(static lease => lease.IsIdle));
 
-    /// <summary>Gives back what is idle while that is still possible, and blocks for a second at most.</summary>
+    /// <summary>Gives back what is idle while that is still possible, and blocks for a second at most. No keeper is
+    /// waited for twice.</summary>
     /// <param name="service">The service that is about to end; null for all.</param>
     public static void CloseAll(ILockService? service)
     {
-        var closed = Task.WhenAll(Keepers.Select(static each => each.Key)
-            .Where(keeper => service is null || keeper._service == service)
-            .Select(static keeper => keeper.CloseAsync()));
-        Task.WaitAny([closed], TimeSpan.FromSeconds(1));
+        var ending = Keepers.Select(static each => each.Key)
+            .Where(keeper => service is null || keeper._service == service).ToList();
+        Task.WaitAny([Task.WhenAll(ending.Select(static keeper => keeper.CloseAsync()))], TimeSpan.FromSeconds(1));
+        ending.ForEach(static keeper => Keepers.Remove(keeper));
     }
 
     public void Add(HeldLease lease)
