@@ -213,7 +213,9 @@ public sealed class LoginTests(Browser browser)
             settings: _keys.Settings, services: services => services.AddSingleton<TimeProvider>(clock));
         await using var open = await OpenPage.SignInAsync(browser, server.Address, _keys.Reader, "#/locks");
 
-        clock.Advance(TimeSpan.FromHours(9));
+        // In one step: a request of the page that came on the way would make the session longer.
+        clock.Pause(TimeSpan.FromHours(9));
+        clock.FireDue();
 
         await open.IsAtLoginAsync();
     }
