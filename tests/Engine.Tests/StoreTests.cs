@@ -196,6 +196,26 @@ public class StoreTests
         Assert.True(_rig.Machine.IsIdle(Later(), TimeSpan.FromSeconds(1)));
     }
 
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    public void Remove_Failed_IsTriedForAsLongAsTheLastRenewalMayLast(bool failsBeforeTheRelease, bool isDone)
+    {
+        _rig.Acquire(1, ttl: 10);
+        _rig.Placed();
+        _rig.Renew(1, ttl: 60);
+        _ = failsBeforeTheRelease ? _rig.Failed() : _rig.Release(1);
+        _ = failsBeforeTheRelease ? _rig.Release(1) : isDone ? _rig.Placed() : _rig.Failed();
+
+        for (var seconds = 0; seconds < 50; seconds += 2)
+        {
+            _rig.Advance(2);
+            Assert.Equal(StoreVerb.Remove, _rig.Effect.Verb);
+            _rig.Failed();
+        }
+    }
+
     [Fact]
     public void IsIdle_IsFalseAsLongAsAnythingMatters()
     {

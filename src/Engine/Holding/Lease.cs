@@ -32,6 +32,9 @@ internal struct Lease
     /// <summary>The store has surely let it go from here on.</summary>
     public TimeSpan Deadline;
 
+    /// <summary>Unless an extension without an answer was made: that one is over from here on.</summary>
+    public TimeSpan MayLastUntil;
+
     /// <summary>Whom the store names, for a later restore: of several the first.</summary>
     public HolderName Holder;
     public ReentrancyScope Scope;

@@ -34,7 +34,9 @@ internal struct StaleLeases(TimeSpan linger)
     {
         var lingers = Follows(lease.GrantedAt) && mayLinger && _lingered++ < MaxLingers;
         (_releasedAt, RemoveAt) = (now, lingers ? now + linger : now);
-        Add(new(lease.Id, lease.Deadline, Guarded: !isGivenUp, isGivenUp ? 0 : lease.Epoch));
+        Add(isGivenUp
+            ? new(lease.Id, Later(lease.Deadline, lease.MayLastUntil), Guarded: false)
+            : new(lease.Id, lease.Deadline, Guarded: true, lease.Epoch));
         if (!lease.Former.IsNone)
         {
             Add(new(lease.Former, lease.Deadline, Guarded: true, lease.Former.IsOfGroup ? 0 : 1));
@@ -47,6 +49,16 @@ internal struct StaleLeases(TimeSpan linger)
         Drift.GrantorDeadline(now, waiter.Request.Ttl),
         Guarded: false,
         waiter.Lease.IsOfGroup ? 0 : waiter.Block));
+
+    /// <summary>A lease may have been extended after it was given up. The time of one that is guarded stays: it tells
+    /// whether another activation extended it.</summary>
+    public readonly void Extend(LeaseId lease, TimeSpan until)
+    {
+        if (_entries?.FindIndex(entry => entry.Lease == lease && !entry.Guarded) is >= 0 and var at)
+        {
+            _entries[at] = _entries[at] with { Until = Later(_entries[at].Until, until) };
+        }
+    }
 
     /// <summary>The key is free in the store.</summary>
     public void Removed(LeaseId lease)
