@@ -11,7 +11,9 @@ public sealed class GoneWaiterTests(OneSilo silo) : IClassFixture<OneSilo>, IDis
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
     private readonly LockKey _key = $"gone/{Guid.NewGuid():N}";
-    private readonly OrleansLockService _service = new(silo.Grains);
+
+    // No poll is on its way when a test breaks a connection.
+    private readonly OrleansLockService _service = new(silo.Grains, new() { PollInterval = Patience });
 
     public void Dispose() => _service.Dispose();
 
@@ -67,17 +69,16 @@ public sealed class GoneWaiterTests(OneSilo silo) : IClassFixture<OneSilo>, IDis
     public async Task Request_ThatCameBackBeforeItsOldCallEnded_IsPushedItsGrant()
     {
         var holder = (await _service.AcquireAsync(_key, Request())).Grant!;
-        using var service = new OrleansLockService(silo.Grains, new() { PollInterval = TimeSpan.FromMinutes(1) });
         var request = Request() with { Wait = TimeSpan.FromMinutes(2), OutlivesCall = true };
         using var connection = new CancellationTokenSource();
 
         // From here on the service knows that the key is contended, so calls say at once where to push.
-        await service.AcquireAsync(_key, Request() with { Wait = TimeSpan.FromSeconds(1) });
-        var broken = service.AcquireAsync(_key, request, connection.Token).AsTask();
+        await _service.AcquireAsync(_key, Request() with { Wait = TimeSpan.FromSeconds(1) });
+        var broken = _service.AcquireAsync(_key, request, connection.Token).AsTask();
 
         // Two calls that are sent at the same time may arrive the other way round.
         await WaitersAsync(1);
-        var back = service.AcquireAsync(_key, request).AsTask();
+        var back = _service.AcquireAsync(_key, request).AsTask();
 
         await connection.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => broken);

@@ -15,6 +15,7 @@ public static class FreePorts
     private const int BlockSize = 200;
 
     private static readonly Lock Gate = new();
+    private static readonly HashSet<int> Reserved = [];
 
     /// <summary>Listens on the first port of this process's block, so that other processes leave the block
     /// alone.</summary>
@@ -34,7 +35,7 @@ public static class FreePorts
                 var first = _next + count <= BlockSize ? _next : 1;
                 _next = first + count;
                 int[] ports = [.. Enumerable.Range(PortOf(Block) + first, count)];
-                if (Array.TrueForAll(ports, IsFree))
+                if (Array.TrueForAll(ports, static port => !Reserved.Contains(port) && IsFree(port)))
                 {
                     return ports;
                 }
@@ -42,6 +43,25 @@ public static class FreePorts
         }
 
         throw new InvalidOperationException($"There are no {count} free ports from {PortOf(Block)} on.");
+    }
+
+    /// <summary>Keeps a port from being given out until <see cref="Release"/>, also while its server is down: clients
+    /// of that server would reach another test's.</summary>
+    public static void Reserve(int port)
+    {
+        lock (Gate)
+        {
+            Reserved.Add(port);
+        }
+    }
+
+    /// <summary>Ends <see cref="Reserve"/>.</summary>
+    public static void Release(int port)
+    {
+        lock (Gate)
+        {
+            Reserved.Remove(port);
+        }
     }
 
     /// <summary>Whether nothing listens on a port.</summary>

@@ -95,6 +95,7 @@ public sealed partial class RedisServer : IAsyncDisposable
     {
         AppDomain.CurrentDomain.ProcessExit -= KillAtExit;
         await KillAsync();
+        FreePorts.Release(Port);
         await Folders.DeleteAsync(_folder);
     }
 
@@ -108,6 +109,7 @@ public sealed partial class RedisServer : IAsyncDisposable
             if (await TryStartAsync(port))
             {
                 Port = port;
+                FreePorts.Reserve(port);
                 if (!_options.MayHaveForgotten)
                 {
                     await ServeAtOnceAsync();
