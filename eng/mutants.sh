@@ -30,6 +30,22 @@ first_failure() { # PROJECT FILTER
   grep -m 1 -oE '[A-Za-z0-9]+\.[A-Za-z0-9_]+(\(.*)? \[FAIL\]' "$log" | sed -E 's/[( ].*//' || echo "a hang or a crash"
 }
 
+# The same for a test that fails twice: one that failed by luck has caught nothing, and is named for mending.
+catching_test() { # PROJECT FILTER
+  local filter=$2 test
+  while test=$(first_failure "$1" "$filter"); do
+    cp "$log" "$log.before"
+    if [[ $test == *' '* ]] || first_failure "$1" "FullyQualifiedName~$test" >/dev/null; then
+      echo "$test"
+      return
+    fi
+    mv "$log.before" "$artifacts/mutants.$test.log"
+    echo "($test failed only once: artifacts/mutants.$test.log)" >&2
+    filter="($filter)&FullyQualifiedName!~$test"
+  done
+  return 1
+}
+
 # Within a layer, the tests that the patch names run first, which only saves time.
 hunt() { # PATCH
   local layer first test
@@ -37,7 +53,7 @@ hunt() { # PATCH
   for layer in ${only:-$(layers_of "$1")}; do
     dotnet build "$tree/tests/$layer" -c Release -m:1 -p:RunAnalyzers=false -v quiet -nologo >"$log" 2>&1 ||
       { echo "does not compile: $(grep -m 1 -o 'error .*' "$log")" && return 1; }
-    if { [[ -n $first ]] && test=$(first_failure "$layer" "$first"); } || test=$(first_failure "$layer" LockActors); then
+    if { [[ -n $first ]] && test=$(catching_test "$layer" "$first"); } || test=$(catching_test "$layer" LockActors); then
       echo "$layer: $test"
       return
     fi
