@@ -144,16 +144,19 @@ public class AcquireTests : HandleTestBase
     }
 
     [Fact]
-    public void Provisional_IsConfirmedInTheBackground()
+    public async Task Provisional_IsConfirmedInTheBackground()
     {
+        var answer = new TaskCompletionSource<RenewReply>();
         Service.OnAcquire = (request, _) => new(Service.Granted(request, confirmed: false));
+        Service.OnConfirm = () => new(answer.Task);
         var handle = Take();
+        Clock.FireDue();
+        Assert.Equal([0], SecondsOf(Service.Confirms));
         Assert.True(handle.ValidFor < TimeSpan.FromSeconds(2));
 
-        Clock.FireDue();
+        answer.SetResult(Service.Renewed(TimeSpan.FromSeconds(30)));
 
-        Assert.Equal([0], SecondsOf(Service.Confirms));
-        Assert.Equal(Validity, handle.ValidFor);
+        await Poll.UntilAsync(() => handle.ValidFor == Validity, "the whole validity", TimeSpan.FromMinutes(1));
         Clock.Advance(15);
         Assert.Equal([10], SecondsOf(Service.Renewals));
     }

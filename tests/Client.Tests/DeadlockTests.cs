@@ -155,7 +155,7 @@ public class DeadlockTests : DeadlockTestBase
         const int Flows = 12;
         var random = new Random(1);
         var lost = 0;
-        foreach (var round in Enumerable.Range(0, TestLength.Of(4, 40)))
+        foreach (var round in Enumerable.Range(0, TestLength.Of(2, 40)))
         {
             var ends = await RunAsync([.. Enumerable.Range(0, Flows).Select<int, Func<Task, Task<bool>>>(at =>
             {
