@@ -56,8 +56,10 @@ public sealed class DeadlockTests
         Assert.Contains("held[1]", await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
     }
 
-    private static LockClient Connect(RunningServer server, string key) =>
-        new(new HttpLockService(server.Address, new HttpLockOptions { ApiKey = key }));
+    /// <summary>It is told of a deadlock within 2 s, not 10.</summary>
+    private static LockClient Connect(RunningServer server, string key) => new(
+        new HttpLockService(server.Address, new HttpLockOptions { ApiKey = key }),
+        new LockClientOptions { Acquire = new AcquireOptions { DetectDeadlocks = true } });
 
     private static async Task TakeAsync(LockClient client, LockKey first, LockKey second)
     {
