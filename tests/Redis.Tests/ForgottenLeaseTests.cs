@@ -55,6 +55,24 @@ public sealed class ForgottenLeaseTests : OneRedisTestBase
         Assert.InRange((await waiting).Grant!.ValidUntil - _clock.Now, LockRequests.Ttl * 0.9, LockRequests.Ttl);
     }
 
+    /// <summary>The second permit is another process's, which has yet to put its lease back.</summary>
+    [RedisFact]
+    public async Task Permits_AfterARestart_DoNotGrowInTheGracePeriod()
+    {
+        var (service, other) = (Service(LockRequests.Ttl), Service(LockRequests.Ttl));
+        var own = (await service.AcquireAsync(Key, LockRequests.In(LockMode.Semaphore)).Soon()).Grant!;
+        Assert.True((await other.AcquireAsync(Key, LockRequests.In(LockMode.Semaphore)).Soon()).IsGranted);
+        other.Dispose();
+        await RestartAsync();
+        await service.RenewSoonAsync(own);
+
+        var more = await service.AcquireAsync(
+            Key, LockRequests.In(LockMode.Semaphore) with { Wait = TimeSpan.FromMilliseconds(500) }).Soon();
+
+        Assert.False(more.IsGranted);
+        Assert.Matches(@"^permits2:\w+ \d+ 1$", await ValueAsync());
+    }
+
     /// <summary>A process that waits does not hear of renewals at the holder's.</summary>
     [RedisFact]
     public async Task Acquire_OfALockThatIsRenewedElsewhere_WaitsAlsoAfterARestart()

@@ -58,6 +58,9 @@ public readonly partial record struct StoreEffect
     /// <summary>How many of them this service needs. Default: 0, as many as it has.</summary>
     public int Permits { get; init; }
 
+    /// <summary>Of an extension: how many of these its holders have. The rest is for a waiter.</summary>
+    internal int PermitsInUse { get; init; }
+
     /// <summary>The longest that a lease can have left: the longest time to live and drift. A key that lasts longer
     /// tells that the store's clock went back, or that a client outside this service set it. Default: zero, no
     /// limit.</summary>

@@ -7,7 +7,9 @@ namespace LockActors.Redis;
 internal sealed partial class RedisLeaseStore
 {
     public ValueTask<StoreReply> ExtendAsync(LockKey key, StoreEffect effect) =>
-        effect.Ttl == TimeSpan.Zero ? VerifyAsync(key, effect) : RenewAsync(key, effect);
+        effect.Ttl == TimeSpan.Zero ? VerifyAsync(key, effect)
+        : effect.PermitsInUse > 0 && effect.Permits > effect.PermitsInUse ? TakePermitsAsync(key, effect)
+        : RenewAsync(key, effect);
 
     /// <summary>Looks whether a lease of another process is still there, since a request here wants the lock.</summary>
     private ValueTask<StoreReply> VerifyAsync(LockKey key, in StoreEffect effect)
@@ -39,6 +41,19 @@ internal sealed partial class RedisLeaseStore
         return reclaimed.Outcome == StoreOutcome.Done && _options.Replicas > 0
             ? await ChangeAsync(renewal).ConfigureAwait(false)
             : reclaimed;
+    }
+
+    /// <summary>More permits are a grant, and there is none in a grace period: they may be those of a lease that has
+    /// yet to be put back. That another server answers may be known only after its reply.</summary>
+    private async ValueTask<StoreReply> TakePermitsAsync(LockKey key, StoreEffect effect)
+    {
+        var inUse = effect.PermitsInUse;
+        var mayTake = await _master.IsInGracePeriodAsync(TimeSpan.Zero).ConfigureAwait(false) == false;
+        var reply = await RenewAsync(key, mayTake ? effect : effect with { Permits = inUse }).ConfigureAwait(false);
+        return reply.Outcome != StoreOutcome.Done
+            || (mayTake && await _master.IsInGracePeriodAsync(Timeout).ConfigureAwait(false) == false)
+            ? reply
+            : reply with { Permits = reply.Permits > 0 ? Math.Min(reply.Permits, inUse) : inUse };
     }
 
     /// <summary>Puts a lease back while no new one is placed.</summary>
