@@ -10,6 +10,7 @@ public sealed class MembershipTopologyTests
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
     [RedisFact]
+    [Trait(TestLength.Name, TestLength.Long)]
     public async Task Silos_OverSentinel_AreOneCluster()
     {
         await using var redis = await RedisSentinel.StartAsync();
