@@ -158,7 +158,7 @@ public sealed partial class LockMachine
     private bool IsOfThisService(RestoredLease lease) => !lease.Lease.IsOfGroup || lease.Lease.Service == Service;
 
     private bool IsOfAnotherProcess(RestoredLease lease) => lease.Left > TimeSpan.Zero
-        && !_limits.IsOverlong(lease.Left) && (_lease.IsStoredAs(lease.Lease) ? _lease.Restored : !IsOver(lease));
+        && (_lease.IsStoredAs(lease.Lease) ? _lease.Restored : !IsOver(lease));
 
     /// <summary>Whether the lease has no holder, so that the next grant replaces it, or it is removed. This machine
     /// tried to place it: the store did not answer, or a minority of masters took it before a majority refused. Or it

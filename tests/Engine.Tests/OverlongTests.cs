@@ -97,31 +97,41 @@ public class OverlongTests
     }
 
     [Fact]
-    public void RestoredLease_LastsForTheLongestTtlAtMost()
-    {
-        var rig = new Rig(durable: true);
-        rig.Restore(new RestoredLease
-        {
-            Lease = Some.Lease(1),
-            Token = new FencingToken(7),
-            Request = Some.Request(1),
-            Left = TimeSpan.FromSeconds(AnHour),
-        });
+    public void RestoredLease_LastsForTheLongestTtlAtMost() => Assert.InRange(
+        Found(AnHour).Snapshot().Holder!.ExpiresIn, LockLimits.Default.MaxTtl, LockLimits.Default.MaxTtl * 1.02);
 
-        Assert.InRange(
-            rig.Snapshot().Holder!.ExpiresIn, LockLimits.Default.MaxTtl, LockLimits.Default.MaxTtl * 1.02);
+    /// <summary>The process that granted it may still renew it.</summary>
+    [Fact]
+    public void RestoredLease_ThatRanOutHere_IsLeftAlone()
+    {
+        var rig = Found(left: 30);
+        rig.Advance(31);
+        rig.Acquire(2, wait: 10);
+
+        rig.Refused(StoreRefusalKind.HeldByOther, heldFor: AnHour);
+
+        Assert.Equal((StoreVerb.None, LockState.HeldOverlong), (rig.Effect.Verb, rig.Snapshot().State));
     }
 
-    [Fact]
-    public void Move_TakesTheLastEndedLeaseAlong()
+    [Theory]
+    [InlineData(true, StoreVerb.Replace)]
+    [InlineData(false, StoreVerb.None)]
+    public void Move_TakesTheLastEndedLeaseAlong_IfItWasGivenUp(bool isReleased, StoreVerb next)
     {
-        LetExpire(1);
+        _rig.Acquire(1, ttl: 30);
+        _rig.Placed();
+        if (isReleased)
+        {
+            _rig.Release(1);
+            _rig.Placed();
+        }
 
+        _rig.Advance(isReleased ? 1 : 31);
         _rig.Move();
         _rig.Acquire(2, wait: 10);
         _rig.Refused(StoreRefusalKind.HeldByOther, heldFor: AnHour);
 
-        Assert.Equal((StoreVerb.Replace, Some.Lease(1)), (_rig.Effect.Verb, _rig.Effect.Old));
+        Assert.Equal((next, isReleased ? Some.Lease(1) : default), (_rig.Effect.Verb, _rig.Effect.Old));
     }
 
     /// <summary>A waiter whose placing is unknown, and that is cancelled while another is placed, leaves stale leases:
@@ -146,6 +156,19 @@ public class OverlongTests
 
         Assert.Equal(
             kind == StoreRefusalKind.Absent ? StoreVerb.Replace : StoreVerb.Remove, _rig.Effect.Verb);
+    }
+
+    private static Rig Found(double left)
+    {
+        var rig = new Rig(manualStore: true, durable: true);
+        rig.Restore(new RestoredLease
+        {
+            Lease = Some.Lease(1),
+            Token = new FencingToken(7),
+            Request = Some.Request(1),
+            Left = TimeSpan.FromSeconds(left),
+        });
+        return rig;
     }
 
     private void LetExpire(int request)

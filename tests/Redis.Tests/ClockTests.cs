@@ -54,22 +54,6 @@ public sealed class ClockTests
     [RedisTheory]
     [InlineData(1)]
     [InlineData(3)]
-    public async Task StepBack_ThenARestart_KeepsTheLockForTheLongestTtlAtMost(int masters)
-    {
-        await using var rig = await RedisRig.StartAsync(masters);
-        await StepBackAsync(rig, await Service(rig).TakeAsync(Key, Minute));
-        var maxTtl = TimeSpan.FromSeconds(3);
-
-        var successor = Service(rig, maxTtl);
-        Assert.InRange((await successor.GetAsync(Key)).Holder!.ExpiresIn, TimeSpan.Zero, maxTtl * 1.1);
-
-        await successor.TakeAsync(Key, maxTtl, wait: Minute);
-        await UntilToldAsync();
-    }
-
-    [RedisTheory]
-    [InlineData(1)]
-    [InlineData(3)]
     public async Task StepBack_UnderAForeignKey_IsShownAndToldOnce_AndARevokeRemovesIt(int masters)
     {
         await using var rig = await RedisRig.StartAsync(masters);
@@ -198,11 +182,10 @@ public sealed class ClockTests
             LockRequests.Patience);
     }
 
-    private LocalLockService Service(RedisRig rig, TimeSpan? maxTtl = null, SimClock? clock = null) => new(
+    private LocalLockService Service(RedisRig rig, SimClock? clock = null) => new(
         new LocalLockOptions
         {
             Store = rig.Store(),
-            Limits = LockLimits.Default with { MaxTtl = maxTtl ?? LockLimits.Default.MaxTtl },
             Audit = new CallbackLog<ClockTests>((_, line) =>
             {
                 if (line.Contains("went back", StringComparison.Ordinal))
