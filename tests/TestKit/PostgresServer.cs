@@ -83,6 +83,7 @@ public sealed class PostgresServer : IAsyncDisposable
             Port = FreePorts.Find(1)[0];
             if (await TryStartAsync())
             {
+                FreePorts.Reserve(Port);
                 return;
             }
         }
@@ -147,6 +148,7 @@ public sealed class PostgresServer : IAsyncDisposable
     {
         AppDomain.CurrentDomain.ProcessExit -= KillAtExit;
         await KillAsync();
+        FreePorts.Release(Port);
         await Folders.DeleteAsync(_folder);
     }
 
