@@ -70,6 +70,31 @@ public sealed class OverlongLeaseTests
         Assert.Equal(LockOutcome.Busy, (await other.TryAsync(Key)).Outcome);
     }
 
+    [RedisTheory]
+    [InlineData(1, true)]
+    [InlineData(1, false)]
+    [InlineData(3, true)]
+    [InlineData(3, false)]
+    public async Task Renew_ForLessThanAnotherInstancePromised_TakesNoTimeAway(int masters, bool wasGrantedHere)
+    {
+        await using var rig = await RedisRig.StartAsync(masters);
+        using var here = WithShortTtl(rig);
+        var other = rig.Service();
+        var grant = await TakeAsync(rig, wasGrantedHere ? here : other, LockMode.Exclusive, Minute / 2);
+        Assert.Equal(RenewOutcome.Renewed, (await other.RenewAsync(Key, grant.LeaseId, Long)).Outcome);
+
+        // The first one makes it a lease of this instance.
+        for (var renewals = 0; renewals < 2; renewals++)
+        {
+            _clock.Advance(Minute / 4);
+            Assert.Equal(RenewOutcome.Renewed, (await here.RenewAsync(Key, grant.LeaseId, Minute)).Outcome);
+        }
+
+        Assert.InRange((await rig.Service().GetAsync(Key)).Holder!.ExpiresIn, Long / 2, Long * 1.1);
+        _clock.Advance(Minute * 1.1);
+        Assert.Equal(LockOutcome.Busy, (await here.TryAsync(Key)).Outcome);
+    }
+
     [RedisFact]
     public async Task Renew_OfPermitsAfterAStepBack_CountsTheirTimeAnew()
     {

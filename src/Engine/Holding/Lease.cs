@@ -47,6 +47,10 @@ internal struct Lease
     /// activation may still count it as unconfirmed.</summary>
     public bool Restored;
 
+    /// <summary>Whether another process granted it, which may have promised more time than this one ever does. Unlike
+    /// <see cref="Restored"/> it outlasts an extension.</summary>
+    public bool IsAdopted;
+
     /// <summary>Whether the store may have forgotten its end: none joins it until a holder has renewed it.</summary>
     public bool MayHaveEnded;
 
@@ -65,12 +69,13 @@ internal struct Lease
         (Ttl, GrantedAt, CountedFrom, Deadline) = (placed.Ttl, now, askedAt, Drift.GrantorDeadline(now, placed.Ttl));
     }
 
-    /// <summary>A lease that was found in the store. With more left than any lease can have, the store's clock went
-    /// back: its holder renewed at this moment at the latest.</summary>
+    /// <summary>A lease that was found in the store. One with more left than this process ever grants is looked at
+    /// again after that much.</summary>
     public Lease(RestoredLease found, FencingToken fence, LockLimits limits, TimeSpan askedAt, Moment now)
     {
         (Id, Holder, Scope, Request) = (found.Lease, found.Holder, found.ReentrancyScope, found.Request);
-        (Token, IsReentered, Restored, MayHaveEnded) = (found.Token, found.IsReentered, true, found.MayHaveEnded);
+        (Token, IsReentered, MayHaveEnded) = (found.Token, found.IsReentered, found.MayHaveEnded);
+        Restored = IsAdopted = true;
         (TokenBlock, Epoch) = Id.IsOfGroup ? (1, 0) : (found.TokenBlock, found.TokenBlock);
         Fence = Math.Max(Id.IsOfGroup ? fence.Value : 0, Token.Value + found.TokenBlock - 1);
         (Ttl, CountedFrom) = (limits.IsOverlong(found.Left) ? limits.MaxTtl : found.Left, askedAt);
@@ -119,7 +124,7 @@ internal struct Lease
             // An activation of an earlier release knows no epochs. It takes back a grant of which it heard no
             // confirmation, unless the store has more time than the grant and its drift can have left.
             Ttl = Restored ? Later(ttl, Earlier(ttl + (2 * Drift.Of(ttl)) + SlowestGrant, limits.MaxTtl)) : ttl,
-            Longest = limits.Longest(),
+            Longest = IsAdopted && !Id.IsOfGroup ? default : limits.Longest(),
         };
     }
 

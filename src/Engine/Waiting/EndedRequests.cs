@@ -20,8 +20,8 @@ internal sealed class EndedRequests
     public TimeSpan At { get; private set; }
 
     /// <summary>The last lease that ended. Should it still stand in the store with more time left than any lease can
-    /// have, and with its epoch, the store's clock went back. None for one that was only found in the store and ran
-    /// out here: the process that granted it renews it without a sign.</summary>
+    /// have, and with its epoch, the store's clock went back. None for an adopted one that ran out here: the
+    /// process that granted it renews it without a sign.</summary>
     public LeaseId LastLease { get; set; }
 
     /// <summary>Its epoch; 0 when its holder gave it up.</summary>
