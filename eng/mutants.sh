@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Plants the faults of tests/Mutants in a copy of HEAD, one at a time, and names the first layer of tests that fails.
-# Usage: eng/mutants.sh [--layer PROJECT] [NAME...]    A name may be the beginning of several. Ends with 1 if one escapes.
+# Usage: eng/mutants.sh [--layer PROJECT] [NAME...]    A name may be the beginning of several.
+# Exit codes: 0 all were caught, 1 one escapes or does not compile, 64 wrong arguments.
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=build.sh
 source "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/build.sh"
@@ -62,10 +63,24 @@ hunt() { # PATCH
   return 1
 }
 
+refuse() {
+  echo "mutants.sh: $1" >&2
+  exit 64
+}
+
+if [[ ${1:-} == --help || ${1:-} == -h ]]; then
+  sed -n '2,4s/^# //p' "${BASH_SOURCE[0]}"
+  exit 0
+fi
 if [[ ${1:-} == --layer ]]; then
-  only=${2:?--layer needs a test project, such as Simulation}
+  only=${2:-}
+  [[ -f $root/tests/$only/LockActors.$only.csproj ]] ||
+    refuse "--layer is '$only'; it takes a project in tests, such as Simulation."
   shift 2
 fi
+for name in "$@"; do
+  compgen -G "$root/tests/Mutants/$name*.patch" >/dev/null || refuse "no patch in tests/Mutants begins with '$name'."
+done
 [[ -d $tree ]] || git clone -q --no-checkout "$root" "$tree"
 git -C "$tree" fetch -q "$root" HEAD
 code=0

@@ -19,6 +19,9 @@ internal static class CommandLine
     {
         switch (args)
         {
+            case ["--help" or "-h"]:
+                Console.WriteLine(Usage);
+                return static () => Task.FromResult(0);
             case ["failovers"] or ["failovers", _] or ["failovers", "--count", _]:
                 return Measure(FailoversBench.RunAsync, args.Skip(1).LastOrDefault("100"));
             case ["file-kills"] or ["file-kills", _]:

@@ -18,6 +18,7 @@ internal sealed class Storm(Setup setup, int seed)
 
     public async Task<bool> RunAsync(TimeSpan length)
     {
+        Console.WriteLine($"{setup}, seed {seed}: faults for {length.TotalSeconds:0} s, then the check.");
         var random = new Random(seed ^ ((int)setup << 24));
         await using var membership = await RedisServer.StartAsync();
         await using var store = await Store.StartAsync(setup);
@@ -84,14 +85,15 @@ internal sealed class Storm(Setup setup, int seed)
         var done = calls.Where(static call => call.Answer == Answer.Yes);
         Console.WriteLine(
             $"{setup}, seed {seed}: {_faults.Count} faults, {grants.Count} grants, "
-            + $"{grants.Count(static grant => grant.Failure == "lost")} lost, {_problems.Count} problems");
-        Console.WriteLine($"  {Count(_faults.Select(static fault => fault.What))}");
-        Console.WriteLine($"  {Count(done.Select(static call => call.MayPass ? "Upgrade" : $"{call.Verb}"))}");
-        Console.WriteLine($"  {Count(grants.Select(static grant => grant.Client.Split('.')[0]))}");
+            + $"{grants.Count(static grant => grant.Failure == "lost")} holders told of a loss, "
+            + $"{_problems.Count} problems");
+        Console.WriteLine($"  faults: {Count(_faults.Select(static fault => fault.What))}");
+        Console.WriteLine($"  calls: {Count(done.Select(static call => call.MayPass ? "Upgrade" : $"{call.Verb}"))}");
+        Console.WriteLine($"  grants: {Count(grants.Select(static grant => grant.Client.Split('.')[0]))}");
         var tokens = grants.Where(static grant => grant.Verb == Verb.Exclusive)
             .Select(static grant => (grant.Client, grant.Token)).ToHashSet();
         var again = tokens.Where(one => tokens.Contains((one.Client, one.Token - 1)));
-        Console.WriteLine($"  taken again in client: {Count(again.Select(static one => one.Client.Split('.')[0]))}");
+        Console.WriteLine($"  without a message: {Count(again.Select(static one => one.Client.Split('.')[0]))}");
         if (_problems.Count == 0)
         {
             return;

@@ -10,7 +10,8 @@ public static class Folders
     public static Task DeleteAsync(string folder) =>
         Poll.UntilAsync(() => TryDelete(folder), $"the end of {folder}", Patience);
 
-    private static bool TryDelete(string folder)
+    /// <summary>One try, for a process that is ending.</summary>
+    public static bool TryDelete(string folder)
     {
         try
         {

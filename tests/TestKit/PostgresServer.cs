@@ -212,5 +212,7 @@ public sealed class PostgresServer : IAsyncDisposable
         {
             _process!.Quit();
         }
+
+        Folders.TryDelete(_folder);
     }
 }

@@ -128,5 +128,9 @@ public sealed partial class RedisServer : IAsyncDisposable
         Directory.CreateDirectory(_folder);
     }
 
-    private void KillAtExit(object? sender, EventArgs e) => _process?.Kill();
+    private void KillAtExit(object? sender, EventArgs e)
+    {
+        _process?.Kill();
+        Folders.TryDelete(_folder);
+    }
 }
