@@ -242,7 +242,7 @@ public sealed class CauseTests
 
     private static RedisLeaseStore Store(string endPoint, LogLines log, string more = "") =>
         (RedisLeaseStore)RedisLeaseStores.Create(
-            new RedisLeaseOptions { Masters = [$"{endPoint},connectTimeout=10000,{more}"] }, log: log);
+            new RedisLeaseOptions { Masters = [$"{endPoint},{PatientRedis.WordsIfRefused},{more}"] }, log: log);
 
     private static StoreEffect Effect() => new()
     {

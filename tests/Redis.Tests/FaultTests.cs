@@ -131,7 +131,9 @@ public sealed class FaultTests
         await using var rig = await RedisRig.StartAsync(
             options: new RedisServerOptions { ExtraArguments = ["--requirepass", Password] });
 
-        var without = await rig.Service().TryAsync(Key);
+        var without = await rig.Service(
+            options => options with { Masters = [$"{rig.Server.EndPoint},{PatientRedis.WordsIfRefused}"] })
+            .TryAsync(Key);
         var with = rig.Service(options => options with { Masters = [$"{rig.Server.EndPoint},password={Password}"] });
 
         Assert.Equal(LockOutcome.Unavailable, without.Outcome);

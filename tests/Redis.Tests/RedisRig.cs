@@ -45,11 +45,10 @@ internal sealed class RedisRig : IAsyncDisposable
     {
         var options = new RedisLeaseOptions
         {
-            Masters =
+            Masters = Paths.Count > 0 ? [.. Paths.Select(static path => $"{path.EndPoint},{PatientRedis.Words}")] :
             [
-                .. (Paths.Count > 0 ? Paths.Select(static path => path.EndPoint)
-                    : Servers.Take(masters ?? Servers.Count).Select(static server => server.EndPoint))
-                    .Select(static endPoint => $"{endPoint},{PatientRedis.Words}"),
+                .. Servers.Take(masters ?? Servers.Count).Select(static server =>
+                    $"{server.EndPoint},{(server.IsRunning ? PatientRedis.Words : PatientRedis.WordsIfRefused)}"),
             ],
             CommandTimeout = TimeSpan.FromSeconds(20),
             NodeTimeout = TimeSpan.FromSeconds(5),

@@ -272,7 +272,7 @@ public sealed class RedlockTests
         await using var store = new RedlockLeaseStore(
             new RedisLeaseOptions
             {
-                Masters = [.. rig.Servers.Select(server => server.EndPoint)],
+                Masters = [.. rig.Servers.Select(server => $"{server.EndPoint},{PatientRedis.WordsIfRefused}")],
             },
             TimeProvider.System,
             new CallbackLog<RedlockTests>((_, _) => throw new IOException("the log is full")));

@@ -4,7 +4,10 @@ namespace LockActors.TestKit;
 /// counting then.</summary>
 public static class PatientRedis
 {
-    /// <summary>For the end of a connection string. Now and then the library waits out the whole time to connect though
-    /// it was refused at once, so that time is well below what a test waits.</summary>
+    /// <summary>For the end of a connection string. The time to connect is well below what a test waits.</summary>
     public const string Words = "connectTimeout=20000,syncTimeout=60000,asyncTimeout=60000";
+
+    /// <summary>For a server that refuses the first connection. The library may miss that refusal, at each of its
+    /// attempts, and then waits out the whole time to connect.</summary>
+    public const string WordsIfRefused = $"{Words},connectTimeout=4000,connectRetry=1";
 }
