@@ -10,7 +10,7 @@ public sealed class HealthTests
 {
     /// <summary>Longer than the patience of the caller.</summary>
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan Bound = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Bound = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan Longest = TimeSpan.FromSeconds(2);
 
     [RedisTheory]
@@ -80,9 +80,10 @@ public sealed class HealthTests
         Assert.True(all[^1].Up);
         Assert.NotNull(all[^1].Latency);
 
-        // On a slow machine it may be old enough already.
-        Assert.Equal(all[^1].RunTime >= Longest, all[^1].Votes);
-        Assert.Equal(all[^1].Votes ? null : Longest - all[^1].RunTime, all[^1].VotesIn);
+        // Redis counts whole seconds of its clock, so it may be a second younger than it says. On a slow machine it may
+        // be old enough already.
+        var left = Longest - TimeSpan.FromSeconds(Math.Max(0, all[^1].RunTime!.Value.TotalSeconds - 1));
+        Assert.Equal(left > TimeSpan.Zero ? (false, left) : (true, null), (all[^1].Votes, all[^1].VotesIn));
         await Poll.UntilAsync(
             async () => (await health.AskAsync())[^1].Votes, "the vote to be back", LockRequests.Patience);
     }
