@@ -136,43 +136,36 @@ public class LocalLineTests : HandleTestBase
             () => new LockClient(Service, new() { LocalHandoffTime = TimeSpan.FromTicks(-1) }));
     }
 
+    /// <summary>Their shares depend on the machine here. The next test owns the order, and counts them.</summary>
     [Fact]
-    public async Task TwoClients_UnderLoad_ExcludeEachOtherAndShare()
+    public async Task TwoClients_UnderLoad_ExcludeEachOther_WithRisingTokens()
     {
         using var service = new LocalLockService();
         using var first = new LockClient(service);
         using var second = new LockClient(service);
-        var turns = new ConcurrentQueue<(int Client, long Token)>();
-        var (inside, left) = (0, 4000);
-        async Task WorkAsync(LockClient client, int number)
+        var tokens = new ConcurrentQueue<long>();
+        var inside = 0;
+        async Task WorkAsync(LockClient client)
         {
-            while (Interlocked.Decrement(ref left) >= 0)
+            for (var turn = 0; turn < 125; turn++)
             {
                 await using var handle = await client.AcquireAsync(Some.Key);
                 Assert.Equal(1, Interlocked.Increment(ref inside));
-                turns.Enqueue((number, handle.Token.Value));
+                tokens.Enqueue(handle.Token.Value);
                 await Task.Yield();
                 Assert.Equal(0, Interlocked.Decrement(ref inside));
             }
         }
 
         await Task.WhenAll(Enumerable.Range(0, 32).Select(
-            i => Task.Run(() => WorkAsync(i % 2 == 0 ? first : second, i % 2)))).Soon();
+            i => Task.Run(() => WorkAsync(i % 2 == 0 ? first : second)))).Soon();
 
-        var tokens = turns.Select(turn => turn.Token).ToArray();
-        Assert.Equal(4000, tokens.Length);
+        Assert.Equal(4000, tokens.Count);
         Assert.All(tokens.Zip(tokens.Skip(1)), pair => Assert.True(pair.First < pair.Second));
-
-        // Counted from where both take part: their workers start when the machine lets them, and stand in line as soon
-        // as it lets them. The exact shares are the next test's, which owns the order.
-        var shared = turns.SkipWhile(turn => turn.Client == turns.First().Client).Select(turn => turn.Client).ToArray();
-        Assert.InRange(shared.Count(client => client == 0), 0.25 * shared.Length, 0.75 * shared.Length);
-        var runs = shared.Zip(shared.Skip(1)).Count(static pair => pair.First != pair.Second);
-        Assert.True(runs > shared.Length / 40, $"the lock changed sides {runs} times in {shared.Length} only");
     }
 
     /// <summary>One turn at a time: the next begins only after the one before it was given back, and all other callers
-    /// stands in line again.</summary>
+    /// stand in line again.</summary>
     [Fact]
     public async Task TwoClients_OfSixteenWorkers_TakeTurnsByBlocks_NeitherGetsMoreThan60Percent()
     {

@@ -18,8 +18,6 @@ public sealed class LineTests : OneRedisTestBase
     private static readonly LockKey Key = "shared";
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
-    /// <summary>Without the line the one that releases has nearly all: it asks again before other processes hear of
-    /// it.</summary>
     [RedisFact]
     public async Task Locks_ThatAreHandedOver_AreNotToldAsLost()
     {
@@ -47,12 +45,20 @@ public sealed class LineTests : OneRedisTestBase
         Assert.Empty(told);
     }
 
+    /// <summary>Without the line the one that releases has nearly all: it asks again before other processes hear of
+    /// it.</summary>
     [RedisFact]
     public async Task Acquire_ByThreeProcessesAllTheTime_GivesEachItsShare()
     {
         using var end = new CancellationTokenSource();
+        var gate = Rig.Service();
+        var grant = await gate.TakeAsync(Key);
+        var loops = Task.WhenAll(Enumerable.Range(0, 3).Select(_ => LoopAsync(end)));
 
-        var holds = await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => LoopAsync(end)));
+        // None has a lead by connecting sooner.
+        await UntilLineHasAsync(3);
+        await gate.ReleaseAsync(grant);
+        var holds = await loops;
 
         Assert.All(holds, mine => Assert.InRange(mine, holds.Sum() / 6, holds.Sum()));
     }
