@@ -174,7 +174,7 @@ public sealed partial class LockMachine
         {
             _staleLeases.Add(waiter, Now);
         }
-        else if (ReasonOf(lease.Lease) is EndReason.Released or EndReason.Revoked)
+        else if (ReasonOf(lease.Lease).IsGivenUp())
         {
             _staleLeases.Add(new(
                 lease.Lease, Drift.GrantorDeadline(Now, Earlier(lease.Left, _limits.Longest())), Guarded: false));

@@ -124,6 +124,8 @@ internal struct Lease
             // An activation of an earlier release knows no epochs. It takes back a grant of which it heard no
             // confirmation, unless the store has more time than the grant and its drift can have left.
             Ttl = Restored ? Later(ttl, Earlier(ttl + (2 * Drift.Of(ttl)) + SlowestGrant, limits.MaxTtl)) : ttl,
+
+            // A store cuts short what lasts longer. A shared lease has this process's own id by then.
             Longest = IsAdopted && !Id.IsOfGroup ? default : limits.Longest(),
         };
     }

@@ -27,9 +27,8 @@ internal sealed class EndedRequests
     /// <summary>Its epoch; 0 when its holder gave it up.</summary>
     public int LastEpoch { get; set; }
 
-    /// <summary>That lease, if its holder or an operator ended it. One whose time was over here may have been renewed
-    /// by another process.</summary>
-    public LeaseId LastGivenUp => ReasonOf(LastLease) is EndReason.Released or EndReason.Revoked ? LastLease : default;
+    /// <summary>That lease, if it was given up.</summary>
+    public LeaseId LastGivenUp => ReasonOf(LastLease).IsGivenUp() ? LastLease : default;
 
     /// <summary>A holder is done, and with it its requests.</summary>
     public void Add(Holder holder, EndReason reason, TimeSpan now)
