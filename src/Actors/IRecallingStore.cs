@@ -1,18 +1,14 @@
 namespace LockActors.Actors;
 
-/// <summary>A lease store whose other processes read an <see cref="IdleTag"/>, and may ask for such a lease.</summary>
+/// <summary>A lease store through which other processes recall a cached lease, by its <see cref="IdleTag"/>.</summary>
 internal interface IRecallingStore
 {
-    /// <summary>Raised when another process wants a lock. Default: never.</summary>
-    event Action<LockKey>? Wanted
-    {
-        add { }
-        remove { }
-    }
+    /// <summary>Raised when another process wants a lock.</summary>
+    event Action<LockKey>? Wanted;
 
-    /// <summary>Where this process hears of that.</summary>
-    ushort Address => 0;
+    /// <summary>The address at which this process receives recalls.</summary>
+    ushort Address { get; }
 
-    /// <summary>Begins to listen, and tells whether recalls are heard already. Default: never.</summary>
-    bool Listen() => false;
+    /// <summary>Begins to listen, and returns whether recalls are received already.</summary>
+    bool Listen();
 }

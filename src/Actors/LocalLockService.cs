@@ -8,7 +8,7 @@ namespace LockActors.Actors;
 /// <summary>The in-process host: the actors of one process by key. Everything but the way over the network is the
 /// same as in a cluster.</summary>
 public sealed partial class LocalLockService
-    : ILockService, ILockMonitor, IRequestOwner, ISharesLeaseStore, ILetsLeasesLinger, IDisposable, IAsyncDisposable
+    : ILockService, ILockMonitor, IRequestOwner, ISharesLeaseStore, IDisposable, IAsyncDisposable
 {
     private readonly ActorTable _table;
 
@@ -33,8 +33,6 @@ public sealed partial class LocalLockService
     public int ActorCount => _table.Index.Count;
 
     internal ActorTable Table => _table;
-
-    bool ILetsLeasesLinger.LetsLeasesLinger => _table.Recalls is not null && _table.Store.Linger > TimeSpan.Zero;
 
     /// <inheritdoc/>
     public ValueTask<AcquireReply> AcquireAsync(

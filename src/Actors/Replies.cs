@@ -34,7 +34,6 @@ public static class Replies
         CountedFrom = answer.CountedFrom,
         Confirmed = answer.Confirmed,
         MayKeep = answer.MayKeep,
-        KeepFor = answer.MayLinger ? KeptLease.Linger : default,
     };
 
     internal static RenewReply ToRenew(in Answer answer) => answer.Kind switch

@@ -12,17 +12,15 @@ internal sealed class HostEnd : IDisposable
     private Action? _onEnd;
 
     /// <summary>Calls back at that moment, perhaps twice, and holds up the end meanwhile.</summary>
-    /// <returns>False where there is no host.</returns>
-    public static bool TryWatch(IServiceProvider provider, Action onEnd)
+    public static void Watch(IServiceProvider provider, Action onEnd)
     {
         if (provider.GetService<IHostApplicationLifetime>() is not { } host)
         {
-            return false;
+            return;
         }
 
         host.ApplicationStopping.Register(onEnd);
         host.ApplicationStarted.Register(() => provider.GetRequiredService<HostEnd>()._onEnd = onEnd);
-        return true;
     }
 
     public void Dispose() => _onEnd?.Invoke();

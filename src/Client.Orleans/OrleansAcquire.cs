@@ -49,10 +49,9 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
             WaitedFor = request.WaitedFor,
             TokenBlock = request.TokenBlock,
             MayKeep = request is { MayKeep: true, Keeper: not null },
-            MayLinger = request.MayLinger,
             Ask = Random.Shared.NextInt64(1, long.MaxValue),
         };
-        if (request.Keeper is { } keeper && (request.MayKeep || request.MayLinger))
+        if (request is { MayKeep: true, Keeper: { } keeper })
         {
             transport.Grants.Know(keeper);
             _mayBeRecalled = true;
@@ -256,7 +255,6 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         CountedFrom = countedFrom,
         Confirmed = notice.Confirmed,
         MayKeep = notice.MayKeep,
-        KeepFor = notice.KeepFor,
     };
 
     /// <summary>Waits for a signal or a time.</summary>

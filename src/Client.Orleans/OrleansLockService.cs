@@ -7,13 +7,11 @@ namespace LockActors.Client.Orleans;
 /// pushed to one observer of this process, and a slow poll is the fallback and the sign of life.</summary>
 /// <remarks>Calls that fail on the way are tried again with the same request id as long as there is time to
 /// wait.</remarks>
-public sealed partial class OrleansLockService : ILockService, ILetsLeasesLinger, IDisposable
+public sealed partial class OrleansLockService : ILockService, IDisposable
 {
     private readonly OrleansTransport _transport;
     private readonly TimeProvider _time;
     private readonly Silos _silos;
-    private bool _hasHost;
-    private volatile bool _hasEnded;
 
     /// <summary>Makes the service.</summary>
     /// <param name="grains">The cluster client, or the grain factory of a silo.</param>
@@ -30,10 +28,6 @@ public sealed partial class OrleansLockService : ILockService, ILetsLeasesLinger
         _silos = new Silos(grains, _time);
         _transport = new OrleansTransport(grains, options, _time);
     }
-
-    /// <summary>Only where the service hears of the end of Orleans in time: a lease that cannot be given back blocks
-    /// its lock for a whole time to live.</summary>
-    bool ILetsLeasesLinger.LetsLeasesLinger => _hasHost && !_hasEnded;
 
     /// <inheritdoc/>
     public ValueTask<AcquireReply> AcquireAsync(
@@ -133,11 +127,8 @@ public sealed partial class OrleansLockService : ILockService, ILetsLeasesLinger
     }
 
     /// <summary>Holds up the end of the application, and so that of Orleans, until idle leases are back.</summary>
-    internal void GiveBackAtTheEndOf(IServiceProvider application) => _hasHost = HostEnd.TryWatch(application, () =>
-    {
-        _hasEnded = true;
-        LeaseKeeper.CloseAll(this);
-    });
+    internal void GiveBackAtTheEndOf(IServiceProvider application) =>
+        HostEnd.Watch(application, () => LeaseKeeper.CloseAll(this));
 
     private static async ValueTask<LockView> Describe(ILockGrain grain) =>
         await grain.DescribeAsync().ConfigureAwait(false)

@@ -3,7 +3,8 @@ using System.Text.Json.Serialization;
 namespace LockActors.Client;
 
 /// <summary>A lock that is held, until it is released or lost.</summary>
-/// <remarks>Disposing releases the lock, never throws, and may be repeated.</remarks>
+/// <remarks>Disposing releases the lock, never throws, and may be repeated. When it completes, the lock is free or has
+/// its next holder. It waits for that for <see cref="LockClientOptions.CleanupTimeout"/> at most.</remarks>
 [JsonConverter(typeof(HandleIsNoData))]
 public interface ILockHandle : IAsyncDisposable
 {

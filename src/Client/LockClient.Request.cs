@@ -73,11 +73,8 @@ public sealed partial class LockClient
         TokenBlock = queue is null || _blocksRefused ? 1 : _options.MaxLocalHandoffs + 1,
         NeedsConfirm = true,
         MayKeep = queue is not null && options.KeepIdle > TimeSpan.Zero,
-        MayLinger = queue is not null && _runtime.Frequent?.OnAsked(queue.KeyHash, _time.Monotonic()) == true,
-
-        // A shared lease must not linger in the store either: no other process could tell, or recall it.
-        Keeper = (queue is not null && (options.KeepIdle > TimeSpan.Zero || _runtime.Frequent is not null))
-            || (options.Mode != LockMode.Exclusive && _runtime.Frequent is not null) ? _runtime.Keeper : null,
+        Keeper = queue is not null && options.KeepIdle > TimeSpan.Zero ? _runtime.Keeper : null,
+        IsInProcess = true,
     };
 
     /// <summary>Why a request was cancelled: its caller gave up, or this client was closed.</summary>

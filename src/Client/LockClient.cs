@@ -146,7 +146,7 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
 
         // The holds of a scope are counted by the service, as are holders who share a lock, and who renews by himself
         // wants a full time to live. A lock that stays taken after its release must not be handed over.
-        var mayStay = options.KeepIdle > TimeSpan.Zero || _runtime.Frequent is not null
+        var mayStay = options.KeepIdle > TimeSpan.Zero
             || (_options.MaxLocalHandoffs > 0 && options.Wait != TimeSpan.Zero);
         var alone = !mayStay || _blocksRefused || options.Mode != LockMode.Exclusive
             || !options.ReentrancyScope.IsNone || options.Renewal != Renewal.Auto

@@ -3,6 +3,8 @@ namespace LockActors.Client;
 /// <summary>How a lock client works.</summary>
 public sealed class LockClientOptions
 {
+    internal static readonly TimeSpan DefaultHandoffTime = TimeSpan.FromMilliseconds(20);
+
     /// <summary>How to take a lock when the call does not say. Default: <see cref="AcquireOptions"/> as it
     /// comes.</summary>
     public AcquireOptions Acquire { get; set; } = new();
@@ -11,21 +13,22 @@ public sealed class LockClientOptions
     /// <see cref="HolderName.OfProcess"/>, for example <c>billing@node-7/4242-1f3a</c>.</summary>
     public HolderName Holder { get; set; } = HolderName.OfProcess();
 
-    /// <summary>How long a release or another clean-up is tried before it is left to the lease's end. Default: 5 s;
-    /// range: 100 ms to 1 minute.</summary>
+    /// <summary>How long a release, or disposing a handle, waits for the lock to be free. After that time the lease is
+    /// left to expire. Default: 5 s; range: 100 ms to 1 minute.</summary>
     public TimeSpan CleanupTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>How many renewals may be under way at once; one that is without an answer for 50 ms does not count any
     /// more. Default: 64; range: 1 to 1,024.</summary>
     public int MaxConcurrentRenewals { get; set; } = 64;
 
-    /// <summary>How often a lease is passed from waiter to waiter of this client, on the same key, before it goes back
-    /// to the service and others get their turn. Default: 16; range: 0 to 63; 0 turns the local hand-off
-    /// off, and with it the 5 ms for which the lease of a lock in frequent use stays in this client.</summary>
+    /// <summary>How often a lease is handed off from one waiter of this client to the next before it goes back to the
+    /// lock service. Default: 16; range: 0 to 63. With 0 every waiter queues at the service, in strict order of arrival.
+    /// </summary>
     public int MaxLocalHandoffs { get; set; } = 16;
 
-    /// <summary>How long a lease is passed on within this client, counted from its grant. Default: null, a third of
-    /// its time to live; range: 0 to 1 hour.</summary>
+    /// <summary>For how long after its grant a lease may be handed off to the next waiter of this client. A waiter in
+    /// another process is delayed by at most this time and one more hold. Default: null, which means 20 ms; range: 0 to
+    /// 1 hour.</summary>
     public TimeSpan? LocalHandoffTime { get; set; }
 
     /// <summary>Checks these options against their ranges.</summary>

@@ -83,8 +83,7 @@ public sealed record AcquireCall
     [Id(15)]
     public bool MayKeep { get; init; }
 
-    /// <summary>Whether the caller takes the lock again and again, and asks for <see cref="GrantNotice.KeepFor"/>.
-    /// Default: false.</summary>
+    /// <summary>Accepted for clients of earlier releases, and ignored.</summary>
     [Id(16)]
     public bool MayLinger { get; init; }
 

@@ -43,8 +43,7 @@ public sealed record GrantNotice
     [Id(9)]
     public bool MayKeep { get; init; }
 
-    /// <summary>For how long the caller may keep the lease between its own holders without hearing of recalls.
-    /// Default: zero.</summary>
+    /// <summary>Always zero. Only silos of earlier releases set it.</summary>
     [Id(10)]
     public TimeSpan KeepFor { get; init; }
 

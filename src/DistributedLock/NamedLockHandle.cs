@@ -16,13 +16,11 @@ internal class NamedLockHandle(ILockHandle handle) : IDistributedSynchronization
 
     public void Dispose() => SyncCall.Run(DisposeAsync());
 
-    /// <summary>Waits for the answer, for <see cref="LockClientOptions.CleanupTimeout"/> at the most: with
-    /// DistributedLock the lock is free then.</summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _handle, null) is { } held)
         {
-            await LockHandle.EndAsync(held).ConfigureAwait(false);
+            await held.DisposeAsync().ConfigureAwait(false);
         }
     }
 }

@@ -1,7 +1,6 @@
 namespace LockActors.Engine;
 
-/// <summary>Leases that stay without a holder, in their client or in the store, because their lock is taken again.
-/// </summary>
+/// <summary>Leases that their client caches between holders (<c>KeepIdle</c>).</summary>
 public sealed partial class LockMachine
 {
     /// <summary>Where other processes recall such leases; null where there are none, or ids tell them
@@ -11,7 +10,7 @@ public sealed partial class LockMachine
     /// <summary>Who keeps which lease.</summary>
     internal (object? Keeper, LeaseId Lease) Kept => (_recall?.Keeper, _lease.Id);
 
-    private bool IsKeptUntilRecalled => _recall?.Keeping == Keeping.UntilRecalled;
+    private bool IsKeptUntilRecalled => _recall?.IsCached == true;
 
     /// <summary>Another process wants the lock.</summary>
     internal Decision WantedOutside(Moment now)
@@ -22,27 +21,25 @@ public sealed partial class LockMachine
         return Finish();
     }
 
-    /// <summary>Decides before a lease is placed whether it may be kept: not if another process just held
-    /// the lock. The id of every lease of a lock in frequent use tells tries that it will end soon.</summary>
+    /// <summary>Decides before a lease is written whether its client may cache it. If so, its id tells other processes
+    /// where to recall it.</summary>
     private void PlanKeeping(Waiter placing)
     {
-        var request = placing.Request;
-        placing.Keeping = Recall.IsAskedBy(request) && NextWaiter is null && (request.MayKeep || _pause.Outside is null)
-            ? (_recall ??= new()).Allow(placing, _limits, Now)
-            : Keeping.None;
-        if (Address is { } address && request.Mode == LockMode.Exclusive && !placing.MayBePlaced
-            && (placing.Keeping != Keeping.None || _staleLeases.Follows(Now)))
+        placing.MayKeep = Recall.IsAskedBy(placing.Request) && NextWaiter is null
+            && (_recall ??= new()).Allows(placing, _limits, Now);
+        if (placing is { MayKeep: true, MayBePlaced: false } && Address is { } address)
         {
-            placing.Lease = placing.Lease.With(IdleTag.Of(address, placing.Keeping == Keeping.UntilRecalled));
+            placing.Lease = placing.Lease.With(IdleTag.Of(address));
         }
     }
 
     private void BeginKeeping(Waiter winner)
     {
-        _lease.ClientKeeps = winner.Request.Keeper is not null || winner.Request.MayLinger;
-        if (winner.Keeping != Keeping.None && NextWaiter is null && !_recall!.Yields(Now))
+        var request = winner.Request;
+        _lease.MayLinger = request.Keeper is null && !(request.IsInProcess && request.Mode != LockMode.Exclusive);
+        if (winner.MayKeep && NextWaiter is null && !_recall!.Yields(Now))
         {
-            _recall.Begin(winner.Keeping, winner.Request.Keeper ?? winner.Caller, Now, hasForeignClients: _isDurable);
+            _recall.Begin(request.Keeper ?? winner.Caller, Now, hasForeignClients: _isDurable);
         }
     }
 

@@ -7,10 +7,10 @@ public sealed record GrainStorageOptions
     /// to 30 s.</summary>
     public TimeSpan CallTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>How long a released lease without waiters stays in the storage, so that the next acquire replaces it in
-    /// one write. It stays only where the key was taken again within this time before. Default: 5 ms; range: 0 to 1 s.
-    /// A silo that is killed in this time leaves the key blocked until the lease's time to live has passed.</summary>
-    public TimeSpan Linger { get; init; } = TimeSpan.FromMilliseconds(5);
+    /// <summary>How long the removal of a released lease is deferred, so that the next acquire replaces it in one write.
+    /// It applies only to a key that is acquired in a loop. Such a release completes before the storage has it, so a silo
+    /// that is killed meanwhile blocks the key for the lease's TTL. Default: zero; range: 0 to 1 s.</summary>
+    public TimeSpan Linger { get; init; }
 
     /// <summary>Whether the storage refuses every insert of a row but the first, also when two silos insert at the same
     /// time. Default: false, for Orleans' own script for PostgreSQL does not (its table has no unique index): where

@@ -55,7 +55,6 @@ internal static class GrainWire
             NeedsConfirm = true,
             Caller = call,
             MayKeep = call is { MayKeep: true, Observer: not null },
-            MayLinger = call.MayLinger,
         };
         return true;
     }
@@ -97,7 +96,6 @@ internal static class GrainWire
         ValidFor = Left(grant.CountedFrom, grant.ValidFor, time),
         Confirmed = grant.Confirmed,
         MayKeep = grant.MayKeep,
-        KeepFor = grant.KeepFor,
     };
 
     private static TimeSpan Left(TimeSpan countedFrom, TimeSpan validFor, TimeProvider time)

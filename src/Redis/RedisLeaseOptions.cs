@@ -47,12 +47,11 @@ public sealed record RedisLeaseOptions
     /// Default: false.</summary>
     public bool ShortFences { get; set; }
 
-    /// <summary>How long a released lease without waiters stays in Redis, so that the next acquire replaces it in
-    /// one step. It stays only where the key was taken again within this time before. Default: 5 ms; range: 0 to 1 s.
-    /// Clients outside this service wait that much longer, and a silo that is killed in this time leaves the key
-    /// blocked until the lease expires. Unless this is 0, a lock client of the same process keeps such a lease itself,
-    /// for 5 ms after its grant, and takes it again without a message.</summary>
-    public TimeSpan Linger { get; set; } = TimeSpan.FromMilliseconds(5);
+    /// <summary>How long the removal of a released lease is deferred, so that the next acquire replaces it in one round
+    /// trip. It applies only to a key that is acquired in a loop. Such a release completes while Redis still has the
+    /// lease: other processes are refused meanwhile, and for the lease's TTL if this process is killed. Default: zero;
+    /// range: 0 to 1 s.</summary>
+    public TimeSpan Linger { get; set; }
 
     /// <summary>Whether a master that started recently has a vote in a quorum. Default:
     /// <see cref="YoungMasters.Exclude"/>.</summary>

@@ -49,13 +49,19 @@ public class LocalHandoffTests : HandleTestBase
     }
 
     [Fact]
-    public async Task Release_AfterTheHandoffTime_GoesBackAndTheNextAsks()
+    public async Task Release_From20MillisecondsAfterTheGrant_GoesBackAndTheNextAsks()
     {
-        var handle = Take();
-        var wait = Wait(1)[0];
-        Clock.Advance(10);
-        await handle.ReleaseAsync();
-        Assert.Equal(18, (await wait.Soon()).Token.Value);
+        var first = Take();
+        var waits = Wait(2);
+        Clock.Advance(0.019);
+        await first.ReleaseAsync();
+        var second = await waits[0].Soon();
+        Assert.Empty(Service.Releases);
+
+        Clock.Advance(0.001);
+        await second.ReleaseAsync();
+
+        Assert.Equal(18, (await waits[1].Soon()).Token.Value);
         Assert.Equal((1, 2), (Service.Releases.Count, Service.Acquires.Count));
         Assert.True(Service.Acquires[1].Wait < Patient.Wait);
     }
@@ -170,8 +176,9 @@ public class LocalHandoffTests : HandleTestBase
     [Fact]
     public async Task MaxHold_CountsFromTheTurn()
     {
-        var first = Take(new AcquireOptions { MaxHold = TimeSpan.FromSeconds(5) });
-        var wait = Client.AcquireAsync(Some.Key, Patient with { MaxHold = TimeSpan.FromSeconds(25) }).AsTask();
+        using var client = Other(new LockClientOptions { LocalHandoffTime = TimeSpan.FromHours(1) });
+        var first = await client.AcquireAsync(Some.Key, new AcquireOptions { MaxHold = TimeSpan.FromSeconds(5) });
+        var wait = client.AcquireAsync(Some.Key, Patient with { MaxHold = TimeSpan.FromSeconds(25) }).AsTask();
         Clock.Advance(6);
         await first.ReleaseAsync();
         await wait.Soon();

@@ -25,8 +25,8 @@ public class LocalLineTests : HandleTestBase
 
         await handle.ReleaseAsync();
 
-        Assert.Equal(2, (await live.Soon()).Token.Value);
-        Assert.Single(Service.Acquires);
+        Assert.True((await live.Soon()).IsHeld);
+        Assert.Equal(2, Service.Acquires.Count);
     }
 
     [Fact]

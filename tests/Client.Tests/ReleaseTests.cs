@@ -45,17 +45,15 @@ public class ReleaseTests : HandleTestBase
     }
 
     [Fact]
-    public async Task Dispose_WithoutAnAnswer_WaitsAQuarterOfASecondAndGoesOnBehind()
+    public async Task Dispose_WithoutAnAnswer_AsksAgainAndWaitsForTheCleanupTimeout()
     {
         Service.OnRelease = () => new(new TaskCompletionSource<ReleaseReply>().Task);
         var dispose = Take().DisposeAsync().AsTask();
-        Clock.Advance(0.24);
+        Clock.Advance(4.9);
         Assert.False(dispose.IsCompleted);
 
-        Clock.Advance(0.02);
+        Clock.Advance(0.1);
         await dispose.Soon();
-        Service.OnRelease = () => new(new ReleaseReply(ReleaseOutcome.Released));
-        Clock.Advance(5);
 
         // The first call may be lost.
         Assert.Equal(2, Service.Releases.Count);

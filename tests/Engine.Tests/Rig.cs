@@ -50,7 +50,7 @@ internal sealed class Rig
         int request, double wait = 0, double? hold = null, double ttl = 30, string? scope = null, int block = 1,
             bool confirm = false,
         int? lease = null, double waited = 0, LockMode mode = LockMode.Exclusive, int limit = 0, int permits = 1,
-        LeaseId raises = default, object? keeper = null, bool lingers = false)
+        LeaseId raises = default, object? keeper = null)
     {
         var asked = new LockRequest
         {
@@ -66,7 +66,6 @@ internal sealed class Rig
             TokenBlock = block,
             NeedsConfirm = confirm,
             WaitedFor = TimeSpan.FromSeconds(waited),
-            MayLinger = lingers,
             Caller = keeper,
             MayKeep = keeper is not null,
         };

@@ -64,18 +64,6 @@ public class ShutOutTests
     }
 
     [Fact]
-    public void Try_BesideALeaseThatMayLingerInItsClient_WaitsForTenMilliseconds()
-    {
-        var rig = new Rig();
-        rig.Acquire(1, lingers: true);
-
-        Assert.DoesNotContain([.. rig.Acquire(2), .. rig.Advance(0.009)], static answer => !answer.Call.IsNone);
-        rig.Advance(0.0011).To(2, AnswerKind.Busy);
-        Assert.Empty(rig.Acquire(3));
-        rig.Release(1).To(3, AnswerKind.Granted);
-    }
-
-    [Fact]
     public void Lease_ThatOneClientKeeps_IsRecalledForForeignClients()
     {
         var rig = new Rig(durable: true);

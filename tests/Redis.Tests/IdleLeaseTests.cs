@@ -17,60 +17,47 @@ public sealed class IdleLeaseTests
     private readonly SimClock _clock = new();
 
     [RedisTheory]
-    [InlineData(1)]
-    [InlineData(3)]
-    public async Task Lock_InFrequentUse_IsTakenWithoutRedis_AndGoesBackAfterFiveMilliseconds(int masters)
+    [InlineData(1, LockMode.Exclusive)]
+    [InlineData(1, LockMode.Shared)]
+    [InlineData(3, LockMode.Exclusive)]
+    public async Task Lease_WithoutKeepIdle_EndsWithItsRelease(int masters, LockMode mode)
     {
         await using var rig = await RedisRig.StartAsync(masters);
         using var service = Service(rig.Store(), _clock);
         await using var client = new LockClient(service, time: _clock);
-        var first = await UseAsync(client, times: 3);
 
-        Assert.Equal(first.Value + 100, (await UseAsync(client, times: 100)).Value);
-        Assert.Equal((first, LockRequests.Ttl), (Holder(service)!.Token, Holder(service)!.Ttl));
+        await UseAsync(client, times: 9, Usual with { Mode = mode });
 
-        _clock.Advance(0.005);
         Assert.Null(Holder(service));
-        using var other = Service(rig.Store(), new SimClock());
         await UntilFreeAsync(rig);
-        Assert.True((await other.TakeAsync(Key)).Token.Value > first.Value + 100);
     }
 
-    [RedisTheory]
-    [InlineData(2, 5, 16, LockMode.Exclusive)]
-    [InlineData(9, 0, 16, LockMode.Exclusive)]
-    [InlineData(9, 5, 0, LockMode.Exclusive)]
-    [InlineData(9, 5, 16, LockMode.Shared)]
-    public async Task Lease_OfAnyOtherLock_EndsWithItsRelease(int times, int lingerMs, int handoffs, LockMode mode)
+    [RedisFact]
+    public async Task Linger_WhenSet_DefersTheRemovalOfALeaseInALoop()
     {
         await using var rig = await RedisRig.StartAsync();
-        using var service = Service(
-            rig.Store(options => options with { Linger = TimeSpan.FromMilliseconds(lingerMs) }), _clock);
-        await using var client = new LockClient(service, new() { MaxLocalHandoffs = handoffs }, _clock);
+        using var service = Service(rig.Store(options => options with { Linger = TimeSpan.FromSeconds(1) }), _clock);
+        await using var client = new LockClient(service, time: _clock);
 
-        await UseAsync(client, times, Usual with { Mode = mode });
+        await UseAsync(client, times: 9);
 
-        Assert.Null(Holder(service));
-        _clock.Advance(handoffs == 0 ? 0.005 : 0);
+        Assert.True(await (await rig.PlainAsync()).KeyExistsAsync(Lock));
+        _clock.Advance(1);
         await UntilFreeAsync(rig);
     }
 
     [RedisTheory]
-    [InlineData("lingers in its client", false)]
-    [InlineData("lingers in its client", true)]
-    [InlineData("lingers in Redis", true)]
-    [InlineData("is kept", false)]
-    [InlineData("is kept", true)]
-    public async Task Try_OfAnotherProcess_RecallsALeaseThat(string how, bool knowsTheKey)
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Try_OfAnotherProcess_RecallsACachedLease(bool knowsTheKey)
     {
         await using var rig = await RedisRig.StartAsync();
         var otherClock = new SimClock();
         using var other = Service(rig.Store(), otherClock);
         await other.GetAsync(knowsTheKey ? Key : "another");
         using var service = Service(await ListeningAsync(rig), _clock);
-        await using var client = new LockClient(
-            service, new() { MaxLocalHandoffs = how == "lingers in Redis" ? 0 : 16 }, _clock);
-        await UseAsync(client, times: 4, how == "is kept" ? Keeping : Usual);
+        await using var client = new LockClient(service, time: _clock);
+        await UseAsync(client, times: 4, Keeping);
         var plain = await rig.PlainAsync();
         Assert.True(await plain.KeyExistsAsync(Lock));
 
@@ -82,25 +69,22 @@ public sealed class IdleLeaseTests
         Assert.Equal(LockOutcome.Granted, (await WhileTimePassesAsync(trying, otherClock)).Outcome);
     }
 
-    [RedisTheory]
-    [InlineData(1)]
-    [InlineData(3)]
-    public async Task Try_WhileSuchALeaseHasAHolder_IsBusyAfterTenMilliseconds(int masters)
+    [RedisFact]
+    public async Task Try_WhileACachedLeaseHasAHolder_IsBusyAfterTheRecallTimesOut()
     {
-        await using var rig = await RedisRig.StartAsync(masters);
+        await using var rig = await RedisRig.StartAsync();
         var otherClock = new SimClock();
         using var other = Service(rig.Store(), otherClock);
         await other.GetAsync(Key);
-        using var service = Service(rig.Store(), _clock);
+        using var service = Service(await ListeningAsync(rig), _clock);
         await using var client = new LockClient(service, time: _clock);
-        await UseAsync(client, times: 3);
-        await using var handle = await client.AcquireAsync(Key, Usual);
+        await using var handle = await client.AcquireAsync(Key, Keeping);
+
         var trying = other.TryAsync(Key);
         await Poll.UntilAsync(() => other.Table.DeadlineCount > 0, "the first look", LockRequests.Patience);
 
         Assert.False(trying.IsCompleted);
-        otherClock.Advance(0.01);
-
+        otherClock.Advance(0.1);
         Assert.Equal(LockOutcome.Busy, (await trying).Outcome);
         Assert.True(handle.IsHeld);
     }
@@ -125,23 +109,23 @@ public sealed class IdleLeaseTests
     public async Task Lease_AfterItsProcessStoodStill_IsNotTakenAgain()
     {
         await using var rig = await RedisRig.StartAsync();
-        using var service = Service(rig.Store(), _clock);
+        using var service = Service(await ListeningAsync(rig), _clock);
         await using var client = new LockClient(service, time: _clock);
-        await UseAsync(client, times: 3);
+        await UseAsync(client, times: 3, Keeping);
         await (await rig.PlainAsync()).StringSetAsync(Lock, "theirs");
 
-        _clock.Pause(TimeSpan.FromMilliseconds(5));
+        _clock.Pause(TimeSpan.FromSeconds(5));
 
-        Assert.Null(await client.TryAcquireAsync(Key, Usual));
+        Assert.Null(await client.TryAcquireAsync(Key, Keeping));
     }
 
     [RedisFact]
     public async Task Service_ThatEndsBeforeItsClient_LeavesNoIdleLease()
     {
         await using var rig = await RedisRig.StartAsync();
-        var service = Service(rig.Store(), _clock);
+        var service = Service(await ListeningAsync(rig), _clock);
         await using var client = new LockClient(service, time: _clock);
-        await UseAsync(client, times: 3);
+        await UseAsync(client, times: 3, Keeping);
 
         await service.DisposeAsync();
 

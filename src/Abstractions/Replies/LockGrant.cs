@@ -31,9 +31,6 @@ public sealed record LockGrant
     /// <summary>Whether the client may keep the lease when its holder is done (<see cref="ILeaseKeeper"/>).</summary>
     internal bool MayKeep { get; init; }
 
-    /// <summary>For how long from now it may do so in any case (<see cref="LockRequest.MayLinger"/>).</summary>
-    internal TimeSpan KeepFor { get; init; }
-
     /// <summary>The moment on the monotonic clock until which the holder may rely on the grant: <see
     /// cref="CountedFrom"/> + <see cref="ValidFor"/> less the drift.</summary>
     public TimeSpan ValidUntil => Drift.HolderDeadline(CountedFrom, ValidFor);

@@ -76,9 +76,9 @@ public sealed partial record LockRequest
     /// <summary>Whether the client asks to keep the lease when its holder is done, until it is recalled.</summary>
     internal bool MayKeep { get; init; }
 
-    /// <summary>Whether the client takes the lock again and again, and asks to keep the lease for
-    /// <see cref="KeptLease.Linger"/> after its grant.</summary>
-    internal bool MayLinger { get; init; }
+    /// <summary>Whether the caller is a lock client in the service's own process. Such a caller never repeats a call
+    /// late, and never renews or releases its lease through another instance. Transports do not carry it.</summary>
+    internal bool IsInProcess { get; init; }
 
     /// <summary>Who keeps leases for this client, and gives them back when they are recalled. What it gives back does
     /// not linger in the store. Default: null, <see cref="Caller"/> hears of recalls.</summary>

@@ -32,8 +32,7 @@ public sealed class AcquireAnswer
     /// <summary>Whether the lease lasts its full time without being confirmed, when granted.</summary>
     public bool? Confirmed { get; init; }
 
-    /// <summary>For how long from now the caller may keep the lease between its own holders, when granted with several
-    /// tokens: 0 unless it asked with <c>keep</c> and no other client waits.</summary>
+    /// <summary>Not sent any more: a server does not let HTTP clients cache leases.</summary>
     public long? KeepMs { get; init; }
 
     /// <summary>The place in the queue, 1 for the next, when queued; when busy, the place that a waiting request would
@@ -94,7 +93,6 @@ public sealed class AcquireAnswer
         TtlMs = WireTime.Ceiling(grant.Ttl),
         ValidMs = WireTime.Floor(grant.CountedFrom + grant.ValidFor - now),
         Confirmed = grant.Confirmed,
-        KeepMs = grant.TokenBlock > 1 ? WireTime.Floor(grant.KeepFor) : null,
     };
 
     private LockGrant? ReadGrant(LockKey key, TimeSpan sent) =>
@@ -109,7 +107,6 @@ public sealed class AcquireAnswer
                 ValidFor = WireTime.Read(ValidMs),
                 CountedFrom = sent,
                 Confirmed = Confirmed ?? true,
-                KeepFor = WireTime.Read(KeepMs),
             }
             : null;
 }

@@ -61,8 +61,7 @@ public sealed record AcquireBody
     /// <summary>Whether the caller confirms by itself a grant that had to wait. Default: false.</summary>
     public bool? Confirm { get; init; }
 
-    /// <summary>Whether the caller takes this lock again and again, and asks for a grant with <c>keepMs</c> and tokens
-    /// for that long. Default: false.</summary>
+    /// <summary>Accepted for clients of earlier releases, and ignored.</summary>
     public bool? Keep { get; init; }
 
     /// <summary>Writes a request.</summary>
@@ -85,7 +84,6 @@ public sealed record AcquireBody
             Permits = request.Permits == 1 ? null : request.Permits,
             TokenBlock = request.TokenBlock == 1 ? null : request.TokenBlock,
             Confirm = request.NeedsConfirm ? true : null,
-            Keep = request.MayLinger ? true : null,
         };
     }
 
@@ -110,7 +108,6 @@ public sealed record AcquireBody
             Hold = HoldMs is { } hold ? WireTime.ReadAsked(hold) : null,
             TokenBlock = TokenBlock ?? 1,
             NeedsConfirm = Confirm ?? false,
-            MayLinger = Keep ?? false,
         };
         return violation;
     }

@@ -36,23 +36,12 @@ internal sealed class HttpAcquire(
         AttemptTimes times, CancellationToken cancellationToken)
     {
         var held = times.Hold > TimeSpan.Zero ? times.Hold : TimeSpan.Zero;
-        var body = AcquireBody.Of(Request with
-        {
-            WaitedFor = times.WaitedFor,
-            Hold = times.Hold,
-            MayLinger = Request.MayLinger && calls.Keep is { MayBeThere: true },
-        });
+        var body = AcquireBody.Of(Request with { WaitedFor = times.WaitedFor, Hold = times.Hold });
         _last = await PostAsync(calls.Holders.MayBeThere ? body : body with { Holder = null }).ConfigureAwait(false);
         if (_last.ReadViolation() is { Field: "holder", Message: NotAField })
         {
             calls.Holders.IsMissing();
-            _last = await PostAsync(body with { Holder = null, Keep = null }).ConfigureAwait(false);
-        }
-        else if (body.Keep == true && _last.ReadViolation() is { Field: "keep" })
-        {
-            // Servers of several releases stand behind one address.
-            calls.Keep!.IsMissing();
-            return await AttemptAsync(times, cancellationToken).ConfigureAwait(false);
+            _last = await PostAsync(body with { Holder = null }).ConfigureAwait(false);
         }
 
         if ((_last.ReadViolation() ?? _last.ReadRefusal()) is { } violation)
@@ -61,10 +50,6 @@ internal sealed class HttpAcquire(
         }
 
         var answer = _last.Read(WireJson.Default.AcquireAnswer);
-        if (answer?.KeepMs is not null)
-        {
-            calls.Keep ??= new(Time);
-        }
 
         return answer is { Status: WireStatus.Granted, Key: { } locked } && locked != Key.Value
             ? await GiveBackAsync(locked, answer.LeaseId).ConfigureAwait(false)

@@ -60,9 +60,6 @@ internal sealed class HttpCalls : IDisposable
     /// <summary>The names of holders, which a server of the first release refuses.</summary>
     public LaterAddition Holders { get; }
 
-    /// <summary>The field <c>keep</c>, which earlier releases refuse; null until a grant had <c>keepMs</c>.</summary>
-    public LaterAddition? Keep { get; set; }
-
     /// <summary>The path of a lock. Keys that look like steps of a path are escaped too.</summary>
     public static string PathOf(LockKey key) => Locks + Escape(key);
 

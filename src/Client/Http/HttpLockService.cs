@@ -6,7 +6,7 @@ namespace LockActors.Client.Http;
 /// <summary>The lock service of a server, over HTTP. A request that waits is held open by the server for a while at a
 /// time, and goes on with the same request id when the connection breaks or the server starts again.</summary>
 /// <remarks>Validity is counted from before the request was sent that brought the answer.</remarks>
-public sealed partial class HttpLockService : ILockService, ILetsLeasesLinger, IDisposable
+public sealed partial class HttpLockService : ILockService, IDisposable
 {
     private readonly HttpLockOptions _options;
     private readonly TimeProvider _time;
@@ -41,13 +41,6 @@ public sealed partial class HttpLockService : ILockService, ILetsLeasesLinger, I
     /// <summary>What went wrong with the newest answer; null when nothing did.</summary>
     internal HttpFailure? LastFailure => _calls.LastFailure;
 
-    bool ILetsLeasesLinger.LetsLeasesLinger => true;
-
-    /// <summary>Gives back the leases that linger in its clients, and closes the connections. Other requests that are
-    /// under way end without an answer.</summary>
-    public void Dispose()
-    {
-        LeaseKeeper.CloseAll(this);
-        _calls.Dispose();
-    }
+    /// <summary>Closes the connections. Requests that are in flight end without an answer.</summary>
+    public void Dispose() => _calls.Dispose();
 }

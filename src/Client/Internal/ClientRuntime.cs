@@ -5,14 +5,11 @@ namespace LockActors.Client;
 /// <summary>What the leases of one client share.</summary>
 internal sealed class ClientRuntime : IDisposable
 {
-    private const int HandoffPart = 3;
-
-    private readonly TimeSpan? _handoffTime;
     private readonly CancellationTokenSource _closing = new();
 
     public ClientRuntime(ILockService service, LockClientOptions options, TimeProvider time, ILogger log)
     {
-        _handoffTime = options.LocalHandoffTime;
+        HandoffTime = options.LocalHandoffTime ?? LockClientOptions.DefaultHandoffTime;
         MaxHandoffs = options.MaxLocalHandoffs;
         Service = service;
         Time = time;
@@ -21,7 +18,6 @@ internal sealed class ClientRuntime : IDisposable
         Throttle = new RenewalThrottle(options.MaxConcurrentRenewals, time);
         Batch = new RenewalBatch(this);
         Keeper = new LeaseKeeper(service, log.BackgroundWorkFailed);
-        Frequent = MaxHandoffs > 0 && service is ILetsLeasesLinger { LetsLeasesLinger: true } ? new() : null;
         LongestIdle = service is ISharesLeaseStore ? KeptLease.LongestIdleInSharedStore : KeptLease.Longest;
         Watch = new Deadlines<HeldLease>(
             time,
@@ -49,16 +45,14 @@ internal sealed class ClientRuntime : IDisposable
 
     public LeaseKeeper Keeper { get; }
 
-    /// <summary>Null where no lease lingers in this client.</summary>
-    public FrequentKeys? Frequent { get; }
-
     /// <summary>The most of <see cref="AcquireOptions.KeepIdle"/> that counts.</summary>
     public TimeSpan LongestIdle { get; }
 
     /// <summary>How often a lease is passed on here while other clients may wait for it.</summary>
     public int MaxHandoffs { get; }
 
-    public TimeSpan HandoffTime(TimeSpan ttl) => _handoffTime ?? ttl / HandoffPart;
+    /// <summary>For how long after its grant a lease is handed off locally.</summary>
+    public TimeSpan HandoffTime { get; }
 
     /// <summary>Cancelled when the client is disposed of.</summary>
     public CancellationToken Closing => _closing.Token;

@@ -60,5 +60,5 @@ public sealed class LockSet : IAsyncDisposable
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() =>
-        new(Task.WhenAll(_handles.Reverse().Select(static handle => LockHandle.EndAsync(handle).AsTask())));
+        new(Task.WhenAll(_handles.Reverse().Select(static handle => handle.DisposeAsync().AsTask())));
 }

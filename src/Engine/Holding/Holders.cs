@@ -76,7 +76,7 @@ internal struct Holders()
         (holder.Name, holder.Scope, holder.GrantedTo) = (request.Holder, request.ReentrancyScope, waiter.Call);
         holder.ApiKeyName = request.ApiKeyName;
         (holder.Ttl, holder.Deadline, Permits.Limit) = (request.Ttl, deadline, request.Limit);
-        holder.IsOfThisProcess = request.Keeper is not null;
+        holder.IsOfThisProcess = request.IsInProcess;
         holder.Hold(waiter.Id);
         return Add(holder);
     }

@@ -57,8 +57,9 @@ internal struct Lease
     /// <summary>Whether the activation before this one told of it, in order.</summary>
     public bool HandedOver;
 
-    /// <summary>Whether its client keeps what it takes again, so that it need not linger in the store.</summary>
-    public bool ClientKeeps;
+    /// <summary>Whether its removal may be deferred after a release: not if its client caches leases by itself, nor if
+    /// it is shared, as the processes on one store would find its permits taken.</summary>
+    public bool MayLinger;
 
     /// <summary>The lease that the store has just taken.</summary>
     public Lease(in StoreEffect placed, TimeSpan askedAt, TimeSpan now)

@@ -7,9 +7,6 @@ internal sealed class Recall
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
 
-    /// <summary>After a lease that was kept briefly, some are not, so that foreign clients find the key free.</summary>
-    private static readonly TimeSpan BriefRest = KeptLease.Linger / 6;
-
     /// <summary>So long another process has to take a lock that it wanted.</summary>
     private static readonly TimeSpan TurnOfOthers = TimeSpan.FromMilliseconds(20);
 
@@ -25,8 +22,8 @@ internal sealed class Recall
     private TimeSpan _keepUntil = LongAgo;
     private TimeSpan _restedAt = LongAgo;
 
-    /// <summary>How the lease that is held is kept.</summary>
-    public Keeping Keeping { get; private set; }
+    /// <summary>Whether the client may cache the lease that is held.</summary>
+    public bool IsCached { get; private set; }
 
     /// <summary>Who is told of its recall. A client that cannot hear it gives the lease back by itself.</summary>
     public object? Keeper { get; private set; }
@@ -36,37 +33,45 @@ internal sealed class Recall
 
     /// <summary>Whether a request asks to keep its lease, and is of a kind that can.</summary>
     public static bool IsAskedBy(LockRequest request) =>
-        (request.MayKeep || request.MayLinger) && request is { Mode: LockMode.Exclusive, ReentrancyScope.IsNone: true };
+        request is { MayKeep: true, Mode: LockMode.Exclusive, ReentrancyScope.IsNone: true };
 
-    /// <summary>How such a request may keep it.</summary>
-    public Keeping Allow(Waiter placing, LockLimits limits, TimeSpan now) => Yields(now) ? Keeping.None
-        : placing.Request.MayKeep && (placing.Request.Keeper ?? placing.Caller) is not null
-            && limits.MinTtl <= KeptLease.Ttl && (_keepUntil > now || _restedAt <= now) ? Keeping.UntilRecalled
-        : placing.Request.MayLinger ? Keeping.Briefly
-        : Keeping.None;
+    /// <summary>Whether such a request may cache its lease now.</summary>
+    public bool Allows(Waiter placing, LockLimits limits, TimeSpan now) => !Yields(now)
+        && (placing.Request.Keeper ?? placing.Caller) is not null
+        && limits.MinTtl <= KeptLease.Ttl
+        && (_keepUntil > now || _restedAt <= now);
 
     /// <summary>Whether leases leave the store with their holders for now, for other processes.</summary>
     public bool Yields(TimeSpan now) => _yieldUntil > now;
 
-    /// <summary>What the client is told.</summary>
-    public Keeping At(TimeSpan now) =>
-        _isWantedOutside || (Keeping == Keeping.UntilRecalled && _keepUntil <= now) ? Keeping.None : Keeping;
+    /// <summary>Whether the client is told that it may go on caching the lease.</summary>
+    public bool MayKeep(TimeSpan now) => IsCached && !_isWantedOutside && _keepUntil > now;
 
-    /// <summary>Whether the lease may have no holder: one that was just recalled, and is still there, has.</summary>
-    public bool MayBeIdle(TimeSpan now) => Keeping == Keeping.Briefly || MayRecall(now);
+    /// <summary>Whether the lease may have no holder. One that was just recalled, and is still there, has one.</summary>
+    public bool MayBeIdle(TimeSpan now) => IsCached && _againAt <= now;
 
     public bool IsAwaited(TimeSpan now) => _triesUntil > now;
 
-    public void Await(TimeSpan now) => _triesUntil = Keeping == Keeping.None ? _triesUntil
-        : now + (Keeping == Keeping.Briefly ? KeptLease.TryOfLingering : KeptLease.TryOfKept);
-
-    public void OnWantedOutside(TimeSpan now) =>
-        (_yieldUntil, _isWantedOutside) = (now + TurnOfOthers, Keeping != Keeping.None);
-
-    public void Begin(Keeping keeping, object? keeper, TimeSpan since, bool hasForeignClients)
+    /// <summary>Lets try-acquires wait for the answer to a recall.</summary>
+    public void Await(TimeSpan now)
     {
-        (Keeping, Keeper) = (keeping, keeper);
-        if (keeping == Keeping.UntilRecalled && _restedAt <= since)
+        if (MayBeIdle(now))
+        {
+            _triesUntil = now + KeptLease.RecallTimeout;
+        }
+    }
+
+    public void OnWantedOutside(TimeSpan now)
+    {
+        _yieldUntil = now + TurnOfOthers;
+        _isWantedOutside = IsCached;
+    }
+
+    public void Begin(object? keeper, TimeSpan since, bool hasForeignClients)
+    {
+        IsCached = true;
+        Keeper = keeper;
+        if (_restedAt <= since)
         {
             _keepUntil = hasForeignClients ? since + KeptLease.Longest - KeptLease.Rest : Never;
         }
@@ -74,18 +79,16 @@ internal sealed class Recall
 
     public void End(TimeSpan now)
     {
-        _restedAt = Keeping == Keeping.UntilRecalled ? now + KeptLease.Rest : _restedAt;
-        _yieldUntil = _isWantedOutside ? now + TurnOfOthers
-            : Keeping == Keeping.Briefly ? now + BriefRest
-            : _yieldUntil;
-        (Keeping, Keeper, Since, _isWantedOutside) = (Keeping.None, null, null, false);
+        _restedAt = IsCached ? now + KeptLease.Rest : _restedAt;
+        _yieldUntil = _isWantedOutside ? now + TurnOfOthers : _yieldUntil;
+        (IsCached, Keeper, Since, _isWantedOutside) = (false, null, null, false);
         (_againAt, _pause, _triesUntil) = (default, default, default);
     }
 
     /// <summary>Whether to recall now: again and again while a waiter wants the lease, for messages get lost.</summary>
     public bool Try(Waiter? next, in Lease lease, TimeSpan now)
     {
-        if (!MayRecall(now) || !(next is null ? RestDue <= now : !next.NoWait || lease.Restored || IsAwaited(now)))
+        if (!MayBeIdle(now) || !(next is null ? RestDue <= now : !next.NoWait || lease.Restored || IsAwaited(now)))
         {
             return false;
         }
@@ -96,16 +99,13 @@ internal sealed class Recall
         return true;
     }
 
-    public TimeSpan Due(Waiter? next, in Lease lease) => Keeping == Keeping.None ? Never
+    public TimeSpan Due(Waiter? next, in Lease lease) => !IsCached ? Never
         : next is null ? RestDue
         : next.NoWait && !lease.Restored ? Earlier(_againAt, _triesUntil)
         : _againAt;
 
-    private bool MayRecall(TimeSpan now) => Keeping != Keeping.None && _againAt <= now;
-
     /// <summary>One recall is enough where no request waits here: each renewal says it again.</summary>
     private TimeSpan RestDue => Since is not null ? Never
         : _isWantedOutside ? LongAgo
-        : Keeping == Keeping.UntilRecalled ? _keepUntil
-        : Never;
+        : _keepUntil;
 }

@@ -11,9 +11,6 @@ internal struct Tokens
     /// it was used.</summary>
     private const int MostAheadWhenKept = 65_536;
 
-    /// <summary>For a lease that is kept briefly: about one for each microsecond of that time.</summary>
-    private const int BriefBlock = 4096;
-
     /// <summary>A lease that seems older, in microseconds, has a token of another kind: a year.</summary>
     private const long LongestTold = 365 * TimeSpan.MicrosecondsPerDay;
 
@@ -46,14 +43,9 @@ internal struct Tokens
         {
             // A kept lease leaves the next one little room.
             var ahead = _last - now.UnixMicroseconds;
-            var (most, room) = placing.Keeping switch
-            {
-                Keeping.UntilRecalled => (MostAheadWhenKept, MostAheadWhenKept),
-                Keeping.Briefly when ahead < BriefBlock => (BriefBlock, 2 * BriefBlock),
-                _ => (placing.Request.Mode == LockMode.Exclusive ? placing.Request.TokenBlock : 1,
-                    ahead > MostAhead ? MostAheadWhenKept : MostAhead),
-            };
-            placing.Block = (int)Math.Clamp(room - ahead, 1, most);
+            var wanted = placing.Request.Mode == LockMode.Exclusive ? placing.Request.TokenBlock : 1;
+            var room = placing.MayKeep || ahead > MostAhead ? MostAheadWhenKept : MostAhead;
+            placing.Block = (int)Math.Clamp(room - ahead, 1, placing.MayKeep ? MostAheadWhenKept : wanted);
         }
 
         _last += placing.Block - 1;

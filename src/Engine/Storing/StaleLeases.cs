@@ -68,7 +68,7 @@ internal struct StaleLeases(TimeSpan linger)
     }
 
     /// <summary>Whether a grant comes so soon after a release that its lease may linger.</summary>
-    public readonly bool Follows(TimeSpan grantedAt) => grantedAt <= _releasedAt + linger;
+    private readonly bool Follows(TimeSpan grantedAt) => grantedAt <= _releasedAt + linger;
 
     public readonly bool Contains(LeaseId lease) => _entries?.Exists(entry => entry.Lease == lease) ?? false;
 

@@ -41,9 +41,6 @@ public readonly record struct Answer
     /// <summary>Whether the client may keep the lease when its holder is done, when granted or renewed.</summary>
     public bool MayKeep { get; init; }
 
-    /// <summary>Whether it may do so for <see cref="KeptLease.Linger"/>, when granted.</summary>
-    internal bool MayLinger { get; init; }
-
     /// <summary>The place in the queue, when queued or busy.</summary>
     public int Position { get; init; }
 

@@ -17,7 +17,7 @@ internal static class Answers
         decision.Tell(asked.Call, asked.Request.IsNone ? AnswerKind.Lost : AnswerKind.Ended, asked.Request, reason);
 
     public static void TellHeld(
-        this Decision decision, in TimeRequest asked, Holder holder, int block, Keeping keeping, LockLimits limits) =>
+        this Decision decision, in TimeRequest asked, Holder holder, int block, bool mayKeep, LockLimits limits) =>
         decision.Add(new()
         {
             Call = asked.Call,
@@ -31,8 +31,7 @@ internal static class Answers
             CountedFrom = holder.CountedFrom,
             ValidFor = holder.Confirmed ? holder.ValidFor : Earlier(limits.ConfirmWindow, holder.ValidFor),
             Confirmed = holder.Confirmed,
-            MayKeep = keeping == Keeping.UntilRecalled,
-            MayLinger = keeping == Keeping.Briefly,
+            MayKeep = mayKeep,
         });
 
     /// <summary>A request cannot be granted. One without an open call learns it when it asks again.</summary>

@@ -58,8 +58,8 @@ internal sealed class Waiter
     /// <summary>It was cancelled while its lease was on the way into the store.</summary>
     public bool CancelledWhilePlacing;
 
-    /// <summary>How its client may keep the lease that is placed for it.</summary>
-    public Keeping Keeping;
+    /// <summary>Whether its client may cache the lease that is written for it.</summary>
+    public bool MayKeep;
 
     /// <summary>Since when it has looked, without a wait, at a lease of another process that may be idle.</summary>
     private TimeSpan? _triesSince;
@@ -121,7 +121,7 @@ internal sealed class Waiter
             LastEnded = lastGivenUp,
             Token = token,
             TokenBlock = Block,
-            Ttl = Keeping == Keeping.UntilRecalled ? Earlier(Request.Ttl, KeptLease.Ttl) : Request.Ttl,
+            Ttl = MayKeep ? Earlier(Request.Ttl, KeptLease.Ttl) : Request.Ttl,
             Limit = Request.Limit,
             Permits = Request.Permits,
             Longest = limits.Longest(),
@@ -136,9 +136,9 @@ internal sealed class Waiter
     public TimeSpan? NextTry(IdleTag lease, TimeSpan now)
     {
         var since = _triesSince ??= now;
-        return NoWait && now < since + lease.Patience
-            ? Earlier(now + Later(TimeSpan.FromMilliseconds(1), (now - since) / 4), since + lease.Patience)
-            : null;
+        var until = since + KeptLease.RecallTimeout;
+        var pause = Later(TimeSpan.FromMilliseconds(1), (now - since) / 4);
+        return NoWait && lease.MayBeIdle && now < until ? Earlier(now + pause, until) : null;
     }
 
     public bool AskedBefore(Waiter other) =>

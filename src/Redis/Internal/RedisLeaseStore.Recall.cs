@@ -20,7 +20,7 @@ internal sealed partial class RedisLeaseStore : IRecallingStore
     /// look.</summary>
     private void Recall(LockKey key, IdleTag lease)
     {
-        if (lease.Patience > TimeSpan.Zero && Line is { } line)
+        if (lease.MayBeIdle && Line is { } line)
         {
             Background.Watch(ChangeAsync(_commands.Recall(key, lease, line)).AsTask(), static _ => { });
         }

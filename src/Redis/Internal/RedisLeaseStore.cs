@@ -64,7 +64,7 @@ internal sealed partial class RedisLeaseStore : ILeaseStore, ILeaseStoreHealth, 
                 : ChangeAsync(_commands.Place(key, effect));
         }
 
-        if (effect.Lease.Tag.Patience > TimeSpan.Zero)
+        if (effect.Lease.Tag.MayBeIdle)
         {
             Listen();
         }

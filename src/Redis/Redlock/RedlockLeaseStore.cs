@@ -11,7 +11,7 @@ namespace LockActors.Redis.Redlock;
 /// SAFETY.md tells what this promises, and what only the fencing token saves.
 /// </remarks>
 internal sealed partial class RedlockLeaseStore
-    : ILeaseStore, ILeaseStoreHealth, IRecallingStore, IAsyncDisposable, IDisposable
+    : ILeaseStore, ILeaseStoreHealth, IAsyncDisposable, IDisposable
 {
     /// <summary>A new service on new masters would wait for no reason.</summary>
     private const string WayOut =

@@ -43,7 +43,7 @@ internal sealed class RedlockQuorum
     public bool IsFenceTooLow => _replies.Any(reply => reply is { Answer: MasterResultCode.FenceTooLow });
 
     /// <summary>Of a lease that was found, and may be idle.</summary>
-    public IdleTag Tag => _replies.Select(static reply => reply?.Tag ?? default).MaxBy(static tag => tag.Patience);
+    public IdleTag Tag => _replies.Select(static reply => reply?.Tag ?? default).MaxBy(static tag => tag.MayBeIdle);
 
     public int Others => _replies.Count(reply => reply is { Answer: MasterResultCode.HeldByOther });
 

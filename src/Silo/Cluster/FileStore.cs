@@ -36,7 +36,6 @@ internal static partial class FileStore
         {
             return new(path, TimeProvider.System, settings.CommandTimeout ?? FileLeaseStore.UsualTimeout)
             {
-                // A server that is killed leaves no released lease behind, and a removal costs no flush.
                 Linger = settings.Linger ?? TimeSpan.Zero,
             };
         }

@@ -6,7 +6,7 @@ namespace LockActors.Sqlite;
 
 /// <summary>Keeps leases in a SQLite file that processes of one machine share. A grant or a renewal is answered once it
 /// is on disk.</summary>
-internal sealed class FileLeaseStore : ILeaseStore, ILeaseStoreHealth, IRecallingStore, IAsyncDisposable, IDisposable
+internal sealed class FileLeaseStore : ILeaseStore, ILeaseStoreHealth, IAsyncDisposable, IDisposable
 {
     public static readonly TimeSpan UsualTimeout = TimeSpan.FromSeconds(5);
 
@@ -29,7 +29,7 @@ internal sealed class FileLeaseStore : ILeaseStore, ILeaseStoreHealth, IRecallin
 
     public bool SharesReaders => true;
 
-    public TimeSpan Linger { get; init; } = KeptLease.Linger;
+    public TimeSpan Linger { get; init; }
 
     public string Kind => "file";
 

@@ -152,9 +152,7 @@ internal sealed class LockRow
         ? Held(other.Term.Left(now))
         : StoreReply.Refused(StoreRefusalKind.Absent, fence: new(Fence));
 
-    private StoreReply Held(TimeSpan left) => new(
-        StoreOutcome.Refused,
-        new(StoreRefusalKind.HeldByOther, left, new(Fence)) { Tag = Leases is [var only] ? only.Lease.Tag : default });
+    private StoreReply Held(TimeSpan left) => StoreReply.Refused(StoreRefusalKind.HeldByOther, left, new(Fence));
 
     /// <param name="Process">Who waits.</param>
     /// <param name="Since">When its first waiter asked.</param>

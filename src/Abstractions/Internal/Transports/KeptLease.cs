@@ -19,11 +19,6 @@ internal static class KeptLease
     /// it.</summary>
     public static readonly TimeSpan LongestIdleInSharedStore = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long after its grant the lease of a lock in frequent use may linger in its client.</summary>
-    public static readonly TimeSpan Linger = TimeSpan.FromMilliseconds(5);
-
-    /// <summary>How long a request without a wait waits for a lease that may linger, and for one that is
-    /// kept.</summary>
-    public static readonly TimeSpan TryOfLingering = 2 * Linger;
-    public static readonly TimeSpan TryOfKept = TimeSpan.FromMilliseconds(100);
+    /// <summary>How long a try-acquire waits for a cached lease to be given back after its recall.</summary>
+    public static readonly TimeSpan RecallTimeout = TimeSpan.FromMilliseconds(100);
 }

@@ -4,9 +4,6 @@ namespace LockActors.Client;
 /// another client wanted it first.</summary>
 internal sealed partial class HeldLease
 {
-    /// <summary>A lease that lingered for fewer turns did not pay for keeping other clients out.</summary>
-    private const int TurnsThatPay = 4;
-
     private TimeSpan _idleUntil;
 
     /// <summary>Of a lease that was idle, and is on its way back.</summary>
@@ -47,7 +44,7 @@ internal sealed partial class HeldLease
     {
         lock (_gate)
         {
-            if (!_stay.MayBeIdle || !IsAlive)
+            if (!_stay.MayKeep || !IsAlive)
             {
                 return new(_givenBack?.Task ?? Task.CompletedTask);
             }
@@ -77,27 +74,12 @@ internal sealed partial class HeldLease
         }
 
         var release = LeaseRelease.SendAsync(_runtime, _grant, _hold);
-        release = queue is null || _turn < TurnsThatPay ? release : NoteReleased(release, queue, Now());
 
         // Only now, so that the next caller finds the lock free, or stands in line with the other waiters.
         queue?.EndIdle(this);
         await release.ConfigureAwait(false);
         ForgetKept();
         _givenBack.SetResult();
-    }
-
-    /// <summary>A caller that waits for the answer to its release cannot take the lock again before that.</summary>
-    private ValueTask<bool> NoteReleased(ValueTask<bool> release, LocalQueue queue, TimeSpan now)
-    {
-        _runtime.Frequent?.OnReleased(queue.KeyHash, now);
-        return release.IsCompleted || _runtime.Frequent is null ? release : OnceAnsweredAsync(release, queue.KeyHash);
-
-        async ValueTask<bool> OnceAnsweredAsync(ValueTask<bool> answer, int hash)
-        {
-            var wasHeld = await answer.ConfigureAwait(false);
-            _runtime.Frequent!.OnReleased(hash, Now());
-            return wasHeld;
-        }
     }
 
     /// <summary>Gives the lease to the next local waiter, or lets it stay for one that may come; then this turn is
@@ -132,7 +114,7 @@ internal sealed partial class HeldLease
 
     private void ForgetKept()
     {
-        if (_grant.MayKeep || _grant.KeepFor > TimeSpan.Zero)
+        if (_grant.MayKeep)
         {
             _runtime.Keeper.Remove(this);
         }

@@ -133,7 +133,7 @@ internal sealed partial class HeldLease : IDeadlineOwner
             handle = NewHandle_NeedsLock();
         }
 
-        if (_stay.MayBeIdle)
+        if (_stay.MayKeep)
         {
             _queue?.Hold(this);
             _runtime.Keeper.Add(this);
@@ -201,8 +201,6 @@ internal sealed partial class HeldLease : IDeadlineOwner
             : verifies && needsAnswer ? LeaseRelease.VerifyAndSendAsync(_runtime, _grant, _hold)
             : LeaseRelease.SendAsync(_runtime, _grant, _hold);
 
-        release = queue is null ? release : NoteReleased(release, queue, now);
-
         // Only now, so that the next local waiter finds the lock free, or stands in line with the other waiters.
         queue?.PassOn();
         if (!needsAnswer)
@@ -214,15 +212,15 @@ internal sealed partial class HeldLease : IDeadlineOwner
         return cancellationToken.CanBeCanceled ? new(release.AsTask().WaitAsync(cancellationToken)) : release;
     }
 
-    /// <summary>Ends a turn, and waits a moment for the answer: a service that does not answer goes on being asked
-    /// behind the scenes.</summary>
+    /// <summary>Ends a turn, and waits until the lock is free, for <see cref="LockClientOptions.CleanupTimeout"/> at
+    /// most.</summary>
     public ValueTask DisposeAsync(int turn, bool unused = false)
     {
         var release = ReleaseAsync(turn, CancellationToken.None, unused);
         return release.IsCompletedSuccessfully ? default : WaitAsync(release.AsTask());
 
-        async ValueTask WaitAsync(Task release) => await release.WaitAsync(BestEffortRetry.Courtesy, _runtime.Time)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        static async ValueTask WaitAsync(Task release) =>
+            await release.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private void ThrowIfOver(int turn)

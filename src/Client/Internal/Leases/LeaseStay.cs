@@ -2,46 +2,38 @@ namespace LockActors.Client;
 
 /// <summary>How many more turns a lease may stay in its client, and until when. Pure policy.</summary>
 /// <remarks>While other clients may wait, that is a few turns of callers who wait here. A lease that may be kept goes
-/// on until it is recalled, and then to the callers who waited here at that moment, for they were first. One that
-/// lingers does the same for a moment.</remarks>
+/// on until it is recalled, and then to the callers who waited here at that moment, for they were first.</remarks>
 internal struct LeaseStay
 {
     private readonly int _mostHandoffs;
     private readonly TimeSpan _handoffTime;
     private readonly TimeSpan _longestIdle;
-    private readonly int _lastOfBlock;
     private int _lastTurn;
-    private TimeSpan? _lingersUntil;
 
     public LeaseStay(ClientRuntime runtime, LockGrant grant, AcquireOptions options, TimeSpan now)
     {
         _mostHandoffs = runtime.MaxHandoffs;
-        _handoffTime = runtime.HandoffTime(grant.Ttl);
+        _handoffTime = runtime.HandoffTime;
         MayKeep = grant.MayKeep && options.KeepIdle > TimeSpan.Zero;
-        (_longestIdle, _lastOfBlock) = (runtime.LongestIdle, grant.TokenBlock - 1);
-        _lingersUntil = grant.KeepFor > TimeSpan.Zero ? now + Shorter(grant.KeepFor, _handoffTime) : null;
-        _lastTurn = MayKeep ? _lastOfBlock : Math.Min(_lastOfBlock, _mostHandoffs);
+        _longestIdle = runtime.LongestIdle;
+        var lastOfBlock = grant.TokenBlock - 1;
+        _lastTurn = MayKeep ? lastOfBlock : Math.Min(lastOfBlock, _mostHandoffs);
         Until = now + (MayKeep ? KeptLease.Longest : _handoffTime);
     }
 
     /// <summary>Whether the lease may stay here without a holder until it is recalled.</summary>
     public bool MayKeep { get; private set; }
 
-    /// <summary>Whether a recall would change anything.</summary>
-    public readonly bool MayBeIdle => MayKeep || _lingersUntil is not null;
-
     /// <summary>Until then turns may follow.</summary>
     public TimeSpan Until { get; private set; }
 
     /// <summary>Whether another turn may follow this one.</summary>
-    public readonly bool MayGoOn(int turn, TimeSpan now) =>
-        (turn < _lastTurn && now < Until) || (turn < _lastOfBlock && now < _lingersUntil);
+    public readonly bool MayGoOn(int turn, TimeSpan now) => turn < _lastTurn && now < Until;
 
     /// <summary>Until when the lease may stay without a holder; not after now where it may not. One that is kept and
     /// was renewed for longer would keep others waiting for longer, if this process died.</summary>
     public readonly TimeSpan IdleUntil(TimeSpan keepIdle, TimeSpan validUntil, TimeSpan now) =>
-        MayKeep && validUntil - now <= KeptLease.Ttl ? Shorter(now + Shorter(keepIdle, _longestIdle), Until)
-            : _lingersUntil ?? now;
+        MayKeep && validUntil - now <= KeptLease.Ttl ? Shorter(now + Shorter(keepIdle, _longestIdle), Until) : now;
 
     /// <summary>Another client wants the lease.</summary>
     /// <param name="turn">The turn that goes on.</param>
@@ -49,7 +41,7 @@ internal struct LeaseStay
     /// <param name="now">The time.</param>
     public void Recall(int turn, int waiting, TimeSpan now)
     {
-        (MayKeep, _lingersUntil) = (false, null);
+        MayKeep = false;
         _lastTurn = Math.Min(_lastTurn, turn + Math.Min(waiting, _mostHandoffs));
         Until = Shorter(now + _handoffTime, Until);
     }

@@ -37,10 +37,6 @@ internal sealed class LockHandle(HeldLease lease, int turn) : ILockHandle
     public ValueTask<bool> ReleaseAsync(CancellationToken cancellationToken = default) =>
         lease.ReleaseAsync(turn, cancellationToken, verifies: true);
 
-    /// <summary>Releases a lock and waits for the service, for a caller that does not read the answer.</summary>
-    public static ValueTask<bool> EndAsync(ILockHandle handle) =>
-        handle is LockHandle own ? own.Lease.ReleaseAsync(own.Turn, CancellationToken.None) : handle.ReleaseAsync();
-
     /// <summary>Releases a lock that no caller worked under, whatever its
     /// <see cref="AcquireOptions.MinHold"/>.</summary>
     public static ValueTask GiveBackAsync(ILockHandle handle) =>

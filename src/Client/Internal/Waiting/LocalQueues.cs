@@ -74,8 +74,6 @@ internal sealed class LocalQueue(LocalQueues.Shelf shelf, LocalQueues.WantedLeas
     private HeldLease? _lease;
     private bool _isIdle;
 
-    public int KeyHash => lease.Key.GetHashCode();
-
     /// <summary>How many wait.</summary>
     public int Count
     {

@@ -7,16 +7,16 @@ using Microsoft.Extensions.Hosting;
 
 namespace LockActors.Grains.Tests;
 
-/// <summary>A lock that an Orleans application takes again and again. All clocks stand still.</summary>
-public sealed class LingeringLeaseTests : IClassFixture<OneSilo>, IDisposable
+/// <summary>When an Orleans application caches a lease, and when it gives it back. All clocks stand still.</summary>
+public sealed class CachedLeaseLifetimeTests : IClassFixture<OneSilo>, IDisposable
 {
-    private readonly LockKey _key = $"lingering/{Guid.NewGuid():N}";
+    private readonly LockKey _key = $"cached/{Guid.NewGuid():N}";
     private readonly SimClock _clock = new();
     private readonly OneSilo _silo;
     private readonly IHost _application;
     private readonly OrleansLockService _other;
 
-    public LingeringLeaseTests(OneSilo silo)
+    public CachedLeaseLifetimeTests(OneSilo silo)
     {
         _silo = silo;
         _application = NewApplication(silo.Grains, _clock);
@@ -25,7 +25,7 @@ public sealed class LingeringLeaseTests : IClassFixture<OneSilo>, IDisposable
 
     public interface ILockUser : IGrainWithStringKey
     {
-        Task<LockState> UseThreeTimesAsync(int keepIdle);
+        Task<LockState> UseThreeTimesAsync();
     }
 
     private ILockClient Locks => _application.Services.GetRequiredService<ILockClient>();
@@ -37,14 +37,14 @@ public sealed class LingeringLeaseTests : IClassFixture<OneSilo>, IDisposable
     }
 
     [Fact]
-    public async Task Lock_FromItsThirdUse_StaysInItsClientForFiveMilliseconds()
+    public async Task Lock_InALoopWithoutKeepIdle_IsFreeAfterEachRelease()
     {
-        var third = await UseAsync(Locks, _key, times: 3);
+        for (var i = 0; i < 10; i++)
+        {
+            await UseAsync(Locks, _key, times: 1, keepIdle: 0);
 
-        Assert.Equal(third + 100, await UseAsync(Locks, _key, times: 100));
-        Assert.Equal(third, (await _other.GetAsync(_key)).Holder!.Token.Value);
-        _clock.Advance(0.005);
-        await UntilFreeAsync();
+            Assert.Equal(LockState.Free, await StateAsync());
+        }
     }
 
     [Fact]
@@ -58,12 +58,10 @@ public sealed class LingeringLeaseTests : IClassFixture<OneSilo>, IDisposable
         Assert.True(tried.Grant!.Token > last);
     }
 
-    [Theory]
-    [InlineData(0)]
-    [InlineData(1)]
-    public async Task Service_ThatIsDisposedOf_GivesAnIdleLeaseBack(int keepIdle)
+    [Fact]
+    public async Task Service_ThatIsDisposedOf_GivesAnIdleLeaseBack()
     {
-        await UseAsync(Locks, _key, times: 3, keepIdle);
+        await UseAsync(Locks, _key, times: 3);
         Assert.Equal(LockState.Held, await StateAsync());
 
         ((IDisposable)_application.Services.GetRequiredService<ILockService>()).Dispose();
@@ -102,20 +100,18 @@ public sealed class LingeringLeaseTests : IClassFixture<OneSilo>, IDisposable
     }
 
     [Fact]
-    public async Task Service_ThatNoHostTellsOfItsStop_LetsNoLeaseLinger()
+    public async Task Call_OfAnEarlierClientThatAsksToLinger_IsGrantedWithoutAnOffer()
     {
-        await using var locks = new LockClient(_other, time: new SimClock());
+        var call = new AcquireCall { MayLinger = true, TokenBlock = 17 };
 
-        await UseAsync(locks, _key, times: 5);
+        var result = await _silo.Grains.GetGrain<ILockGrain>(_key.Value).AcquireAsync(call).AsTask().Soon();
 
-        Assert.Equal(LockState.Free, await StateAsync());
+        Assert.Equal(TimeSpan.Zero, result.Grant!.KeepFor);
     }
 
-    [Theory]
-    [InlineData(0)]
-    [InlineData(1)]
-    public async Task Client_WithinAGrain_KeepsItsLeaseToo(int keepIdle) =>
-        Assert.Equal(LockState.Held, await _silo.Grains.GetGrain<ILockUser>(_key.Value).UseThreeTimesAsync(keepIdle));
+    [Fact]
+    public async Task Client_WithinAGrain_KeepsItsLeaseToo() =>
+        Assert.Equal(LockState.Held, await _silo.Grains.GetGrain<ILockUser>(_key.Value).UseThreeTimesAsync());
 
     private static IHost NewApplication(IGrainFactory grains, TimeProvider time, LatePart? part = null)
     {
@@ -126,7 +122,7 @@ public sealed class LingeringLeaseTests : IClassFixture<OneSilo>, IDisposable
     }
 
     /// <returns>The last token.</returns>
-    private static async Task<long> UseAsync(ILockClient locks, LockKey key, int times, int keepIdle = 0)
+    private static async Task<long> UseAsync(ILockClient locks, LockKey key, int times, int keepIdle = 1)
     {
         var token = 0L;
         for (var i = 0; i < times; i++)
@@ -151,11 +147,11 @@ public sealed class LingeringLeaseTests : IClassFixture<OneSilo>, IDisposable
 
     public sealed class LockUser : Grain, ILockUser
     {
-        public async Task<LockState> UseThreeTimesAsync(int keepIdle)
+        public async Task<LockState> UseThreeTimesAsync()
         {
             using var application = NewApplication(GrainFactory, new SimClock());
             LockKey key = this.GetPrimaryKeyString();
-            await UseAsync(application.Services.GetRequiredService<ILockClient>(), key, times: 3, keepIdle);
+            await UseAsync(application.Services.GetRequiredService<ILockClient>(), key, times: 3);
             return (await application.Services.GetRequiredService<ILockService>().GetAsync(key)).State;
         }
     }
