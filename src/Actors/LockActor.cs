@@ -42,6 +42,7 @@ public sealed partial class LockActor : IDeadlineOwner
             SharesReaders = store.SharesReaders,
             Address = table.Recalls?.Address,
             AsksToLoad = true,
+            ConsultsStore = store.IsDurable,
         };
     }
 

@@ -47,7 +47,8 @@ public static class Replies
 
     internal static ReleaseReply ToRelease(in Answer answer) => answer.Kind switch
     {
-        AnswerKind.Released => new(ReleaseOutcome.Released, HoldsLeft: answer.HoldsLeft),
+        AnswerKind.Released =>
+            new(ReleaseOutcome.Released, HoldsLeft: answer.HoldsLeft) { AwaitsStore = answer.AwaitsStore },
         AnswerKind.NotHeld => new(ReleaseOutcome.NotHeld, answer.Reason),
         AnswerKind.Unavailable => new(ReleaseOutcome.Unavailable),
         _ => throw Unexpected(answer),

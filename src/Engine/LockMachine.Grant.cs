@@ -17,6 +17,7 @@ public sealed partial class LockMachine
 
         _placing = placing;
         PlanKeeping(placing);
+        _refusable = new(_queue.LastNumber, placing.Request);
         var token = _tokens.NextBlock(placing, At);
         Start(Purpose.Grant, placing.Placing(token, _staleLeases.First, Ended?.LastGivenUp ?? default, _limits, Now));
     }
@@ -38,7 +39,7 @@ public sealed partial class LockMachine
         winner.MayBePlaced = winner.CancelledWhilePlacing;
         if (!winner.CancelledWhilePlacing)
         {
-            _lease = new(effect, _store.Since, Now);
+            _lease = new(effect, _store.Since, Now) { IsOfThisProcess = winner.Request.IsInProcess };
             BeginKeeping(winner);
             _holders.Begin(winner.Request.Mode, reserved: SharesReaders ? winner.Request.Permits : null);
             var holder = Admit(winner, _store.Since);
@@ -100,6 +101,7 @@ public sealed partial class LockMachine
             default:
                 _staleLeases.Clear(effect.Old);
                 _pause.ForOutside(refusal.HeldFor, _limits, Now);
+                RefuseTries();
                 PutBack(placing, AnswerKind.Busy);
                 break;
         }

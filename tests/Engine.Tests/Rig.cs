@@ -126,10 +126,10 @@ internal sealed class Rig
         return storeForgot ? Restore(null) : Restore(stored, left.Fence.Value);
     }
 
-    public Answer[] Placed()
+    public Answer[] Placed(bool othersWait = false, int permits = 0)
     {
         TakeEffect();
-        return Follow(Machine.StoreDone(Moment));
+        return Follow(Machine.StoreDone(Moment, othersWait: othersWait, permits: permits));
     }
 
     public Answer[] Refused(StoreRefusalKind kind, double heldFor = 0, long fence = 0)

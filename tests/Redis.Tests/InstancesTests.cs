@@ -121,6 +121,21 @@ public sealed class InstancesTests : OneRedisTestBase
     }
 
     [RedisFact]
+    public async Task Permit_ThatIsReleasedBesideAnotherHolder_IsFreeForOtherInstancesAtOnce()
+    {
+        var (one, two) = (Rig.Service(), Rig.Service());
+        await TakeAsync(one, LockMode.Semaphore, permits: 4);
+        for (var i = 0; i < 10; i++)
+        {
+            var service = i % 2 == 0 ? one : two;
+            var reply = await service.AcquireAsync(Key, LockRequests.New() with { Mode = LockMode.Semaphore, Limit = 5 });
+
+            Assert.Equal(LockOutcome.Granted, reply.Outcome);
+            await service.ReleaseAsync(reply.Grant!);
+        }
+    }
+
+    [RedisFact]
     public async Task Permits_ThatRedisForgotAndGaveAway_AreLost()
     {
         var (one, two) = (Rig.Service(), Rig.Service());

@@ -51,6 +51,7 @@ internal struct Holders()
     public void Clear()
     {
         _spare = Only ?? _spare;
+        Permits.IsReturning = false;
         (Only, Unknown, _byLease, _byRequest) = (null, null, null, null);
         (Permits.Taken, IsClosed, _nextDue) = (0, false, TimeSpan.MaxValue);
     }

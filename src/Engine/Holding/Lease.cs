@@ -61,6 +61,18 @@ internal struct Lease
     /// it is shared, as the processes on one store would find its permits taken.</summary>
     public bool MayLinger;
 
+    /// <summary>Whether it was granted to a client in this process, which calls no other instance.</summary>
+    public bool IsOfThisProcess;
+
+    /// <summary>Whether the store has reported, since the last extension, that it may have lost data.</summary>
+    public bool MayBeForgotten;
+
+    /// <summary>Whether it turned out to have been ended through another instance, which reported that.</summary>
+    public bool HasEndedElsewhere;
+
+    /// <summary>When the store was last asked whether it is still there.</summary>
+    public TimeSpan VerifiedAt;
+
     /// <summary>The lease that the store has just taken.</summary>
     public Lease(in StoreEffect placed, TimeSpan askedAt, TimeSpan now)
     {
@@ -87,8 +99,20 @@ internal struct Lease
 
     public readonly bool MayBeJoined => IsHeld && !MayHaveEnded;
 
+    /// <summary>See <see cref="StoreEffect.UnsharedEpoch"/>.</summary>
+    public readonly int UnsharedEpoch => this switch
+    {
+        { IsOfThisProcess: true } or { Epoch: 0 } => 0,
+        { IsAdopted: true } => StoreEffect.NoEpoch,
+        _ => Epoch,
+    };
+
     /// <summary>Whether the store may know it by an id.</summary>
     public readonly bool IsStoredAs(LeaseId id) => IsHeld && (id == Id || id == Former);
+
+    /// <summary>Whether a token is its own, or one that its client gives to the next holder in a local hand-off.
+    /// </summary>
+    public readonly bool HasToken(FencingToken token) => token >= Token && token.Value - Token.Value < TokenBlock;
 
     public readonly TimeSpan Left(TimeSpan now) => CountedFrom + Ttl - now;
 
@@ -135,6 +159,7 @@ internal struct Lease
     public void OnExtended(in StoreEffect effect, FencingToken fence, TimeSpan askedAt, TimeSpan now)
     {
         (Former, Restored, MayHaveEnded, Ttl, CountedFrom) = (default, false, false, effect.Ttl, askedAt);
+        MayBeForgotten = false;
         Epoch += Epoch > 0 ? effect.MoreTokens : 0;
         Fence = Math.Max(Math.Max(Fence, fence.Value), effect.Fence.Value + effect.MoreTokens);
         IsReentered |= effect.IsReentered;

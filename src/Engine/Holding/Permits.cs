@@ -15,7 +15,13 @@ internal struct Permits()
     public int? Reserved;
     public int TokensLeft;
 
+    /// <summary>Whether the store has yet to confirm that it took spare permits back.</summary>
+    public bool IsReturning;
+
     private TimeSpan _refusedAt = LongAgo;
+
+    /// <summary>Whether other services cannot have some permits that no holder here has.</summary>
+    public readonly bool HasUnreturned => Reserved > Taken || IsReturning;
 
     public readonly bool HasRoomFor(LockRequest request) => Taken + request.Permits <= request.Limit;
 
@@ -25,19 +31,21 @@ internal struct Permits()
     /// <summary>Since when the store should be told: that the next waiter needs more, or that some are spare. Null when
     /// the part is right.</summary>
     public readonly TimeSpan? UntoldSince(Waiter? next, in Lease lease) =>
-        LacksFor(next) ? _refusedAt : Reserved > Taken ? lease.CountedFrom : null;
+        LacksFor(next) ? _refusedAt : HasUnreturned ? lease.CountedFrom : null;
 
     /// <summary>How many an extension asks for. The ones that it gives back are given to no holder from now on: another
     /// service may have them before the store answers here.</summary>
     public int Ask(Waiter? next)
     {
         var permits = LacksFor(next) ? Taken + next!.Request.Permits : Taken;
+        IsReturning |= permits < Reserved;
         Reserved = permits < Reserved ? permits : Reserved;
         return permits;
     }
 
     public void OnExtended(in StoreEffect effect, int permits, TimeSpan now)
     {
+        IsReturning = false;
         if (effect.Permits > 0 && Reserved is not null)
         {
             (Reserved, TokensLeft) = (permits == 0 ? effect.Permits : permits, effect.MoreTokens);

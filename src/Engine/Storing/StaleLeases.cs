@@ -36,6 +36,9 @@ internal struct StaleLeases(TimeSpan linger)
         (_releasedAt, RemoveAt) = (now, lingers ? now + linger : now);
         Add(isGivenUp
             ? new(lease.Id, Later(lease.Deadline, lease.MayLastUntil), Guarded: false)
+            {
+                UnsharedEpoch = lease.UnsharedEpoch,
+            }
             : new(lease.Id, lease.Deadline, Guarded: true, lease.Epoch));
         if (!lease.Former.IsNone)
         {
@@ -105,7 +108,16 @@ internal struct StaleLeases(TimeSpan linger)
     {
         public TimeSpan LeftAtMost(TimeSpan now) => Guarded ? Until - now : Never;
 
-        public StoreEffect Removal(TimeSpan now) =>
-            new() { Verb = StoreVerb.Remove, Lease = Lease, OldLeftAtMost = LeftAtMost(now), OldEpoch = Epoch };
+        /// <summary>See <see cref="StoreEffect.UnsharedEpoch"/>.</summary>
+        public int UnsharedEpoch { get; init; }
+
+        public StoreEffect Removal(TimeSpan now) => new()
+        {
+            Verb = StoreVerb.Remove,
+            Lease = Lease,
+            OldLeftAtMost = LeftAtMost(now),
+            OldEpoch = Epoch,
+            UnsharedEpoch = UnsharedEpoch,
+        };
     }
 }

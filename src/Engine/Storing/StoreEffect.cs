@@ -4,6 +4,9 @@ namespace LockActors.Engine;
 /// next.</summary>
 public readonly partial record struct StoreEffect
 {
+    /// <summary>An epoch that no lease has.</summary>
+    internal const int NoEpoch = -1;
+
     /// <summary>What to do; <see cref="StoreVerb.None"/> for nothing.</summary>
     public StoreVerb Verb { get; init; }
 
@@ -22,6 +25,11 @@ public readonly partial record struct StoreEffect
     /// another activation went on with it, and the change must be refused. Default: 0, any, since its holder or an
     /// operator gave it up.</summary>
     public int OldEpoch { get; init; }
+
+    /// <summary>For a removal: the epoch that the lease has if no other instance counts it as held. If it has another
+    /// one, the store raises the fencing counter by one. That tells the other instance that the lease was released, and
+    /// did not expire early. Default: 0, the counter stays.</summary>
+    internal int UnsharedEpoch { get; init; }
 
     /// <summary>For an extension, the highest token that was used under the lease: the store's fence rises to it. The
     /// lease gets no new id where the fence is higher. Default: the last one of <see cref="TokenBlock"/>.</summary>

@@ -47,6 +47,9 @@ public readonly record struct Answer
     /// <summary>The holds that remain, when released.</summary>
     public int HoldsLeft { get; init; }
 
+    /// <summary>Whether the lease store failed to follow a release. The machine goes on trying.</summary>
+    internal bool AwaitsStore { get; init; }
+
     /// <summary>How the lease or the request ended.</summary>
     public EndReason Reason { get; init; }
 

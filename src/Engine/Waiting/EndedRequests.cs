@@ -1,20 +1,21 @@
 namespace LockActors.Engine;
 
-/// <summary>Remembers how the last requests of a key ended, so that one that comes late or is sent again is told so
-/// instead of being granted to no client. What was granted and released by one call each is remembered only until the
-/// next one: no other call of it can be on its way. Outlives the machine of a free key.</summary>
+/// <summary>Remembers how the last requests of a key ended, so that a late or repeated call gets the first answer
+/// again. Outlives the machine of a free key.</summary>
+/// <remarks>Requests that were granted and released by one call each are kept apart, so that a busy lock does not push
+/// out its cancellations. Of clients in this process, which repeat no call late, only the last one is kept.</remarks>
 internal sealed class EndedRequests
 {
     public const int Capacity = 64;
 
-    private EndedRequest[] _ring = [];
-    private int _next;
+    private EndedRing _ring = new();
+    private EndedRing _releasedEarlier = new();
     private EndedRequest _released;
     private bool _wasOfThisProcess;
 
     /// <summary>Whether no call can come late or again: only a client of this process was there, by one call for each
     /// grant and release.</summary>
-    public bool IsSettled => _ring.Length == 0 && _wasOfThisProcess;
+    public bool IsSettled => _ring.IsEmpty && _releasedEarlier.IsEmpty && _wasOfThisProcess;
 
     /// <summary>When the last one ended.</summary>
     public TimeSpan At { get; private set; }
@@ -35,7 +36,13 @@ internal sealed class EndedRequests
     {
         if (reason == EndReason.Released && holder is { Count: 1, HasAskedBefore: false })
         {
-            (At, _released) = (now, new EndedRequest(holder.Request, holder.Lease, reason));
+            if (_released.Reason != EndReason.None && !_wasOfThisProcess)
+            {
+                _releasedEarlier.Add(_released);
+            }
+
+            At = now;
+            _released = new EndedRequest(holder.Request, holder.Lease, reason);
             _wasOfThisProcess = holder.IsOfThisProcess;
             return;
         }
@@ -49,64 +56,38 @@ internal sealed class EndedRequests
     public void Add(in EndedRequest ended, TimeSpan now)
     {
         At = now;
-        if (_next == _ring.Length && _ring.Length < Capacity)
-        {
-            Array.Resize(ref _ring, Math.Max(4, _ring.Length * 2));
-        }
-
-        _next %= _ring.Length;
-        _ring[_next++] = ended;
+        _ring.Add(ended);
     }
 
-    public EndReason ReasonOf(RequestId request)
+    public EndedRequest? Find(RequestId request)
     {
-        if (_released.Request == request && !request.IsNone)
+        if (request.IsNone)
         {
-            return _released.Reason;
+            return null;
         }
 
-        foreach (ref readonly var entry in _ring.AsSpan())
-        {
-            if (entry.Request == request)
-            {
-                return entry.Reason;
-            }
-        }
-
-        return EndReason.None;
+        return _released.Request == request ? _released : _releasedEarlier.Find(request) ?? _ring.Find(request);
     }
+
+    public EndReason ReasonOf(RequestId request) => Find(request)?.Reason ?? EndReason.None;
 
     public EndReason ReasonOf(LeaseId lease)
     {
-        if (lease.IsNone || _released.Lease == lease)
+        if (lease.IsNone)
         {
-            return lease.IsNone ? EndReason.None : _released.Reason;
+            return EndReason.None;
         }
 
-        foreach (ref readonly var entry in _ring.AsSpan())
-        {
-            if (entry.Lease == lease)
-            {
-                return entry.Reason;
-            }
-        }
-
-        return EndReason.None;
+        var ended = _released.Lease == lease ? _released : _releasedEarlier.Find(lease) ?? _ring.Find(lease);
+        return ended?.Reason ?? EndReason.None;
     }
 
-    /// <summary>All of them, the oldest first.</summary>
+    /// <summary>All of them. What matters most comes last, because the next machine keeps only the last ones.</summary>
     public List<EndedRequest> Save()
     {
-        var all = new List<EndedRequest>(_ring.Length + 1);
-        for (var i = 0; i < _ring.Length; i++)
-        {
-            var entry = _ring[(_next + i) % _ring.Length];
-            if (entry.Reason != EndReason.None)
-            {
-                all.Add(entry);
-            }
-        }
-
+        var all = new List<EndedRequest>();
+        _releasedEarlier.CopyTo(all);
+        _ring.CopyTo(all);
         if (_released.Reason != EndReason.None)
         {
             all.Add(_released);

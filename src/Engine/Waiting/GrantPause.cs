@@ -13,12 +13,18 @@ internal struct GrantPause()
     /// <summary>The holders who may still count on a lease that the store lost.</summary>
     private List<Holder>? _lost;
 
-    public TimeSpan Until { get; private set; } = LongAgo;
+    /// <summary>When the store is asked again for a key that it refused.</summary>
+    private TimeSpan _lookAt = LongAgo;
+
+    /// <summary>Until then nothing is granted, whatever the store says.</summary>
+    public TimeSpan BarredUntil { get; private set; } = LongAgo;
+
+    public readonly TimeSpan Until => Later(BarredUntil, _lookAt);
 
     /// <summary>How the key was held when it was refused last; null after a grant.</summary>
     public LockState? Outside { get; private set; }
 
-    public void Extend(TimeSpan until) => Until = Later(Until, until);
+    public void Extend(TimeSpan until) => BarredUntil = Later(BarredUntil, until);
 
     public void OnGranted() => (Outside, _looks, _lost) = (null, 0, null);
 
@@ -26,22 +32,23 @@ internal struct GrantPause()
     public void ForOutside(TimeSpan heldFor, LockLimits limits, TimeSpan now)
     {
         Outside = limits.IsOverlong(heldFor) ? LockState.HeldOverlong : LockState.HeldOutside;
-        Extend(now + Earlier(Backoff.Delay(++_looks) / 2, heldFor) + TimeSpan.FromMilliseconds(1));
+        _lookAt = now + Earlier(Backoff.Delay(++_looks) / 2, heldFor) + TimeSpan.FromMilliseconds(1);
     }
 
-    public void OnOutsideEnded(TimeSpan now)
+    /// <summary>A new request asks the store at once: the last refusal says nothing about now.</summary>
+    public void LookNow() => _lookAt = LongAgo;
+
+    public void OnOutsideEnded()
     {
-        if (Outside is not null && _lost is null)
-        {
-            (Until, _looks) = (now, 0);
-        }
+        LookNow();
+        _looks = 0;
     }
 
     /// <summary>The store no longer has a lease whose holders may not know it yet.</summary>
     public void ForLoss(in Holders holders, TimeSpan until, TimeSpan now)
     {
         var told = holders.Known.Where(static holder => holder.WasTold).Append(holders.Unknown).OfType<Holder>();
-        _lost = [.. Until > now ? _lost ?? [] : [], .. told.Select(static holder => holder.Copy())];
+        _lost = [.. BarredUntil > now ? _lost ?? [] : [], .. told.Select(static holder => holder.Copy())];
         Extend(_lost.Count > 0 ? until : default);
     }
 
@@ -60,7 +67,8 @@ internal struct GrantPause()
         }
         else if (_lost.Remove(holder) && _lost.Count == 0)
         {
-            (_lost, Until) = (null, now);
+            _lost = null;
+            BarredUntil = now;
         }
     }
 }

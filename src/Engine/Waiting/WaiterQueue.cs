@@ -10,9 +10,12 @@ internal struct WaiterQueue()
     /// <summary>Made for the first waiter: most keys never have one.</summary>
     private Dictionary<RequestId, Waiter>? _byRequest;
     private Waiter? _last;
-    private long _asked;
+    private int _tryCount;
 
     public Waiter? First { get; private set; }
+
+    /// <summary>The number of the request that arrived last.</summary>
+    public long LastNumber { get; private set; }
 
     public readonly int Count => _byRequest?.Count ?? 0;
 
@@ -29,6 +32,10 @@ internal struct WaiterQueue()
     /// <summary>All of them in their order. The current one may leave meanwhile.</summary>
     public readonly IEnumerable<Waiter> All => First is null ? [] : From(First);
 
+    /// <summary>The requests that wait only for an answer of the lease store. The current one may leave meanwhile.
+    /// </summary>
+    public readonly IEnumerable<Waiter> Tries => _tryCount == 0 ? [] : All.Where(static waiter => waiter.NoWait);
+
     public readonly Waiter? Find(RequestId request) => _byRequest?.GetValueOrDefault(request);
 
     public readonly Waiter? Find(Predicate<Waiter> matches)
@@ -42,12 +49,24 @@ internal struct WaiterQueue()
         return waiter;
     }
 
-    /// <summary>Gives a new request its place, should it have to wait. Upgrades come first, and so do requests that
-    /// wait for one answer only.</summary>
+    /// <summary>Whether a waiter excludes a later request.</summary>
+    public readonly bool Precludes(LockRequest later)
+    {
+        var waiter = First;
+        while (waiter is not null && !waiter.Precludes(later))
+        {
+            waiter = waiter.Behind;
+        }
+
+        return waiter is not null;
+    }
+
+    /// <summary>Gives a new request its place, should it have to wait. Upgrades come first.</summary>
     public Waiter Number(Waiter waiter, TimeSpan now)
     {
-        waiter.Order = waiter.NoWait || waiter.IsUpgrade ? LongAgo : OrderUntil > now ? waiter.Since : now;
-        waiter.Number = ++_asked;
+        var arrival = OrderUntil > now ? waiter.Since : now;
+        waiter.Order = waiter.IsUpgrade ? LongAgo : arrival;
+        waiter.Number = ++LastNumber;
         return waiter;
     }
 
@@ -87,6 +106,7 @@ internal struct WaiterQueue()
     public void Add(Waiter waiter)
     {
         (_byRequest ??= []).Add(waiter.Id, waiter);
+        _tryCount += waiter.NoWait ? 1 : 0;
 
         // New ones belong at the end, and one whose lease was not placed at the beginning.
         var before = First is not null && waiter.AskedBefore(First) ? null : _last;
@@ -104,6 +124,7 @@ internal struct WaiterQueue()
     public void Remove(Waiter waiter)
     {
         Invariant.Require(_byRequest is not null && _byRequest.Remove(waiter.Id));
+        _tryCount -= waiter.NoWait ? 1 : 0;
         Link(waiter.Before, waiter.Behind);
         waiter.Before = waiter.Behind = null;
         if (Count == 0)

@@ -82,10 +82,18 @@ internal sealed partial class RedisLeaseStore : ILeaseStore, ILeaseStoreHealth, 
 
     public ValueTask<StoreReply> ReplaceAsync(LockKey key, StoreEffect effect) => PlaceAsync(key, effect);
 
-    public ValueTask<StoreReply> RemoveAsync(LockKey key, StoreEffect effect) =>
-        Line is { } line && effect.OldEpoch == 0
-            ? PassOnAsync(line, _commands.NameOf(key), _commands.PassOn(key, effect, line))
-            : ChangeAsync(_commands.Remove(key, effect.Lease, effect.OldLeftAtMost, epoch: effect.OldEpoch));
+    public ValueTask<StoreReply> RemoveAsync(LockKey key, StoreEffect effect)
+    {
+        if (Line is not { } line || effect.OldEpoch != 0)
+        {
+            return ChangeAsync(_commands.Remove(key, effect.Lease, effect.OldLeftAtMost, epoch: effect.OldEpoch));
+        }
+
+        var removal = effect.UnsharedEpoch == 0
+            ? _commands.PassOn(key, effect, line)
+            : _commands.Release(key, effect, line);
+        return PassOnAsync(line, _commands.NameOf(key), removal);
+    }
 
     public ValueTask<StoreReply> RemoveOverlongAsync(LockKey key, StoreEffect effect) =>
         ChangeAsync(_commands.RemoveOverlong(key, effect.Longest, ""));

@@ -120,6 +120,7 @@ internal sealed class LockRow
             return Missing(now);
         }
 
+        Fence += effect.UnsharedEpoch != 0 && effect.UnsharedEpoch != Epoch ? 1 : 0;
         (Leases, IsChanged) = (effect.WithOthers ? [] : Leases.FindAll(each => each != own), true);
         return Done(process);
     }

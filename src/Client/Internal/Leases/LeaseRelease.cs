@@ -11,7 +11,7 @@ internal static class LeaseRelease
     public static async ValueTask<bool> SendAsync(ClientRuntime runtime, LockGrant grant, RequestId? hold)
     {
         var begun = runtime.Time.Monotonic();
-        var outcome = ReleaseOutcome.Unavailable;
+        var reply = new ReleaseReply(ReleaseOutcome.Unavailable);
         Task<ReleaseReply>? late = null;
         try
         {
@@ -19,13 +19,12 @@ internal static class LeaseRelease
             var first = AttemptAsync(runtime, grant, hold);
             if (first.IsCompleted)
             {
-                outcome = (await first.ConfigureAwait(false)).Outcome;
+                reply = await first.ConfigureAwait(false);
             }
             else
             {
                 late = first.AsTask();
-                outcome = (await late.WaitAsync(runtime.BestEffortRetry.Timeout / 2, runtime.Time)
-                    .ConfigureAwait(false)).Outcome;
+                reply = await late.WaitAsync(runtime.BestEffortRetry.Timeout / 2, runtime.Time).ConfigureAwait(false);
             }
         }
         catch (TimeoutException) when (late is { IsCompleted: false })
@@ -37,13 +36,14 @@ internal static class LeaseRelease
             runtime.Log.ReleaseThrew(error, grant.Key);
         }
 
-        return outcome == ReleaseOutcome.Unavailable
-            ? await RetryAsync(runtime, grant, hold, late, begun).ConfigureAwait(false)
-            : outcome == ReleaseOutcome.Released;
+        var wasHeld = reply.Outcome == ReleaseOutcome.Released;
+        return IsFinal(reply)
+            ? wasHeld
+            : await RetryAsync(runtime, grant, hold, late, begun).ConfigureAwait(false) || wasHeld;
     }
 
-    /// <summary>The same for a caller that reads the answer. A service answers a release before its store has, where
-    /// another process may have revoked the lease.</summary>
+    /// <summary>The same for a caller that reads the answer. It asks the store first, where another process may have
+    /// revoked the lease.</summary>
     public static async ValueTask<bool> VerifyAndSendAsync(ClientRuntime runtime, LockGrant grant, RequestId? hold)
     {
         if (runtime.Service is ISharesLeaseStore service)
@@ -54,19 +54,23 @@ internal static class LeaseRelease
         return await SendAsync(runtime, grant, hold).ConfigureAwait(false);
     }
 
+    private static bool IsFinal(in ReleaseReply reply) =>
+        reply is { Outcome: not ReleaseOutcome.Unavailable, AwaitsStore: false };
+
     private static ValueTask<ReleaseReply> AttemptAsync(ClientRuntime runtime, LockGrant grant, RequestId? hold) =>
         runtime.Service.ReleaseAsync(grant.Key, grant.LeaseId, hold, CancellationToken.None);
 
     private static async ValueTask<bool> RetryAsync(
         ClientRuntime runtime, LockGrant grant, RequestId? hold, Task<ReleaseReply>? late, TimeSpan begun)
     {
-        var outcome = ReleaseOutcome.Unavailable;
+        var wasHeld = false;
         var answered = await runtime.BestEffortRetry.GoOnAsync(
             async () =>
             {
                 var again = AttemptAsync(runtime, grant, hold).AsTask();
-                outcome = (await FirstAnswerAsync(late, again).ConfigureAwait(false)).Outcome;
-                return outcome != ReleaseOutcome.Unavailable;
+                var reply = await FirstAnswerAsync(late, again).ConfigureAwait(false);
+                wasHeld |= reply.Outcome == ReleaseOutcome.Released;
+                return IsFinal(reply);
             },
             error => runtime.Log.ReleaseThrew(error, grant.Key),
             begun).ConfigureAwait(false);
@@ -75,7 +79,7 @@ internal static class LeaseRelease
             runtime.Log.ReleaseGivenUp(grant.Key, grant.Ttl);
         }
 
-        return answered && outcome == ReleaseOutcome.Released;
+        return wasHeld;
     }
 
     private static async Task<ReleaseReply> FirstAnswerAsync(Task<ReleaseReply>? late, Task<ReleaseReply> again)
@@ -85,7 +89,7 @@ internal static class LeaseRelease
             await Task.WhenAny(late, again).ConfigureAwait(false);
         }
 
-        return late is { IsCompletedSuccessfully: true, Result.Outcome: not ReleaseOutcome.Unavailable }
+        return late is { IsCompletedSuccessfully: true } && IsFinal(await late.ConfigureAwait(false))
             ? await late.ConfigureAwait(false)
             : await again.ConfigureAwait(false);
     }

@@ -6,21 +6,11 @@ namespace LockActors.Redis;
 /// <summary>Sends the calls of one master. What costs most of a call is its way, so calls that come while one is under
 /// way go together in one script, as soon as a thread is free to send them: a batch is as large as the process is busy,
 /// and no call waits for the reply to another one.</summary>
-/// <param name="time">The clocks.</param>
-internal sealed class LeaseBatches(TimeProvider time)
+internal sealed class LeaseBatches
 {
-    /// <summary>Removals that follow each other so soon are those of a loop, whose next placing is about to come.
-    /// </summary>
-    private static readonly TimeSpan InALoop = TimeSpan.FromMilliseconds(1);
-
     private readonly Lock _gate = new();
     private List<LeaseCall>? _waiting;
     private int _underWay;
-    private TimeSpan _loopsUntil;
-    private LockKey _lastRemoved;
-
-    /// <summary>A removal that goes with the next call of its thread, or when a thread is free.</summary>
-    private LeaseCall? _removal;
 
     /// <summary>The keys of a Redis Cluster are in different places.</summary>
     private volatile bool _isCluster;
@@ -29,51 +19,13 @@ internal sealed class LeaseBatches(TimeProvider time)
     public void Send(LeaseCall call)
     {
         var isAlone = Interlocked.Increment(ref _underWay) == 1;
-        if (_removal is not null && Interlocked.Exchange(ref _removal, null) is { } removal)
-        {
-            _ = SendAsync([removal, call]);
-        }
-        else if (isAlone && !_isCluster && IsRemovalOfALoop(call))
-        {
-            Volatile.Write(ref _removal, call);
-            ThreadPool.UnsafeQueueUserWorkItem(static batches => batches.SendRemoval(), this, preferLocal: true);
-        }
-        else if (isAlone || _isCluster)
+        if (isAlone || _isCluster)
         {
             _ = SendAsync([call]);
         }
         else if (Gather(call))
         {
             ThreadPool.UnsafeQueueUserWorkItem(static batches => batches.SendGathered(), this, preferLocal: false);
-        }
-    }
-
-    /// <summary>The next placing of the same lock would wait for the removal's answer, and cannot take it
-    /// along.</summary>
-    private bool IsRemovalOfALoop(LeaseCall call)
-    {
-        if (call.Command.Verb != LineScripts.PassOn)
-        {
-            return false;
-        }
-
-        var now = time.Monotonic();
-        var isOfALoop = now < _loopsUntil && call.Command.Key != _lastRemoved;
-        (_loopsUntil, _lastRemoved) = (now + InALoop, call.Command.Key);
-        return isOfALoop;
-    }
-
-    private void SendRemoval()
-    {
-        // An idle thread comes here sooner than the loop to its next placing.
-        for (var spins = 0; spins < 64 && Volatile.Read(ref _removal) is not null; spins++)
-        {
-            Thread.SpinWait(20);
-        }
-
-        if (Interlocked.Exchange(ref _removal, null) is { } removal)
-        {
-            _ = SendAsync([removal]);
         }
     }
 

@@ -96,6 +96,16 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         Lease = effect.Lease,
     };
 
+    /// <summary>Removes a released lease that has a <see cref="StoreEffect.UnsharedEpoch"/>.</summary>
+    public LeaseCommand Release(LockKey key, in StoreEffect effect, LeaseLine? line = null) => new(
+        ReleaseScript.Release,
+        key,
+        _keys.AllOf(key),
+        [ValueOf(effect.Lease), effect.UnsharedEpoch, line?.Channel ?? RedisValue.EmptyString])
+    {
+        Lease = effect.Lease,
+    };
+
     /// <summary>Extends a lease of readers, or looks whether it is there.</summary>
     public LeaseCommand ExtendShared(LockKey key, in StoreEffect effect, LeaseLine line, IfMissing ifMissing)
     {

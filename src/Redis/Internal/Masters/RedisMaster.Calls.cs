@@ -9,7 +9,7 @@ internal sealed partial class RedisMaster
 {
     private static readonly TimeSpan SlotPause = TimeSpan.FromMilliseconds(20);
 
-    private readonly LeaseBatches _batches;
+    private readonly LeaseBatches _batches = new();
     private readonly Deadlines<LeaseCall> _deadlines;
 
     /// <summary>For what counts only when replicas have it; null where they are not waited for.</summary>

@@ -49,7 +49,6 @@ internal sealed partial class RedisMaster : IAsyncDisposable
         _time = time;
         _log = log;
         source.Search.Found += ForgetServer;
-        _batches = new LeaseBatches(time);
         _deadlines = new Deadlines<LeaseCall>(time, static (call, _) => call.Master.TimeOut(call), static _ => { });
     }
 

@@ -1,0 +1,39 @@
+namespace LockActors.Engine;
+
+/// <summary>The answers to releases, revokes and cancellations that wait until the lease store has made the change.
+/// Until then other processes would find the lock taken, and a crash would leave it so.</summary>
+internal struct DeferredAnswers
+{
+    private Pending<(CallId Call, AnswerKind Kind, RequestId Request, int HoldsLeft)> _answers;
+
+    public readonly bool Any => _answers.Any;
+
+    public void Add(in Answer answer) => _answers.Add((answer.Call, answer.Kind, answer.Request, answer.HoldsLeft));
+
+    /// <summary>The store call that begins now serves all answers so far.</summary>
+    public void MarkAsked() => _answers.MarkAsked();
+
+    /// <summary>Sends the answers that the completed store call served.</summary>
+    public void SendAsked(Decision decision, bool awaitsStore = false)
+    {
+        foreach (var (call, kind, request, holdsLeft) in _answers.Asked)
+        {
+            decision.Add(new Answer
+            {
+                Call = call,
+                Kind = kind,
+                Request = request,
+                HoldsLeft = holdsLeft,
+                AwaitsStore = awaitsStore,
+            });
+        }
+
+        _answers.RemoveAsked();
+    }
+
+    public void SendAll(Decision decision, bool awaitsStore)
+    {
+        MarkAsked();
+        SendAsked(decision, awaitsStore);
+    }
+}

@@ -1,0 +1,81 @@
+namespace LockActors.Engine.Tests;
+
+/// <summary>A try-acquire is refused only for a conflicting holder or an earlier waiter.</summary>
+public class TryTests
+{
+    [Fact]
+    public void Readers_ThatTryWhileTheFirstLeaseIsWritten_AreAllGranted()
+    {
+        var rig = new Rig(manualStore: true);
+        Assert.Empty((Answer[])[.. rig.Read(1), .. rig.Read(2, wait: 10), .. rig.Read(3)]);
+
+        var answers = rig.Placed();
+
+        Assert.All([1, 2, 3], request => answers.To(request, AnswerKind.Granted));
+    }
+
+    [Fact]
+    public void Permits_ThatAreTriedWhileTheFirstLeaseIsWritten_AreGrantedUpToTheLimit()
+    {
+        var rig = new Rig(manualStore: true);
+        Assert.Empty((Answer[])[.. rig.Take(1, limit: 3), .. rig.Take(2, limit: 3, permits: 3), .. rig.Take(3, limit: 3)]);
+
+        var answers = rig.Placed();
+
+        answers.To(1, AnswerKind.Granted);
+        answers.To(2, AnswerKind.Busy);
+        answers.To(3, AnswerKind.Granted);
+    }
+
+    [Fact]
+    public void Reader_ThatTriesBehindAWaitingWriter_IsRefused()
+    {
+        var rig = new Rig(manualStore: true);
+        rig.Read(1);
+        rig.Acquire(2, wait: 10);
+
+        rig.Read(3).Only(AnswerKind.Busy);
+    }
+
+    [Fact]
+    public void Try_BehindATryThatIsCancelled_IsGranted()
+    {
+        var rig = new Rig(manualStore: true);
+        rig.Acquire(1);
+        Assert.Empty(rig.Acquire(2));
+        rig.Cancel(1);
+
+        rig.Placed();
+
+        rig.Placed().To(2, AnswerKind.Granted);
+    }
+
+    [Fact]
+    public void Permit_RightAfterTheStoreHadNone_IsAskedForAgain()
+    {
+        var rig = new Rig(manualStore: true, sharesReaders: true);
+        rig.Take(1, limit: 2);
+        rig.Placed();
+        rig.Take(2, limit: 2);
+        rig.Placed(permits: 1).To(2, AnswerKind.Busy);
+
+        Assert.Empty(rig.Take(3, limit: 2));
+
+        rig.Placed(permits: 2).To(3, AnswerKind.Granted);
+    }
+
+    [Fact]
+    public void Reader_AfterAWriterElsewhereHasGivenUp_IsGranted()
+    {
+        var rig = new Rig(manualStore: true, sharesReaders: true);
+        rig.Read(1);
+        rig.Renew(rig.Placed().Only(AnswerKind.Granted).Lease, ttl: 60);
+        rig.Placed(othersWait: true);
+        rig.Read(2);
+        rig.Placed(othersWait: true).To(2, AnswerKind.Busy);
+
+        Assert.Empty(rig.Read(3));
+
+        rig.Placed().To(3, AnswerKind.Granted);
+    }
+}
