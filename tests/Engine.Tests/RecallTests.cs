@@ -90,14 +90,17 @@ public class RecallTests
     }
 
     [Fact]
-    public void Try_OfAKeptLeaseInUse_IsToldAfter100Milliseconds_AndTheNextOneAtOnce()
+    public void Try_OfAKeptLeaseInUse_IsToldAfter100Milliseconds_WithTheTriesThatJoinedIt()
     {
         Keep(1);
         _rig.Acquire(2).Only(AnswerKind.Recalled);
         Assert.Empty(_rig.Advance(0.099));
-        _rig.Advance(0.001).Only(AnswerKind.Busy);
-        _rig.Acquire(3).Only(AnswerKind.Recalled);
-        _rig.Acquire(4).Only(AnswerKind.Busy);
+        Assert.Empty(_rig.Acquire(3));
+
+        var answers = _rig.Advance(0.001);
+
+        Assert.All([2, 3], request => answers.To(request, AnswerKind.Busy));
+        _rig.Acquire(4).Only(AnswerKind.Recalled);
     }
 
     [Fact]

@@ -130,8 +130,9 @@ public class ReentrancyTests
         _rig.Release(1, hold: 3);
         _rig.Release(1, hold: 2);
 
-        Assert.Equal(1, _rig.Release(1, hold: 3).Only(AnswerKind.Released).HoldsLeft);
+        Assert.Equal(2, _rig.Release(1, hold: 3).Only(AnswerKind.Released).HoldsLeft);
         Assert.Equal(1, _rig.Release(1, hold: 2).Only(AnswerKind.Released).HoldsLeft);
+        Assert.Equal(1, _rig.Snapshot().Holder!.HoldCount);
     }
 
     [Fact]

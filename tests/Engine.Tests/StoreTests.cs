@@ -146,11 +146,13 @@ public class StoreTests
     }
 
     [Fact]
-    public void Place_RefusedByAnOutsiderForATry_IsBusy()
+    public void Place_RefusedByAnOutsiderForATry_IsBusyAndTheNextTryAsksAgain()
     {
         _rig.Acquire(1);
         _rig.Refused(StoreRefusalKind.HeldByOther, heldFor: 30).Only(AnswerKind.Busy);
-        _rig.Acquire(2).Only(AnswerKind.Busy);
+
+        Assert.Empty(_rig.Acquire(2));
+        _rig.Placed().To(2, AnswerKind.Granted);
     }
 
     [Fact]

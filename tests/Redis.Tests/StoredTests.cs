@@ -29,8 +29,8 @@ public sealed class StoredTests
             new ReleaseReply(ReleaseOutcome.Released),
             await service.ReleaseAsync("stored/held", then.Lease, then.Request));
 
-        // One token began the epoch of the service that went on with the lease.
-        Assert.Equal(then.LastToken.Value + 2, (await service.TakeAsync("stored/held")).Token.Value);
+        // One token began the epoch of the service that went on with the lease, and one marked its release.
+        Assert.Equal(then.LastToken.Value + 3, (await service.TakeAsync("stored/held")).Token.Value);
     }
 
     /// <summary>How often it was taken again is not stored, so one release does not free it.</summary>
