@@ -31,32 +31,6 @@ public sealed partial class LockActor
         ActorInstruments.TraceAsync(Key, request.Mode, () => AcquireCoreAsync(request, owner, cancellationToken));
 
     private ValueTask<AcquireReply> AcquireCoreAsync(
-        LockRequest request, IRequestOwner? owner, CancellationToken cancellationToken) => MustVerifyBefore(request)
-        ? VerifyAndEnterAsync(request, owner, cancellationToken)
-        : EnterAsync(request, owner, cancellationToken);
-
-    private bool MustVerifyBefore(LockRequest request)
-    {
-        if (request.ReentrancyScope.IsNone)
-        {
-            return false;
-        }
-
-        lock (_turn)
-        {
-            return _machine.ReentersUnverified(request);
-        }
-    }
-
-    /// <summary>A scope that released its lease through another instance must get a new one, with a new token.</summary>
-    private async ValueTask<AcquireReply> VerifyAndEnterAsync(
-        LockRequest request, IRequestOwner? owner, CancellationToken cancellationToken)
-    {
-        await RefreshAsync(new()).ConfigureAwait(false);
-        return await EnterAsync(request, owner, cancellationToken).ConfigureAwait(false);
-    }
-
-    private ValueTask<AcquireReply> EnterAsync(
         LockRequest request, IRequestOwner? owner, CancellationToken cancellationToken)
     {
         if (cancellationToken.IsCancellationRequested)

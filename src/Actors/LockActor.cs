@@ -42,7 +42,6 @@ public sealed partial class LockActor : IDeadlineOwner
             SharesReaders = store.SharesReaders,
             Address = table.Recalls?.Address,
             AsksToLoad = true,
-            ConsultsStore = store.IsDurable,
         };
     }
 

@@ -22,8 +22,8 @@ public sealed class LockClientOptions
     public int MaxConcurrentRenewals { get; set; } = 64;
 
     /// <summary>How often a lease is handed off from one waiter of this client to the next before it goes back to the
-    /// lock service. Default: 16; range: 0 to 63. With 0 every waiter queues at the service, in strict order of arrival.
-    /// </summary>
+    /// lock service. Default: 16; range: 0 to 63. With 0 every waiter queues at the service, in strict order of
+    /// arrival.</summary>
     public int MaxLocalHandoffs { get; set; } = 16;
 
     /// <summary>For how long after its grant a lease may be handed off to the next waiter of this client. A waiter in

@@ -39,7 +39,8 @@ public sealed partial class LockMachine
         winner.MayBePlaced = winner.CancelledWhilePlacing;
         if (!winner.CancelledWhilePlacing)
         {
-            _lease = new(effect, _store.Since, Now) { IsOfThisProcess = winner.Request.IsInProcess };
+            _lease = new(effect, _store.Since, Now);
+            _lease.IsOfThisProcess = winner.Request.IsInProcess;
             BeginKeeping(winner);
             _holders.Begin(winner.Request.Mode, reserved: SharesReaders ? winner.Request.Permits : null);
             var holder = Admit(winner, _store.Since);
@@ -205,24 +206,23 @@ public sealed partial class LockMachine
                 && holder.Count < _limits.MaxHolds)
             {
                 _queue.Remove(waiter);
-                HoldToo(waiter.Call, holder, waiter.Id, waiter.Caller);
+                HoldToo(new(waiter.Call, _lease.Ttl, holder.Lease, waiter.Id, waiter.Caller), holder);
                 waiter.Return();
             }
         }
     }
 
-    private void HoldToo(CallId call, Holder holder, RequestId request, object? caller = null)
+    private void HoldToo(in TimeRequest asked, Holder holder)
     {
-        holder.HoldToo(request);
-        NoteHolder(LockEventKind.Reentered, holder, request);
-        GrantHeld(call, holder, request, caller);
+        holder.HoldToo(asked.Request);
+        NoteHolder(LockEventKind.Reentered, holder, asked.Request);
+        GrantHeld(asked, holder);
     }
 
     /// <summary>The second request is granted after the store knows of it, or a restart would let the first one's
     /// release free the lock under it.</summary>
-    private void GrantHeld(CallId call, Holder holder, RequestId request, object? caller = null)
+    private void GrantHeld(in TimeRequest asked, Holder holder)
     {
-        var asked = new TimeRequest(call, _lease.Ttl, holder.Lease, request, caller);
         if (holder.Count > 1 && !_lease.IsReentered)
         {
             _renewals.Add(asked);

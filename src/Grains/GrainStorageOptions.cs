@@ -7,9 +7,9 @@ public sealed record GrainStorageOptions
     /// to 30 s.</summary>
     public TimeSpan CallTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>How long the removal of a released lease is deferred, so that the next acquire replaces it in one write.
-    /// It applies only to a key that is acquired in a loop. Such a release completes before the storage has it, so a silo
-    /// that is killed meanwhile blocks the key for the lease's TTL. Default: zero; range: 0 to 1 s.</summary>
+    /// <summary>How long the removal of a released lease is deferred, so that the next acquire replaces it in one
+    /// write. It applies only to a key that is acquired in a loop. Such a release completes before the storage has it,
+    /// so a silo that is killed meanwhile blocks the key for the lease's TTL. Default: zero; range: 0 to 1 s.</summary>
     public TimeSpan Linger { get; init; }
 
     /// <summary>Whether the storage refuses every insert of a row but the first, also when two silos insert at the same

@@ -153,7 +153,8 @@ public sealed class CertainAnswerTests : IDisposable
 
     private static LockRequest Request() => new() { Id = RequestId.New() };
 
-    private Task<AcquireReply> AskAsync(LockRequest request) => _service.AcquireAsync(Some.Key, request).AsTask().Soon();
+    private Task<AcquireReply> AskAsync(LockRequest request) =>
+        _service.AcquireAsync(Some.Key, request).AsTask().Soon();
 
     private async Task<LockGrant> TakeAsync(LockRequest request) => (await AskAsync(request)).Grant!;
 }

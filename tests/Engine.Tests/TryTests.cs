@@ -7,7 +7,9 @@ public class TryTests
     public void Readers_ThatTryWhileTheFirstLeaseIsWritten_AreAllGranted()
     {
         var rig = new Rig(manualStore: true);
-        Assert.Empty((Answer[])[.. rig.Read(1), .. rig.Read(2, wait: 10), .. rig.Read(3)]);
+        Assert.Empty(rig.Read(1));
+        Assert.Empty(rig.Read(2, wait: 10));
+        Assert.Empty(rig.Read(3));
 
         var answers = rig.Placed();
 
@@ -18,7 +20,9 @@ public class TryTests
     public void Permits_ThatAreTriedWhileTheFirstLeaseIsWritten_AreGrantedUpToTheLimit()
     {
         var rig = new Rig(manualStore: true);
-        Assert.Empty((Answer[])[.. rig.Take(1, limit: 3), .. rig.Take(2, limit: 3, permits: 3), .. rig.Take(3, limit: 3)]);
+        Assert.Empty(rig.Take(1, limit: 3));
+        Assert.Empty(rig.Take(2, limit: 3, permits: 3));
+        Assert.Empty(rig.Take(3, limit: 3));
 
         var answers = rig.Placed();
 

@@ -128,7 +128,9 @@ public sealed class InstancesTests : OneRedisTestBase
         for (var i = 0; i < 10; i++)
         {
             var service = i % 2 == 0 ? one : two;
-            var reply = await service.AcquireAsync(Key, LockRequests.New() with { Mode = LockMode.Semaphore, Limit = 5 });
+            var request = LockRequests.New() with { Mode = LockMode.Semaphore, Limit = 5 };
+
+            var reply = await service.AcquireAsync(Key, request);
 
             Assert.Equal(LockOutcome.Granted, reply.Outcome);
             await service.ReleaseAsync(reply.Grant!);

@@ -39,7 +39,7 @@ public sealed class StoredTests(PostgresFixture fixture) : IClassFixture<Postgre
         Assert.Equal(
             new ReleaseReply(ReleaseOutcome.Released),
             await service.ReleaseAsync("stored/held", held.Lease, held.Request));
-        Assert.Equal(held.LastToken.Value + 2, await TokenAsync(service, "stored/held"));
+        Assert.Equal(held.LastToken.Value + 3, await TokenAsync(service, "stored/held"));
 
         // How often it was taken again is not stored, so one release does not free it.
         Assert.Equal(
@@ -65,7 +65,7 @@ public sealed class StoredTests(PostgresFixture fixture) : IClassFixture<Postgre
         Assert.Equal(
             (HttpStatusCode.OK, """{"status":"released","holdsLeft":0}"""),
             await silo.PostAsync("/v1/locks/stored/scoped/release", release));
-        Assert.Equal(then.LastToken.Value + 2, await TokenAsync(silo.Service, "stored/scoped"));
+        Assert.Equal(then.LastToken.Value + 3, await TokenAsync(silo.Service, "stored/scoped"));
     }
 
     private static StoredGrant Then(string key) => StoredData.Grant(Release, Leases, key);

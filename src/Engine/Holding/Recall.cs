@@ -47,7 +47,8 @@ internal sealed class Recall
     /// <summary>Whether the client is told that it may go on caching the lease.</summary>
     public bool MayKeep(TimeSpan now) => IsCached && !_isWantedOutside && _keepUntil > now;
 
-    /// <summary>Whether the lease may have no holder. One that was just recalled, and is still there, has one.</summary>
+    /// <summary>Whether the lease may have no holder. One that was just recalled, and is still there, has one.
+    /// </summary>
     public bool MayBeIdle(TimeSpan now) => IsCached && _againAt <= now;
 
     public bool IsAwaited(TimeSpan now) => _triesUntil > now;

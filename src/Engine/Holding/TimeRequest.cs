@@ -7,4 +7,8 @@ namespace LockActors.Engine;
 /// <param name="Request">The request to grant; none for a renewal.</param>
 /// <param name="Caller">Who is told of that grant when no call is open.</param>
 internal readonly record struct TimeRequest(
-    CallId Call, TimeSpan Ttl, LeaseId Holder = default, RequestId Request = default, object? Caller = null);
+    CallId Call, TimeSpan Ttl, LeaseId Holder = default, RequestId Request = default, object? Caller = null)
+{
+    /// <summary>Of a re-entry: its request, and the id of the lease that it gets if the held one has ended.</summary>
+    public (LockRequest Request, LeaseId NewLease)? Reentry { get; init; }
+}

@@ -18,6 +18,10 @@ internal sealed record Inheritance(LeftKey Left, TimeSpan At)
         HeldFor = now - lease.GrantedAt,
     };
 
+    /// <summary>Whether the store may have a lease that was written for a waiter, without an answer. Only a load finds
+    /// it, so one is needed even if that waiter has given up since.</summary>
+    public bool MayHaveLeftALease(TimeSpan now) => Left.Waiting.Any(request => now < At + request.Ttl);
+
     /// <summary>The lease that was held, for a store that does not know it.</summary>
     public RestoredLease? LeaseAt(TimeSpan now) =>
         Left.Lease is { } lease && lease.Left > now - At ? lease with { Left = lease.Left - (now - At) } : null;

@@ -141,7 +141,8 @@ internal sealed class Waiter
         return NoWait && lease.MayBeIdle && now < until ? Earlier(now + pause, until) : null;
     }
 
-    /// <summary>Whether it waits for the lock in a mode that excludes a later request, which must not pass it.</summary>
+    /// <summary>Whether it waits for the lock in a mode that excludes a later request, which must not pass it.
+    /// </summary>
     public bool Precludes(LockRequest later) =>
         this is { NoWait: false, IsGone: false, CancelledWhilePlacing: false, HasMetOtherLimit: false }
         && (IsUpgrade || later.Mode == LockMode.Exclusive

@@ -50,8 +50,8 @@ internal sealed record StoreSettings : IValidatableObject
     /// <summary>Whether the fence of a lock that is used once ends a minute after its lease. Default: false.</summary>
     public bool ShortFences { get; init; }
 
-    /// <summary>How long the removal of a released lease is deferred for a key that is acquired in a loop. Default: zero;
-    /// range: 0 to 1 s.</summary>
+    /// <summary>How long the removal of a released lease is deferred for a key that is acquired in a loop. Default:
+    /// zero; range: 0 to 1 s.</summary>
     [Range(typeof(TimeSpan), "00:00:00", "00:00:01")]
     public TimeSpan? Linger { get; init; }
 
