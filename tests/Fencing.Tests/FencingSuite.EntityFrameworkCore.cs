@@ -46,7 +46,7 @@ public abstract partial class FencingSuite
     [SkippableTheory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Fence_WithoutItsTable_NamesTheCallsThatMakeIt(bool byContext)
+    public async Task Fence_WithoutItsTable_ThrowsTheProvidersExceptionWithAdvice(bool byContext)
     {
         var table = new FenceTable($"fences_{Interlocked.Increment(ref _keys)}");
         var options = new DbContextOptionsBuilder<Shop>();
@@ -58,9 +58,25 @@ public abstract partial class FencingSuite
         var error = await Assert.ThrowsAnyAsync<DbException>(() => shop.FenceAsync(handle));
         await (byContext ? shop.CreateLockFencesAsync() : table.CreateAsync(shop.Database.GetDbConnection()));
 
-        Assert.Matches($"{table.Name} does not exist.*CreateLockFencesAsync", error.Message);
+        Assert.Equal(shop.Database.GetDbConnection().GetType().Assembly, error.GetType().Assembly);
+        Assert.Matches($"{table.Name} does not exist.*CreateLockFencesAsync", (string?)error.Data["LockActors.Advice"]);
         Assert.Equal(ConnectionState.Closed, shop.Database.GetDbConnection().State);
         await shop.FenceAsync(handle);
+    }
+
+    [SkippableFact]
+    public async Task Raise_WithoutItsTable_ThrowsTheProvidersExceptionWithAdvice()
+    {
+        var table = new FenceTable($"fences_{Interlocked.Increment(ref _keys)}");
+        await using var shop = new Shop(await OptionsAsync());
+        var connection = shop.Database.GetDbConnection();
+        await connection.OpenAsync();
+        await using var transaction = await connection.BeginTransactionAsync();
+
+        var error = Assert.ThrowsAny<DbException>(() => table.Raise(transaction, _key, new FencingToken(1)));
+
+        Assert.Equal(connection.GetType().Assembly, error.GetType().Assembly);
+        Assert.Matches($"{table.Name} does not exist.*CreateAsync", (string?)error.Data["LockActors.Advice"]);
     }
 
     [SkippableFact]

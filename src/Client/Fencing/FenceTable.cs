@@ -79,7 +79,8 @@ public sealed partial class FenceTable
     /// <param name="cancellationToken">Ends waiting for the database.</param>
     /// <exception cref="LockLostException">A later holder was there: its token is higher.</exception>
     /// <exception cref="DbException">The database refused, for example because another transaction of the lock kept the
-    /// row for longer than the command may take.</exception>
+    /// row for longer than the command may take. The exception is the provider's own. If the table is missing,
+    /// <c>Data["LockActors.Advice"]</c> names the call that creates it.</exception>
     public async Task RaiseAsync(
         DbTransaction transaction, LockKey key, FencingToken token, CancellationToken cancellationToken = default)
     {
@@ -88,9 +89,10 @@ public sealed partial class FenceTable
         {
             Check(key, await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false));
         }
-        catch (DbException error) when (MissingFenceTableException.IsCause(error))
+        catch (DbException error) when (MissingFenceTable.IsCauseOf(error))
         {
-            throw new MissingFenceTableException(Name, error);
+            MissingFenceTable.AddAdvice(error, Name);
+            throw;
         }
     }
 
@@ -106,9 +108,10 @@ public sealed partial class FenceTable
         {
             Check(key, command.ExecuteScalar());
         }
-        catch (DbException error) when (MissingFenceTableException.IsCause(error))
+        catch (DbException error) when (MissingFenceTable.IsCauseOf(error))
         {
-            throw new MissingFenceTableException(Name, error);
+            MissingFenceTable.AddAdvice(error, Name);
+            throw;
         }
     }
 

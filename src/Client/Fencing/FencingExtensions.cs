@@ -15,7 +15,8 @@ public static class FencingExtensions
     /// <exception cref="LockLostException">A later holder was there: its token is higher.</exception>
     /// <exception cref="InvalidOperationException">The lock is a semaphore.</exception>
     /// <exception cref="DbException">The database refused, for example because another transaction of the lock kept the
-    /// row for longer than the command may take.</exception>
+    /// row for longer than the command may take. The exception is the provider's own. If the table is missing,
+    /// <c>Data["LockActors.Advice"]</c> names the call that creates it.</exception>
     public static Task FenceAsync(
         this ILockHandle handle,
         DbTransaction transaction,
