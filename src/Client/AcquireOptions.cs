@@ -33,12 +33,8 @@ public sealed partial record AcquireOptions
     }
 
     /// <summary>Makes the lock a semaphore with so many permits. All who use it at a time name the same number.
-    /// Default: none, which reads as 0; range: 1 to 10,000.</summary>
-    public int Limit
-    {
-        get => GivenLimit ?? Usual(0);
-        init => GivenLimit = Given(value, 0);
-    }
+    /// Default: 0, which sets no limit and equals leaving it out; range: 0 to 10,000.</summary>
+    public int Limit { get; init; }
 
     /// <summary>How many permits of the semaphore to take. Default: 1; range: 1 to <see cref="Limit"/>, at most
     /// 100.</summary>
@@ -124,7 +120,7 @@ public sealed partial record AcquireOptions
         ? TimeSpan.Zero
         : TimeSpan.FromTicks(Math.Min(WaitOrMaxValue.Ticks / 3, UsualPatience.Ticks));
 
-    private LockMode UsualMode => GivenLimit is null ? LockMode.Exclusive : LockMode.Semaphore;
+    private LockMode UsualMode => Limit == 0 ? LockMode.Exclusive : LockMode.Semaphore;
 
     private TimeSpan? GivenWait { get; init; }
 
@@ -136,14 +132,11 @@ public sealed partial record AcquireOptions
 
     private LockMode? GivenMode { get; init; }
 
-    private int? GivenLimit { get; init; }
-
     private int? GivenPermits { get; init; }
 
     /// <summary>Whether these options say what kind of lock it is, so that the semaphore of other ones is not
     /// meant.</summary>
-    private bool IsOfOwnKind =>
-        GivenMode is null ? GivenLimit is not null : GivenMode != LockMode.Semaphore || Limit != 0;
+    private bool IsOfOwnKind => Limit != 0 || GivenMode is not (null or LockMode.Semaphore);
 
     private bool? GivenDetectDeadlocks { get; init; }
 
@@ -166,7 +159,7 @@ public sealed partial record AcquireOptions
             ? new(
                 "waitMs",
                 $"{nameof(Wait)} is {Ranges.Show(Wait)}; it must be 0 or more, or Timeout.InfiniteTimeSpan.")
-        : GivenLimit is null && GivenPermits is null or 1 ? null
+        : Limit == 0 && GivenPermits is null or 1 ? null
         : FindViolationOfSemaphore();
 
     /// <summary>Says in the names of these options what the service refuses in those of its API.</summary>
@@ -207,8 +200,8 @@ public sealed partial record AcquireOptions
     {
         GivenWait = GivenWait ?? others.GivenWait,
         GivenTtl = GivenTtl ?? others.GivenTtl,
-        GivenMode = GivenMode ?? (GivenLimit is null ? others.GivenMode : null),
-        GivenLimit = IsOfOwnKind ? GivenLimit : others.GivenLimit,
+        GivenMode = GivenMode ?? (Limit == 0 ? others.GivenMode : null),
+        Limit = IsOfOwnKind ? Limit : others.Limit,
         GivenPermits = GivenPermits ?? (IsOfOwnKind ? null : others.GivenPermits),
         Holder = Holder.IsNone ? others.Holder : Holder,
         ReentrancyScope = ReentrancyScope.IsNone ? others.ReentrancyScope : ReentrancyScope,

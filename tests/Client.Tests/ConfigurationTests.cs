@@ -76,7 +76,8 @@ public sealed class ConfigurationTests
     }
 
     [Theory]
-    [InlineData(0, 1, "Limit is 0; it must be 1 to 10000.")]
+    [InlineData(-1, 1, "Limit is -1; it must be 1 to 10000.")]
+    [InlineData(0, 2, "Permits is for a semaphore; set Limit too.")]
     [InlineData(null, 2, "Permits is for a semaphore; set Limit too.")]
     [InlineData(3, 4, "Permits is 4; it must be 1 to 3.")]
     [InlineData(4, 1, "Limit is refused for 'exports': limit is 3 here; 4 was asked for.")]
@@ -116,7 +117,6 @@ public sealed class ConfigurationTests
     [InlineData("MaxLocalHandoffs", "64", "LockClientOptions: MaxLocalHandoffs is 64; it must be 0 to 63.")]
     [InlineData("Acquire:Ttl", "30", "LockClientOptions: Acquire.Ttl is 30d; it must be 10ms to 1d.")]
     [InlineData("Acquire:Limit", "-1", "LockClientOptions: Acquire.Limit is -1; it must be 1 to 10000.")]
-    [InlineData("Acquire:Limit", "0", "LockClientOptions: Acquire.Limit is 0; it must be 1 to 10000.")]
     [InlineData("Acquire:Wait", "-1", "LockClientOptions: Acquire.Wait is -1d; it must be 0 or more")]
     [InlineData("Acquire:MaxHold", "00:00", "LockClientOptions: Acquire.MaxHold is 0s; it must be more than zero")]
     [InlineData("HoldFor", "01:00:00", "HttpLockOptions: HoldFor is 1h; it must be 100ms to 1m.")]
