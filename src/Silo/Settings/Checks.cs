@@ -43,6 +43,9 @@ internal static class Checks
         }
     }
 
+    /// <summary>Whether .NET put its replacement character for bytes that it could not decode.</summary>
+    public static bool HasUndecodedBytes(string text) => text.Contains('\uFFFD', StringComparison.Ordinal);
+
     /// <summary>Says where a line of a file had bytes that .NET could not decode; null where it had none.</summary>
     public static string? Undecoded(string line, int index) =>
         line.IndexOf('\uFFFD', StringComparison.Ordinal) is >= 0 and var at

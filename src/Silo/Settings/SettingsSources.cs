@@ -16,6 +16,7 @@ internal sealed class SettingsSources
     private readonly CommandLine _line;
     private readonly string? _file;
     private readonly bool _isFileEmpty;
+    private readonly bool _hasUndecodedBytes;
     private readonly IConfigurationRoot _root;
 
     /// <summary>What is unknown there is no error: it may be for a client in another program.</summary>
@@ -26,7 +27,7 @@ internal sealed class SettingsSources
     {
         _line = line;
         _file = line.SettingsFile;
-        var section = _file is null ? null : ReadFile(_file).GetSection(Section);
+        var section = _file is null ? null : ReadFile(_file, out _hasUndecodedBytes).GetSection(Section);
         _isFileEmpty = section is not null && !section.Exists();
         _root = new ConfigurationBuilder()
             .AddConfiguration(section ?? (IConfiguration)new ConfigurationBuilder().Build())
@@ -38,13 +39,14 @@ internal sealed class SettingsSources
     }
 
     /// <summary>The value of a setting and what gave it, if anything did.</summary>
+    /// <exception cref="ServerHostException">The value is in the file, and is not UTF-8.</exception>
     public (string Value, string Origin)? Find(string path)
     {
         foreach (var provider in _root.Providers.Reverse())
         {
             if (provider.TryGet(path, out var value) && value is not null)
             {
-                return (value, OriginOf(provider, path));
+                return Checked(provider, path, value);
             }
         }
 
@@ -55,6 +57,7 @@ internal sealed class SettingsSources
     /// each item.</summary>
     /// <param name="path">The setting.</param>
     /// <param name="split">Splits one text into the items.</param>
+    /// <exception cref="ServerHostException">A value is in the file, and is not UTF-8.</exception>
     public IReadOnlyList<(string Value, string Origin)>? FindList(
         string path, Func<string, IEnumerable<string>> split)
     {
@@ -62,14 +65,14 @@ internal sealed class SettingsSources
         {
             if (provider.TryGet(path, out var text) && text is { Length: > 0 })
             {
-                var origin = OriginOf(provider, path);
+                var origin = Checked(provider, path, text).Origin;
                 return [.. split(text).Select(item => (item, origin))];
             }
 
             var items = provider.GetChildKeys([], path).Distinct().Select(name => $"{path}:{name}").ToList();
             if (items.Count > 0)
             {
-                return [.. items.Select(item => (Value(provider, item), OriginOf(provider, item)))];
+                return [.. items.Select(item => Checked(provider, item, Value(provider, item)))];
             }
         }
 
@@ -106,6 +109,16 @@ internal sealed class SettingsSources
     private static string Value(IConfigurationProvider provider, string path) =>
         provider.TryGet(path, out var value) ? value ?? "" : "";
 
+    /// <summary>Only values in use are checked: comments and other programs' sections may be in any code
+    /// page.</summary>
+    private (string Value, string Origin) Checked(IConfigurationProvider provider, string path, string value)
+    {
+        var origin = OriginOf(provider, path);
+        return _hasUndecodedBytes && provider is ChainedConfigurationProvider && Checks.HasUndecodedBytes(value)
+            ? throw Refuse($"{origin} is not UTF-8; save the file as UTF-8.")
+            : (value, origin);
+    }
+
     private string OriginOf(IConfigurationProvider provider, string path) => provider switch
     {
         MemoryConfigurationProvider => _line.OriginOf(path),
@@ -139,16 +152,12 @@ internal sealed class SettingsSources
         }
     }
 
-    private static IConfigurationRoot ReadFile(string file)
+    private static IConfigurationRoot ReadFile(string file, out bool hasUndecodedBytes)
     {
         try
         {
             var text = File.ReadAllText(file);
-            if (text.Split('\n').Select(Checks.Undecoded).OfType<string>().FirstOrDefault() is { } undecoded)
-            {
-                throw Refuse($"{Path.GetFileName(file)} {undecoded}.");
-            }
-
+            hasUndecodedBytes = Checks.HasUndecodedBytes(text);
             return new ConfigurationBuilder().AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(text))).Build();
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -161,7 +170,7 @@ internal sealed class SettingsSources
             throw Refuse(
                 $"{Path.GetFileName(file)} is not a JSON file of settings: {error.GetBaseException().Message}");
         }
-
-        static ServerHostException Refuse(string why) => new(why, ServerHostException.UsageExitCode);
     }
+
+    private static ServerHostException Refuse(string why) => new(why, ServerHostException.UsageExitCode);
 }
