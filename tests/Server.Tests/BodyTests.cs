@@ -38,6 +38,26 @@ public sealed class BodyTests
     }
 
     [Theory]
+    [InlineData("acquire?ttlMs=5000", """{"ttlMs":5000}""", "granted")]
+    [InlineData("acquire?ttlMs=30000&mode=exclusive", "{}", "granted")]
+    [InlineData("acquire?mode=shared&waitMs=0", """{"mode":"shared","waitMs":0}""", "granted")]
+    [InlineData("renew?ttlMs=5000", """{"leaseId":"LEASE","ttlMs":5000}""", "lost")]
+    [InlineData("reclaim?ttlMs=5000", """{"leaseId":"LEASE","ttlMs":5000}""", "lost")]
+    [InlineData("acquire?ttlMs=5001", """{"ttlMs":5000}""", "ttlMs is a field of the JSON body")]
+    [InlineData("acquire?ttlMs=5000&ttlMs=1", """{"ttlMs":5000}""", "ttlMs is a field of the JSON body")]
+    [InlineData("acquire?ttlMs=5000&mode=shared", """{"ttlMs":5000}""", "mode is a field of the JSON body")]
+    [InlineData("reclaim?ttlMs=1", """{"leaseId":"LEASE","ttlMs":5000}""", "ttlMs is a field of the JSON body")]
+    public async Task Query_ThatNamesABodyField_IsRefusedOnlyIfItDisagrees(string call, string body, string answer)
+    {
+        await using var server = await RunningServer.StartAsync();
+        body = body.Replace("LEASE", LeaseId.New().Reveal(), StringComparison.Ordinal);
+
+        using var response = await server.SendAsync(HttpMethod.Post, $"/v1/locks/a/{call}", body, "application/json");
+
+        Assert.Contains(answer, await response.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("1F8B0800", "must not be compressed")]
     [InlineData("FFFE7B007D00", "in UTF-8")]
     public async Task Body_ThatIsNoUtf8Text_IsRefusedWithItsCause(string bytes, string cause)

@@ -62,9 +62,13 @@ internal sealed partial class LockApi(
     private async ValueTask<T?> ReadBodyAsync<T>(HttpContext context, JsonTypeInfo<T> type, int maxBytes)
         where T : class
     {
-        var (body, refusal) = Queries.MisplacedIn(context.Request, type) is { } misplaced
-            ? (null, ApiError.Of(misplaced))
-            : await bodies.ReadAsync(context.Request, type, maxBytes).ConfigureAwait(false);
+        var (body, refusal) = await bodies.ReadAsync(context.Request, type, maxBytes).ConfigureAwait(false);
+        if (body is not null && QueryConflicts.Find(context.Request, body) is { } conflict)
+        {
+            body = null;
+            refusal = ApiError.Of(conflict);
+        }
+
         if (body is null)
         {
             await context.Response.WriteProblemAsync(refusal!).ConfigureAwait(false);

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json.Serialization.Metadata;
 using LockActors.Monitoring;
 using LockActors.Server.Requests;
 using Microsoft.AspNetCore.Http;
@@ -82,15 +81,6 @@ internal static class Queries
         filter = new EventFilter(prefix, key, kinds);
         return null;
     }
-
-    /// <summary>A field of the body without which the caller would get another lease than it expects. Other parameters
-    /// may be those of a proxy.</summary>
-    public static LimitViolation? MisplacedIn(HttpRequest request, JsonTypeInfo body) =>
-        request.QueryString.HasValue
-        && body.Properties.Select(static field => field.Name).Where(static name => name is "mode" or "ttlMs")
-            .FirstOrDefault(request.Query.ContainsKey) is { } misplaced
-            ? new(misplaced, $"{misplaced} is a field of the JSON body, not a parameter of the query.")
-            : null;
 
     public static LimitViolation? UnknownIn(IQueryCollection given, params ReadOnlySpan<string> known)
     {
