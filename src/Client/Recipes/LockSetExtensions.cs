@@ -137,29 +137,34 @@ public static class LockSetExtensions
     private static Wanted[] Order(IEnumerable<LockKey> keys, AcquireOptions options)
     {
         ArgumentNullException.ThrowIfNull(keys);
-        return Order(keys.Distinct().Select(key => new Wanted(key, options)), nameof(keys));
+        return Order(DistinctUpToLimit(keys, nameof(keys)).Select(key => new Wanted(key, options)));
     }
 
     private static Wanted[] Order(IEnumerable<LockWish> wishes, AcquireOptions options)
     {
         ArgumentNullException.ThrowIfNull(wishes);
-        var different = wishes.Distinct().ToArray();
+        var different = DistinctUpToLimit(wishes, nameof(wishes));
         var twice = different.GroupBy(static wish => wish.Key).FirstOrDefault(static same => same.Count() > 1);
         return twice is null
-            ? Order(different.Select(wish => new Wanted(wish.Key, wish.Over(options))), nameof(wishes))
+            ? Order(different.Select(wish => new Wanted(wish.Key, wish.Over(options))))
             : throw new ArgumentException(
                 $"'{twice.Key}' is there as {string.Join(" and ", twice.Select(static wish => wish.Mode))}; one set "
                 + "takes a lock in one way.",
                 nameof(wishes));
     }
 
-    private static Wanted[] Order(IEnumerable<Wanted> all, string parameter)
+    private static Wanted[] Order(IEnumerable<Wanted> all) =>
+        [.. all.OrderBy(static one => one.Key.Value, StringComparer.Ordinal)];
+
+    /// <summary>Stops reading at the first item too many, because the sequence may be huge or endless.</summary>
+    private static T[] DistinctUpToLimit<T>(IEnumerable<T> items, string parameter)
     {
-        var ordered = all.OrderBy(static one => one.Key.Value, StringComparer.Ordinal).ToArray();
-        return ordered.Length is > 0 and <= MaxKeys
-            ? ordered
+        var distinct = items.Distinct().Take(MaxKeys + 1).ToArray();
+        return distinct.Length is > 0 and <= MaxKeys
+            ? distinct
             : throw new ArgumentException(
-                $"There are {ordered.Length} different keys; there must be 1 to {MaxKeys}.", parameter);
+                $"There are {(distinct.Length == 0 ? "no" : "too many different")} keys; there must be 1 to {MaxKeys}.",
+                parameter);
     }
 
     /// <returns>The locks; or the one that was not acquired, and what its acquire noted.</returns>

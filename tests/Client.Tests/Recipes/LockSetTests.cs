@@ -99,4 +99,34 @@ public sealed class LockSetTests : LocalTestBase
         var many = Enumerable.Range(0, LockSetExtensions.MaxKeys + 1).Select(i => LockKey.Parse($"key-{i}"));
         await Assert.ThrowsAsync<ArgumentException>(async () => await First.TryAcquireAllAsync(many));
     }
+
+    [Fact]
+    public async Task AcquireAll_OfEndlessKeys_IsRefusedAtTheFirstKeyTooMany()
+    {
+        var wishes = EndlessKeys().Select(static key => new LockWish(key));
+
+        await Assert.ThrowsAsync<ArgumentException>("keys", () => First.AcquireAllAsync(EndlessKeys()).AsTask());
+        await Assert.ThrowsAsync<ArgumentException>("keys", () => First.TryAcquireAllAsync(EndlessKeys()).AsTask());
+        await Assert.ThrowsAsync<ArgumentException>("wishes", () => First.AcquireAllAsync(wishes).AsTask());
+        await Assert.ThrowsAsync<ArgumentException>("wishes", () => First.TryAcquireAllAsync(wishes).AsTask());
+
+        static IEnumerable<LockKey> EndlessKeys()
+        {
+            for (var index = 0; ; index++)
+            {
+                Assert.True(index <= LockSetExtensions.MaxKeys, "The keys were read beyond the limit.");
+                yield return $"key-{index}";
+            }
+        }
+    }
+
+    [Fact]
+    public async Task AcquireAll_OfTheMostKeysWithDuplicates_TakesEachOnce()
+    {
+        var keys = Enumerable.Range(0, 1000).Select(static i => LockKey.Parse($"key-{i % LockSetExtensions.MaxKeys}"));
+
+        await using var set = await First.AcquireAllAsync(keys);
+
+        Assert.Equal(LockSetExtensions.MaxKeys, set.Handles.Count);
+    }
 }
