@@ -35,13 +35,14 @@ internal sealed class RedlockCleanup(RedisCommands commands, TimeProvider time, 
 
     /// <summary>Cleans up. Ends after one try; masters that did not answer it are tried again in the
     /// background.</summary>
-    public async Task RunAsync(
+    /// <returns>How many masters may still have a vote.</returns>
+    public async Task<int> RunAsync(
         IEnumerable<RedisMaster> masters, LockKey key, StoreEffect lost, TimeSpan timeout)
     {
         var left = await TryAsync([.. masters], key, lost, timeout).ConfigureAwait(false);
         if (left.Count == 0)
         {
-            return;
+            return 0;
         }
 
         var stop = new CancellationTokenSource();
@@ -51,6 +52,8 @@ internal sealed class RedlockCleanup(RedisCommands commands, TimeProvider time, 
                 GoOnAsync(left, key, lost, timeout, time.Monotonic() + lost.Ttl, stop),
                 error => log.CleanupFailed(error, key));
         }
+
+        return left.Count;
     }
 
     private async Task GoOnAsync(

@@ -6,19 +6,18 @@ namespace LockActors.Redis.Redlock;
 
 internal sealed partial class RedlockLeaseStore
 {
-    private const int ShortestPauseMs = 10;
-    private const int LongestPauseMs = 50;
-
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<StoreReply> PlaceAsync(LockKey key, StoreEffect effect)
     {
         _cleanup.Stop(effect.Lease);
+        var attempts = _contention.Resume(key, effect);
         var timeout = await TimeForVoteAsync(TimeoutFor(effect.Ttl), effect.Ttl).ConfigureAwait(false);
         var started = _time.Monotonic();
         var round = RedlockRound.Start(_masters, _commands.Place(key, effect), timeout, _heal);
         var won = await round.DecideAsync(static quorum => quorum.IsWon).ConfigureAwait(false);
         _hasVoted = true;
-        if (won && RedlockQuorum.Validity(effect.Ttl, _time.Monotonic() - started) > TimeSpan.Zero)
+        var duration = _time.Monotonic() - started;
+        if (won && RedlockQuorum.Validity(effect.Ttl, duration) > TimeSpan.Zero)
         {
             return StoreReply.Done;
         }
@@ -33,36 +32,20 @@ internal sealed partial class RedlockLeaseStore
         }
 
         var unsure = round.Read(quorum => _masters.Where((_, at) => !quorum.HasRefused(at)).ToArray());
-        await _cleanup.RunAsync(unsure, key, effect, timeout).ConfigureAwait(false);
-        var reply = won ? StoreReply.Failed : round.Read(Refusal);
-        return reply.Outcome == StoreOutcome.Failed ? Unanswered(round) : reply;
+        var votesLeft = await _cleanup.RunAsync(unsure, key, effect, timeout).ConfigureAwait(false);
+
+        // The cleanup has waited for every reply, even if the round was decided earlier.
+        var lost = round.Read(
+            quorum => new LostRound(key, effect, quorum, _masters) { Duration = duration, Timeout = timeout });
+        return won || votesLeft >= Majority || lost.Voters.Length < Majority
+            ? Unanswered(round)
+            : await _contention.ResolveAsync(lost, attempts).ConfigureAwait(false);
     }
 
     public ValueTask<StoreReply> ReplaceAsync(LockKey key, StoreEffect effect) => PlaceAsync(key, effect);
 
-    private static StoreReply Refusal(RedlockQuorum quorum)
-    {
-        if (!quorum.IsCertainlyRefused)
-        {
-            return StoreReply.Failed;
-        }
-
-        if (quorum.IsFenceTooLow)
-        {
-            return StoreReply.Refused(StoreRefusalKind.FenceTooLow, fence: quorum.HighestFence);
-        }
-
-        if (quorum.Others == 0)
-        {
-            // Only masters without a vote: no client holds the lock, and no client can take it either.
-            return StoreReply.Failed;
-        }
-
-        // A split vote frees the key at once: all that lost clean up, and each tries again after a time of its own.
-        var pause = TimeSpan.FromMilliseconds(Random.Shared.Next(ShortestPauseMs, LongestPauseMs));
-        var free = quorum.FreeIn();
-        var heldFor = free > TimeSpan.Zero ? free : pause;
-        return new(
-            StoreOutcome.Refused, new(StoreRefusalKind.HeldByOther, heldFor, quorum.HighestFence) { Tag = quorum.Tag });
-    }
+    /// <summary>The refusal of a round that a higher token may win; otherwise an unknown outcome.</summary>
+    private static StoreReply Refusal(RedlockQuorum quorum) => quorum.IsCertainlyRefused && quorum.IsFenceTooLow
+        ? StoreReply.Refused(StoreRefusalKind.FenceTooLow, fence: quorum.HighestFence)
+        : StoreReply.Failed;
 }

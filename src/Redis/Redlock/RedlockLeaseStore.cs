@@ -25,6 +25,7 @@ internal sealed partial class RedlockLeaseStore
     private readonly RedisCommands _commands;
     private readonly RedisMaster[] _masters;
     private readonly RedlockCleanup _cleanup;
+    private readonly RedlockContention _contention;
     private readonly TimeProvider _time;
     private readonly WriteProbe _probe;
     private readonly ILogger _log;
@@ -43,6 +44,7 @@ internal sealed partial class RedlockLeaseStore
         var members = new QuorumMembers(
             options.YoungMasters == YoungMasters.Exclude ? options.MaxTtl : TimeSpan.Zero);
         _masters = [.. options.Sources(time).Select(source => new RedisMaster(source, time, log, members))];
+        _contention = new RedlockContention(_commands, _masters.Length, time);
         if (_masters.Length % 2 == 0)
         {
             log.EvenMasters(_masters.Length, _masters.Length - 1);

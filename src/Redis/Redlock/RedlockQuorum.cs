@@ -42,10 +42,25 @@ internal sealed class RedlockQuorum
 
     public bool IsFenceTooLow => _replies.Any(reply => reply is { Answer: MasterResultCode.FenceTooLow });
 
-    /// <summary>Of a lease that was found, and may be idle.</summary>
-    public IdleTag Tag => _replies.Select(static reply => reply?.Tag ?? default).MaxBy(static tag => tag.Patience);
-
     public int Others => _replies.Count(reply => reply is { Answer: MasterResultCode.HeldByOther });
+
+    /// <summary>How many masters have a value that their reply does not identify, such as a third-party
+    /// client's.</summary>
+    public int UnidentifiedOthers =>
+        _replies.Count(static reply => reply is { Answer: MasterResultCode.HeldByOther, Tag.Bits: 0 });
+
+    /// <summary>How much longer one other lease stays on a majority; null if the replies show no such lease. A reply
+    /// names a lease by the first eight digits of its id.</summary>
+    public TimeSpan? Holder => _replies.OfType<MasterReply>()
+        .Where(static reply => reply.Tag.Bits != 0)
+        .GroupBy(static reply => reply.Tag.Bits, static reply => reply.HeldFor)
+        .FirstOrDefault(votes => votes.Count() >= Majority)
+        ?.OrderDescending()
+        .ElementAt(Majority - 1);
+
+    /// <summary>Whether a master replied and may vote, for or against.</summary>
+    public bool HasVoted(int master) =>
+        _replies[master] is { Answer: not (MasterResultCode.Unknown or MasterResultCode.NoVote) };
 
     public void Add(int master, in MasterReply reply)
     {

@@ -1,0 +1,112 @@
+using System.Collections.Concurrent;
+using LockActors.Actors;
+using LockActors.Engine;
+
+namespace LockActors.Redis.Redlock;
+
+/// <summary>Decides what follows a round that was lost to other clients. Either one of them holds the lock, or the vote
+/// is split and every contender withdraws its votes. Contenders then back off for a random time, so that one of them
+/// retries first and wins.</summary>
+/// <remarks>A lost round has raised the fencing counter where it got a vote, so a retry needs a new token. Only the
+/// actor can choose one: it is told <see cref="StoreRefusalKind.FenceTooLow"/>, and places the same request again at
+/// once.</remarks>
+/// <param name="commands">Builds the commands.</param>
+/// <param name="masterCount">The size of the quorum, including masters that are down.</param>
+/// <param name="time">The clocks.</param>
+internal sealed class RedlockContention(RedisCommands commands, int masterCount, TimeProvider time)
+{
+    private const int MaxBackoffs = 6;
+
+    private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan LongestBackoff = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>Slow masters make every step take a timeout, and the caller's transport has a time limit too.</summary>
+    private static readonly TimeSpan Budget = TimeSpan.FromSeconds(2);
+
+    /// <summary>Carries the limits of a request from one placing to its retry.</summary>
+    private readonly ConcurrentDictionary<(LockKey Key, RequestId Request), Attempts> _retrying = new();
+
+    private int Majority => (masterCount / 2) + 1;
+
+    /// <summary>What a request has spent on earlier rounds; null if this is its first.</summary>
+    public Attempts? Resume(LockKey key, in StoreEffect effect) =>
+        _retrying.TryRemove((key, effect.Request), out var attempts) ? attempts : null;
+
+    /// <summary>Answers a placing whose round was lost, and whose votes are withdrawn.</summary>
+    public async ValueTask<StoreReply> ResolveAsync(LostRound lost, Attempts? earlier)
+    {
+        var attempts = earlier ?? new Attempts(Backoffs: 0, time.Monotonic() + Budget);
+        if (lost.Holder is { } heldFor)
+        {
+            return Held(heldFor, lost);
+        }
+
+        if (lost.OtherVotes == 0)
+        {
+            return Retry(lost, attempts, lost.Fence);
+        }
+
+        // The replies do not tell the values of third-party clients apart, but a read does.
+        var seen = lost.UnidentifiedVotes >= Majority ? await ReadAsync(lost).ConfigureAwait(false) : null;
+        RedlockVotes? before = null;
+        while (seen?.Holder is null && attempts.Backoffs < MaxBackoffs && time.Monotonic() < attempts.Deadline)
+        {
+            await Task.Delay(Backoff(attempts.Backoffs, lost.Duration), time).ConfigureAwait(false);
+            attempts = attempts with { Backoffs = attempts.Backoffs + 1 };
+            before = seen;
+            seen = await ReadAsync(lost).ConfigureAwait(false);
+            if (seen.IsMajorityFree)
+            {
+                return Retry(lost, attempts, seen.Fence > lost.Fence ? seen.Fence : lost.Fence);
+            }
+        }
+
+        return (seen?.Holder ?? seen?.PossibleHolderSince(before)) is { } left ? Held(left, lost)
+            : IsOverlong(lost) ? Held(lost.FreeIn, lost)
+            : StoreReply.Unanswered(
+                $"the vote is split: no client has the lock on {Majority} of {masterCount} masters"
+                + string.Concat(lost.Causes.Select(static cause => $"; {cause}")));
+    }
+
+    /// <summary>Contenders must start further apart than a round takes.</summary>
+    private static TimeSpan Backoff(int earlier, TimeSpan round)
+    {
+        var first = Math.Max(FirstBackoff.Ticks, 2 * round.Ticks);
+        var longest = Math.Min(first << earlier, LongestBackoff.Ticks);
+        return TimeSpan.FromTicks(Random.Shared.NextInt64(longest / 4, longest));
+    }
+
+    /// <summary>Values that outlast every lease are no votes of a lost round. The actor reports them to the operator,
+    /// or replaces its own after a clock step.</summary>
+    private static bool IsOverlong(LostRound lost) =>
+        lost.Effect.Longest > TimeSpan.Zero && lost.FreeIn > lost.Effect.Longest;
+
+    private static StoreReply Held(TimeSpan heldFor, LostRound lost) =>
+        StoreReply.Refused(StoreRefusalKind.HeldByOther, lost.FreeIn > heldFor ? lost.FreeIn : heldFor, lost.Fence);
+
+    private StoreReply Retry(LostRound lost, Attempts attempts, FencingToken fence)
+    {
+        // A request that was cancelled meanwhile does not come back for its entry.
+        var expired = time.Monotonic() - Budget;
+        foreach (var abandoned in _retrying.Where(entry => entry.Value.Deadline < expired))
+        {
+            _retrying.TryRemove(abandoned);
+        }
+
+        _retrying[(lost.Key, lost.Effect.Request)] = attempts;
+        var highest = Math.Max(fence.Value, FenceText.LastToken(lost.Effect));
+        return StoreReply.Refused(StoreRefusalKind.FenceTooLow, fence: new(highest));
+    }
+
+    private async Task<RedlockVotes> ReadAsync(LostRound lost)
+    {
+        var load = commands.Load(lost.Key);
+        var states = await Task.WhenAll(lost.Voters.Select(master => master.LoadAsync(load, lost.Timeout).AsTask()))
+            .ConfigureAwait(false);
+        return new([.. states.OfType<MasterState>()], masterCount);
+    }
+
+    /// <param name="Backoffs">How often the request has backed off.</param>
+    /// <param name="Deadline">After this moment it backs off no more.</param>
+    internal readonly record struct Attempts(int Backoffs, TimeSpan Deadline);
+}

@@ -1,0 +1,32 @@
+namespace LockActors.Redis.Redlock;
+
+/// <summary>The values that the masters of a quorum have for one lock at one moment.</summary>
+/// <param name="states">What the masters that replied have.</param>
+/// <param name="masterCount">The size of the quorum.</param>
+internal sealed class RedlockVotes(MasterState[] states, int masterCount)
+{
+    private readonly ILookup<string, MasterState> _byValue =
+        states.Where(static state => state.Held.Length > 0).ToLookup(static state => state.Held);
+
+    public bool IsMajorityFree => states.Count(static state => state.Held.Length == 0) >= Majority;
+
+    /// <summary>The highest fencing token that a master knows.</summary>
+    public FencingToken Fence => states.Select(static state => FenceText.TokenOf(state.Fence)).DefaultIfEmpty().Max();
+
+    /// <summary>How much longer one value stays on a majority; null if none has a majority.</summary>
+    public TimeSpan? Holder => TimeLeft(_byValue.FirstOrDefault(votes => votes.Count() >= Majority));
+
+    private int Majority => (masterCount / 2) + 1;
+
+    /// <summary>The same for a value that has a majority if the masters that did not reply have it too. It must have
+    /// been there at the earlier read, because a contender's vote looks alike until it is withdrawn.</summary>
+    public TimeSpan? PossibleHolderSince(RedlockVotes? earlier) => TimeLeft(_byValue.FirstOrDefault(votes =>
+        votes.Count() + masterCount - states.Length >= Majority && earlier?._byValue.Contains(votes.Key) == true));
+
+    /// <summary>A key without an expiry reads as zero.</summary>
+    private TimeSpan? TimeLeft(IEnumerable<MasterState>? votes) => votes
+        ?.Select(static vote => vote.Left > TimeSpan.Zero ? vote.Left : TimeSpan.MaxValue)
+        .OrderDescending()
+        .Take(Majority)
+        .Last();
+}
