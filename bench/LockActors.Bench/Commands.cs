@@ -33,6 +33,7 @@ internal static class Commands
             "first" => FirstSecondsBench.RunAsync(Number(rest.FirstOrDefault(), 5), [.. rest.Skip(1)]),
             "shares" => SharesBench.RunAsync(Number(rest.FirstOrDefault(), 10)),
             "file" => FileBench.RunAsync(),
+            "waiting" => WaitingKeysBench.RunAsync([.. rest.Select(static count => Number(count, 0))]),
             "fences" => FencesBench.RunAsync(Number(rest.FirstOrDefault(), 1_000_000)),
             "rows" => Rows.RunAsync(Number(rest.FirstOrDefault(), 100_000)),
             "placement" => Placements.RunAsync(TimeSpan.FromSeconds(Number(rest.FirstOrDefault(), 5))),

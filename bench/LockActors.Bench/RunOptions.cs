@@ -38,6 +38,7 @@ internal sealed class RunOptions
           first [N [SILOS]]    the first 10 seconds of N new silos, of these assemblies in turns, and of N new clients
           shares [SECONDS]     three processes that loop on one lock, each with a client of its own
           file                 leases in a file below TMPDIR, beside Redis, memory and DistributedLock.FileSystem
+          waiting [KEYS...]    the latency of a free lock while so many other keys are waited for
           file-kills [N]       N kills of a server and of processes that share a file, with their history checked
           kills [N [HOME]]     what N kills of silos cost; HOME is Redis, Postgres or RedisGrainStorage
           failovers [N]        two holders, lost locks and outages when Redis fails over to a replica that lags
