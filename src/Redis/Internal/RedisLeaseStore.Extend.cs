@@ -7,9 +7,14 @@ namespace LockActors.Redis;
 internal sealed partial class RedisLeaseStore
 {
     public ValueTask<StoreReply> ExtendAsync(LockKey key, StoreEffect effect) =>
-        effect.Ttl == TimeSpan.Zero ? VerifyAsync(key, effect)
+        effect.Ttl == TimeSpan.Zero ? PollToVerifyAsync(key, effect)
         : effect.PermitsInUse > 0 && effect.Permits > effect.PermitsInUse ? TakePermitsAsync(key, effect)
         : RenewAsync(key, effect);
+
+    private ValueTask<StoreReply> PollToVerifyAsync(LockKey key, in StoreEffect effect) =>
+        effect.WaitedFor is not null && Line?.Find(_commands.NameOf(key)) is { } place
+            ? place.PollAsync(effect, _time, poll => VerifyAsync(key, poll))
+            : VerifyAsync(key, effect);
 
     /// <summary>Looks whether a lease of another process is still there, since a request here wants the lock.</summary>
     private ValueTask<StoreReply> VerifyAsync(LockKey key, in StoreEffect effect)

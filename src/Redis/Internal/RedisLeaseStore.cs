@@ -17,6 +17,7 @@ internal sealed partial class RedisLeaseStore : ILeaseStore, ILeaseStoreHealth, 
     private readonly RedisMaster _master;
     private readonly WriteProbe _probe;
     private readonly TimeProvider _time;
+    private readonly PollThrottle _polls = new(TimeProvider.System);
 
     // Made with the first connection, which knows the database.
     private LeaseLine? _line;
@@ -72,7 +73,9 @@ internal sealed partial class RedisLeaseStore : ILeaseStore, ILeaseStoreHealth, 
         var name = _commands.NameOf(key);
         if (line.Find(name) is { } place)
         {
-            return QueueAsync(place, _commands.Queue(key, effect, line));
+            return effect is { WaitedFor: not null, Old.IsNone: true }
+                ? PollToPlaceAsync(key, effect, line, place)
+                : QueueAsync(place, _commands.Queue(key, effect, line));
         }
 
         var mayHaveOthers = effect.Lease.IsOfGroup || effect.Old.IsOfGroup || line.HasPassedOn(name)
@@ -130,10 +133,8 @@ internal sealed partial class RedisLeaseStore : ILeaseStore, ILeaseStoreHealth, 
         }
 
         var name = _commands.NameOf(key);
-        var place = new LinePlace(name, onFreed, place => Leave(line, key, place))
-        {
-            Watch = KeyWatch.Begin(_master, name, onFreed),
-        };
+        var place = new LinePlace(name, _polls, onFreed, place => Leave(line, key, place));
+        place.Watch = KeyWatch.Begin(_master, name, place.OnFreed);
         line.Enter(place, connection);
         return place;
     }
@@ -165,6 +166,10 @@ internal sealed partial class RedisLeaseStore : ILeaseStore, ILeaseStoreHealth, 
     private LeaseLine? Line => _line ??= _master.Connection is { } connection
         ? new LeaseLine(_options.KeyPrefix, connection.GetDatabase().Database)
         : null;
+
+    /// <summary>A method of its own, so that only polls allocate the closure.</summary>
+    private ValueTask<StoreReply> PollToPlaceAsync(LockKey key, StoreEffect effect, LeaseLine line, LinePlace place) =>
+        place.PollAsync(effect, _time, poll => QueueAsync(place, _commands.Queue(key, poll, line)));
 
     private async ValueTask<StoreReply> QueueAsync(LinePlace place, LeaseCommand command)
     {

@@ -69,16 +69,17 @@ internal sealed class FileLeaseStore : ILeaseStore, ILeaseStoreHealth, IRecallin
         return new DriveInfo(place) is { DriveType: DriveType.Network } drive ? drive.DriveFormat : null;
     }
 
-    public ValueTask<StoreReply> PlaceAsync(LockKey key, StoreEffect effect) => ChangeAsync(key, true, (row, now) =>
-    {
-        var reply = row.Place(effect, _process, now);
-        return reply.Refusal.Kind == StoreRefusalKind.HeldByOther ? Wait(key, effect, row, now, reply) : reply;
-    });
+    public ValueTask<StoreReply> PlaceAsync(LockKey key, StoreEffect effect) =>
+        effect is { WaitedFor: not null, Old.IsNone: true } && _watches.Find(key) is { } watch
+            ? watch.PollAsync(effect, _time, PlaceNowAsync)
+            : PlaceNowAsync(key, effect);
 
     public ValueTask<StoreReply> ReplaceAsync(LockKey key, StoreEffect effect) => PlaceAsync(key, effect);
 
-    public ValueTask<StoreReply> ExtendAsync(LockKey key, StoreEffect effect) => ChangeAsync(
-        key, effect.Ttl > TimeSpan.Zero, (row, now) => Wait(key, effect, row, now, row.Extend(effect, _process, now)));
+    public ValueTask<StoreReply> ExtendAsync(LockKey key, StoreEffect effect) =>
+        effect.WaitedFor is not null && effect.Ttl == TimeSpan.Zero && _watches.Find(key) is { } watch
+            ? watch.PollAsync(effect, _time, ExtendNowAsync)
+            : ExtendNowAsync(key, effect);
 
     /// <summary>A removal that a power failure undoes leaves a lease without a holder, until its time is over.
     /// </summary>
@@ -143,13 +144,22 @@ internal sealed class FileLeaseStore : ILeaseStore, ILeaseStoreHealth, IRecallin
     /// <summary>Enters the line if the actor watches the lock, for then it will say when it waits no more.</summary>
     private StoreReply Wait(LockKey key, in StoreEffect effect, LockRow row, TimeSpan now, in StoreReply reply)
     {
-        if (effect.WaitedFor is { } waited && _watches.Has(key))
+        if (effect.WaitedFor is { } waited && _watches.Find(key) is not null)
         {
             row.Enter(_process, waited, now);
         }
 
         return reply;
     }
+
+    private ValueTask<StoreReply> PlaceNowAsync(LockKey key, StoreEffect effect) => ChangeAsync(key, true, (row, now) =>
+    {
+        var reply = row.Place(effect, _process, now);
+        return reply.Refusal.Kind == StoreRefusalKind.HeldByOther ? Wait(key, effect, row, now, reply) : reply;
+    });
+
+    private ValueTask<StoreReply> ExtendNowAsync(LockKey key, StoreEffect effect) => ChangeAsync(
+        key, effect.Ttl > TimeSpan.Zero, (row, now) => Wait(key, effect, row, now, row.Extend(effect, _process, now)));
 
     private async ValueTask<StoreReply> ChangeAsync(LockKey key, bool flushes, Func<LockRow, TimeSpan, StoreReply> edit)
     {

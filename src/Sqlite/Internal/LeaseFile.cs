@@ -48,6 +48,9 @@ internal sealed class LeaseFile : IDisposable
 
     public string Path { get; }
 
+    /// <summary>How often <see cref="Read"/> was called.</summary>
+    public long RowsRead { get; private set; }
+
     /// <summary>Changes when another process has committed. Reads shared memory only.</summary>
     public long Commits
     {
@@ -104,6 +107,7 @@ internal sealed class LeaseFile : IDisposable
     /// <summary>A lock without a row has the highest fence of all rows that were swept.</summary>
     public LockRow Read(string key, TimeSpan now)
     {
+        RowsRead++;
         using var found = Ask("SELECT coalesce(locks.fence, swept.fence), state FROM swept LEFT JOIN locks ON key = ?1")
             .With(1, key);
         var row = !found.Next() ? null

@@ -101,7 +101,7 @@ internal sealed class LeaseLine
     {
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         await ListenAsync(connection).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        place.OnFreed();
+        place.RequestPoll();
     }
 
     private Task ListenAsync(IConnectionMultiplexer connection)
