@@ -32,6 +32,17 @@ public sealed class QuorumTests
         Assert.True(lost.IsLost);
     }
 
+    /// <summary>A contender's lost round raises the counter on a minority, which must not pass for a release.</summary>
+    [Fact]
+    public void KnownFence_IsWhatAMajorityHasReached()
+    {
+        Assert.Equal(5, Vote(3, Absent(9), Absent(5), Silent).KnownFence.Value);
+        Assert.Equal(9, Vote(3, Absent(9), Absent(9), Absent(5)).KnownFence.Value);
+        Assert.Equal(0, Vote(3, Absent(9), Absent(0), Silent).KnownFence.Value);
+
+        static MasterReply Absent(long fence) => new(MasterResultCode.Absent, Fence: new(fence));
+    }
+
     [Fact]
     public void Silence_IsNoRefusal()
     {

@@ -66,8 +66,8 @@ public sealed class WaitingKeysTests : FileTestBase
         var polls = new PollThrottle(Clock);
         var answer = new TaskCompletionSource<StoreReply>();
         var watches = Enumerable.Range(0, BatchSize + 2)
-            .Select(key => new FileWatch($"{key}", polls, static () => { }, static _ => { }) { Commits = 0 }).ToArray();
-        var calls = watches.Select(watch => watch.PollAsync(Placing(0), Clock, (_, _) =>
+            .Select(_ => new FileWatch(polls, static () => { }, static _ => { }) { Commits = 0 }).ToArray();
+        var calls = watches.Select(watch => watch.Polls.RunAsync(Placing(0), Clock, _ =>
             watch == watches[^1] ? new(StoreReply.Done) : new(answer.Task)).AsTask()).ToArray();
 
         watches[^1].Update(FileWatch.Free, Clock.Now);

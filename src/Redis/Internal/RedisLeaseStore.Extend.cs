@@ -13,7 +13,7 @@ internal sealed partial class RedisLeaseStore
 
     private ValueTask<StoreReply> PollToVerifyAsync(LockKey key, in StoreEffect effect) =>
         effect.WaitedFor is not null && Line?.Find(_commands.NameOf(key)) is { } place
-            ? place.PollAsync(effect, _time, poll => VerifyAsync(key, poll))
+            ? place.Polls.RunAsync(effect, _time, poll => VerifyAsync(key, poll))
             : VerifyAsync(key, effect);
 
     /// <summary>Looks whether a lease of another process is still there, since a request here wants the lock.</summary>

@@ -177,7 +177,7 @@ internal sealed partial class RedisLeaseStore : ILeaseStore, ILeaseStoreHealth, 
 
     /// <summary>A method of its own, so that only polls allocate the closure.</summary>
     private ValueTask<StoreReply> PollToPlaceAsync(LockKey key, StoreEffect effect, LeaseLine line, LinePlace place) =>
-        place.PollAsync(effect, _time, poll => QueueAsync(place, _commands.Queue(key, poll, line)));
+        place.Polls.RunAsync(effect, _time, poll => QueueAsync(place, _commands.Queue(key, poll, line)));
 
     private async ValueTask<StoreReply> QueueAsync(LinePlace place, LeaseCommand command)
     {

@@ -36,9 +36,9 @@ internal sealed class RedlockQuorum
     /// <summary>The highest token that a master named.</summary>
     public FencingToken HighestFence => _replies.Max(reply => reply?.Fence ?? default);
 
-    /// <summary>The highest token, if a majority still knows one; none when the masters have forgotten.</summary>
+    /// <summary>The highest token that a majority has reached; none when the masters have lost their data.</summary>
     public FencingToken KnownFence =>
-        _replies.Count(reply => reply?.Fence.Value > 0) >= Majority ? HighestFence : default;
+        _replies.Select(static reply => reply?.Fence ?? default).OrderDescending().ElementAt(Majority - 1);
 
     public bool IsFenceTooLow => _replies.Any(reply => reply is { Answer: MasterResultCode.FenceTooLow });
 

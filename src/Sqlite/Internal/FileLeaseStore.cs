@@ -71,14 +71,14 @@ internal sealed class FileLeaseStore : ILeaseStore, ILeaseStoreHealth, IAsyncDis
 
     public ValueTask<StoreReply> PlaceAsync(LockKey key, StoreEffect effect) =>
         effect is { WaitedFor: not null, Old.IsNone: true } && _watches.Find(key) is { } watch
-            ? watch.PollAsync(effect, _time, PlaceNowAsync)
+            ? watch.Polls.RunAsync(effect, _time, poll => PlaceNowAsync(key, poll))
             : PlaceNowAsync(key, effect);
 
     public ValueTask<StoreReply> ReplaceAsync(LockKey key, StoreEffect effect) => PlaceAsync(key, effect);
 
     public ValueTask<StoreReply> ExtendAsync(LockKey key, StoreEffect effect) =>
         effect.WaitedFor is not null && effect.Ttl == TimeSpan.Zero && _watches.Find(key) is { } watch
-            ? watch.PollAsync(effect, _time, ExtendNowAsync)
+            ? watch.Polls.RunAsync(effect, _time, poll => ExtendNowAsync(key, poll))
             : ExtendNowAsync(key, effect);
 
     /// <summary>A removal that a power failure undoes leaves a lease without a holder, until its time is over.
@@ -124,7 +124,7 @@ internal sealed class FileLeaseStore : ILeaseStore, ILeaseStoreHealth, IAsyncDis
     /// <summary>Names the store in errors.</summary>
     public override string ToString() => $"the file {_path}";
 
-    /// <summary>A release is answered before it is written, and a short program ends right after it.</summary>
+    /// <summary>A short program may end without awaiting its last release.</summary>
     public async Task FinishAsync()
     {
         if (Service?.Invoke() is { } service)

@@ -1,22 +1,21 @@
 using LockActors.Actors;
-using LockActors.Engine;
 
 namespace LockActors.Sqlite;
 
 /// <summary>One lock that this process waits for.</summary>
-/// <param name="key">The lock.</param>
 /// <param name="polls">Throttles the polls of all locks that this process waits for.</param>
 /// <param name="onFreed">Has the actor poll the lock.</param>
 /// <param name="onEnd">Ends the watch.</param>
-internal sealed class FileWatch(LockKey key, PollThrottle polls, Action onFreed, Action<FileWatch> onEnd) : IDisposable
+internal sealed class FileWatch(PollThrottle polls, Action onFreed, Action<FileWatch> onEnd) : IDisposable
 {
     /// <summary>The signature of a lock without a lease.</summary>
     public const int Free = 0;
 
     private static readonly TimeSpan RepeatAfter = TimeSpan.FromMilliseconds(2);
 
-    private readonly PollThrottle.Ticket _ticket = new();
     private TimeSpan _due;
+
+    public WaiterPolls Polls { get; } = new(polls);
 
     /// <summary>The file's commit counter when the row was last read.</summary>
     public required long Commits { get; set; }
@@ -34,7 +33,7 @@ internal sealed class FileWatch(LockKey key, PollThrottle polls, Action onFreed,
         // The first read of a held lock reveals no release, and thousands of watches may begin together.
         if (isChanged && (Signature is not null || signature == Free))
         {
-            polls.Expedite(_ticket);
+            Polls.Expedite();
         }
 
         Signature = signature;
@@ -43,38 +42,6 @@ internal sealed class FileWatch(LockKey key, PollThrottle polls, Action onFreed,
             _due = now + (isChanged ? RepeatAfter : LockRow.LongestLook);
             ThreadPool.UnsafeQueueUserWorkItem(static notify => notify(), onFreed, preferLocal: false);
         }
-    }
-
-    /// <summary>Makes a waiter's call when the throttle admits it.</summary>
-    public async ValueTask<StoreReply> PollAsync(
-        StoreEffect effect, TimeProvider time, Func<LockKey, StoreEffect, ValueTask<StoreReply>> call)
-    {
-        var queuedAt = time.Monotonic();
-        if (await polls.EnterAsync(_ticket).ConfigureAwait(false) is { } failure)
-        {
-            return StoreReply.Unanswered(failure);
-        }
-
-        var reply = StoreReply.Failed;
-        try
-        {
-            // The position in the wait queue follows from the time waited.
-            var waited = effect.WaitedFor + (time.Monotonic() - queuedAt);
-            reply = await call(key, effect with { WaitedFor = waited }).ConfigureAwait(false);
-        }
-        finally
-        {
-            polls.Exit(_ticket, reply.Outcome == StoreOutcome.Failed ? reply.Cause ?? "no answer" : null);
-        }
-
-        if (reply.Outcome == StoreOutcome.Refused
-            && (effect.Verb == StoreVerb.Extend || reply.Refusal.Kind != StoreRefusalKind.HeldByOther))
-        {
-            // The holder is gone, so the next call takes the lock.
-            polls.Expedite(_ticket);
-        }
-
-        return reply;
     }
 
     public void Dispose() => onEnd(this);

@@ -30,7 +30,7 @@ internal sealed class FileWatches(Guid process)
 
     public IDisposable Begin(LockKey key, Action onFreed, Action onEnd)
     {
-        return _all[key] = new(key, _polls, onFreed, End) { Commits = Volatile.Read(ref _commits) };
+        return _all[key] = new(_polls, onFreed, End) { Commits = Volatile.Read(ref _commits) };
 
         void End(FileWatch watch)
         {
