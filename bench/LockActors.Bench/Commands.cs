@@ -29,7 +29,6 @@ internal static class Commands
             "processes" => ProcessesBench.RunAsync(),
             "readers" => ReadersBench.RunAsync(),
             "recalls" => RecallsBench.RunAsync(),
-            "visits" => VisitsBench.RunAsync(),
             "first" => FirstSecondsBench.RunAsync(Number(rest.FirstOrDefault(), 5), [.. rest.Skip(1)]),
             "shares" => SharesBench.RunAsync(Number(rest.FirstOrDefault(), 10)),
             "file" => FileBench.RunAsync(),

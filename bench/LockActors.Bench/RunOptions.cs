@@ -34,7 +34,6 @@ internal sealed class RunOptions
           processes            one hot key, two client processes of 16 workers and a server process
           readers              32 workers that read and write under one lock
           recalls              the wait for a lock whose lease another client keeps
-          visits               waits and tries of other clients of a Redis, for a lock in frequent use
           first [N [SILOS]]    the first 10 seconds of N new silos, of these assemblies in turns, and of N new clients
           shares [SECONDS]     three processes that loop on one lock, each with a client of its own
           file                 leases in a file below TMPDIR, beside Redis, memory and DistributedLock.FileSystem

@@ -68,7 +68,7 @@ public sealed class CertainAnswerTests : IDisposable
 
         await (await _store.NextAsync()).FailAsync();
 
-        Assert.Equal(ReleaseOutcome.Released, (await releasing.Soon()).Outcome);
+        Assert.Equal(new(ReleaseOutcome.Released) { AwaitsStore = true }, await releasing.Soon());
         _clock.Advance(0.05);
         await (await _store.NextAsync()).GoAsync();
         Assert.True(_store.Contents.LeaseAt(_clock.Monotonic()).IsNone);

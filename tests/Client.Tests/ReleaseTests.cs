@@ -59,6 +59,20 @@ public class ReleaseTests : HandleTestBase
         Assert.Equal(2, Service.Releases.Count);
     }
 
+    [Fact]
+    public async Task Release_ThatTheStoreHasNotFollowed_WaitsUntilItHas()
+    {
+        Service.OnRelease = () => new(new ReleaseReply(ReleaseOutcome.Released) { AwaitsStore = true });
+        var release = Take().ReleaseAsync().AsTask();
+        Assert.False(release.IsCompleted);
+
+        Service.OnRelease = () => new(new ReleaseReply(ReleaseOutcome.Released));
+        Clock.Advance(0.05);
+
+        Assert.True(await release.Soon());
+        Assert.Equal(2, Service.Releases.Count);
+    }
+
     /// <summary>A lock of DistributedLock's is free once its handle is disposed of, also when the service is
     /// slow.</summary>
     [Fact]
