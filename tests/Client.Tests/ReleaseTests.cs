@@ -60,6 +60,23 @@ public class ReleaseTests : HandleTestBase
     }
 
     [Fact]
+    public async Task Dispose_AfterACancelledRelease_WaitsForThatRelease()
+    {
+        var answer = new TaskCompletionSource<ReleaseReply>();
+        Service.OnRelease = () => new(answer.Task);
+        var handle = Take();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(
+            () => handle.ReleaseAsync(new CancellationToken(canceled: true)).AsTask());
+
+        var dispose = handle.DisposeAsync().AsTask();
+
+        Assert.False(dispose.IsCompleted);
+        answer.SetResult(new ReleaseReply(ReleaseOutcome.Released));
+        await dispose.Soon();
+        Assert.Single(Service.Releases);
+    }
+
+    [Fact]
     public async Task Release_ThatTheStoreHasNotFollowed_WaitsUntilItHas()
     {
         Service.OnRelease = () => new(new ReleaseReply(ReleaseOutcome.Released) { AwaitsStore = true });

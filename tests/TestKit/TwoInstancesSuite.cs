@@ -74,6 +74,15 @@ public abstract class TwoInstancesSuite : IAsyncLifetime
     }
 
     [SkippableFact]
+    public async Task Waiter_WithAShortWaitForALeaseThatWasReleasedAtTheOtherInstance_IsGranted()
+    {
+        var (a, b) = (Start(), Start());
+        await ReleaseAsync(b, await TakeAsync(a));
+
+        await TakeAsync(a, Request() with { Wait = TimeSpan.FromMilliseconds(100) });
+    }
+
+    [SkippableFact]
     public async Task Try_RightAfterARefusalAndARelease_IsGranted()
     {
         var (a, b) = (Start(), Start());

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace LockActors.Client;
 
 /// <summary>A lease of this client: renewed and watched over as one. Its holders take turns; the
@@ -32,6 +34,7 @@ internal sealed partial class HeldLease : IDeadlineOwner
     private HandleReference _handle;
 
     private LeaseWatch _watch;
+    private ReleaseInFlight _release;
     private DeadlockWatch? _claimedBy;
     private bool _renewalFailed;
     private State _state;
@@ -177,7 +180,7 @@ internal sealed partial class HeldLease : IDeadlineOwner
         {
             if (turn != _turn || _state is State.Released or State.Idle)
             {
-                return new(false);
+                return turn == _turn ? _release.JoinAsync(cancellationToken) : new(false);
             }
 
             now = Now();
@@ -195,6 +198,8 @@ internal sealed partial class HeldLease : IDeadlineOwner
             {
                 return new(false);
             }
+
+            _release.IsInFlight = needsAnswer;
         }
 
         var release = now < _keepUntil && !unused ? ReleaseLateAsync(needsAnswer)
@@ -209,7 +214,8 @@ internal sealed partial class HeldLease : IDeadlineOwner
             return new(false);
         }
 
-        return cancellationToken.CanBeCanceled ? new(release.AsTask().WaitAsync(cancellationToken)) : release;
+        var finished = FinishReleaseAsync(release);
+        return cancellationToken.CanBeCanceled ? new(finished.AsTask().WaitAsync(cancellationToken)) : finished;
     }
 
     /// <summary>Ends a turn, and waits until the lock is free, for <see cref="LockClientOptions.CleanupTimeout"/> at
@@ -221,6 +227,22 @@ internal sealed partial class HeldLease : IDeadlineOwner
 
         static async ValueTask WaitAsync(Task release) =>
             await release.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<bool> FinishReleaseAsync(ValueTask<bool> release)
+    {
+        try
+        {
+            return await release.ConfigureAwait(false);
+        }
+        finally
+        {
+            lock (_gate)
+            {
+                _release.Finish();
+            }
+        }
     }
 
     private void ThrowIfOver(int turn)
