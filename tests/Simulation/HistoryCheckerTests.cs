@@ -12,6 +12,13 @@ public sealed class HistoryCheckerTests
         NothingFails = true,
     };
 
+    private static readonly Promises Justified = new()
+    {
+        Refusals = new() { Faults = [new(At(100), At(110))], LongestHandoff = At(2) },
+    };
+
+    private static readonly Promises Healthy = new() { Health = new([], Until: At(100)) };
+
     private static readonly Call Writer = Hold(Verb.Exclusive, 1, 5, token: 10);
     private static readonly Call Reader = Writer with { Verb = Verb.Shared };
     private static readonly Call Permit = Writer with { Verb = Verb.Semaphore };
@@ -19,6 +26,13 @@ public sealed class HistoryCheckerTests
     private static readonly Call Next = Hold(Verb.Exclusive, 5, 8, token: 20);
     private static readonly Call Revoke = Hold(Verb.Revoke, 2, 3, token: null);
     private static readonly Call Free = Hold(Verb.Get, 2, 0, token: null) with { Answer = Answer.No };
+    private static readonly Call Lost = Writer with { Failure = "lost" };
+    private static readonly Call Released = Writer with { Freed = At(6) };
+    private static readonly Call Cached = Released with { CachedUntil = At(20) };
+    private static readonly Call Upgradeable = Writer with { Verb = Verb.Upgradeable };
+    private static readonly Call Upgrade = Refused(Verb.Exclusive, 2) with { MayPass = true };
+    private static readonly Call Cancelled = Refused(Verb.Exclusive, 1) with { Answer = Answer.Unknown, Freed = At(2) };
+    private static readonly Call Revoked = Hold(Verb.Revoke, 2, 3, token: 10);
 
     private static readonly (Rule Rule, Call[] Others, Call Breaks, Call Keeps)[] Cases =
     [
@@ -47,6 +61,10 @@ public sealed class HistoryCheckerTests
         (Rule.Answered, [], Free with { Answered = At(53) }, Free with { Answered = At(52) }),
         (Rule.Progress, [Hold(Verb.Exclusive, 16, 17, 30) with { Asked = At(2) }], Writer, Next),
         (Rule.NoFailure, [], Writer with { Failure = "lost" }, Writer),
+        (Rule.QuietWhenHealthy, [], Lost, Writer),
+        (Rule.QuietWhenHealthy, [], Lost, Lost with { Until = At(101) }),
+        (Rule.QuietWhenHealthy, [], Cancelled with { Failure = "unavailable" }, Cancelled),
+        .. RefusalCases().Select(static one => (Rule.JustifiedRefusal, one.Others, one.Breaks, one.Keeps)),
     ];
 
     public static TheoryData<Rule> Rules => [.. Enum.GetValues<Rule>()];
@@ -56,14 +74,109 @@ public sealed class HistoryCheckerTests
     public void Check_OfAHistoryThatBreaksOneRule_FindsThatRule(Rule rule)
     {
         var cases = Array.FindAll(Cases, one => one.Rule == rule);
+        var promises = rule switch
+        {
+            Rule.JustifiedRefusal => Justified,
+            Rule.QuietWhenHealthy => Healthy,
+            _ => Strict,
+        };
 
         Assert.NotEmpty(cases);
         Assert.All(cases, one =>
         {
-            Assert.Equal(rule, Assert.Single(HistoryChecker.Check([one.Breaks, .. one.Others], Strict)).Rule);
-            Assert.Empty(HistoryChecker.Check([one.Keeps, .. one.Others], Strict));
+            Assert.Equal(rule, Assert.Single(HistoryChecker.Check([one.Breaks, .. one.Others], promises)).Rule);
+            Assert.Empty(HistoryChecker.Check([one.Keeps, .. one.Others], promises));
         });
     }
+
+    [Fact]
+    public void Check_OfAWarning_FindsItOnlyBeforeTheFirstFault()
+    {
+        var health = new HealthPromise([new(At(99), "early"), new(At(101), "late")], Until: At(100));
+
+        var finding = Assert.Single(HistoryChecker.Check([Writer], new() { Health = health }));
+
+        Assert.Equal((Rule.QuietWhenHealthy, "early", At(99)), (finding.Rule, finding.Text, finding.At));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void Review_OfCallsThatAreAllRefusedAFreeLock_FindsEach(double wait)
+    {
+        var refused = Refused(Verb.Exclusive, 1, wait);
+
+        var review = RefusalChecker.Review([refused, refused with { Client = "other" }], new());
+
+        Assert.Equal(2, review.Findings.Count);
+    }
+
+    [Fact]
+    public void Review_CountsAsExcused_OnlyWhatNoHoldJustifies()
+    {
+        Call[] history =
+        [
+            Hold(Verb.Exclusive, 101, 103, 10), Refused(Verb.Exclusive, 102), Refused(Verb.Exclusive, 105),
+            Refused(Verb.Exclusive, 120),
+        ];
+
+        var review = RefusalChecker.Review(history, Justified.Refusals!);
+
+        Assert.Equal((3, 1, 1), (review.Checked, review.Excused, review.Findings.Count));
+    }
+
+    private static (Call[] Others, Call Breaks, Call Keeps)[] RefusalCases() =>
+    [
+        // A hold lasts from when it was asked for until its release completed.
+        ([Released], Refused(Verb.Exclusive, 6.1), Refused(Verb.Exclusive, 5.9)),
+        ([Refused(Verb.Exclusive, 0.5)], Writer, Writer with { Asked = At(0.4) }),
+        ([Released], Shown(6.1), Shown(5.9)),
+        ([Released], Refused(Verb.Exclusive, 2) with { Key = "other" }, Refused(Verb.Exclusive, 2)),
+
+        // Modes.
+        ([Reader], Refused(Verb.Shared, 2), Refused(Verb.Exclusive, 2)),
+        ([Reader], Refused(Verb.Upgradeable, 2), Refused(Verb.Semaphore, 2)),
+        ([Upgradeable], Refused(Verb.Shared, 2), Refused(Verb.Upgradeable, 2)),
+        ([Upgradeable], Upgrade, Upgrade with { Client = "other" }),
+        ([Permit], Refused(Verb.Semaphore, 2), Refused(Verb.Semaphore, 2) with { Permits = 2 }),
+        (
+            [Permit, Refused(Verb.Semaphore, 4.5, wait: 1.5)],
+            Hold(Verb.Semaphore, 5.5, 8, 11), Hold(Verb.Semaphore, 4.8, 8, 11)
+        ),
+
+        // Waiters: a reader may not pass a writer or an upgradeable reader that waits, but a try holds no position.
+        ([Reader, Refused(Verb.Shared, 3)], Refused(Verb.Exclusive, 3), Refused(Verb.Exclusive, 2, wait: 2)),
+        ([Upgradeable, Refused(Verb.Upgradeable, 2, wait: 2)], Refused(Verb.Shared, 4.5), Refused(Verb.Shared, 3)),
+        ([Released], Refused(Verb.Exclusive, 2, wait: 6.1), Refused(Verb.Exclusive, 2, wait: 5.9)),
+        ([Cancelled], Refused(Verb.Exclusive, 2.1), Refused(Verb.Exclusive, 1.9)),
+
+        // Cached leases.
+        ([Cached], Refused(Verb.Exclusive, 7), Refused(Verb.Exclusive, 7) with { Answered = At(7.2) }),
+        ([Cached], Refused(Verb.Exclusive, 7, wait: 3), Refused(Verb.Exclusive, 7, wait: 1)),
+        ([Cached], Shown(21), Shown(19)),
+
+        // Revokes.
+        ([Released, Refused(Verb.Exclusive, 4)], Revoked, Revoked with { Token = 9 }),
+        ([Released, Refused(Verb.Exclusive, 4)], Revoked, Revoked with { Answer = Answer.Unknown }),
+        (
+            [Released with { Instance = "a" }, Revoked],
+            Refused(Verb.Exclusive, 4) with { Instance = "b" }, Refused(Verb.Exclusive, 4) with { Instance = "a" }
+        ),
+
+        // Faults.
+        ([], Refused(Verb.Exclusive, 99), Refused(Verb.Exclusive, 101)),
+        ([], Shown(111), Shown(109)),
+    ];
+
+    private static Call Refused(Verb verb, double asked, double wait = 0) => new("client", "key", verb, At(asked))
+    {
+        Wait = At(wait),
+        Answered = At(asked + wait + 0.01),
+        Answer = Answer.No,
+        Limit = 2,
+    };
+
+    private static Call Shown(double at) => Hold(Verb.Get, at, 0, token: 10);
 
     private static TimeSpan At(double seconds) => TimeSpan.FromSeconds(seconds);
 

@@ -24,7 +24,7 @@ internal static class Report
             Console.WriteLine(string.Join("  ", row.Select((cell, column) => cell.PadRight(widths[column]))).TrimEnd());
         }
 
-        foreach (var kind in faults.GroupBy(static fault => (fault.Call.Client, fault.Rule)))
+        foreach (var kind in faults.GroupBy(static fault => (fault.Call?.Client, fault.Rule)))
         {
             Console.WriteLine($"{kind.Key.Client}, {kind.Key.Rule}, {kind.Count()} times, for example:");
             foreach (var fault in kind.Take(Examples))
@@ -35,7 +35,7 @@ internal static class Report
 
         string Cell(string client, int stage)
         {
-            var wrong = faults.Where(fault => fault.Call.Client == client && StageOf(fault.At) == stage)
+            var wrong = faults.Where(fault => fault.Call?.Client == client && StageOf(fault.At) == stage)
                 .GroupBy(static fault => fault.Rule).Select(static kind => $"{kind.Key} x{kind.Count()}").ToList();
             var count = holds.Count(
                 hold => hold.IsGrant && hold.Client == client && StageOf(hold.Answered!.Value) == stage);

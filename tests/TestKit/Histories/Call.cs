@@ -11,6 +11,13 @@ public sealed record Call(string Client, string Key, Verb Verb, TimeSpan Asked)
     /// <summary>The longest time to live that it may get; null where the log does not tell.</summary>
     public TimeSpan? Ttl { get; init; }
 
+    /// <summary>How long the acquire was willing to wait; zero for a try.</summary>
+    public TimeSpan Wait { get; init; }
+
+    /// <summary>The client process or service instance that goes on counting a revoked hold until it is released; null
+    /// if there is none.</summary>
+    public string? Instance { get; init; }
+
     /// <summary>From when on it was promised its place in the queue; null if never.</summary>
     public TimeSpan? Queued { get; set; }
 
@@ -22,7 +29,8 @@ public sealed record Call(string Client, string Key, Verb Verb, TimeSpan Asked)
 
     public Answer Answer { get; set; }
 
-    /// <summary>Null for a foreign client.</summary>
+    /// <summary>Null for a foreign client. Of a <see cref="Verb.Get"/>: the token of the holder that it showed, if
+    /// any.</summary>
     public long? Token { get; set; }
 
     /// <summary>How many tokens it was given, from <see cref="Token"/> on.</summary>
@@ -31,6 +39,14 @@ public sealed record Call(string Client, string Key, Verb Verb, TimeSpan Asked)
     /// <summary>Of a grant: until when the holder relied on it, by its validity or until it began to release. Of a
     /// revoke: until when a client may still be given a turn under a lease that it ended.</summary>
     public TimeSpan Until { get; set; }
+
+    /// <summary>When the acquire certainly stopped occupying the lock: its release completed, its lease expired, or the
+    /// time to undo it after a cancellation was over. Null: <see cref="Until"/> of a grant, else its answer.</summary>
+    public TimeSpan? Freed { get; set; }
+
+    /// <summary>Until when its client may have cached the lease after the release (<c>KeepIdle</c>); null if it did
+    /// not ask to.</summary>
+    public TimeSpan? CachedUntil { get; set; }
 
     /// <summary>The longest validity that the holder was told.</summary>
     public TimeSpan ValidFor { get; set; }

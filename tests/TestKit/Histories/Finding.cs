@@ -1,10 +1,12 @@
 namespace LockActors.TestKit.Histories;
 
-/// <summary>A call that broke a rule.</summary>
-public sealed record Finding(Rule Rule, Call Call, string Text)
+/// <summary>A call that broke a rule, or a warning, which belongs to no call.</summary>
+public sealed record Finding(Rule Rule, Call? Call, string Text)
 {
     /// <summary>When it showed.</summary>
-    public TimeSpan At => Rule == Rule.NoFailure && Call.IsGrant ? Call.Until : Call.From;
+    public TimeSpan At { get; init; } =
+        (Rule == Rule.NoFailure && Call is { IsGrant: true } ? Call.Until : Call?.From) ?? TimeSpan.Zero;
 
-    public override string ToString() => $"{Rule}, key {Call.Key}: {Call} {Text}";
+    public override string ToString() =>
+        Call is null ? $"{Rule}, at {At.TotalSeconds:0.000} s: {Text}" : $"{Rule}, key {Call.Key}: {Call} {Text}";
 }

@@ -4,8 +4,17 @@ namespace LockActors.TestKit.Histories;
 /// that no mistake is made in both.</summary>
 public static class HistoryChecker
 {
-    public static IReadOnlyList<Finding> Check(IEnumerable<Call> history, Promises? promises = null) =>
-        [.. history.GroupBy(static call => call.Key).SelectMany(calls => CheckKey([.. calls], promises ?? new()))];
+    public static IReadOnlyList<Finding> Check(IEnumerable<Call> history, Promises? promises = null)
+    {
+        List<Call> all = [.. history];
+        promises ??= new();
+        return
+        [
+            .. all.GroupBy(static call => call.Key).SelectMany(calls => CheckKey([.. calls], promises)),
+            .. promises.Refusals is { } refusals ? RefusalChecker.Review(all, refusals).Findings : [],
+            .. promises.Health is { } health ? CheckHealth(all, health) : [],
+        ];
+    }
 
     /// <summary>Fails a test with the first findings.</summary>
     public static void Require(IEnumerable<Call> history, Promises? promises = null)
@@ -150,6 +159,17 @@ public static class HistoryChecker
             yield return new(Rule.NoFailure, call, failure);
         }
     }
+
+    private static IEnumerable<Finding> CheckHealth(List<Call> calls, HealthPromise health) =>
+    [
+        .. from warning in health.Warnings
+           where warning.At < health.Until
+           select new Finding(Rule.QuietWhenHealthy, null, warning.Text) { At = warning.At },
+        .. from call in calls
+           let failedAt = call.IsGrant ? call.Until : call.From
+           where call.Failure is not null && failedAt < health.Until
+           select new Finding(Rule.QuietWhenHealthy, call, call.Failure!) { At = failedAt },
+    ];
 
     /// <summary>For each grant but the first, since when the lock had a waiter and no holder.</summary>
     private static IEnumerable<(TimeSpan From, Call Next)> Gaps(List<Call> grants)

@@ -11,4 +11,11 @@ public sealed record Promises
 
     /// <summary>Every acquire is granted, and held until its release.</summary>
     public bool NothingFails { get; init; }
+
+    /// <summary>Every refusal is justified. The history must then have all acquires, also the ones that
+    /// failed.</summary>
+    public RefusalPromise? Refusals { get; init; }
+
+    /// <summary>While the run is healthy, no warning is logged, no lease is lost and no call fails.</summary>
+    public HealthPromise? Health { get; init; }
 }

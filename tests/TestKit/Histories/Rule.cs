@@ -39,4 +39,11 @@ public enum Rule
 
     /// <summary>See <see cref="Promises.NothingFails"/>.</summary>
     NoFailure,
+
+    /// <summary>Each "not acquired", and each holder that a <see cref="Verb.Get"/> shows, has a cause. See
+    /// <see cref="RefusalChecker"/>.</summary>
+    JustifiedRefusal,
+
+    /// <summary>See <see cref="Promises.Health"/>.</summary>
+    QuietWhenHealthy,
 }

@@ -1,0 +1,119 @@
+namespace LockActors.TestKit.Histories;
+
+/// <summary>Decides <see cref="Rule.JustifiedRefusal"/>. An acquire claims the lock from when it is asked until it is
+/// <see cref="Call.Freed"/>. A refusal is justified if, at some moment of the call, the lock could not have been
+/// granted to it and to all other claims together. A holder that is shown is justified by any claim.</summary>
+/// <remarks>A refused try claims nothing, and a wait that timed out counts only once it is justified itself. Otherwise
+/// calls that are all refused a free lock would justify each other.</remarks>
+public static class RefusalChecker
+{
+    /// <summary>How long a try waits for the recall of a cached lease.</summary>
+    private static readonly TimeSpan RecallWait = TimeSpan.FromMilliseconds(100);
+
+    public static RefusalReview Review(IEnumerable<Call> history, RefusalPromise promise)
+    {
+        var reviews = history.GroupBy(static call => call.Key).Select(calls => ReviewKey([.. calls], promise)).ToList();
+        return new(
+            reviews.Sum(static review => review.Checked),
+            reviews.Sum(static review => review.Excused),
+            [.. reviews.SelectMany(static review => review.Findings)]);
+    }
+
+    private static RefusalReview ReviewKey(List<Call> calls, RefusalPromise promise)
+    {
+        var revokes = calls.FindAll(static call => call is { Verb: Verb.Revoke, Answer: Answer.Yes, Token: not null });
+        var claims = calls.Where(static call => Acquires(call) && call.Answer != Answer.No)
+            .Select(call => ClaimOf(call, revokes)).ToList();
+        var open = calls.FindAll(NeedsCause);
+        var total = open.Count;
+        RemoveJustified();
+
+        // A waiter that a fault kept from the lock still stood in the queue.
+        claims.AddRange(open.Where(call => IsWaiter(call) && IsExcused(call)).Select(call => ClaimOf(call, [])));
+        var excused = open.RemoveAll(IsExcused);
+        RemoveJustified();
+        return new(total, excused, open.ConvertAll(Describe));
+
+        bool IsExcused(Call call) => promise.Faults.Any(fault => fault.From <= call.From && call.Asked <= fault.Until);
+
+        void RemoveJustified()
+        {
+            int known;
+            do
+            {
+                known = claims.Count;
+                var justified = open.Where(call => IsJustified(call, claims, promise))
+                    .ToHashSet<Call>(ReferenceEqualityComparer.Instance);
+                open.RemoveAll(justified.Contains);
+                claims.AddRange(justified.Where(IsWaiter).Select(static call => ClaimOf(call, [])));
+            }
+            while (claims.Count > known);
+        }
+    }
+
+    private static bool Acquires(Call call) => call.Verb is not (Verb.Get or Verb.Revoke);
+
+    private static bool IsWaiter(Call call) => Acquires(call) && call.Wait > TimeSpan.Zero;
+
+    private static bool NeedsCause(Call call) =>
+        Acquires(call) ? call.Answer == Answer.No : call is { Verb: Verb.Get, Token: not null };
+
+    private static Finding Describe(Call call) => new(
+        Rule.JustifiedRefusal,
+        call,
+        call.Verb == Verb.Get
+            ? "showed a holder of a free lock"
+            : $"was refused a lock that it could have had, with a wait of {call.Wait.TotalSeconds:0.000} s");
+
+    private static Claim ClaimOf(Call call, List<Call> revokes) => new(
+        call,
+        call.Freed ?? (call.IsGrant ? call.Until : call.Answered) ?? TimeSpan.MaxValue,
+        revokes.Find(revoke => revoke.Token == call.Token && call.From < revoke.Asked)?.Answered);
+
+    private static bool IsJustified(Call call, List<Claim> claims, RefusalPromise promise)
+    {
+        var from = promise.LongestHandoff is { } handoff && call.Wait > handoff
+            ? Earlier(call.Asked + call.Wait - handoff, call.From)
+            : call.Asked;
+
+        // A cached lease is recalled. It explains only a short call that waited for the recall in vain.
+        var countsCached = call.Verb == Verb.Get || (from == call.Asked && call.From - call.Asked >= RecallWait);
+        var others = claims.FindAll(claim =>
+            claim.Call.Asked <= call.From && from <= claim.EndFor(call, countsCached) && !IsUpgradeOf(call, claim));
+        if (call.Verb == Verb.Get)
+        {
+            return others.Count > 0;
+        }
+
+        // The set of claims is largest at the start of the call or of some claim.
+        return others.Select(claim => claim.Call.Asked > from ? claim.Call.Asked : from).Any(moment => !FitTogether(
+        [
+            call,
+            .. others.Where(claim => claim.Call.Asked <= moment && moment <= claim.EndFor(call, countsCached))
+                .Select(static claim => claim.Call),
+        ]));
+    }
+
+    private static bool IsUpgradeOf(Call call, Claim claim) =>
+        call.MayPass && claim.Call.Verb == Verb.Upgradeable && claim.Call.Client == call.Client;
+
+    private static bool FitTogether(List<Call> calls) => calls.Count == 1
+        || (calls.TrueForAll(calls[0].Shares) && (calls[0].Reads
+            ? calls.Count(static call => call.Verb == Verb.Upgradeable) <= 1
+            : calls.Sum(static call => call.Permits) <= calls.Min(static call => call.Limit)));
+
+    private static TimeSpan Earlier(TimeSpan first, TimeSpan second) => first < second ? first : second;
+
+    /// <param name="Call">The acquire.</param>
+    /// <param name="Freed">When it stopped occupying the lock.</param>
+    /// <param name="Revoked">When a revoke of its token completed, if one did.</param>
+    private sealed record Claim(Call Call, TimeSpan Freed, TimeSpan? Revoked)
+    {
+        public TimeSpan EndFor(Call refused, bool countsCached)
+        {
+            var end = countsCached && Call.CachedUntil > Freed ? Call.CachedUntil.Value : Freed;
+            var isUnaware = Call.Instance is not null && Call.Instance == refused.Instance;
+            return Revoked is { } revoked && !isUnaware ? Earlier(end, revoked) : end;
+        }
+    }
+}
