@@ -52,6 +52,13 @@ internal sealed record FaultSchedule
         };
     }
 
+    /// <summary>Latency, but no fault, and the default options of a store.</summary>
+    public static FaultSchedule DrawHealthy(Simulator simulator) => new()
+    {
+        IsFast = simulator.Chance(0.3),
+        PlacesUnseen = simulator.Chance(0.7),
+    };
+
     public FaultSchedule Heal() => new()
     {
         Sessions = Sessions,

@@ -1,4 +1,5 @@
 using LockActors.Simulation.Shell;
+using LockActors.TestKit.Histories;
 
 namespace LockActors.Simulation;
 
@@ -15,6 +16,7 @@ internal static class Program
     private static async Task<int> RunAsync(Seeds seeds)
     {
         var (steps, grants, failures) = (0L, 0L, 0);
+        var refusals = new RefusalReview(0, 0, []);
         for (var seed = seeds.First; seed <= seeds.Last && failures < 5; seed++)
         {
             var run = new ShellRun(seed, isTold: seeds.Count == 1);
@@ -31,9 +33,12 @@ internal static class Program
 
             steps += run.Simulator.Steps;
             grants += run.Holders.Grants;
+            var review = run.Log.Refusals;
+            refusals = new(refusals.Checked + review.Checked, refusals.Excused + review.Excused, []);
         }
 
-        Console.WriteLine($"{seeds.Count} runs, {steps:N0} events, {grants:N0} grants");
-        return failures == 0 && (grants > 10 * seeds.Count || seeds.Count == 1) ? 0 : 1;
+        Console.WriteLine($"{seeds.Count} runs, {steps:N0} events, {grants:N0} grants, {refusals}");
+        var didEnough = grants > 10 * seeds.Count && refusals.Checked > seeds.Count;
+        return failures == 0 && (didEnough || seeds.Count == 1) ? 0 : 1;
     }
 }

@@ -4,8 +4,9 @@ using Xunit.Abstractions;
 
 namespace LockActors.Simulation;
 
-/// <summary>Seeded runs of the code that ships: clients, transport, grains and actors, with faults. LOCKACTORS_SEEDS as
-/// for <see cref="SimulationTests"/>. In a process of its own, see <see cref="Program"/>.</summary>
+/// <summary>Seeded runs of the code that ships: clients, transport, grains and actors, with faults or, from seed
+/// 20,000,001 on, without. LOCKACTORS_SEEDS as for <see cref="SimulationTests"/>. In a process of its own, see
+/// <see cref="Program"/>.</summary>
 public class ShellSimulationTests(ITestOutputHelper output)
 {
     [Theory]
@@ -20,6 +21,7 @@ public class ShellSimulationTests(ITestOutputHelper output)
     [InlineData("12000001-12000030")]
     [InlineData("13000460-13000490")]
     [InlineData("14000001-14000030")]
+    [InlineData("20000001-20000100")]
     public async Task Shell_OfEverySeed_KeepsEveryRule(string usual)
     {
         var seeds = Seeds.AskedForOr(usual);

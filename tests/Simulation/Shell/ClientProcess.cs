@@ -1,5 +1,4 @@
 using LockActors.Client;
-using LockActors.TestKit;
 using Microsoft.Extensions.Logging;
 
 namespace LockActors.Simulation.Shell;
@@ -12,7 +11,7 @@ internal sealed class ClientProcess
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
     private readonly ShellRun _run;
-    private readonly LockClient _client;
+    private readonly TimeSpan _keepIdle;
     private readonly TimeSpan _ttl;
     private readonly double _longestPause = 2;
     private readonly double _longestHold = 8;
@@ -25,17 +24,18 @@ internal sealed class ClientProcess
         var options = new LockClientOptions { MaxLocalHandoffs = run.Simulator.Random.Next(3) };
         if (run.Keeps && run.Simulator.Chance(run.Loops ? 0.3 : 0.8))
         {
-            options.Acquire = new AcquireOptions { KeepIdle = run.Simulator.Between(0.01, 4) };
+            _keepIdle = run.Simulator.Between(0.01, 4);
+            options.Acquire = new AcquireOptions { KeepIdle = _keepIdle };
 
             // Some come again at once, and some seldom: nothing is kept while others wait.
             (_longestPause, _longestHold) = (run.Simulator.Chance(0.5) ? 0.1 : 30, 0.2);
         }
 
-        _client = new LockClient(run.NewService(Node), options, Node, new Logger<LockClient>(run.Errors));
+        var client = new LockClient(run.NewService(Node), options, Node, new Logger<LockClient>(run.Log));
         Workers = run.Simulator.Random.Next(1, 4);
         for (var i = 0; i < Workers; i++)
         {
-            run.Watch(WorkAsync());
+            run.Watch(WorkAsync(new Worker(Node, i, client)));
         }
     }
 
@@ -48,7 +48,7 @@ internal sealed class ClientProcess
 
     private Simulator Simulator => _run.Simulator;
 
-    private async Task WorkAsync()
+    private async Task WorkAsync(Worker worker)
     {
         while (!_run.IsHealed)
         {
@@ -57,10 +57,10 @@ internal sealed class ClientProcess
             {
                 for (var left = _run.Loops ? Simulator.Random.Next(12) : 0; left > 0 && !_run.IsHealed; left--)
                 {
-                    await TakeAsync(0.002);
+                    await TakeAsync(worker, 0.002);
                 }
 
-                await TakeAsync(_run.Loops && Simulator.Chance(0.9) ? 0.01 : _longestHold);
+                await TakeAsync(worker, _run.Loops && Simulator.Chance(0.9) ? 0.01 : _longestHold);
             }
             catch (Exception error) when (error is LockUnavailableException or OperationCanceledException)
             {
@@ -68,13 +68,14 @@ internal sealed class ClientProcess
             }
         }
 
-        var handle = await _client.TryAcquireAsync(Some.Key, new AcquireOptions { Ttl = _ttl, Wait = Patience });
+        var patient = new AcquireOptions { Ttl = _ttl, Wait = Patience };
+        var handle = await _run.Holders.TryAcquireAsync(worker, patient, CancellationToken.None);
         Assert.True(handle is not null, $"a client waited for {Patience} in the healed world");
-        await HoldAsync(handle, 1);
+        await HoldAsync(worker, handle, 1);
         Done++;
     }
 
-    private async Task TakeAsync(double longestHold)
+    private async Task TakeAsync(Worker worker, double longestHold)
     {
         var wait = Simulator.Chance(0.2) ? TimeSpan.Zero : Simulator.Between(1, 60);
         using var cancel = new CancellationTokenSource(
@@ -87,23 +88,21 @@ internal sealed class ClientProcess
             Mode = mode,
             Limit = mode == LockMode.Semaphore ? 1 : 0,
         };
-        var handle = await _client.TryAcquireAsync(Some.Key, options, cancel.Token);
+        var handle = await _run.Holders.TryAcquireAsync(worker, options, cancel.Token);
         if (handle is not null)
         {
-            await HoldAsync(handle, longestHold, mode);
+            await HoldAsync(worker, handle, longestHold);
         }
     }
 
-    private async Task HoldAsync(ILockHandle handle, double mostSeconds, LockMode mode = LockMode.Exclusive)
+    private async Task HoldAsync(Worker worker, ILockHandle handle, double mostSeconds)
     {
-        _run.Holders.Begin(handle, Node);
         await PauseAsync(mostSeconds);
-        if (mode == LockMode.Upgradeable)
+        if (handle.Mode == LockMode.Upgradeable)
         {
             try
             {
-                await handle.TryUpgradeAsync(Simulator.Between(0, 10));
-                _run.Holders.Read();
+                await _run.Holders.TryUpgradeAsync(worker, handle, Simulator.Between(0, 10));
                 await PauseAsync(mostSeconds);
             }
             catch (Exception error) when (error is LockLostException or LockUnavailableException)
@@ -112,15 +111,7 @@ internal sealed class ClientProcess
             }
         }
 
-        _run.Holders.End(handle);
-        if (Simulator.Chance(0.5))
-        {
-            await handle.DisposeAsync();
-        }
-        else
-        {
-            await handle.ReleaseAsync();
-        }
+        await _run.Holders.ReleaseAsync(handle, disposes: Simulator.Chance(0.5), _keepIdle);
     }
 
     private Task PauseAsync(double mostSeconds) => Task.Delay(Simulator.Between(0, mostSeconds), Node);

@@ -4,9 +4,13 @@ using LockActors.TestKit.Histories;
 
 namespace LockActors.Simulation.Shell;
 
-/// <summary>Writes down what the handles of the holders say, in true time.</summary>
+/// <summary>Writes down the calls of clients and what their handles say, in true time.</summary>
 internal sealed class Holders(ShellRun run)
 {
+    /// <summary>What a client does in the background, such as undoing a cancelled acquire or giving back a cached
+    /// lease, takes a few messages and store calls of at most 20 ms each.</summary>
+    private static readonly TimeSpan BackgroundWork = TimeSpan.FromMilliseconds(200);
+
     private readonly Stamps _stamps = new(() => run.Simulator.Now);
     private readonly Dictionary<ILockHandle, (Call Call, Node Process)> _open = [];
 
@@ -14,36 +18,105 @@ internal sealed class Holders(ShellRun run)
 
     public int Grants { get; private set; }
 
-    /// <summary>A holder is given its handle.</summary>
-    public void Begin(ILockHandle handle, Node process)
+    /// <summary>Acquires the lock, and records the call whatever comes of it.</summary>
+    public async Task<ILockHandle?> TryAcquireAsync(Worker worker, AcquireOptions options, CancellationToken cancel)
     {
+        var call = Add(new Call(worker.Name, Some.Key.Value, VerbOf(options.Mode), _stamps.Next())
+        {
+            Wait = options.Wait,
+            Limit = options.Limit,
+            Permits = options.Permits,
+            Instance = $"{worker.Process}",
+        });
+        run.Trail?.Add($"{worker.Name} asks for {options.Mode} ({options.Permits}), wait {options.Wait}");
+        var handle = await AnswerAsync(call, worker.Client.TryAcquireAsync(Some.Key, options, cancel));
+        if (handle is null)
+        {
+            Refuse(call);
+            return null;
+        }
+
         Grants++;
-        run.Trail?.Add($"{process} holds {handle.Token} ({handle.Mode}) for {handle.ValidFor}");
+        run.Trail?.Add($"{worker.Name} holds {handle.Token} ({handle.Mode}) for {handle.ValidFor}");
         Read();
-        Open(handle, process);
+        Open(call, handle, worker.Process);
+        return handle;
+    }
+
+    /// <summary>Records an upgrade as a waiter. If it succeeds, <see cref="Read"/> finds the writer.</summary>
+    public async Task TryUpgradeAsync(Worker worker, ILockHandle handle, TimeSpan wait)
+    {
+        var asked = _stamps.Next();
+        var call = Add(new(worker.Name, Some.Key.Value, Verb.Exclusive, asked) { Wait = wait, MayPass = true });
+        run.Trail?.Add($"{worker.Name} upgrades, wait {wait}");
+        var isUpgraded = await AnswerAsync(call, handle.TryUpgradeAsync(wait));
+        Read();
+        if (isUpgraded)
+        {
+            call.Answered = _stamps.Next();
+        }
+        else
+        {
+            Refuse(call);
+        }
+    }
+
+    /// <summary>Reads the state of the lock.</summary>
+    public async Task GetAsync(Worker worker, ILockService service)
+    {
+        var call = Add(new(worker.Name, Some.Key.Value, Verb.Get, _stamps.Next()));
+        var shown = await service.GetAsync(Some.Key);
+        run.Trail?.Add($"{worker.Name} is shown {shown.State} {shown.Holder?.Token}");
+        call.Answered = _stamps.Next();
+        call.Answer = shown.State == LockState.Free ? Answer.No : Answer.Yes;
+        call.Token = shown.Holder?.Token.Value;
     }
 
     /// <summary>A client outside the service holds the lock until a moment.</summary>
     public void BeginOutside(TimeSpan until)
     {
         Read();
-        Add("a foreign client", Verb.Exclusive).Until = until;
+        var now = _stamps.Next();
+        Add(new("a foreign client", Some.Key.Value, Verb.Exclusive, now)
+        {
+            Answered = now,
+            Answer = Answer.Yes,
+            Until = until,
+        });
     }
 
-    /// <summary>A holder is about to release.</summary>
-    public void End(ILockHandle handle)
+    /// <summary>Releases the lock in one of the two ways, and records when that completed.</summary>
+    public async Task ReleaseAsync(ILockHandle handle, bool disposes, TimeSpan keepIdle)
     {
-        Read();
-        if (_open.Remove(handle, out var open))
+        var call = End(handle);
+        call.Failure = handle.IsHeld ? null : "lost";
+        call.Freed = TimeSpan.MaxValue;
+        if (disposes)
         {
-            run.Trail?.Add($"{open.Process} releases {handle.Token}, held {handle.IsHeld}");
-            open.Call.End(_stamps.Next());
+            await handle.DisposeAsync();
         }
+        else if (!await handle.ReleaseAsync())
+        {
+            call.Failure = "was told at its release that it did not hold the lock";
+        }
+
+        run.Trail?.Add($"{call.Client} has released {handle.Token}");
+
+        // Deferred removal is opt-in, and leaves the lease in the store after the release has completed.
+        call.Freed = _stamps.Next() + (run.Linger > TimeSpan.Zero ? run.Linger + BackgroundWork : TimeSpan.Zero);
+        call.CachedUntil = keepIdle > TimeSpan.Zero ? call.Freed + (keepIdle * 1.01) + BackgroundWork : null;
     }
 
     /// <summary>The holders' process is gone.</summary>
-    public void End(Node process) =>
-        _open.Keys.Where(handle => _open[handle].Process == process).ToList().ForEach(End);
+    public void End(Node process)
+    {
+        _open.Keys.Where(handle => _open[handle].Process == process).ToList().ForEach(handle => End(handle));
+
+        // Its open calls never complete. What they leave behind is the aftermath of the fault.
+        var now = _stamps.Next();
+        History.FindAll(call => call.Client.StartsWith($"{process}.", StringComparison.Ordinal)
+            && (call.Answered is null || call.Freed == TimeSpan.MaxValue)).ForEach(call => call.Freed = now);
+    }
 
     /// <summary>Reads all handles anew: renewals have prolonged their validity, or ended it.</summary>
     public void Read()
@@ -55,25 +128,19 @@ internal sealed class Holders(ShellRun run)
             {
                 call.End(now);
             }
-            else if (VerbOf(handle) != call.Verb || handle.Token.Value != call.Token)
+            else if (VerbOf(handle.Mode) != call.Verb || handle.Token.Value != call.Token)
             {
                 call.Until = now;
-                Open(handle, process);
+                Open(Add(call with { Verb = VerbOf(handle.Mode), Asked = now }), handle, process);
             }
             else
             {
                 Prolong(call, handle, process);
             }
         }
-
-        // A trail keeps only the last events, so its run ends at the first finding.
-        if (run.Trail is not null)
-        {
-            HistoryChecker.Require(History);
-        }
     }
 
-    private static Verb VerbOf(ILockHandle handle) => Enum.Parse<Verb>($"{handle.Mode}");
+    private static Verb VerbOf(LockMode mode) => Enum.Parse<Verb>($"{mode}");
 
     private static void Prolong(Call call, ILockHandle handle, Node process)
     {
@@ -81,22 +148,51 @@ internal sealed class Holders(ShellRun run)
         call.ValidFor = handle.ValidFor > call.ValidFor ? handle.ValidFor : call.ValidFor;
     }
 
-    private void Open(ILockHandle handle, Node process)
+    private async Task<T> AnswerAsync<T>(Call call, ValueTask<T> answer)
     {
-        var call = Add($"{process}", VerbOf(handle));
+        try
+        {
+            return await answer;
+        }
+        catch (Exception error)
+        {
+            run.Trail?.Add($"{call.Client} is thrown {error.GetType().Name}");
+            call.Answered = _stamps.Next();
+            call.Freed = call.Answered + BackgroundWork;
+            call.Failure = error is OperationCanceledException ? null : error.Message;
+            throw;
+        }
+    }
+
+    private void Refuse(Call call)
+    {
+        run.Trail?.Add($"{call.Client} is refused");
+        call.Answered = _stamps.Next();
+        call.Answer = Answer.No;
+    }
+
+    private void Open(Call call, ILockHandle handle, Node process)
+    {
+        call.Answered = _stamps.Next();
+        call.Answer = Answer.Yes;
         call.Token = handle.Token.Value;
         Prolong(call, handle, process);
         _open[handle] = (call, process);
     }
 
-    private Call Add(string client, Verb verb)
+    private Call End(ILockHandle handle)
     {
-        var now = _stamps.Next();
+        Read();
+        _open.Remove(handle, out var open);
+        run.Trail?.Add($"{open.Call.Client} releases {handle.Token}, held {handle.IsHeld}");
+        open.Call.End(_stamps.Next());
+        return open.Call;
+    }
 
+    private Call Add(Call call)
+    {
         // A silo that goes on with a lease gives it more time than was asked for.
-        var ttl = run.Limits.MaxTtl;
-        History.Add(
-            new(client, Some.Key.Value, verb, now) { Answered = now, Answer = Answer.Yes, Limit = 1, Ttl = ttl });
+        History.Add(call with { Ttl = run.Limits.MaxTtl });
         return History[^1];
     }
 }

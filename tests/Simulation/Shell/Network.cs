@@ -33,12 +33,15 @@ internal sealed class Network(ShellRun run)
         var faults = run.Faults;
         if (run.AreApart(from, to) || Simulator.Chance(faults.Loss))
         {
+            // The caller notices the loss only when its call times out.
+            run.Log.NoteFault(_responseTimeout);
             return;
         }
 
         Simulator.After(Delay(), () => to.Run(deliver));
         if (Simulator.Chance(faults.Duplication))
         {
+            run.Log.NoteFault();
             Simulator.After(Delay(), () => to.Run(deliver));
         }
     }
@@ -59,6 +62,6 @@ internal sealed class Network(ShellRun run)
     }
 
     private TimeSpan Delay() => Simulator.Chance(run.Faults.SlowMessages)
-        ? Simulator.Between(0.05, 3)
+        ? run.Log.NoteFault(Simulator.Between(0.05, 3))
         : Simulator.Between(0.0001, run.Faults.IsFast ? 0.0005 : 0.02);
 }

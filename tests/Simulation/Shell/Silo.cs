@@ -46,7 +46,7 @@ internal sealed class Silo : ILocalSiloDetails, IServiceProvider
 
     public bool HasActivation => _activation is { IsLeaving: false };
 
-    public object? GetService(Type serviceType) => serviceType == typeof(ILoggerFactory) ? _run.Errors : null;
+    public object? GetService(Type serviceType) => serviceType == typeof(ILoggerFactory) ? _run.Log : null;
 
     /// <summary>Nothing that the runtime starts may fail.</summary>
     public void Watch(Task work) => _run.Watch(work);

@@ -5,16 +5,15 @@ internal sealed class Trail(Simulator simulator)
 {
     private const int Longest = 300;
 
-    private readonly Queue<string> _lines = new();
+    private readonly List<(TimeSpan At, string Text)> _lines = [];
 
-    public void Add(string line)
-    {
-        _lines.Enqueue($"{simulator.Now.TotalSeconds:0.000000} {line}");
-        if (_lines.Count > Longest)
-        {
-            _lines.Dequeue();
-        }
-    }
+    /// <summary>The last moment that is shown: some rules are decided only when the run is over.</summary>
+    public TimeSpan End { get; set; } = TimeSpan.MaxValue;
 
-    public override string ToString() => string.Join('\n', _lines);
+    public void Add(string line) => _lines.Add((simulator.Now, line));
+
+    public override string ToString() => string.Join(
+        '\n',
+        _lines.Where(line => line.At <= End).TakeLast(Longest)
+            .Select(static line => $"{line.At.TotalSeconds:0.000000} {line.Text}"));
 }

@@ -1,0 +1,78 @@
+using LockActors.TestKit.Histories;
+using Microsoft.Extensions.Logging;
+
+namespace LockActors.Simulation.Shell;
+
+/// <summary>The faults that a run injected and the warnings that its processes logged, against which its history is
+/// checked.</summary>
+internal sealed class RunLog(Simulator simulator, Trail? trail) : ILoggerFactory, ILogger
+{
+    /// <summary>A fault may leave a lease without a holder: the longest TTL of 12 s, a lock delay of 2 s, and 4 s until
+    /// a waiter that is gone loses its position.</summary>
+    private static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(18);
+
+    /// <summary>The simulated store sends no notifications, so waiters of another process poll it.</summary>
+    private static readonly TimeSpan LongestHandoff = TimeSpan.FromSeconds(1.5);
+
+    private readonly List<InjectedFault> _faults = [];
+    private readonly List<LoggedWarning> _warnings = [];
+    private readonly List<string> _errors = [];
+
+    public RefusalReview Refusals { get; private set; } = new(0, 0, []);
+
+    /// <summary>Records a fault that begins now.</summary>
+    /// <returns>Its duration, unchanged.</returns>
+    public TimeSpan NoteFault(TimeSpan duration = default)
+    {
+        _faults.Add(new(simulator.Now, simulator.Now + duration + Aftermath));
+        return duration;
+    }
+
+    /// <summary>Fails the run if a rule is broken or an error was logged. A broken invariant is such an
+    /// error.</summary>
+    public void Check(IReadOnlyList<Call> history)
+    {
+        Refusals = RefusalChecker.Review(history, new() { Faults = _faults, LongestHandoff = LongestHandoff });
+        var health = new HealthPromise(_warnings, Until: _faults.Count > 0 ? _faults[0].From : TimeSpan.MaxValue);
+        var findings = HistoryChecker.Check(history, new() { Health = health }).Concat(Refusals.Findings)
+            .OrderBy(static finding => finding.At).ToList();
+        trail?.End = findings.Count > 0 ? findings[0].At : TimeSpan.MaxValue;
+        Assert.True(findings.Count == 0, $"{findings.Count} findings:\n{string.Join('\n', findings.Take(5))}");
+        Assert.True(_errors.Count == 0, string.Join('\n', _errors));
+    }
+
+    public ILogger CreateLogger(string categoryName) => this;
+
+    public void AddProvider(ILoggerProvider provider)
+    {
+    }
+
+    public void Dispose()
+    {
+    }
+
+    public IDisposable? BeginScope<TState>(TState state)
+        where TState : notnull => null;
+
+    public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
+
+    public void Log<TState>(
+        LogLevel logLevel,
+        EventId eventId,
+        TState state,
+        Exception? exception,
+        Func<TState, Exception?, string> formatter)
+    {
+        if (!IsEnabled(logLevel))
+        {
+            return;
+        }
+
+        var text = $"{formatter(state, exception)} {exception}";
+        _warnings.Add(new(simulator.Now, text));
+        if (logLevel >= LogLevel.Error)
+        {
+            _errors.Add(text);
+        }
+    }
+}
