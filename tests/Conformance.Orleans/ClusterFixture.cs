@@ -1,7 +1,9 @@
 using LockActors.Client.Orleans;
 using LockActors.Grains;
+using LockActors.Redis;
 using LockActors.TestKit;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Orleans.TestingHost;
 using StackExchange.Redis;
 
@@ -16,6 +18,9 @@ public abstract class ClusterFixture(int masters, bool inGrainStorage = false) :
 {
     private const string MastersSetting = "conformance-masters";
     private const string StorageSetting = "conformance-storage";
+
+    /// <summary>Silo configurators are created by reflection, so all clusters share one log.</summary>
+    private static readonly LogLines SiloLog = new(LogLevel.Warning);
 
     private RedisServer[] _servers = [];
     private TestCluster? _cluster;
@@ -66,13 +71,33 @@ public abstract class ClusterFixture(int masters, bool inGrainStorage = false) :
     public Task<ServiceUnderTest> SubjectAsync()
     {
         Skip.If(WhyMissing is not null, WhyMissing);
-        return Task.FromResult<ServiceUnderTest>(new RealTimeSubject(Service));
+        return Task.FromResult<ServiceUnderTest>(new Subject(Service, inGrainStorage ? [] : _servers));
+    }
+
+    /// <summary>The other instance is a process that uses the cluster's Redis directly.</summary>
+    private sealed class Subject(ILockService service, RedisServer[] masters) : RealTimeSubject
+    {
+        public override ILockService Service => service;
+
+        public override IEnumerable<string> Warnings => base.Warnings.Concat(SiloLog.All);
+
+        public override bool SharesReaders => masters.Length == 1;
+
+        public override bool HasQueueInStore => masters.Length == 1;
+
+        public override ILockService? ConnectToOtherInstance() => masters.Length == 0
+            ? null
+            : StartService(Own(RedisLeaseStores.Create(
+                RedisSubject.Options(masters.Select(static master => master.EndPoint)),
+                LivedTimeProvider.Instance,
+                Log)));
     }
 
     private sealed class Silo : ISiloConfigurator
     {
         public void Configure(ISiloBuilder siloBuilder)
         {
+            siloBuilder.ConfigureLogging(static logging => logging.AddProvider(SiloLog));
             var masters = siloBuilder.Configuration[MastersSetting] ?? "";
             if (siloBuilder.Configuration[StorageSetting] == bool.TrueString)
             {

@@ -12,7 +12,7 @@ public sealed class FileServerProcess : ServerProcess
     protected override Task<(IAsyncDisposable Store, string[] Args)> StartStoreAsync()
     {
         var folder = new TempFolder();
-        return Task.FromResult<(IAsyncDisposable, string[])>(
-            (folder, ["--store", "file", "--Store:Path", folder.PathOf("locks.db")]));
+        StoreFile = folder.PathOf("locks.db");
+        return Task.FromResult<(IAsyncDisposable, string[])>((folder, ["--store", "file", "--Store:Path", StoreFile]));
     }
 }

@@ -8,6 +8,9 @@ public sealed class PostgresServerProcess : ServerProcess
     /// <inheritdoc/>
     public override string? WhyMissing => PostgresServer.WhyMissing;
 
+    /// <summary>A row has the lease of one instance, and there is no wait queue.</summary>
+    protected override bool SharesReadersAndQueue => false;
+
     /// <inheritdoc/>
     protected override async Task<(IAsyncDisposable Store, string[] Args)> StartStoreAsync()
     {

@@ -1,24 +1,25 @@
-using System.Diagnostics;
 using System.Net.Sockets;
-using LockActors.Client.Http;
 using LockActors.TestKit;
+using LockActors.TestKit.Histories;
 
 namespace LockActors.Conformance.Orleans;
 
-/// <summary>The server as it is shipped: a silo process, asked over HTTP.</summary>
+/// <summary>The server as it is shipped: a silo process, asked over HTTP. A second one shares its store, but not its
+/// cluster.</summary>
 public abstract class ServerProcess : IAsyncLifetime
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
+    private readonly List<(ChildProcess Process, int Port)> _servers = [];
     private IAsyncDisposable? _store;
-    private Process? _process;
-    private HttpLockService? _service;
-
-    /// <summary>The way to the server.</summary>
-    public ILockService Service => _service ?? throw new InvalidOperationException("The server has not started.");
 
     /// <summary>Why the tests are skipped; null when they run.</summary>
     public abstract string? WhyMissing { get; }
+
+    /// <summary>Whether the store has readers, permits and a wait queue of several instances.</summary>
+    protected virtual bool SharesReadersAndQueue => true;
+
+    /// <summary>The file of a store that admits one server only. The other instance is then a process that opens the
+    /// file itself.</summary>
+    protected string? StoreFile { get; set; }
 
     /// <summary>Starts where the server keeps its leases.</summary>
     /// <returns>That, and the server's arguments.</returns>
@@ -33,6 +34,45 @@ public abstract class ServerProcess : IAsyncLifetime
         }
 
         (_store, var args) = await StartStoreAsync();
+        await Task.WhenAll(StartServerAsync(args), StoreFile is null ? StartServerAsync(args) : Task.CompletedTask);
+    }
+
+    /// <inheritdoc/>
+    public async Task DisposeAsync()
+    {
+        _servers.ForEach(static server => server.Process.Dispose());
+        if (_store is not null)
+        {
+            await _store.DisposeAsync();
+        }
+    }
+
+    /// <summary>What a test works with.</summary>
+    public ServiceUnderTest NewSubject() => new Subject(this);
+
+    private static async Task UntilReadyAsync(ChildProcess process, Uri health)
+    {
+        using var http = new HttpClient();
+        await Poll.UntilAsync(
+            async () =>
+            {
+                Assert.False(process.HasEnded, string.Join('\n', process.Lines));
+                try
+                {
+                    using var answer = await http.GetAsync(health);
+                    return answer.IsSuccessStatusCode;
+                }
+                catch (Exception error) when (error is HttpRequestException or SocketException)
+                {
+                    return false;
+                }
+            },
+            "the server to be ready",
+            ChildProcess.Patience);
+    }
+
+    private Task StartServerAsync(string[] args)
+    {
         var ports = FreePorts.Find(3);
         var start = Executables.OfThisBuild(
             "LockActors.Silo",
@@ -45,43 +85,33 @@ public abstract class ServerProcess : IAsyncLifetime
         start.Environment["LOCKACTORS_STORE__COMMANDTIMEOUT"] = "00:00:10";
         start.Environment["LOCKACTORS_LIMITS__CONFIRMWINDOW"] = $"{RedisSubject.Limits.ConfirmWindow}";
         start.Environment["LOCKACTORS_LIMITS__LIVENESSWINDOW"] = $"{RedisSubject.Limits.LivenessWindow}";
-        _process = Process.Start(start)!;
-        _process.BeginOutputReadLine();
-        _process.BeginErrorReadLine();
-        var address = new Uri($"http://127.0.0.1:{ports[0]}");
-        await UntilReadyAsync(new Uri(address, "/health/ready"));
-        _service = new HttpLockService(address, new HttpLockOptions { Timeout = TimeSpan.FromMinutes(1) });
+        var process = new ChildProcess(start);
+        _servers.Add((process, ports[0]));
+        return UntilReadyAsync(process, new Uri($"http://127.0.0.1:{ports[0]}/health/ready"));
     }
 
-    /// <inheritdoc/>
-    public async Task DisposeAsync()
+    private sealed class Subject : RealTimeSubject
     {
-        _service?.Dispose();
-        _process?.Kill();
-        _process?.Dispose();
-        if (_store is not null)
+        private readonly ServerProcess _fixture;
+
+        public Subject(ServerProcess fixture)
         {
-            await _store.DisposeAsync();
+            _fixture = fixture;
+            Service = ConnectOverHttp(fixture._servers[0].Port);
         }
-    }
 
-    private static async Task UntilReadyAsync(Uri health)
-    {
-        using var http = new HttpClient();
-        await Poll.UntilAsync(
-            async () =>
-            {
-                try
-                {
-                    using var answer = await http.GetAsync(health);
-                    return answer.IsSuccessStatusCode;
-                }
-                catch (Exception error) when (error is HttpRequestException or SocketException)
-                {
-                    return false;
-                }
-            },
-            "the server to be ready",
-            Patience);
+        public override ILockService Service { get; }
+
+        public override IEnumerable<string> Warnings => base.Warnings.Concat(
+            _fixture._servers.SelectMany(static server => server.Process.Lines).Where(ServerLog.IsWarning));
+
+        public override bool SharesReaders => _fixture.SharesReadersAndQueue;
+
+        public override bool HasQueueInStore => _fixture.SharesReadersAndQueue;
+
+        public override ILockService ConnectDistant() => ConnectOverHttp(_fixture._servers[0].Port, isDistant: true);
+
+        public override ILockService ConnectToOtherInstance() =>
+            _fixture.StoreFile is { } path ? StartService(OpenFile(path)) : ConnectOverHttp(_fixture._servers[1].Port);
     }
 }

@@ -8,6 +8,6 @@ public abstract class ServerStoreSuite(ServerProcess server) : StoreConformanceS
     protected override Task<ServiceUnderTest> StartAsync()
     {
         Skip.If(server.WhyMissing is not null, server.WhyMissing);
-        return Task.FromResult<ServiceUnderTest>(new RealTimeSubject(server.Service));
+        return Task.FromResult(server.NewSubject());
     }
 }

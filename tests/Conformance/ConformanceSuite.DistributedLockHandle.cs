@@ -101,7 +101,7 @@ public abstract partial class ConformanceSuite
     public async Task DistributedLock_TakenByManyAtOnce_LetsOneInAtATime()
     {
         const int Workers = 32, Synchronous = 8;
-        using var client = new LockClient(Subject.Service, time: Subject.Time);
+        using var client = new LockClient(Service, time: Subject.Time);
         var provider = new DistributedLockProvider(client);
         var (inside, entered) = (0, 0);
 

@@ -1,4 +1,3 @@
-using LockActors.Sqlite;
 using LockActors.TestKit;
 
 namespace LockActors.Conformance;
@@ -10,10 +9,24 @@ public sealed class FileConformanceTests : StoreConformanceSuite
     private protected override bool HasUpgrades => false;
 
     /// <inheritdoc/>
-    protected override Task<ServiceUnderTest> StartAsync()
+    protected override Task<ServiceUnderTest> StartAsync() => Task.FromResult<ServiceUnderTest>(new FileSubject());
+
+    private sealed class FileSubject : RealTimeSubject
     {
-        var folder = new TempFolder();
-        var store = new FileLeaseStore(folder.PathOf("locks.db"), TimeProvider.System, TimeSpan.FromMinutes(1));
-        return Task.FromResult<ServiceUnderTest>(new StoreSubject(store, folder));
+        private readonly string _path;
+
+        public FileSubject()
+        {
+            _path = Own(new TempFolder()).PathOf("locks.db");
+            Service = StartService(OpenFile(_path));
+        }
+
+        public override ILockService Service { get; }
+
+        public override bool IsDistantAnotherInstance => true;
+
+        public override ILockService ConnectDistant() => StartService(DelayingProxy.Around(OpenFile(_path)));
+
+        public override ILockService ConnectToOtherInstance() => StartService(OpenFile(_path));
     }
 }

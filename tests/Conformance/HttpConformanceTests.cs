@@ -1,10 +1,9 @@
 using LockActors.Actors;
-using LockActors.Client.Http;
 using LockActors.Silo.Hosting;
 using LockActors.Silo.Settings;
 using LockActors.TestKit;
-using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace LockActors.Conformance;
 
@@ -14,38 +13,41 @@ public sealed class HttpConformanceTests : ConformanceSuite
     /// <inheritdoc/>
     protected override async Task<ServiceUnderTest> StartAsync()
     {
-        var clock = new SimClock();
-        var local = new LocalLockService(time: clock);
-        var app = ServerHost.Build(new ServerSettings { Http = new HttpSettings { Port = 0 } }, builder =>
-        {
-            builder.Services.AddSingleton<TimeProvider>(clock);
-            builder.Services.AddSingleton<ILockService>(local);
-        });
-        await app.StartAsync();
-        return new Http(clock, local, app);
+        var subject = new Http();
+        await subject.StartAsync();
+        return subject;
     }
 
-    private sealed class Http(SimClock clock, LocalLockService local, WebApplication app) : ServiceUnderTest
+    private sealed class Http : ServiceUnderTest
     {
-        private readonly HttpLockService _service = new(
-            new Uri(app.Urls.First()), new HttpLockOptions { Timeout = TimeSpan.FromMinutes(1) }, clock);
+        private readonly SimClock _clock = new();
+        private ILockService _service = null!;
+        private int _port;
 
         public override ILockService Service => _service;
 
-        public override TimeProvider Time => clock;
+        public override TimeProvider Time => _clock;
+
+        public async Task StartAsync()
+        {
+            var local = Own(new LocalLockService(new() { Audit = Log }, _clock));
+            var app = Own(ServerHost.Build(new ServerSettings { Http = new HttpSettings { Port = 0 } }, builder =>
+            {
+                builder.Logging.AddProvider(Log);
+                builder.Services.AddSingleton<TimeProvider>(_clock);
+                builder.Services.AddSingleton<ILockService>(local);
+            }));
+            await app.StartAsync();
+            _port = new Uri(app.Urls.First()).Port;
+            _service = ConnectOverHttp(_port);
+        }
+
+        public override ILockService ConnectDistant() => ConnectOverHttp(_port, isDistant: true);
 
         public override Task PassAsync(TimeSpan span)
         {
-            clock.Advance(span);
+            _clock.Advance(span);
             return Task.CompletedTask;
-        }
-
-        public override async ValueTask DisposeAsync()
-        {
-            _service.Dispose();
-            await app.DisposeAsync();
-            local.Dispose();
-            await base.DisposeAsync();
         }
     }
 }

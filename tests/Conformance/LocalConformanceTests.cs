@@ -12,11 +12,10 @@ public sealed class LocalConformanceTests : ConformanceSuite
     private sealed class Local : ServiceUnderTest
     {
         private readonly SimClock _clock = new();
-        private readonly LocalLockService _service;
 
-        public Local() => _service = new LocalLockService(time: _clock);
+        public Local() => Service = Own(new LocalLockService(new() { Audit = Log }, _clock));
 
-        public override ILockService Service => _service;
+        public override ILockService Service { get; }
 
         public override TimeProvider Time => _clock;
 
@@ -24,12 +23,6 @@ public sealed class LocalConformanceTests : ConformanceSuite
         {
             _clock.Advance(span);
             return Task.CompletedTask;
-        }
-
-        public override ValueTask DisposeAsync()
-        {
-            _service.Dispose();
-            return base.DisposeAsync();
         }
     }
 }

@@ -1,12 +1,8 @@
 namespace LockActors.Conformance;
 
-/// <summary>A service whose silos, sockets and timers live in real time.</summary>
-/// <param name="service">The way to it; the fixture that started it disposes of it.</param>
-public sealed class RealTimeSubject(ILockService service) : ServiceUnderTest
+/// <summary>A service whose silos, sockets, stores and timers have no clock of ours, so time really passes.</summary>
+public abstract class RealTimeSubject : ServiceUnderTest
 {
-    /// <inheritdoc/>
-    public override ILockService Service => service;
-
     /// <inheritdoc/>
     public override TimeProvider Time => TimeProvider.System;
 

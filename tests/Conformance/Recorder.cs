@@ -1,66 +1,102 @@
+using LockActors.Monitoring;
 using LockActors.TestKit;
 using LockActors.TestKit.Histories;
 
 namespace LockActors.Conformance;
 
-/// <summary>Writes down the calls that a case makes to its service.</summary>
-internal sealed class Recorder
+/// <summary>Writes down the calls that a case makes to lock services.</summary>
+internal sealed class Recorder(CaseHistory history)
 {
-    private readonly Lock _gate = new();
-    private readonly List<Call> _calls = [];
     private readonly Dictionary<RequestId, Call> _requests = [];
     private readonly Dictionary<(LockKey, LeaseId), Call> _held = [];
-    private readonly ILockService _inner;
-    private readonly Stamps _stamps;
 
-    public Recorder(ServiceUnderTest subject)
+    /// <summary>A service that records its calls and passes them on.</summary>
+    public ILockService Around(ILockService inner) =>
+        Interposed.Before(inner, (method, args) => Pass(inner, method, args));
+
+    private object? Pass(ILockService inner, string method, object?[] args) => (method, args) switch
     {
-        (_inner, _stamps) = (subject.Service, new Stamps(subject.Time.Monotonic));
-        Service = Interposed.Before(_inner, Pass);
-    }
+        (nameof(inner.AcquireAsync), [LockKey key, LockRequest request, CancellationToken cancel]) =>
+            new ValueTask<AcquireReply>(AcquireAsync(inner, key, request, cancel)),
+        (nameof(inner.RenewAsync), [LockKey key, LeaseId lease, TimeSpan ttl, CancellationToken cancel]) =>
+            new ValueTask<RenewReply>(RenewAsync(key, lease, inner.RenewAsync(key, lease, ttl, cancel))),
+        (nameof(inner.ConfirmAsync), [LockKey key, LeaseId lease, CancellationToken cancel]) =>
+            new ValueTask<RenewReply>(RenewAsync(key, lease, inner.ConfirmAsync(key, lease, cancel))),
+        (nameof(inner.RenewManyAsync), [IReadOnlyList<LeaseRenewal> renewals, CancellationToken cancel]) =>
+            new ValueTask<IReadOnlyList<RenewReply>>(RenewManyAsync(renewals, inner.RenewManyAsync(renewals, cancel))),
+        (nameof(inner.ReleaseAsync), [LockKey key, LeaseId lease, var hold, CancellationToken cancel]) =>
+            new ValueTask<ReleaseReply>(ReleaseAsync(inner, key, lease, (RequestId?)hold, cancel)),
+        (nameof(inner.CancelAsync), [LockKey key, RequestId request, CancellationToken cancel]) =>
+            new ValueTask<CancelOutcome>(CancelAsync(inner, key, request, cancel)),
+        (nameof(inner.GetAsync), [LockKey key, CancellationToken cancel]) =>
+            new ValueTask<LockSnapshot>(GetAsync(inner, key, cancel)),
+        (nameof(inner.RevokeAsync), [LockKey key, var token, CancellationToken cancel]) =>
+            new ValueTask<RevokeOutcome>(
+                RevokeAsync(key, token, () => inner.RevokeAsync(key, (FencingToken?)token, cancel))),
+        (nameof(inner.RevokeAsync), [LockKey key, var token, RevokeNote note, CancellationToken cancel]) =>
+            new ValueTask<RevokeOutcome>(
+                RevokeAsync(key, token, () => inner.RevokeAsync(key, (FencingToken?)token, note, cancel))),
+        _ => null,
+    };
 
-    public ILockService Service { get; }
-
-    public void Check() => Note(_ => HistoryChecker.Require(_calls));
-
-    private object? Pass(string method, object?[] args)
+    private async Task<AcquireReply> AcquireAsync(
+        ILockService inner, LockKey key, LockRequest request, CancellationToken cancel)
     {
-        switch (method, args)
+        var call = history.Add(now => Ask(key, request, now));
+        try
         {
-            case (nameof(Service.AcquireAsync), [LockKey key, LockRequest request, CancellationToken cancel]):
-                return new ValueTask<AcquireReply>(AcquireAsync(key, request, cancel));
-            case (nameof(Service.RenewAsync), [LockKey key, LeaseId lease, TimeSpan ttl, CancellationToken cancel]):
-                return new ValueTask<RenewReply>(RenewAsync(key, lease, ttl, cancel));
-            case (nameof(Service.ReleaseAsync), [LockKey key, LeaseId lease, ..]):
-                Note(now => _held.GetValueOrDefault((key, lease))?.End(now));
-                break;
-            case (nameof(Service.CancelAsync), [_, RequestId request, _]):
-                Note(now => _requests.GetValueOrDefault(request)?.End(now));
-                break;
-            case (nameof(Service.RevokeAsync), [LockKey key, ..]):
-                Note(now => _calls.Add(
-                    new("operator", key.Value, Verb.Revoke, now) { Answer = Answer.Yes, Until = now }));
-                break;
+            var reply = await inner.AcquireAsync(key, request, cancel).ConfigureAwait(false);
+            history.Note(now => Answered(call, request, reply, now));
+            return reply;
         }
-
-        return null;
+        catch (OperationCanceledException)
+        {
+            history.Note(now => call.Freed = now + CaseHistory.LongestUndo);
+            throw;
+        }
     }
 
-    private async Task<AcquireReply> AcquireAsync(LockKey key, LockRequest request, CancellationToken cancel)
+    private Call Ask(LockKey key, LockRequest request, TimeSpan now)
     {
-        var asked = TimeSpan.Zero;
-        Note(now => asked = now);
-        var reply = await _inner.AcquireAsync(key, request, cancel).ConfigureAwait(false);
+        var isUpgrade = !request.Raises.IsNone;
+        var client = isUpgrade ? _held.GetValueOrDefault((key, request.Raises))?.Client : null;
+        var verb = isUpgrade ? Verb.Exclusive : Enum.Parse<Verb>($"{request.Mode}");
+        return new(client ?? $"{request.Id}", key.Value ?? "", verb, now)
+        {
+            Permits = request.Permits,
+            Limit = request.Limit,
+            Ttl = request.Ttl,
+            Wait = request.Wait,
+            MayPass = isUpgrade,
+        };
+    }
+
+    private void Answered(Call call, LockRequest request, AcquireReply reply, TimeSpan now)
+    {
+        call.Answered = now;
         if (reply.Grant is { } grant)
         {
-            Note(now => Granted(request, grant, asked, now));
+            Granted(call, request, grant, now);
         }
-
-        return reply;
+        else if (reply.Outcome == LockOutcome.Queued)
+        {
+            // It keeps its position, and may be granted the lock, without a call.
+            call.Freed = TimeSpan.MaxValue;
+            _requests[request.Id] = call;
+        }
+        else if (reply.Outcome is LockOutcome.Busy or LockOutcome.TimedOut)
+        {
+            call.Answer = Answer.No;
+        }
     }
 
-    private void Granted(LockRequest request, LockGrant grant, TimeSpan asked, TimeSpan now)
+    private void Granted(Call call, LockRequest request, LockGrant grant, TimeSpan now)
     {
+        if (_requests.GetValueOrDefault(request.Id) is { IsGrant: false } queued)
+        {
+            queued.Freed = now;
+        }
+
         // A repeated request or a re-entry is the same hold; an upgrade is the next one.
         var before = _held.GetValueOrDefault((grant.Key, grant.LeaseId));
         if (before?.Token == grant.Token.Value)
@@ -69,38 +105,112 @@ internal sealed class Recorder
         }
 
         before?.End(now);
-        var verb = request.Raises.IsNone ? Enum.Parse<Verb>($"{request.Mode}") : Verb.Exclusive;
-        var call = new Call($"{request.Id}", grant.Key.Value, verb, asked)
-        {
-            Permits = request.Permits,
-            Limit = request.Limit,
-            Ttl = request.Ttl,
-            Answered = now,
-            Answer = Answer.Yes,
-            Token = grant.Token.Value,
-            Tokens = grant.TokenBlock,
-            Until = grant.ValidUntil,
-            ValidFor = grant.ValidUntil - now,
-        };
-        _calls.Add(_requests[request.Id] = _held[(grant.Key, grant.LeaseId)] = call);
+        before?.Freed = now;
+        call.Answer = Answer.Yes;
+        call.Token = grant.Token.Value;
+        call.Tokens = grant.TokenBlock;
+        call.Until = grant.ValidUntil;
+        call.ValidFor = grant.ValidUntil - now;
+        history.NoteExpiry(call, grant.ValidUntil, now + request.Ttl);
+        _requests[request.Id] = call;
+        _held[(grant.Key, grant.LeaseId)] = call;
     }
 
-    private async Task<RenewReply> RenewAsync(LockKey key, LeaseId lease, TimeSpan ttl, CancellationToken cancel)
+    private async Task<RenewReply> RenewAsync(LockKey key, LeaseId lease, ValueTask<RenewReply> renewal)
     {
-        var reply = await _inner.RenewAsync(key, lease, ttl, cancel).ConfigureAwait(false);
-        if (reply.Outcome == RenewOutcome.Renewed)
+        var reply = await renewal.ConfigureAwait(false);
+        history.Note(now => Renewed(key, lease, reply, now));
+        return reply;
+    }
+
+    private async Task<IReadOnlyList<RenewReply>> RenewManyAsync(
+        IReadOnlyList<LeaseRenewal> renewals, ValueTask<IReadOnlyList<RenewReply>> answers)
+    {
+        var replies = await answers.ConfigureAwait(false);
+        foreach (var ((key, lease, _), reply) in renewals.Zip(replies))
         {
-            Note(_ => _held.GetValueOrDefault((key, lease))?.Until = reply.ValidUntil);
+            history.Note(now => Renewed(key, lease, reply, now));
+        }
+
+        return replies;
+    }
+
+    private void Renewed(LockKey key, LeaseId lease, RenewReply reply, TimeSpan now)
+    {
+        if (reply.Outcome == RenewOutcome.Renewed && _held.TryGetValue((key, lease), out var call))
+        {
+            call.Until = reply.ValidUntil;
+            history.NoteExpiry(call, reply.ValidUntil, now + reply.ValidFor);
+        }
+    }
+
+    private async Task<ReleaseReply> ReleaseAsync(
+        ILockService inner, LockKey key, LeaseId lease, RequestId? hold, CancellationToken cancel)
+    {
+        Call? call = null;
+        history.Note(now =>
+        {
+            call = _held.GetValueOrDefault((key, lease));
+            call?.End(now);
+        });
+        var reply = await inner.ReleaseAsync(key, lease, hold, cancel).ConfigureAwait(false);
+        if (call is not null && reply is { Outcome: ReleaseOutcome.Released, HoldsLeft: 0 })
+        {
+            history.Note(now => Free(call, (key, lease), now));
         }
 
         return reply;
     }
 
-    private void Note(Action<TimeSpan> note)
+    /// <summary>A renewal that the release overtook must not bring the hold back.</summary>
+    private void Free(Call call, (LockKey, LeaseId) lease, TimeSpan now)
     {
-        lock (_gate)
+        _held.Remove(lease);
+        call.End(now);
+        history.NoteReleased(call, now);
+    }
+
+    private async Task<CancelOutcome> CancelAsync(
+        ILockService inner, LockKey key, RequestId request, CancellationToken cancel)
+    {
+        Call? call = null;
+        history.Note(now =>
         {
-            note(_stamps.Next());
+            call = _requests.GetValueOrDefault(request);
+            call?.End(now);
+        });
+        var outcome = await inner.CancelAsync(key, request, cancel).ConfigureAwait(false);
+        if (call is not null && outcome == CancelOutcome.Cancelled)
+        {
+            history.Note(now => history.NoteReleased(call, now));
         }
+
+        return outcome;
+    }
+
+    private async Task<LockSnapshot> GetAsync(ILockService inner, LockKey key, CancellationToken cancel)
+    {
+        var call = history.Add(now => new("operator", key.Value ?? "", Verb.Get, now));
+        var shown = await inner.GetAsync(key, cancel).ConfigureAwait(false);
+        history.Note(now =>
+        {
+            call.Answered = now;
+            call.Answer = shown.State == LockState.Free ? Answer.No : Answer.Yes;
+            call.Token = shown.Holder?.Token.Value;
+        });
+        return shown;
+    }
+
+    private async Task<RevokeOutcome> RevokeAsync(LockKey key, object? token, Func<ValueTask<RevokeOutcome>> revoke)
+    {
+        var call = history.Add(
+            now => new("operator", key.Value, Verb.Revoke, now) { Answer = Answer.Yes, Until = now });
+        var outcome = await revoke().ConfigureAwait(false);
+        history.Note(now =>
+        {
+            call.Answered = now;
+            call.Token = outcome == RevokeOutcome.Revoked ? (token as FencingToken?)?.Value : null;
+        });
+        return outcome;
     }
 }

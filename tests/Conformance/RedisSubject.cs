@@ -1,11 +1,20 @@
+using System.Net;
 using LockActors.Redis;
 using LockActors.TestKit;
 
 namespace LockActors.Conformance;
 
 /// <summary>An in-process service that keeps its leases in Redis.</summary>
-public static class RedisSubject
+public sealed class RedisSubject : RealTimeSubject
 {
+    private readonly string[] _masters;
+
+    private RedisSubject(string[] masters)
+    {
+        _masters = masters;
+        Service = StartOn(masters);
+    }
+
     /// <summary>Limits of services that live in real time: no waiter loses its grant or its place because the machine
     /// stands still.</summary>
     public static LockLimits Limits { get; } = new()
@@ -13,6 +22,15 @@ public static class RedisSubject
         ConfirmWindow = TimeSpan.FromMinutes(1),
         LivenessWindow = TimeSpan.FromMinutes(1),
     };
+
+    /// <inheritdoc/>
+    public override ILockService Service { get; }
+
+    /// <inheritdoc/>
+    public override bool IsDistantAnotherInstance => true;
+
+    /// <inheritdoc/>
+    public override bool HasQueueInStore => _masters.Length == 1;
 
     /// <summary>How leases are kept: what a lock means is tested here, not how fast this machine is.</summary>
     /// <param name="masters">Where.</param>
@@ -30,7 +48,16 @@ public static class RedisSubject
     public static Task<ServiceUnderTest> StartAsync(RedisFixture redis, int masters)
     {
         Skip.If(RedisServer.WhyMissing is not null, RedisServer.WhyMissing);
-        return Task.FromResult<ServiceUnderTest>(new StoreSubject(
-            RedisLeaseStores.Create(Options(redis.EndPoints.Take(masters)), LivedTimeProvider.Instance)));
+        return Task.FromResult<ServiceUnderTest>(new RedisSubject([.. redis.EndPoints.Take(masters)]));
     }
+
+    /// <inheritdoc/>
+    public override ILockService ConnectDistant() =>
+        StartOn([.. _masters.Select(master => Own(new DelayingRelay(IPEndPoint.Parse(master).Port)).EndPoint)]);
+
+    /// <inheritdoc/>
+    public override ILockService ConnectToOtherInstance() => StartOn(_masters);
+
+    private ILockService StartOn(string[] masters) =>
+        StartService(Own(RedisLeaseStores.Create(Options(masters), LivedTimeProvider.Instance, Log)));
 }

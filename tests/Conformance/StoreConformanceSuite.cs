@@ -19,7 +19,8 @@ public abstract partial class StoreConformanceSuite : IAsyncLifetime
 
     private static int _keys;
 
-    private Recorder? _recorder;
+    private CaseHistory? _history;
+    private Recorder _recorder = null!;
 
     /// <summary>The key of this test.</summary>
     private protected LockKey Key { get; } = NewKey();
@@ -28,16 +29,25 @@ public abstract partial class StoreConformanceSuite : IAsyncLifetime
     private protected ServiceUnderTest Subject { get; private set; } = null!;
 
     /// <summary>The history of these calls is checked when the case ends.</summary>
-    private protected ILockService Service => _recorder!.Service;
+    private protected ILockService Service { get; private set; } = null!;
 
     /// <inheritdoc/>
-    public async Task InitializeAsync() => _recorder = new Recorder(Subject = await StartAsync());
+    public async Task InitializeAsync()
+    {
+        Subject = await StartAsync();
+        _history = new CaseHistory(Subject);
+        _recorder = new Recorder(_history);
+        Service = _recorder.Around(Subject.Service);
+    }
 
     /// <inheritdoc/>
     public async Task DisposeAsync()
     {
-        await Subject.DisposeAsync();
-        _recorder?.Check();
+        // The check comes first: calls that a case leaves open fail with a warning when their service ends.
+        await using (Subject)
+        {
+            _history?.Check();
+        }
     }
 
     /// <summary>Starts the service.</summary>
