@@ -19,7 +19,11 @@ internal sealed class ClientProcess(string name, int seed, string[] way) : IDisp
 
     /// <summary>What the processes said when they failed.</summary>
     public IEnumerable<string> Errors => _lives.SelectMany(static life => life.Lines)
-        .Where(static line => line is not (['{', ..] or "ready" or "over")).Select(line => $"{name}: {line}");
+        .Where(static line => line is not (['{', ..] or "ready" or "over") && !IsWarning(line))
+        .Select(line => $"{name}: {line}");
+
+    /// <summary>What a process of a <see cref="HealthyRun"/> logged.</summary>
+    public IEnumerable<string> Warnings => Current.Lines.Where(IsWarning).Select(line => $"{name}: {line}");
 
     public Task StartAsync()
     {
@@ -34,4 +38,6 @@ internal sealed class ClientProcess(string name, int seed, string[] way) : IDisp
     }
 
     public void Dispose() => _lives.ForEach(static life => life.Dispose());
+
+    private static bool IsWarning(string line) => line.StartsWith(HealthyRun.WarningPrefix, StringComparison.Ordinal);
 }

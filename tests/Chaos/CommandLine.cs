@@ -9,9 +9,10 @@ namespace LockActors.Chaos;
 internal static class CommandLine
 {
     public const string Usage = """
-        Usage: [--minutes N] [--seed N] [--setups redis,replicas,awaited,sentinel,quorum,postgres]
+        Usage: [--minutes N] [--seed N] [--setups redis,replicas,awaited,sentinel,quorum,postgres,healthy]
                failovers [N] | kills [N [HOME]] | file-kills [N] | drain [KEYS]
-        The setups share the minutes of faults. Default: 5 minutes, all setups, a random seed.
+        The setups share the minutes; healthy, which has no faults, gets a fifth of a share.
+        Default: 5 minutes, all setups, a random seed.
         Exit codes: 0 every rule was kept, 1 not, 64 wrong arguments, 69 a program is missing.
         """;
 
@@ -47,13 +48,15 @@ internal static class CommandLine
             };
         }
 
-        return () => RunAsync(setups, TimeSpan.FromMinutes(minutes) / setups.Length, seed);
+        return () => RunAsync(setups, TimeSpan.FromMinutes(minutes) / setups.Sum(ShareOf), seed);
     }
 
     public static int Number(string name, string text, int least) =>
         int.TryParse(text, CultureInfo.InvariantCulture, out var number) && number >= least
             ? number
             : throw new FormatException($"{name} is '{text}'; it must be {least} to {int.MaxValue}.");
+
+    private static double ShareOf(Setup setup) => setup == Setup.Healthy ? 0.2 : 1;
 
     private static T Named<T>(string name, string text)
         where T : struct, Enum => Enum.GetNames<T>().Contains(text, StringComparer.OrdinalIgnoreCase)
@@ -70,7 +73,7 @@ internal static class CommandLine
         };
     }
 
-    private static async Task<int> RunAsync(Setup[] setups, TimeSpan each, int seed)
+    private static async Task<int> RunAsync(Setup[] setups, TimeSpan share, int seed)
     {
         var missing = RedisServer.WhyMissing ?? RedisServer.WhyNoOwnClock
             ?? (setups.Contains(Setup.Postgres) ? PostgresServer.WhyMissing : null);
@@ -83,7 +86,7 @@ internal static class CommandLine
         var isKept = true;
         foreach (var setup in setups)
         {
-            isKept &= await new Storm(setup, seed).RunAsync(each);
+            isKept &= await new Storm(setup, seed).RunAsync(share * ShareOf(setup));
         }
 
         return isKept ? 0 : 1;

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using LockActors.Chaos.Stores;
 using LockActors.TestKit;
+using LockActors.TestKit.Histories;
 using SiloProcess = LockActors.Cluster.SiloProcess;
 
 namespace LockActors.Chaos;
@@ -11,27 +12,28 @@ internal sealed class Fleet : IDisposable
 {
     private readonly string _clusterId = $"chaos-{Guid.NewGuid():N}";
 
-    public Fleet(Store store, RedisServer membership, Random random)
+    public Fleet(Store store, RedisServer membership, Random random, bool isHealthy)
     {
         AppDomain.CurrentDomain.ProcessExit += EndAll;
         string[] args =
         [
             "--cluster-id", _clusterId, "--clustering", "redis", "--cluster-redis", membership.EndPoint,
-            "--Limits:MaxTtl", $"{Load.Ttl}",
+            .. isHealthy ? HealthyRun.SiloArguments : ["--Limits:MaxTtl", $"{Load.Ttl}"],
         ];
+        string[] flags = isHealthy ? [HealthyRun.Flag] : [];
         for (var i = 0; i < 2; i++)
         {
             var shortFences = i == 1;
             Silos.Add(new SiloProcess(i, "LockActors.Silo", args, store.OpenForSilo(shortFences)));
             if (store.Open() is [_, ..] masters)
             {
-                Clients.Add(
-                    new($"redis{i}", random.Next(), ["redis", $"{store.Awaited}", $"{shortFences}", .. masters]));
+                string[] way = [.. flags, "redis", $"{store.Awaited}", $"{shortFences}", .. masters];
+                Clients.Add(new($"redis{i}", random.Next(), way));
             }
         }
 
-        Clients.Add(new("http", random.Next(), ["http", $"{Silos[0].Http1}"]));
-        Clients.Add(new("orleans", random.Next(), ["orleans", membership.EndPoint, _clusterId]));
+        Clients.Add(new("http", random.Next(), [.. flags, "http", $"{Silos[0].Http1}"]));
+        Clients.Add(new("orleans", random.Next(), [.. flags, "orleans", membership.EndPoint, _clusterId]));
     }
 
     public List<SiloProcess> Silos { get; } = [];
@@ -41,6 +43,11 @@ internal sealed class Fleet : IDisposable
     public IEnumerable<string> Errors => Silos.SelectMany(static silo => silo.Lines)
         .Where(static line => line.Contains("broke an invariant", StringComparison.Ordinal))
         .Concat(Clients.SelectMany(static client => client.Errors));
+
+    /// <summary>Of the product alone: Orleans warns of a busy machine.</summary>
+    public IEnumerable<string> Warnings => Silos.SelectMany(static silo => silo.Lines)
+        .Where(static line => ServerLog.IsWarning(line) && line.Contains(": LockActors.", StringComparison.Ordinal))
+        .Concat(Clients.SelectMany(static client => client.Warnings));
 
     public Harm[] Harms =>
     [

@@ -12,10 +12,12 @@ namespace LockActors.Chaos;
 
 /// <summary>A client process. It takes locks in every mode that its way has, looks at them and revokes some, until it
 /// reads a line. It prints a call whenever it learns more of it, because it may be killed at any moment.</summary>
-internal sealed class Load(string name, ILockService service, LockClient client, LockMode[] modes)
+internal sealed class Load(string name, ILockService service, LockClient client, LockMode[] modes, bool isHealthy)
 {
     /// <summary>Also the longest one, and the usual grace period: so exclusion needs no fast machine.</summary>
     public static readonly TimeSpan Ttl = new RedisLeaseOptions().GracePeriod;
+
+    private static readonly TimeSpan StoreTimeout = new RedisLeaseOptions().CommandTimeout;
 
     private const int Workers = 4;
     private const int Limit = 3;
@@ -35,15 +37,23 @@ internal sealed class Load(string name, ILockService service, LockClient client,
     /// <summary>Little is promised of a key after a revoke with an unknown outcome, so this one changes.</summary>
     private static string RevokedKey => $"revoked/{(long)RealTime.Now.TotalSeconds / 20}";
 
+    private TimeSpan LeaseTtl => isHealthy ? HealthyRun.Limits.MaxTtl : Ttl;
+
+    /// <summary>The clients of the cluster share one lock service.</summary>
+    private string Instance => service is LocalLockService ? name : "cluster";
+
     public static async Task RunAsync(string name, int seed, string[] way)
     {
-        using var errors = new LogLines(LogLevel.Critical);
+        var isHealthy = way is [HealthyRun.Flag, ..];
+        way = isHealthy ? way[1..] : way;
+        using var errors = new LogLines(isHealthy ? LogLevel.Warning : LogLevel.Critical);
         var service = way switch
         {
             ["file", var path] => FileKills.Open(path),
-            ["http", var server] => new HttpLockService(new Uri(server)),
+            ["http", var server] => new HttpLockService(
+                new Uri(server), isHealthy ? HealthyRun.HttpOptions : null, log: new Logger<HttpLockService>(errors)),
             ["orleans", var membership, var id] => (await ClusterClient.ConnectAsync(membership, id)).Service,
-            _ => OverRedis(way[1..], errors),
+            _ => OverRedis(way[1..], errors, isHealthy),
         };
         LockMode[] modes = way switch
         {
@@ -51,8 +61,8 @@ internal sealed class Load(string name, ILockService service, LockClient client,
             ["redis", ..] => [LockMode.Exclusive],
             _ => [LockMode.Exclusive, LockMode.Shared, LockMode.Semaphore, LockMode.Upgradeable],
         };
-        using var client = new LockClient(service);
-        var (load, random) = (new Load(name, service, client, modes), new Random(seed));
+        using var client = new LockClient(service, log: new Logger<LockClient>(errors));
+        var (load, random) = (new Load(name, service, client, modes, isHealthy), new Random(seed));
         Console.WriteLine("ready");
         await foreach (var work in Task.WhenEach(
             Enumerable.Range(0, Workers).Select(worker => load.WorkAsync(worker, new Random(random.Next())))
@@ -62,22 +72,28 @@ internal sealed class Load(string name, ILockService service, LockClient client,
         }
 
         await Task.WhenAll(Keys.Select(key => load.TakeAtLastAsync(key.Name)).Append(load.TakeAtLastAsync(LoopKey)));
+        foreach (var line in isHealthy ? errors.All : [])
+        {
+            Console.WriteLine($"{HealthyRun.WarningPrefix}{line.ReplaceLineEndings(" ")}");
+        }
+
         Console.WriteLine("over");
         await Task.Run(Console.ReadLine);
     }
 
-    private static LocalLockService OverRedis(string[] words, ILogger errors) => new(new LocalLockOptions
+    private static LocalLockService OverRedis(string[] words, LogLines errors, bool isHealthy)
     {
-        Limits = new LockLimits { MaxTtl = Ttl },
-        Store = RedisLeaseStores.Create(new RedisLeaseOptions
+        var limits = isHealthy ? HealthyRun.Limits : new LockLimits { MaxTtl = Ttl };
+        var options = new RedisLeaseOptions
         {
             Replicas = CommandLine.Number("replicas", words[0], 0),
             ShortFences = bool.Parse(words[1]),
             Masters = words[2..],
-            MaxTtl = Ttl,
-        }),
-        Audit = errors,
-    });
+            MaxTtl = limits.MaxTtl,
+        };
+        var store = RedisLeaseStores.Create(isHealthy ? HealthyRun.Patient(options) : options, log: errors);
+        return new(new LocalLockOptions { Limits = limits, Store = store, Audit = errors });
+    }
 
     private static void Print(Call call) => Console.WriteLine(JsonSerializer.Serialize(call));
 
@@ -98,7 +114,9 @@ internal sealed class Load(string name, ILockService service, LockClient client,
                 Permits = mode == LockMode.Semaphore ? random.Next(1, Limit) : 1,
                 KeepIdle = mode == LockMode.Exclusive && random.Next(4) == 0 ? Ttl / 6 : TimeSpan.Zero,
             };
-            await TakeAsync($"{name}.{worker}", key, options, random.Next(random.Next(16) == 0 ? 4000 : 60));
+            options = isHealthy ? HealthyRun.Adapt(options, random) : options;
+            var longestHold = isHealthy ? HealthyRun.LongestHoldMs : random.Next(16) == 0 ? 4000 : 60;
+            await TakeAsync($"{name}.{worker}", key, options, random.Next(longestHold));
             await RealTime.PassAsync(random.Next(100));
             if (mode == LockMode.Exclusive && random.Next(3) == 0)
             {
@@ -119,7 +137,7 @@ internal sealed class Load(string name, ILockService service, LockClient client,
 
     /// <summary>When the faults are over, no client may be shut out of any key.</summary>
     private Task TakeAtLastAsync(string key) => Poll.UntilAsync(
-        () => TakeAsync(name, key, new AcquireOptions { Ttl = Ttl, Wait = Ttl }, 1),
+        () => TakeAsync(name, key, new AcquireOptions { Ttl = LeaseTtl, Wait = LeaseTtl }, 1),
         $"'{key}' after the last fault",
         TimeSpan.FromMinutes(2));
 
@@ -127,7 +145,9 @@ internal sealed class Load(string name, ILockService service, LockClient client,
     {
         var call = new Call(worker, key, Enum.Parse<Verb>($"{options.Mode}"), RealTime.Now)
         {
-            Ttl = Ttl,
+            Ttl = LeaseTtl,
+            Wait = options.Wait,
+            Instance = Instance,
             Limit = options.Limit,
             Permits = options.Permits,
         };
@@ -139,8 +159,7 @@ internal sealed class Load(string name, ILockService service, LockClient client,
             if (handle is not null)
             {
                 await HoldAsync(call, handle, milliseconds);
-                var writer = new Call(worker, key, Verb.Exclusive, RealTime.Now) { Ttl = Ttl, MayPass = true };
-                if (call.Verb == Verb.Upgradeable && await handle.TryUpgradeAsync(options.Wait))
+                if (call.Verb == Verb.Upgradeable && await TryUpgradeAsync(call, handle) is { } writer)
                 {
                     End(call);
                     await HoldAsync(call = writer, handle, milliseconds);
@@ -150,11 +169,49 @@ internal sealed class Load(string name, ILockService service, LockClient client,
         catch (LockException error) when (error is LockUnavailableException or LockLostException)
         {
             call.Failure = error.Message;
+            call.Freed = RealTime.Now + LeaseTtl;
         }
 
         End(call);
-        await (handle?.DisposeAsync() ?? ValueTask.CompletedTask);
+        if (handle is not null)
+        {
+            await ReleaseAsync(call, handle, options.KeepIdle);
+        }
+
         return handle is not null;
+    }
+
+    /// <returns>The call of the writer; null if the upgrade was refused.</returns>
+    private static async Task<Call?> TryUpgradeAsync(Call reader, ILockHandle handle)
+    {
+        var writer = new Call(reader.Client, reader.Key, Verb.Exclusive, RealTime.Now)
+        {
+            Ttl = reader.Ttl,
+            Wait = reader.Wait,
+            Instance = reader.Instance,
+            MayPass = true,
+        };
+        if (await handle.TryUpgradeAsync(reader.Wait))
+        {
+            return writer;
+        }
+
+        writer.Answer = Answer.No;
+        End(writer);
+        return null;
+    }
+
+    private async Task ReleaseAsync(Call call, ILockHandle handle, TimeSpan keepIdle)
+    {
+        var begun = RealTime.Now;
+        await handle.DisposeAsync();
+        var now = RealTime.Now;
+
+        // Disposing does not report a store call that timed out. The lease may then stay until it expires.
+        var mayHaveFailed = call.Failure is not null || (!isHealthy && now - begun >= StoreTimeout);
+        call.Freed = mayHaveFailed ? now + LeaseTtl : now;
+        call.CachedUntil = keepIdle > TimeSpan.Zero ? now + keepIdle + StoreTimeout : null;
+        Print(call);
     }
 
     /// <summary>A holder that is killed or frozen counts until the end of the validity that it was told last.</summary>
@@ -189,9 +246,9 @@ internal sealed class Load(string name, ILockService service, LockClient client,
     {
         while (!_end.IsCompleted)
         {
-            await RealTime.PassAsync(random.Next(400));
-            Xunit.Assert.True(errors.All.IsEmpty, string.Join('\n', errors.All));
-            var revokes = random.Next(25) == 0;
+            await RealTime.PassAsync(random.Next(isHealthy ? 40 : 400));
+            Xunit.Assert.True(isHealthy || errors.All.IsEmpty, string.Join('\n', errors.All));
+            var revokes = !isHealthy && random.Next(25) == 0;
             var key = revokes ? RevokedKey : Keys[random.Next(Keys.Length)].Name;
             var call = new Call(name, key, Verb.Get, RealTime.Now);
             LockSnapshot? shown = null;
@@ -199,6 +256,7 @@ internal sealed class Load(string name, ILockService service, LockClient client,
             {
                 shown = await service.GetAsync(call.Key);
                 call.Answer = shown.State == LockState.Free ? Answer.No : Answer.Yes;
+                call.Token = shown.Holder?.Token.Value;
             }
             catch (LockUnavailableException error)
             {

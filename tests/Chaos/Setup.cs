@@ -9,4 +9,7 @@ internal enum Setup
     Quorum,
     Postgres,
     Awaited,
+
+    /// <summary>One Redis, and no fault.</summary>
+    Healthy,
 }

@@ -13,23 +13,31 @@ internal sealed class Storm(Setup setup, int seed)
 {
     private static readonly TimeSpan LongestLag = TimeSpan.FromSeconds(2);
 
+    /// <summary>A fault may leave a lease without a holder. Undoing a request is retried for 5 s, and a cached lease
+    /// has a TTL of up to 5 s.</summary>
+    private static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(10);
+
     private readonly ConcurrentQueue<Fault> _faults = new();
     private readonly List<string> _problems = [];
 
     public async Task<bool> RunAsync(TimeSpan length)
     {
-        Console.WriteLine($"{setup}, seed {seed}: faults for {length.TotalSeconds:0} s, then the check.");
+        var isHealthy = setup == Setup.Healthy;
+        Console.WriteLine(
+            $"{setup}, seed {seed}: {(isHealthy ? "no " : "")}faults for {length.TotalSeconds:0} s, then the check.");
         var random = new Random(seed ^ ((int)setup << 24));
         await using var membership = await RedisServer.StartAsync();
         await using var store = await Store.StartAsync(setup);
-        using var fleet = new Fleet(store, membership, random);
+        using var fleet = new Fleet(store, membership, random, isHealthy);
         try
         {
             await fleet.StartAsync();
             var until = RealTime.Now + length;
-            await Task.WhenAll(
-                HarmAsync(store.Harms, new Random(random.Next()), until),
-                HarmAsync(fleet.Harms, new Random(random.Next()), until));
+            await (isHealthy
+                ? RealTime.PassAsync((int)length.TotalMilliseconds)
+                : Task.WhenAll(
+                    HarmAsync(store.Harms, new Random(random.Next()), until),
+                    HarmAsync(fleet.Harms, new Random(random.Next()), until)));
             await Task.WhenAll(fleet.Clients.Select(static client => client.EndAsync()));
         }
         catch (Exception error)
@@ -40,9 +48,14 @@ internal sealed class Storm(Setup setup, int seed)
 
         var calls = fleet.Clients.SelectMany(static client => client.Calls).OrderBy(static call => call.Asked).ToList();
         _problems.AddRange(fleet.Errors);
-        var findings = HistoryChecker.Check(calls.Where(IsPromised).Select(AsPromised));
+        var promised = calls.Where(IsPromised).Select(AsPromised).ToList();
+        var stalls = isHealthy ? HealthyRun.StallsOf(calls) : [];
+        var injected = _faults.Select(static fault => new InjectedFault(fault.From, fault.Until + Aftermath));
+        var refusals = RefusalChecker.Review(promised, new() { Faults = [.. injected, .. stalls] });
+        var health = isHealthy ? HealthyRun.Promise(fleet.Warnings, stalls) : null;
+        var findings = HistoryChecker.Check(promised, new() { Health = health }).Concat(refusals.Findings);
         _problems.AddRange(findings.Select(static finding => $"{finding}"));
-        Report(calls, fleet);
+        Report(calls, fleet, isHealthy ? $"{refusals}; {stalls.Count} calls stalled" : $"{refusals}");
         return _problems.Count == 0;
     }
 
@@ -79,7 +92,7 @@ internal sealed class Storm(Setup setup, int seed)
         ? call with { Answer = Answer.Unknown }
         : call;
 
-    private void Report(List<Call> calls, Fleet fleet)
+    private void Report(List<Call> calls, Fleet fleet, string refusals)
     {
         var grants = calls.FindAll(static call => call.IsGrant);
         var done = calls.Where(static call => call.Answer == Answer.Yes);
@@ -90,6 +103,7 @@ internal sealed class Storm(Setup setup, int seed)
         Console.WriteLine($"  faults: {Count(_faults.Select(static fault => fault.What))}");
         Console.WriteLine($"  calls: {Count(done.Select(static call => call.MayPass ? "Upgrade" : $"{call.Verb}"))}");
         Console.WriteLine($"  grants: {Count(grants.Select(static grant => grant.Client.Split('.')[0]))}");
+        Console.WriteLine($"  {refusals}");
         var tokens = grants.Where(static grant => grant.Verb == Verb.Exclusive)
             .Select(static grant => (grant.Client, grant.Token)).ToHashSet();
         var again = tokens.Where(one => tokens.Contains((one.Client, one.Token - 1)));
