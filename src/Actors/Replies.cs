@@ -34,7 +34,6 @@ public static class Replies
         CountedFrom = answer.CountedFrom,
         Confirmed = answer.Confirmed,
         MayKeep = answer.MayKeep,
-        KeepFor = answer.MayLinger ? KeptLease.Linger : default,
     };
 
     internal static RenewReply ToRenew(in Answer answer) => answer.Kind switch
@@ -48,7 +47,8 @@ public static class Replies
 
     internal static ReleaseReply ToRelease(in Answer answer) => answer.Kind switch
     {
-        AnswerKind.Released => new(ReleaseOutcome.Released, HoldsLeft: answer.HoldsLeft),
+        AnswerKind.Released =>
+            new(ReleaseOutcome.Released, HoldsLeft: answer.HoldsLeft) { AwaitsStore = answer.AwaitsStore },
         AnswerKind.NotHeld => new(ReleaseOutcome.NotHeld, answer.Reason),
         AnswerKind.Unavailable => new(ReleaseOutcome.Unavailable),
         _ => throw Unexpected(answer),

@@ -51,6 +51,7 @@ internal struct Holders()
     public void Clear()
     {
         _spare = Only ?? _spare;
+        Permits.IsReturning = false;
         (Only, Unknown, _byLease, _byRequest) = (null, null, null, null);
         (Permits.Taken, IsClosed, _nextDue) = (0, false, TimeSpan.MaxValue);
     }
@@ -76,7 +77,7 @@ internal struct Holders()
         (holder.Name, holder.Scope, holder.GrantedTo) = (request.Holder, request.ReentrancyScope, waiter.Call);
         holder.ApiKeyName = request.ApiKeyName;
         (holder.Ttl, holder.Deadline, Permits.Limit) = (request.Ttl, deadline, request.Limit);
-        holder.IsOfThisProcess = request.Keeper is not null;
+        holder.IsOfThisProcess = request.IsInProcess;
         holder.Hold(waiter.Id);
         return Add(holder);
     }

@@ -41,14 +41,14 @@ public readonly record struct Answer
     /// <summary>Whether the client may keep the lease when its holder is done, when granted or renewed.</summary>
     public bool MayKeep { get; init; }
 
-    /// <summary>Whether it may do so for <see cref="KeptLease.Linger"/>, when granted.</summary>
-    internal bool MayLinger { get; init; }
-
     /// <summary>The place in the queue, when queued or busy.</summary>
     public int Position { get; init; }
 
     /// <summary>The holds that remain, when released.</summary>
     public int HoldsLeft { get; init; }
+
+    /// <summary>Whether the lease store failed to follow a release. The machine goes on trying.</summary>
+    internal bool AwaitsStore { get; init; }
 
     /// <summary>How the lease or the request ended.</summary>
     public EndReason Reason { get; init; }

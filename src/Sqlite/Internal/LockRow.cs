@@ -120,6 +120,7 @@ internal sealed class LockRow
             return Missing(now);
         }
 
+        Fence += effect.UnsharedEpoch != 0 && effect.UnsharedEpoch != Epoch ? 1 : 0;
         (Leases, IsChanged) = (effect.WithOthers ? [] : Leases.FindAll(each => each != own), true);
         return Done(process);
     }
@@ -152,9 +153,7 @@ internal sealed class LockRow
         ? Held(other.Term.Left(now))
         : StoreReply.Refused(StoreRefusalKind.Absent, fence: new(Fence));
 
-    private StoreReply Held(TimeSpan left) => new(
-        StoreOutcome.Refused,
-        new(StoreRefusalKind.HeldByOther, left, new(Fence)) { Tag = Leases is [var only] ? only.Lease.Tag : default });
+    private StoreReply Held(TimeSpan left) => StoreReply.Refused(StoreRefusalKind.HeldByOther, left, new(Fence));
 
     /// <param name="Process">Who waits.</param>
     /// <param name="Since">When its first waiter asked.</param>
