@@ -22,6 +22,7 @@ public class ShellSimulationTests(ITestOutputHelper output)
     [InlineData("13000460-13000490")]
     [InlineData("14000001-14000030")]
     [InlineData("20000001-20000100")]
+    [InlineData("21000001-21000050")]
     public async Task Shell_OfEverySeed_KeepsEveryRule(string usual)
     {
         var seeds = Seeds.AskedForOr(usual);

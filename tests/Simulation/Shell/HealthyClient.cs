@@ -42,8 +42,10 @@ internal sealed class HealthyClient
 
     private Simulator Simulator => _run.Simulator;
 
+    private bool HasShortWaits { get; init; }
+
     /// <summary>Runs two to four processes with one to three workers each.</summary>
-    public static Task RunAllAsync(ShellRun run)
+    public static Task RunAllAsync(ShellRun run, bool hasShortWaits)
     {
         var random = run.Simulator.Random;
 
@@ -52,7 +54,7 @@ internal sealed class HealthyClient
         var pace = run.Simulator.Chance(0.5) ? 0.3 : 1.5;
         return Task.WhenAll(
             from number in Enumerable.Range(1, random.Next(2, 5))
-            let client = new HealthyClient(run, number, modes, pace)
+            let client = new HealthyClient(run, number, modes, pace) { HasShortWaits = hasShortWaits }
             from worker in Enumerable.Range(0, random.Next(1, 4))
             select client.WorkAsync(new Worker(client._node, worker, client._client)));
     }
@@ -113,8 +115,9 @@ internal sealed class HealthyClient
         }
     }
 
-    private TimeSpan DrawWait() =>
-        Simulator.Chance(0.7) ? TimeSpan.Zero : Simulator.Between(0.001, Simulator.Chance(0.5) ? 0.1 : 3);
+    private TimeSpan DrawWait() => Simulator.Chance(0.7) ? TimeSpan.Zero
+        : HasShortWaits ? Simulator.Between(0.001, 0.1)
+        : Simulator.Between(0.3, 3);
 
     private Task PauseAsync(double mostSeconds) => Task.Delay(Simulator.Between(0, mostSeconds), _node);
 }

@@ -76,8 +76,9 @@ public static class RefusalChecker
             ? Earlier(call.Asked + call.Wait - handoff, call.From)
             : call.Asked;
 
-        // A cached lease is recalled. It explains only a short call that waited for the recall in vain.
-        var countsCached = call.Verb == Verb.Get || (from == call.Asked && call.From - call.Asked >= RecallWait);
+        // A cached lease is recalled. It explains only a short wait, or a try that waited for the recall in vain.
+        var countsCached = call.Verb == Verb.Get
+            || (IsWaiter(call) ? from == call.Asked : call.From - call.Asked >= RecallWait);
         var others = claims.FindAll(claim =>
             claim.Call.Asked <= call.From && from <= claim.EndFor(call, countsCached) && !IsUpgradeOf(call, claim));
         if (call.Verb == Verb.Get)
