@@ -166,7 +166,7 @@ public static class HistoryChecker
            where warning.At < health.Until
            select new Finding(Rule.QuietWhenHealthy, null, warning.Text) { At = warning.At },
         .. from call in calls
-           let failedAt = call.IsGrant ? call.Until : call.From
+           let failedAt = call.IsGrant ? call.Freed ?? call.Until : call.From
            where call.Failure is not null && failedAt < health.Until
            select new Finding(Rule.QuietWhenHealthy, call, call.Failure!) { At = failedAt },
     ];
