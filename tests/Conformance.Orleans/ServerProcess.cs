@@ -17,6 +17,10 @@ public abstract class ServerProcess : IAsyncLifetime
     /// <summary>Whether the store has readers, permits and a wait queue of several instances.</summary>
     protected virtual bool SharesReadersAndQueue => true;
 
+    /// <summary>Servers with one cluster id count as one lock service, and take over each other's readers and
+    /// permits.</summary>
+    private string[] OtherClusterId => SharesReadersAndQueue ? ["--cluster-id", "other"] : [];
+
     /// <summary>The file of a store that admits one server only. The other instance is then a process that opens the
     /// file itself.</summary>
     protected string? StoreFile { get; set; }
@@ -34,7 +38,9 @@ public abstract class ServerProcess : IAsyncLifetime
         }
 
         (_store, var args) = await StartStoreAsync();
-        await Task.WhenAll(StartServerAsync(args), StoreFile is null ? StartServerAsync(args) : Task.CompletedTask);
+        var first = StartServerAsync(args);
+        await Task.WhenAll(
+            first, StoreFile is null ? StartServerAsync([.. args, .. OtherClusterId]) : Task.CompletedTask);
     }
 
     /// <inheritdoc/>
@@ -106,6 +112,8 @@ public abstract class ServerProcess : IAsyncLifetime
             _fixture._servers.SelectMany(static server => server.Process.Lines).Where(ServerLog.IsWarning));
 
         public override bool SharesReaders => _fixture.SharesReadersAndQueue;
+
+        public override bool SharesRequestIds => _fixture.StoreFile is null;
 
         public override bool HasQueueInStore => _fixture.SharesReadersAndQueue;
 

@@ -2,7 +2,7 @@ using System.Reflection;
 
 namespace LockActors.Conformance;
 
-/// <summary>Delays each asynchronous call and its reply by <see cref="ServiceUnderTest.Latency"/>, where there is no
+/// <summary>Delays each asynchronous call and its reply by <see cref="NetworkLatency"/>, where there is no
 /// socket for a <see cref="DelayingRelay"/>.</summary>
 public class DelayingProxy : DispatchProxy
 {
@@ -32,9 +32,9 @@ public class DelayingProxy : DispatchProxy
 
     private static async ValueTask<T> DelayAsync<T>(Func<object?> call)
     {
-        await Task.Delay(ServiceUnderTest.Latency, TimeProvider.System).ConfigureAwait(false);
+        await NetworkLatency.PassAsync().ConfigureAwait(false);
         var reply = await ((ValueTask<T>)call()!).ConfigureAwait(false);
-        await Task.Delay(ServiceUnderTest.Latency, TimeProvider.System).ConfigureAwait(false);
+        await NetworkLatency.PassAsync().ConfigureAwait(false);
         return reply;
     }
 }

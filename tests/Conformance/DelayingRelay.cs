@@ -4,7 +4,7 @@ using LockActors.TestKit;
 
 namespace LockActors.Conformance;
 
-/// <summary>Delays all bytes to and from a server on this machine by <see cref="ServiceUnderTest.Latency"/>.</summary>
+/// <summary>Delays all bytes to and from a server on this machine by <see cref="NetworkLatency"/>.</summary>
 /// <param name="port">The server's port.</param>
 public sealed class DelayingRelay(int port) : TcpRelay(port)
 {
@@ -37,7 +37,7 @@ public sealed class DelayingRelay(int port) : TcpRelay(port)
         {
             while (await from.ReadAsync(buffer, Stopping) is > 0 and var count)
             {
-                chunks.TryWrite((Task.Delay(ServiceUnderTest.Latency, TimeProvider.System), buffer[..count]));
+                chunks.TryWrite((NetworkLatency.PassAsync(), buffer[..count]));
             }
         }
         finally

@@ -9,9 +9,6 @@ namespace LockActors.Conformance;
 /// <summary>One way to run a lock service, and the time it lives in.</summary>
 public abstract class ServiceUnderTest : IAsyncDisposable
 {
-    /// <summary>The one-way latency of <see cref="Route.Distant"/>.</summary>
-    public static readonly TimeSpan Latency = TimeSpan.FromMilliseconds(15);
-
     private readonly Stack<object> _owned = [];
 
     /// <summary>The service.</summary>
@@ -32,6 +29,10 @@ public abstract class ServiceUnderTest : IAsyncDisposable
 
     /// <summary>Whether waiters of several instances share a wait queue in the store.</summary>
     public virtual bool HasQueueInStore => true;
+
+    /// <summary>Whether <see cref="Route.OtherInstance"/> knows a request by the same id. A server binds each id to
+    /// its caller, and an in-process service does not.</summary>
+    public virtual bool SharesRequestIds => true;
 
     /// <summary>The log for services and stores of this process.</summary>
     protected LogLines Log { get; } = new(LogLevel.Warning);

@@ -156,14 +156,15 @@ public abstract partial class StoreConformanceSuite
         for (var round = 0; round < 4; round++)
         {
             var (granting, releasing) = (instances[round % 2], instances[(round + 1) % 2]);
-            var request = Request(scope: "reused");
+            var request = Request(scope: Subject.SharesRequestIds ? "reused" : null);
             var reply = await granting.AcquireAsync(Key, request).Soon();
             Assert.Equal(LockOutcome.Granted, reply.Outcome);
             Assert.True(reply.Grant!.Token > last);
             last = reply.Grant.Token;
 
-            var release = await releasing.ReleaseAsync(Key, reply.Grant.LeaseId, request.Id).Soon();
-            Assert.Equal(ReleaseOutcome.Released, release.Outcome);
+            RequestId? hold = Subject.SharesRequestIds ? request.Id : null;
+            var release = await releasing.ReleaseAsync(Key, reply.Grant.LeaseId, hold).Soon();
+            Assert.True(release.Outcome == ReleaseOutcome.Released, $"Round {round} ended with {release}.");
         }
 
         Assert.Null((await instances[0].GetAsync(Key).Soon()).Holder);
