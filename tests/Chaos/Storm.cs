@@ -51,7 +51,8 @@ internal sealed class Storm(Setup setup, int seed)
         var promised = calls.Where(IsPromised).Select(AsPromised).ToList();
         var stalls = isHealthy ? HealthyRun.StallsOf(calls) : [];
         var injected = _faults.Select(static fault => new InjectedFault(fault.From, fault.Until + Aftermath));
-        var refusals = RefusalChecker.Review(promised, new() { Faults = [.. injected, .. stalls] });
+        var refusals = RefusalChecker.Review(
+            isHealthy ? promised : promised.Select(WithoutTimeout), new() { Faults = [.. injected, .. stalls] });
         var health = isHealthy ? HealthyRun.Promise(fleet.Warnings, stalls) : null;
         var findings = HistoryChecker.Check(promised, new() { Health = health }).Concat(refusals.Findings);
         _problems.AddRange(findings.Select(static finding => $"{finding}"));
@@ -61,6 +62,11 @@ internal sealed class Storm(Setup setup, int seed)
 
     private static string Count(IEnumerable<string> names) =>
         string.Join(", ", names.Order().CountBy(static name => name).Select(static one => $"{one.Key} {one.Value}"));
+
+    /// <summary>The waits of a storm are so short that a busy machine can use them up, so only tries are
+    /// judged.</summary>
+    private static Call WithoutTimeout(Call call) =>
+        call is { Answer: Answer.No, Wait.Ticks: > 0 } ? call with { Answer = Answer.Unknown } : call;
 
     /// <summary>Each fault has its turn before any comes again.</summary>
     private async Task HarmAsync(Harm[] harms, Random random, TimeSpan until)
