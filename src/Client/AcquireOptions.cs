@@ -115,6 +115,10 @@ public sealed partial record AcquireOptions
 
     internal TimeSpan WaitOrMaxValue => Wait == Timeout.InfiniteTimeSpan ? TimeSpan.MaxValue : Wait;
 
+    /// <summary>Whether a wait that times out is followed by one try-acquire. A wait may be shorter than the round
+    /// trips that a grant takes, and must not be refused a lock that a try would get.</summary>
+    internal bool EndsWithATry => WaitOrMaxValue < TimeSpan.FromSeconds(1);
+
     /// <summary>For how long a cycle of waits must stand before this caller takes it for a deadlock.</summary>
     internal TimeSpan DeadlockPatience => GivenDetectDeadlocks is true
         ? TimeSpan.Zero

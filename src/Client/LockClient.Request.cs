@@ -52,6 +52,9 @@ public sealed partial class LockClient
                     throw new LockRejectedException(key, options.Explain(key, reply.Violation!));
                 case LockOutcome.Ended when wait > TimeSpan.Zero:
                     break;
+                case LockOutcome.TimedOut when request.Wait > TimeSpan.Zero && options.EndsWithATry:
+                    wait = TimeSpan.Zero;
+                    break;
                 default:
                     return null;
             }

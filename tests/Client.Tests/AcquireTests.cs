@@ -6,6 +6,19 @@ public class AcquireTests : HandleTestBase
 {
     private static readonly AcquireReply Unavailable = new(LockOutcome.Unavailable);
 
+    [Theory]
+    [InlineData(0.05, true)]
+    [InlineData(1, false)]
+    public async Task Wait_ThatTimesOut_EndsWithATryIfItWasShort(double seconds, bool isGranted)
+    {
+        Service.OnAcquire = (request, _) =>
+            new(request.Wait > TimeSpan.Zero ? new AcquireReply(LockOutcome.TimedOut) : Service.Granted(request));
+
+        var handle = await Client.TryAcquireAsync(Some.Key, new() { Wait = TimeSpan.FromSeconds(seconds) });
+
+        Assert.Equal(isGranted, handle is not null);
+    }
+
     [Fact]
     public async Task Acquire_WhenNotGranted_ThrowsWithTheWait()
     {

@@ -8,6 +8,26 @@ public class ConfirmTests
 
     private readonly Rig _rig = new();
 
+    /// <summary>Its holder may have confirmed at another activation, which has given the lease a new id since.
+    /// </summary>
+    [Theory]
+    [InlineData(LockMode.Upgradeable, 0)]
+    [InlineData(LockMode.Semaphore, 2)]
+    public void Share_ThatWasNotConfirmed_IsGrantedAgainOnlyAfterTheStoreWasAsked(LockMode mode, int limit)
+    {
+        var rig = new Rig(manualStore: true, durable: true);
+        rig.Restore(null);
+        rig.Acquire(1, mode: limit > 0 ? mode : LockMode.Shared, limit: limit);
+        rig.Acquire(2, wait: 60, hold: 0, confirm: true, mode: mode, limit: limit);
+        rig.Placed();
+        rig.Acquire(3, wait: 60, mode: mode, limit: limit);
+
+        Assert.Empty(rig.Advance(2.5));
+
+        Assert.Equal(StoreVerb.Extend, rig.Effect.Verb);
+        rig.Placed().To(3, AnswerKind.Granted);
+    }
+
     [Fact]
     public void Grant_ToAWaiterThatMustConfirm_HoldsForTheWindowOnly()
     {

@@ -102,6 +102,7 @@ public class RestoreTests
         Assert.Empty(_rig.Acquire(2, scope: "a"));
         _rig.Placed().Only(AnswerKind.Busy);
         Assert.Empty(_rig.Acquire(3, wait: 60, scope: "a"));
+        Assert.Empty(_rig.Placed());
         _rig.Renew(1);
 
         Assert.DoesNotContain(_rig.Placed(), answer => answer.Kind == AnswerKind.Granted);

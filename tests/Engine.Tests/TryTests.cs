@@ -55,6 +55,33 @@ public class TryTests
     }
 
     [Fact]
+    public void Reader_ThatTriesDuringAnotherReadersRecall_IsGranted()
+    {
+        var rig = new Rig();
+        rig.Acquire(1, keeper: "a");
+        rig.Read(2, wait: 10).Only(AnswerKind.Recalled);
+
+        Assert.Empty(rig.Read(3));
+
+        rig.Release(1).To(3, AnswerKind.Granted);
+    }
+
+    [Fact]
+    public void Reader_ThatTriesBehindAHopelessUpgrade_IsGranted()
+    {
+        var rig = new Rig(manualStore: true);
+        rig.Acquire(1, mode: LockMode.Upgradeable);
+        var upgradeable = rig.Placed().Only(AnswerKind.Granted);
+        rig.Read(2);
+        rig.Renew(upgradeable.Lease, ttl: 60);
+
+        Answer[] answers = [.. rig.Raise(upgradeable, 3), .. rig.Read(4), .. rig.Placed()];
+
+        answers.To(3, AnswerKind.Busy);
+        answers.To(4, AnswerKind.Granted);
+    }
+
+    [Fact]
     public void Permit_RightAfterTheStoreHadNone_IsAskedForAgain()
     {
         var rig = new Rig(manualStore: true, sharesReaders: true);

@@ -14,6 +14,7 @@ public class ShellSimulationTests(ITestOutputHelper output)
     [InlineData("1000001-1000100")]
     [InlineData("2000001-2000050")]
     [InlineData("3000001-3000050")]
+    [InlineData("3000200-3000220")]
     [InlineData("4000001-4000050")]
     [InlineData("5000001-5000010")]
     [InlineData("10000001-10000030")]

@@ -51,7 +51,8 @@ internal struct Lease
     /// <see cref="Restored"/> it outlasts an extension.</summary>
     public bool IsAdopted;
 
-    /// <summary>Whether the store may have forgotten its end: none joins it until a holder has renewed it.</summary>
+    /// <summary>Whether it may have ended, or have passed to another activation: none joins it until it has been
+    /// extended.</summary>
     public bool MayHaveEnded;
 
     /// <summary>Whether the activation before this one told of it, in order.</summary>

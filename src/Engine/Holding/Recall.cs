@@ -94,7 +94,12 @@ internal sealed class Recall
             return false;
         }
 
-        Since ??= now;
+        if (Since is null)
+        {
+            Since = now;
+            Await(now);
+        }
+
         _pause = _pause == default ? FirstPause : Earlier(_pause * 2, LongestPause);
         _againAt = now + _pause;
         return true;

@@ -51,8 +51,9 @@ public sealed class ResilienceTests
 
         var handle = await client.TryAcquireAsync(Key, new AcquireOptions { Wait = TimeSpan.FromMilliseconds(50) });
 
+        // The wait, and the try that ends a short one.
         Assert.Null(handle);
-        Assert.Equal(1, trip.Count("acquire"));
+        Assert.Equal(2, trip.Count("acquire"));
     }
 
     [Fact]

@@ -21,7 +21,8 @@ internal sealed partial class HeldLease
         }
 
         var until = Now().After(how.WaitOrMaxValue);
-        for (var isSure = false; ; isSure = true)
+        var isSure = false;
+        while (true)
         {
             var reply = await AskUpgradeAsync(until - Now(), how, flow, cancellationToken).ConfigureAwait(false);
             switch (reply.Outcome)
@@ -37,6 +38,11 @@ internal sealed partial class HeldLease
                 case LockOutcome.Ended when until > Now():
                     // The lease is over, or its service has changed and does not know it yet. A renewal tells which.
                     await RenewAsync(turn, cancellationToken).ConfigureAwait(false);
+                    isSure = true;
+                    break;
+                case LockOutcome.TimedOut when how.EndsWithATry && until > TimeSpan.Zero:
+                    until = TimeSpan.Zero;
+                    isSure = false;
                     break;
                 default:
                     ThrowIfOver(turn);
