@@ -28,6 +28,21 @@ public class ConfirmTests
         rig.Placed().To(3, AnswerKind.Granted);
     }
 
+    /// <summary>The activation before may have let it expire, and have granted its share to another client.</summary>
+    [Theory]
+    [InlineData(LockMode.Upgradeable, 0, AnswerKind.Lost)]
+    [InlineData(LockMode.Semaphore, 2, AnswerKind.Lost)]
+    [InlineData(LockMode.Shared, 0, AnswerKind.Renewed)]
+    public void Confirm_OfAShareAfterACrash_CountsOnlyForAReader(LockMode mode, int limit, AnswerKind expected)
+    {
+        var before = new Rig();
+        var lease = before.Acquire(1, mode: mode, limit: limit).Only(AnswerKind.Granted).Lease;
+        var after = new Rig(durable: true);
+        after.Restore(before.Machine.Leave(before.Now).Lease);
+
+        after.Confirm(lease).Only(expected);
+    }
+
     [Fact]
     public void Grant_ToAWaiterThatMustConfirm_HoldsForTheWindowOnly()
     {

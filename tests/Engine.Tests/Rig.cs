@@ -88,7 +88,9 @@ internal sealed class Rig
 
     public Answer[] Detach(CallId call, int request) => Follow(Machine.Detach(call, Some.Request(request), Moment));
 
-    public Answer[] Confirm(int lease) => Follow(Machine.Confirm(NextCall(), Some.Lease(lease), Moment));
+    public Answer[] Confirm(int lease) => Confirm(Some.Lease(lease));
+
+    public Answer[] Confirm(LeaseId lease) => Follow(Machine.Confirm(NextCall(), lease, Moment));
 
     public Answer[] Renew(int lease, double ttl = 30) =>
         Follow(Machine.Renew(NextCall(), Some.Lease(lease), TimeSpan.FromSeconds(ttl), Moment));

@@ -20,7 +20,7 @@ public class ShellSimulationTests(ITestOutputHelper output)
     [InlineData("10000001-10000030")]
     [InlineData("11000040-11000070")]
     [InlineData("12000001-12000030")]
-    [InlineData("13000460-13000490")]
+    [InlineData("13000440-13000490")]
     [InlineData("14000001-14000030")]
     [InlineData("20000001-20000100")]
     [InlineData("21000001-21000050")]
