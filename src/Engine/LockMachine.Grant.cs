@@ -17,7 +17,9 @@ public sealed partial class LockMachine
 
         _placing = placing;
         PlanKeeping(placing);
-        _refusable = new(_queue.LastNumber, placing.Request);
+
+        // No try passes a waiter that the store refuses.
+        _refusable = new(_queue.LastNumber, placing.NoWait ? placing.Request : null);
         var token = _tokens.NextBlock(placing, At);
         Start(Purpose.Grant, placing.Placing(token, _staleLeases.First, Ended?.LastGivenUp ?? default, _limits, Now));
     }

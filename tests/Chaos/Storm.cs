@@ -52,7 +52,8 @@ internal sealed class Storm(Setup setup, int seed)
         var stalls = isHealthy ? HealthyRun.StallsOf(calls) : [];
         var injected = _faults.Select(static fault => new InjectedFault(fault.From, fault.Until + Aftermath));
         var refusals = RefusalChecker.Review(
-            isHealthy ? promised : promised.Select(WithoutTimeout), new() { Faults = [.. injected, .. stalls] });
+            isHealthy ? promised : promised.Select(WithoutTimeout),
+            new() { Faults = [.. injected, .. stalls], HasStoreQueue = true });
         var health = isHealthy ? HealthyRun.Promise(fleet.Warnings, stalls) : null;
         var findings = HistoryChecker.Check(promised, new() { Health = health }).Concat(refusals.Findings);
         _problems.AddRange(findings.Select(static finding => $"{finding}"));

@@ -82,6 +82,49 @@ public class TryTests
     }
 
     [Fact]
+    public void Reader_ThatTriesBehindAnUpgradeThatTheStoreRefuses_IsGranted()
+    {
+        var rig = new Rig(manualStore: true);
+        rig.Acquire(1, mode: LockMode.Upgradeable);
+        rig.Raise(rig.Placed().Only(AnswerKind.Granted), 2);
+        Assert.Empty(rig.Read(3));
+
+        Answer[] answers = [.. rig.Refused(StoreRefusalKind.HeldByOther, heldFor: 30), .. rig.Placed()];
+
+        answers.To(2, AnswerKind.Busy);
+        answers.To(3, AnswerKind.Granted);
+    }
+
+    [Fact]
+    public void Upgrade_RightAfterTheStoreRefusedOne_AsksAgain()
+    {
+        var rig = new Rig(manualStore: true);
+        rig.Acquire(1, mode: LockMode.Upgradeable);
+        var reader = rig.Placed().Only(AnswerKind.Granted);
+        rig.Raise(reader, 2);
+        rig.Refused(StoreRefusalKind.HeldByOther, heldFor: 30);
+        rig.Placed();
+
+        Assert.Empty(rig.Raise(reader, 3));
+
+        rig.Placed().To(3, AnswerKind.Granted);
+    }
+
+    [Theory]
+    [InlineData(true, AnswerKind.Granted)]
+    [InlineData(false, AnswerKind.Busy)]
+    public void Reader_ThatTriesBehindAReaderWhoWaitsForTheNextPoll_HasTheStoreAsked(bool isFree, AnswerKind expected)
+    {
+        var rig = new Rig(manualStore: true);
+        rig.Acquire(1, wait: 10, mode: LockMode.Upgradeable);
+        rig.Refused(StoreRefusalKind.HeldByOther, heldFor: 30);
+
+        Assert.Empty(rig.Read(2));
+
+        (isFree ? rig.Placed() : rig.Refused(StoreRefusalKind.HeldByOther, heldFor: 30)).To(2, expected);
+    }
+
+    [Fact]
     public void Permit_RightAfterTheStoreHadNone_IsAskedForAgain()
     {
         var rig = new Rig(manualStore: true, sharesReaders: true);

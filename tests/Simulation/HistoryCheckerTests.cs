@@ -89,6 +89,29 @@ public sealed class HistoryCheckerTests
         });
     }
 
+    [Theory]
+    [InlineData("other", 1.5, true, 0)]
+    [InlineData("other", 1.5, false, 1)]
+    [InlineData("same", 1.5, true, 1)]
+    [InlineData("other", 2.5, true, 1)]
+    public void Reader_ThatWaitsInTheStore_JustifiesRefusingAnotherInstancesReader(
+        string instance, double asked, bool hasStoreQueue, int findings)
+    {
+        var waiter = new Call("waiter", "key", Verb.Shared, At(1))
+        {
+            Instance = instance,
+            Wait = At(30),
+            Answered = At(2),
+            Answer = Answer.Yes,
+            Freed = At(3),
+        };
+        var refused = Refused(Verb.Shared, asked) with { Instance = "same" };
+
+        var review = RefusalChecker.Review([waiter, refused], new() { HasStoreQueue = hasStoreQueue });
+
+        Assert.Equal(findings, review.Findings.Count);
+    }
+
     [Fact]
     public void Check_OfAWarning_FindsItOnlyBeforeTheFirstFault()
     {

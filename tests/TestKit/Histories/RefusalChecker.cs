@@ -86,6 +86,11 @@ public static class RefusalChecker
             return others.Count > 0;
         }
 
+        if (promise.HasStoreQueue && others.Exists(claim => WaitsAtAnotherInstance(claim.Call, call)))
+        {
+            return true;
+        }
+
         // The set of claims is largest at the start of the call or of some claim.
         return others.Select(claim => claim.Call.Asked > from ? claim.Call.Asked : from).Any(moment => !FitTogether(
         [
@@ -94,6 +99,9 @@ public static class RefusalChecker
                 .Select(static claim => claim.Call),
         ]));
     }
+
+    private static bool WaitsAtAnotherInstance(Call waiter, Call refused) =>
+        IsWaiter(waiter) && waiter.Instance != refused.Instance && !(waiter.Answered < refused.Asked);
 
     private static bool IsUpgradeOf(Call call, Claim claim) =>
         call.MayPass && claim.Call.Verb == Verb.Upgradeable && claim.Call.Client == call.Client;
