@@ -81,4 +81,5 @@ run_tests "$filter"
 count_tests
 count_chaos
 check_lengths
+repeat_failures
 finish

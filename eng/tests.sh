@@ -123,8 +123,8 @@ count_tests() {
     passed=$((passed + good))
     failed=$((failed + executed - good))
     skipped=$((skipped + total - executed))
-    explain_skipped "$trx"
   done
+  describe_results NotExecuted | cut -f 2 | sort | uniq -c | sed -E 's/^ *([0-9]+) /Skipped \1: /'
   if [[ -f $results/broken ]]; then
     while read -r project; do
       fail "$project without a result"
@@ -132,15 +132,21 @@ count_tests() {
   fi
 }
 
-explain_skipped() { # TRX
-  awk '
+# The name of each test with an outcome, a tab, and the first line of its message.
+describe_results() { # OUTCOME
+  cat "$results"/*.trx 2>/dev/null | awk -v outcome="outcome=\"$1\"" '
     /<UnitTestResult / {
       name = ""
-      if (/outcome="NotExecuted"/) { name = $0; sub(/.* testName="/, "", name); sub(/".*/, "", name) }
+      if (index($0, outcome)) { name = $0; sub(/.* testName="/, "", name); sub(/".*/, "", name) }
     }
     name != "" && /<Message>/ {
-      reason = $0; gsub(/.*<Message>|<\/Message>.*/, "", reason)
-      print "Skipped: " name ": " reason
+      message = $0; gsub(/.*<Message>|<\/Message>.*/, "", message)
+      print name "\t" message
       name = ""
-    }' "$1"
+    }'
+}
+
+# A reader who sees only the end of a long log still learns what failed.
+repeat_failures() {
+  describe_results Failed | cut -c 1-600 | sed 's/^/FAILED: /; s/\t/: /'
 }
