@@ -128,5 +128,9 @@ public sealed partial record LockLimits
         Ranges.Require(LockDelay, TimeSpan.Zero, TimeSpan.FromMinutes(5), nameof(LockDelay));
     }
 
+    /// <summary>These limits with another <see cref="MaxTtl"/>, or the nearest one in its range.</summary>
+    internal LockLimits WithMaxTtl(TimeSpan maxTtl) =>
+        this with { MaxTtl = TimeSpan.FromTicks(Math.Clamp(maxTtl.Ticks, MinTtl.Ticks, HighestTtl.Ticks)) };
+
     private static long Milliseconds(TimeSpan span) => (long)span.TotalMilliseconds;
 }

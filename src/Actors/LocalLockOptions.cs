@@ -5,7 +5,8 @@ namespace LockActors.Actors;
 /// <summary>How a <see cref="LocalLockService"/> works.</summary>
 public sealed record LocalLockOptions
 {
-    /// <summary>The limits of the service. Default: <see cref="LockLimits.Default"/>.</summary>
+    /// <summary>The limits of the service. No lease exceeds the store's <see cref="ILeaseStore.LongestTtl"/> either.
+    /// Default: <see cref="LockLimits.Default"/>.</summary>
     public LockLimits Limits { get; init; } = LockLimits.Default;
 
     /// <summary>What the keys begin with whose locks are held for long on purpose, such as <c>leader/</c>. The metrics

@@ -22,8 +22,11 @@ public sealed partial class LocalLockService
         options ??= new LocalLockOptions();
         options.Validate();
         time ??= TimeProvider.System;
+        var limits = options.Store.LongestTtl < options.Limits.MaxTtl
+            ? options.Limits.WithMaxTtl(options.Store.LongestTtl)
+            : options.Limits;
         _table = new ActorTable(
-            options.Limits, options.Store, options.IdleAfter, time, new ProcessMonitor(time, audit: options.Audit))
+            limits, options.Store, options.IdleAfter, time, new ProcessMonitor(time, audit: options.Audit))
         {
             LongHeld = options.LongHeld,
         };
@@ -33,6 +36,8 @@ public sealed partial class LocalLockService
     public int ActorCount => _table.Index.Count;
 
     internal ActorTable Table => _table;
+
+    TimeSpan ISharesLeaseStore.MaxTtl => _table.Limits.MaxTtl;
 
     /// <inheritdoc/>
     public ValueTask<AcquireReply> AcquireAsync(

@@ -41,13 +41,17 @@ public static class LocalLockServiceExtensions
     }
 
     internal static LockClientBuilder Use(
-        LockClientBuilder builder, string transport, Func<IServiceProvider, LocalLockOptions>? options)
+        LockClientBuilder builder,
+        string transport,
+        Func<IServiceProvider, LocalLockOptions>? options,
+        Func<IServiceProvider, LocalLockOptions>? defaults = null)
     {
         if (options is null && builder.HasChosen(Add, Choose))
         {
             return builder;
         }
 
+        options ??= defaults;
         var services = builder.Services;
         services.TryAddSingleton(TimeProvider.System);
         if (builder.Name is { } name)

@@ -16,8 +16,9 @@ public sealed partial record AcquireOptions
         init => GivenWait = Given(value, UsualWait);
     }
 
-    /// <summary>How long the lease lasts without a renewal. Default: 30 s. The service's limits apply. A lock whose
-    /// holder dies stays blocked for this long.</summary>
+    /// <summary>How long the lease lasts without a renewal. Default: 30 s, or the <c>MaxTtl</c> of a service in
+    /// this process if that is less. The service's limits apply. A lock whose holder dies stays blocked for this long.
+    /// </summary>
     public TimeSpan Ttl
     {
         get => GivenTtl ?? Usual(LockRequest.DefaultTtl);

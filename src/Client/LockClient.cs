@@ -14,6 +14,9 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
     private readonly ClientRuntime _runtime;
     private readonly LocalQueues _queues = new();
 
+    /// <summary>The default time to live where the service grants less than the usual one; otherwise null.</summary>
+    private readonly AcquireOptions? _shorterTtl;
+
     /// <summary>Makes a client.</summary>
     /// <param name="service">The lock service, in process or by a transport. It stays the caller's.</param>
     /// <param name="options">How the client works. Default: <see cref="LockClientOptions"/> as it comes.</param>
@@ -33,6 +36,10 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
         _time = time ?? TimeProvider.System;
         _log = log ?? NullLogger<LockClient>.Instance;
         _runtime = new ClientRuntime(service, _options, _time, _log);
+        if (service is ISharesLeaseStore { MaxTtl: var maxTtl } && maxTtl < LockRequest.DefaultTtl)
+        {
+            _shorterTtl = new AcquireOptions { Ttl = maxTtl };
+        }
     }
 
     /// <summary>What else ends with the client, in this order. Default: nothing.</summary>
@@ -42,13 +49,14 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
 
     internal ILogger Log => _log;
 
-    internal AcquireOptions Defaults => _options.Acquire;
+    internal AcquireOptions Defaults =>
+        _shorterTtl is null ? _options.Acquire : _options.Acquire.Over(_shorterTtl);
 
     /// <inheritdoc/>
     public ValueTask<ILockHandle> AcquireAsync(
         LockKey key, AcquireOptions? options = null, CancellationToken cancellationToken = default)
     {
-        options = options?.Over(_options.Acquire) ?? _options.Acquire;
+        options = options?.Over(Defaults) ?? Defaults;
         return AcquireAsync(key, options, FlowLocks.Enter(options, key), cancellationToken);
     }
 
@@ -56,7 +64,7 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
     public ValueTask<ILockHandle?> TryAcquireAsync(
         LockKey key, AcquireOptions? options = null, CancellationToken cancellationToken = default)
     {
-        options = AcquireOptions.ToTry(options, _options.Acquire);
+        options = AcquireOptions.ToTry(options, Defaults);
         return AcquireInFlowAsync(key, options, FlowLocks.Enter(options, key), cancellationToken);
     }
 

@@ -79,7 +79,7 @@ public static class LeaseStoreHostingExtensions
         options.Configure<IServiceProvider>(
             (options, provider) => options.Connections = [() => connection(provider)]);
 
-    private static RedisLeaseOptions OptionsOf(IServiceProvider provider, string name) =>
+    internal static RedisLeaseOptions OptionsOf(IServiceProvider provider, string? name) =>
         provider.GetRequiredService<IOptionsMonitor<RedisLeaseOptions>>().Get(name);
 
     private static ILeaseStore Create(IServiceProvider provider, RedisLeaseOptions options) => RedisLeaseStores.Create(

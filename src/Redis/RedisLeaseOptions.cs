@@ -57,8 +57,9 @@ public sealed record RedisLeaseOptions
     /// <see cref="YoungMasters.Exclude"/>.</summary>
     public YoungMasters YoungMasters { get; set; }
 
-    /// <summary>The longest time to live that the service grants; a young master has no vote for this long. Default:
-    /// the default of <see cref="LockLimits.MaxTtl"/>; must be that of the service.</summary>
+    /// <summary>The longest time to live of a lease. A restarted master of a quorum has no vote for this long, so all
+    /// instances need the same value. <c>UseRedis</c> and <see cref="RedisLocks"/> grant no longer leases; a silo needs
+    /// the same <see cref="LockLimits.MaxTtl"/>. Default: 10 minutes.</summary>
     public TimeSpan MaxTtl { get; set; } = LockLimits.Default.MaxTtl;
 
     /// <summary>How many replicas must have a grant, a hand-off or a renewal before it counts. All that the master has:
@@ -69,7 +70,8 @@ public sealed record RedisLeaseOptions
 
     /// <summary>How long one Redis that restarted, or a replica that took over, places no new lease, while holders put
     /// theirs back. With <see cref="MaxTtl"/>, the longest that counts, no holder can be missed. Default: 3 s; range: 0
-    /// to 1 day. There is none with <see cref="YoungMasters.Allow"/>, nor on a Redis Cluster.</summary>
+    /// to 1 day. Each shard of a Redis Cluster has its own. There is none with <see cref="YoungMasters.Allow"/>.
+    /// </summary>
     public TimeSpan GracePeriod { get; set; } = TimeSpan.FromSeconds(3);
 
     /// <summary>Checks these options against their ranges.</summary>
@@ -121,6 +123,9 @@ public sealed record RedisLeaseOptions
                 + "connection of the application cannot wait for them.");
         }
     }
+
+    /// <summary>The limits of a service that has no other settings than these.</summary>
+    internal LockLimits Limits => LockLimits.Default.WithMaxTtl(MaxTtl);
 
     /// <summary>How long a server that may have forgotten leases places none.</summary>
     internal TimeSpan EffectiveGracePeriod => YoungMasters == YoungMasters.Allow ? TimeSpan.Zero

@@ -22,7 +22,7 @@ public static class RedisLockClientExtensions
         this LockClientBuilder builder, string? master = null, Action<RedisLeaseOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        LocalLockServiceExtensions.Use(builder, Choose, null);
+        UseLocalService(builder);
         var options = builder.Services.AddConfiguredStore(builder.Name, configure);
         if (master is not null)
         {
@@ -47,8 +47,14 @@ public static class RedisLockClientExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(connection);
-        LocalLockServiceExtensions.Use(builder, Choose, null);
+        UseLocalService(builder);
         builder.Services.AddConfiguredStore(builder.Name, configure).ConnectBy(connection);
         return builder;
     }
+
+    private static void UseLocalService(LockClientBuilder builder) => LocalLockServiceExtensions.Use(
+        builder,
+        Choose,
+        options: null,
+        defaults: provider => new() { Limits = LeaseStoreHostingExtensions.OptionsOf(provider, builder.Name).Limits });
 }

@@ -32,7 +32,7 @@ public static class RedisLocks
         RedisLeaseOptions leases, LockClientOptions? options = null, ILoggerFactory? log = null)
     {
         var store = RedisLeaseStores.Create(leases, log: log);
-        var service = new LocalLockService(new LocalLockOptions { Store = store });
+        var service = new LocalLockService(new LocalLockOptions { Store = store, Limits = leases.Limits });
         return new LockClient(service, options, log: log?.CreateLogger<LockClient>())
         {
             Owned = [service, (IAsyncDisposable)store],

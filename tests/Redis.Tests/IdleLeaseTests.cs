@@ -70,6 +70,20 @@ public sealed class IdleLeaseTests
     }
 
     [RedisFact]
+    public async Task Revoke_ThroughAnotherProcess_RecallsACachedLease()
+    {
+        await using var rig = await RedisRig.StartAsync();
+        using var service = Service(await ListeningAsync(rig), _clock);
+        await using var client = new LockClient(service, time: _clock);
+        await UseAsync(client, times: 4, Keeping);
+        Assert.True(Holder(service)!.Kept);
+
+        Assert.Equal(RevokeOutcome.Revoked, await rig.Service().RevokeAsync(Key));
+
+        await Poll.UntilAsync(() => Holder(service) is null, "the recall", LockRequests.Patience / 2);
+    }
+
+    [RedisFact]
     public async Task Try_WhileACachedLeaseHasAHolder_IsBusyAfterTheRecallTimesOut()
     {
         await using var rig = await RedisRig.StartAsync();

@@ -41,6 +41,7 @@ public sealed class MarkTests : OneRedisTestBase
     [RedisTheory]
     [InlineData(false, 0)]
     [InlineData(true, TimeSpan.MicrosecondsPerDay)]
+    [InlineData(true, 9 * TimeSpan.MicrosecondsPerSecond)]
     public async Task Fence_ByDefaultOrFarAheadOfTheClock_IsLongAndMarksNothing(bool shortFences, long ahead)
     {
         await PlaceAsync(Store(shortFences), Now + ahead);

@@ -40,7 +40,7 @@ public sealed class MasterAgeTests
         await using var rig = await RedisRig.StartAsync(3);
 
         await rig.Service(options => options with { YoungMasters = YoungMasters.Exclude, MaxTtl = longest })
-            .TakeSoonAsync(Key);
+            .TakeSoonAsync(Key, longest);
 
         Assert.InRange(LivedTime.Since(started), longest, LockRequests.Patience);
     }

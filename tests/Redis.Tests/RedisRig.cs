@@ -32,16 +32,23 @@ internal sealed class RedisRig : IAsyncDisposable
     }
 
     /// <summary>A lock service of its own, as another process would run it.</summary>
-    public LocalLockService Service(Func<RedisLeaseOptions, RedisLeaseOptions>? change = null, int? masters = null)
+    public LocalLockService Service(Func<RedisLeaseOptions, RedisLeaseOptions>? change = null, int? masters = null) =>
+        Service(Store(change, masters));
+
+    /// <summary>A lock service on a store.</summary>
+    public LocalLockService Service(ILeaseStore store)
     {
-        var service = new LocalLockService(new LocalLockOptions { Store = Store(change, masters) });
+        var service = new LocalLockService(new LocalLockOptions { Store = store });
         _others.Add(service);
         return service;
     }
 
     /// <summary>A lease store of its own, which has not connected yet.</summary>
     public ILeaseStore Store(
-        Func<RedisLeaseOptions, RedisLeaseOptions>? change = null, int? masters = null, TimeProvider? time = null)
+        Func<RedisLeaseOptions, RedisLeaseOptions>? change = null,
+        int? masters = null,
+        TimeProvider? time = null,
+        LogLines? log = null)
     {
         var options = new RedisLeaseOptions
         {
@@ -54,7 +61,8 @@ internal sealed class RedisRig : IAsyncDisposable
             NodeTimeout = TimeSpan.FromSeconds(5),
             YoungMasters = YoungMasters.Allow,
         };
-        var store = RedisLeaseStores.Create(change?.Invoke(options) ?? options, time ?? LivedTimeProvider.Instance);
+        var store = RedisLeaseStores.Create(
+            change?.Invoke(options) ?? options, time ?? LivedTimeProvider.Instance, log);
         _stores.Add((IAsyncDisposable)store);
         return store;
     }

@@ -141,7 +141,7 @@ public sealed class RedlockTests
 
         var young = await rig.Service(static options => options with { YoungMasters = YoungMasters.Exclude })
             .TryAsync(Key);
-        var grant = await service.TakeSoonAsync(Key);
+        var grant = await service.TakeSoonAsync(Key, longest);
         await rig.Servers[0].RestartAsync(keepData: false);
         await rig.Servers[1].RestartAsync(keepData: false);
         var renewal = await service.RenewAsync(Key, grant.LeaseId, longest);
@@ -150,9 +150,9 @@ public sealed class RedlockTests
         Assert.NotEqual(RenewOutcome.Renewed, renewal.Outcome);
 
         // On a slow machine they may be old enough already.
-        var early = await service.TryAsync("another");
+        var early = await service.TryAsync("another", longest);
         Assert.True(!early.IsGranted || await RunTimeAsync(await rig.PlainAsync()) >= longest);
-        await service.TakeSoonAsync("another");
+        await service.TakeSoonAsync("another", longest);
     }
 
     [RedisFact]
@@ -221,17 +221,18 @@ public sealed class RedlockTests
     [RedisFact]
     public async Task MastersOfUnknownAge_HaveNotLostALease()
     {
-        await using var rig = await RedisRig.StartAsync(3);
-        var store = rig.Store(options => options with
+        await using var rig = await RedisRig.StartBehindPathsAsync(3);
+        foreach (var path in rig.Paths)
         {
-            YoungMasters = YoungMasters.Exclude,
-            MaxTtl = TimeSpan.FromSeconds(1),
-        });
+            path.StepClock(2 * Minute);
+        }
+
+        var store = rig.Store(options => options with { YoungMasters = YoungMasters.Exclude, MaxTtl = Minute });
         using var service = new LocalLockService(new LocalLockOptions { Store = store });
         var grant = await service.TakeSoonAsync(Key, Minute);
         var plain = await rig.PlainAsync(2);
 
-        // The last one may have been too young for the grant; a renewal brings its vote.
+        // The last one may have been too slow for the grant; a renewal brings its vote.
         await Poll.UntilAsync(
             async () => (await service.RenewAsync(Key, grant.LeaseId, Minute)).Outcome == RenewOutcome.Renewed
                 && await plain.KeyExistsAsync($"lock:{Key}"),

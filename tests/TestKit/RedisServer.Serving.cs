@@ -6,12 +6,13 @@ public sealed partial class RedisServer
 {
     /// <summary>Notes that the server has served locks since 1970. Otherwise each test would wait for the grace period
     /// of a server that has just started. Without a password that is not possible.</summary>
-    private async Task ServeAtOnceAsync()
+    /// <param name="tag">The hash tag of the marker. Default: that of a single Redis with the usual prefix.</param>
+    public async Task ServeAtOnceAsync(string tag = "lock:")
     {
         try
         {
             var run = RunId().Match(await AskAsync("INFO server").WaitAsync(_options.StartTimeout));
-            await AskAsync($"SET {{lock:}}:server \"{run.Groups[1].Value} 0\"").WaitAsync(_options.StartTimeout);
+            await AskAsync($"SET {{{tag}}}:server \"{run.Groups[1].Value} 0\"").WaitAsync(_options.StartTimeout);
         }
         catch (InvalidOperationException)
         {

@@ -47,6 +47,11 @@ public readonly partial record struct StoreEffect
     /// no.</summary>
     public bool WithOthers { get; init; }
 
+    /// <summary>Whether this removes a lease that was found in the store, on an operator's request. Another instance
+    /// may still count it as held. <see cref="Token"/> is its first token, and <see cref="Ttl"/> its remaining time.
+    /// </summary>
+    internal bool IsRevoke => WithOthers && Token.Value > 0;
+
     /// <summary>The last lease that was released or revoked here. A store that went back to an earlier state may have
     /// it still, and then it is over. Default: none.</summary>
     public LeaseId LastEnded { get; init; }

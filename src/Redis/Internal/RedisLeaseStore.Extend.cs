@@ -29,12 +29,12 @@ internal sealed partial class RedisLeaseStore
     private async ValueTask<StoreReply> RenewAsync(LockKey key, StoreEffect effect)
     {
         var renewal = Extension(key, effect, IfMissing.PutBack);
-        if (!_master.IsInGracePeriod)
+        if (_master.Guard?.IsInGracePeriod(renewal.Keys[0]) != true)
         {
             // A renewal may reach a new master before this process knows that it is one.
             var reply = await ChangeAsync(renewal).ConfigureAwait(false);
             var isTooEarly = reply.Outcome == StoreOutcome.Refused
-                ? await _master.IsInGracePeriodAsync(Timeout).ConfigureAwait(false)
+                ? await IsInGracePeriodAsync(key, Timeout).ConfigureAwait(false)
                 : false;
             if (isTooEarly != true)
             {
@@ -53,10 +53,10 @@ internal sealed partial class RedisLeaseStore
     private async ValueTask<StoreReply> TakePermitsAsync(LockKey key, StoreEffect effect)
     {
         var inUse = effect.PermitsInUse;
-        var mayTake = await _master.IsInGracePeriodAsync(TimeSpan.Zero).ConfigureAwait(false) == false;
+        var mayTake = await IsInGracePeriodAsync(key, TimeSpan.Zero).ConfigureAwait(false) == false;
         var reply = await RenewAsync(key, mayTake ? effect : effect with { Permits = inUse }).ConfigureAwait(false);
         return reply.Outcome != StoreOutcome.Done
-            || (mayTake && await _master.IsInGracePeriodAsync(Timeout).ConfigureAwait(false) == false)
+            || (mayTake && await IsInGracePeriodAsync(key, Timeout).ConfigureAwait(false) == false)
             ? reply
             : reply with { Permits = reply.Permits > 0 ? Math.Min(reply.Permits, inUse) : inUse };
     }
@@ -82,13 +82,17 @@ internal sealed partial class RedisLeaseStore
             && await AskAsync(key).ConfigureAwait(false) is { } state
             && FenceText.LeaseOf(state.Fence, state.Held, state.Left) is { } older
             && older.Token < effect.Token
-            && await _master.IsInGracePeriodAsync(Timeout).ConfigureAwait(false) == true
+            && await IsInGracePeriodAsync(key, Timeout).ConfigureAwait(false) == true
             ? await PutAsync(effect with { LastEnded = older.Lease }, IfMissing.PutBack).ConfigureAwait(false)
             : reply;
 
         ValueTask<StoreReply> PutAsync(StoreEffect lease, IfMissing ifMissing) =>
             ChangeAsync(Extension(key, lease, ifMissing) with { IsReclaim = true });
     }
+
+    /// <summary>Null if the lock's server does not say in time.</summary>
+    private ValueTask<bool?> IsInGracePeriodAsync(LockKey key, TimeSpan timeout) =>
+        _master.Guard?.IsInGracePeriodAsync(_commands.NameOf(key), timeout) ?? new(false);
 
     private LeaseCommand Extension(LockKey key, in StoreEffect effect, IfMissing ifMissing) =>
         Line is { } line && effect.Lease.IsOfGroup

@@ -10,12 +10,14 @@ namespace LockActors.Redis;
 /// PX</c>, so that clients which know only Redis are excluded, and exclude this service.</summary>
 /// <remarks>Docs: SAFETY.md tells what one Redis promises. A failover to a replica may forget the newest
 /// leases.</remarks>
-internal sealed partial class RedisLeaseStore : ILeaseStore, ILeaseStoreHealth, IAsyncDisposable, IDisposable
+internal sealed partial class RedisLeaseStore
+    : ILeaseStore, ILeaseStoreHealth, IHasKeyPrefix, IAsyncDisposable, IDisposable
 {
     private readonly RedisLeaseOptions _options;
     private readonly RedisCommands _commands;
     private readonly RedisMaster _master;
     private readonly WriteProbe _probe;
+    private readonly RecentRevokes _revokes;
     private readonly TimeProvider _time;
     private readonly PollThrottle _polls = new(TimeProvider.System);
 
@@ -29,13 +31,15 @@ internal sealed partial class RedisLeaseStore : ILeaseStore, ILeaseStoreHealth, 
         _commands = new RedisCommands(options);
         _recalls = new RecallChannel(options.KeyPrefix, time);
         _probe = new WriteProbe(time);
+        _revokes = new RecentRevokes(options.MaxTtl, time);
         _master = new RedisMaster(options, time, log);
+        MayHaveForgotten += RepeatRevokes;
     }
 
     public event Action? MayHaveForgotten
     {
-        add => _master.MayHaveForgotten += value;
-        remove => _master.MayHaveForgotten -= value;
+        add => _master.Guard?.Monitor.MayHaveForgotten += value;
+        remove => _master.Guard?.Monitor.MayHaveForgotten -= value;
     }
 
     public RedisMaster Master => _master;
@@ -52,7 +56,7 @@ internal sealed partial class RedisLeaseStore : ILeaseStore, ILeaseStoreHealth, 
     /// out.</summary>
     public ValueTask<StoreReply> PlaceAsync(LockKey key, StoreEffect effect)
     {
-        if (effect.Old.IsNone && _master.MayHaveEndedLeases)
+        if (effect.Old.IsNone && _master.Guard is { Monitor.MayHaveEndedLeases: true })
         {
             effect = effect with { Old = effect.LastEnded, OldLeftAtMost = TimeSpan.MaxValue };
         }
@@ -87,6 +91,11 @@ internal sealed partial class RedisLeaseStore : ILeaseStore, ILeaseStoreHealth, 
 
     public ValueTask<StoreReply> RemoveAsync(LockKey key, StoreEffect effect)
     {
+        if (effect.IsRevoke)
+        {
+            return RevokeAsync(key, effect);
+        }
+
         if (Line is not { } line || effect.OldEpoch != 0)
         {
             return ChangeAsync(_commands.Remove(key, effect.Lease, effect.OldLeftAtMost, epoch: effect.OldEpoch));
@@ -149,6 +158,8 @@ internal sealed partial class RedisLeaseStore : ILeaseStore, ILeaseStoreHealth, 
 
     public string Kind => "redis";
 
+    public string KeyPrefix => _options.KeyPrefix;
+
     public async ValueTask<IReadOnlyList<StoreMaster>> AskAsync(CancellationToken cancellationToken = default) =>
         [await _master.AskHealthAsync(_options.CommandTimeout).WaitAsync(cancellationToken).ConfigureAwait(false)];
 
@@ -200,6 +211,28 @@ internal sealed partial class RedisLeaseStore : ILeaseStore, ILeaseStoreHealth, 
         var reply = await _master.RunAsync(command, Timeout).ConfigureAwait(false);
         line.NotePassedOn(name, reply.Answer == MasterResultCode.OthersWait);
         return Reply(reply);
+    }
+
+    /// <summary>The recall stops a client that has cached the lease from giving it to further holders.</summary>
+    private async ValueTask<StoreReply> RevokeAsync(LockKey key, StoreEffect effect)
+    {
+        Recall(key, effect.Lease.Tag);
+        var command = _commands.Revoke(key, effect, Line);
+        var reply = await ChangeAsync(command).ConfigureAwait(false);
+        if (reply.Outcome == StoreOutcome.Done)
+        {
+            _revokes.Add(command with { IsReclaim = true }, effect.Ttl);
+        }
+
+        return reply;
+    }
+
+    private void RepeatRevokes()
+    {
+        foreach (var command in _revokes.Current())
+        {
+            Background.Run(() => ChangeAsync(command).AsTask(), static _ => { });
+        }
     }
 
     private void Leave(LeaseLine line, LockKey key, LinePlace place)

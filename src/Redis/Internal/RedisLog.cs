@@ -83,6 +83,24 @@ internal static partial class RedisLog
         "Redis {Master}: {Replicas} replicas answer again.", EventName = nameof(ReplicasBack))]
     public static partial void ReplicasBack(this ILogger log, string master, int replicas);
 
+    [LoggerMessage(2018, LogLevel.Warning,
+        "Redis {Master} does not report its run id to scripts. A failover is not detected, so it has no grace period, "
+        + "and a lock that had not reached the replica may be granted twice. Loss of all data is detected.",
+        EventName = nameof(FailoversUndetected))]
+    public static partial void FailoversUndetected(this ILogger log, string master);
+
+    [LoggerMessage(2019, LogLevel.Warning,
+        "Redis {Master} does not let this user write the key {Marker}. Neither a restart nor a failover is detected, "
+        + "so a lock that Redis loses may be granted twice. Allow the key, or set GracePeriod to 0.",
+        EventName = nameof(RestartsUndetected))]
+    public static partial void RestartsUndetected(this ILogger log, string master, string marker);
+
+    [LoggerMessage(2020, LogLevel.Warning,
+        "MaxTtl is {Own} here, but {Other} at the instance that connected to Redis {Master} last. While instances "
+        + "differ, a restarted master may vote too early, and a lock may be granted twice.",
+        EventName = nameof(MaxTtlDiffers))]
+    public static partial void MaxTtlDiffers(this ILogger log, string own, string other, string master);
+
     [LoggerMessage(2008, LogLevel.Error,
         "The answers of Redis {Master} do not match the commands that were sent. The connection is closed; the "
         + "outcome of pending commands is unknown.", EventName = nameof(ConnectionAbandoned))]

@@ -11,7 +11,7 @@ namespace LockActors.Redis.Redlock;
 /// SAFETY.md tells what this promises, and what only the fencing token saves.
 /// </remarks>
 internal sealed partial class RedlockLeaseStore
-    : ILeaseStore, ILeaseStoreHealth, IAsyncDisposable, IDisposable
+    : ILeaseStore, ILeaseStoreHealth, IHasKeyPrefix, IAsyncDisposable, IDisposable
 {
     /// <summary>A new service on new masters would wait for no reason.</summary>
     private const string WayOut =
@@ -42,7 +42,8 @@ internal sealed partial class RedlockLeaseStore
         _probe = new WriteProbe(time);
         _cleanup = new RedlockCleanup(_commands, time, log);
         var members = new QuorumMembers(
-            options.YoungMasters == YoungMasters.Exclude ? options.MaxTtl : TimeSpan.Zero);
+            options.YoungMasters == YoungMasters.Exclude ? options.MaxTtl : TimeSpan.Zero,
+            new MaxTtlRecord(options, log));
         _masters = [.. options.Sources(time).Select(source => new RedisMaster(source, time, log, members))];
         _contention = new RedlockContention(_commands, _masters.Length, time);
         if (_masters.Length % 2 == 0)
@@ -66,6 +67,8 @@ internal sealed partial class RedlockLeaseStore
     public IDisposable? WatchOutside(LockKey key, Action onFreed) => null;
 
     public string Kind => "redlock";
+
+    public string KeyPrefix => _options.KeyPrefix;
 
     private int Majority => (_masters.Length / 2) + 1;
 

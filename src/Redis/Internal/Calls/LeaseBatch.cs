@@ -10,15 +10,17 @@ internal static class LeaseBatch
     /// millisecond.</summary>
     public const int MostTogether = 64;
 
-    /// <summary>The arguments of all, behind the letters of their verbs and before the number of the script's
-    /// call.</summary>
+    /// <summary>The arguments of all, after the letters of their verbs and the expected marker, and before the
+    /// number of the script's call.</summary>
     public static (RedisKey[] Keys, RedisValue[] Values) Join(IReadOnlyList<LeaseCall> calls)
     {
-        var (keyCount, count) = (0, 2);
+        var (keyCount, count) = (0, 4);
+        ServerMarker? marker = null;
         for (var i = 0; i < calls.Count; i++)
         {
             keyCount += calls[i].Command.Keys.Length;
             count += calls[i].Command.Values.Length;
+            marker ??= calls[i].Marker;
         }
 
         var keys = new RedisKey[keyCount];
@@ -30,7 +32,9 @@ internal static class LeaseBatch
                 letters[i] = calls[i].Command.Verb.Letter;
             }
         });
-        var (keyAt, at) = (0, 1);
+        values[1] = marker?.Key ?? RedisValue.EmptyString;
+        values[2] = marker?.Value ?? RedisValue.EmptyString;
+        var (keyAt, at) = (0, 3);
         for (var i = 0; i < calls.Count; i++)
         {
             var command = calls[i].Command;
@@ -44,8 +48,21 @@ internal static class LeaseBatch
     }
 
     /// <summary>What the script answered, if that can be its answer to so many calls.</summary>
-    public static RedisResult Check(RedisResult replies, int count) =>
-        replies == RedisScript.Done || replies.Length == count ? replies : throw new ForeignReplyException();
+    /// <exception cref="ServerChangedException">The script found another marker, and ran no call.</exception>
+    public static RedisResult Check(RedisResult replies, int count)
+    {
+        if (replies == RedisScript.Done || replies.Length == count)
+        {
+            return replies;
+        }
+
+        var hasChanged = replies.Length < 0 && (RedisValue)replies == BatchScript.ServerChanged;
+        throw hasChanged ? new ServerChangedException() : new ForeignReplyException();
+    }
+
+    /// <summary>Whether the calls reached another server than they were meant for. None of them was run.</summary>
+    public static bool MetAnotherServer(Exception error) =>
+        error is ServerChangedException || RedisScript.IsUnknown(error);
 
     /// <summary>What the script answered to one of the calls.</summary>
     public static RedisResult ReplyTo(int call, RedisResult replies) =>

@@ -74,12 +74,12 @@ internal sealed class LeaseBatches
         {
             replies = await RunAsync(calls).ConfigureAwait(false);
         }
-        catch (RedisServerException error) when (RedisScript.IsUnknown(error))
+        catch (Exception error) when (LeaseBatch.MetAnotherServer(error))
         {
             Interlocked.Add(ref _underWay, -calls.Count);
             foreach (var call in calls)
             {
-                call.Master.SendAgain(call);
+                call.Master.SendAgain(call, error);
             }
 
             return;

@@ -29,6 +29,9 @@ internal sealed class LeaseCall(RedisMaster master, LeaseCommand command, TimeSp
     /// matter.</summary>
     public long? Epoch { get; set; }
 
+    /// <summary>For a new lease: the marker of the server that admitted it. Null where none is compared.</summary>
+    public ServerMarker? Marker { get; set; }
+
     public Activity? Trace { get; set; }
 
     /// <summary>What the master said, as it said it; null when it did not.</summary>

@@ -98,7 +98,7 @@ internal sealed class ReplicatedBatches(
         try
         {
             var database = (await connection.OpenAsync().ConfigureAwait(false)).GetDatabase();
-            calls.RemoveAll(static call => call.Master.TakesBack(call));
+            calls.RemoveAll(static call => call.Master.Guard?.TakesBack(call) == true);
             if (calls.Count == 0)
             {
                 return;
@@ -111,9 +111,9 @@ internal sealed class ReplicatedBatches(
                 calls[i].Master.Take(calls[i], LeaseBatch.ReplyTo(i, replies), _missing);
             }
         }
-        catch (RedisServerException error) when (RedisScript.IsUnknown(error))
+        catch (Exception error) when (LeaseBatch.MetAnotherServer(error))
         {
-            calls.ForEach(static call => call.Master.SendAgain(call));
+            calls.ForEach(call => call.Master.SendAgain(call, error));
         }
         catch (RedisServerException) when (calls.Count > 1)
         {

@@ -22,8 +22,9 @@ internal sealed record LeaseCommand(LeaseVerb Verb, LockKey Key, RedisKey[] Keys
     /// <summary>Whether this may give the lock to another holder.</summary>
     public bool Places => Verb == LeaseScripts.PlaceNew || Verb == LeaseScripts.Place || Verb == LineScripts.Queue;
 
-    /// <summary>Whether a holder counts on this. What was removed has no holder, and may come back.</summary>
-    public bool MustOutlastFailover => (Places || Extends) && !IsReclaim;
+    /// <summary>Whether a holder or an operator counts on this. A released lease has no holder, and may come back.
+    /// </summary>
+    public bool MustOutlastFailover => (Places || Extends || Verb == RevokeScript.Revoke) && !IsReclaim;
 
     /// <summary>Whether this puts a lease back in a grace period, which is too short to wait for replicas.</summary>
     public bool IsReclaim { get; init; }

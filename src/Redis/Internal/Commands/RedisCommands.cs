@@ -106,6 +106,16 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         Lease = effect.Lease,
     };
 
+    /// <summary>Revokes a lease, and all that share its lock.</summary>
+    public LeaseCommand Revoke(LockKey key, in StoreEffect effect, LeaseLine? line = null) => new(
+        RevokeScript.Revoke,
+        key,
+        _keys.AllOf(key),
+        [ValueOf(effect.Lease), effect.Token.Value, Retention(effect), line?.Channel ?? RedisValue.EmptyString])
+    {
+        Lease = effect.Lease,
+    };
+
     /// <summary>Extends a lease of readers, or looks whether it is there.</summary>
     public LeaseCommand ExtendShared(LockKey key, in StoreEffect effect, LeaseLine line, IfMissing ifMissing)
     {

@@ -16,10 +16,13 @@ internal sealed class RedisKeys(string prefix)
     private readonly Named?[] _recent = new Named?[RecentKeys];
     private readonly SlotMarks _marks = new(prefix);
 
-    /// <summary>Where it stands which server serves the locks, and since when; and which takeover was seen last. No
-    /// lock has a name that gives these.</summary>
-    /// <param name="prefix">What every name begins with.</param>
-    public static RedisKey[] Serving(string prefix) => [$"{{{prefix}}}:server", $"{{{prefix}}}:takeover"];
+    /// <summary>The keys that identify a server: its marker, the failover that was seen last, and the last marker that
+    /// was written for a known change of the server. No lock has keys with these names.</summary>
+    /// <param name="tag">The key prefix, or for a shard of a cluster a hash tag of one of its slots.</param>
+    public static RedisKey[] Serving(string tag) => [$"{{{tag}}}:server", $"{{{tag}}}:takeover", $"{{{tag}}}:changed"];
+
+    /// <summary>The key with the <c>MaxTtl</c> of the instance that connected to a Redlock master last.</summary>
+    public static RedisKey MaxTtl(string prefix) => $"{{{prefix}}}:maxttl";
 
     public string NameOf(LockKey key) => Find(key).Name;
 

@@ -11,7 +11,7 @@ namespace LockActors.Redis;
 /// tells them only for a cluster.</remarks>
 internal sealed class SlotMarks
 {
-    private const int Slots = 16_384;
+    public const int Slots = 16_384;
 
     private readonly string _prefix;
     private readonly int[] _numbers = new int[Slots];
@@ -36,9 +36,11 @@ internal sealed class SlotMarks
     public RedisValue Beside(string name)
     {
         var slot = SumOf(name) % Slots;
-        return _names[slot] ??= Encoding.UTF8.GetBytes(
-            string.Create(CultureInfo.InvariantCulture, $"{{{_prefix}{_numbers[slot]}}}:top"));
+        return _names[slot] ??= Encoding.UTF8.GetBytes($"{{{TagOf(slot)}}}:top");
     }
+
+    /// <summary>A hash tag that puts a key into a slot.</summary>
+    public string TagOf(int slot) => string.Create(CultureInfo.InvariantCulture, $"{_prefix}{_numbers[slot]}");
 
     private static ushort SumOf(string text)
     {

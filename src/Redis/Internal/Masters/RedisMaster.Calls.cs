@@ -52,9 +52,13 @@ internal sealed partial class RedisMaster
     {
         Changes.Begin();
         BeginTrace(call);
-        if (_arrivals is null)
+        if (Guard is not null && call.Command.Places)
         {
-            SendInTime(call);
+            Guard.Admit(call);
+        }
+        else if (_arrivals is null)
+        {
+            Send(call);
         }
         else if (call.Command.Verb.IsVote)
         {
@@ -88,19 +92,19 @@ internal sealed partial class RedisMaster
     private async Task AskAndVoteAsync(LeaseCall call) =>
         Vote(call, await StandingAsync(call.Timeout).ConfigureAwait(false));
 
-    /// <summary>Redis did not know the script, which it was taught before it could vote. So it restarted, and may have
-    /// forgotten leases, though its connection's end is not noticed yet.</summary>
-    internal void SendAgain(LeaseCall call)
+    /// <summary>Redis did not know the script, which it was taught before, or has another marker. So it restarted, and
+    /// may have lost leases, though its connection's end is not noticed yet.</summary>
+    internal void SendAgain(LeaseCall call, Exception reason)
     {
-        if (call.Epoch is not { } epoch)
+        if (Guard is not null && call.Command.Places)
         {
-            Send(call);
+            Guard.Readmit(call, missedMarker: reason is ServerChangedException);
             return;
         }
 
-        if (_grace is not null)
+        if (call.Epoch is not { } epoch)
         {
-            PlaceAgain(call, _grace, epoch);
+            Send(call);
             return;
         }
 
@@ -151,9 +155,11 @@ internal sealed partial class RedisMaster
         }
     }
 
-    private void Send(LeaseCall call)
+    internal void SetTimeout(LeaseCall call, TimeSpan timeout) => _deadlines.Set(call, _time.Monotonic() + timeout);
+
+    internal void Send(LeaseCall call)
     {
-        _deadlines.Set(call, _time.Monotonic() + call.Timeout);
+        SetTimeout(call, call.Timeout);
         if (Connection is { } connection)
         {
             Send(call, connection);
@@ -164,7 +170,7 @@ internal sealed partial class RedisMaster
         }
     }
 
-    private void Follow(LeaseCall call, Task work) => Background.Watch(work, error => Fail(call, error));
+    internal void Follow(LeaseCall call, Task work) => Background.Watch(work, error => Fail(call, error));
 
     private async Task ConnectAndSendAsync(LeaseCall call)
     {
@@ -225,7 +231,7 @@ internal sealed partial class RedisMaster
         }
         else if (ServerErrors.IsOfReplica(error))
         {
-            WatchServer();
+            Guard?.Monitor.Invalidate();
             _source.Search.Begin();
         }
         else if (error is RedisConnectionException)
@@ -244,7 +250,7 @@ internal sealed partial class RedisMaster
     private void TimeOut(LeaseCall call) => ThreadPool.UnsafeQueueUserWorkItem(
         static call => call.Master.Fail(call, new TimeoutException()), call, preferLocal: false);
 
-    private void End(LeaseCall call, in MasterReply reply, RedisResult? result = null)
+    internal void End(LeaseCall call, in MasterReply reply, RedisResult? result = null)
     {
         if (!call.TryEnd(out var followers))
         {

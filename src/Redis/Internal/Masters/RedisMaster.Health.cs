@@ -73,7 +73,7 @@ internal sealed partial class RedisMaster
     {
         if (_members is null)
         {
-            return _grace?.Left() ?? TimeSpan.Zero;
+            return Guard?.AdmitsIn ?? TimeSpan.Zero;
         }
 
         lock (_gate)

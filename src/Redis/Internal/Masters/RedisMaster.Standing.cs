@@ -13,9 +13,6 @@ internal sealed partial class RedisMaster
     /// </summary>
     private static readonly TimeSpan LeastQuestion = TimeSpan.FromSeconds(1);
 
-    /// <summary>For a question that no caller waits for.</summary>
-    private static readonly TimeSpan UnhurriedQuestion = TimeSpan.FromSeconds(10);
-
     /// <summary>Null for a Redis that is no part of a quorum: there is nothing to vote on.</summary>
     private readonly QuorumMembers? _members;
 
@@ -131,8 +128,10 @@ internal sealed partial class RedisMaster
 
             // Before the question and on the same way: a master that does not know the scripts later has restarted.
             var teaching = EvaluateAsync(connection, LeaseScripts.Leases, ["", RedisValue.Null]);
+            var comparing = CompareMaxTtlAsync(members, connection);
             var info = await InfoAsync(connection, "server", timeout).ConfigureAwait(false);
             await teaching.WaitAsync(timeout, _time).ConfigureAwait(false);
+            await comparing.WaitAsync(timeout, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             Judge(members, epoch, AgeOf(info), RunIdOf(info));
         }
         catch (RedisServerException error) when (members.MinimumAge == TimeSpan.Zero)
@@ -157,6 +156,14 @@ internal sealed partial class RedisMaster
                 _log.AgeUnknown(Name, error is TimeoutException ? "no answer in time" : error.Message);
             }
         }
+    }
+
+    /// <summary>A server that refuses the write, or does not answer, only costs the warning.</summary>
+    private Task CompareMaxTtlAsync(QuorumMembers members, IConnectionMultiplexer connection)
+    {
+        var comparing = members.MaxTtl.CompareAsync(this, connection);
+        Background.Watch(comparing, static _ => { });
+        return comparing;
     }
 
     private void Judge(QuorumMembers members, long epoch, TimeSpan uptime, string runId)

@@ -36,10 +36,11 @@ internal sealed partial class RedisMaster : IAsyncDisposable
     public RedisMaster(RedisLeaseOptions options, TimeProvider time, ILogger log)
         : this(options.Sources(time, watchesRole: options.EffectiveGracePeriod > TimeSpan.Zero)[0], time, log)
     {
-        _longestTtl = options.MaxTtl;
-        _servingKeys = RedisKeys.Serving(options.KeyPrefix);
-        _grace = options.YoungMasters == YoungMasters.Allow ? null
-            : new GracePeriod(options.EffectiveGracePeriod, time);
+        if (options.YoungMasters != YoungMasters.Allow)
+        {
+            Guard = new GracePeriodGuard(this, new RestartMonitor(this, _source.Search, options, time, log), time);
+        }
+
         _replicated = options.Replicas > 0 ? new ReplicatedBatches(options, ConnectOnceAsync, log) : null;
     }
 
@@ -57,6 +58,9 @@ internal sealed partial class RedisMaster : IAsyncDisposable
 
     /// <summary>The changes that are on their way, with what they wait for before they are sent.</summary>
     public WorkUnderWay Changes { get; } = new();
+
+    /// <summary>Enforces grace periods. Null for a master of a quorum, and for one that loses no data.</summary>
+    public GracePeriodGuard? Guard { get; }
 
     /// <summary>The connection, once there is one.</summary>
     public IConnectionMultiplexer? Connection =>
@@ -81,6 +85,7 @@ internal sealed partial class RedisMaster : IAsyncDisposable
             _log.CommandsCutOff(Name, Changes.Count);
         }
 
+        Guard?.Monitor.Dispose();
         Task<IConnectionMultiplexer>? connecting;
         lock (_gate)
         {
@@ -105,7 +110,7 @@ internal sealed partial class RedisMaster : IAsyncDisposable
 
     /// <summary>Runs a script, which Redis need not know. A caller that waits no longer leaves it behind: a wrong reply
     /// tells also when it comes late.</summary>
-    private async Task<RedisResult> EvaluateAsync(
+    internal async Task<RedisResult> EvaluateAsync(
         IConnectionMultiplexer connection,
         RedisScript script,
         RedisValue[] values,
@@ -155,7 +160,7 @@ internal sealed partial class RedisMaster : IAsyncDisposable
     /// <summary>A connection string may name a master's replicas, or some servers of a cluster. Of several masters that
     /// do not know each other two clients may use different ones, and hold one lock.</summary>
     /// <exception cref="IOException">There are several.</exception>
-    private static void RequireOneMaster(IConnectionMultiplexer connection)
+    internal static void RequireOneMaster(IConnectionMultiplexer connection)
     {
         var masters = connection.GetServers().Count(
             static server => server is { IsConnected: true, IsReplica: false, ServerType: ServerType.Standalone });
@@ -165,6 +170,9 @@ internal sealed partial class RedisMaster : IAsyncDisposable
                 "the connection string names several masters; give each one of its own, for a Redlock quorum");
         }
     }
+
+    internal static bool IsCluster(IConnectionMultiplexer connection) =>
+        connection.GetServers().Any(static server => server.ServerType == ServerType.Cluster);
 
     private async Task<IConnectionMultiplexer> ConnectOnceAsync()
     {
@@ -183,7 +191,7 @@ internal sealed partial class RedisMaster : IAsyncDisposable
         connection.ConnectionRestored += OnRestored;
         connection.ConfigurationChanged += OnConfigurationChanged;
         _wasUp = connection.IsConnected;
-        WatchServer();
+        Guard?.Monitor.Invalidate();
         return connection;
     }
 
@@ -199,7 +207,7 @@ internal sealed partial class RedisMaster : IAsyncDisposable
     private void OnRestored(object? sender, ConnectionFailedEventArgs change) => Changed(isLost: false);
 
     /// <summary>A replica may be the master now, whose connection was there before.</summary>
-    private void OnConfigurationChanged(object? sender, EndPointEventArgs change) => WatchServer();
+    private void OnConfigurationChanged(object? sender, EndPointEventArgs change) => Guard?.Monitor.Invalidate();
 
     private void Changed(bool isLost)
     {
@@ -215,6 +223,6 @@ internal sealed partial class RedisMaster : IAsyncDisposable
     private void ForgetServer()
     {
         ForgetStanding();
-        WatchServer();
+        Guard?.Monitor.Invalidate();
     }
 }

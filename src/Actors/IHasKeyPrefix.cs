@@ -1,0 +1,7 @@
+namespace LockActors.Actors;
+
+/// <summary>A lease store whose instances exclude each other only if they use the same key prefix.</summary>
+internal interface IHasKeyPrefix
+{
+    string KeyPrefix { get; }
+}

@@ -1,0 +1,26 @@
+using LockActors.Redis.Scripts;
+using Microsoft.Extensions.Logging;
+using StackExchange.Redis;
+
+namespace LockActors.Redis;
+
+/// <summary>Records this instance's <c>MaxTtl</c> on the masters of a quorum, and warns once if the instance before it
+/// had another. The instance with the smaller value lets a restarted master vote while longer leases are still valid.
+/// </summary>
+internal sealed class MaxTtlRecord(RedisLeaseOptions options, ILogger log)
+{
+    private bool _hasWarned;
+
+    public async Task CompareAsync(RedisMaster master, IConnectionMultiplexer connection)
+    {
+        var own = (long)options.MaxTtl.TotalMilliseconds;
+        var reply = await master.EvaluateAsync(
+                connection, ServerScripts.Exchange, [own, RedisValue.Null], [RedisKeys.MaxTtl(options.KeyPrefix)])
+            .ConfigureAwait(false);
+        if (((RedisValue)reply).TryParse(out long other) && other != own && options.YoungMasters == YoungMasters.Exclude
+            && !Interlocked.Exchange(ref _hasWarned, true))
+        {
+            log.MaxTtlDiffers(Ranges.Show(options.MaxTtl), Ranges.Show(Expiry.In(other)), master.Name);
+        }
+    }
+}

@@ -1,0 +1,126 @@
+using System.Globalization;
+using StackExchange.Redis;
+
+namespace LockActors.Redis;
+
+/// <summary>When one Redis, or one shard of a cluster, may get new leases. A server that restarted, or a replica that
+/// took over, may have lost some, and their holders restore them first.</summary>
+/// <remarks>Also where replicas are waited for: <c>WAIT</c> does not say which of them have a lease, and on one whose
+/// clock is ahead it has expired.</remarks>
+/// <param name="keys">The keys that identify the server: <see cref="RedisKeys.Serving"/>.</param>
+/// <param name="length">How long the holders have.</param>
+/// <param name="time">The clocks.</param>
+internal sealed class GracePeriod(RedisKey[] keys, TimeSpan length, TimeProvider time)
+{
+    private readonly Lock _gate = new();
+
+    private volatile string _marker = "";
+    private volatile ServerMarker? _expected;
+    private TimeSpan? _until;
+    private long _generation;
+    private Task? _probe;
+
+    public RedisKey[] Keys => keys;
+
+    /// <summary>Whether a lease may be written now. While the server is not known it may not.</summary>
+    public bool IsOver { get; private set => Volatile.Write(ref field, value); }
+
+    /// <summary>Whether the server has reported when its grace period began.</summary>
+    public bool IsKnown => Left() is not null;
+
+    /// <summary>Changes whenever another server may answer.</summary>
+    public long Generation => Volatile.Read(ref _generation);
+
+    /// <summary>The value of the marker that was read last; empty before the first probe.</summary>
+    public string Marker => _marker;
+
+    /// <summary>What a script must find before it writes a new lease; null where scripts cannot read it.</summary>
+    public ServerMarker? Expected => _expected;
+
+    /// <summary>Says why no lock is granted.</summary>
+    public static string Describe(string master, TimeSpan left) => string.Create(
+        CultureInfo.InvariantCulture,
+        $"{master} restarted or took over and may have forgotten leases, so it grants no lock for another "
+        + $"{Ranges.Show(TimeSpan.FromSeconds(Math.Ceiling(left.TotalSeconds)))} (GracePeriod)");
+
+    /// <summary>How long no lease may be written yet; null while the server is not known.</summary>
+    public TimeSpan? Left()
+    {
+        lock (_gate)
+        {
+            var left = _until - time.Monotonic();
+            IsOver = left <= TimeSpan.Zero;
+            return left < TimeSpan.Zero ? TimeSpan.Zero : left;
+        }
+    }
+
+    /// <summary>The next reply may be another server's.</summary>
+    public void Invalidate()
+    {
+        lock (_gate)
+        {
+            _until = null;
+            IsOver = false;
+            _generation++;
+
+            // A probe that is under way may wait for a server that is gone.
+            _probe = null;
+        }
+    }
+
+    /// <summary>Returns the probe that is under way, or starts one.</summary>
+    public Task ProbeOnce(Func<GracePeriod, Task> probe)
+    {
+        lock (_gate)
+        {
+            return _probe is { IsCompleted: false }
+                ? _probe
+                : _probe = Background.Detach(() => Task.Run(() => probe(this)));
+        }
+    }
+
+    /// <summary>Takes what the server reported.</summary>
+    /// <param name="report">The report.</param>
+    /// <param name="generation">The generation in which it was asked.</param>
+    /// <returns>Whether another server answered before, or this one has lost its data since.</returns>
+    public bool Update(ServerReport report, long generation)
+    {
+        lock (_gate)
+        {
+            var isNew = report.Marker.Length > 0 && report.Marker != _marker;
+            if (generation != _generation || (!isNew && _until is not null))
+            {
+                return false;
+            }
+
+            var served = report.Elapsed;
+            var left = served >= length ? TimeSpan.Zero
+                : served < TimeSpan.Zero ? length
+                : length - served;
+            _until = time.Monotonic() + left;
+            IsOver = left == TimeSpan.Zero;
+            if (!isNew)
+            {
+                return false;
+            }
+
+            var isAnother = _marker.Length > 0;
+            _marker = report.Marker;
+            _expected = new((byte[]?)keys[0], report.Marker);
+            return isAnother;
+        }
+    }
+
+    /// <summary>Stops expecting a marker that a script missed although it has not changed. Behind a proxy with several
+    /// shards, the script of a lock does not see the keys of other slots.</summary>
+    public void DropIfUnchanged(ServerMarker? missed)
+    {
+        lock (_gate)
+        {
+            if (ReferenceEquals(_expected, missed))
+            {
+                _expected = null;
+            }
+        }
+    }
+}

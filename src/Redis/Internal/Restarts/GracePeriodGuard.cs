@@ -1,0 +1,136 @@
+using StackExchange.Redis;
+
+namespace LockActors.Redis;
+
+/// <summary>Holds new leases back until the grace period of their server is over. A Redis outside a quorum has no other
+/// master that knows what it lost; only the holders do.</summary>
+/// <param name="master">The Redis.</param>
+/// <param name="monitor">Knows the grace periods.</param>
+/// <param name="time">The clocks.</param>
+internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monitor, TimeProvider time)
+{
+    /// <summary>A request is held for so long at most. If more of a grace period is left, it is refused with the
+    /// reason.</summary>
+    private static readonly TimeSpan LongestHold = TimeSpan.FromSeconds(3);
+
+    public RestartMonitor Monitor => monitor;
+
+    /// <summary>How long until all servers accept new leases, as far as is known.</summary>
+    public TimeSpan AdmitsIn => monitor.Periods.All.Max(static grace => grace.Left() ?? TimeSpan.Zero);
+
+    /// <summary>Whether the server of a key is known to be in its grace period.</summary>
+    public bool IsInGracePeriod(RedisKey key) =>
+        monitor.Periods.Of(key) is { IsOver: false } grace && grace.Left() > TimeSpan.Zero;
+
+    /// <summary>The same, after a probe of a server that is not known yet; null if that does not end in time.</summary>
+    public async ValueTask<bool?> IsInGracePeriodAsync(RedisKey key, TimeSpan timeout)
+    {
+        var until = time.Monotonic() + timeout;
+        while (true)
+        {
+            var grace = monitor.Periods.Of(key);
+            if (grace.Left() is { } left)
+            {
+                return left > TimeSpan.Zero;
+            }
+
+            var probe = monitor.ProbeAsync(grace);
+            var rest = until - time.Monotonic();
+            if (rest > TimeSpan.Zero)
+            {
+                await probe.WaitAsync(rest, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+
+            if (!probe.IsCompletedSuccessfully)
+            {
+                return null;
+            }
+        }
+    }
+
+    /// <summary>Sends a call that writes a new lease, now or when its server accepts it.</summary>
+    public void Admit(LeaseCall call)
+    {
+        var grace = PeriodOf(call);
+        call.Epoch = grace.Generation;
+        if (!TrySend(call, grace))
+        {
+            master.Follow(call, SendInTimeAsync(call));
+        }
+    }
+
+    /// <summary>Takes back a call that waited for its connection, if another server may answer by now.</summary>
+    public bool TakesBack(LeaseCall call)
+    {
+        if (!call.Command.Places || PeriodOf(call).IsOver)
+        {
+            return false;
+        }
+
+        master.Follow(call, SendInTimeAsync(call));
+        return true;
+    }
+
+    /// <summary>Admits a call again that reached a server without the script, or with another marker.</summary>
+    /// <param name="call">The call, which was not run.</param>
+    /// <param name="missedMarker">Whether the marker was the reason.</param>
+    public void Readmit(LeaseCall call, bool missedMarker)
+    {
+        var grace = PeriodOf(call);
+        if (call.Epoch == grace.Generation || (missedMarker && call.Marker == grace.Expected && grace.IsKnown))
+        {
+            monitor.Invalidate(grace);
+        }
+
+        // A server that forgets its scripts all the time gets them with each call.
+        call.Epoch = null;
+        master.Follow(call, SendInTimeAsync(call, missedMarker ? call.Marker : null));
+    }
+
+    private GracePeriod PeriodOf(LeaseCall call) => monitor.Periods.Of(call.Command.Keys[0]);
+
+    private bool TrySend(LeaseCall call, GracePeriod grace)
+    {
+        // In this order: a marker that is newer than the decision would let the call into a new grace period.
+        call.Marker = grace.Expected;
+        if (!grace.IsOver)
+        {
+            return false;
+        }
+
+        master.Send(call);
+        return true;
+    }
+
+    private async Task SendInTimeAsync(LeaseCall call, ServerMarker? missed = null)
+    {
+        master.SetTimeout(call, call.Timeout);
+        while (!call.IsOver)
+        {
+            var grace = PeriodOf(call);
+            if (grace.Left() is not { } left)
+            {
+                await monitor.ProbeAsync(grace).ConfigureAwait(false);
+            }
+            else if (left > LongestHold)
+            {
+                master.End(call, MasterReply.Unanswered(GracePeriod.Describe(master.Name, left)));
+            }
+            else if (left > TimeSpan.Zero)
+            {
+                // The lease's time counts from before it was asked for, so it is asked for anew, with another token.
+                master.SetTimeout(call, left + call.Timeout);
+                await Task.Delay(left, time).ConfigureAwait(false);
+                master.End(call, new MasterReply(MasterResultCode.FenceTooLow, Fence: call.Command.Token));
+            }
+            else
+            {
+                grace.DropIfUnchanged(missed);
+                if (TrySend(call, grace))
+                {
+                    return;
+                }
+            }
+        }
+    }
+}

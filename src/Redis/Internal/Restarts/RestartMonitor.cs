@@ -1,0 +1,221 @@
+using LockActors.Redis.Scripts;
+using Microsoft.Extensions.Logging;
+using StackExchange.Redis;
+
+namespace LockActors.Redis;
+
+/// <summary>Detects that a Redis outside a quorum has restarted, lost its data or been replaced by a replica. It probes
+/// the server whenever a connection changes, and once a second: a proxy keeps its connections open meanwhile.</summary>
+internal sealed class RestartMonitor : IDisposable
+{
+    private static readonly TimeSpan PollEvery = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(10);
+
+    private readonly RedisMaster _master;
+    private readonly MasterSearch _search;
+    private readonly TimeSpan _maxTtl;
+    private readonly TimeProvider _time;
+    private readonly ILogger _log;
+    private readonly ITimer? _poll;
+    private readonly Func<GracePeriod, Task> _probe;
+
+    private volatile bool _disposed;
+    private bool _isRetrying;
+    private bool _hasWarned;
+    private long _changedAt = long.MinValue;
+
+    public RestartMonitor(
+        RedisMaster master, MasterSearch search, RedisLeaseOptions options, TimeProvider time, ILogger log)
+    {
+        _master = master;
+        _search = search;
+        _maxTtl = options.MaxTtl;
+        _time = time;
+        _log = log;
+        _probe = ProbeServerAsync;
+        Periods = new ShardGracePeriods(options.KeyPrefix, options.EffectiveGracePeriod, time);
+        if (options.EffectiveGracePeriod > TimeSpan.Zero)
+        {
+            _poll = Background.Detach(() => time.CreateTimer(_ => Poll(), null, PollEvery, PollEvery));
+        }
+    }
+
+    /// <summary>Raised when another server answers, or this one may have lost leases.</summary>
+    public event Action? MayHaveForgotten;
+
+    public ShardGracePeriods Periods { get; }
+
+    /// <summary>Whether the server may have leases that were removed, because it lost the removal.</summary>
+    public bool MayHaveEndedLeases =>
+        Volatile.Read(ref _changedAt) is > long.MinValue and var at && _time.Monotonic().Ticks - at < _maxTtl.Ticks;
+
+    /// <summary>Any server may be another one from now on. Probes each until it answers.</summary>
+    public void Invalidate()
+    {
+        foreach (var grace in Periods.All)
+        {
+            grace.Invalidate();
+        }
+
+        RetryUntilKnown();
+    }
+
+    /// <summary>The same for the server of one grace period.</summary>
+    public void Invalidate(GracePeriod grace)
+    {
+        grace.Invalidate();
+        RetryUntilKnown();
+    }
+
+    /// <summary>Asks a server when its grace period began. Concurrent callers share one probe.</summary>
+    public Task ProbeAsync(GracePeriod grace) => grace.ProbeOnce(_probe);
+
+    public void Dispose()
+    {
+        _disposed = true;
+        _poll?.Dispose();
+    }
+
+    private static TimeSpan InSeconds(TimeSpan span) => TimeSpan.FromSeconds(Math.Ceiling(span.TotalSeconds));
+
+    private static bool IsForbidden(RedisServerException error) => ServerErrors.TextOf(error) is var text
+        && (text.StartsWith("NOPERM", StringComparison.Ordinal) || text.StartsWith("ERR", StringComparison.Ordinal));
+
+    private void Poll()
+    {
+        if (_master.Connection is { IsConnected: true })
+        {
+            ProbeInBackground(static grace => grace.Marker.Length > 0);
+        }
+    }
+
+    private void RetryUntilKnown()
+    {
+        if (!_disposed && Periods.All.Any(static grace => !grace.IsKnown)
+            && !Interlocked.Exchange(ref _isRetrying, true))
+        {
+            _ = Background.Detach(RetryAsync);
+        }
+        else
+        {
+            ProbeInBackground(static grace => !grace.IsKnown);
+        }
+    }
+
+    private async Task RetryAsync()
+    {
+        ProbeInBackground(static grace => !grace.IsKnown);
+        await Task.Delay(RetryAfter, _time).ConfigureAwait(false);
+        Volatile.Write(ref _isRetrying, false);
+        RetryUntilKnown();
+    }
+
+    private void ProbeInBackground(Func<GracePeriod, bool> isDue)
+    {
+        foreach (var grace in _disposed ? [] : Periods.All.Where(isDue))
+        {
+            Background.Watch(ProbeAsync(grace), OnProbeFailed);
+        }
+    }
+
+    /// <summary>Of several servers, one may be a replica by now.</summary>
+    private void OnProbeFailed(Exception error)
+    {
+        if (!Periods.IsCluster && (error is IOException || ServerErrors.IsOfReplica(error) || _search.HasNoMaster))
+        {
+            _search.Begin();
+        }
+    }
+
+    private async Task ProbeServerAsync(GracePeriod grace)
+    {
+        var generation = grace.Generation;
+        var connection = await _master.ConnectAsync().ConfigureAwait(false);
+        RedisMaster.RequireOneMaster(connection);
+        Periods.Update(connection);
+        if (!Periods.All.Contains(grace))
+        {
+            RetryUntilKnown();
+            return;
+        }
+
+        var wasKnown = grace.IsKnown;
+        var asking = AskAsync(connection, grace, teaches: !wasKnown);
+        if (Periods.IsCluster && !await ClusterTopology.AnswersSoonAsync(asking, _time).ConfigureAwait(false))
+        {
+            if (wasKnown)
+            {
+                // A replica may take over at any moment, and no connection need end for that.
+                Invalidate(grace);
+                return;
+            }
+
+            await ClusterTopology.RefreshUntilAnsweredAsync(connection, asking, _time).ConfigureAwait(false);
+        }
+
+        var report = await asking.ConfigureAwait(false);
+        WarnOnceOfBlindness(report);
+        if (grace.Update(report, generation))
+        {
+            OnServerChanged(grace, report);
+        }
+        else if (!wasKnown && MayHaveEndedLeases && grace.Left() > TimeSpan.Zero)
+        {
+            // The connection ended in the grace period, and restored leases may not have arrived.
+            MayHaveForgotten?.Invoke();
+        }
+    }
+
+    private async Task<ServerReport> AskAsync(IConnectionMultiplexer connection, GracePeriod grace, bool teaches)
+    {
+        RedisValue[] values =
+            [grace.Marker, Guid.NewGuid().ToString("N"), _time.GetUtcNow().ToUnixTimeMilliseconds(), RedisValue.Null];
+        if (teaches)
+        {
+            // Before the question and on the same connection: a server that lacks the script later is another one.
+            var route = Periods.IsCluster ? grace.Keys[..1] : [];
+            Background.Watch(
+                _master.EvaluateAsync(connection, LeaseScripts.Leases, ["", RedisValue.Null], route), static _ => { });
+        }
+
+        try
+        {
+            return ServerReport.Of(await _master.EvaluateAsync(connection, ServerScripts.Serving, values, grace.Keys)
+                .WaitAsync(ProbeTimeout, _time).ConfigureAwait(false));
+        }
+        catch (RedisServerException error) when (IsForbidden(error) && !ServerErrors.IsOfReplica(error))
+        {
+            return ServerReport.Forbidden;
+        }
+    }
+
+    private void WarnOnceOfBlindness(ServerReport report)
+    {
+        if (report.ShowsFailovers || _poll is null || Interlocked.Exchange(ref _hasWarned, true))
+        {
+            return;
+        }
+
+        if (report == ServerReport.Forbidden)
+        {
+            _log.RestartsUndetected(_master.Name, Periods.All[0].Keys[0].ToString());
+        }
+        else
+        {
+            _log.FailoversUndetected(_master.Name);
+        }
+    }
+
+    private void OnServerChanged(GracePeriod grace, ServerReport report)
+    {
+        Volatile.Write(ref _changedAt, _time.Monotonic().Ticks);
+        if (report.Uptime is { } age && age < _maxTtl)
+        {
+            _log.RedisIsYoung(_master.Name, InSeconds(age), InSeconds(_maxTtl - age));
+        }
+
+        _log.ServerChanged(_master.Name, InSeconds(grace.Left() ?? TimeSpan.Zero));
+        MayHaveForgotten?.Invoke();
+    }
+}

@@ -1,0 +1,25 @@
+using StackExchange.Redis;
+
+namespace LockActors.Redis;
+
+/// <summary>What <see cref="Scripts.ServerScripts.Serving"/> reports of a server.</summary>
+/// <param name="Marker">The value of its marker; empty if the server does not let the client use one.</param>
+/// <param name="Elapsed">How long ago its grace period began.</param>
+/// <param name="Uptime">How long it has run; null if it does not say.</param>
+/// <param name="ShowsFailovers">Whether it reports a run id. A replica has a copy of its master's marker, so only the
+/// run id tells the two apart.</param>
+internal sealed record ServerReport(string Marker, TimeSpan Elapsed, TimeSpan? Uptime, bool ShowsFailovers)
+{
+    /// <summary>The report of a server that refuses the script.</summary>
+    public static ServerReport Forbidden { get; } = new("", TimeSpan.MaxValue, Uptime: null, ShowsFailovers: false);
+
+    /// <summary>Reads the script's reply.</summary>
+    /// <exception cref="RedisServerException">The server is a replica.</exception>
+    public static ServerReport Of(RedisResult reply) => reply.Length == 1
+        ? throw ServerErrors.Of(reply[0])
+        : new(
+            (string?)reply[0] ?? "",
+            Expiry.In((long)reply[1]),
+            (long)reply[2] < 0 ? null : Expiry.In((long)reply[2]),
+            ShowsFailovers: (long)reply[3] == 1);
+}

@@ -1,0 +1,77 @@
+using LockActors.Actors;
+using LockActors.TestKit;
+
+namespace LockActors.Redis.Tests;
+
+/// <summary>Each shard of a Redis Cluster has a grace period of its own. Each service stands for a process.</summary>
+public sealed class ClusterFailoverTests(ClusterFailoverTests.TwoShards cluster)
+    : IClassFixture<ClusterFailoverTests.TwoShards>
+{
+    [RedisFact]
+    public async Task Failover_OfOneShard_RestoresItsLeasesInAGracePeriodOfThatShardAlone()
+    {
+        await using var rig = new RedisRig { Servers = [] };
+        var redis = cluster.Redis;
+        var (failing, healthy) = (await KeysOfAsync(0), await KeysOfAsync(1));
+        var (holder, other) = (Service(rig), Service(rig));
+        var grant = await holder.TakeSoonAsync(failing[0], 2 * LockRequests.Patience);
+        await other.ReleaseAsync(await other.TakeSoonAsync(healthy[0]));
+        var replica = redis.Servers[2];
+
+        // The replica has lost the lease by the time that it takes over.
+        await redis.Servers[0].AskAsync($"DEL lock:{failing[0]} {{lock:{failing[0]}}}:fence");
+        await Poll.UntilAsync(
+            async () => await replica.AskAsync("DBSIZE") == await redis.Servers[0].AskAsync("DBSIZE"),
+            "the replica",
+            LockRequests.Patience);
+        await redis.FailOverAsync(master: 0, replica: 2);
+
+        await Poll.UntilAsync(
+            async () => await replica.AskAsync($"KEYS lock:{failing[0]}") == "1",
+            "the lease",
+            LockRequests.Patience / 2);
+        await Poll.UntilAsync(
+            async () =>
+            {
+                var reply = await other.TryAsync(failing[1]);
+                Assert.Equal(LockOutcome.Unavailable, reply.Outcome);
+                return reply.Cause?.Contains("(GracePeriod)", StringComparison.Ordinal) == true;
+            },
+            "the grace period",
+            LockRequests.Patience);
+        await other.TakeSoonAsync(healthy[1]);
+        await holder.RenewSoonAsync(grant);
+    }
+
+    private async Task<LockKey[]> KeysOfAsync(int shard)
+    {
+        List<LockKey> keys = [];
+        for (var number = 0; keys.Count < 2; number++)
+        {
+            if (await cluster.Redis.OwnerOfAsync($"lock:key/{number}") == shard)
+            {
+                keys.Add($"key/{number}");
+            }
+        }
+
+        return [.. keys];
+    }
+
+    private LocalLockService Service(RedisRig rig) => rig.Service(options => options with
+    {
+        Masters = [$"{cluster.Redis.ConnectionString},{PatientRedis.Words}"],
+        YoungMasters = YoungMasters.Exclude,
+        GracePeriod = TimeSpan.FromMinutes(5),
+    });
+
+    /// <summary>Two masters, of which the first has a replica.</summary>
+    public sealed class TwoShards() : ServersFixture<RedisCluster>(static async () =>
+    {
+        var redis = await RedisCluster.StartAsync(masters: 2);
+        await redis.AddReplicaAsync(master: 0);
+        var tags = new SlotMarks("lock:");
+        await redis.Servers[0].ServeAtOnceAsync(tags.TagOf((SlotMarks.Slots / 2) - 1));
+        await redis.Servers[1].ServeAtOnceAsync(tags.TagOf(SlotMarks.Slots - 1));
+        return redis;
+    });
+}
