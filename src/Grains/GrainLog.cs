@@ -1,3 +1,4 @@
+using System.Net;
 using Microsoft.Extensions.Logging;
 
 namespace LockActors.Grains;
@@ -31,4 +32,11 @@ internal static partial class GrainLog
         + "ClusterMembershipOptions.ProbeTimeout is {ProbeTimeout}. 1 s suits locks.",
         EventName = nameof(CrashesSeenLate))]
     public static partial void CrashesSeenLate(this ILogger log, double seconds, TimeSpan probeTimeout);
+
+    [LoggerMessage(1015, LogLevel.Warning,
+        "{Setting} is {Own} on this silo, but {Other} on silo {Silo}. All silos of a cluster need the same value: a "
+        + "lock behaves differently depending on its silo, and with different stores it may be granted twice.",
+        EventName = nameof(SettingDiffers))]
+    public static partial void SettingDiffers(
+        this ILogger log, string setting, string own, string other, IPEndPoint silo);
 }

@@ -30,6 +30,8 @@ public static class LockGrainSiloBuilderExtensions
         builder.Services.TryAddEnumerable(
             ServiceDescriptor.Singleton<ILifecycleParticipant<ISiloLifecycle>, LoneSilo>());
         builder.Services.TryAddEnumerable(
+            ServiceDescriptor.Singleton<ILifecycleParticipant<ISiloLifecycle>, SettingsComparison>());
+        builder.Services.TryAddEnumerable(
             ServiceDescriptor.Singleton<IConfigurationValidator, LockGrainOptionsValidator>());
         builder.Services.TryAddEnumerable(
             ServiceDescriptor.Singleton<IConfigurationValidator, CrashDetection>());

@@ -208,6 +208,38 @@ public sealed class PostgresTests(PostgresFixture fixture) : IClassFixture<Postg
             Postgres.ExecuteAsync($"UPDATE lockactors.lease SET modified = modified - interval '{by}'");
     }
 
+    /// <summary>Without the row of a revoked lease, its holder's next renewal would restore it.</summary>
+    [PostgresTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Retention_ShorterThanAnotherServers_DeletesNoRowThatItNeeds(bool isRecorded)
+    {
+        await using var silo = await StartAsync();
+        await AcquireAsync(silo, "held");
+        await AcquireAsync(silo, "revoked");
+        Assert.Equal(RevokeOutcome.Revoked, await silo.Service.RevokeAsync("revoked"));
+        await Poll.UntilAsync(async () => await RowsAsync("kind = 'retention'") == 1, "the record", Ttl);
+        await Postgres.ExecuteAsync($"DELETE FROM lockactors.lease WHERE kind = 'retention' AND NOT {isRecorded}");
+        var clock = new SimClock();
+        var brief = TimeSpan.FromSeconds(10);
+        using var retention = new PostgresRetention(
+            new PostgresConnections($"{Postgres.Connection};Search Path=lockactors"),
+            brief,
+            clock,
+            NullLogger<PostgresRetention>.Instance);
+
+        await Postgres.ExecuteAsync("UPDATE lockactors.lease SET modified = modified - interval '20 seconds'");
+        await retention.SweepAsync(CancellationToken.None);
+        clock.Advance(brief);
+        await retention.SweepAsync(CancellationToken.None);
+
+        Assert.Equal(1, await LeasesAsync("held"));
+        Assert.Equal(isRecorded ? 1 : 0, await RowsAsync("lock = 'lock/revoked'"));
+
+        Task<long> RowsAsync(string condition) =>
+            Postgres.CountAsync($"SELECT count(*) FROM lockactors.lease WHERE {condition}");
+    }
+
     private Task<RunningSilo> StartAsync(TimeSpan? commandTimeout = null) => RunningSilo.StartAsync(
         new SiloSettings(),
         new StoreSettings

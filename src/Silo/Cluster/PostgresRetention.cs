@@ -4,7 +4,8 @@ namespace LockActors.Silo.Cluster;
 
 /// <summary>Deletes rows that were not written for long: once a minute, in batches.</summary>
 /// <remarks>How old a row is only the database's clock tells, which may step. So a row with a lease goes only when this
-/// silo has seen the same version of it for as long.</remarks>
+/// silo has seen the same version of it for as long, and for twice its own time to live. Servers on one database may
+/// differ in their retention, so each records its own there, and the longest one applies.</remarks>
 /// <param name="connections">Where.</param>
 /// <param name="retention">How long a row stays after its last write: longer than any lease lasts.</param>
 /// <param name="time">The clocks.</param>
@@ -14,6 +15,20 @@ internal sealed class PostgresRetention(
     : BackgroundService
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMinutes(1);
+
+    /// <summary>A row of no service, whose version is the retention in seconds.</summary>
+    private const string RecordRetention =
+        """
+        INSERT INTO lease (service, kind, lock, version) VALUES ('', 'retention', CAST(@seconds AS text), @seconds)
+        ON CONFLICT (service, kind, lock) DO UPDATE SET modified = now()
+        """;
+
+    /// <summary>A record counts until the last rows of its server may go, and is renewed at each sweep.</summary>
+    private const string FindLongestRetention =
+        """
+        SELECT coalesce(max(version), 0) FROM lease
+        WHERE service = '' AND kind = 'retention' AND modified > now() - (version + 120) * interval '1 second'
+        """;
 
     private const string DeleteFree =
         """
@@ -26,7 +41,9 @@ internal sealed class PostgresRetention(
     /// <summary>The oldest first, so that each sweep sees the same ones until they go.</summary>
     private const string FindLeases =
         """
-        SELECT service, kind, lock, version FROM lease
+        SELECT service, kind, lock, version,
+            coalesce(CAST(substring(encode(payload, 'escape') FROM '"TtlMs":([0-9]{1,12})') AS bigint), 0)
+        FROM lease
         WHERE modified < now() - @retention AND position('"Lease":'::bytea IN payload) > 0
         ORDER BY modified, service, kind, lock LIMIT @batch
         """;
@@ -42,28 +59,36 @@ internal sealed class PostgresRetention(
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         using var timer = new PeriodicTimer(Pause, time);
+        await LogFailureAsync(RecordAsync(stoppingToken));
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
-            try
-            {
-                await SweepAsync(stoppingToken);
-            }
-            catch (Exception error) when (error is NpgsqlException or TimeoutException)
-            {
-                log.RetentionFailed(error.Message);
-            }
+            await LogFailureAsync(SweepAsync(stoppingToken));
         }
+    }
+
+    /// <summary>Records this server's retention, so that other servers keep rows for as long.</summary>
+    /// <returns>The longest retention of all servers.</returns>
+    internal async Task<TimeSpan> RecordAsync(CancellationToken cancellationToken)
+    {
+        await using var connection = (NpgsqlConnection)await connections.OpenConnectionAsync(cancellationToken);
+        await using var record = new NpgsqlCommand(RecordRetention, connection);
+        record.Parameters.AddWithValue("seconds", (int)Math.Ceiling(retention.TotalSeconds));
+        await record.ExecuteNonQueryAsync(cancellationToken);
+        await using var find = new NpgsqlCommand(FindLongestRetention, connection);
+        var longest = TimeSpan.FromSeconds((int)(await find.ExecuteScalarAsync(cancellationToken))!);
+        return longest > retention ? longest : retention;
     }
 
     /// <summary>Returns how many rows it deleted.</summary>
     internal async Task<int> SweepAsync(CancellationToken cancellationToken)
     {
+        var longest = await RecordAsync(cancellationToken);
         await using var connection = (NpgsqlConnection)await connections.OpenConnectionAsync(cancellationToken);
-        var deleted = await SweepLeasesAsync(connection, cancellationToken);
+        var deleted = await SweepLeasesAsync(connection, longest, cancellationToken);
         int now;
         do
         {
-            await using var command = Old(DeleteFree, connection);
+            await using var command = Old(DeleteFree, longest, connection);
             now = await command.ExecuteNonQueryAsync(cancellationToken);
             deleted += now;
         }
@@ -72,23 +97,41 @@ internal sealed class PostgresRetention(
         return deleted;
     }
 
-    private async Task<int> SweepLeasesAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
+    private async Task LogFailureAsync(Task work)
+    {
+        try
+        {
+            await work;
+        }
+        catch (Exception error) when (error is NpgsqlException or TimeoutException)
+        {
+            log.RetentionFailed(error.Message);
+        }
+    }
+
+    private async Task<int> SweepLeasesAsync(
+        NpgsqlConnection connection, TimeSpan longest, CancellationToken cancellationToken)
     {
         var now = time.Monotonic();
         var found = new Dictionary<Row, TimeSpan>();
-        await using (var command = Old(FindLeases, connection))
+        await using (var command = Old(FindLeases, longest, connection))
         {
             await using var reader = await command.ExecuteReaderAsync(cancellationToken);
             while (await reader.ReadAsync(cancellationToken))
             {
-                var row = new Row(reader.GetString(0), reader.GetString(1), reader.GetString(2), reader.GetInt32(3));
+                var row = new Row(
+                    reader.GetString(0),
+                    reader.GetString(1),
+                    reader.GetString(2),
+                    reader.GetInt32(3),
+                    TimeSpan.FromMilliseconds(reader.GetInt64(4)));
                 found[row] = _leases.GetValueOrDefault(row, now);
             }
         }
 
         _leases = found;
         var deleted = 0;
-        foreach (var (row, _) in found.Where(entry => now - entry.Value >= retention))
+        foreach (var (row, _) in found.Where(entry => entry.Key.IsOver(now - entry.Value, longest)))
         {
             await using var command = new NpgsqlCommand(DeleteLease, connection);
             command.Parameters.AddWithValue("service", row.Service);
@@ -101,13 +144,19 @@ internal sealed class PostgresRetention(
         return deleted;
     }
 
-    private NpgsqlCommand Old(string sql, NpgsqlConnection connection)
+    private NpgsqlCommand Old(string sql, TimeSpan longest, NpgsqlConnection connection)
     {
         var command = new NpgsqlCommand(sql, connection);
-        command.Parameters.AddWithValue("retention", retention);
+        command.Parameters.AddWithValue("retention", longest);
         command.Parameters.AddWithValue("batch", Batch);
         return command;
     }
 
-    private readonly record struct Row(string Service, string Kind, string Lock, int Version);
+    private readonly record struct Row(string Service, string Kind, string Lock, int Version, TimeSpan Ttl)
+    {
+        /// <summary>Servers of releases up to 3357a895 record no retention, so the lease's own time counts as well.
+        /// </summary>
+        public bool IsOver(TimeSpan unchangedFor, TimeSpan retention) =>
+            unchangedFor >= retention && unchangedFor >= 2 * Ttl;
+    }
 }
