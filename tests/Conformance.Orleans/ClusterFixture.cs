@@ -97,7 +97,9 @@ public abstract class ClusterFixture(int masters, bool inGrainStorage = false) :
     {
         public void Configure(ISiloBuilder siloBuilder)
         {
-            siloBuilder.ConfigureLogging(static logging => logging.AddProvider(SiloLog));
+            // Orleans warns of each turn that a busy machine delays.
+            siloBuilder.ConfigureLogging(
+                static logging => logging.AddProvider(SiloLog).AddFilter<LogLines>("Orleans", LogLevel.Error));
             var masters = siloBuilder.Configuration[MastersSetting] ?? "";
             if (siloBuilder.Configuration[StorageSetting] == bool.TrueString)
             {

@@ -53,7 +53,9 @@ public sealed class TraceTests(TracedSilo silo) : IClassFixture<TracedSilo>, IDi
         var grains = app.Services.GetRequiredService<IGrainFactory>();
         using var service = new OrleansLockService(grains);
         using var locks = new LockClient(service);
-        var holder = await service.AcquireAsync("handed", new LockRequest { Id = RequestId.New() });
+
+        // A reader: behind an exclusive lease, a waiter has the store checked after half a second, in its own trace.
+        var holder = await service.AcquireAsync("handed", new() { Id = RequestId.New(), Mode = LockMode.Shared });
         using var waiting = _traces.Begin("wait");
         var waiter = locks.AcquireAsync("handed").AsTask();
         await Poll.UntilAsync(
