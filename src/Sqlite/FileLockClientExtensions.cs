@@ -19,13 +19,24 @@ public static class FileLockClientExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentException.ThrowIfNullOrWhiteSpace(path);
-        path = Path.GetFullPath(path);
+        return builder.UseFile(new FileLeaseOptions { Path = path });
+    }
+
+    /// <inheritdoc cref="UseFile(LockClientBuilder, string)"/>
+    /// <param name="builder">What <c>AddLockClient()</c> returned.</param>
+    /// <param name="file">The file, and where it may be.</param>
+    public static LockClientBuilder UseFile(this LockClientBuilder builder, FileLeaseOptions file)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentNullException.ThrowIfNull(file);
+        ArgumentException.ThrowIfNullOrWhiteSpace(file.Path);
+        file = new() { Path = Path.GetFullPath(file.Path), AllowNetworkFileSystem = file.AllowNetworkFileSystem };
         LocalLockServiceExtensions.Use(builder, "UseFile()", null);
 
         // Not the application's clock: all processes must read the same one.
         builder.Services.AddKeyedSingleton<ILeaseStore>(builder.Name, (provider, _) =>
         {
-            var store = FileLeaseStore.OpenShared(path, TimeProvider.System);
+            var store = FileLeaseStore.OpenShared(file, TimeProvider.System);
             store.Service = () => provider.GetKeyedService<ILockService>(builder.Name) as LocalLockService;
             return store;
         });

@@ -16,8 +16,21 @@ public static class FileLocks
     /// <exception cref="IOException">The file cannot keep leases; the message says why.</exception>
     public static LockClient Create(string path, LockClientOptions? options = null, ILoggerFactory? log = null)
     {
+        ArgumentException.ThrowIfNullOrWhiteSpace(path);
+        return Create(new FileLeaseOptions { Path = path }, options, log);
+    }
+
+    /// <inheritdoc cref="Create(string, LockClientOptions?, ILoggerFactory?)"/>
+    /// <param name="file">The file, and where it may be.</param>
+    /// <param name="options">How the client works. Default: <see cref="LockClientOptions"/> as it comes.</param>
+    /// <param name="log">Where lost locks and failures are logged. Default: nowhere.</param>
+    public static LockClient Create(
+        FileLeaseOptions file, LockClientOptions? options = null, ILoggerFactory? log = null)
+    {
+        ArgumentNullException.ThrowIfNull(file);
+        ArgumentException.ThrowIfNullOrWhiteSpace(file.Path);
         options?.Validate();
-        var store = FileLeaseStore.OpenShared(path, TimeProvider.System);
+        var store = FileLeaseStore.OpenShared(file, TimeProvider.System);
         var service = new LocalLockService(new LocalLockOptions { Store = store });
         store.Service = () => service;
         return new LockClient(service, options, log: log?.CreateLogger<LockClient>()) { Owned = [service, store] };

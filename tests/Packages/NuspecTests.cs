@@ -86,7 +86,7 @@ public sealed class NuspecTests(Packed packed)
         LockActors.Sqlite
           LockActors.Actors
           LockActors.Client
-          Microsoft.Data.Sqlite 10.0.14
+          SQLitePCLRaw.lib.e_sqlite3 2.1.13
         LockActors.Templates
         LockActors.Wire
           LockActors.Abstractions

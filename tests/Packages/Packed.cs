@@ -38,7 +38,7 @@ public sealed class Packed : IAsyncLifetime
         _applications =
         [
             .. ApplicationTests.Applications, .. RestoreTests.Applications, .. TutorialTests.Steps,
-            AspireTests.AppHost, SchedulerTests.Application,
+            AspireTests.AppHost, SchedulerTests.Application, .. SqliteProviderTests.Applications,
         ];
         foreach (var application in _applications)
         {

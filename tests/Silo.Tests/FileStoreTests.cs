@@ -16,6 +16,12 @@ public sealed class FileStoreTests
         using var killed = first;
         using var before = new HttpLockService(address, Patient);
         var grant = (await before.AcquireAsync(Some.Key, Some.LockRequest(1, ttl: 600))).Grant!;
+        if (OperatingSystem.IsLinux())
+        {
+            // A cleaner of temporary files must not let a second server in.
+            File.Delete(folder.PathOf("locks.db-server"));
+        }
+
         using var beside = new ChildProcess(Executables.OfThisBuild("LockActors.Silo", Arguments(FreePorts.Find(3))));
         await beside.Process.WaitForExitAsync().Soon();
         Assert.Contains(beside.Lines, static line => line.Contains("another server has this file"));

@@ -64,11 +64,4 @@ public sealed class BadFileTests : FileTestBase
 
         await AssertUnavailableAsync(process, "deleted or moved");
     }
-
-    private static async Task AssertUnavailableAsync(ILockService process, string cause)
-    {
-        var reply = await AskAsync(process);
-        Assert.Equal(LockOutcome.Unavailable, reply.Outcome);
-        Assert.Contains(cause, reply.Cause);
-    }
 }

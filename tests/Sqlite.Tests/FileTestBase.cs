@@ -14,9 +14,15 @@ public abstract class FileTestBase : IAsyncLifetime
 
     private protected SimClock Clock { get; } = new();
 
-    private protected string Path => _folder.PathOf("locks.db");
+    private protected string Folder => PathOf("data");
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    private protected string Path => PathOf("data/locks.db");
+
+    public Task InitializeAsync()
+    {
+        Directory.CreateDirectory(Folder);
+        return Task.CompletedTask;
+    }
 
     public async Task DisposeAsync()
     {
@@ -37,9 +43,27 @@ public abstract class FileTestBase : IAsyncLifetime
             WaitedFor = waited,
         }).AsTask().Soon();
 
-    private protected LocalLockService Process(SimClock? clock = null, TimeSpan? timeout = null)
+    private protected static async Task AssertUnavailableAsync(ILockService process, string cause)
     {
-        var store = new FileLeaseStore(Path, clock ?? Clock, timeout ?? Minute) { Linger = TimeSpan.Zero };
+        var reply = await AskAsync(process, key: "free");
+        Assert.Equal(LockOutcome.Unavailable, reply.Outcome);
+        Assert.Contains(cause, reply.Cause);
+    }
+
+    private protected string PathOf(string name) => _folder.PathOf(name);
+
+    /// <summary>Holds the lock "a" on the machine's clock, for longer than another process may take to start.</summary>
+    private protected async Task<(LocalLockService Service, LeaseId Lease)> HoldAsync(string? path = null)
+    {
+        var service = Process(TimeProvider.System, path: path);
+        var reply = await service.AcquireAsync("a", new() { Id = RequestId.New(), Ttl = 10 * Minute });
+        return (service, reply.Grant!.LeaseId);
+    }
+
+    private protected LocalLockService Process(
+        TimeProvider? clock = null, TimeSpan? timeout = null, string? path = null)
+    {
+        var store = new FileLeaseStore(path ?? Path, clock ?? Clock, timeout ?? Minute) { Linger = TimeSpan.Zero };
         _processes.Add((new(new() { Store = store }, clock ?? Clock), store));
         return _processes[^1].Service;
     }
@@ -51,6 +75,8 @@ public abstract class FileTestBase : IAsyncLifetime
             service.Dispose();
             await store.DisposeAsync();
         }
+
+        _processes.Clear();
     }
 
     private protected SqliteConnection Connect()

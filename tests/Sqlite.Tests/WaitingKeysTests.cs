@@ -40,7 +40,7 @@ public sealed class WaitingKeysTests : FileTestBase
     public async Task Watches_AfterACommit_ReadEveryRowOnceInSlices()
     {
         await using var other = new FileLeaseStore(Path, Clock, Minute);
-        using var file = new LeaseFile(Path);
+        using var file = new LeaseFile(Path, Clock);
         var watches = new FileWatches(Guid.NewGuid());
         for (var key = 0; key < Keys; key++)
         {

@@ -17,7 +17,7 @@ internal static partial class FileStore
         {
             // Resolved first, so that the container disposes it last.
             provider.GetRequiredKeyedService<FileStream>(path);
-            if (FileLeaseStore.NetworkFileSystemOf(path) is { } name)
+            if (FileSystems.SharedNameOf(path) is { } name)
             {
                 provider.GetRequiredService<ILogger<FileLeaseStore>>().FileOnNetwork(path, name);
             }
@@ -46,11 +46,17 @@ internal static partial class FileStore
     }
 
     /// <summary>Two servers would take over each other's readers. The system frees the claim of one that is
-    /// killed.</summary>
+    /// killed. The claim in the lease file cannot be deleted; release 3357a895 and systems other than Linux know only
+    /// the one in the <c>-server</c> file.</summary>
     private static FileStream Claim(string path, FileLeaseStore store)
     {
         try
         {
+            if (!store.TryBecomeServer())
+            {
+                throw new IOException("It holds the server's lock on the file.");
+            }
+
             var target = File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;
             return new($"{target}-server", FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
         }

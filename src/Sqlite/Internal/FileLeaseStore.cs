@@ -14,13 +14,15 @@ internal sealed class FileLeaseStore : ILeaseStore, ILeaseStoreHealth, IAsyncDis
     private readonly string _path;
     private readonly TimeProvider _time;
     private readonly FileWatches _watches;
+    private readonly LeaseFile _file;
     private readonly FileWriter _writer;
 
     /// <exception cref="IOException">The file cannot keep leases.</exception>
     public FileLeaseStore(string path, TimeProvider time, TimeSpan timeout)
     {
         (_path, _time, _watches) = (Path.GetFullPath(path), time, new(_process));
-        _writer = new(new LeaseFile(_path), _watches, time, timeout);
+        _file = new(_path, time);
+        _writer = new(_file, _watches, time, timeout);
     }
 
     public bool IsDurable => true;
@@ -37,37 +39,23 @@ internal sealed class FileLeaseStore : ILeaseStore, ILeaseStoreHealth, IAsyncDis
     public Func<LocalLockService?>? Service { get; set; }
 
     /// <summary>For a process that expects other ones beside it.</summary>
-    public static FileLeaseStore OpenShared(string path, TimeProvider time)
+    public static FileLeaseStore OpenShared(FileLeaseOptions file, TimeProvider time)
     {
-        ArgumentException.ThrowIfNullOrWhiteSpace(path);
-        if (NetworkFileSystemOf(path) is { } name)
+        if (!file.AllowNetworkFileSystem && FileSystems.SharedNameOf(file.Path) is { } name)
         {
             throw new IOException(
-                $"{path}: the file is on a network file system ({name}), where machines would not exclude each other; "
-                + "name one on a local disk");
+                $"{file.Path}: the file is on a network file system ({name}), where machines would not exclude each "
+                + "other; name one on a local disk. If only this machine opens the file, set "
+                + $"{nameof(FileLeaseOptions)}.{nameof(FileLeaseOptions.AllowNetworkFileSystem)}");
         }
 
-        var store = new FileLeaseStore(path, time, UsualTimeout);
+        var store = new FileLeaseStore(file.Path, time, UsualTimeout);
         AppDomain.CurrentDomain.ProcessExit += store.OnExit;
         return store;
     }
 
-    /// <summary>The name of the file system of a path, if other machines may have it too.</summary>
-    public static string? NetworkFileSystemOf(string path)
-    {
-        var place = Path.GetFullPath(path);
-        if (place.StartsWith(@"\\", StringComparison.Ordinal))
-        {
-            return "smb";
-        }
-
-        while (!Path.Exists(place) && Path.GetDirectoryName(place) is { } folder)
-        {
-            place = folder;
-        }
-
-        return new DriveInfo(place) is { DriveType: DriveType.Network } drive ? drive.DriveFormat : null;
-    }
+    /// <inheritdoc cref="LeaseFile.TryBecomeServer"/>
+    public bool TryBecomeServer() => _file.TryBecomeServer();
 
     public ValueTask<StoreReply> PlaceAsync(LockKey key, StoreEffect effect) =>
         effect is { WaitedFor: not null, Old.IsNone: true } && _watches.Find(key) is { } watch

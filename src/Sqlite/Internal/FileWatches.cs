@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
-using Microsoft.Data.Sqlite;
 
 namespace LockActors.Sqlite;
 
@@ -57,7 +56,7 @@ internal sealed class FileWatches(Guid process)
             Volatile.Write(ref _commits, commits);
             ScanSlice(file, now, realTime);
         }
-        catch (Exception error) when (error is SqliteException or JsonException)
+        catch (Exception error) when (error is DatabaseException or JsonException)
         {
             // A hint: actors look now and then by themselves, and are told of the error then.
         }

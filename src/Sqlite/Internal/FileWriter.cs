@@ -13,10 +13,6 @@ internal sealed class FileWriter
 
     /// <summary>SQLite has no queue of writers: one that is busy for so long leaves a gap for the other ones.</summary>
     private static readonly TimeSpan LongestRun = TimeSpan.FromMilliseconds(25);
-    private static readonly TimeSpan Retry = TimeSpan.FromMilliseconds(1);
-
-    /// <summary>Without spinning, which takes the processor from the process that is waited for.</summary>
-    private static readonly ManualResetEventSlim Never = new(false, spinCount: 0);
 
     private readonly ConcurrentQueue<Change> _changes = new();
     private readonly ManualResetEventSlim _signal = new(false, spinCount: 0);
@@ -110,7 +106,7 @@ internal sealed class FileWriter
                 change.Edit(row, now);
                 if (row.IsChanged)
                 {
-                    _file.Write(change.Key, row);
+                    _file.Write(change.Key, row, now);
                 }
             }
 
@@ -133,7 +129,7 @@ internal sealed class FileWriter
 
     private void Begin(List<Change> batch)
     {
-        if (RealTime - _wroteAt > Retry)
+        if (RealTime - _wroteAt > Polling.Interval)
         {
             _runsSince = RealTime;
         }
@@ -155,8 +151,7 @@ internal sealed class FileWriter
 
     private void Pause()
     {
-        // Nothing tells of the other process. A timer would be coarser, and need the thread pool.
-        Never.Wait(Retry);
+        Polling.Pause();
         _runsSince = RealTime;
     }
 

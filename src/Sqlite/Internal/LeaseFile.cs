@@ -1,45 +1,34 @@
 using System.Text.Json;
-using Microsoft.Data.Sqlite;
-using SQLitePCL;
 
 namespace LockActors.Sqlite;
 
-/// <summary>The SQLite database: its format, its transactions and its rows. For one thread at a time.</summary>
+/// <summary>The transactions and rows of a lease file. For one thread at a time.</summary>
 internal sealed class LeaseFile : IDisposable
 {
-    private const long Version = 1;
-
-    /// <summary>"LoAc" in the header of the file.</summary>
-    private const long ApplicationId = 0x4C6F4163;
-
-    private const string Tables =
-        """
-        CREATE TABLE locks (key TEXT PRIMARY KEY, fence INTEGER NOT NULL, state TEXT) WITHOUT ROWID;
-        CREATE TABLE swept (fence INTEGER NOT NULL);
-        INSERT INTO swept VALUES (0);
-        """;
-
     private static readonly Lock Creating = new();
 
-    private readonly SqliteConnection _connection;
-    private readonly Dictionary<string, sqlite3_stmt> _prepared = new(ReferenceEqualityComparer.Instance);
+    private readonly TimeProvider _time;
+    private readonly FileGuard? _guard;
+    private readonly Database _database;
     private bool _flushes = true;
     private bool _wasDeleted;
     private string _sweptTo = "";
 
     /// <exception cref="IOException">The file cannot keep leases.</exception>
-    public LeaseFile(string path)
+    public LeaseFile(string path, TimeProvider time)
     {
-        Path = path;
-        _connection = new(new SqliteConnectionStringBuilder { DataSource = path, Pooling = false }.ToString());
+        (Path, _time) = (path, time);
         try
         {
+            Sqlite3.Require();
             Create(path);
-            _connection.Open();
+            _guard = Linux.HasFileIdentities ? new(path) : null;
+            _database = new(_guard?.RealPath ?? path);
             Prepare();
         }
-        catch (Exception error)
-            when (error is SqliteException or JsonException or IOException or UnauthorizedAccessException)
+        catch (Exception error) when (
+            error is DatabaseException or JsonException or IOException or UnauthorizedAccessException
+                or TimeoutException)
         {
             Dispose();
             throw new IOException(Explain(error), error);
@@ -63,66 +52,89 @@ internal sealed class LeaseFile : IDisposable
 
     public string Explain(Exception error) => $"{Path}: " + error switch
     {
-        SqliteException { SqliteErrorCode: raw.SQLITE_FULL } => "the disk is full",
-        SqliteException { SqliteErrorCode: raw.SQLITE_IOERR } => "the disk failed, or is full",
-        SqliteException { SqliteErrorCode: raw.SQLITE_READONLY } =>
+        DatabaseException { Code: Sqlite3.Full } => "the disk is full",
+        DatabaseException { Code: Sqlite3.IoError } => "the disk failed, or is full",
+        DatabaseException { Code: Sqlite3.ReadOnly } =>
             "the file, its -wal or -shm file, or its folder is read-only for this user",
-        SqliteException { SqliteErrorCode: raw.SQLITE_CANTOPEN } =>
+        DatabaseException { Code: Sqlite3.CannotOpen } =>
             "the file cannot be opened; it and its folder must be writable",
-        SqliteException { SqliteErrorCode: raw.SQLITE_BUSY } or TimeoutException =>
+        DatabaseException { Code: Sqlite3.Busy } or TimeoutException =>
             "another process stands still while it writes to the file, or the disk does",
-        SqliteException { SqliteErrorCode: raw.SQLITE_CORRUPT or raw.SQLITE_NOTADB } or JsonException =>
+        DatabaseException { Code: Sqlite3.Corrupt or Sqlite3.NotADatabase } or JsonException =>
             "the file is damaged, or is no lease file; move it away once no lock of it can be held",
         _ => error.Message.TrimEnd('.'),
     };
 
-    /// <summary>Begins to write, unless another process does. Not by a command, which would sleep for 150 ms
-    /// then.</summary>
+    /// <summary>Claims the file for this server until it is closed, where the system allows that.</summary>
+    /// <returns>False if another server has claimed it.</returns>
+    public bool TryBecomeServer() => _guard?.TryBecomeServer() != false;
+
+    /// <summary>Begins to write, unless another process does. After an exception, call <see cref="RollBack"/>.
+    /// </summary>
     /// <param name="flushes">Whether the commit must outlast a power failure.</param>
     public bool TryBegin(bool flushes)
     {
-        // The next process would make another file, and grant the same locks.
-        _wasDeleted |= !File.Exists(Path);
-        if (_wasDeleted)
+        // Without file identities, a new file under the same name would pass for the old one.
+        _wasDeleted |= _guard is null && !File.Exists(Path);
+        if ((_wasDeleted ? "the file" : _guard?.FindMoved()) is { } moved)
         {
-            throw new IOException("the file was deleted or moved while in use; restart its processes");
+            throw new IOException($"{moved} was deleted or moved while in use; {FileGuard.Restart}");
         }
 
         if (flushes != _flushes)
         {
-            Run(flushes ? "PRAGMA synchronous = FULL" : "PRAGMA synchronous = NORMAL");
+            _database.Run(flushes ? "PRAGMA synchronous = FULL" : "PRAGMA synchronous = NORMAL");
             _flushes = flushes;
         }
 
-        var code = raw.sqlite3_exec(_connection.Handle, "BEGIN IMMEDIATE");
-        SqliteException.ThrowExceptionForRC(code == raw.SQLITE_BUSY ? raw.SQLITE_OK : code, _connection.Handle);
-        return code == raw.SQLITE_OK;
+        if (_guard?.TryBeginWrite() == false)
+        {
+            return false;
+        }
+
+        var hasBegun = _database.TryRun("BEGIN IMMEDIATE");
+        if (!hasBegun)
+        {
+            _guard?.EndWrite();
+        }
+
+        return hasBegun;
     }
 
-    public void Commit() => Ask("COMMIT").Run();
+    public void Commit()
+    {
+        Ask("COMMIT").Run();
+        _guard?.EndWrite();
+    }
 
-    /// <summary>After some errors SQLite has done so by itself.</summary>
-    public void RollBack() => raw.sqlite3_exec(_connection.Handle, "ROLLBACK");
+    public void RollBack()
+    {
+        _database.RollBack();
+        _guard?.EndWrite();
+    }
 
     /// <summary>A lock without a row has the highest fence of all rows that were swept.</summary>
     public LockRow Read(string key, TimeSpan now)
     {
         RowsRead++;
-        using var found = Ask("SELECT coalesce(locks.fence, swept.fence), state FROM swept LEFT JOIN locks ON key = ?1")
-            .With(1, key);
-        var row = !found.Next() ? null
-            : found.IsNull(1) ? new()
-            : JsonSerializer.Deserialize(found.Bytes(1), RowJson.Default.LockRow);
-        (row ?? throw new JsonException()).Fence = found.Number(0);
+        var row = ReadAsStored(key);
         row.Expire(now);
         return row;
     }
 
-    public void Write(string key, LockRow row) => Ask("REPLACE INTO locks VALUES (?1, ?2, ?3)")
-        .With(1, key)
-        .With(2, row.Fence)
-        .With(3, row.IsFree ? null : JsonSerializer.SerializeToUtf8Bytes(row, RowJson.Default.LockRow))
-        .Run();
+    public void Write(string key, LockRow row, TimeSpan now)
+    {
+        foreach (var lease in row.Leases)
+        {
+            lease.Term = lease.Term.Dated(now, _time.UnixMicroseconds());
+        }
+
+        Ask("REPLACE INTO locks VALUES (?1, ?2, ?3)")
+            .With(1, key)
+            .With(2, row.Fence)
+            .With(3, row.IsFree ? null : JsonSerializer.SerializeToUtf8Bytes(row, RowJson.Default.LockRow))
+            .Run();
+    }
 
     /// <summary>Looks at the next rows, and deletes those of free locks whose tokens are below one.</summary>
     public void Sweep(int rows, long below, TimeSpan now)
@@ -152,12 +164,9 @@ internal sealed class LeaseFile : IDisposable
 
     public void Dispose()
     {
-        foreach (var statement in _prepared.Values)
-        {
-            statement.Dispose();
-        }
-
-        _connection.Dispose();
+        _guard?.Leave();
+        _database?.Dispose();
+        _guard?.Dispose();
     }
 
     /// <summary>SQLite would let only the owner write, whatever the umask or the folder's access list allows.</summary>
@@ -195,64 +204,67 @@ internal sealed class LeaseFile : IDisposable
         Sweep(0, 0, now);
     }
 
-    /// <summary>Changes nothing in a file that is not one of ours.</summary>
     private void Prepare()
     {
-        Run("PRAGMA busy_timeout = 1000; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON");
-        Run("BEGIN IMMEDIATE");
-        if (Run("SELECT count(*) FROM sqlite_schema") is 0L)
-        {
-            Run($"{Tables} PRAGMA application_id = {ApplicationId}; PRAGMA user_version = {Version}");
-        }
-
-        if (Run("PRAGMA application_id") is not ApplicationId)
-        {
-            throw new IOException("the file is a database of another program; leases need one of their own");
-        }
-
-        if (Run("PRAGMA user_version") is not Version and var version)
-        {
-            throw new IOException($"the file has format {version}, of a newer release; this one reads {Version}");
-        }
-
-        // A file that is read-only says so only when it is written.
-        Run("UPDATE swept SET fence = fence; COMMIT");
-        if (Run("PRAGMA quick_check(1)") is not "ok")
-        {
-            throw new SqliteException(null, raw.SQLITE_CORRUPT);
-        }
-
-        if (Run("PRAGMA journal_mode = WAL") is not "wal")
-        {
-            throw new IOException("its file system has no shared memory, which SQLite's write-ahead log needs");
-        }
-
+        _database.Run("PRAGMA busy_timeout = 1000; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON");
+        Polling.Until(() => _guard?.TryBeginWrite() != false);
+        FileFormat.CreateOrVerify(_database);
+        _guard?.EndWrite();
+        FileFormat.OpenLog(_database);
+        _guard?.Join();
         Rehearse();
-        Run("PRAGMA busy_timeout = 0");
+        _database.Run("PRAGMA busy_timeout = 0");
+        if (Boot.Id is "" || FileFormat.ReadBoot(_database) != Boot.Id)
+        {
+            AdoptLeasesOfOtherBoots();
+        }
     }
 
-    private object? Run(string sql)
+    /// <summary>Moves the leases to this boot's clock, before this process reads any. The rows keep their meaning, so
+    /// release 3357a895 reads them rightly too.</summary>
+    private void AdoptLeasesOfOtherBoots()
     {
-        using var command = new SqliteCommand(sql, _connection);
-        using var result = command.ExecuteReader();
-        var first = result.Read() ? result.GetValue(0) : null;
-        while (result.NextResult())
+        Polling.Until(() => TryBegin(flushes: true));
+        var (recorded, now, wall) = (FileFormat.ReadBoot(_database), _time.Monotonic(), _time.UnixMicroseconds());
+        var keys = new List<string>();
+        using (var held = Ask("SELECT key FROM locks WHERE state IS NOT NULL"))
         {
-            // Later statements run, and may throw, only when their results are asked for.
+            while (held.Next())
+            {
+                keys.Add(held.Text(0));
+            }
         }
 
-        return first;
-    }
-
-    private Query Ask(string sql)
-    {
-        var database = _connection.Handle!;
-        if (!_prepared.TryGetValue(sql, out var statement))
+        foreach (var key in keys)
         {
-            SqliteException.ThrowExceptionForRC(raw.sqlite3_prepare_v2(database, sql, out statement), database);
-            _prepared[sql] = statement;
+            try
+            {
+                var row = ReadAsStored(key);
+                if (row.CarryOver(recorded is not "" && recorded != Boot.Id, now, wall))
+                {
+                    Write(key, row, now);
+                }
+            }
+            catch (JsonException)
+            {
+                // A damaged row is reported when it is used.
+            }
         }
 
-        return new(database, statement);
+        FileFormat.WriteBoot(_database, Boot.Id);
+        Commit();
     }
+
+    private LockRow ReadAsStored(string key)
+    {
+        using var found = Ask("SELECT coalesce(locks.fence, swept.fence), state FROM swept LEFT JOIN locks ON key = ?1")
+            .With(1, key);
+        var row = !found.Next() ? null
+            : found.Bytes(1) is { } state ? JsonSerializer.Deserialize(state, RowJson.Default.LockRow)
+            : new();
+        (row ?? throw new JsonException()).Fence = found.Number(0);
+        return row;
+    }
+
+    private Query Ask(string sql) => _database.Ask(sql);
 }

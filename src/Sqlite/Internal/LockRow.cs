@@ -42,6 +42,18 @@ internal sealed class LockRow
         Leases.RemoveAll(lease => lease.Term.Left(now) <= TimeSpan.Zero)
         + Line.RemoveAll(waiting => waiting.Term.Left(now) <= TimeSpan.Zero) > 0;
 
+    /// <summary>Moves the terms of another boot to this one's clock, and drops its waiters.</summary>
+    /// <param name="isOtherBoot">Whether all terms are of another boot. Otherwise only those in the future are.</param>
+    /// <param name="now">The monotonic clock.</param>
+    /// <param name="wall">The wall clock, in microseconds since 1970.</param>
+    /// <returns>Whether the row changed.</returns>
+    public bool CarryOver(bool isOtherBoot, TimeSpan now, long wall)
+    {
+        var carried = Leases.FindAll(lease => isOtherBoot || lease.Term.From > now);
+        carried.ForEach(lease => lease.Term = lease.Term.CarriedOver(now, wall));
+        return carried.Count + Line.RemoveAll(waiting => isOtherBoot || waiting.Term.From > now) > 0;
+    }
+
     public StoredState Describe(TimeSpan now) => Leases is not [var first, ..] ? new(true, null, new(Fence))
         : new(true, first.Describe(Token, first.Lease.IsOfGroup ? 1 : (int)Epoch, now), new(Fence))
         {

@@ -1,25 +1,27 @@
-using Microsoft.Data.Sqlite;
-using SQLitePCL;
+using System.Runtime.InteropServices;
+using System.Text;
 
 namespace LockActors.Sqlite;
 
-/// <summary>One use of a prepared statement. A <see cref="SqliteCommand"/> would make a reader and look up its
-/// parameters by name each time, on the thread that all changes wait for.</summary>
-internal readonly struct Query(sqlite3 database, sqlite3_stmt statement) : IDisposable
+/// <summary>One use of a prepared statement.</summary>
+internal readonly struct Query(nint database, nint statement) : IDisposable
 {
-    public Query With(int number, string text) => Check(raw.sqlite3_bind_text(statement, number, text));
+    /// <summary>SQLITE_TRANSIENT: SQLite copies the value.</summary>
+    private const nint Copied = -1;
 
-    public Query With(int number, long value) => Check(raw.sqlite3_bind_int64(statement, number, value));
+    public Query With(int number, string text) => With(number, Encoding.UTF8.GetBytes(text));
 
-    public Query With(int number, byte[]? text) => Check(
-        text is null ? raw.sqlite3_bind_null(statement, number) : raw.sqlite3_bind_text(statement, number, text));
+    public Query With(int number, long value) => Check(Sqlite3.BindNumber(statement, number, value));
+
+    public Query With(int number, byte[]? text) =>
+        Check(Sqlite3.BindText(statement, number, text, text?.Length ?? 0, Copied));
 
     /// <summary>Goes to the next row, if there is one.</summary>
     public bool Next()
     {
-        var code = raw.sqlite3_step(statement);
+        var code = Sqlite3.Step(statement);
         Check(code);
-        return code == raw.SQLITE_ROW;
+        return code == Sqlite3.Row;
     }
 
     public void Run()
@@ -28,20 +30,29 @@ internal readonly struct Query(sqlite3 database, sqlite3_stmt statement) : IDisp
         Next();
     }
 
-    public bool IsNull(int column) => raw.sqlite3_column_type(statement, column) == raw.SQLITE_NULL;
+    public long Number(int column) => Sqlite3.ColumnNumber(statement, column);
 
-    public long Number(int column) => raw.sqlite3_column_int64(statement, column);
+    public string Text(int column) => Encoding.UTF8.GetString(Bytes(column) ?? []);
 
-    public string Text(int column) => raw.sqlite3_column_text(statement, column).utf8_to_string();
+    /// <summary>The text in UTF-8, or null for SQL's NULL.</summary>
+    public byte[]? Bytes(int column)
+    {
+        var text = Sqlite3.ColumnText(statement, column);
+        if (text == 0)
+        {
+            return null;
+        }
 
-    /// <summary>Valid until the next row.</summary>
-    public ReadOnlySpan<byte> Bytes(int column) => raw.sqlite3_column_blob(statement, column);
+        var bytes = new byte[Sqlite3.ColumnLength(statement, column)];
+        Marshal.Copy(text, bytes, 0, bytes.Length);
+        return bytes;
+    }
 
-    public void Dispose() => raw.sqlite3_reset(statement);
+    public void Dispose() => _ = Sqlite3.Reset(statement);
 
     private Query Check(int code)
     {
-        SqliteException.ThrowExceptionForRC(code, database);
+        DatabaseException.ThrowIfFailed(code, database);
         return this;
     }
 }

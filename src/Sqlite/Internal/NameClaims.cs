@@ -1,0 +1,46 @@
+namespace LockActors.Sqlite;
+
+/// <summary>Claims in the folders above a lease file which file its name means. They outlast the deletion of the file
+/// or its folder, so a later process learns that the file it has found is not the one in use.</summary>
+internal sealed class NameClaims : IDisposable
+{
+    private readonly List<LockableFile> _folders = [];
+
+    /// <returns>False if a live process uses another file under this name.</returns>
+    public bool TryAdd(string path, FileId file)
+    {
+        // Across a mount point, one name may rightly mean different files in different containers.
+        var mount = Linux.MountOf(path);
+        for (var name = Path.GetDirectoryName(path); name is not null; name = Path.GetDirectoryName(name))
+        {
+            var isSameMount = mount is null ? name == Path.GetDirectoryName(path) : Linux.MountOf(name) == mount;
+            if (isSameMount && LockableFile.TryOpen(name, Linux.ReadOnly) is { } folder)
+            {
+                _folders.Add(folder);
+                if (!TryPublish(new(Path.GetRelativePath(name, path), Claim.ValueOf(file)), folder))
+                {
+                    return false;
+                }
+            }
+        }
+
+        return true;
+    }
+
+    public void Dispose() => _folders.ForEach(static folder => folder.Dispose());
+
+    private static bool TryPublish(Claim claim, LockableFile folder)
+    {
+        try
+        {
+            // In this order, at least one of two processes that start together sees the other.
+            claim.Publish(folder);
+            return !claim.IsContradicted(folder);
+        }
+        catch (IOException)
+        {
+            // Some file systems lock files but not folders.
+            return true;
+        }
+    }
+}
