@@ -3,7 +3,6 @@ namespace LockActors.Simulation;
 /// <summary>Which faults a run has, and how many: each seed draws its own mixture.</summary>
 internal sealed record FaultSchedule
 {
-    public int Sessions { get; init; }
     public double Loss { get; init; }
     public double Duplication { get; init; }
     public double SlowMessages { get; init; }
@@ -12,12 +11,10 @@ internal sealed record FaultSchedule
     public double StoreFaults { get; init; }
     public double LateChanges { get; init; }
     public double Crashes { get; init; }
-    public double HangUps { get; init; }
     public double Pauses { get; init; }
     public double Restarts { get; init; }
     public double DataLoss { get; init; }
     public double Outsiders { get; init; }
-    public bool HasSharedScope { get; init; }
     public TimeSpan LockDelay { get; init; }
     public TimeSpan Linger { get; init; }
     public bool PlacesUnseen { get; init; }
@@ -26,9 +23,12 @@ internal sealed record FaultSchedule
     {
         double Some(double most) => simulator.Chance(0.5) ? simulator.Random.NextDouble() * most : 0;
         var restarts = Some(0.15);
-        return new FaultSchedule
+
+        // The discarded draws keep every seed's mixture stable: some seeds of the tests were chosen for theirs.
+        _ = simulator.Random.Next(2, 6);
+        var faults = new FaultSchedule
         {
-            Sessions = simulator.Random.Next(2, 6),
+            Restarts = restarts,
             Loss = Some(0.2),
             Duplication = Some(0.2),
             SlowMessages = Some(0.1),
@@ -37,15 +37,16 @@ internal sealed record FaultSchedule
             StoreFaults = Some(0.3),
             LateChanges = Some(0.1),
             Crashes = Some(0.1),
-            HangUps = Some(0.2),
-            Pauses = Some(0.1),
-            Restarts = restarts,
-
-            // A lease that the store lost lives on in the actor's memory. No design survives losing both; fencing
-            // does, and it is checked all the same.
-            DataLoss = restarts > 0 ? 0 : Some(0.1),
-            Outsiders = Some(0.2),
-            HasSharedScope = simulator.Chance(0.3),
+        };
+        _ = Some(0.2);
+        var pauses = Some(0.1);
+        _ = restarts > 0 ? 0 : Some(0.1);
+        var outsiders = Some(0.2);
+        _ = simulator.Chance(0.3);
+        return faults with
+        {
+            Pauses = pauses,
+            Outsiders = outsiders,
             LockDelay = TimeSpan.FromSeconds(Some(2)),
             Linger = TimeSpan.FromMilliseconds(Some(20)),
             PlacesUnseen = simulator.Chance(0.7),
@@ -59,10 +60,5 @@ internal sealed record FaultSchedule
         PlacesUnseen = simulator.Chance(0.7),
     };
 
-    public FaultSchedule Heal() => new()
-    {
-        Sessions = Sessions,
-        HasSharedScope = HasSharedScope,
-        PlacesUnseen = PlacesUnseen,
-    };
+    public FaultSchedule Heal() => new() { PlacesUnseen = PlacesUnseen };
 }

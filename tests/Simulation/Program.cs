@@ -1,9 +1,8 @@
-using LockActors.Simulation.Shell;
 using LockActors.TestKit.Histories;
 
 namespace LockActors.Simulation;
 
-/// <summary>Runs a range of seeds of the shell simulation in a process whose thread pool has one thread, and names the
+/// <summary>Runs a range of seeds of the simulation in a process whose thread pool has one thread, and names the
 /// first that fail. One seed alone tells what happened last.</summary>
 internal static class Program
 {
@@ -19,7 +18,7 @@ internal static class Program
         var refusals = new RefusalReview(0, 0, []);
         for (var seed = seeds.First; seed <= seeds.Last && failures < 5; seed++)
         {
-            var run = new ShellRun(seed, isTold: seeds.Count == 1);
+            var run = new SimulationRun(seed, isTold: seeds.Count == 1);
             try
             {
                 await run.RunAsync();

@@ -1,139 +1,297 @@
-using LockActors.Engine;
-using LockActors.Simulation.Checkers;
-using LockActors.TestKit.Checkers;
+using LockActors.Actors;
 
 namespace LockActors.Simulation;
 
-/// <summary>Sessions, an actor, a store, a network between them, and the faults. First everything goes wrong; then the
-/// world is healed, and everything pending must end.</summary>
+/// <summary>The code that ships, from <see cref="Client.LockClient"/> to the actor, in processes that fail: first
+/// everything goes wrong; then the world is healed, and everything pending must end and leave nothing.</summary>
 internal sealed class SimulationRun
 {
     /// <summary>How much faster or slower than true time a clock may run.</summary>
-    public const double ClockDrift = 0.0049;
+    private const double ClockDrift = 0.0049;
 
-    public static readonly LockLimits Limits = LockLimits.Default with { LivenessWindow = TimeSpan.FromSeconds(4) };
+    /// <summary>From here until <see cref="FirstWithReaders"/>, the store loses data.</summary>
+    private const int FirstWithDataLoss = 500_000;
 
-    private static readonly TimeSpan Storm = TimeSpan.FromSeconds(90);
-    private static readonly TimeSpan Calm = TimeSpan.FromSeconds(240);
+    /// <summary>Later seeds have readers, too, still later ones a semaphore with one permit, then readers that become
+    /// the writer, then clients that keep their leases, and the last ones loops without a cluster.</summary>
+    private const int FirstWithReaders = 1_000_000;
+    private const int FirstWithPermits = 2_000_000;
+    private const int FirstWithUpgrades = 3_000_000;
+    private const int FirstWithKept = 4_000_000;
+    private const int FirstWithLoops = 5_000_000;
 
-    private readonly Dictionary<LeaseId, FencingToken> _names = [];
+    /// <summary>Added to any seed: silos are cut off all the time, and the store often does not answer.</summary>
+    private const int WithMoreFaults = 10_000_000;
 
-    public SimulationRun(int seed)
+    /// <summary>Later seeds inject no fault at all, and run <see cref="HealthyClient"/>s.</summary>
+    private const int FirstHealthy = 20_000_000;
+
+    /// <summary>Later ones also have waits that are shorter than a round trip.</summary>
+    private const int FirstWithShortWaits = 21_000_000;
+
+    private static readonly TimeSpan Storm = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Longest = TimeSpan.FromMinutes(20);
+
+    private readonly Dictionary<Node, TimeSpan> _apartUntil = [];
+    private readonly List<(Node Process, LocalLockService Locks)> _services = [];
+    private readonly ClientProcess[] _clients;
+    private readonly Cluster? _cluster;
+    private readonly FaultSchedule _storm;
+    private readonly Random _pauses;
+    private readonly LockMode _mode;
+    private readonly double _moves;
+    private readonly double _twins;
+    private Exception? _failure;
+    private int _lastClient;
+
+    /// <param name="seed">Draws the faults and all chance.</param>
+    /// <param name="isTold">Whether to keep a <see cref="Trail"/>.</param>
+    public SimulationRun(int seed, bool isTold)
     {
+        var isHealthy = seed > FirstHealthy;
+        var hasShortWaits = seed > FirstWithShortWaits;
+        var hasMoreFaults = seed > WithMoreFaults && !isHealthy;
+        seed %= WithMoreFaults;
+        _pauses = new Random(seed);
+        SharedRandom.Seed(_pauses);
         Simulator = new Simulator(seed);
-        FaultSchedule = FaultSchedule.Draw(Simulator);
+        Trail = isTold ? new Trail(Simulator) : null;
+        Log = new RunLog(Simulator, Trail);
+        Faults = _storm = isHealthy ? FaultSchedule.DrawHealthy(Simulator) : FaultSchedule.Draw(Simulator);
+        Linger = Faults.Linger;
+        Cancels = Some(0.3);
+        _moves = Some(0.1);
+        _twins = Some(0.1);
+        if (hasMoreFaults)
+        {
+            (_moves, _twins) = (0, 0.3);
+            Faults = _storm = Faults with { StoreFaults = 0.3, LateChanges = 0.1, Restarts = 0, Outsiders = 0 };
+        }
+
+        var losesData = seed is > FirstWithDataLoss and <= FirstWithReaders && !isHealthy;
+        if (losesData)
+        {
+            // Only the activation still knows a lease that the store lost, so the activation must survive.
+            _moves = 0;
+            _twins = 0;
+            Faults = _storm = Faults with { DataLoss = 0.1, Restarts = 0, Outsiders = 0 };
+        }
+
+        Keeps = isHealthy ? Simulator.Chance(0.25) : seed > FirstWithKept;
+        Loops = isHealthy ? Simulator.Chance(0.4) : seed > FirstWithLoops;
+        Shares = seed > FirstWithReaders && !Keeps ? _pauses.NextDouble() : 0;
+        _mode = seed > FirstWithUpgrades ? LockMode.Upgradeable
+            : seed > FirstWithPermits ? LockMode.Semaphore
+            : LockMode.Shared;
+        AnswersAtOnce = Simulator.Chance(0.2);
+        Limits = LockLimits.Default with { LivenessWindow = TimeSpan.FromSeconds(4), LockDelay = Faults.LockDelay };
+        Holders = new Holders(this);
         Network = new Network(this);
-        Store = new StoreNode(this, Simulator.NewClock(ClockDrift, TimeSpan.Zero));
-        Actor = NewActor();
-        Sessions = [.. Enumerable.Range(0, FaultSchedule.Sessions).Select(number => new Session(this, number))];
+        Store = new Store(this);
+        var needsCluster = Shares > 0 || Keeps || isHealthy || losesData;
+        _cluster = !Loops && (Simulator.Chance(0.8) || needsCluster) ? new Cluster(this) : null;
+        if (isHealthy)
+        {
+            _clients = [];
+            Watch(HealthyClient.RunAllAsync(this, hasShortWaits));
+            return;
+        }
+
+        _clients = [.. Enumerable.Range(0, Simulator.Random.Next(2, 5)).Select(_ => NewClient())];
+        Simulator.After(TimeSpan.FromSeconds(1), DoHarm);
+        Simulator.After(Storm, Heal);
     }
 
     public Simulator Simulator { get; }
 
-    public FaultSchedule FaultSchedule { get; private set; }
+    public FaultSchedule Faults { get; private set; }
+
+    public LockLimits Limits { get; }
 
     public Network Network { get; }
 
-    public StoreNode Store { get; }
+    public Holders Holders { get; }
 
-    public ActorNode Actor { get; private set; }
+    public Store Store { get; }
 
-    public Session[] Sessions { get; }
+    public RunLog Log { get; }
+
+    /// <summary>The calls that reached the lock's grain; null without a cluster.</summary>
+    public GrainCalls? GrainCalls => _cluster?.Calls;
+
+    /// <summary>How long a released lease stays in the store.</summary>
+    public TimeSpan Linger { get; }
+
+    /// <summary>How often a client cancels.</summary>
+    public double Cancels { get; }
+
+    /// <summary>How often a client of a cluster asks for the lock in another mode than the exclusive one.</summary>
+    public double Shares { get; }
+
+    /// <summary>Whether clients keep their leases when the last holder is done.</summary>
+    public bool Keeps { get; }
+
+    /// <summary>Whether clients take the lock several times in a row, and recall leases through the store.</summary>
+    public bool Loops { get; }
+
+    /// <summary>Whether the store answers within the actor's turn, as memory does.</summary>
+    public bool AnswersAtOnce { get; }
 
     public bool IsHealed { get; private set; }
 
-    public TimeSpan HealedAt { get; private set; } = TimeSpan.MaxValue;
+    public Trail? Trail { get; }
 
-    public int Grants { get; set; }
+    public override string ToString() =>
+        $"{(_cluster is null ? "in process" : "cluster")}, at {Simulator.Now}, {_storm}, moves {_moves:0.00}, "
+        + $"twins {_twins:0.00}, cancels {Cancels:0.00}, {nameof(AnswersAtOnce)} {AnswersAtOnce}, "
+        + $"{_mode} {Shares:0.00}";
 
-    public MutualExclusion Exclusion { get; } = new();
-
-    public FencingMonotonic Fencing { get; } = new(mayGrow: true);
-
-    /// <summary>The longest way of a message, of a pause and of a change that lands late, together.</summary>
-    public LeaseBound LeaseBound { get; } = new(slack: TimeSpan.FromSeconds(3 + 8 + 3.5 + 1));
-
-    public Liveness Liveness { get; } = new();
-
-    public void Run()
+    /// <summary>Runs to the end. For a process after <see cref="QuietPool.Narrow"/>.</summary>
+    public async Task RunAsync()
     {
-        foreach (var session in Sessions)
+        await QuietPool.RunAsync(() =>
         {
-            Simulator.After(Simulator.Between(0, 1), session.Begin);
+            if (_failure is not null)
+            {
+                throw new InvalidOperationException("Some work failed.", _failure);
+            }
+
+            Assert.True(Simulator.Now < Longest, "something goes on and on after all is over");
+            SharedRandom.Seed(_pauses);
+            return Simulator.RunNext(TimeSpan.MaxValue);
+        });
+        CheckEnd();
+    }
+
+    public Node NewNode(string name, TimeSpan wallError) =>
+        new(Simulator, Simulator.NewClock(ClockDrift, wallError), name);
+
+    /// <summary>The way of a client process to the lock: over the cluster, or an actor of its own on the shared
+    /// store.</summary>
+    public ILockService NewService(Node client)
+    {
+        if (_cluster is not null)
+        {
+            return _cluster.NewService(client);
         }
 
-        Simulator.After(TimeSpan.FromSeconds(1), DoHarm);
-        Simulator.RunUntil(Storm);
-        Heal();
-        Simulator.RunUntil(Storm + Calm);
-        Liveness.CheckEnd(this);
+        var service = new LocalLockService(
+            new LocalLockOptions { Limits = Limits, Store = Store.Connect(client), Audit = Log }, client);
+        _services.Add((client, service));
+        return service;
     }
 
-    /// <summary>Names a lease by the first token that anybody saw of it.</summary>
-    public FencingToken NameOf(LeaseId lease, FencingToken token)
-    {
-        _names.TryAdd(lease, token);
-        return _names[lease];
-    }
+    /// <summary>A mode but the exclusive one. Upgradeable readers have others beside them.</summary>
+    public LockMode DrawMode() =>
+        _mode == LockMode.Upgradeable && Simulator.Chance(0.5) ? LockMode.Shared : _mode;
 
-    public void Push(Answer grant)
-    {
-        foreach (var session in Sessions)
-        {
-            Network.Send(session, () => session.OnPush(grant), mayComeTwice: true);
-        }
-    }
+    public bool AreApart(Node from, Node to) =>
+        !IsHealed && (IsApart(from) || IsApart(to));
 
-    private ActorNode NewActor() => new(this, Simulator.NewClock(ClockDrift, TimeSpan.FromSeconds(30)));
+    /// <summary>Ends the run if some work fails.</summary>
+    public void Watch(Task work) => _ = work.ContinueWith(
+        failed => _failure ??= failed.Exception,
+        CancellationToken.None,
+        TaskContinuationOptions.OnlyOnFaulted | TaskContinuationOptions.ExecuteSynchronously,
+        TaskScheduler.Default);
+
+    private bool IsApart(Node node) => _apartUntil.GetValueOrDefault(node) > Simulator.Now;
+
+    private ClientProcess NewClient() => new(this, ++_lastClient);
+
+    private double Some(double most) => Simulator.Chance(0.5) ? Simulator.Random.NextDouble() * most : 0;
 
     private void DoHarm()
     {
+        Holders.Read();
         if (IsHealed)
         {
             return;
         }
 
         Simulator.After(TimeSpan.FromSeconds(1), DoHarm);
-        if (Simulator.Chance(FaultSchedule.Pauses))
+        for (var i = 0; i < _clients.Length; i++)
         {
-            Actor.Pause(Simulator.Between(0.1, 8));
+            HarmClient(ref _clients[i]);
         }
 
-        if (Simulator.Chance(FaultSchedule.Restarts))
+        if (Simulator.Chance(Faults.Outsiders))
         {
-            Actor.Stop();
-            Actor = NewActor();
+            Store.TakeFromOutside(Log.NoteFault(Simulator.Between(0.2, 3)));
         }
 
-        if (Simulator.Chance(FaultSchedule.DataLoss))
+        if (Faults.DataLoss > 0 && Simulator.Chance(Faults.DataLoss))
         {
             Store.LoseData();
-            Simulator.After(Simulator.Between(0, 1), Actor.Reclaim);
         }
 
-        if (Simulator.Chance(FaultSchedule.Outsiders))
+        if (_cluster is not null)
         {
-            Store.TakeFromOutside();
+            HarmCluster(_cluster);
+        }
+    }
+
+    private void HarmClient(ref ClientProcess client)
+    {
+        if (Simulator.Chance(Faults.Crashes / 2))
+        {
+            Log.NoteFault();
+            client.Node.Kill();
+            Holders.End(client.Node);
+            client = NewClient();
         }
 
-        foreach (var session in Sessions)
+        if (Simulator.Chance(Faults.Pauses / 2))
         {
-            if (Simulator.Chance(FaultSchedule.Crashes))
-            {
-                session.Crash();
-            }
+            client.Node.Freeze(Log.NoteFault(Simulator.Between(0.1, 15)));
+        }
 
-            if (Simulator.Chance(FaultSchedule.Partitions))
-            {
-                session.CutOff(Simulator.Between(1, 15));
-            }
+        if (Simulator.Chance(Faults.Partitions))
+        {
+            _apartUntil[client.Node] = Simulator.Now + Simulator.Between(1, 15);
+        }
+    }
+
+    private void HarmCluster(Cluster cluster)
+    {
+        if (Simulator.Chance(Faults.Pauses))
+        {
+            cluster.Pause(Log.NoteFault(Simulator.Between(0.1, 8)));
+        }
+
+        if (Simulator.Chance(Faults.Restarts))
+        {
+            Log.NoteFault();
+            cluster.Kill();
+        }
+
+        if (Simulator.Chance(_moves))
+        {
+            Log.NoteFault();
+            cluster.Deactivate();
+        }
+
+        if (Simulator.Chance(_twins))
+        {
+            cluster.CutOff(Log.NoteFault(Simulator.Between(0.1, 15)));
         }
     }
 
     private void Heal()
     {
         IsHealed = true;
-        FaultSchedule = FaultSchedule.Heal();
-        HealedAt = Simulator.Now;
+        Faults = Faults.Heal();
+    }
+
+    private void CheckEnd()
+    {
+        Log.Check(Holders.History);
+        GrainCalls?.Check(Log);
+        Assert.All(_clients, static client => Assert.Equal(client.Workers, client.Done));
+        Assert.True(Store.IsFree, "a lease is left in the store");
+        Assert.All(_cluster?.All ?? [], static silo => Assert.Empty(silo.Services.Table.Index.All()));
+        Assert.All(
+            _services.Where(static service => !service.Process.IsGone),
+            static service => Assert.Equal(0, service.Locks.ActorCount));
     }
 }

@@ -1,47 +1,46 @@
+using System.Diagnostics;
+using LockActors.TestKit;
 using Xunit.Abstractions;
 
 namespace LockActors.Simulation;
 
-/// <summary>Seeded runs of clients, actor, store, clocks and network with faults. LOCKACTORS_SEEDS=from-to or =seed
-/// runs others.</summary>
+/// <summary>Seeded runs of the code that ships: clients, transport, grains and actors, with faults or, from seed
+/// 20,000,001 on, without. LOCKACTORS_SEEDS=FROM-TO or =SEED runs other seeds. Each range runs in a process of its own;
+/// see <see cref="Program"/>.</summary>
 public class SimulationTests(ITestOutputHelper output)
 {
-    private const string DefaultSeeds = "1-1000";
+    [Theory]
+    [InlineData("1-200")]
+    [InlineData("500001-500050")]
+    [InlineData("1000001-1000100")]
+    [InlineData("2000001-2000050")]
+    [InlineData("3000001-3000050")]
+    [InlineData("3000200-3000220")]
+    [InlineData("4000001-4000050")]
+    [InlineData("5000001-5000010")]
+    [InlineData("10000001-10000030")]
+    [InlineData("11000040-11000070")]
+    [InlineData("12000001-12000030")]
+    [InlineData("13000440-13000490")]
+    [InlineData("14000001-14000030")]
+    [InlineData("20000001-20000100")]
+    [InlineData("21000001-21000050")]
+    public async Task Simulation_OfEverySeed_KeepsEveryRule(string usual) =>
+        output.WriteLine(await RunAsync(Seeds.AskedForOr(usual)));
 
+    /// <summary>The output counts events, grants and refusals.</summary>
     [Fact]
-    public void Simulation_OfEverySeed_KeepsEveryRule()
+    public async Task Simulation_OfTheSameSeeds_IsTheSame() =>
+        Assert.Equal(await RunAsync(new Seeds(1, 10)), await RunAsync(new Seeds(1, 10)));
+
+    private static async Task<string> RunAsync(Seeds seeds)
     {
-        var (steps, grants, runs) = (0L, 0L, 0);
-        var seeds = Seeds.AskedForOr(DefaultSeeds);
-        for (var seed = seeds.First; seed <= seeds.Last; seed++)
-        {
-            var run = new SimulationRun(seed);
-            try
-            {
-                run.Run();
-            }
-            catch (Exception error)
-            {
-                Assert.Fail($"{Seeds.Repeat(seed)}, at {run.Simulator.Now}, "
-                    + $"{run.FaultSchedule}: {error}");
-            }
+        using var process = Process.Start(Executables.OfThisBuild("LockActors.Simulation", [$"{seeds}"]))!;
+        var errors = process.StandardError.ReadToEndAsync();
+        var said = await process.StandardOutput.ReadToEndAsync() + await errors;
+        await process.WaitForExitAsync();
 
-            steps += run.Simulator.Steps;
-            grants += run.Grants;
-            runs++;
-        }
-
-        output.WriteLine($"{runs} runs, {steps:N0} events, {grants:N0} grants");
-        Assert.True(
-            grants > 10 * runs, $"only {grants} grants in {runs} runs: the faults is so bad that nothing is tested");
-    }
-
-    [Fact]
-    public void Simulation_OfTheSameSeed_IsTheSame()
-    {
-        var (first, second) = (new SimulationRun(7), new SimulationRun(7));
-        first.Run();
-        second.Run();
-        Assert.Equal((first.Simulator.Steps, first.Grants), (second.Simulator.Steps, second.Grants));
+        Assert.True(process.ExitCode == 0, said);
+        return said;
     }
 }

@@ -11,9 +11,6 @@ public sealed class Fifo
     private readonly HashSet<LeaseId> _leases = [];
     private readonly Dictionary<RequestId, HashSet<RequestId>> _passedOver = [];
 
-    /// <summary>How many wait.</summary>
-    public int Count => _waiting.Count;
-
     /// <summary>A request reaches the grantor for the first time; or again, which changes nothing.</summary>
     public void Asks(RequestId request)
     {
@@ -41,13 +38,6 @@ public sealed class Fifo
         }
 
         passedOver.UnionWith(_silent);
-    }
-
-    /// <summary>A lease that was granted elsewhere is found in the store.</summary>
-    public void Restored(RequestId request, LeaseId lease)
-    {
-        _waiting.Remove(request);
-        _leases.Add(lease);
     }
 
     public void Granted(RequestId request, LeaseId lease)

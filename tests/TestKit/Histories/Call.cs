@@ -9,7 +9,7 @@ public sealed record Call(string Client, string Key, Verb Verb, TimeSpan Asked)
     public int Limit { get; init; }
 
     /// <summary>The longest time to live that it may get; null where the log does not tell.</summary>
-    public TimeSpan? Ttl { get; init; }
+    public TimeSpan? Ttl { get; set; }
 
     /// <summary>How long the acquire was willing to wait; zero for a try.</summary>
     public TimeSpan Wait { get; init; }

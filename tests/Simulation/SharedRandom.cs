@@ -1,6 +1,6 @@
 using System.Reflection;
 
-namespace LockActors.Simulation.Shell;
+namespace LockActors.Simulation;
 
 /// <summary>Lets <see cref="Random.Shared"/> begin anew on this thread, so that a seed repeats the product's pauses
 /// as well. There is no public way: on a runtime that keeps its state elsewhere, a seed repeats less.</summary>

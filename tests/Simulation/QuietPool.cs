@@ -1,4 +1,4 @@
-namespace LockActors.Simulation.Shell;
+namespace LockActors.Simulation;
 
 /// <summary>Runs the events of a simulation on the one thread of the pool, each when the pool has nothing else to do:
 /// then all that the event before it set going has come to rest, and time may pass.</summary>

@@ -2,15 +2,17 @@ using LockActors.Actors;
 using LockActors.Engine;
 using LockActors.TestKit;
 
-namespace LockActors.Simulation.Shell;
+namespace LockActors.Simulation;
 
 /// <summary>The way of one process to the lease store that all share. Answers come late, or say "failed" though the
 /// change was made or is made later, or the call throws.</summary>
-internal sealed class StoreLine(ShellRun run, Node node) : ILeaseStore, IRecallingStore
+internal sealed class StoreLine(SimulationRun run, Node node) : ILeaseStore, IRecallingStore
 {
     private static readonly TimeSpan LongestCall = TimeSpan.FromSeconds(0.25);
 
     public event Action<LockKey>? Wanted;
+
+    public event Action? MayHaveForgotten;
 
     public ushort Address { get; init; }
 
@@ -41,8 +43,12 @@ internal sealed class StoreLine(ShellRun run, Node node) : ILeaseStore, IRecalli
     /// <summary>A recall is a message like any other.</summary>
     public void Recall(Node from) => run.Network.Send(from, node, () => Wanted?.Invoke(Some.Key));
 
+    /// <summary>The process notices within a second that the store has restarted.</summary>
+    public void NoticeRestart() => node.After(Simulator.Between(0, 1), () => MayHaveForgotten?.Invoke());
+
     private ValueTask<StoreReply> ChangeAsync(StoreEffect effect)
     {
+        run.GrainCalls?.NoteChange(effect);
         if (Simulator.Chance(run.Faults.LateChanges))
         {
             Simulator.After(run.Log.NoteFault(LongestCall + Simulator.Between(0, 3)), () => Apply(effect));

@@ -1,7 +1,7 @@
 using LockActors.TestKit.Histories;
 using Microsoft.Extensions.Logging;
 
-namespace LockActors.Simulation.Shell;
+namespace LockActors.Simulation;
 
 /// <summary>The faults that a run injected and the warnings that its processes logged, against which its history is
 /// checked.</summary>
@@ -27,6 +27,10 @@ internal sealed class RunLog(Simulator simulator, Trail? trail) : ILoggerFactory
         _faults.Add(new(simulator.Now, simulator.Now + duration + Aftermath));
         return duration;
     }
+
+    /// <summary>Whether a fault or its aftermath overlaps an interval.</summary>
+    public bool HasFault(TimeSpan from, TimeSpan until) =>
+        _faults.Exists(fault => fault.From <= until && from <= fault.Until);
 
     /// <summary>Fails the run if a rule is broken or an error was logged. A broken invariant is such an
     /// error.</summary>

@@ -1,6 +1,6 @@
 using LockActors.Client;
 
-namespace LockActors.Simulation.Shell;
+namespace LockActors.Simulation;
 
 /// <summary>One flow of a client process, which makes one call at a time.</summary>
 internal sealed record Worker(Node Process, int Number, LockClient Client)

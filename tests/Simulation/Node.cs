@@ -1,4 +1,4 @@
-namespace LockActors.Simulation.Shell;
+namespace LockActors.Simulation;
 
 /// <summary>One process, as the time that its code sees: with clocks of its own, and it may stand still or be
 /// gone.</summary>

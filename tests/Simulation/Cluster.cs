@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using LockActors.Client.Orleans;
 using LockActors.Contracts;
 
-namespace LockActors.Simulation.Shell;
+namespace LockActors.Simulation;
 
 /// <summary>The silos, and which of them has the lock's grain. For a while two may have it: the old one is cut off
 /// from the cluster, and some clients still reach it.</summary>
@@ -10,19 +10,22 @@ internal sealed class Cluster : IClusterMembershipService
 {
     private const int Silos = 3;
 
-    private readonly ShellRun _run;
+    private readonly SimulationRun _run;
     private readonly Silo[] _silos;
     private int _lastNumber;
     private Silo? _cutOff;
 
-    public Cluster(ShellRun run)
+    public Cluster(SimulationRun run)
     {
         _run = run;
+        Calls = new GrainCalls(run.Simulator);
         _silos = [.. Enumerable.Range(0, Silos).Select(_ => NewSilo())];
         Home = _silos[0];
     }
 
     public IEnumerable<Silo> All => _silos;
+
+    public GrainCalls Calls { get; }
 
     /// <summary>The silo that the directory names.</summary>
     public Silo Home { get; private set; }
@@ -54,6 +57,12 @@ internal sealed class Cluster : IClusterMembershipService
 
     /// <summary>The runtime ends the grain's activation; a key in use moves.</summary>
     public void Deactivate() => Home.Deactivate(DeactivationReasonCode.ActivationIdle);
+
+    public void Pause(TimeSpan span)
+    {
+        Calls.NotePause(span);
+        Home.Node.Freeze(span);
+    }
 
     public void Kill()
     {
@@ -104,12 +113,15 @@ internal sealed class Cluster : IClusterMembershipService
     private ILockGrain Refer(Node from, Func<Silo> find, bool renewsAmongMany) => Reference.To<ILockGrain>(call =>
     {
         var silo = find();
-        var answer = _run.Network.CallAsync(from, silo.Node, () =>
+        var answer = _run.Network.CallAsync(from, silo.Node, async () =>
         {
             _run.Trail?.Add($"{from} asks {silo.Node} {call}");
-            return renewsAmongMany && call.Method.Name == nameof(ILockGrain.RenewAsync)
-                ? silo.RenewAmongManyAsync((Guid)call.Arguments[0]!, (TimeSpan)call.Arguments[1]!)
-                : silo.CallAsync(call);
+            Calls.NoteCall(from, call);
+            var result = renewsAmongMany && call.Method.Name == nameof(ILockGrain.RenewAsync)
+                ? await silo.RenewAmongManyAsync((Guid)call.Arguments[0]!, (TimeSpan)call.Arguments[1]!)
+                : await silo.CallAsync(call);
+            Calls.NoteAnswer(call, result);
+            return result;
         });
         return call.IsOneWay ? Task.FromResult<object?>(null) : answer;
     });
@@ -117,6 +129,11 @@ internal sealed class Cluster : IClusterMembershipService
     private ILockObserver ReferenceTo(ILockObserver observer, Node client) => Reference.To<ILockObserver>(call =>
     {
         _run.Trail?.Add($"{client} is pushed {call}");
+        if (call.Arguments is [GrantNotice grant])
+        {
+            Calls.NoteGrant(grant);
+        }
+
         _run.Network.Send(Home.Node, client, () => _run.Watch(call.OnAsync(observer)));
         return Task.FromResult<object?>(null);
     });

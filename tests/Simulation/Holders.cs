@@ -2,10 +2,10 @@ using LockActors.Client;
 using LockActors.TestKit;
 using LockActors.TestKit.Histories;
 
-namespace LockActors.Simulation.Shell;
+namespace LockActors.Simulation;
 
 /// <summary>Writes down the calls of clients and what their handles say, in true time.</summary>
-internal sealed class Holders(ShellRun run)
+internal sealed class Holders(SimulationRun run)
 {
     /// <summary>What a client does in the background, such as undoing a cancelled acquire or giving back a cached
     /// lease, takes a few messages and store calls of at most 20 ms each.</summary>
@@ -18,11 +18,14 @@ internal sealed class Holders(ShellRun run)
 
     public int Grants { get; private set; }
 
+    public static Verb VerbOf(LockMode mode) => Enum.Parse<Verb>($"{mode}");
+
     /// <summary>Acquires the lock, and records the call whatever comes of it.</summary>
     public async Task<ILockHandle?> TryAcquireAsync(Worker worker, AcquireOptions options, CancellationToken cancel)
     {
         var call = Add(new Call(worker.Name, Some.Key.Value, VerbOf(options.Mode), _stamps.Next())
         {
+            Ttl = options.Ttl,
             Wait = options.Wait,
             Limit = options.Limit,
             Permits = options.Permits,
@@ -140,10 +143,10 @@ internal sealed class Holders(ShellRun run)
         }
     }
 
-    private static Verb VerbOf(LockMode mode) => Enum.Parse<Verb>($"{mode}");
-
-    private static void Prolong(Call call, ILockHandle handle, Node process)
+    private void Prolong(Call call, ILockHandle handle, Node process)
     {
+        var inherited = run.Store.LongestInheritedTtl(since: call.Asked);
+        call.Ttl = inherited > call.Ttl ? inherited : call.Ttl;
         call.Until = process.EndOf(handle.ValidFor);
         call.ValidFor = handle.ValidFor > call.ValidFor ? handle.ValidFor : call.ValidFor;
     }
@@ -191,8 +194,7 @@ internal sealed class Holders(ShellRun run)
 
     private Call Add(Call call)
     {
-        // A silo that goes on with a lease gives it more time than was asked for.
-        History.Add(call with { Ttl = run.Limits.MaxTtl });
-        return History[^1];
+        History.Add(call);
+        return call;
     }
 }

@@ -1,7 +1,7 @@
 using System.Reflection;
 using LockActors.Contracts;
 
-namespace LockActors.Simulation.Shell;
+namespace LockActors.Simulation;
 
 /// <summary>What a client of a cluster asks for references: there is one grain, and one kind of observer. The grain
 /// that renews many leases is not there, as in an old cluster, so that each renewal goes its own way.</summary>

@@ -2,7 +2,7 @@ using LockActors.Grains;
 using LockActors.TestKit;
 using Orleans.Timers;
 
-namespace LockActors.Simulation.Shell;
+namespace LockActors.Simulation;
 
 /// <summary>One activation of the lock's grain, as the runtime of Orleans treats it: turns on a scheduler of its own,
 /// timers, and an end that waits for the calls under way.</summary>

@@ -5,23 +5,23 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 
-namespace LockActors.Simulation.Shell;
+namespace LockActors.Simulation;
 
 /// <summary>A silo with the services that its lock grains share. It hosts one key.</summary>
 internal sealed class Silo : ILocalSiloDetails, IServiceProvider
 {
     private readonly Cluster _cluster;
-    private readonly ShellRun _run;
+    private readonly SimulationRun _run;
     private Activation? _activation;
 
-    public Silo(Cluster cluster, ShellRun run, int number)
+    public Silo(Cluster cluster, SimulationRun run, int number)
     {
         _cluster = cluster;
         _run = run;
         SiloAddress = SiloAddress.New(IPAddress.Loopback, number, number);
         Node = run.NewNode($"silo {number}", TimeSpan.FromSeconds(30));
         Services = new LockGrainServices(
-            Options.Create(new LockGrainOptions { Limits = run.Limits, Store = run.NewStoreLine(Node) }),
+            Options.Create(new LockGrainOptions { Limits = run.Limits, Store = run.Store.Connect(Node) }),
             Options.Create(new ClusterOptions()),
             GrainRuntime.For(cluster.NewFactory(Node)),
             cluster,

@@ -2,13 +2,14 @@ using LockActors.Actors;
 using LockActors.Engine;
 using LockActors.TestKit;
 
-namespace LockActors.Simulation.Shell;
+namespace LockActors.Simulation;
 
 /// <summary>The lease store that all processes share.</summary>
-internal sealed class Store(ShellRun run)
+internal sealed class Store(SimulationRun run)
 {
     private readonly SimLeaseStore _leases = new();
     private readonly List<StoreLine> _lines = [];
+    private readonly List<(TimeSpan Ttl, TimeSpan Until)> _inherited = [];
     private readonly Node _node = run.NewNode("store", TimeSpan.Zero);
 
     public bool IsFree => _leases.LeaseAt(_node.Monotonic()).IsNone;
@@ -19,6 +20,20 @@ internal sealed class Store(ShellRun run)
     {
         _lines.Add(new(run, process) { Address = (ushort)_lines.Count });
         return _lines[^1];
+    }
+
+    /// <summary>The longest TTL that a holder may have since a moment without having asked for it. A process that
+    /// claims another's lease, and an upgrade, never write less than the lease has left.</summary>
+    public TimeSpan LongestInheritedTtl(TimeSpan since) =>
+        _inherited.Where(lease => lease.Until > since).Select(static lease => lease.Ttl).DefaultIfEmpty().Max();
+
+    /// <summary>The store restarts without the lease, and sometimes without the fencing counter.</summary>
+    public void LoseData()
+    {
+        run.Log.NoteFault();
+        run.Trail?.Add("the store loses its data");
+        _leases.LoseData(withFence: run.Simulator.Chance(0.3));
+        _lines.ForEach(static line => line.NoticeRestart());
     }
 
     /// <summary>A client outside the service takes the key, if it is free.</summary>
@@ -36,10 +51,11 @@ internal sealed class Store(ShellRun run)
     public StoreReply Apply(Node from, in StoreEffect effect)
     {
         var reply = _leases.Apply(effect, _node.Monotonic());
-        if (effect is { Verb: StoreVerb.Extend, Ttl.Ticks: 0 } && reply.Refusal.Kind == StoreRefusalKind.Absent)
+        var isClaim = effect is { Verb: StoreVerb.Extend } and ({ MoreTokens: > 0 } or { Old.IsNone: false });
+        var isUpgrade = effect.Verb == StoreVerb.Replace && effect.Old.IsOfGroup && effect.Lease.IsIn(effect.Old);
+        if (isClaim || isUpgrade)
         {
-            // Real stores name their fencing counter here. Without it, a released lease looks like lost data.
-            reply = StoreReply.Refused(StoreRefusalKind.Absent, fence: new FencingToken(_leases.Fence));
+            _inherited.Add((effect.Ttl, _node.EndOf(effect.Ttl)));
         }
 
         run.Trail?.Add(

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 
-namespace LockActors.Simulation.Shell;
+namespace LockActors.Simulation;
 
 /// <summary>What an activation takes along to another silo.</summary>
 internal sealed class Luggage : IDehydrationContext, IRehydrationContext

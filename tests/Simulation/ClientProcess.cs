@@ -1,7 +1,7 @@
 using LockActors.Client;
 using Microsoft.Extensions.Logging;
 
-namespace LockActors.Simulation.Shell;
+namespace LockActors.Simulation;
 
 /// <summary>An application whose workers take the lock, keep it for a while and give it back, with nothing but
 /// <see cref="LockClient"/>.</summary>
@@ -10,13 +10,13 @@ internal sealed class ClientProcess
     /// <summary>Longer than all that the storm left behind can hold up a waiter.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
-    private readonly ShellRun _run;
+    private readonly SimulationRun _run;
     private readonly TimeSpan _keepIdle;
     private readonly TimeSpan _ttl;
     private readonly double _longestPause = 2;
     private readonly double _longestHold = 8;
 
-    public ClientProcess(ShellRun run, int number)
+    public ClientProcess(SimulationRun run, int number)
     {
         _run = run;
         Node = run.NewNode($"client {number}", TimeSpan.Zero);

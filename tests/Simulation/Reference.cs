@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Reflection;
 using Orleans.Concurrency;
 
-namespace LockActors.Simulation.Shell;
+namespace LockActors.Simulation;
 
 /// <summary>A reference to an object of another process, as the runtime of Orleans generates them: whatever is called
 /// becomes a message.</summary>

@@ -1,4 +1,4 @@
-namespace LockActors.Simulation.Shell;
+namespace LockActors.Simulation;
 
 /// <summary>What happened last in a run, for people who look for the cause of a failure.</summary>
 internal sealed class Trail(Simulator simulator)

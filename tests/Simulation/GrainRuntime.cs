@@ -1,6 +1,6 @@
 using System.Reflection;
 
-namespace LockActors.Simulation.Shell;
+namespace LockActors.Simulation;
 
 /// <summary>What the grains of a silo need of the runtime: references to other grains. It collects none that is
 /// idle.</summary>

@@ -1,7 +1,7 @@
 using LockActors.Client;
 using Microsoft.Extensions.Logging;
 
-namespace LockActors.Simulation.Shell;
+namespace LockActors.Simulation;
 
 /// <summary>An application in a run without faults. It holds the lock briefly and mostly tries, so that the lock is
 /// often free or just changing hands when a call arrives: a refusal of a busy lock proves nothing.</summary>
@@ -19,7 +19,7 @@ internal sealed class HealthyClient
         [LockMode.Exclusive, LockMode.Shared, LockMode.Upgradeable, LockMode.Semaphore],
     ];
 
-    private readonly ShellRun _run;
+    private readonly SimulationRun _run;
     private readonly Node _node;
     private readonly ILockService _service;
     private readonly LockClient _client;
@@ -28,7 +28,7 @@ internal sealed class HealthyClient
     private readonly TimeSpan _ttl;
     private readonly TimeSpan _keepIdle;
 
-    private HealthyClient(ShellRun run, int number, LockMode[] modes, double pace)
+    private HealthyClient(SimulationRun run, int number, LockMode[] modes, double pace)
     {
         _run = run;
         _modes = modes;
@@ -45,7 +45,7 @@ internal sealed class HealthyClient
     private bool HasShortWaits { get; init; }
 
     /// <summary>Runs two to four processes with one to three workers each.</summary>
-    public static Task RunAllAsync(ShellRun run, bool hasShortWaits)
+    public static Task RunAllAsync(SimulationRun run, bool hasShortWaits)
     {
         var random = run.Simulator.Random;
 
