@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Runs the same random histories through the engine of a commit and that of this tree, and compares every decision.
 # Usage: eng/compare-decisions.sh COMMIT [HISTORIES]
+# The engine of COMMIT must have the internal members that tests/Decisions uses.
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=build.sh
 source "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/build.sh"
@@ -17,6 +18,9 @@ decide() { # TREE ARGUMENT...
 mkdir -p "$earlier"
 git -C "$root" archive "$commit" | tar -x -C "$earlier"
 cp -r "$root/tests/Decisions" "$earlier/tests"
+cp "$root/tests/TestKit/SimLeaseStore.cs" "$earlier/tests/TestKit"
+echo '[assembly: System.Runtime.CompilerServices.InternalsVisibleTo("LockActors.Decisions")]' \
+  >"$earlier/src/Engine/Decisions.cs"
 for tree in "$root" "$earlier"; do
   dotnet build "$tree/tests/Decisions" -c Release -p:RunAnalyzers=false -v quiet -nologo >"$log" ||
     { cat "$log" && exit 1; }

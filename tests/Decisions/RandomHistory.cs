@@ -1,13 +1,11 @@
-using System.Reflection;
 using System.Text;
-using LockActors.Actors;
 using LockActors.Engine;
 using LockActors.TestKit;
 
 namespace LockActors.Decisions;
 
 /// <summary>Gives a machine random commands, and writes down everything that it decides.</summary>
-internal sealed class RandomHistory(int seed)
+internal sealed class RandomHistory
 {
     private const int Themes = 6;
     private const int Steps = 250;
@@ -20,30 +18,35 @@ internal sealed class RandomHistory(int seed)
     };
 
     private readonly StringBuilder _log = new();
-    private readonly Random _random = new(seed);
-    private readonly SimLeaseStore _store = new();
+    private readonly int _seed;
+    private readonly Random _random;
+    private readonly RandomRequests _requests;
+    private readonly RandomStore _store;
     private readonly List<LockRequest> _asked = [];
     private readonly List<(LeaseId Lease, RequestId Request)> _granted = [];
-    private readonly object _keeper = new();
-    private LockMachine _machine = New(seed, awaitsRestore: false);
+    private LockMachine _machine;
     private StoreEffect _effect;
     private TimeSpan _now = TimeSpan.FromSeconds(1000);
     private TimeSpan _deadline = Decision.NoDeadline;
     private long _call;
-    private int _request;
     private int _leases;
 
-    private int Theme => seed % Themes;
+    public RandomHistory(int seed)
+    {
+        _seed = seed;
+        _random = new(seed);
+        _store = new(_random);
+        _requests = new(_random, Theme);
+        _machine = NewMachine(isDurable: !UsesRestore && seed % 17 > 3);
+    }
+
+    private int Theme => _seed % Themes;
+
+    /// <summary>Whether the history uses the load protocol of the first release, whose decisions must not change
+    /// either.</summary>
+    private bool UsesRestore => _seed % 13 < 2;
 
     private Moment Moment => new(_now, _now.Ticks / TimeSpan.TicksPerMicrosecond);
-
-    private static LockMachine New(int seed, bool awaitsRestore) => new(
-        Limits with { LockDelay = TimeSpan.FromSeconds(seed % 7 == 3 ? 1 : 0) },
-        linger: TimeSpan.FromSeconds(seed % 5 == 1 ? 1 : 0),
-        awaitsRestore: awaitsRestore)
-    {
-        SharesReaders = seed % 11 < 5,
-    };
 
     public string Run()
     {
@@ -55,12 +58,23 @@ internal sealed class RandomHistory(int seed)
         return _log.ToString();
     }
 
+    private LockMachine NewMachine(bool isDurable) => new(
+        Limits with { LockDelay = TimeSpan.FromSeconds(_seed % 7 == 3 ? 1 : 0) },
+        linger: TimeSpan.FromSeconds(_seed % 5 == 1 ? 1 : 0),
+        awaitsRestore: isDurable,
+        placesUnseen: _seed % 19 < 12)
+    {
+        SharesReaders = _seed % 11 < 5,
+        Address = _seed % 23 < 12 ? 1 : null,
+        AsksToLoad = !UsesRestore,
+    };
+
     private void Step()
     {
         switch (_random.Next(Theme == 5 ? 26 : 25))
         {
             case < 7:
-                Ask(NewRequest());
+                Ask(_requests.Next());
                 break;
             case 7 when _asked.Count > 0:
                 Ask(_asked[^(1 + _random.Next(Math.Min(6, _asked.Count)))]);
@@ -101,8 +115,11 @@ internal sealed class RandomHistory(int seed)
                 Say("reclaim");
                 Follow(_machine.Reclaim(Moment));
                 break;
+            case 22 when !UsesRestore && _random.Next(2) == 0:
+                StepOfAnotherInstance();
+                break;
             case 25 when Pick(out var held):
-                Ask(NewRequest() with { Mode = LockMode.Upgradeable, Raises = held.Lease, Limit = 0, Permits = 1 });
+                Ask(_requests.Next() with { Mode = LockMode.Upgradeable, Raises = held.Lease, Limit = 0, Permits = 1 });
                 break;
             default:
                 Pass(TimeSpan.FromMilliseconds(_random.Next(5) == 0 ? 5000 : _random.Next(900)));
@@ -115,39 +132,25 @@ internal sealed class RandomHistory(int seed)
             + $"{_machine.WaitsForOutside} {_machine.ForgetsAt(TimeSpan.FromSeconds(30))}");
     }
 
-    private LockRequest NewRequest()
+    /// <summary>Another instance on the same store releases the lease or wants it, or an operator reads the key.
+    /// </summary>
+    private void StepOfAnotherInstance()
     {
-        var mode = Theme switch
+        switch (_random.Next(3))
         {
-            0 or 1 => LockMode.Exclusive,
-            2 => _random.Next(4) == 0 ? LockMode.Exclusive : LockMode.Shared,
-            3 => LockMode.Semaphore,
-            4 => _random.Next(5) switch { 0 => LockMode.Exclusive, 1 => LockMode.Semaphore, _ => LockMode.Shared },
-            _ => _random.Next(4) switch { 0 => LockMode.Exclusive, 1 => LockMode.Shared, _ => LockMode.Upgradeable },
-        };
-        var wait = _random.Next(4) == 0 ? 0 : _random.Next(1, 30);
-        var keeps = Theme == 0 && _random.Next(3) == 0;
-        var request = new LockRequest
-        {
-            Id = Some.Request(++_request),
-            Mode = mode,
-            Limit = mode == LockMode.Semaphore ? 5 : 0,
-            Permits = mode == LockMode.Semaphore ? _random.Next(1, 4) : 1,
-            ReentrancyScope = _random.Next(3) == 0 || Theme == 1
-                ? Some.Scope(((char)('a' + _random.Next(2))).ToString()) : default,
-            Ttl = TimeSpan.FromSeconds(_random.Next(4, 10)),
-            Wait = TimeSpan.FromSeconds(wait),
-            Hold = TimeSpan.FromSeconds(_random.Next(3) == 0 ? 0 : wait),
-            TokenBlock = 1 + _random.Next(2),
-            NeedsConfirm = _random.Next(2) == 0,
-        };
-        Set("Caller", keeps ? _keeper : null);
-        Set("MayKeep", keeps);
-        return request;
-
-        // Earlier trees do not show their internals to this project.
-        void Set(string name, object? value) => typeof(LockRequest)
-            .GetProperty(name, BindingFlags.Instance | BindingFlags.NonPublic)!.SetValue(request, value);
+            case 0:
+                Say("release elsewhere");
+                _store.ReleaseElsewhere(_now);
+                break;
+            case 1:
+                Say("wanted outside");
+                Follow(_machine.WantedOutside(Moment));
+                break;
+            case 2 when _machine.IsWorthAsking:
+                Say("inquire");
+                Follow(_machine.Inquire(Call(), new Inquiry(), Moment));
+                break;
+        }
     }
 
     private void Ask(LockRequest request)
@@ -182,29 +185,9 @@ internal sealed class RandomHistory(int seed)
     {
         var effect = _effect;
         _effect = default;
-        var kind = _random.Next(12);
-        if (kind == 1 && _random.Next(3) == 0)
-        {
-            _store.LoseData(withFence: _random.Next(2) == 0);
-        }
-
-        if (kind == 3)
-        {
-            _store.TakeFromOutside(TimeSpan.FromSeconds(_random.Next(20) == 0 ? 10_000 : 1), _now);
-        }
-
-        var reply = kind == 0 ? StoreReply.Failed
-            : kind == 4 && effect is { Verb: StoreVerb.Place, Limit: > 0 }
-                ? StoreReply.Refused(StoreRefusalKind.OtherLimit, fence: new(7))
-            : Apply(effect);
-        reply = kind == 2 ? StoreReply.Failed : reply;
+        var reply = _store.ApplyWithFaults(effect, _now);
         Say($"  store {reply.Outcome} {reply.Refusal}");
-        Follow(reply.Outcome switch
-        {
-            StoreOutcome.Done => _machine.StoreDone(Moment, othersWait: kind == 5 && _machine.SharesReaders),
-            StoreOutcome.Refused => _machine.StoreRefused(reply.Refusal, Moment),
-            _ => _machine.StoreFailed(Moment),
-        });
+        Follow(_store.Feed(_machine, effect, reply, Moment));
     }
 
     private void Move()
@@ -222,7 +205,8 @@ internal sealed class RandomHistory(int seed)
             + $"{left.OtherReadersFor} {left.HeldFor} {left.ConfirmWithin} {left.NoGrantFor} "
             + $"[{string.Join(",", left.Ended)}] {left.LastEnded.ToBits()} {left.Waiting.Count}");
         _now += TimeSpan.FromSeconds(0.3);
-        _machine = New(seed, awaitsRestore: true);
+        _machine = NewMachine(isDurable: true);
+        _deadline = Decision.NoDeadline;
         if (_random.Next(4) > 0)
         {
             Follow(_machine.TakeOver(left, Moment));
@@ -232,8 +216,11 @@ internal sealed class RandomHistory(int seed)
             }
         }
 
-        var state = _store.Load(_now);
-        Follow(_machine.Restore(state.Lease, state.Fence, _now, Moment));
+        if (UsesRestore)
+        {
+            var state = _store.Load(_now);
+            Follow(_machine.Restore(state.Lease, state.Fence, _now, Moment));
+        }
     }
 
     private bool Pick(out (LeaseId Lease, RequestId Request) held)
@@ -241,10 +228,6 @@ internal sealed class RandomHistory(int seed)
         held = _granted.Count == 0 ? default : _granted[^(1 + _random.Next(Math.Min(5, _granted.Count)))];
         return _granted.Count > 0;
     }
-
-    private StoreReply Apply(in StoreEffect effect) => effect.Verb == StoreVerb.RemoveOverlong
-        ? StoreReply.Refused(StoreRefusalKind.Absent)
-        : _store.Apply(effect, _now);
 
     private CallId Call() => new(++_call);
 
@@ -279,7 +262,8 @@ internal sealed class RandomHistory(int seed)
             }
 
             _effect = decision.Effect;
-            Say($"  {_effect} {_effect.Lease.ToBits()} {_effect.Old.ToBits()} {_effect.LastEnded.ToBits()}");
+            Say($"  {_effect} {_effect.Lease.ToBits()} {_effect.Old.ToBits()} {_effect.LastEnded.ToBits()} "
+                + $"{_effect.UnsharedEpoch}");
             if (_random.Next(3) == 0)
             {
                 return;
@@ -287,10 +271,7 @@ internal sealed class RandomHistory(int seed)
 
             var effect = _effect;
             _effect = default;
-            var reply = Apply(effect);
-            decision = reply.Outcome == StoreOutcome.Done
-                ? _machine.StoreDone(Moment)
-                : _machine.StoreRefused(reply.Refusal, Moment);
+            decision = _store.Feed(_machine, effect, _store.Apply(effect, _now), Moment);
         }
     }
 }

@@ -16,7 +16,7 @@ public class ConfirmTests
     public void Share_ThatWasNotConfirmed_IsGrantedAgainOnlyAfterTheStoreWasAsked(LockMode mode, int limit)
     {
         var rig = new Rig(manualStore: true, durable: true);
-        rig.Restore(null);
+        rig.Load(null);
         rig.Acquire(1, mode: limit > 0 ? mode : LockMode.Shared, limit: limit);
         rig.Acquire(2, wait: 60, hold: 0, confirm: true, mode: mode, limit: limit);
         rig.Placed();
@@ -38,7 +38,7 @@ public class ConfirmTests
         var before = new Rig();
         var lease = before.Acquire(1, mode: mode, limit: limit).Only(AnswerKind.Granted).Lease;
         var after = new Rig(durable: true);
-        after.Restore(before.Machine.Leave(before.Now).Lease);
+        after.Load(before.Machine.Leave(before.Now).Lease);
 
         after.Confirm(lease).Only(expected);
     }

@@ -45,7 +45,7 @@ public class FoundLeaseTests
     {
         _first.Acquire(1, mode: mode);
         var placed = _first.Effect;
-        _next.Restore(
+        _next.Load(
             new() { Lease = placed.Lease, Token = placed.Token, Request = placed.Request, Left = placed.Ttl },
             placed.Token.Value);
         return _first.Placed().Only(AnswerKind.Granted);

@@ -199,11 +199,10 @@ public class MoveTests
         rig.Acquire(1);
         rig.Placed();
         rig.Release(1);
-        var left = rig.Machine.Leave(rig.Now);
-        var next = new LockMachine(LockLimits.Default, awaitsRestore: true);
-        next.TakeOver(left, rig.Moment);
+        var left = rig.Leave();
+        rig.TakeOver(left);
 
-        var removal = next.Restore(
+        rig.Load(
             new RestoredLease
             {
                 Lease = Some.Lease(1),
@@ -211,8 +210,8 @@ public class MoveTests
                 Request = Some.Request(1),
                 Left = TimeSpan.FromSeconds(20),
             },
-            left.Fence, rig.Now, rig.Moment).Effect;
+            left.Fence.Value);
 
-        Assert.Equal((StoreVerb.Remove, Some.Lease(1)), (removal.Verb, removal.Lease));
+        Assert.Equal((StoreVerb.Remove, Some.Lease(1)), (rig.Effect.Verb, rig.Effect.Lease));
     }
 }

@@ -10,30 +10,30 @@ public class OrderTests
     [Fact]
     public void Acquire_AgainAtANewMachine_TakesTheOrderOfTheFirstRequests()
     {
-        RestoreLeaseFor(3);
-        _rig.Acquire(1, wait: 60, hold: 60, waited: 2);
-        _rig.Acquire(2, wait: 60, hold: 60, waited: 5);
-        _rig.Acquire(3, wait: 60, hold: 60, waited: 3);
-        _rig.Acquire(4, wait: 60, hold: 60);
+        var rig = WithLeaseFor(3);
+        rig.Acquire(1, wait: 60, hold: 60, waited: 2);
+        rig.Acquire(2, wait: 60, hold: 60, waited: 5);
+        rig.Acquire(3, wait: 60, hold: 60, waited: 3);
+        rig.Acquire(4, wait: 60, hold: 60);
 
-        var order = _rig.Snapshot().Waiters.Select(waiter => waiter.Name);
+        var order = rig.Snapshot().Waiters.Select(waiter => waiter.Name);
 
         Assert.Equal(new[] { 2, 3, 1, 4 }.Select(number => $"{Some.Request(number)}"), order);
-        _rig.Advance(3.1).To(2, AnswerKind.Granted);
+        rig.Advance(3.1).To(2, AnswerKind.Granted);
     }
 
     [Fact]
     public void Acquire_ThatWasLongOnItsWay_TakesItsPlaceWhenItSaysSo()
     {
-        RestoreLeaseFor(3);
-        _rig.Acquire(1, wait: 60, hold: 0, waited: 1);
-        _rig.Acquire(2, wait: 60, hold: 0, waited: 2);
-        _rig.Advance(1);
+        var rig = WithLeaseFor(3);
+        rig.Acquire(1, wait: 60, hold: 0, waited: 1);
+        rig.Acquire(2, wait: 60, hold: 0, waited: 2);
+        rig.Advance(1);
 
-        Assert.Equal(1, _rig.Acquire(1, wait: 60, hold: 0, waited: 6).To(1, AnswerKind.Queued).Position);
+        Assert.Equal(1, rig.Acquire(1, wait: 60, hold: 0, waited: 6).To(1, AnswerKind.Queued).Position);
 
-        _rig.Advance(2.1);
-        Assert.Equal(Some.Request(1).ToString(), _rig.Snapshot().Holder!.Name);
+        rig.Advance(2.1);
+        Assert.Equal(Some.Request(1).ToString(), rig.Snapshot().Holder!.Name);
     }
 
     [Fact]
@@ -71,7 +71,7 @@ public class OrderTests
         rig.Acquire(1);
         rig.Acquire(2, wait: 60, hold: 60, waited: 5);
 
-        var answers = rig.Restore(new RestoredLease
+        var answers = rig.Load(new RestoredLease
         {
             Lease = Some.Lease(99),
             Token = new FencingToken(7),
@@ -91,11 +91,16 @@ public class OrderTests
     }
 
     /// <summary>The store has a lease of a request that no client here makes.</summary>
-    private void RestoreLeaseFor(double seconds) => _rig.Restore(new RestoredLease
+    private static Rig WithLeaseFor(double seconds)
     {
-        Lease = Some.Lease(99),
-        Token = new FencingToken(7),
-        Request = Some.Request(99),
-        Left = TimeSpan.FromSeconds(seconds),
-    });
+        var rig = new Rig(durable: true);
+        rig.Load(new RestoredLease
+        {
+            Lease = Some.Lease(99),
+            Token = new FencingToken(7),
+            Request = Some.Request(99),
+            Left = TimeSpan.FromSeconds(seconds),
+        });
+        return rig;
+    }
 }

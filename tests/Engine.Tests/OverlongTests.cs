@@ -8,7 +8,7 @@ public class OverlongTests
     private const double AnHour = 3600;
     private readonly Rig _rig = new(manualStore: true, durable: true);
 
-    public OverlongTests() => _rig.Restore(null);
+    public OverlongTests() => _rig.Load(null);
 
     [Fact]
     public void OwnLeaseThatExpiredHere_IsReplacedByItsId()
@@ -33,7 +33,7 @@ public class OverlongTests
         _rig.Release(9);
         _rig.Placed();
         _rig.Acquire(2, wait: 100);
-        _rig.Advance(3);
+        _rig.AdvanceWhileStored(3);
         Assert.Equal((StoreVerb.Replace, Some.Lease(1)), (_rig.Effect.Verb, _rig.Effect.Old));
 
         _rig.Refused(StoreRefusalKind.HeldByOther, heldFor: AnHour);
@@ -60,9 +60,9 @@ public class OverlongTests
     {
         MeetForeign();
         Assert.Equal(LockState.HeldOverlong, _rig.Snapshot().State);
-        Assert.Equal(AnswerKind.NotHeld, Assert.Single(_rig.Revoke(new FencingToken(1))).Kind);
+        Assert.Equal(AnswerKind.NotHeld, Assert.Single(RevokeWithoutALease(new FencingToken(1))).Kind);
 
-        Assert.Empty(_rig.Revoke());
+        Assert.Empty(RevokeWithoutALease());
         Assert.Equal(StoreVerb.RemoveOverlong, _rig.Effect.Verb);
         Assert.True(_rig.Effect.Longest > LockLimits.Default.MaxTtl);
         var answer = Assert.Single(_rig.Placed());
@@ -75,12 +75,12 @@ public class OverlongTests
     [Fact]
     public void Revoke_OfNothingOverlong_IsNotHeld_AndOfASilentStoreUnavailable()
     {
-        Assert.Empty(_rig.Revoke());
+        Assert.Empty(RevokeWithoutALease());
         Assert.Equal(AnswerKind.NotHeld, Assert.Single(_rig.Refused(StoreRefusalKind.Absent)).Kind);
 
-        Assert.Empty(_rig.Revoke());
+        Assert.Empty(RevokeWithoutALease());
         Assert.Equal(AnswerKind.Unavailable, Assert.Single(_rig.Failed()).Kind);
-        Assert.Equal(AnswerKind.Unavailable, Assert.Single(_rig.Revoke()).Kind);
+        Assert.Equal(AnswerKind.Unavailable, Assert.Single(RevokeWithoutALease()).Kind);
     }
 
     /// <summary>The operator meant what stood there, not the one that is granted meanwhile.</summary>
@@ -161,7 +161,7 @@ public class OverlongTests
     private static Rig Found(double left)
     {
         var rig = new Rig(manualStore: true, durable: true);
-        rig.Restore(new RestoredLease
+        rig.Load(new RestoredLease
         {
             Lease = Some.Lease(1),
             Token = new FencingToken(7),
@@ -169,6 +169,13 @@ public class OverlongTests
             Left = TimeSpan.FromSeconds(left),
         });
         return rig;
+    }
+
+    /// <summary>A revoke loads the key first. The load finds no lease of this service.</summary>
+    private Answer[] RevokeWithoutALease(FencingToken? token = null)
+    {
+        Assert.Empty(_rig.Revoke(token));
+        return _rig.Load(null);
     }
 
     private void LetExpire(int request)

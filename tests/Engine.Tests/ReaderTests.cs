@@ -119,7 +119,7 @@ public class ReaderTests
         var before = Granted(1, ttl: 10);
         var stored = _rig.Machine.Leave(_rig.Now).Lease!;
         var after = new Rig(durable: true) { Now = _rig.Now };
-        after.Restore(stored);
+        after.Load(stored);
         after.Acquire(7, wait: 60);
 
         after.Renew(before.Lease, 10).Only(AnswerKind.Renewed);

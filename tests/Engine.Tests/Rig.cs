@@ -3,8 +3,8 @@ using LockActors.TestKit;
 namespace LockActors.Engine.Tests;
 
 /// <summary>Drives one machine: numbers requests, calls and leases, keeps the time, and plays a store that makes every
-/// change at once, or waits to be told (<c>manualStore</c>). A request and the lease it brings have the same
-/// number.</summary>
+/// change at once, or waits to be told (<c>manualStore</c>). The first load always waits for <see cref="Load"/>. A
+/// request and the lease it brings have the same number.</summary>
 internal sealed class Rig
 {
     private readonly List<Answer> _answers = [];
@@ -21,6 +21,7 @@ internal sealed class Rig
             _limits, new FencingToken(fence), TimeSpan.FromSeconds(linger), awaitsRestore: durable)
         {
             SharesReaders = sharesReaders,
+            AsksToLoad = true,
         };
         _manualStore = manualStore;
     }
@@ -106,26 +107,50 @@ internal sealed class Rig
 
     public Answer[] Expire() => Follow(Machine.Expire(Moment));
 
-    public Answer[] Restore(RestoredLease? lease, long fence = 0, double askedBefore = 0) =>
-        Follow(Machine.Restore(
-            lease, new FencingToken(fence), Now - TimeSpan.FromSeconds(askedBefore), Moment));
+    /// <summary>The store answers a load after <paramref name="takes"/> seconds. If the machine has not requested one,
+    /// it is made to, as by a grain that activates.</summary>
+    public Answer[] Load(RestoredLease? lease, long fence = 0, double takes = 0)
+    {
+        if (Effect.Verb == StoreVerb.None)
+        {
+            Assert.Empty(Follow(Machine.Inquire(default, new Inquiry(), Moment)));
+        }
+
+        Assert.Equal(StoreVerb.Load, Effect.Verb);
+        TakeEffect();
+        Freeze(takes);
+        var answers = Follow(Machine.StoreLoaded(lease is null ? [] : [lease], new FencingToken(fence), Moment));
+        return Array.FindAll(answers, static answer => answer.Kind != AnswerKind.Loaded);
+    }
 
     /// <summary>The key goes to another process, where the store tells of the lease that is held, unless it forgot
     /// it.</summary>
     public Answer[] Move(double seconds = 0, double clocksDiffer = 0, bool storeForgot = false)
     {
-        Follow(Machine.Drain(Moment, movesOn: true));
-        var left = Machine.Leave(Now);
+        var left = Leave();
         Now += TimeSpan.FromSeconds(seconds + clocksDiffer);
-        Machine = new LockMachine(_limits, awaitsRestore: true);
+        TakeOver(left);
+        var stored = left.Lease is { } lease ? lease with { Left = lease.Left - TimeSpan.FromSeconds(seconds) } : null;
+        return storeForgot ? Load(null) : Load(stored, left.Fence.Value);
+    }
+
+    /// <summary>The first half of a migration.</summary>
+    public LeftKey Leave()
+    {
+        Follow(Machine.Drain(Moment, movesOn: true));
+        return Machine.Leave(Now);
+    }
+
+    /// <summary>The second half: a new machine takes over, and has not loaded the key yet.</summary>
+    public void TakeOver(LeftKey left)
+    {
+        Effect = default;
+        Machine = new LockMachine(_limits, awaitsRestore: true) { AsksToLoad = true };
         Follow(Machine.TakeOver(left, Moment));
         foreach (var request in left.Waiting)
         {
             Follow(Machine.Acquire(default, request, Some.LeaseOf(request.Id), Moment));
         }
-
-        var stored = left.Lease is { } lease ? lease with { Left = lease.Left - TimeSpan.FromSeconds(seconds) } : null;
-        return storeForgot ? Restore(null) : Restore(stored, left.Fence.Value);
     }
 
     public Answer[] Placed(bool othersWait = false, int permits = 0)
@@ -165,6 +190,23 @@ internal sealed class Rig
         return [.. answers];
     }
 
+    /// <summary>Lets time pass while the store confirms every verification of the lease, until the machine requests
+    /// something else.</summary>
+    public void AdvanceWhileStored(double seconds)
+    {
+        var target = Now + TimeSpan.FromSeconds(seconds);
+        while (Deadline <= target && Effect.Verb == StoreVerb.None)
+        {
+            AdvanceTo(Deadline);
+            if (Effect is { Verb: StoreVerb.Extend, Ttl.Ticks: 0 })
+            {
+                Placed();
+            }
+        }
+
+        Now = target;
+    }
+
     /// <summary>Time passes without a call: the process stands still.</summary>
     public void Freeze(double seconds) => Now += TimeSpan.FromSeconds(seconds);
 
@@ -191,13 +233,18 @@ internal sealed class Rig
 
             Assert.Equal(StoreVerb.None, Effect.Verb);
             Effect = decision.Effect;
-            if (_manualStore)
+            if (_manualStore || Machine.AwaitsRestore)
             {
                 return [.. _answers];
             }
 
+            var isLoad = Effect.Verb == StoreVerb.Load;
             TakeEffect();
-            decision = Machine.StoreDone(Moment);
+            decision = isLoad ? LoadWhatIsHeld() : Machine.StoreDone(Moment);
         }
     }
+
+    /// <summary>A store that has made every change has the lease that the machine holds.</summary>
+    private Decision LoadWhatIsHeld() =>
+        Machine.StoreLoaded(Machine.Leave(Now).Lease is { } lease ? [lease] : [], Machine.Fence, Moment);
 }

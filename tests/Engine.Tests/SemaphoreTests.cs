@@ -84,7 +84,7 @@ public class SemaphoreTests
         var big = _rig.Take(1, limit: 3, permits: 2, ttl: 10).Only(AnswerKind.Granted);
         var stored = _rig.Machine.Leave(_rig.Now).Lease!;
         var after = new Rig(durable: true) { Now = _rig.Now };
-        after.Restore(stored);
+        after.Load(stored);
         after.Renew(big.Lease, 60).Only(AnswerKind.Renewed);
         after.Take(2, limit: 3).Only(AnswerKind.Busy);
 

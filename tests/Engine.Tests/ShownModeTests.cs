@@ -82,7 +82,7 @@ public class ShownModeTests
         _rig.Read(1).Only(AnswerKind.Granted);
         var after = new Rig(durable: true) { Now = _rig.Now };
 
-        after.Restore(_rig.Machine.Leave(_rig.Now).Lease);
+        after.Load(_rig.Machine.Leave(_rig.Now).Lease);
 
         Assert.Equal((LockEventKind.Restored, LockMode.Shared), (after.Facts[^1].Kind, after.Facts[^1].Mode));
         Assert.Equal(LockMode.Shared, after.Snapshot().Holder!.Mode);

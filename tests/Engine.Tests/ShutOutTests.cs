@@ -51,7 +51,7 @@ public class ShutOutTests
     public void Leases_ThatTwoClientsKeepInTurn_LeaveTheKeyToForeignClientsWithinTenSeconds()
     {
         var rig = new Rig(durable: true);
-        rig.Restore(null);
+        rig.Load(null);
         var mayKeep = new List<bool> { rig.Acquire(1, keeper: "a").Only(AnswerKind.Granted).MayKeep };
         for (var request = 2; request <= 48; request++)
         {
@@ -67,7 +67,7 @@ public class ShutOutTests
     public void Lease_ThatOneClientKeeps_IsRecalledForForeignClients()
     {
         var rig = new Rig(durable: true);
-        rig.Restore(null);
+        rig.Load(null);
         rig.Acquire(1, keeper: "a");
         Assert.True(rig.Renew(1).Only(AnswerKind.Renewed).MayKeep);
 

@@ -2,7 +2,7 @@ using LockActors.TestKit;
 
 namespace LockActors.Engine.Tests;
 
-public class RestoreTests
+public class LoadTests
 {
     private static readonly RestoredLease Found = new()
     {
@@ -15,36 +15,37 @@ public class RestoreTests
         Left = TimeSpan.FromSeconds(10),
     };
 
-    private readonly Rig _rig = new(manualStore: true);
+    private readonly Rig _rig = new(manualStore: true, durable: true);
 
     [Fact]
-    public void Restore_OfALease_LetsItsHolderGoOn()
+    public void Load_OfALease_LetsItsHolderGoOn()
     {
-        _rig.Restore(Found, askedBefore: 1);
+        _rig.Load(Found, takes: 1);
         Assert.Equal(Drift.GrantorDeadline(_rig.Now, Found.Left), _rig.Deadline);
         _rig.Renew(1);
         _rig.Placed().Only(AnswerKind.Renewed);
         Assert.Empty(_rig.Advance(25));
-        _rig.Release(1).Only(AnswerKind.Released);
+        Assert.Empty(_rig.Release(1));
+        _rig.Placed().Only(AnswerKind.Released);
     }
 
     /// <summary>A restart of the server must not hide a lock that is stuck since yesterday.</summary>
     [Theory]
     [InlineData(600, 600)]
     [InlineData(-600, 0)]
-    public void Restore_OfALease_TellsHowLongItIsHeldByItsToken(int grantedBefore, int heldFor)
+    public void Load_OfALease_TellsHowLongItIsHeldByItsToken(int grantedBefore, int heldFor)
     {
         var granted = _rig.Moment.UnixMicroseconds - (grantedBefore * 1_000_000L);
 
-        _rig.Restore(Found with { Token = new FencingToken(granted) });
+        _rig.Load(Found with { Token = new FencingToken(granted) });
 
         Assert.Equal(TimeSpan.FromSeconds(heldFor), _rig.Snapshot().Holder!.HeldFor);
     }
 
     [Fact]
-    public void Restore_OfALease_KeepsItsTokensUsed()
+    public void Load_OfALease_KeepsItsTokensUsed()
     {
-        _rig.Restore(Found);
+        _rig.Load(Found);
         _rig.Release(1);
         _rig.Placed();
         _rig.Acquire(2);
@@ -52,9 +53,9 @@ public class RestoreTests
     }
 
     [Fact]
-    public void Restore_OfAFreeKey_KeepsItsFence()
+    public void Load_OfAFreeKey_KeepsItsFence()
     {
-        _rig.Restore(null, fence: 1L << 52);
+        _rig.Load(null, fence: 1L << 52);
         _rig.Acquire(2);
         Assert.Equal((1L << 52) + 1, _rig.Effect.Token.Value);
     }
@@ -62,7 +63,7 @@ public class RestoreTests
     [Fact]
     public void Confirm_OfARestoredLease_IsWrittenToTheStoreFirst()
     {
-        _rig.Restore(Found, askedBefore: 1);
+        _rig.Load(Found, takes: 1);
         Assert.Empty(_rig.Confirm(1));
         Assert.Equal(StoreVerb.Extend, _rig.Effect.Verb);
         _rig.Placed().Only(AnswerKind.Renewed);
@@ -72,7 +73,7 @@ public class RestoreTests
     [Fact]
     public void Confirm_OfARestoredLease_ExtendsItBeyondTheDriftOfItsGrant()
     {
-        _rig.Restore(Found);
+        _rig.Load(Found);
 
         _rig.Confirm(1);
 
@@ -83,7 +84,7 @@ public class RestoreTests
     public void Acquire_SameRequestAsARestoredLease_IsWrittenToTheStoreFirst()
     {
         // The activation before may count the grant as unconfirmed and would hand it over, unless it sees it extended.
-        _rig.Restore(Found, askedBefore: 1);
+        _rig.Load(Found, takes: 1);
         Assert.Empty(_rig.Acquire(1, ttl: 30, scope: "a", lease: 99));
         Assert.Equal((StoreVerb.Extend, Some.Lease(1)), (_rig.Effect.Verb, _rig.Effect.Lease));
 
@@ -98,7 +99,7 @@ public class RestoreTests
     public void Acquire_BySameOwnerAsARestoredLease_ReentersOnceAHolderHasShownThatItLives()
     {
         // It may have been released already, with its removal still on the way to the store.
-        _rig.Restore(Found, askedBefore: 1);
+        _rig.Load(Found, takes: 1);
         Assert.Empty(_rig.Acquire(2, scope: "a"));
         _rig.Placed().Only(AnswerKind.Busy);
         Assert.Empty(_rig.Acquire(3, wait: 60, scope: "a"));
@@ -118,7 +119,7 @@ public class RestoreTests
     public void Acquire_SameRequestAsARestoredLease_WhenTheStoreDoesNotWrite_IsNotGranted(
         bool fails, AnswerKind expected)
     {
-        _rig.Restore(Found);
+        _rig.Load(Found);
         _rig.Acquire(1, scope: "a");
         (fails ? _rig.Failed() : _rig.Refused(StoreRefusalKind.Absent)).Only(expected);
     }
@@ -126,7 +127,7 @@ public class RestoreTests
     [Fact]
     public void Release_OfARestoredLeaseThatWasReentered_LetsItRunOutForTheOwnersOtherHolds()
     {
-        _rig.Restore(Found with { IsReentered = true });
+        _rig.Load(Found with { IsReentered = true });
 
         _rig.Release(1, hold: 1).Only(AnswerKind.Released);
         Assert.Equal(StoreVerb.None, _rig.Effect.Verb);
@@ -135,30 +136,31 @@ public class RestoreTests
         _rig.Acquire(3, wait: 60);
         _rig.Release(1, hold: 2).Only(AnswerKind.Released);
 
-        _rig.Advance(11);
+        _rig.AdvanceWhileStored(11);
         Assert.Equal((StoreVerb.Place, Some.Lease(3)), (_rig.Effect.Verb, _rig.Effect.Lease));
     }
 
     [Fact]
     public void Release_OfARestoredLeaseThatWasNotReentered_FreesTheLock()
     {
-        _rig.Restore(Found);
-        _rig.Release(1, hold: 1).Only(AnswerKind.Released);
+        _rig.Load(Found);
+        Assert.Empty(_rig.Release(1, hold: 1));
         Assert.Equal(StoreVerb.Remove, _rig.Effect.Verb);
+        _rig.Placed().Only(AnswerKind.Released);
     }
 
     [Fact]
-    public void Restore_OfALeaseThatIsOver_FreesTheKey()
+    public void Load_OfALeaseThatIsOver_FreesTheKey()
     {
-        _rig.Restore(Found with { Left = TimeSpan.Zero }, fence: Found.Token.Value);
+        _rig.Load(Found with { Left = TimeSpan.Zero }, fence: Found.Token.Value);
         _rig.Acquire(2);
         Assert.Equal(StoreVerb.Place, _rig.Effect.Verb);
     }
 
     [Fact]
-    public void Restore_WhenHolderIsSilent_ExpiresAfterTheTimeLeft()
+    public void Load_WhenHolderIsSilent_ExpiresAfterTheTimeLeft()
     {
-        _rig.Restore(Found);
+        _rig.Load(Found);
         _rig.Advance(10);
         Assert.Equal(LockState.Held, _rig.Snapshot().State);
         _rig.Advance(0.2);
@@ -169,7 +171,7 @@ public class RestoreTests
     [Fact]
     public void Try_OnARestoredLease_LooksIntoTheStoreFirst()
     {
-        _rig.Restore(Found);
+        _rig.Load(Found);
         Assert.Empty(_rig.Acquire(2));
         Assert.Equal((StoreVerb.Extend, TimeSpan.Zero), (_rig.Effect.Verb, _rig.Effect.Ttl));
         _rig.Placed().To(2, AnswerKind.Busy);
@@ -182,7 +184,7 @@ public class RestoreTests
     [Fact]
     public void Wait_OnARestoredLeaseThatWasReleasedElsewhere_EndsAtTheNextLook()
     {
-        _rig.Restore(Found);
+        _rig.Load(Found);
         _rig.Acquire(2, wait: 60);
         Assert.Equal(TimeSpan.Zero, _rig.Effect.Ttl);
         Assert.Empty(_rig.Placed());
@@ -198,7 +200,7 @@ public class RestoreTests
     [Fact]
     public void Wait_OnARestoredLeaseThatTheStoreForgot_LastsAsLongAsItsHolderMayHoldIt()
     {
-        _rig.Restore(Found);
+        _rig.Load(Found);
         _rig.Acquire(2, wait: 60);
         _rig.Refused(StoreRefusalKind.Absent);
 
@@ -210,15 +212,17 @@ public class RestoreTests
     }
 
     [Fact]
-    public void Wait_OnARestoredLeaseWhoseHolderCameBack_LooksNoMore()
+    public void Wait_OnARestoredLeaseWhoseHolderCameBack_VerifiesItOnlyAfterHalfASecond()
     {
-        _rig.Restore(Found);
+        _rig.Load(Found);
         _rig.Acquire(2, wait: 60);
         _rig.Placed();
         _rig.Renew(1, ttl: 30);
         _rig.Placed().Only(AnswerKind.Renewed);
 
-        Assert.Empty(_rig.Advance(5));
+        Assert.Empty(_rig.Advance(0.49));
         Assert.Equal(StoreVerb.None, _rig.Effect.Verb);
+        Assert.Empty(_rig.Advance(0.02));
+        Assert.Equal((StoreVerb.Extend, TimeSpan.Zero), (_rig.Effect.Verb, _rig.Effect.Ttl));
     }
 }

@@ -1,0 +1,47 @@
+using System.Reflection;
+using LockActors.TestKit;
+
+namespace LockActors.Decisions;
+
+/// <summary>Draws the requests of a history. The theme selects their modes and scopes.</summary>
+internal sealed class RandomRequests(Random random, int theme)
+{
+    private readonly object _keeper = new();
+    private int _request;
+
+    public LockRequest Next()
+    {
+        var mode = theme switch
+        {
+            0 or 1 => LockMode.Exclusive,
+            2 => random.Next(4) == 0 ? LockMode.Exclusive : LockMode.Shared,
+            3 => LockMode.Semaphore,
+            4 => random.Next(5) switch { 0 => LockMode.Exclusive, 1 => LockMode.Semaphore, _ => LockMode.Shared },
+            _ => random.Next(4) switch { 0 => LockMode.Exclusive, 1 => LockMode.Shared, _ => LockMode.Upgradeable },
+        };
+        var wait = random.Next(4) == 0 ? 0 : random.Next(1, 30);
+        var keeps = theme == 0 && random.Next(3) == 0;
+        var request = new LockRequest
+        {
+            Id = Some.Request(++_request),
+            Mode = mode,
+            Limit = mode == LockMode.Semaphore ? 5 : 0,
+            Permits = mode == LockMode.Semaphore ? random.Next(1, 4) : 1,
+            ReentrancyScope = random.Next(3) == 0 || theme == 1
+                ? Some.Scope(((char)('a' + random.Next(2))).ToString()) : default,
+            Ttl = TimeSpan.FromSeconds(random.Next(4, 10)),
+            Wait = TimeSpan.FromSeconds(wait),
+            Hold = TimeSpan.FromSeconds(random.Next(3) == 0 ? 0 : wait),
+            TokenBlock = 1 + random.Next(2),
+            NeedsConfirm = random.Next(2) == 0,
+        };
+        Set("Caller", keeps ? _keeper : null);
+        Set("MayKeep", keeps);
+        Set("IsInProcess", random.Next(3) == 0);
+        return request;
+
+        // These members are internal to Abstractions.
+        void Set(string name, object? value) => typeof(LockRequest)
+            .GetProperty(name, BindingFlags.Instance | BindingFlags.NonPublic)!.SetValue(request, value);
+    }
+}
