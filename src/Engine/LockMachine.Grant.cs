@@ -42,7 +42,7 @@ public sealed partial class LockMachine
         if (!winner.CancelledWhilePlacing)
         {
             _lease = new(effect, _store.Since, Now);
-            _lease.IsOfThisProcess = winner.Request.IsInProcess;
+            _lease.Origin = winner.Request.IsInProcess ? LeaseOrigin.GrantedInProcess : LeaseOrigin.Granted;
             BeginKeeping(winner);
             _holders.Begin(winner.Request.Mode, reserved: SharesReaders ? winner.Request.Permits : null);
             var holder = Admit(winner, _store.Since);

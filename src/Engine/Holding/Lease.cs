@@ -8,6 +8,7 @@ internal struct Lease
     private static readonly TimeSpan SlowestGrant = TimeSpan.FromMilliseconds(500);
 
     public LeaseId Id;
+    public LeaseOrigin Origin;
 
     /// <summary>The id that the store may still know it by, until this process has spoken for it. Another one that does
     /// so is refused from then on: neither knows all who hold the lock together.</summary>
@@ -43,27 +44,13 @@ internal struct Lease
     /// <summary>Whether the store knows that its scope has held it more than once.</summary>
     public bool IsReentered;
 
-    /// <summary>Whether the lease was found in the store; then a confirmation must be written there, for another
-    /// activation may still count it as unconfirmed.</summary>
-    public bool Restored;
-
-    /// <summary>Whether another process granted it, which may have promised more time than this one ever does. Unlike
-    /// <see cref="Restored"/> it outlasts an extension.</summary>
-    public bool IsAdopted;
-
     /// <summary>Whether it may have ended, or have passed to another activation: none joins it until it has been
     /// extended.</summary>
     public bool MayHaveEnded;
 
-    /// <summary>Whether the activation before this one told of it, in order.</summary>
-    public bool HandedOver;
-
     /// <summary>Whether its removal may be deferred after a release: not if its client caches leases by itself, nor if
     /// it is shared, as the processes on one store would find its permits taken.</summary>
     public bool MayLinger;
-
-    /// <summary>Whether it was granted to a client in this process, which calls no other instance.</summary>
-    public bool IsOfThisProcess;
 
     /// <summary>Whether the store has reported, since the last extension, that it may have lost data.</summary>
     public bool MayBeForgotten;
@@ -89,7 +76,7 @@ internal struct Lease
     {
         (Id, Holder, Scope, Request) = (found.Lease, found.Holder, found.ReentrancyScope, found.Request);
         (Token, IsReentered, MayHaveEnded) = (found.Token, found.IsReentered, found.MayHaveEnded);
-        Restored = IsAdopted = true;
+        Origin = LeaseOrigin.Recovered;
         (TokenBlock, Epoch) = Id.IsOfGroup ? (1, 0) : (found.TokenBlock, found.TokenBlock);
         Fence = Math.Max(Id.IsOfGroup ? fence.Value : 0, Token.Value + found.TokenBlock - 1);
         (Ttl, CountedFrom) = (limits.IsOverlong(found.Left) ? limits.MaxTtl : found.Left, askedAt);
@@ -98,13 +85,21 @@ internal struct Lease
 
     public readonly bool IsHeld => !Id.IsNone;
 
+    /// <summary>Whether another process granted it, and this one has not extended it yet. A confirmation must then be
+    /// written to the store, because another activation may still count the grant as unconfirmed.</summary>
+    public readonly bool IsUnclaimed => Origin is LeaseOrigin.Recovered or LeaseOrigin.Migrated;
+
+    /// <summary>Whether this machine granted it. Another process may have promised more time than this one ever does.
+    /// </summary>
+    public readonly bool IsGrantedHere => Origin is LeaseOrigin.Granted or LeaseOrigin.GrantedInProcess;
+
     public readonly bool MayBeJoined => IsHeld && !MayHaveEnded;
 
     /// <summary>See <see cref="StoreEffect.UnsharedEpoch"/>.</summary>
     public readonly int UnsharedEpoch => this switch
     {
-        { IsOfThisProcess: true } or { Epoch: 0 } => 0,
-        { IsAdopted: true } => StoreEffect.NoEpoch,
+        { Origin: LeaseOrigin.GrantedInProcess } or { Epoch: 0 } => 0,
+        { IsGrantedHere: false } => StoreEffect.NoEpoch,
         _ => Epoch,
     };
 
@@ -145,21 +140,25 @@ internal struct Lease
         {
             OldLeftAtMost = Former.IsNone ? default : Deadline - now.Monotonic,
             Fence = new(takesTokens ? Math.Max(Fence, now.UnixMicroseconds) : Fence),
-            MoreTokens = takesTokens ? Permits.TokensAtOnce : Restored && Epoch > 0 ? 1 : 0,
+            MoreTokens = takesTokens ? Permits.TokensAtOnce : IsUnclaimed && Epoch > 0 ? 1 : 0,
 
             // An activation of an earlier release knows no epochs. It takes back a grant of which it heard no
             // confirmation, unless the store has more time than the grant and its drift can have left.
-            Ttl = Restored ? Later(ttl, Earlier(ttl + (2 * Drift.Of(ttl)) + SlowestGrant, limits.MaxTtl)) : ttl,
+            Ttl = IsUnclaimed ? Later(ttl, Earlier(ttl + (2 * Drift.Of(ttl)) + SlowestGrant, limits.MaxTtl)) : ttl,
 
             // A store cuts short what lasts longer. A shared lease has this process's own id by then.
-            Longest = IsAdopted && !Id.IsOfGroup ? default : limits.Longest(),
+            Longest = IsGrantedHere || Id.IsOfGroup ? limits.Longest() : default,
         };
     }
 
     /// <summary>The store has extended it; it never takes time away.</summary>
     public void OnExtended(in StoreEffect effect, FencingToken fence, TimeSpan askedAt, TimeSpan now)
     {
-        (Former, Restored, MayHaveEnded, Ttl, CountedFrom) = (default, false, false, effect.Ttl, askedAt);
+        Origin = IsUnclaimed ? LeaseOrigin.Claimed : Origin;
+        Former = default;
+        Ttl = effect.Ttl;
+        CountedFrom = askedAt;
+        MayHaveEnded = false;
         MayBeForgotten = false;
         Epoch += Epoch > 0 ? effect.MoreTokens : 0;
         Fence = Math.Max(Math.Max(Fence, fence.Value), effect.Fence.Value + effect.MoreTokens);

@@ -89,7 +89,7 @@ internal sealed class Recall
     /// <summary>Whether to recall now: again and again while a waiter wants the lease, for messages get lost.</summary>
     public bool Try(Waiter? next, in Lease lease, TimeSpan now)
     {
-        if (!MayBeIdle(now) || !(next is null ? RestDue <= now : !next.NoWait || lease.Restored || IsAwaited(now)))
+        if (!MayBeIdle(now) || !(next is null ? RestDue <= now : !next.NoWait || lease.IsUnclaimed || IsAwaited(now)))
         {
             return false;
         }
@@ -107,7 +107,7 @@ internal sealed class Recall
 
     public TimeSpan Due(Waiter? next, in Lease lease) => !IsCached ? Never
         : next is null ? RestDue
-        : next.NoWait && !lease.Restored ? Earlier(_againAt, _triesUntil)
+        : next.NoWait && !lease.IsUnclaimed ? Earlier(_againAt, _triesUntil)
         : _againAt;
 
     /// <summary>One recall is enough where no request waits here: each renewal says it again.</summary>

@@ -30,7 +30,8 @@ internal sealed record Inheritance(LeftKey Left, TimeSpan At)
     public void Complete(ref Lease lease, ref Holders holders)
     {
         var told = Left.Lease!;
-        (lease.HandedOver, lease.GrantedAt) = (true, At - Left.HeldFor);
+        lease.Origin = LeaseOrigin.Migrated;
+        lease.GrantedAt = At - Left.HeldFor;
         if (holders.Only is { } only)
         {
             Complete(ref lease, only, told);

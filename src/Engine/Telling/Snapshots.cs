@@ -33,7 +33,7 @@ internal static class Snapshots
     /// <summary>Adds the leases that other processes granted. Each stands for all holders there.</summary>
     public static LockSnapshot WithOthers(LockSnapshot here, RestoredLease[] others, in Lease own, Moment now)
     {
-        if (others.Length == 0 || own is { Epoch: > 0, Restored: false })
+        if (others.Length == 0 || own is { Epoch: > 0, IsUnclaimed: false })
         {
             return here;
         }
@@ -45,7 +45,7 @@ internal static class Snapshots
             {
                 holders.Add(Of(lease, now));
             }
-            else if (here.HolderCount == 1 && !own.HandedOver)
+            else if (here.HolderCount == 1 && own.Origin == LeaseOrigin.Recovered)
             {
                 // It may have been renewed elsewhere.
                 holders[0] = found with { ExpiresIn = Later(found.ExpiresIn, lease.Left), Permits = lease.Permits };

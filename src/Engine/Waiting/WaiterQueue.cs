@@ -38,28 +38,11 @@ internal struct WaiterQueue()
 
     public readonly Waiter? Find(RequestId request) => _byRequest?.GetValueOrDefault(request);
 
-    public readonly Waiter? Find(Predicate<Waiter> matches)
-    {
-        var waiter = First;
-        while (waiter is not null && !matches(waiter))
-        {
-            waiter = waiter.Behind;
-        }
-
-        return waiter;
-    }
+    public readonly Waiter? Find(Predicate<Waiter> matches) => Find(matches, static (waiter, test) => test(waiter));
 
     /// <summary>Whether a waiter excludes a later request.</summary>
-    public readonly bool Precludes(LockRequest later)
-    {
-        var waiter = First;
-        while (waiter is not null && !waiter.Precludes(later))
-        {
-            waiter = waiter.Behind;
-        }
-
-        return waiter is not null;
-    }
+    public readonly bool Precludes(LockRequest later) =>
+        Find(later, static (waiter, request) => waiter.Precludes(request)) is not null;
 
     /// <summary>Gives a new request its place, should it have to wait. Upgrades come first.</summary>
     public Waiter Number(Waiter waiter, TimeSpan now)
@@ -164,6 +147,18 @@ internal struct WaiterQueue()
             next = waiter.Behind;
             yield return waiter;
         }
+    }
+
+    /// <summary>The first waiter that matches. The argument spares the caller a closure.</summary>
+    private readonly Waiter? Find<T>(T argument, Func<Waiter, T, bool> matches)
+    {
+        var waiter = First;
+        while (waiter is not null && !matches(waiter, argument))
+        {
+            waiter = waiter.Behind;
+        }
+
+        return waiter;
     }
 
     /// <summary>Makes two waiters neighbours; null is the end of the queue.</summary>
