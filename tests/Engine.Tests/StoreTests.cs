@@ -6,6 +6,27 @@ public class StoreTests
 {
     private readonly Rig _rig = new(manualStore: true);
 
+    /// <summary>The lease's former deadline passes before the store answers the renewal.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Release_DuringARenewalThatOutlastsTheLease_StillRemovesTheLease(bool isAnswered)
+    {
+        var rig = new Rig(manualStore: true);
+        rig.Acquire(1, ttl: 5);
+        rig.Placed();
+        rig.Advance(4.9);
+        rig.Renew(1, ttl: 30);
+        rig.Release(1);
+        rig.Acquire(2, wait: 0.2);
+        rig.Advance(0.25).Only(AnswerKind.TimedOut);
+
+        _ = isAnswered ? rig.Placed() : rig.Failed();
+        rig.Advance(1);
+
+        Assert.Equal((StoreVerb.Remove, Some.Lease(1)), (rig.Effect.Verb, rig.Effect.Lease));
+    }
+
     [Fact]
     public void Place_Failed_PutsTheWaiterBackAtTheHeadAndTriesTheSameLeaseAgain()
     {

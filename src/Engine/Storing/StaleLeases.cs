@@ -88,11 +88,14 @@ internal struct StaleLeases(TimeSpan linger)
     }
 
     /// <summary>Forgets what the store has let expire by itself.</summary>
-    public readonly void Forget(TimeSpan now)
+    /// <param name="now">The time.</param>
+    /// <param name="mayBeExtended">Whether an extension is in flight. A lease that was given up may then outlast its
+    /// deadline, so it is kept for <see cref="Extend"/>.</param>
+    public readonly void Forget(TimeSpan now, bool mayBeExtended)
     {
         for (var i = Count - 1; i >= 0; i--)
         {
-            if (_entries![i].Until <= now)
+            if (_entries![i].Until <= now && (_entries[i].Guarded || !mayBeExtended))
             {
                 _entries.RemoveAt(i);
             }
