@@ -41,6 +41,37 @@ public class FoundLeaseTests
         Assert.Equal(higher, _next.Placed().Only(AnswerKind.Granted).Token.Value);
     }
 
+    /// <summary>The grant expires unconfirmed here, while its holder renews it through another instance.</summary>
+    [Theory]
+    [InlineData(1, AnswerKind.NotHeld)]
+    [InlineData(2, AnswerKind.Released)]
+    public void Release_OfAnExpiredGrantThatIsStillStored_CountsIfItWasExtendedElsewhere(int epoch, AnswerKind expected)
+    {
+        _next.Acquire(1, wait: 60, hold: 0, confirm: true);
+        _next.Load(null);
+        var placed = _next.Effect;
+        _next.Placed();
+        _next.Advance(2.1);
+        Assert.Equal((StoreVerb.Remove, 1), (_next.Effect.Verb, _next.Effect.OldEpoch));
+        _next.Failed();
+
+        _next.Release(1);
+        var answers = _next.Load(
+            new()
+            {
+                Lease = placed.Lease,
+                Token = placed.Token,
+                TokenBlock = epoch,
+                Request = placed.Request,
+                Left = TimeSpan.FromSeconds(20),
+            },
+            placed.Token.Value + epoch - 1);
+        _next.Advance(1);
+
+        answers.Only(expected);
+        Assert.Equal((StoreVerb.Remove, epoch == 1 ? 1 : 0), (_next.Effect.Verb, _next.Effect.OldEpoch));
+    }
+
     private Answer GrantAndFind(LockMode mode)
     {
         _first.Acquire(1, mode: mode);

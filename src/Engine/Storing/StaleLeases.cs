@@ -87,6 +87,11 @@ internal struct StaleLeases(TimeSpan linger)
         }
     }
 
+    /// <summary>Forgets a lease that expired here if a load found it in another epoch. Another instance has claimed it
+    /// for its holder, and the store would refuse its removal.</summary>
+    public readonly void ClearIfClaimed(RestoredLease found) => _entries?.RemoveAll(entry =>
+        entry is { Guarded: true, Epoch: > 0 } && entry.Lease == found.Lease && entry.Epoch != found.TokenBlock);
+
     /// <summary>Forgets what the store has let expire by itself.</summary>
     /// <param name="now">The time.</param>
     /// <param name="mayBeExtended">Whether an extension is in flight. A lease that was given up may then outlast its
