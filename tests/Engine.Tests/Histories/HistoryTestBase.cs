@@ -14,10 +14,16 @@ public abstract class HistoryTestBase(ITestOutputHelper output)
     private protected const StepKind Store = StepKind.StoreApplies | StepKind.StoreAnswers | StepKind.StoreFailsBefore
         | StepKind.StoreFailsAfter;
 
-    private protected void Enumerate(int length, Alphabet alphabet, params Step[] prelude)
+    private protected void Enumerate(int length, Alphabet alphabet, params Step[] prelude) =>
+        Enumerate((0, 1), length, alphabet, prelude);
+
+    /// <summary>One part of a set that takes too long for one test. The first step decides the part.</summary>
+    private protected void Enumerate((int Index, int Count) part, int length, Alphabet alphabet, params Step[] prelude)
     {
-        var prefix = prelude.ToList();
-        var histories = Extend(prefix, prelude.Length + length, alphabet);
+        var firstSteps = new List<Step>();
+        Replay([.. prelude], alphabet).Enabled(firstSteps);
+        var histories = firstSteps.Where((_, index) => index % part.Count == part.Index)
+            .Sum(first => Extend([.. prelude, first], prelude.Length + length, alphabet));
         output.WriteLine($"{histories:N0} histories");
         Assert.True(
             histories > TestLength.Of(1_000, 10_000), $"only {histories} histories: the alphabet says too little");
