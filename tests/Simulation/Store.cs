@@ -10,6 +10,7 @@ internal sealed class Store(SimulationRun run)
     private readonly SimLeaseStore _leases = new();
     private readonly List<StoreLine> _lines = [];
     private readonly List<(TimeSpan Ttl, TimeSpan Until)> _inherited = [];
+    private readonly HashSet<LeaseId> _claimedShared = [];
     private readonly Node _node = run.NewNode("store", TimeSpan.Zero);
 
     public bool IsFree => _leases.LeaseAt(_node.Monotonic()).IsNone;
@@ -23,7 +24,8 @@ internal sealed class Store(SimulationRun run)
     }
 
     /// <summary>The longest TTL that a holder may have since a moment without having asked for it. A process that
-    /// claims another's lease, and an upgrade, never write less than the lease has left.</summary>
+    /// claims another's lease, and an upgrade, never write less than the lease has left. A reader that confirms at a
+    /// process which claimed the shared lease gets that lease's TTL, because a confirmation names none.</summary>
     public TimeSpan LongestInheritedTtl(TimeSpan since) =>
         _inherited.Where(lease => lease.Until > since).Select(static lease => lease.Ttl).DefaultIfEmpty().Max();
 
@@ -51,13 +53,7 @@ internal sealed class Store(SimulationRun run)
     public StoreReply Apply(Node from, in StoreEffect effect)
     {
         var reply = _leases.Apply(effect, _node.Monotonic());
-        var isClaim = effect is { Verb: StoreVerb.Extend } and ({ MoreTokens: > 0 } or { Old.IsNone: false });
-        var isUpgrade = effect.Verb == StoreVerb.Replace && effect.Old.IsOfGroup && effect.Lease.IsIn(effect.Old);
-        if (isClaim || isUpgrade)
-        {
-            _inherited.Add((effect.Ttl, _node.EndOf(effect.Ttl)));
-        }
-
+        NoteInheritedTtl(effect);
         run.Trail?.Add(
             $"{from}: {effect.Verb} {Short(effect.Lease)} (old {Short(effect.Old)}), token {effect.Token}, "
             + $"for {effect.Ttl}: {reply.Outcome} {reply.Refusal.Kind}, fence {_leases.Fence}");
@@ -74,4 +70,19 @@ internal sealed class Store(SimulationRun run)
     }
 
     private static string Short(LeaseId lease) => $"{lease.Reveal()[12..16]}.{lease.Reveal()[16..22]}";
+
+    private void NoteInheritedTtl(in StoreEffect effect)
+    {
+        if (effect is { Verb: StoreVerb.Extend, Old.IsOfGroup: true })
+        {
+            _claimedShared.Add(effect.Lease);
+        }
+
+        var isClaimed = effect.MoreTokens > 0 || _claimedShared.Contains(effect.Lease);
+        var isUpgrade = effect.Verb == StoreVerb.Replace && effect.Old.IsOfGroup && effect.Lease.IsIn(effect.Old);
+        if (isClaimed || isUpgrade)
+        {
+            _inherited.Add((effect.Ttl, _node.EndOf(effect.Ttl)));
+        }
+    }
 }
