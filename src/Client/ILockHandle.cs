@@ -18,6 +18,9 @@ public interface ILockHandle : IAsyncDisposable
     /// smaller ones.</summary>
     FencingToken Token { get; }
 
+    /// <summary>The same as <see cref="Token"/>, by a name that cannot be mistaken for a cancellation token.</summary>
+    FencingToken FencingToken => Token;
+
     /// <summary>Makes an upgradeable lock (<see cref="LockMode.Upgradeable"/>) an exclusive one, when all other holders
     /// have released it; new ones wait meanwhile. The lock is held all the time, and has a higher <see cref="Token"/>
     /// afterwards.</summary>

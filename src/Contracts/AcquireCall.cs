@@ -1,6 +1,10 @@
+using System.ComponentModel;
+
 namespace LockActors.Contracts;
 
-/// <summary>What a caller asks a lock grain for. The ranges are those of <see cref="LockLimits"/>.</summary>
+/// <summary>One request of the lock grain's protocol. The ranges are those of <see cref="LockLimits"/>.</summary>
+/// <remarks>Most applications want the overloads of <c>AcquireAsync</c> that return a handle, which also renew the
+/// lease.</remarks>
 [GenerateSerializer, Immutable]
 [Alias("LockActors.AcquireCall")]
 public sealed record AcquireCall
@@ -36,8 +40,9 @@ public sealed record AcquireCall
     [Id(3)]
     public TimeSpan Ttl { get; init; } = LockRequest.DefaultTtl;
 
-    /// <summary>How long to stand in the queue, counted from the first call. Default: zero, do not wait;
-    /// <see cref="TimeSpan.MaxValue"/> waits without end.</summary>
+    /// <summary>How long the request stays in the queue, counted from the first call. Without <see cref="Hold"/> the
+    /// call itself does not wait: it answers <see cref="LockOutcome.Queued"/>, and must be repeated. Default: zero, do
+    /// not wait; <see cref="TimeSpan.MaxValue"/> waits without end.</summary>
     [Id(4)]
     public TimeSpan Wait { get; init; }
 
@@ -56,6 +61,7 @@ public sealed record AcquireCall
 
     /// <summary>Names the client call that makes this request, for <see cref="ILockGrain.DetachAsync"/>; a call that
     /// asks again has the same. Default: 0, none.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Id(8)]
     public long Ask { get; init; }
 
@@ -64,9 +70,10 @@ public sealed record AcquireCall
     [Id(9)]
     public Guid Scope { get; init; }
 
-    /// <summary>How long this call may stay open while the request is queued. It returns as soon as the lock is
-    /// granted, and that grant is confirmed already; or it answers <see cref="LockOutcome.Queued"/>, and the same call
-    /// is made again. Default: zero, answer at once; what is longer than 20 s counts as 20 s.</summary>
+    /// <summary>The long-poll timeout, not how long the lock is held: how long this call stays open while the request
+    /// is queued. It returns a confirmed grant as soon as there is one. Otherwise it answers
+    /// <see cref="LockOutcome.Queued"/>, and must be repeated. Default: zero, answer at once; at most 20 s count.
+    /// </summary>
     [Id(10)]
     public TimeSpan Hold { get; init; }
 
@@ -75,15 +82,18 @@ public sealed record AcquireCall
     public int Limit { get; init; }
 
     /// <summary>The upgradeable lease that is to become exclusive. Default: all zero, none.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Id(14)]
     public Guid Raises { get; init; }
 
     /// <summary>Whether the caller may keep the lease when its holder is done, for the next holder of the same process,
     /// and gives it back when <see cref="Observer"/> is told so. Default: false.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Id(15)]
     public bool MayKeep { get; init; }
 
     /// <summary>Accepted for clients of earlier releases, and ignored.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Id(16)]
     public bool MayLinger { get; init; }
 
@@ -92,6 +102,7 @@ public sealed record AcquireCall
     public int Permits { get; init; } = 1;
 
     /// <summary>The name of the API key that asked for the lock over HTTP, for operators. Default: none.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Id(17)]
     public string? ApiKeyName { get; init; }
 }

@@ -53,11 +53,12 @@ internal static class Pages
     {
         // An app host has an SDK of its own; AspireTests compile one, and SchedulerTests what needs a scheduler.
         var blocks = Source.BlocksOf($"docs/{page}.md")
+            .Concat(page == "GUIDE" ? Source.ReadmeFragments() : [])
             .Where(static block => !block.Contains("Projects.", StringComparison.Ordinal))
             .Where(static block => !SchedulerTests.IsRecipe(block)).ToList();
         var files = blocks.Index().ToDictionary(
             static block => $"Block{block.Index}.cs",
-            block => block.Item.StartsWith("using ", StringComparison.Ordinal)
+            block => Source.IsFile(block.Item)
                 ? block.Item
                 : Method(block.Index, block.Item, parameters, usings));
         if (blocks.TrueForAll(static block => !block.Contains("app.Run();", StringComparison.Ordinal)))

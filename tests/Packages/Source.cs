@@ -13,8 +13,15 @@ internal static partial class Source
     public static string Configuration { get; } =
         Path.GetFileName(Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory));
 
-    /// <summary>The C# of the README as it stands, a block each.</summary>
-    public static IReadOnlyList<string> CSharpBlocks() => BlocksOf("README.md");
+    /// <summary>The whole programs of the README as they stand.</summary>
+    public static IReadOnlyList<string> CSharpBlocks() => [.. BlocksOf("README.md").Where(IsFile)];
+
+    /// <summary>The other C# of the README, which needs the variables of the guide.</summary>
+    public static IReadOnlyList<string> ReadmeFragments() =>
+        [.. BlocksOf("README.md").Where(static block => !IsFile(block))];
+
+    /// <summary>Whether a block is a whole file. Any other one is the body of a method.</summary>
+    public static bool IsFile(string block) => block.StartsWith("using ", StringComparison.Ordinal);
 
     /// <summary>The C# of a page, a block each.</summary>
     public static IReadOnlyList<string> BlocksOf(string page) =>

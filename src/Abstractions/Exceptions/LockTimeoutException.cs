@@ -34,18 +34,18 @@ public class LockTimeoutException : LockException
         (Holder, HeldOutsideFor) = (holder, heldOutsideFor);
     }
 
-    private protected LockTimeoutException(LockKey key, TimeSpan waited, string message)
+    internal LockTimeoutException(LockKey key, TimeSpan waited, string message)
         : base(key, message) => Waited = waited;
 
     /// <summary>How long the caller was willing to wait.</summary>
     public TimeSpan Waited { get; }
 
     /// <summary>Who held the lock a moment after the wait had ended; null when that is not known.</summary>
-    public HolderSnapshot? Holder { get; }
+    public HolderSnapshot? Holder { get; internal init; }
 
     /// <summary>For how much longer a Redis client outside the service held the lock a moment after the wait had ended;
     /// <see cref="TimeSpan.MaxValue"/> without an end, and null when none did, as far as is known.</summary>
-    public TimeSpan? HeldOutsideFor { get; }
+    public TimeSpan? HeldOutsideFor { get; internal init; }
 
     /// <summary>The exception with what kept the caller from the lock: looked up for a quarter of a second at the most,
     /// and not where the caller may not look.</summary>

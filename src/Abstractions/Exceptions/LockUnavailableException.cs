@@ -7,5 +7,7 @@ namespace LockActors;
 public sealed class LockUnavailableException(LockKey key, string? detail = null)
     : LockException(key, $"The lock service did not answer{ForKey(key)}{(detail is null ? "" : $": {detail}")}.")
 {
+    internal string? Detail { get; } = detail;
+
     private static string ForKey(LockKey key) => key.Value.Length == 0 ? "" : $" for '{key}'";
 }

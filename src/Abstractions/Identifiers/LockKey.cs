@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.Serialization;
 using System.Text.Json.Serialization;
 
 namespace LockActors;
@@ -8,6 +9,7 @@ namespace LockActors;
 /// long, well-formed Unicode, without control characters and without characters that are not seen (marks of direction,
 /// joiners, separators of lines), and not white space alone.</remarks>
 [JsonConverter(typeof(LockKeyConverter))]
+[DataContract]
 public readonly record struct LockKey : IComparable<LockKey>
 {
     /// <summary>The longest key, in UTF-16 code units: 512.</summary>
@@ -23,7 +25,14 @@ public readonly record struct LockKey : IComparable<LockKey>
     internal static LockKey HealthProbe => new("lockactors/health");
 
     /// <summary>The key's text; empty for the default value, which no service accepts.</summary>
-    public string Value => _value ?? "";
+    [DataMember]
+    public string Value
+    {
+        get => _value ?? "";
+
+        // For Newtonsoft.Json, which Orleans' grain storage uses by default.
+        private init => this = string.IsNullOrEmpty(value) ? default : Parse(value);
+    }
 
     /// <summary>Makes a key of a text.</summary>
     /// <param name="value">The text, 1 to <see cref="MaxLength"/> code units.</param>

@@ -1,0 +1,76 @@
+using System.Runtime.CompilerServices;
+using LockActors.Client;
+using LockActors.Client.Orleans;
+
+namespace LockActors.Contracts;
+
+/// <summary>Takes the lock of a lock grain and returns a handle, which renews the lease until it is disposed. Works on
+/// an Orleans client and inside a grain, with nothing registered but Orleans. If the application has called
+/// <c>AddLockClient</c>, its options apply.</summary>
+public static class LockGrainExtensions
+{
+    /// <summary>Waits for the lock, by default for 30 s.</summary>
+    /// <param name="grain">The lock.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <returns>The held lock. Dispose it to release the lock.</returns>
+    /// <exception cref="LockTimeoutException">The lock was not acquired in time.</exception>
+    /// <exception cref="LockUnavailableException">The cluster or its lease store did not answer.</exception>
+    /// <exception cref="LockRejectedException">The request exceeds a limit of the silos.</exception>
+    /// <exception cref="ArgumentException">The grain's key is not a valid <see cref="LockKey"/>.</exception>
+    public static ValueTask<ILockHandle> AcquireAsync(
+        this ILockGrain grain, CancellationToken cancellationToken = default) =>
+        GrainLockClients.Of(grain).AcquireAsync(KeyOf(grain), options: null, cancellationToken);
+
+    /// <summary>Waits for the lock.</summary>
+    /// <param name="grain">The lock.</param>
+    /// <param name="wait">How long to wait. Inside a grain, keep it below Orleans' response timeout.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <inheritdoc cref="AcquireAsync(ILockGrain, CancellationToken)"/>
+    public static ValueTask<ILockHandle> AcquireAsync(
+        this ILockGrain grain, TimeSpan wait, CancellationToken cancellationToken = default) =>
+        grain.AcquireAsync(new AcquireOptions { Wait = wait }, cancellationToken);
+
+    /// <summary>Waits for the lock. The cancellation token is required, because <c>AcquireAsync(new() { ... })</c>
+    /// alone calls the grain's own method, which returns no handle.</summary>
+    /// <param name="grain">The lock.</param>
+    /// <param name="options">How to take it.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <inheritdoc cref="AcquireAsync(ILockGrain, CancellationToken)"/>
+    [OverloadResolutionPriority(1)]
+    public static ValueTask<ILockHandle> AcquireAsync(
+        this ILockGrain grain, AcquireOptions options, CancellationToken cancellationToken) =>
+        GrainLockClients.Of(grain).AcquireAsync(KeyOf(grain), options, cancellationToken);
+
+    /// <summary>Takes the lock if it is free.</summary>
+    /// <param name="grain">The lock.</param>
+    /// <param name="cancellationToken">Ends the attempt.</param>
+    /// <returns>The held lock, or null if it was definitely not acquired.</returns>
+    /// <exception cref="LockUnavailableException">The cluster or its lease store did not answer.</exception>
+    /// <exception cref="LockRejectedException">The request exceeds a limit of the silos.</exception>
+    /// <exception cref="ArgumentException">The grain's key is not a valid <see cref="LockKey"/>.</exception>
+    public static ValueTask<ILockHandle?> TryAcquireAsync(
+        this ILockGrain grain, CancellationToken cancellationToken = default) =>
+        GrainLockClients.Of(grain).TryAcquireAsync(KeyOf(grain), options: null, cancellationToken);
+
+    /// <summary>Takes the lock if it becomes free in time.</summary>
+    /// <param name="grain">The lock.</param>
+    /// <param name="wait">How long to wait. Inside a grain, keep it below Orleans' response timeout.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <inheritdoc cref="TryAcquireAsync(ILockGrain, CancellationToken)"/>
+    public static ValueTask<ILockHandle?> TryAcquireAsync(
+        this ILockGrain grain, TimeSpan wait, CancellationToken cancellationToken = default) =>
+        grain.TryAcquireAsync(new AcquireOptions { Wait = wait }, cancellationToken);
+
+    /// <summary>Takes the lock if it is free, or becomes free within <see cref="AcquireOptions.Wait"/> if that is set.
+    /// </summary>
+    /// <param name="grain">The lock.</param>
+    /// <param name="options">How to take it.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <inheritdoc cref="TryAcquireAsync(ILockGrain, CancellationToken)"/>
+    [OverloadResolutionPriority(1)]
+    public static ValueTask<ILockHandle?> TryAcquireAsync(
+        this ILockGrain grain, AcquireOptions options, CancellationToken cancellationToken = default) =>
+        GrainLockClients.Of(grain).TryAcquireAsync(KeyOf(grain), options, cancellationToken);
+
+    private static LockKey KeyOf(ILockGrain grain) => LockKey.Parse(grain.GetPrimaryKeyString());
+}
