@@ -26,19 +26,21 @@ public sealed class SharedCache(ILockService locks, IDatabase database)
     {
         ArgumentNullException.ThrowIfNull(create);
         var name = $"cache:{key.Value}";
-        if (await _values.ReadAsync(name).ConfigureAwait(false) is { } known)
+
+        // Until the callback has started, this stays on the caller's scheduler.
+        if (await _values.ReadAsync(name).ConfigureAwait(true) is { } known)
         {
             return known;
         }
 
         var wait = patience ?? TimeSpan.FromSeconds(10);
         var request = new LockRequest { Id = RequestId.New(), Wait = wait };
-        var reply = await locks.AcquireAsync(key, request, cancellationToken).ConfigureAwait(false);
+        var reply = await locks.AcquireAsync(key, request, cancellationToken).ConfigureAwait(true);
         try
         {
             // The holder before has most likely written it. A lock that could not be had costs work, not
             // consistency.
-            if (await _values.ReadAsync(name).ConfigureAwait(false) is { } written)
+            if (await _values.ReadAsync(name).ConfigureAwait(true) is { } written)
             {
                 return written;
             }

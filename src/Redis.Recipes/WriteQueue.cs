@@ -40,11 +40,13 @@ public sealed class WriteQueue(IDatabase database, string name, int maxLength = 
         CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(apply);
+
+        // The callback runs on the caller's scheduler, so the whole loop stays there.
         for (var applied = 0; ; applied++)
         {
             cancellationToken.ThrowIfCancellationRequested();
             var first = (RedisResult[])(await database.RunAsync(RecipeScripts.Peek, _keys, token.Value)
-                .ConfigureAwait(false))!;
+                .ConfigureAwait(true))!;
             if ((long)first[0] != 1)
             {
                 return applied;
@@ -53,8 +55,8 @@ public sealed class WriteQueue(IDatabase database, string name, int maxLength = 
             var entry = (string)first[1]!;
             var at = entry.IndexOf('|', StringComparison.Ordinal);
             var number = long.Parse(entry.AsSpan(0, at), System.Globalization.CultureInfo.InvariantCulture);
-            await apply(number, entry[(at + 1)..], cancellationToken).ConfigureAwait(false);
-            if ((long)await database.RunAsync(RecipeScripts.Take, _keys, token.Value, entry).ConfigureAwait(false) != 1)
+            await apply(number, entry[(at + 1)..], cancellationToken).ConfigureAwait(true);
+            if ((long)await database.RunAsync(RecipeScripts.Take, _keys, token.Value, entry).ConfigureAwait(true) != 1)
             {
                 return applied;
             }

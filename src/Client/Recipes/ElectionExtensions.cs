@@ -3,8 +3,8 @@ namespace LockActors.Client;
 /// <summary>Elects one leader among processes: the holder of a lock.</summary>
 public static class ElectionExtensions
 {
-    /// <summary>Stands for election until the answer is disposed: tries once now, and goes on in the
-    /// background.</summary>
+    /// <summary>Stands for election until the answer is disposed: tries once now, and goes on in the background. The
+    /// callbacks start on the caller's task scheduler or synchronization context.</summary>
     /// <param name="client">The client.</param>
     /// <param name="key">The lock that the leader holds.</param>
     /// <param name="gained">The leader's work. It gets the lock, with the fencing token of this term, and a token that

@@ -19,6 +19,7 @@ public sealed class LeaderElection : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly ILogger _log;
     private readonly CancellationTokenSource _stop;
+    private readonly CallerScheduler _caller = new();
 
     private volatile ILockHandle? _term;
     private Task _running = Task.CompletedTask;
@@ -68,7 +69,7 @@ public sealed class LeaderElection : IAsyncDisposable
             catch (AggregateException error)
             {
                 // Of a callback that the leader's work registered.
-                Report(error);
+                await ReportAsync(error).ConfigureAwait(false);
             }
 
         }
@@ -121,7 +122,7 @@ public sealed class LeaderElection : IAsyncDisposable
         {
             if (error is not OperationCanceledException)
             {
-                Report(error);
+                await ReportAsync(error).ConfigureAwait(false);
             }
         }
     }
@@ -138,7 +139,7 @@ public sealed class LeaderElection : IAsyncDisposable
             using var over = CancellationTokenSource.CreateLinkedTokenSource(handle.LostToken, _stop.Token);
             try
             {
-                await _gained(handle, over.Token).ConfigureAwait(false);
+                await _caller.RunAsync(() => _gained(handle, over.Token)).ConfigureAwait(false);
                 await Task.Delay(Timeout.InfiniteTimeSpan, _time, over.Token).ConfigureAwait(false);
             }
             catch (OperationCanceledException) when (over.IsCancellationRequested)
@@ -147,7 +148,7 @@ public sealed class LeaderElection : IAsyncDisposable
             }
             catch (Exception error)
             {
-                Report(error);
+                await ReportAsync(error).ConfigureAwait(false);
             }
 
             await TellLostAsync().ConfigureAwait(false);
@@ -161,11 +162,11 @@ public sealed class LeaderElection : IAsyncDisposable
     {
         try
         {
-            await (_lost?.Invoke() ?? Task.CompletedTask).ConfigureAwait(false);
+            await (_lost is null ? Task.CompletedTask : _caller.RunAsync(_lost)).ConfigureAwait(false);
         }
         catch (Exception error)
         {
-            Report(error);
+            await ReportAsync(error).ConfigureAwait(false);
         }
     }
 
@@ -179,19 +180,19 @@ public sealed class LeaderElection : IAsyncDisposable
             && error is not ObjectDisposedException
             && !(mayThrow && error is LockRejectedException))
         {
-            Report(error);
+            await ReportAsync(error).ConfigureAwait(false);
             return new(null, true);
         }
     }
 
     /// <summary>The application's listener may fail, too; the election goes on.</summary>
-    private void Report(Exception error)
-    {
-        if (_options.OnError is { } listener)
+    private Task ReportAsync(Exception error) => _options.OnError is not { } listener
+        ? Task.CompletedTask
+        : _caller.RunAsync(() =>
         {
             Background.Guard(() => listener(error), thrown => _log.ElectionListenerThrew(thrown, Key));
-        }
-    }
+            return Task.CompletedTask;
+        });
 
     private readonly record struct Attempt(ILockHandle? Handle, bool Failed);
 }

@@ -1,6 +1,7 @@
 namespace LockActors.Client;
 
-/// <summary>Runs work under a lock.</summary>
+/// <summary>Runs work under a lock. The work starts on the caller's task scheduler or synchronization context, so it
+/// may use the state of a grain.</summary>
 public static class RunExtensions
 {
     /// <summary>Takes a lock, runs the work and releases the lock.</summary>
@@ -54,7 +55,7 @@ public static class RunExtensions
     {
         ArgumentNullException.ThrowIfNull(client);
         ArgumentNullException.ThrowIfNull(body);
-        var handle = await client.AcquireAsync(key, options, cancellationToken).ConfigureAwait(false);
+        var handle = await client.AcquireAsync(key, options, cancellationToken).ConfigureAwait(true);
         await using (handle.ConfigureAwait(false))
         {
             var lost = handle.LostToken;

@@ -1,0 +1,45 @@
+using LockActors.Actors;
+using LockActors.Redis.Recipes;
+using LockActors.TestKit;
+
+namespace LockActors.Redis.Tests;
+
+/// <summary>Recipes call back on their caller's task scheduler, as a grain needs it.</summary>
+public sealed class RecipeSchedulerTests : OneRedisTestBase
+{
+    private readonly TaskScheduler _scheduler = new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler;
+
+    [RedisFact]
+    public async Task SharedCache_ComputesOnTheCallersScheduler()
+    {
+        using var locks = new LocalLockService();
+        var cache = new SharedCache(locks, Plain);
+
+        var value = await OnSchedulerAsync(
+            () => cache.GetOrCreateAsync("value", _ => Task.FromResult($"{IsOnScheduler}"), LockRequests.Ttl));
+
+        Assert.Equal(bool.TrueString, value);
+    }
+
+    [RedisFact]
+    public async Task WriteQueue_AppliesEachWriteOnTheCallersScheduler()
+    {
+        var queue = new WriteQueue(Plain, "writes");
+        await queue.EnqueueAsync("first");
+        await queue.EnqueueAsync("second");
+        List<bool> seen = [];
+
+        await OnSchedulerAsync(() => queue.DrainAsync(new(1), (_, _, _) =>
+        {
+            seen.Add(IsOnScheduler);
+            return Task.CompletedTask;
+        }));
+
+        Assert.Equal([true, true], seen);
+    }
+
+    private bool IsOnScheduler => TaskScheduler.Current == _scheduler;
+
+    private Task<T> OnSchedulerAsync<T>(Func<Task<T>> work) =>
+        Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.None, _scheduler).Unwrap();
+}
