@@ -15,6 +15,12 @@ internal sealed record Application(string Name, string Sdk, params string[] Pack
     /// <summary>Its sources by file name. Without any it is restored and not built.</summary>
     public IReadOnlyDictionary<string, string> Files { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>The names of the libraries that it references as projects.</summary>
+    public IReadOnlyList<string> Libraries { get; init; } = [];
+
+    /// <summary>Whether it is a class library.</summary>
+    public bool IsLibrary { get; init; }
+
     /// <summary>One with a program.</summary>
     public static Application With(string program, string name, string sdk, params string[] packages) =>
         new(name, sdk, packages) { Files = new Dictionary<string, string> { ["Program.cs"] = program } };
@@ -29,19 +35,21 @@ internal sealed record Application(string Name, string Sdk, params string[] Pack
             "PackageReference",
             new XAttribute("Include", package[0]),
             new XAttribute("Version", package.Length > 1 ? package[1] : versionOf(package[0]))));
+        var libraries = Libraries.Select(static name =>
+            new XElement("ProjectReference", new XAttribute("Include", $"../{name}/{name}.csproj")));
         var project = new XElement(
             "Project",
             new XAttribute("Sdk", Sdk),
             new XElement(
                 "PropertyGroup",
                 new XElement("TargetFramework", "net10.0"),
-                new XElement("OutputType", "Exe"),
+                new XElement("OutputType", IsLibrary ? "Library" : "Exe"),
                 new XElement("Nullable", "enable"),
                 new XElement("ImplicitUsings", "enable"),
                 new XElement("TreatWarningsAsErrors", "true"),
                 new XElement("MSBuildTreatWarningsAsErrors", "true"),
                 new XElement("NuGetAuditMode", "all")),
-            new XElement("ItemGroup", references));
+            new XElement("ItemGroup", references, libraries));
         File.WriteAllText(Path.Combine(folder, $"{Name}.csproj"), project.ToString());
         foreach (var (name, text) in Files)
         {

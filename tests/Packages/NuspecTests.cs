@@ -86,7 +86,7 @@ public sealed class NuspecTests(Packed packed)
         LockActors.Sqlite
           LockActors.Actors
           LockActors.Client
-          SQLitePCLRaw.lib.e_sqlite3 2.1.13
+          Microsoft.Data.Sqlite 10.0.14
         LockActors.Templates
         LockActors.Wire
           LockActors.Abstractions

@@ -66,6 +66,15 @@ public sealed class Packed : IAsyncLifetime
         return assembly;
     }
 
+    /// <summary>Publishes an application that was built, and returns its assembly.</summary>
+    internal async Task<string> PublishAsync(string name, params string[] arguments)
+    {
+        var output = NewFolder();
+        await Dotnet.SucceedAsync(
+            Path.Combine(_folder, name), ["publish", "--no-build", "-c", "Debug", "-o", output, .. arguments]);
+        return Path.Combine(output, $"{name}.dll");
+    }
+
     /// <summary>Fails when an application was not restored without a warning.</summary>
     internal void Restored(string name)
     {

@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace LockActors.Sqlite;
 
 /// <summary>The functions of SQLite that the lease file needs.</summary>
-/// <remarks>They are called directly, because SQLitePCLRaw has one provider for the whole process. Setting it, or
-/// merely referencing a bundle, would replace the provider of an application that encrypts its databases.</remarks>
+/// <remarks>They are called directly, because SQLitePCLRaw has one provider for the whole process. Setting it
+/// would replace the provider of an application that encrypts its databases.</remarks>
 internal static class Sqlite3
 {
     public const int Ok = 0;
