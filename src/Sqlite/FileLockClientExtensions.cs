@@ -1,6 +1,7 @@
 using LockActors;
 using LockActors.Actors;
 using LockActors.Sqlite;
+using Microsoft.Extensions.Logging;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
@@ -37,6 +38,7 @@ public static class FileLockClientExtensions
         builder.Services.AddKeyedSingleton<ILeaseStore>(builder.Name, (provider, _) =>
         {
             var store = FileLeaseStore.OpenShared(file, TimeProvider.System);
+            store.WarnIfMountedAlone(provider.GetService<ILoggerFactory>());
             store.Service = () => provider.GetKeyedService<ILockService>(builder.Name) as LocalLockService;
             return store;
         });

@@ -12,6 +12,7 @@ internal static class EventIds
     {
         ["Grains"] = 1000,
         ["Redis"] = 2000,
+        ["Sqlite"] = 2000,
         ["Client"] = 3000,
         ["Client.Http"] = 3000,
         ["Silo"] = 4000,

@@ -7,6 +7,8 @@ public sealed class OneDatabaseTests : FileTestBase
 {
     public OneDatabaseTests() => Skip.IfNot(OperatingSystem.IsLinux(), "Files are identified only on Linux.");
 
+    private string Mounted => PathOf("mounted.db");
+
     [SkippableFact]
     public async Task Open_ThroughAHardLinkOfAFileInUse_IsRefused()
     {
@@ -18,14 +20,38 @@ public sealed class OneDatabaseTests : FileTestBase
     }
 
     [SkippableFact]
-    public async Task Open_OfAFileThatIsMountedWithoutItsFolder_IsRefused()
+    public async Task Open_OfAFileThatIsMountedAloneAndInUseElsewhere_IsRefused()
+    {
+        var (holder, lease) = await HoldAsync();
+
+        Assert.Contains("other -wal and -shm", await OtherProcess.TryAsync(Mounted, await MountAloneAsync(Mounted)));
+        Assert.Equal(RenewOutcome.Renewed, (await holder.RenewAsync("a", lease, Minute)).Outcome);
+    }
+
+    [SkippableFact]
+    public async Task Open_OfAFileThatOneContainerMountsAlone_GrantsAndWarns()
+    {
+        File.WriteAllBytes(Path, []);
+        using var container = new ChildProcess(Executables.Of([.. await MountAloneAsync(Mounted), "try", Mounted]));
+
+        Assert.Equal("granted", await container.HearAsync("answer"));
+        Assert.Single(container.Lines, static line => line.Contains("Mount the folder", StringComparison.Ordinal));
+    }
+
+    [SkippableFact]
+    public async Task Open_BesideAContainerThatMountsTheFileAlone_IsRefusedExceptInThatContainer()
     {
         await HoldAsync();
-        var mounted = PathOf("mounted.db");
-        File.WriteAllBytes(mounted, []);
-        var command = await OtherProcess.UnsharedAsync($"mount --bind '{Path}' '{mounted}'", "--mount");
+        await EndAllAsync();
+        var (command, elsewhere) = (await MountAloneAsync(Mounted), PathOf("elsewhere.db"));
+        using var container = new ChildProcess(Executables.Of([.. command, "begin", Mounted]));
+        await container.HearAsync("opened");
 
-        Assert.Contains("mount the folder", await OtherProcess.TryAsync(mounted, command));
+        var second = await OtherProcess.TryAsync(elsewhere, await MountAloneAsync(elsewhere));
+
+        Assert.Contains("other -wal and -shm", second);
+        Assert.Contains("other -wal and -shm", Assert.Throws<IOException>(() => new LeaseFile(Path, Clock)).Message);
+        Assert.Equal("busy", await OtherProcess.TryAsync(Mounted, command));
     }
 
     [SkippableTheory]
@@ -182,6 +208,11 @@ public sealed class OneDatabaseTests : FileTestBase
                 }
             },
             TaskCreationOptions.LongRunning)));
+
+    /// <summary>The command of a process that sees the file under another name, as after
+    /// <c>docker run -v FILE:NAME</c>.</summary>
+    private Task<string[]> MountAloneAsync(string name) =>
+        OtherProcess.UnsharedAsync($"touch '{name}' && mount --bind '{Path}' '{name}'", "--mount");
 
     /// <summary>Closing any descriptor of a file drops all POSIX locks that this process has on it.</summary>
     private void CopyFolder() =>

@@ -1,6 +1,7 @@
 using LockActors.Client;
 using LockActors.TestKit;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace LockActors.Sqlite.Tests;
 
@@ -66,9 +67,11 @@ internal static class OtherProcess
 
     private static async Task<string> TryLockAsync(FileLeaseOptions file)
     {
-        await using var provider = new ServiceCollection().AddLockClient().UseFile(file).Services
-            .BuildServiceProvider();
+        var warnings = new LogLines(LogLevel.Warning);
+        await using var provider = new ServiceCollection().AddSingleton<ILoggerFactory>(warnings)
+            .AddLockClient().UseFile(file).Services.BuildServiceProvider();
         await using var handle = await provider.GetRequiredService<ILockClient>().TryAcquireAsync("a");
+        Console.WriteLine(string.Join('\n', warnings.All));
         return handle is null ? "busy" : "granted";
     }
 }

@@ -22,6 +22,7 @@ internal static partial class FileStore
                 provider.GetRequiredService<ILogger<FileLeaseStore>>().FileOnNetwork(path, name);
             }
 
+            store.WarnIfMountedAlone(provider.GetService<ILoggerFactory>());
             return store;
         });
     }

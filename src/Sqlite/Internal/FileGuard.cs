@@ -67,6 +67,10 @@ internal sealed class FileGuard : IDisposable
     /// <summary>The path without symbolic links, beside which SQLite keeps its files.</summary>
     public string RealPath { get; }
 
+    /// <summary>Whether the file is mounted without its folder, so that its -wal and -shm files are on another mount.
+    /// </summary>
+    public bool IsMountedAlone => Linux.MountOf(RealPath) != Linux.MountOf(Path.GetDirectoryName(RealPath)!);
+
     private static Claim ClockClaim => new("clock", Boot.ClockOffset);
 
     /// <summary>Publishes which files this process uses, and doubles SQLite's locks on them with OFD locks. The
@@ -120,12 +124,6 @@ internal sealed class FileGuard : IDisposable
 
     private string? FindConflict()
     {
-        if (Linux.MountOf(RealPath) != Linux.MountOf(Path.GetDirectoryName(RealPath)!))
-        {
-            return "the file is mounted without its folder, so its -wal and -shm files are neither shared nor kept; "
-                + "mount the folder instead";
-        }
-
         // The files are identified before the claims are read, since a process withdraws its claim before it deletes
         // them. No claim is added meanwhile, because this process holds the lock for opening.
         OpenMemory();

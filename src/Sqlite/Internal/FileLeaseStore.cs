@@ -1,6 +1,7 @@
 using LockActors.Actors;
 using LockActors.Engine;
 using LockActors.Monitoring;
+using Microsoft.Extensions.Logging;
 
 namespace LockActors.Sqlite;
 
@@ -52,6 +53,15 @@ internal sealed class FileLeaseStore : ILeaseStore, ILeaseStoreHealth, IAsyncDis
         var store = new FileLeaseStore(file.Path, time, UsualTimeout);
         AppDomain.CurrentDomain.ProcessExit += store.OnExit;
         return store;
+    }
+
+    /// <summary>Warns if the latest commits are kept outside the mount of the file.</summary>
+    public void WarnIfMountedAlone(ILoggerFactory? log)
+    {
+        if (_file.IsMountedAlone)
+        {
+            log?.CreateLogger<FileLeaseStore>().FileMountedAlone(_path);
+        }
     }
 
     /// <inheritdoc cref="LeaseFile.TryBecomeServer"/>

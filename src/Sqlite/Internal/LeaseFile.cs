@@ -37,6 +37,9 @@ internal sealed class LeaseFile : IDisposable
 
     public string Path { get; }
 
+    /// <inheritdoc cref="FileGuard.IsMountedAlone"/>
+    public bool IsMountedAlone => _guard?.IsMountedAlone == true;
+
     /// <summary>How often <see cref="Read"/> was called.</summary>
     public long RowsRead { get; private set; }
 
