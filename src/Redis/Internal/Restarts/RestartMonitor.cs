@@ -133,7 +133,14 @@ internal sealed class RestartMonitor : IDisposable
         var generation = grace.Generation;
         var connection = await _master.ConnectAsync().ConfigureAwait(false);
         RedisMaster.RequireOneMaster(connection);
-        Periods.Update(connection);
+
+        // The client library computes no hash slots for a lone cluster node that does not know its own address. That
+        // node has all keys, so it is monitored as a single Redis.
+        if (connection.GetHashSlot(grace.Keys[0]) >= 0)
+        {
+            Periods.Update(connection);
+        }
+
         if (!Periods.All.Contains(grace))
         {
             RetryUntilKnown();
