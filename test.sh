@@ -57,6 +57,32 @@ install_tools() {
   echo "Missing here: ${missing[*]}. The tests that need them count as skipped."
 }
 
+# Only long tests use Valkey and Garnet. They look for them on PATH and in artifacts/tools.
+install_other_servers() {
+  [[ ${LOCKACTORS_LONG:-} == 1 ]] || return 0
+  install_valkey || echo "Missing here: valkey-server. The tests that need it count as skipped."
+  install_garnet || echo "Missing here: garnet-server. The tests that need it count as skipped."
+}
+
+install_valkey() {
+  command -v valkey-server >/dev/null || [[ -x $artifacts/tools/valkey/bin/valkey-server ]] && return 0
+  echo "Installing valkey-server."
+  # Where systemd runs, the package starts a server on the port of Redis.
+  if [[ $(id -u) == 0 && -f /etc/debian_version && ! -d /run/systemd/system ]] &&
+    apt-get update -qq >/dev/null 2>&1 &&
+    DEBIAN_FRONTEND=noninteractive apt-get install -y -qq valkey-server >/dev/null 2>&1; then
+    return 0
+  fi
+  command -v micromamba >/dev/null &&
+    micromamba create -y -p "$artifacts/tools/valkey" -c conda-forge valkey-server >/dev/null 2>&1
+}
+
+install_garnet() {
+  command -v garnet-server >/dev/null || [[ -x $artifacts/tools/garnet/garnet-server ]] && return 0
+  echo "Installing garnet-server."
+  dotnet tool install garnet-server --version 2.2.13 --tool-path "$artifacts/tools/garnet" >/dev/null 2>&1
+}
+
 build() {
   local log=$artifacts/build.log
   echo "Restoring packages."
@@ -73,7 +99,7 @@ build() {
 
 parse "$@"
 cd "$root" || exit 1
-install_tools &
+{ install_tools; install_other_servers; } &
 installing=$!
 build
 wait "$installing"

@@ -9,7 +9,7 @@ public sealed class RedisSubject : RealTimeSubject
 {
     private readonly string[] _masters;
 
-    private RedisSubject(string[] masters)
+    internal RedisSubject(string[] masters)
     {
         _masters = masters;
         Service = StartOn(masters);

@@ -14,8 +14,8 @@ public sealed partial class RedisServer
     {
         using var socket = new TcpClient();
         await socket.ConnectAsync(IPAddress.Loopback, Port);
-        await using var writer = new StreamWriter(socket.GetStream()) { NewLine = "\r\n", AutoFlush = true };
-        await writer.WriteLineAsync(command);
+        await using var writer = new StreamWriter(socket.GetStream()) { AutoFlush = true };
+        await writer.WriteAsync(Encode(command));
         using var reader = new StreamReader(socket.GetStream());
         var first = await reader.ReadLineAsync() ?? "-the connection ended";
         if (first[0] == '-')

@@ -29,7 +29,15 @@ public sealed partial class RedisServer
 
     private ProcessStartInfo StartInfo(int port)
     {
-        var executable = Executable ?? throw new InvalidOperationException(WhyMissing);
+        var executable = ExecutableOf(_options.Product) ?? throw new InvalidOperationException(WhyNo(_options.Product));
+        if (IsGarnet)
+        {
+            return new(executable, [.. GarnetArguments(port), .. _options.ExtraArguments, .. _restartArguments])
+            {
+                WorkingDirectory = _folder,
+            };
+        }
+
         var append = _options.Durable ? "yes" : "no";
         string[] file = _options.ConfigurationFile is null ? [] : [Path.Combine(_folder, "redis.conf")];
         Array.ForEach(file, path => File.WriteAllText(path, _options.ConfigurationFile));
@@ -53,7 +61,8 @@ public sealed partial class RedisServer
         {
             using var socket = new TcpClient();
             await socket.ConnectAsync(IPAddress.Loopback, port, timeout.Token);
-            await socket.GetStream().WriteAsync("PING\r\nINFO server\r\n"u8.ToArray(), timeout.Token);
+            var questions = Encode("PING") + Encode(IsGarnet ? "CONFIG GET dir" : "INFO server");
+            await socket.GetStream().WriteAsync(Encoding.ASCII.GetBytes(questions), timeout.Token);
             return await ReadsOwnAnswerAsync(socket.GetStream(), timeout.Token);
         }
         catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
@@ -62,9 +71,11 @@ public sealed partial class RedisServer
         }
     }
 
-    /// <summary>Compares the process id too: the port may have gone to another server.</summary>
+    /// <summary>Compares the process id too, or the folder of Garnet, which reports none: the port may have gone to
+    /// another server.</summary>
     private async Task<bool> ReadsOwnAnswerAsync(NetworkStream stream, CancellationToken token)
     {
+        var identity = IsGarnet ? Path.GetFileName(_folder) : $"process_id:{_process?.Id}\r\n";
         var answer = new StringBuilder();
         var buffer = new byte[4096];
         int count;
@@ -77,7 +88,7 @@ public sealed partial class RedisServer
                 return text.StartsWith("-NOAUTH", StringComparison.Ordinal);
             }
 
-            if (text.Contains($"process_id:{_process?.Id}\r\n", StringComparison.Ordinal))
+            if (text.Contains(identity, StringComparison.Ordinal))
             {
                 return text.StartsWith("+PONG", StringComparison.Ordinal);
             }

@@ -85,6 +85,14 @@ public sealed partial class RedisServer : IAsyncDisposable
         }
 
         _restartArguments = arguments;
+        await RestartWithItsFolderAsync();
+    }
+
+    /// <summary>Kills the server and starts it again with its files. A server that is not durable loses its data, and
+    /// stays a member of its cluster.</summary>
+    public async Task RestartWithItsFolderAsync()
+    {
+        await KillAsync();
         if (!await TryStartAsync(Port))
         {
             throw new InvalidOperationException($"redis-server ended at its restart:\n{ReadLog()}");

@@ -3,6 +3,9 @@ namespace LockActors.TestKit;
 /// <summary>How to start a <see cref="RedisServer"/>.</summary>
 public sealed record RedisServerOptions
 {
+    /// <summary>The program. Default: Redis.</summary>
+    public RedisProduct Product { get; init; }
+
     /// <summary>Writes every change to disk before it answers, so that a kill loses nothing. Default: false.</summary>
     public bool Durable { get; init; }
 

@@ -101,6 +101,12 @@ internal static partial class RedisLog
         EventName = nameof(MaxTtlDiffers))]
     public static partial void MaxTtlDiffers(this ILogger log, string own, string other, string master);
 
+    [LoggerMessage(2021, LogLevel.Warning,
+        "Redis {Master} is Garnet, which runs scripts atomically only with --lua-transaction-mode and does not report "
+        + "whether that is set. Without it a lock may be granted twice. If it is set, ignore this warning.",
+        EventName = nameof(ScriptsMayNotBeAtomic))]
+    public static partial void ScriptsMayNotBeAtomic(this ILogger log, string master);
+
     [LoggerMessage(2008, LogLevel.Error,
         "The answers of Redis {Master} do not match the commands that were sent. The connection is closed; the "
         + "outcome of pending commands is unknown.", EventName = nameof(ConnectionAbandoned))]

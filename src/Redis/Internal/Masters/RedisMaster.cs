@@ -17,6 +17,7 @@ internal sealed partial class RedisMaster : IAsyncDisposable
     private Task<IConnectionMultiplexer>? _connecting;
     private volatile bool _disposed;
     private bool _isLost;
+    private bool _hasWarnedOfGarnet;
 
     /// <param name="source">Where its connection comes from.</param>
     /// <param name="time">The clocks.</param>
@@ -191,8 +192,20 @@ internal sealed partial class RedisMaster : IAsyncDisposable
         connection.ConnectionRestored += OnRestored;
         connection.ConfigurationChanged += OnConfigurationChanged;
         _wasUp = connection.IsConnected;
+        WarnOnceOfGarnet(connection);
         Guard?.Monitor.Invalidate();
         return connection;
+    }
+
+    /// <summary>Neither <c>INFO</c> nor <c>CONFIG GET</c> shows the mode in which Garnet runs scripts. The client
+    /// library learns the product when it connects, so this costs no round trip.</summary>
+    private void WarnOnceOfGarnet(IConnectionMultiplexer? connection)
+    {
+        if (connection?.GetServers().Any(static server => server.GetProductVariant(out _) == ProductVariant.Garnet)
+            == true && !Interlocked.Exchange(ref _hasWarnedOfGarnet, true))
+        {
+            _log.ScriptsMayNotBeAtomic(Name);
+        }
     }
 
     private void Leave(IConnectionMultiplexer connection)
@@ -204,7 +217,11 @@ internal sealed partial class RedisMaster : IAsyncDisposable
 
     private void OnLost(object? sender, ConnectionFailedEventArgs change) => Changed(isLost: true);
 
-    private void OnRestored(object? sender, ConnectionFailedEventArgs change) => Changed(isLost: false);
+    private void OnRestored(object? sender, ConnectionFailedEventArgs change)
+    {
+        Changed(isLost: false);
+        WarnOnceOfGarnet(Connection);
+    }
 
     /// <summary>A replica may be the master now, whose connection was there before.</summary>
     private void OnConfigurationChanged(object? sender, EndPointEventArgs change) => Guard?.Monitor.Invalidate();
