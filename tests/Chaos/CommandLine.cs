@@ -9,7 +9,7 @@ namespace LockActors.Chaos;
 internal static class CommandLine
 {
     public const string Usage = """
-        Usage: [--minutes N] [--seed N] [--setups redis,replicas,awaited,sentinel,quorum,postgres,healthy]
+        Usage: [--minutes N] [--seed N] [--setups redis,replicas,awaited,sentinel,cluster,quorum,postgres,healthy]
                failovers [N] | kills [N [HOME]] | file-kills [N] | drain [KEYS]
         The setups share the minutes; healthy, which has no faults, gets a fifth of a share.
         Default: 5 minutes, all setups, a random seed.

@@ -12,4 +12,7 @@ internal enum Setup
 
     /// <summary>One Redis, and no fault.</summary>
     Healthy,
+
+    /// <summary>A Redis Cluster. It comes last because a setup's number is a part of its seed.</summary>
+    Cluster,
 }

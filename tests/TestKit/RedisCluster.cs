@@ -3,7 +3,7 @@ using System.Globalization;
 namespace LockActors.TestKit;
 
 /// <summary>A Redis Cluster, whose masters have equal parts of the slots.</summary>
-public sealed class RedisCluster : IAsyncDisposable
+public sealed partial class RedisCluster : IAsyncDisposable
 {
     private const int Slots = 16_384;
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
@@ -11,6 +11,10 @@ public sealed class RedisCluster : IAsyncDisposable
     private readonly int _masters;
     private readonly RedisServerOptions _options;
     private readonly List<RedisServer> _servers = [];
+
+    /// <summary>Has each server's <c>nodes.conf</c>, so that it is still a member after a restart without data.
+    /// </summary>
+    private readonly string _folder = Directory.CreateTempSubdirectory("lockactors-cluster-").FullName;
 
     private RedisCluster(int masters, RedisServerOptions options)
     {
@@ -101,6 +105,27 @@ public sealed class RedisCluster : IAsyncDisposable
     public Task MoveKeyAsync(string key, int from, int to) => _servers[from].AskAsync(
         $"MIGRATE 127.0.0.1 {_servers[to].Port} {key} 0 {Patience.TotalMilliseconds:0}");
 
+    /// <summary>Moves the slot of a key with all its keys, one by one.</summary>
+    public async Task MoveSlotAsync(string key, int from, int to)
+    {
+        await BeginMoveAsync(key, from, to);
+        var first = $"redis.call('CLUSTER', 'GETKEYSINSLOT', '{await SlotOfAsync(key)}', '1')[1] or ''";
+        while (await _servers[from].AskAsync($"EVAL \"return {first}\" 0") is { Length: > 0 } name)
+        {
+            await MoveKeyAsync(name, from, to);
+        }
+
+        await EndMoveAsync(key, from, to);
+    }
+
+    /// <summary>The keys of a master that match a pattern of <c>KEYS</c>, in order.</summary>
+    public async Task<string[]> KeysAsync(int master, string pattern)
+    {
+        var keys = await _servers[master].AskAsync(
+            $"EVAL \"return table.concat(redis.call('KEYS', ARGV[1]), ' ')\" 0 {pattern}");
+        return [.. keys.Split(' ', StringSplitOptions.RemoveEmptyEntries).Order(StringComparer.Ordinal)];
+    }
+
     /// <summary>Ends the move of the slot of a key, whose keys have been moved.</summary>
     public async Task EndMoveAsync(string key, int from, int to)
     {
@@ -116,6 +141,8 @@ public sealed class RedisCluster : IAsyncDisposable
         {
             await server.DisposeAsync();
         }
+
+        await Folders.DeleteAsync(_folder);
     }
 
     private int FirstSlotOf(int master) => Slots * master / _masters;
@@ -124,7 +151,9 @@ public sealed class RedisCluster : IAsyncDisposable
 
     private async Task<int> AddServerAsync()
     {
-        _servers.Add(await RedisServer.StartAsync(_options));
+        string[] file = ["--cluster-config-file", Path.Combine(_folder, $"nodes{_servers.Count}.conf")];
+        _servers.Add(await RedisServer.StartAsync(
+            _options with { ExtraArguments = [.. _options.ExtraArguments, .. file] }));
         return _servers.Count - 1;
     }
 

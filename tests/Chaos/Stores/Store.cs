@@ -27,6 +27,7 @@ internal abstract class Store(params IAsyncDisposable[] servers) : IAsyncDisposa
             Setup.Awaited =>
                 new Replicas(await ReplicatedRedis.StartAsync(TimeSpan.FromMilliseconds(20), options)) { Awaited = 1 },
             Setup.Sentinel => new Sentinel(await RedisSentinel.StartAsync()),
+            Setup.Cluster => await Shards.StartAsync(),
             Setup.Postgres => new Postgres(await PostgresServer.StartAsync()),
             _ => new Masters(await Task.WhenAll(
                 Enumerable.Repeat(options, setup == Setup.Quorum ? 3 : 1).Select(RedisServer.StartAsync))),
@@ -53,15 +54,19 @@ internal abstract class Store(params IAsyncDisposable[] servers) : IAsyncDisposa
     protected static Harm[] HarmsOf(params RedisServer[] servers) =>
     [
         Harm.Of("freeze a Redis", servers, static one => one.FreezeAsync(), static one => one.ThawAsync()),
-        new("kill connections", async random =>
+        KillConnectionsOf(servers),
+    ];
+
+    protected static Harm KillConnectionsOf(IReadOnlyList<RedisServer> servers) => new(
+        "kill connections",
+        async random =>
         {
             for (var i = 0; i < 20; i++)
             {
-                await servers[random.Next(servers.Length)].AskAsync("CLIENT KILL TYPE normal");
+                await servers[random.Next(servers.Count)].AskAsync("CLIENT KILL TYPE normal");
                 await RealTime.PassAsync(random.Next(100));
             }
-        }),
-    ];
+        });
 
     /// <summary>Addresses of the servers that <see cref="Cut"/> cuts together.</summary>
     protected string[] PathsTo(params RedisServer[] targets) => Add(Array.ConvertAll(targets, ReplicationPath.To));

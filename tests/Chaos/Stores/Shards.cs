@@ -1,0 +1,118 @@
+using LockActors.TestKit;
+
+namespace LockActors.Chaos.Stores;
+
+/// <summary>A Redis Cluster of three masters with a replica each. The cluster elects new masters by itself.</summary>
+internal sealed class Shards(RedisCluster redis) : Store(redis)
+{
+    private const int Count = 3;
+    private const int SlotsAtOnce = 4;
+
+    private static readonly RedisServerOptions Options = new()
+    {
+        ExtraArguments =
+        [
+            // A failover is then over before the leases that it lost have expired.
+            "--cluster-node-timeout", "700",
+
+            // A replica takes over however far it lags, and stays with its shard. Other shards go on serving.
+            "--cluster-replica-validity-factor", "0", "--cluster-allow-replica-migration", "no",
+            "--cluster-require-full-coverage", "no",
+        ],
+    };
+
+    public override Harm[] Harms =>
+    [
+        KillConnectionsOf(redis.Servers),
+        Failover("kill a master", (master, replica, _) => KillAsync(master, replica)),
+        Failover("kill the master of a replica that lags", KillAfterLagAsync),
+        Failover("freeze a master until it is replaced", FreezeAsync),
+        Failover("swap master and replica", (_, replica, _) => SwapAsync(replica)),
+        new("move the slots of locks", random => MoveAsync(random, "{lock:*}:fence", SlotsAtOnce)),
+        new("move the slot of a marker", random => MoveAsync(random, "{*}:server", 1)),
+    ];
+
+    public static async Task<Shards> StartAsync()
+    {
+        var redis = await RedisCluster.StartAsync(Count, Options);
+        try
+        {
+            for (var master = 0; master < Count; master++)
+            {
+                await redis.AddReplicaAsync(master);
+            }
+
+            await redis.UntilSettledAsync();
+            return new Shards(redis);
+        }
+        catch
+        {
+            await redis.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>A cluster tells its clients the servers' own addresses, so no path can be put between them.</summary>
+    public override string[] Open() => [string.Join(',', redis.Servers.Select(static server => server.EndPoint))];
+
+    private Harm Failover(string name, Func<int, int, Random, Task> failOver) => new(
+        name,
+        async random =>
+        {
+            var (master, replica) = (await redis.UntilSettledAsync())[random.Next(Count)];
+            await failOver(master, replica, random);
+            await redis.UntilSettledAsync();
+        },
+        Forgets: true);
+
+    private async Task KillAsync(int master, int replica)
+    {
+        await redis.Servers[master].KillAsync();
+        await redis.UntilMasterAsync(replica);
+        await RealTime.PassAsync(1000);
+        await redis.Servers[master].RestartAsync(keepData: false);
+    }
+
+    /// <summary>The master has no password, so it refuses a replica that sends one. The replica stays a healthy member
+    /// of the cluster meanwhile.</summary>
+    private async Task KillAfterLagAsync(int master, int replica, Random random)
+    {
+        await redis.Servers[replica].AskAsync("CONFIG SET masterauth wrong");
+        await redis.Servers[master].AskAsync("CLIENT KILL TYPE replica");
+        await RealTime.PassAsync(random.Next(200, 1800));
+        await KillAsync(master, replica);
+        await redis.Servers[replica].AskAsync("CONFIG SET masterauth \"\"");
+    }
+
+    /// <summary>The old master runs the commands that waited for it before it learns that it was replaced.</summary>
+    private async Task FreezeAsync(int master, int replica, Random random)
+    {
+        await redis.Servers[master].FreezeAsync();
+        await redis.UntilMasterAsync(replica);
+        await RealTime.PassAsync(random.Next(2) == 0 ? 0 : random.Next(4000));
+        await redis.Servers[master].ThawAsync();
+    }
+
+    private async Task SwapAsync(int replica)
+    {
+        await redis.Servers[replica].AskAsync("CLUSTER FAILOVER");
+        await redis.UntilMasterAsync(replica);
+    }
+
+    /// <summary>Moves the slots of some keys that match a pattern, each to another master.</summary>
+    private async Task MoveAsync(Random random, string pattern, int slots)
+    {
+        for (var moved = 0; moved < slots; moved++)
+        {
+            var shards = await redis.UntilSettledAsync();
+            random.Shuffle(shards);
+            var (from, to, pick) = (shards[0].Master, shards[1].Master, random.Next());
+            if (await redis.KeysAsync(from, pattern) is [_, ..] keys)
+            {
+                await redis.MoveSlotAsync(keys[pick % keys.Length], from, to);
+            }
+        }
+
+        await redis.UntilSettledAsync();
+    }
+}
