@@ -203,12 +203,14 @@ internal sealed class Load(string name, ILockService service, LockClient client,
 
     private async Task ReleaseAsync(Call call, ILockHandle handle, TimeSpan keepIdle)
     {
-        var begun = RealTime.Now;
+        var (begun, validFor) = (RealTime.Now, handle.ValidFor);
         await handle.DisposeAsync();
         var now = RealTime.Now;
 
-        // Disposing does not report a store call that timed out. The lease may then stay until it expires.
-        var mayHaveFailed = call.Failure is not null || (!isHealthy && now - begun >= StoreTimeout);
+        // Disposing does not report a store call that timed out. The lease may then stay until it expires. Nor does
+        // it wait for the release of a lease whose validity has just ended.
+        var mayHaveFailed = call.Failure is not null
+            || (!isHealthy && (now - begun >= StoreTimeout || now - begun >= validFor));
         call.Freed = mayHaveFailed ? now + LeaseTtl : now;
         call.CachedUntil = keepIdle > TimeSpan.Zero ? now + keepIdle + StoreTimeout : null;
         Print(call);
