@@ -9,10 +9,11 @@ internal static class BatchScript
 
     public const string Run =
         """
-        -- A marker that the script may not read, because another shard has it, stops nothing.
+        -- A marker that the script may not read stops nothing, unless a cluster has it on another shard.
         if #ARGV > 3 and ARGV[2] ~= '' then
           local marker = redis.pcall('GET', ARGV[2])
-          if marker ~= ARGV[3] and type(marker) ~= 'table' then return 'changed' end
+          local is_known = type(marker) ~= 'table' or string.find(tostring(marker.err), 'non local key')
+          if marker ~= ARGV[3] and is_known then return 'changed' end
         end
         local replies
         local key, first = 1, 4

@@ -23,6 +23,9 @@ internal sealed class ConnectionSource : IAsyncDisposable
         configuration.ConfigurationChannel = "";
         configuration.TieBreaker = "";
 
+        // The client library refuses CLUSTER NODES otherwise. This grants no right on the server.
+        configuration.AllowAdmin = true;
+
         configuration.LoggerFactory = _failures = new ConnectionFailures();
         _sentinel = configuration.Tunnel as SentinelTunnel;
         Name = NameOf(_sentinel?.EndPoints ?? configuration.EndPoints);

@@ -3,14 +3,17 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>Keeps the client library's map of a Redis Cluster current while a shard does not answer. By itself the
-/// library can take longer to find a promoted replica than holders have to restore their leases.</summary>
-internal static class ClusterTopology
+/// <summary>Keeps the map of a Redis Cluster current, the client library's and that of the grace periods. By itself the
+/// library can take longer to find a promoted replica than holders have to restore their leases, and it learns of a
+/// moved slot only by using it.</summary>
+/// <param name="periods">The grace periods.</param>
+/// <param name="time">The clocks.</param>
+internal sealed class ClusterTopology(ShardGracePeriods periods, TimeProvider time)
 {
     private static readonly TimeSpan RefreshEvery = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Whether a shard answers a probe within a moment. An error reply is an answer too.</summary>
-    public static async Task<bool> AnswersSoonAsync(Task probe, TimeProvider time)
+    public async Task<bool> AnswersSoonAsync(Task probe)
     {
         Background.Watch(probe, static _ => { });
         await probe.WaitAsync(RefreshEvery, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -20,11 +23,11 @@ internal static class ClusterTopology
     /// <summary>Asks other nodes for the map until a probe has ended.</summary>
     /// <exception cref="TimeoutException">A replica has been promoted, and the probe still waits for the old master.
     /// </exception>
-    public static async Task RefreshUntilAnsweredAsync(IConnectionMultiplexer connection, Task probe, TimeProvider time)
+    public async Task RefreshUntilAnsweredAsync(IConnectionMultiplexer connection, Task probe)
     {
         var masters = MastersOf(connection);
         Refresh(connection);
-        while (!await AnswersSoonAsync(probe, time).ConfigureAwait(false) && !probe.IsCompleted)
+        while (!await AnswersSoonAsync(probe).ConfigureAwait(false) && !probe.IsCompleted)
         {
             if (!masters.IsSupersetOf(MastersOf(connection)))
             {
@@ -35,18 +38,58 @@ internal static class ClusterTopology
         }
     }
 
-    private static HashSet<EndPoint> MastersOf(IConnectionMultiplexer connection) =>
-        [.. connection.GetServers().Where(static server => !server.IsReplica).Select(static server => server.EndPoint)];
-
-    /// <summary>Asks a random node, because any may be the one that does not answer. The library takes the reply over.
+    /// <summary>Asks the master of a shard for the map, because it is the first to know that a slot has left it.
     /// </summary>
-    private static void Refresh(IConnectionMultiplexer connection)
+    /// <returns>Whether it answered within a moment.</returns>
+    public async Task<bool> RefreshFromMasterAsync(IConnectionMultiplexer connection, GracePeriod grace)
+    {
+        var master = periods.MasterOf(grace);
+        return Array.Find(connection.GetServers(), server => server.IsConnected && server.EndPoint.Equals(master))
+            is { } found && await AnswersSoonAsync(AskAsync(connection, found)).ConfigureAwait(false);
+    }
+
+    /// <summary>Asks a random node, because any may be the one that does not answer.</summary>
+    public void Refresh(IConnectionMultiplexer connection)
     {
         var servers = Array.FindAll(connection.GetServers(), static server => server.IsConnected);
         if (servers.Length > 0)
         {
             var server = servers[Random.Shared.Next(servers.Length)];
-            Background.Run(() => server.ClusterNodesAsync(), static _ => { });
+            Background.Run(() => AskAsync(connection, server), static _ => { });
         }
+    }
+
+    private static HashSet<EndPoint> MastersOf(IConnectionMultiplexer connection) =>
+        [.. connection.GetServers().Where(static server => !server.IsReplica).Select(static server => server.EndPoint)];
+
+    /// <summary>The library takes the reply over too.</summary>
+    private async Task AskAsync(IConnectionMultiplexer connection, IServer server)
+    {
+        ClusterConfiguration? cluster;
+        try
+        {
+            cluster = await server.ClusterNodesAsync().ConfigureAwait(false);
+        }
+        catch (RedisCommandException)
+        {
+            cluster = await ReconfigureAsync(connection, server).ConfigureAwait(false);
+        }
+
+        periods.Update(connection, cluster ?? throw new TimeoutException());
+    }
+
+    /// <summary>An application's connection without <c>allowAdmin</c> reads the map only when it configures itself. It
+    /// ignores that request while an earlier one is under way.</summary>
+    /// <returns>The new map of a server; null if there is none within a moment.</returns>
+    private async Task<ClusterConfiguration?> ReconfigureAsync(IConnectionMultiplexer connection, IServer server)
+    {
+        var (before, until) = (server.ClusterConfiguration, time.Monotonic() + RefreshEvery);
+        Background.Run(() => connection.ConfigureAsync(), static _ => { });
+        while (server.ClusterConfiguration == before && time.Monotonic() < until)
+        {
+            await Task.Delay(RefreshEvery / 10, time).ConfigureAwait(false);
+        }
+
+        return server.ClusterConfiguration == before ? null : server.ClusterConfiguration;
     }
 }

@@ -111,6 +111,16 @@ internal sealed class GracePeriod(RedisKey[] keys, TimeSpan length, TimeProvider
         }
     }
 
+    /// <summary>Takes <see cref="DropIfUnchanged"/> back. In a cluster a script also misses the marker while the slot
+    /// of its lock is being moved.</summary>
+    public void ExpectAgain()
+    {
+        lock (_gate)
+        {
+            _expected ??= _marker.Length > 0 ? new((byte[]?)keys[0], _marker) : null;
+        }
+    }
+
     /// <summary>Stops expecting a marker that a script missed although it has not changed. Behind a proxy with several
     /// shards, the script of a lock does not see the keys of other slots.</summary>
     public void DropIfUnchanged(ServerMarker? missed)

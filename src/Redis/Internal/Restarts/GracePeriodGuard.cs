@@ -105,6 +105,13 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
     private async Task SendInTimeAsync(LeaseCall call, ServerMarker? missed = null)
     {
         master.SetTimeout(call, call.Timeout);
+        if (missed is not null && monitor.Periods.IsCluster
+            && !await monitor.Topology.RefreshFromMasterAsync(call.Connection!, PeriodOf(call)).ConfigureAwait(false))
+        {
+            // The slot of the lock or that of the marker may have moved, so the script must go on comparing.
+            missed = null;
+        }
+
         while (!call.IsOver)
         {
             var grace = PeriodOf(call);

@@ -8,6 +8,9 @@ namespace LockActors.Redis;
 /// the server whenever a connection changes, and once a second: a proxy keeps its connections open meanwhile.</summary>
 internal sealed class RestartMonitor : IDisposable
 {
+    /// <summary>A process that sends nothing learns of a new shard only by asking.</summary>
+    private const int PollsPerRefresh = 5;
+
     private static readonly TimeSpan PollEvery = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryAfter = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(10);
@@ -22,6 +25,7 @@ internal sealed class RestartMonitor : IDisposable
 
     private volatile bool _disposed;
     private bool _isRetrying;
+    private uint _polls;
     private bool _hasWarned;
     private long _changedAt = long.MinValue;
 
@@ -35,6 +39,7 @@ internal sealed class RestartMonitor : IDisposable
         _log = log;
         _probe = ProbeServerAsync;
         Periods = new ShardGracePeriods(options.KeyPrefix, options.EffectiveGracePeriod, time);
+        Topology = new ClusterTopology(Periods, time);
         if (options.EffectiveGracePeriod > TimeSpan.Zero)
         {
             _poll = Background.Detach(() => time.CreateTimer(_ => Poll(), null, PollEvery, PollEvery));
@@ -45,6 +50,8 @@ internal sealed class RestartMonitor : IDisposable
     public event Action? MayHaveForgotten;
 
     public ShardGracePeriods Periods { get; }
+
+    public ClusterTopology Topology { get; }
 
     /// <summary>Whether the server may have leases that were removed, because it lost the removal.</summary>
     public bool MayHaveEndedLeases =>
@@ -84,9 +91,23 @@ internal sealed class RestartMonitor : IDisposable
 
     private void Poll()
     {
-        if (_master.Connection is { IsConnected: true })
+        if (_master.Connection is not { IsConnected: true } connection)
         {
-            ProbeInBackground(static grace => grace.Marker.Length > 0);
+            return;
+        }
+
+        ProbeInBackground(grace => grace.Marker.Length > 0 || (Periods.IsCluster && !grace.IsKnown));
+        if (Periods.IsCluster)
+        {
+            foreach (var grace in Periods.All)
+            {
+                grace.ExpectAgain();
+            }
+
+            if (Interlocked.Increment(ref _polls) % PollsPerRefresh == 0)
+            {
+                Topology.Refresh(connection);
+            }
         }
     }
 
@@ -142,7 +163,7 @@ internal sealed class RestartMonitor : IDisposable
 
         var wasKnown = grace.IsKnown;
         var asking = AskAsync(connection, grace, teaches: !wasKnown);
-        if (Periods.IsCluster && !await ClusterTopology.AnswersSoonAsync(asking, _time).ConfigureAwait(false))
+        if (Periods.IsCluster && !await Topology.AnswersSoonAsync(asking).ConfigureAwait(false))
         {
             if (wasKnown)
             {
@@ -151,19 +172,51 @@ internal sealed class RestartMonitor : IDisposable
                 return;
             }
 
-            await ClusterTopology.RefreshUntilAnsweredAsync(connection, asking, _time).ConfigureAwait(false);
+            await Topology.RefreshUntilAnsweredAsync(connection, asking).ConfigureAwait(false);
         }
 
-        var report = await asking.ConfigureAwait(false);
+        if (await UnlessMovedAsync(connection, grace, asking).ConfigureAwait(false) is not { } report)
+        {
+            RetryUntilKnown();
+            return;
+        }
+
         WarnOnceOfBlindness(report);
         if (grace.Update(report, generation))
         {
             OnServerChanged(grace, report);
         }
-        else if (!wasKnown && MayHaveEndedLeases && grace.Left() > TimeSpan.Zero)
+        else if (!wasKnown && (MayHaveEndedLeases || Periods.IsCluster) && grace.Left() > TimeSpan.Zero)
         {
-            // The connection ended in the grace period, and restored leases may not have arrived.
+            // The connection ended in the grace period, and restored leases may not have arrived. Or a shard has a new
+            // marker, with no earlier value to compare.
             MayHaveForgotten?.Invoke();
+        }
+    }
+
+    /// <summary>The report of a probe; null if the marker's slot is leaving its shard or has left it. A new value is
+    /// then no sign of a failover.</summary>
+    private async Task<ServerReport?> UnlessMovedAsync(
+        IConnectionMultiplexer connection, GracePeriod grace, Task<ServerReport> asking)
+    {
+        try
+        {
+            var report = await asking.ConfigureAwait(false);
+            if (Periods.IsCluster && report.Marker != grace.Marker)
+            {
+                await Topology.RefreshFromMasterAsync(connection, grace).ConfigureAwait(false);
+            }
+
+            return Periods.All.Contains(grace) ? report : null;
+        }
+        catch (RedisServerException error) when (error.Kind is RedisErrorKind.TryAgain or RedisErrorKind.Ask)
+        {
+            if (Periods.Relocate(grace))
+            {
+                return null;
+            }
+
+            throw;
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Net;
 using StackExchange.Redis;
 
 namespace LockActors.Redis;
@@ -5,7 +6,7 @@ namespace LockActors.Redis;
 /// <summary>Finds the grace period that applies to a lock: the only one of a single Redis, or that of the lock's shard
 /// in a Redis Cluster.</summary>
 /// <remarks>A shard's marker is in one of its hash slots, so that it is replicated with the shard and found again after
-/// a failover. Resharding keeps it as long as that slot stays.</remarks>
+/// a failover. When resharding moves that slot, the shard gets a new marker in another one.</remarks>
 internal sealed class ShardGracePeriods
 {
     private readonly Func<string, GracePeriod> _create;
@@ -13,10 +14,11 @@ internal sealed class ShardGracePeriods
     private readonly GracePeriod _single;
     private readonly Lock _gate = new();
 
-    /// <summary>By the slot of their markers.</summary>
-    private readonly Dictionary<int, GracePeriod> _shards = [];
+    /// <summary>The slots that were found half moved, in which no script can use a marker.</summary>
+    private readonly HashSet<int> _avoided = [];
 
     private volatile Layout? _layout;
+    private ClusterConfiguration? _lastOfLibrary;
     private SlotMarks? _tags;
 
     /// <param name="prefix">What the names of all keys begin with.</param>
@@ -37,8 +39,11 @@ internal sealed class ShardGracePeriods
     public GracePeriod Of(RedisKey key) =>
         _layout is { } layout ? layout.BySlot[layout.Connection.GetHashSlot(key)] : _single;
 
-    /// <summary>Takes over what the client library knows of a cluster's shards. Does nothing for a single Redis.
-    /// </summary>
+    /// <summary>The master of a grace period's shard, as far as is known; null outside a cluster.</summary>
+    public EndPoint? MasterOf(GracePeriod grace) => ShardOf(grace)?.Master.EndPoint;
+
+    /// <summary>Takes over what the client library has learned of a cluster's shards since the last call. Does nothing
+    /// for a single Redis.</summary>
     public void Update(IConnectionMultiplexer connection)
     {
         var cluster = connection.GetServers()
@@ -46,59 +51,101 @@ internal sealed class ShardGracePeriods
             ?.ClusterConfiguration;
         lock (_gate)
         {
-            if (cluster is not null && cluster != _layout?.Source && RedisMaster.IsCluster(connection))
+            if (cluster is not null && cluster != _lastOfLibrary && RedisMaster.IsCluster(connection))
             {
-                _layout = Arrange(connection, cluster) ?? _layout;
+                _lastOfLibrary = cluster;
+                Arrange(connection, cluster);
             }
         }
     }
 
-    private Layout? Arrange(IConnectionMultiplexer connection, ClusterConfiguration cluster)
+    /// <summary>Takes over what a node has just reported of the shards.</summary>
+    public void Update(IConnectionMultiplexer connection, ClusterConfiguration cluster)
     {
-        var masters = cluster.Nodes.Where(static node => !node.IsReplica && node.Slots.Count > 0).ToArray();
-        if (masters.Length == 0)
+        lock (_gate)
         {
-            return null;
+            Arrange(connection, cluster);
+        }
+    }
+
+    /// <summary>Gives a shard a marker in another slot, because the slot of this one is being moved.</summary>
+    /// <returns>False if the shard has no other slot.</returns>
+    public bool Relocate(GracePeriod grace)
+    {
+        lock (_gate)
+        {
+            if (_layout is { } layout && ShardOf(grace) is { } shard)
+            {
+                _avoided.Add(shard.Slot);
+                Arrange(layout.Connection, layout.Source);
+            }
+
+            return !All.Contains(grace);
+        }
+    }
+
+    private static bool Owns(ClusterNode master, int slot) =>
+        master.Slots.Any(range => range.From <= slot && slot <= range.To);
+
+    private Shard? ShardOf(GracePeriod grace) => _layout?.Shards.FirstOrDefault(shard => shard.Grace == grace);
+
+    private void Arrange(IConnectionMultiplexer connection, ClusterConfiguration cluster)
+    {
+        var before = _layout?.Shards ?? [];
+        Shard[] shards =
+        [
+            .. cluster.Nodes.Where(static node => !node.IsReplica && node.Slots.Count > 0)
+                .Select(master => ShardOf(master, before)),
+        ];
+        if (shards.Length == 0)
+        {
+            return;
         }
 
-        var all = Array.ConvertAll(masters, PeriodOf);
+        var all = Array.ConvertAll(shards, static shard => shard.Grace);
         var bySlot = new GracePeriod[SlotMarks.Slots];
 
         // Redis refuses the keys of a slot that has no master, whichever grace period admits them.
         Array.Fill(bySlot, all[0]);
-        foreach (var (at, master) in masters.Index())
+        foreach (var shard in shards)
         {
-            foreach (var range in master.Slots)
+            foreach (var range in shard.Master.Slots)
             {
-                bySlot.AsSpan(range.From..(range.To + 1)).Fill(all[at]);
+                bySlot.AsSpan(range.From..(range.To + 1)).Fill(shard.Grace);
             }
         }
 
-        foreach (var slot in _shards.Keys.Where(slot => !all.Contains(_shards[slot])).ToArray())
+        // What was known of one master says nothing of another.
+        foreach (var old in before.Where(old => !shards.Any(
+            shard => shard.Grace == old.Grace && shard.Master.NodeId == old.Master.NodeId)))
         {
-            _shards.Remove(slot);
+            old.Grace.Invalidate();
         }
 
-        return new Layout(connection, cluster, all, bySlot);
+        _layout = new Layout(connection, cluster, shards, all, bySlot);
     }
 
-    /// <summary>A new shard gets its marker in its highest slot, because <c>redis-cli</c> moves the lowest first.
-    /// </summary>
-    private GracePeriod PeriodOf(ClusterNode master)
+    /// <summary>A master keeps its own marker when another shard's slot arrives. A new shard gets its marker in its
+    /// highest slot, because <c>redis-cli</c> moves the lowest first.</summary>
+    private Shard ShardOf(ClusterNode master, Shard[] before)
     {
-        foreach (var (slot, known) in _shards)
-        {
-            if (master.Slots.Any(range => range.From <= slot && slot <= range.To))
-            {
-                return known;
-            }
-        }
-
-        var highest = master.Slots.Max(static range => range.To);
+        var highest = master.Slots.OrderByDescending(static range => range.To)
+            .SelectMany(static range => Enumerable.Range(range.From, range.To - range.From + 1).Reverse())
+            .Where(slot => !_avoided.Contains(slot))
+            .FirstOrDefault(master.Slots[0].To);
+        var known = before
+            .Where(shard => Owns(master, shard.Slot) && (shard.Slot == highest || !_avoided.Contains(shard.Slot)))
+            .MaxBy(shard => shard.Master.NodeId == master.NodeId);
         _tags ??= new SlotMarks(_prefix);
-        return _shards[highest] = _create(_tags.TagOf(highest));
+        return known is null ? new(master, highest, _create(_tags.TagOf(highest))) : known with { Master = master };
     }
+
+    private sealed record Shard(ClusterNode Master, int Slot, GracePeriod Grace);
 
     private sealed record Layout(
-        IConnectionMultiplexer Connection, ClusterConfiguration Source, GracePeriod[] All, GracePeriod[] BySlot);
+        IConnectionMultiplexer Connection,
+        ClusterConfiguration Source,
+        Shard[] Shards,
+        GracePeriod[] All,
+        GracePeriod[] BySlot);
 }
