@@ -175,8 +175,10 @@ internal sealed class RestartMonitor : IDisposable
             await Topology.RefreshUntilAnsweredAsync(connection, asking).ConfigureAwait(false);
         }
 
-        if (await UnlessMovedAsync(connection, grace, asking).ConfigureAwait(false) is not { } report)
+        if (await UnlessMovedAsync(connection, grace, asking).ConfigureAwait(false) is not { } report
+            || (Periods.IsCluster && generation != grace.Generation))
         {
+            // The map has changed meanwhile, and holders have no time to wait for the next poll.
             RetryUntilKnown();
             return;
         }
