@@ -26,6 +26,7 @@ internal sealed class Shards(RedisCluster redis) : Store(redis)
         KillConnectionsOf(redis.Servers),
         Failover("kill a master", (master, replica, _) => KillAsync(master, replica)),
         Failover("kill the master of a replica that lags", KillAfterLagAsync),
+        new("let replicas that lag take over at once", TakeOverAfterLagAsync, Forgets: true),
         Failover("freeze a master until it is replaced", FreezeAsync),
         Failover("swap master and replica", (_, replica, _) => SwapAsync(replica)),
         new("move the slots of locks", random => MoveAsync(random, "{lock:*}:fence", SlotsAtOnce)),
@@ -73,16 +74,39 @@ internal sealed class Shards(RedisCluster redis) : Store(redis)
         await redis.Servers[master].RestartAsync(keepData: false);
     }
 
+    private async Task KillAfterLagAsync(int master, int replica, Random random)
+    {
+        await CutOffAsync(master, replica);
+        await RealTime.PassAsync(random.Next(200, 1800));
+        await KillAsync(master, replica);
+        await MendAsync(replica);
+    }
+
+    /// <summary>Few holds outlast an election. Without one, and on every shard, lost leases still have holders when
+    /// other clients reach the new masters.</summary>
+    private async Task TakeOverAfterLagAsync(Random random)
+    {
+        var shards = await redis.UntilSettledAsync();
+        await Task.WhenAll(shards.Select(shard => CutOffAsync(shard.Master, shard.Replica)));
+        await RealTime.PassAsync(random.Next(800, 1800));
+        foreach (var (_, replica) in shards)
+        {
+            await redis.Servers[replica].AskAsync("CLUSTER FAILOVER TAKEOVER");
+            await MendAsync(replica);
+        }
+
+        await redis.UntilSettledAsync();
+    }
+
     /// <summary>The master has no password, so it refuses a replica that sends one. The replica stays a healthy member
     /// of the cluster meanwhile.</summary>
-    private async Task KillAfterLagAsync(int master, int replica, Random random)
+    private async Task CutOffAsync(int master, int replica)
     {
         await redis.Servers[replica].AskAsync("CONFIG SET masterauth wrong");
         await redis.Servers[master].AskAsync("CLIENT KILL TYPE replica");
-        await RealTime.PassAsync(random.Next(200, 1800));
-        await KillAsync(master, replica);
-        await redis.Servers[replica].AskAsync("CONFIG SET masterauth \"\"");
     }
+
+    private Task<string> MendAsync(int replica) => redis.Servers[replica].AskAsync("CONFIG SET masterauth \"\"");
 
     /// <summary>The old master runs the commands that waited for it before it learns that it was replaced.</summary>
     private async Task FreezeAsync(int master, int replica, Random random)
