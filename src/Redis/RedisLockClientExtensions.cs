@@ -12,8 +12,9 @@ public static class RedisLockClientExtensions
     /// <summary>Lets the lock client use locks that live in its own process, with their leases in Redis:
     /// <c>AddRedisLeaseStore</c> and <c>UseLocal</c> in one.</summary>
     /// <param name="builder">What <c>AddLockClient()</c> returned.</param>
-    /// <param name="master">The connection string of the one Redis. Default: null, the options name the
-    /// <see cref="RedisLeaseOptions.Masters"/>.</param>
+    /// <param name="master">The connection string of the one Redis. It replaces
+    /// <see cref="RedisLeaseOptions.Masters"/>, so leave it out for a quorum. Default: null, the options name the
+    /// masters.</param>
     /// <param name="configure">Changes the options, which have the name of the client. Default: as they come from
     /// <c>services.Configure&lt;RedisLeaseOptions&gt;(...)</c>.</param>
     /// <exception cref="InvalidOperationException">The client has a transport already; the message names

@@ -151,6 +151,31 @@ public sealed class CertainAnswerTests : IDisposable
         Assert.Equal(answer, await _service.ReleaseAsync(Some.Key, lease, inner.Id));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Try_AfterTheStoreFailedToVerifyAnotherInstancesLease_AsksAgain(bool getsFirst)
+    {
+        using var other = new LocalLockService(new() { Store = _store }, _clock);
+        var grant = (await other.AcquireAsync(Some.Key, Request())).Grant!;
+        Assert.Equal(LockOutcome.Busy, (await AskAsync(Request())).Outcome);
+        _store.IsGated = true;
+        var failing = AskAsync(Request());
+        await (await _store.NextAsync()).FailAsync();
+        Assert.Equal(LockOutcome.Unavailable, (await failing).Outcome);
+        _store.IsGated = false;
+        await other.ReleaseAsync(Some.Key, grant.LeaseId);
+
+        _clock.Advance(1);
+
+        if (getsFirst)
+        {
+            Assert.Equal(LockState.Free, (await _service.GetAsync(Some.Key)).State);
+        }
+
+        Assert.Equal(LockOutcome.Granted, (await AskAsync(Request())).Outcome);
+    }
+
     private static LockRequest Request() => new() { Id = RequestId.New() };
 
     private Task<AcquireReply> AskAsync(LockRequest request) =>

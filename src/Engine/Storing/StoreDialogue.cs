@@ -26,6 +26,9 @@ internal struct StoreDialogue()
     /// <summary>No holder expires meanwhile; the store always answers in bounded time.</summary>
     public readonly bool IsExtending => Purpose is Purpose.Renew or Purpose.Verify;
 
+    /// <summary>Whether the store has failed and may not be asked again yet, or is being asked again.</summary>
+    public readonly bool IsBackingOff(TimeSpan now) => IsFailing && (IsBusy || Retry.At > now);
+
     /// <summary>A moment, or the next one at which a store that fails is asked again.</summary>
     public readonly TimeSpan NotBefore(TimeSpan due) => Later(due, Retry.At);
 

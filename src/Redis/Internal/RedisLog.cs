@@ -84,8 +84,8 @@ internal static partial class RedisLog
     public static partial void ReplicasBack(this ILogger log, string master, int replicas);
 
     [LoggerMessage(2018, LogLevel.Warning,
-        "Redis {Master} does not report its run id to scripts. A failover is not detected, so it has no grace period, "
-        + "and a lock that had not reached the replica may be granted twice. Loss of all data is detected.",
+        "Redis {Master} does not report its run id to scripts (INFO). A failover is not detected, so a lock that had "
+        + "not reached the replica may be granted twice. Allow INFO if you can, or check fencing tokens.",
         EventName = nameof(FailoversUndetected))]
     public static partial void FailoversUndetected(this ILogger log, string master);
 
