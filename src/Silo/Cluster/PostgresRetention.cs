@@ -68,7 +68,7 @@ internal sealed class PostgresRetention(
 
     /// <summary>Records this server's retention, so that other servers keep rows for as long.</summary>
     /// <returns>The longest retention of all servers.</returns>
-    internal async Task<TimeSpan> RecordAsync(CancellationToken cancellationToken)
+    private async Task<TimeSpan> RecordAsync(CancellationToken cancellationToken)
     {
         await using var connection = (NpgsqlConnection)await connections.OpenConnectionAsync(cancellationToken);
         await using var record = new NpgsqlCommand(RecordRetention, connection);

@@ -21,7 +21,6 @@ internal sealed class RestartMonitor : IDisposable
     private readonly TimeProvider _time;
     private readonly ILogger _log;
     private readonly ITimer? _poll;
-    private readonly Func<GracePeriod, Task> _probe;
 
     private volatile bool _disposed;
     private bool _isRetrying;
@@ -37,7 +36,6 @@ internal sealed class RestartMonitor : IDisposable
         _maxTtl = options.MaxTtl;
         _time = time;
         _log = log;
-        _probe = ProbeServerAsync;
         Periods = new ShardGracePeriods(options.KeyPrefix, options.EffectiveGracePeriod, time);
         Topology = new ClusterTopology(Periods, time);
         if (options.EffectiveGracePeriod > TimeSpan.Zero)
@@ -76,7 +74,7 @@ internal sealed class RestartMonitor : IDisposable
     }
 
     /// <summary>Asks a server when its grace period began. Concurrent callers share one probe.</summary>
-    public Task ProbeAsync(GracePeriod grace) => grace.ProbeOnce(_probe);
+    public Task ProbeAsync(GracePeriod grace) => grace.ProbeOnce(ProbeServerAsync);
 
     public void Dispose()
     {
@@ -190,7 +188,7 @@ internal sealed class RestartMonitor : IDisposable
             return;
         }
 
-        WarnOnceOfBlindness(report);
+        WarnOnceIfFailoversAreUndetected(report);
         if (grace.Update(report, generation))
         {
             OnServerChanged(grace, report);
@@ -252,7 +250,7 @@ internal sealed class RestartMonitor : IDisposable
         }
     }
 
-    private void WarnOnceOfBlindness(ServerReport report)
+    private void WarnOnceIfFailoversAreUndetected(ServerReport report)
     {
         if (report.ShowsFailovers || _poll is null || Interlocked.Exchange(ref _hasWarned, true))
         {

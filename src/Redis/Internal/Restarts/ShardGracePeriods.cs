@@ -95,7 +95,7 @@ internal sealed class ShardGracePeriods
         Shard[] shards =
         [
             .. cluster.Nodes.Where(static node => !node.IsReplica && node.Slots.Count > 0)
-                .Select(master => ShardOf(master, before)),
+                .Select(master => AssignMarker(master, before)),
         ];
         if (shards.Length == 0)
         {
@@ -127,7 +127,7 @@ internal sealed class ShardGracePeriods
 
     /// <summary>A master keeps its own marker when another shard's slot arrives. A new shard gets its marker in its
     /// highest slot, because <c>redis-cli</c> moves the lowest first.</summary>
-    private Shard ShardOf(ClusterNode master, Shard[] before)
+    private Shard AssignMarker(ClusterNode master, Shard[] before)
     {
         var highest = master.Slots.OrderByDescending(static range => range.To)
             .SelectMany(static range => Enumerable.Range(range.From, range.To - range.From + 1).Reverse())
