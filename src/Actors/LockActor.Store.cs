@@ -67,6 +67,7 @@ public sealed partial class LockActor
         }
 
         _cause = reply.Cause;
+        NoteQueued_NeedsTurn(reply);
         return reply.Outcome switch
         {
             StoreOutcome.Done => _machine.StoreDone(now, reply.Joined, reply.OthersWait, reply.Permits, reply.Fence),

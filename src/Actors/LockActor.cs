@@ -135,6 +135,7 @@ public sealed partial class LockActor : IDeadlineOwner
                 break;
             }
 
+            _queueingVerb = decision.Effect.WaitedFor is null ? StoreVerb.None : decision.Effect.Verb;
             var change = Change_NeedsTurn(decision.Effect);
             if (!change.IsCompletedSuccessfully)
             {
@@ -152,9 +153,9 @@ public sealed partial class LockActor : IDeadlineOwner
             _drained.TrySetResult();
         }
 
-        if (!_leaves && NeedsOutsideWatch != (_outsideWatch is not null))
+        if (!_leaves)
         {
-            WatchOutside_NeedsTurn();
+            UpdateOutsideWatch_NeedsTurn();
         }
 
         if (decision.Deadline < _wakeAt)

@@ -24,7 +24,8 @@ public sealed partial class LockMachine
     /// <summary>Whether a waiter wants the key, and only the lease store can tell if another process has it.</summary>
     internal bool MayWaitForOutside => !_lease.IsHeld && IsAwaited;
 
-    private bool IsAwaited =>
+    /// <summary>Whether a request waits for the key.</summary>
+    internal bool IsAwaited =>
         _queue.FirstThatWaits is not null || _placing is { NoWait: false, CancelledWhilePlacing: false };
 
     /// <summary>When the lock is free if no holder gets more time.</summary>

@@ -41,6 +41,9 @@ internal sealed class GatedLeaseStore(TimeProvider time) : ILeaseStore
     /// <summary>To be called when the outsider's key ends; null without a watcher.</summary>
     public Action? OutsideWatch { get; private set; }
 
+    /// <summary>How often the actor has left the store's wait queue.</summary>
+    public int EndedWatches { get; private set; }
+
     public ValueTask<StoreReply> PlaceAsync(LockKey key, StoreEffect effect) => Change(effect);
 
     public ValueTask<StoreReply> ReplaceAsync(LockKey key, StoreEffect effect) => Change(effect);
@@ -114,6 +117,7 @@ internal sealed class GatedLeaseStore(TimeProvider time) : ILeaseStore
         public void Dispose()
         {
             store.OutsideWatch = null;
+            store.EndedWatches++;
             if (store.WatchEndThrows is { } error)
             {
                 throw error;
