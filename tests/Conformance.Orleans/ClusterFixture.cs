@@ -1,7 +1,10 @@
+using LockActors.Client;
 using LockActors.Client.Orleans;
+using LockActors.Contracts;
 using LockActors.Grains;
 using LockActors.Redis;
 using LockActors.TestKit;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Orleans.TestingHost;
@@ -32,6 +35,10 @@ public abstract class ClusterFixture(int masters, bool inGrainStorage = false) :
     /// <summary>Why the tests are skipped; null when they run.</summary>
     public string? WhyMissing => masters > 0 ? RedisServer.WhyMissing : null;
 
+    /// <summary>Whether cases call the handle overloads of <see cref="ILockGrain"/> inside a grain, or on the client.
+    /// </summary>
+    protected virtual bool CallsFromAGrain => false;
+
     /// <inheritdoc/>
     public async Task InitializeAsync()
     {
@@ -45,7 +52,7 @@ public abstract class ClusterFixture(int masters, bool inGrainStorage = false) :
         builder.Options.ConnectionTransport = ConnectionTransportType.TcpSocket;
         builder.Properties[MastersSetting] = string.Join(';', _servers.Select(server => server.EndPoint));
         builder.Properties[StorageSetting] = $"{inGrainStorage}";
-        builder.AddSiloBuilderConfigurator<Silo>();
+        builder.AddSiloBuilderConfigurator<Silo>().AddClientBuilderConfigurator<ClusterClient>();
         _cluster = builder.Build();
         await _cluster.DeployAsync();
         _service = new OrleansLockService(_cluster.Client);
@@ -68,16 +75,26 @@ public abstract class ClusterFixture(int masters, bool inGrainStorage = false) :
     }
 
     /// <summary>What a test works with.</summary>
-    public Task<ServiceUnderTest> SubjectAsync()
+    public async Task<ServiceUnderTest> SubjectAsync()
     {
         Skip.If(WhyMissing is not null, WhyMissing);
-        return Task.FromResult<ServiceUnderTest>(new Subject(Service, inGrainStorage ? [] : _servers));
+        var caller = CallsFromAGrain ? await CallerGrain.ActivateAsync(_cluster!.Client) : null;
+        return new Subject(Service, inGrainStorage ? [] : _servers, _cluster!.Client, caller);
     }
 
+    /// <summary>A slow machine must not make a release give up.</summary>
+    private static void BePatient(IServiceCollection services) =>
+        services.Configure<LockClientOptions>(static options => options.CleanupTimeout = TimeSpan.FromMinutes(1));
+
     /// <summary>The other instance is a process that uses the cluster's Redis directly.</summary>
-    private sealed class Subject(ILockService service, RedisServer[] masters) : RealTimeSubject
+    private sealed class Subject(ILockService service, RedisServer[] masters, IGrainFactory client, CallerGrain? caller)
+        : RealTimeSubject
     {
         public override ILockService Service => service;
+
+        public override Func<LockKey, AcquireOptions, ValueTask<ILockHandle?>> TryAcquireOtherwise => caller is null
+            ? (key, options) => client.GetGrain<ILockGrain>(key.Value).TryAcquireAsync(options)
+            : caller.TryAcquireAsync;
 
         public override IEnumerable<string> Warnings => base.Warnings.Concat(SiloLog.All);
 
@@ -93,10 +110,18 @@ public abstract class ClusterFixture(int masters, bool inGrainStorage = false) :
                 Log)));
     }
 
+    private sealed class ClusterClient : IClientBuilderConfigurator
+    {
+        public void Configure(IConfiguration configuration, IClientBuilder clientBuilder) =>
+            BePatient(clientBuilder.Services);
+    }
+
     private sealed class Silo : ISiloConfigurator
     {
         public void Configure(ISiloBuilder siloBuilder)
         {
+            BePatient(siloBuilder.Services);
+
             // Orleans warns of each turn that a busy machine delays.
             siloBuilder.ConfigureLogging(
                 static logging => logging.AddProvider(SiloLog).AddFilter<LogLines>("Orleans", LogLevel.Error));

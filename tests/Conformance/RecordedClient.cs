@@ -28,6 +28,9 @@ internal sealed class RecordedClient : IDisposable
     /// <summary>The client's service, for the calls that a client does not have.</summary>
     public ILockService Service { get; }
 
+    /// <summary>Acquires in place of the <see cref="LockClient"/>, if it is set.</summary>
+    public Func<LockKey, AcquireOptions, ValueTask<ILockHandle?>>? TryAcquireOtherwise { get; init; }
+
     public async Task<ILockHandle?> TryAcquireAsync(LockKey key, AcquireOptions options)
     {
         var call = _history.Add(now => new("client", key.Value, Enum.Parse<Verb>($"{options.Mode}"), now)
@@ -36,7 +39,7 @@ internal sealed class RecordedClient : IDisposable
             Limit = options.Limit,
             Permits = options.Permits,
         });
-        var handle = await _client.TryAcquireAsync(key, options).Soon();
+        var handle = await (TryAcquireOtherwise?.Invoke(key, options) ?? _client.TryAcquireAsync(key, options)).Soon();
         _history.Note(now =>
         {
             call.Answered = now;

@@ -1,4 +1,5 @@
 using LockActors.Actors;
+using LockActors.Client;
 using LockActors.Client.Http;
 using LockActors.Sqlite;
 using LockActors.TestKit;
@@ -40,6 +41,10 @@ public abstract class ServiceUnderTest : IAsyncDisposable
     /// <summary>Lets time pass.</summary>
     /// <param name="span">How much.</param>
     public abstract Task PassAsync(TimeSpan span);
+
+    /// <summary>Another way than a <see cref="LockClient"/> to get handles from <see cref="Service"/>; null if there is
+    /// none. The first client of each case uses it.</summary>
+    public virtual Func<LockKey, AcquireOptions, ValueTask<ILockHandle?>>? TryAcquireOtherwise => null;
 
     /// <summary>The service of <see cref="Route.Distant"/>.</summary>
     public virtual ILockService ConnectDistant() => DelayingProxy.Around(Service);

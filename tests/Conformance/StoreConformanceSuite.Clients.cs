@@ -12,6 +12,8 @@ public abstract partial class StoreConformanceSuite
     /// <summary>Longer than a client may hand a lease on locally.</summary>
     private static readonly TimeSpan LongHold = TimeSpan.FromMilliseconds(30);
 
+    private bool _hasClient;
+
     public static TheoryData<Route> Routes => [.. Enum.GetValues<Route>()];
 
     public static TheoryData<Route, LockMode> RoutesAndModes
@@ -251,6 +253,11 @@ public abstract partial class StoreConformanceSuite
     private RecordedClient Connect(Route route, TimeSpan? handoffTime = null)
     {
         var service = ServiceOf(route);
-        return new(_history!, service, _recorder.Around(service), Subject.Time, handoffTime);
+        var isFirst = !_hasClient && route == Route.SameService && handoffTime is null;
+        _hasClient |= isFirst;
+        return new(_history!, service, _recorder.Around(service), Subject.Time, handoffTime)
+        {
+            TryAcquireOtherwise = isFirst ? Subject.TryAcquireOtherwise : null,
+        };
     }
 }
