@@ -49,16 +49,12 @@ internal static class GrainLockClients
             services.GetService<IOptions<LockClientOptions>>()?.Value,
             time,
             services.GetService<ILogger<LockClient>>());
-        if (services.GetService<IHostApplicationLifetime>() is { } host)
+        service.AttachTo(services);
+        services.GetService<IHostApplicationLifetime>()?.ApplicationStopped.Register(() =>
         {
-            host.ApplicationStopping.Register(() => LeaseKeeper.CloseAll(service));
-            host.ApplicationStopped.Register(() =>
-            {
-                client.Dispose();
-                service.Dispose();
-            });
-        }
-
+            client.Dispose();
+            service.Dispose();
+        });
         return client;
     }
 }

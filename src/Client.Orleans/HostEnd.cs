@@ -20,7 +20,9 @@ internal sealed class HostEnd : IDisposable
         }
 
         host.ApplicationStopping.Register(onEnd);
-        host.ApplicationStarted.Register(() => provider.GetRequiredService<HostEnd>()._onEnd = onEnd);
+
+        // Not registered for an application that uses only the lock grain's own overloads.
+        host.ApplicationStarted.Register(() => provider.GetService<HostEnd>()?._onEnd = onEnd);
     }
 
     public void Dispose() => _onEnd?.Invoke();

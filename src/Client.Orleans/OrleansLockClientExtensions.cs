@@ -61,7 +61,7 @@ public static class OrleansLockClientExtensions
         {
             var service = new OrleansLockService(
                 provider.GetRequiredService<IGrainFactory>(), options, provider.GetRequiredService<TimeProvider>());
-            service.GiveBackAtTheEndOf(provider);
+            service.AttachTo(provider);
             return service;
         });
     }

@@ -1,5 +1,6 @@
 using LockActors.Contracts;
 using LockActors.Monitoring;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace LockActors.Client.Orleans;
 
@@ -7,11 +8,12 @@ namespace LockActors.Client.Orleans;
 /// pushed to one observer of this process, and a slow poll is the fallback and the sign of life.</summary>
 /// <remarks>Calls that fail on the way are tried again with the same request id as long as there is time to
 /// wait.</remarks>
-public sealed partial class OrleansLockService : ILockService, IDisposable
+public sealed partial class OrleansLockService : ILockService, IKnowsActivation, IDisposable
 {
     private readonly OrleansTransport _transport;
     private readonly TimeProvider _time;
     private readonly Silos _silos;
+    private IGrainContextAccessor? _contexts;
 
     /// <summary>Makes the service.</summary>
     /// <param name="grains">The cluster client, or the grain factory of a silo.</param>
@@ -28,6 +30,8 @@ public sealed partial class OrleansLockService : ILockService, IDisposable
         _silos = new Silos(grains, _time);
         _transport = new OrleansTransport(grains, options, _time);
     }
+
+    CallerActivation? IKnowsActivation.CurrentActivation => GrainActivations.Current(_contexts);
 
     /// <inheritdoc/>
     public ValueTask<AcquireReply> AcquireAsync(
@@ -126,9 +130,13 @@ public sealed partial class OrleansLockService : ILockService, IDisposable
         _transport.Dispose();
     }
 
-    /// <summary>Holds up the end of the application, and so that of Orleans, until idle leases are back.</summary>
-    internal void GiveBackAtTheEndOf(IServiceProvider application) =>
+    /// <summary>Lets clients see which grain calls them, and holds up the end of the application, and so that of
+    /// Orleans, until idle leases are back.</summary>
+    internal void AttachTo(IServiceProvider application)
+    {
+        _contexts = application.GetService<IGrainContextAccessor>();
         HostEnd.Watch(application, () => LeaseKeeper.CloseAll(this));
+    }
 
     private static async ValueTask<LockView> Describe(ILockGrain grain) =>
         await grain.DescribeAsync().ConfigureAwait(false)

@@ -46,7 +46,7 @@ public sealed partial record AcquireOptions
     }
 
     /// <summary>The name of the caller, shown to people. Default: none, that of the client
-    /// (<see cref="LockClientOptions.Holder"/>).</summary>
+    /// (<see cref="LockClientOptions.Holder"/>) or of the calling grain.</summary>
     public HolderName Holder { get; init; }
 
     /// <summary>Makes the lock re-entrant for the code that is given this scope: while one call of it holds the lock,
@@ -108,6 +108,17 @@ public sealed partial record AcquireOptions
         init => GivenLossPolicy = Given(value, LossPolicy.Cancel);
     }
 
+    /// <summary>Whether a lock that a grain acquires over Orleans stays held when the grain's activation ends. Default:
+    /// false; it is released then, and its <see cref="ILockHandle.LostToken"/> fires.</summary>
+    public bool OutlivesActivation
+    {
+        get => GivenOutlivesActivation ?? Usual(false);
+        init => GivenOutlivesActivation = Given(value, false);
+    }
+
+    /// <summary>The grain activation that makes the call; null outside a grain.</summary>
+    internal CallerActivation? Activation { get; init; }
+
     /// <summary>The time to live that covers <see cref="MinHold"/> also if this process dies.</summary>
     internal TimeSpan FirstTtl => MinHold > Ttl ? MinHold : Ttl;
 
@@ -144,6 +155,8 @@ public sealed partial record AcquireOptions
     private bool IsOfOwnKind => Limit != 0 || GivenMode is not (null or LockMode.Semaphore);
 
     private bool? GivenDetectDeadlocks { get; init; }
+
+    private bool? GivenOutlivesActivation { get; init; }
 
     private Renewal? GivenRenewal { get; init; }
 
@@ -216,5 +229,7 @@ public sealed partial record AcquireOptions
         GivenKeepIdle = GivenKeepIdle ?? others.GivenKeepIdle,
         GivenDetectDeadlocks = GivenDetectDeadlocks ?? others.GivenDetectDeadlocks,
         GivenLossPolicy = GivenLossPolicy ?? others.GivenLossPolicy,
+        GivenOutlivesActivation = GivenOutlivesActivation ?? others.GivenOutlivesActivation,
+        Activation = Activation ?? others.Activation,
     };
 }

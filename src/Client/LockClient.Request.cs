@@ -66,19 +66,30 @@ public sealed partial class LockClient
     private LockRequest RequestOf(AcquireOptions options, TimeSpan wait, LocalQueue? queue) => new()
     {
         Id = RequestId.New(),
-        Holder = options.Holder.IsNone ? _options.Holder : options.Holder,
+        Holder = GrainNameOf(options) ?? (options.Holder.IsNone ? _options.Holder : options.Holder),
         ReentrancyScope = options.ReentrancyScope,
         Mode = options.Mode,
         Limit = options.Limit,
         Permits = options.Permits,
         Ttl = options.FirstTtl,
         Wait = wait,
-        TokenBlock = queue is null || _blocksRefused ? 1 : _options.MaxLocalHandoffs + 1,
+
+        // A lease with the name of one grain is not handed off to another.
+        TokenBlock = queue is null || _blocksRefused || GrainNameOf(options) is not null
+            ? 1
+            : _options.MaxLocalHandoffs + 1,
         NeedsConfirm = true,
         MayKeep = queue is not null && options.KeepIdle > TimeSpan.Zero,
         Keeper = queue is not null && options.KeepIdle > TimeSpan.Zero ? _runtime.Keeper : null,
         IsInProcess = true,
     };
+
+    /// <summary>The id of the calling grain, unless the application has chosen a name. A cached lease serves every
+    /// grain of its silo, so it has the name of the process.</summary>
+    private HolderName? GrainNameOf(AcquireOptions options) =>
+        options is { Activation: { } activation, Holder.IsNone: true, KeepIdle.Ticks: 0 } && !_options.IsHolderSet
+            ? activation.Name
+            : (HolderName?)null;
 
     /// <summary>Why a request was cancelled: its caller gave up, or this client was closed.</summary>
     private static Exception WhyCancelled(CancellationToken cancellationToken) =>

@@ -45,6 +45,8 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
     /// <summary>What else ends with the client, in this order. Default: nothing.</summary>
     internal IAsyncDisposable[] Owned { get; init; } = [];
 
+    internal ILockService Service => _service;
+
     internal TimeProvider Time => _time;
 
     internal ILogger Log => _log;
@@ -56,7 +58,7 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
     public ValueTask<ILockHandle> AcquireAsync(
         LockKey key, AcquireOptions? options = null, CancellationToken cancellationToken = default)
     {
-        options = options?.Over(Defaults) ?? Defaults;
+        options = (options?.Over(Defaults) ?? Defaults).ForCallerOf(this);
         return AcquireAsync(key, options, FlowLocks.Enter(options, key), cancellationToken);
     }
 
@@ -64,7 +66,7 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
     public ValueTask<ILockHandle?> TryAcquireAsync(
         LockKey key, AcquireOptions? options = null, CancellationToken cancellationToken = default)
     {
-        options = AcquireOptions.ToTry(options, Defaults);
+        options = AcquireOptions.ToTry(options, Defaults).ForCallerOf(this);
         return AcquireInFlowAsync(key, options, FlowLocks.Enter(options, key), cancellationToken);
     }
 
@@ -123,7 +125,13 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
         ILockHandle? handle = null;
         try
         {
-            return handle = await AcquireOrNullAsync(key, options, flow, cancellationToken).ConfigureAwait(false);
+            handle = await AcquireOrNullAsync(key, options, flow, cancellationToken).ConfigureAwait(false);
+            if (handle is LockHandle held && options is { Activation: { } activation, OutlivesActivation: false })
+            {
+                activation.Own(held);
+            }
+
+            return handle;
         }
         finally
         {

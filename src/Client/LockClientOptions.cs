@@ -5,13 +5,21 @@ public sealed class LockClientOptions
 {
     internal static readonly TimeSpan DefaultHandoffTime = TimeSpan.FromMilliseconds(20);
 
+    private readonly HolderName _processName = HolderName.OfProcess();
+    private HolderName? _holder;
+
     /// <summary>How to take a lock when the call does not say. Default: <see cref="AcquireOptions"/> as it
     /// comes.</summary>
     public AcquireOptions Acquire { get; set; } = new();
 
     /// <summary>The name of this client, shown to people, where a call names none. Default:
-    /// <see cref="HolderName.OfProcess"/>, for example <c>billing@node-7/4242-1f3a</c>.</summary>
-    public HolderName Holder { get; set; } = HolderName.OfProcess();
+    /// <see cref="HolderName.OfProcess"/>, for example <c>billing@node-7/4242-1f3a</c>; for a call that a grain makes
+    /// over Orleans, the grain's id.</summary>
+    public HolderName Holder
+    {
+        get => _holder ?? _processName;
+        set => _holder = value == _processName ? default(HolderName?) : value;
+    }
 
     /// <summary>How long a release, or disposing a handle, waits for the lock to be free. After that time the lease is
     /// left to expire. Default: 5 s; range: 100 ms to 1 minute.</summary>
@@ -30,6 +38,9 @@ public sealed class LockClientOptions
     /// another process is delayed by at most this time and one more hold. Default: null, which means 20 ms; range: 0 to
     /// 1 hour.</summary>
     public TimeSpan? LocalHandoffTime { get; set; }
+
+    /// <summary>Whether the application has set <see cref="Holder"/>.</summary>
+    internal bool IsHolderSet => _holder is not null;
 
     /// <summary>Checks these options against their ranges.</summary>
     /// <exception cref="ArgumentException">An option is out of its range; the message names both.</exception>

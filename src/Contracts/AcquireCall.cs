@@ -14,8 +14,8 @@ public sealed record AcquireCall
     [Id(0)]
     public Guid RequestId { get; init; } = LockActors.RequestId.New().Value; // Guid.NewGuid() asks the system.
 
-    /// <summary>The name by which people see who holds or waits; see <see cref="HolderName"/>. Default: a text made of
-    /// <see cref="RequestId"/>.</summary>
+    /// <summary>The name by which people see who holds or waits; see <see cref="HolderName"/>. Default: the id of
+    /// the calling grain; outside a grain, a text made of <see cref="RequestId"/>.</summary>
     [Id(11)]
     public string? Holder { get; init; }
 

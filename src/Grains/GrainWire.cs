@@ -22,6 +22,10 @@ internal static class GrainWire
         }
     }
 
+    /// <summary>The holder name that a call carries. Clients of the first release sent it in another field.</summary>
+    public static string? HolderOf(AcquireCall call) =>
+        call.Holder ?? (call.Scope == Guid.Empty ? call.ReentrantOwner : null);
+
     public static bool TryRead(
         AcquireCall call,
         [NotNullWhen(true)] out LockRequest? request,
@@ -29,8 +33,7 @@ internal static class GrainWire
     {
         request = null;
         HolderName holder = default;
-        var name = call.Holder ?? (call.Scope == Guid.Empty ? call.ReentrantOwner : null);
-        if (name is not null && !HolderName.TryParse(name, out holder, out var error))
+        if (HolderOf(call) is { } name && !HolderName.TryParse(name, out holder, out var error))
         {
             violation = new LimitViolation("holder", error);
             return false;

@@ -14,7 +14,8 @@ namespace LockActors.Grains;
 [Reentrant]
 [Immovable]
 [SecondRows]
-internal sealed partial class LockGrain : IGrainBase, ILockGrain, ILockWaitsGrain, IGrainMigrationParticipant
+internal sealed partial class LockGrain
+    : IGrainBase, ILockGrain, ILockWaitsGrain, IGrainMigrationParticipant, IIncomingGrainCallFilter
 {
     private readonly LockGrainServices _silo;
     private readonly LockKey _key;
@@ -33,6 +34,19 @@ internal sealed partial class LockGrain : IGrainBase, ILockGrain, ILockWaitsGrai
     /// <summary>The actor of the key, for a call. It may have retired while the grain lives on for a moment, and then
     /// there is another one.</summary>
     private LockActor Actor => _actor is { IsRetired: false } here ? here : Meet();
+
+    /// <summary>Names an acquire without a holder after the grain that sent it.</summary>
+    public Task Invoke(IIncomingGrainCallContext context)
+    {
+        if (context is { MethodName: nameof(AcquireAsync), SourceId: { } source }
+            && context.Request.GetArgument(0) is AcquireCall call && GrainWire.HolderOf(call) is null
+            && !source.IsClient())
+        {
+            context.Request.SetArgument(0, call with { Holder = GrainHolderName.Of(source).Value });
+        }
+
+        return context.Invoke();
+    }
 
     public async ValueTask<AcquireResult> AcquireAsync(AcquireCall call)
     {

@@ -35,6 +35,11 @@ internal static partial class ClientLog
         "Waiting for lock {Key} was given up, because of a deadlock: {Cycle}.", EventName = nameof(DeadlockFound))]
     public static partial void DeadlockFound(this ILogger log, LoggedName key, string cycle);
 
+    [LoggerMessage(3009, LogLevel.Debug,
+        "Lock {Key} is released, because the activation of grain {Grain} has ended.",
+        EventName = nameof(ReleasedWithActivation))]
+    public static partial void ReleasedWithActivation(this ILogger log, LoggedName key, string grain);
+
     [LoggerMessage(3040, LogLevel.Error,
         "Background work of the lock client failed; the client continues.",
         EventName = nameof(BackgroundWorkFailed))]

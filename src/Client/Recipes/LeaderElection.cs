@@ -43,9 +43,16 @@ public sealed class LeaderElection : IAsyncDisposable
 
         // A leader that is not told of its loss would go on for ever. An attempt that does not say how long it waits
         // waits as the client does.
-        var acquire = options.Acquire.Over(LockSetExtensions.DefaultsOf(client));
+        var acquire = options.Acquire.Over(LockSetExtensions.DefaultsOf(client)).ForCallerOf(client);
         _acquire = acquire with { LossPolicy = LossPolicy.Cancel, Wait = acquire.Wait };
-        _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var activationEnded = CancellationToken.None;
+        if (acquire is { Activation: { } activation, OutlivesActivation: false })
+        {
+            // The election resigns, and releases its lock itself once the leader's work has ended.
+            (activationEnded, _acquire) = (activation.Ended, _acquire with { OutlivesActivation = true });
+        }
+
+        _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, activationEnded);
     }
 
     /// <summary>The lock that the leader holds.</summary>

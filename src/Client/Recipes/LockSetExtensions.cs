@@ -124,7 +124,8 @@ public static class LockSetExtensions
         LockSet? set = null;
         try
         {
-            var taken = await TakeAllAsync(client, order(options), options, cancellationToken).ConfigureAwait(false);
+            var all = order(options.ForCallerOf(client));
+            var taken = await TakeAllAsync(client, all, options, cancellationToken).ConfigureAwait(false);
             set = taken.Set;
             return taken;
         }

@@ -55,6 +55,12 @@ public static class RunExtensions
     {
         ArgumentNullException.ThrowIfNull(client);
         ArgumentNullException.ThrowIfNull(body);
+        if (client.CurrentActivation() is not null)
+        {
+            // The lock lasts as long as the work, which a grain may have started without awaiting it.
+            options = (options ?? new()) with { OutlivesActivation = true };
+        }
+
         var handle = await client.AcquireAsync(key, options, cancellationToken).ConfigureAwait(true);
         await using (handle.ConfigureAwait(false))
         {

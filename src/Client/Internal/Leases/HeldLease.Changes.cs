@@ -89,6 +89,25 @@ internal sealed partial class HeldLease
         }
     }
 
+    /// <summary>Releases a turn whose grain activation has ended. Code that still uses the handle is told.</summary>
+    public void EndWithActivation(int turn, HolderName grain)
+    {
+        lock (_gate)
+        {
+            if (!IsHeldIn(turn))
+            {
+                return;
+            }
+
+            // Made now, so that code which first asks for it before the release gets one that fires.
+            _ = _lost.Token(isOver: false);
+            SignalLost_NeedsLock();
+        }
+
+        Background.Run(() => ReleaseAsync(turn, CancellationToken.None).AsTask(), _runtime.Log.BackgroundWorkFailed);
+        _runtime.Log.ReleasedWithActivation(Key, grain.Value);
+    }
+
     /// <summary>Before a renewal that may have had to wait is sent: whether it is still of use.</summary>
     public bool TryBeginRenewal()
     {

@@ -1,0 +1,26 @@
+using LockActors.Contracts;
+
+namespace LockActors.Client.Orleans;
+
+/// <summary>Finds the activation that a thread runs for.</summary>
+internal static class GrainActivations
+{
+    /// <param name="contexts">Null on an Orleans client.</param>
+    public static CallerActivation? Current(IGrainContextAccessor? contexts)
+    {
+        // Outside a grain, a silo answers with its own client, which counts as deactivated. So do grain services.
+        if (contexts?.GrainContext is not { Deactivated.IsCompleted: false } context || context.GrainId.IsClient())
+        {
+            return null;
+        }
+
+        if (context.GetComponent<CallerActivation>() is not { } activation)
+        {
+            activation = new CallerActivation(GrainHolderName.Of(context.GrainId));
+            context.SetComponent(activation);
+            context.Deactivated.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(activation.End);
+        }
+
+        return activation;
+    }
+}

@@ -1,0 +1,16 @@
+namespace LockActors.Client;
+
+/// <summary>Ties the options of a call to the grain that makes it. Call these before the first <c>await</c>, because
+/// only the calling thread knows the grain.</summary>
+internal static class ActivationOptions
+{
+    /// <summary>The activation that calls a client now; null outside a grain.</summary>
+    public static CallerActivation? CurrentActivation(this ILockClient client) =>
+        ((client as LockClient)?.Service as IKnowsActivation)?.CurrentActivation;
+
+    /// <summary>These options, with the calling activation if they have none yet.</summary>
+    public static AcquireOptions ForCallerOf(this AcquireOptions options, ILockClient client) =>
+        options.Activation is null && client.CurrentActivation() is { } activation
+            ? options with { Activation = activation }
+            : options;
+}
