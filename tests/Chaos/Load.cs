@@ -191,9 +191,18 @@ internal sealed class Load(string name, ILockService service, LockClient client,
             Instance = reader.Instance,
             MayPass = true,
         };
-        if (await handle.TryUpgradeAsync(reader.Wait))
+        try
         {
-            return writer;
+            if (await handle.TryUpgradeAsync(reader.Wait))
+            {
+                return writer;
+            }
+        }
+        catch (LockException)
+        {
+            // It has stood in the queue all the same.
+            End(writer);
+            throw;
         }
 
         writer.Answer = Answer.No;
@@ -276,7 +285,7 @@ internal sealed class Load(string name, ILockService service, LockClient client,
     /// <summary>"Not held" stays an unknown outcome: it also answers the repeat of a revoke that happened.</summary>
     private async Task RevokeAsync(string key, FencingToken token)
     {
-        var call = new Call(name, key, Verb.Revoke, RealTime.Now) { Token = token.Value };
+        var call = new Call(name, key, Verb.Revoke, RealTime.Now) { Token = token.Value, Instance = Instance };
         Print(call);
         if (await service.RevokeAsync(key, token) == RevokeOutcome.Revoked)
         {

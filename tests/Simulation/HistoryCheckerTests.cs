@@ -176,14 +176,23 @@ public sealed class HistoryCheckerTests
         // Cached leases.
         ([Cached], Refused(Verb.Exclusive, 7), Refused(Verb.Exclusive, 7) with { Answered = At(7.2) }),
         ([Cached], Refused(Verb.Exclusive, 7, wait: 3), Refused(Verb.Exclusive, 7, wait: 1)),
+        (
+            [Cached, Refused(Verb.Exclusive, 7) with { Answered = At(7.2) }],
+            Refused(Verb.Exclusive, 7.05), Refused(Verb.Exclusive, 7.15)
+        ),
         ([Cached], Shown(21), Shown(19)),
 
         // Revokes.
+        ([Refused(Verb.Exclusive, 4)], Revoked, Revoked with { Answered = At(5) }),
         ([Released, Refused(Verb.Exclusive, 4)], Revoked, Revoked with { Token = 9 }),
         ([Released, Refused(Verb.Exclusive, 4)], Revoked, Revoked with { Answer = Answer.Unknown }),
         (
             [Released with { Instance = "a" }, Revoked],
             Refused(Verb.Exclusive, 4) with { Instance = "b" }, Refused(Verb.Exclusive, 4) with { Instance = "a" }
+        ),
+        (
+            [Reader with { Instance = "a" }, Refused(Verb.Shared, 4) with { Instance = "a" }],
+            Revoked with { Instance = "a" }, Revoked with { Instance = "b" }
         ),
 
         // Faults.

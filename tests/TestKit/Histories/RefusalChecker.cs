@@ -22,8 +22,9 @@ public static class RefusalChecker
     private static RefusalReview ReviewKey(List<Call> calls, RefusalPromise promise)
     {
         var revokes = calls.FindAll(static call => call is { Verb: Verb.Revoke, Answer: Answer.Yes, Token: not null });
+        var revokeAttempts = calls.FindAll(static call => call is { Verb: Verb.Revoke, Answer: not Answer.No });
         var claims = calls.Where(static call => Acquires(call) && call.Answer != Answer.No)
-            .Select(call => ClaimOf(call, revokes)).ToList();
+            .Select(call => ClaimOf(call, revokes) with { MayPause = MayPause(call, revokeAttempts) }).ToList();
         var open = calls.FindAll(NeedsCause);
         var total = open.Count;
         RemoveJustified();
@@ -42,7 +43,7 @@ public static class RefusalChecker
             do
             {
                 known = claims.Count;
-                var justified = open.Where(call => IsJustified(call, claims, promise))
+                var justified = open.Where(call => IsJustified(call, calls, claims, promise))
                     .ToHashSet<Call>(ReferenceEqualityComparer.Instance);
                 open.RemoveAll(justified.Contains);
                 claims.AddRange(justified.Where(IsWaiter).Select(static call => ClaimOf(call, [])));
@@ -70,23 +71,45 @@ public static class RefusalChecker
         call.Freed ?? (call.IsGrant ? call.Until : call.Answered) ?? TimeSpan.MaxValue,
         revokes.Find(revoke => revoke.Token == call.Token && call.From < revoke.Asked)?.Answered);
 
-    private static bool IsJustified(Call call, List<Claim> claims, RefusalPromise promise)
+    /// <summary>Whether the recall of a cached lease took too long for a try. All tries share the wait for one recall,
+    /// so an earlier call may have begun it, unless the lock was granted since.</summary>
+    private static bool IsRecallOverdue(Call cached, Call refused, List<Call> calls)
+    {
+        var others = calls.FindAll(call => Acquires(call) && !ReferenceEquals(call, cached));
+        return refused.From - refused.Asked >= RecallWait
+            || (others.Exists(call => cached.Asked <= call.From && refused.From - call.Asked >= RecallWait)
+                && !others.Exists(call => call.IsGrant && cached.From < call.From && call.From < refused.Asked));
+    }
+
+    /// <summary>Whether another instance may have revoked the lease of a hold. Its own instance cannot tell that from
+    /// a store that lost data, so it grants nothing, in any mode, until the hold has ended.</summary>
+    private static bool MayPause(Call hold, List<Call> revokes) => hold is { IsGrant: true, Instance: not null }
+        && revokes.Exists(revoke => revoke.Instance is not null
+            && revoke.Instance != hold.Instance && revoke.Asked <= (hold.Freed ?? hold.Until)
+            && (revoke.Token == hold.Token || hold.Asked <= (revoke.Answered ?? revoke.Asked + hold.Ttl)));
+
+    private static bool IsJustified(Call call, List<Call> calls, List<Claim> claims, RefusalPromise promise)
     {
         var from = promise.LongestHandoff is { } handoff && call.Wait > handoff
             ? Earlier(call.Asked + call.Wait - handoff, call.From)
             : call.Asked;
 
-        // A cached lease is recalled. It explains only a short wait, or a try that waited for the recall in vain.
-        var countsCached = call.Verb == Verb.Get
-            || (IsWaiter(call) ? from == call.Asked : call.From - call.Asked >= RecallWait);
         var others = claims.FindAll(claim =>
-            claim.Call.Asked <= call.From && from <= claim.EndFor(call, countsCached) && !IsUpgradeOf(call, claim));
+            claim.Call.Asked <= call.From && from <= EndOf(claim) && !IsUpgradeOf(call, claim));
         if (call.Verb == Verb.Get)
         {
             return others.Count > 0;
         }
 
-        if (promise.HasStoreQueue && others.Exists(claim => WaitsAtAnotherInstance(claim.Call, call)))
+        // The holders of a revoked lease may be done before the store has removed it.
+        if (calls.Exists(revoke => revoke is { Verb: Verb.Revoke, Answer: Answer.Yes }
+            && revoke.Asked <= call.From && call.Asked <= revoke.From))
+        {
+            return true;
+        }
+
+        if (others.Exists(claim => (claim.MayPause && claim.Call.Instance == call.Instance)
+            || (promise.HasStoreQueue && WaitsAtAnotherInstance(claim.Call, call))))
         {
             return true;
         }
@@ -95,9 +118,15 @@ public static class RefusalChecker
         return others.Select(claim => claim.Call.Asked > from ? claim.Call.Asked : from).Any(moment => !FitTogether(
         [
             call,
-            .. others.Where(claim => claim.Call.Asked <= moment && moment <= claim.EndFor(call, countsCached))
+            .. others.Where(claim => claim.Call.Asked <= moment && moment <= EndOf(claim))
                 .Select(static claim => claim.Call),
         ]));
+
+        // A cached lease is recalled. It explains only a short wait, or a try that waited for the recall in vain.
+        TimeSpan EndOf(Claim claim) => claim.EndFor(
+            call,
+            countsCached: claim.Call.CachedUntil >= from && (call.Verb == Verb.Get
+                || (IsWaiter(call) ? from == call.Asked : IsRecallOverdue(claim.Call, call, calls))));
     }
 
     private static bool WaitsAtAnotherInstance(Call waiter, Call refused) =>
@@ -118,6 +147,8 @@ public static class RefusalChecker
     /// <param name="Revoked">When a revoke of its token completed, if one did.</param>
     private sealed record Claim(Call Call, TimeSpan Freed, TimeSpan? Revoked)
     {
+        public bool MayPause { get; init; }
+
         public TimeSpan EndFor(Call refused, bool countsCached)
         {
             var end = countsCached && Call.CachedUntil > Freed ? Call.CachedUntil.Value : Freed;
