@@ -117,7 +117,8 @@ internal sealed class LoneSilo(
         + $"of cluster {silo.ClusterId} ({other.Status}; one that crashed counts until it has been silent for "
         + $"{Silence.TotalSeconds:0} s). Give every silo the same ILeaseStore, for example by "
         + "AddLockGrains().StoreIn(name) or AddRedisLeaseStore (the server: --store redis --redis HOST:PORT), or this "
-        + "silo its own cluster id.");
+        + "silo its own cluster id. In a test cluster, call AddLockGrains() on the cluster's builder (package "
+        + "LockActors.TestingHost).");
 
     /// <summary>A silo that joins has written no sign of life yet.</summary>
     private static DateTime LastSignOf(MembershipEntry member) =>

@@ -4,7 +4,7 @@ namespace LockActors.House;
 internal static class Arrows
 {
     private const string OrleansPackages = "Microsoft.Orleans.";
-    private static readonly string[] OrleansProjects = ["Client.Orleans", "Contracts", "Grains", "Silo"];
+    private static readonly string[] OrleansProjects = ["Client.Orleans", "Contracts", "Grains", "Silo", "TestingHost"];
     private static readonly string[] SiloPackages =
         ["Microsoft.Orleans.Server", "Microsoft.Orleans.Runtime", "Microsoft.Orleans.TestingHost"];
 
@@ -28,6 +28,7 @@ internal static class Arrows
         ["Contracts"] = ["Abstractions"],
         ["Grains"] = ["Actors", "Contracts"],
         ["Client.Orleans"] = ["Client", "Contracts"],
+        ["TestingHost"] = ["Client.Orleans", "Grains"],
         ["OpenTelemetry"] = ["Abstractions"],
         ["Server"] = ["Wire"],
         ["Silo"] = ["Client.Orleans", "Grains", "OpenTelemetry", "Redis", "Server", "Sqlite"],

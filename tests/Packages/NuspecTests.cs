@@ -88,6 +88,10 @@ public sealed class NuspecTests(Packed packed)
           LockActors.Client
           Microsoft.Data.Sqlite 10.0.14
         LockActors.Templates
+        LockActors.TestingHost
+          LockActors.Client.Orleans
+          LockActors.Grains
+          Microsoft.Orleans.TestingHost 10.4.2
         LockActors.Wire
           LockActors.Abstractions
         lockctl

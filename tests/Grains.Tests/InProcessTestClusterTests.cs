@@ -1,0 +1,28 @@
+using Orleans.TestingHost;
+
+namespace LockActors.Grains.Tests;
+
+/// <summary>Lock grains in an <see cref="InProcessTestCluster"/>.</summary>
+public sealed class InProcessTestClusterTests : TestClusterSuite
+{
+    protected override async Task<Deployed> BuildAndDeployAsync(
+        short silos, IEnumerable<Action<LockGrainOptions>?> calls)
+    {
+        var builder = new InProcessTestClusterBuilder(silos);
+        foreach (var configure in calls)
+        {
+            builder.AddLockGrains(configure);
+        }
+
+        var cluster = builder.ConfigureSilo(static (_, silo) => ConfigureApplication(silo)).Build();
+        await cluster.DeployAsync();
+        return new Deployed(
+            cluster,
+            cluster.Client,
+            [.. cluster.Silos.Select(static silo => silo.ServiceProvider)],
+            async () => await cluster.StartAdditionalSiloAsync(),
+            (silo, isKilled) => isKilled
+                ? cluster.KillSiloAsync((InProcessSiloHandle)silo)
+                : cluster.StopSiloAsync((InProcessSiloHandle)silo));
+    }
+}
