@@ -1,28 +1,26 @@
-using LockActors.Client;
-using LockActors.Redis;
 using LockActors.Samples.Orleans;
+using LockActors.Silo.OwnRedis;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 
-// An application with a silo of its own that hosts lock grains beside its other grains.
-// dotnet run --project samples/LockActors.Samples.Orleans [HOST:PORT of a Redis for the leases]
-var builder = Host.CreateApplicationBuilder();
-builder.Logging.SetMinimumLevel(LogLevel.Warning);
+// A shop on two silos and a client, in one process. Its orders lock the stock item that they share.
+// dotnet run --project samples/LockActors.Samples.Orleans [-- --redis HOST:PORT --port FIRST_OF_FOUR]
+// Without --redis it starts a redis-server of its own, which must be on the PATH.
+var settings = new ConfigurationBuilder().AddCommandLine(args).Build();
+using var ownRedis = settings["redis"] is null ? OwnRedisServers.Start(1) : null;
+var port = settings.GetValue("port", 11121);
+var fraudCheck = new FraudCheck();
+var hosts = new Hosts(settings["redis"] ?? ownRedis!.EndPoints[0], settings, fraudCheck);
 
-if (args is [var redis])
-{
-    // Without it leases live in the memory of this silo, which must then be the only one. Several masters make a
-    // Redlock quorum.
-    builder.Services.AddRedisLeaseStore(new RedisLeaseOptions { Masters = [redis] });
-}
+using var first = await hosts.StartSiloAsync("silo-1", siloPort: port, gatewayPort: port + 1);
+using var second = await hosts.StartSiloAsync("silo-2", siloPort: port + 2, gatewayPort: port + 3);
+using var client = await hosts.StartClientAsync();
+Console.WriteLine("Two silos and a client are running. Membership, leases and grain state are in Redis.");
 
-builder.UseOrleans(silo => silo.UseLocalhostClustering().AddLockGrains());
-builder.Services.AddLockClient().UseOrleans();
-using var host = builder.Build();
-await host.StartAsync();
+var shop = new Shop(client.Services.GetRequiredService<IGrainFactory>(), fraudCheck);
+await shop.SellToCompetingOrdersAsync();
+await shop.RefuseAStaleLockHolderAsync();
 
-await Taking.WithTheClientAsync(host.Services.GetRequiredService<ILockClient>());
-await Taking.FromTheGrainAsync(host.Services.GetRequiredService<IGrainFactory>());
-
-await host.StopAsync();
+await client.StopAsync();
+await second.StopAsync();
+await first.StopAsync();
