@@ -14,7 +14,7 @@ public sealed class TemplateTests(Packed packed)
     private const string OverRedis = "WorkerOverRedis";
     private const string OverFile = "WorkerOverFile";
 
-    /// <summary>Makes the application as a user does.</summary>
+    /// <summary>Makes the applications as a user does.</summary>
     internal static async Task MakeAsync(string folder, string package, string server)
     {
         var hive = Path.Combine(folder, "hive");
@@ -25,6 +25,8 @@ public sealed class TemplateTests(Packed packed)
             folder, "new", "lockactors-worker", "-o", OverRedis, "--over", "redis", "--debug:custom-hive", hive);
         await Dotnet.SucceedAsync(
             folder, "new", "lockactors-worker", "-o", OverFile, "--over", "file", "--debug:custom-hive", hive);
+        await Dotnet.SucceedAsync(
+            folder, "new", "lockactors-silo", "-o", TemplateSilo.Name, "--debug:custom-hive", hive);
     }
 
     [Fact]
