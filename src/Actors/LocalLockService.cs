@@ -8,7 +8,7 @@ namespace LockActors.Actors;
 /// <summary>The in-process host: the actors of one process by key. Everything but the way over the network is the
 /// same as in a cluster.</summary>
 public sealed partial class LocalLockService
-    : ILockService, ILockMonitor, IRequestOwner, ISharesLeaseStore, IDisposable, IAsyncDisposable
+    : ILockService, ILockMonitor, IRequestOwner, ISharesLeaseStore, IKnowsDurability, IDisposable, IAsyncDisposable
 {
     private readonly ActorTable _table;
 
@@ -99,6 +99,8 @@ public sealed partial class LocalLockService
     public ValueTask<ReleaseReply> ReleaseAsync(
         LockKey key, LeaseId lease, RequestId? hold = null, CancellationToken cancellationToken = default) =>
         _table.Get(key).ReleaseAsync(lease, hold, cancellationToken);
+
+    bool IKnowsDurability.LeasesOutliveProcess => _table.Store.IsDurable;
 
     ValueTask<bool> ISharesLeaseStore.RefreshAsync(LockKey key) =>
         _table.Store.IsDurable ? _table.Get(key).RefreshAsync(new()) : new(true);

@@ -8,11 +8,12 @@ namespace LockActors.Client.Orleans;
 /// pushed to one observer of this process, and a slow poll is the fallback and the sign of life.</summary>
 /// <remarks>Calls that fail on the way are tried again with the same request id as long as there is time to
 /// wait.</remarks>
-public sealed partial class OrleansLockService : ILockService, IKnowsActivation, IDisposable
+public sealed partial class OrleansLockService : ILockService, IKnowsActivation, IKnowsDurability, IDisposable
 {
     private readonly OrleansTransport _transport;
     private readonly TimeProvider _time;
     private readonly Silos _silos;
+    private IServiceProvider? _application;
     private IGrainContextAccessor? _contexts;
 
     /// <summary>Makes the service.</summary>
@@ -32,6 +33,10 @@ public sealed partial class OrleansLockService : ILockService, IKnowsActivation,
     }
 
     CallerActivation? IKnowsActivation.CurrentActivation => GrainActivations.Current(_contexts);
+
+    /// <summary>Only a silo with lock grains has that service.</summary>
+    bool IKnowsDurability.LeasesOutliveProcess =>
+        _application is not null && _application.GetService<IKnowsDurability>()?.LeasesOutliveProcess != false;
 
     /// <inheritdoc/>
     public ValueTask<AcquireReply> AcquireAsync(
@@ -134,6 +139,7 @@ public sealed partial class OrleansLockService : ILockService, IKnowsActivation,
     /// Orleans, until idle leases are back.</summary>
     internal void AttachTo(IServiceProvider application)
     {
+        _application = application;
         _contexts = application.GetService<IGrainContextAccessor>();
         HostEnd.Watch(application, () => LeaseKeeper.CloseAll(this));
     }

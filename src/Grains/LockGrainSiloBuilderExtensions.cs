@@ -24,6 +24,7 @@ public static class LockGrainSiloBuilderExtensions
         }
 
         builder.Services.TryAddSingleton<LockGrainServices>();
+        builder.Services.TryAddSingleton<IKnowsDurability, SiloDurability>();
         builder.Services.TryAddSingleton<OtherReleases>();
         builder.Services.TryAddSingleton<IOtherReleases>(
             static services => services.GetRequiredService<OtherReleases>());

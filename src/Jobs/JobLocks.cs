@@ -1,22 +1,12 @@
-using System.Globalization;
 using LockActors.Client;
-using Microsoft.Extensions.Logging;
 
 namespace LockActors.Jobs;
 
-/// <summary>Decides which instance runs a job, with two locks. <c>KEY@TIME</c> says that a time is taken, and outlasts
-/// the run and its process. <c>KEY</c> is held during the run, so that runs do not overlap and their tokens
-/// rise.</summary>
-/// <remarks>The first lock lasts MinHold, and counts only if it was granted within the first half of that by the own
-/// clock. So a second instance can run it only if its clock is behind by more than the other half.</remarks>
-internal sealed class JobLocks(JobDefinition job, ILockClient client, TimeProvider time, ILogger log)
+/// <summary>The kinds of locks that a job takes, whatever the defaults of its client are.</summary>
+internal sealed class JobLocks(JobDefinition job, ILockClient client)
 {
-    public static readonly int LongestKey = LockKey.MaxLength - SuffixOf(default).Length;
+    private static readonly TimeSpan ShortestRunTtl = TimeSpan.FromSeconds(5);
 
-    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan ShortestUsualHold = TimeSpan.FromSeconds(30);
-
-    /// <summary>Whatever the client's defaults are.</summary>
     private static readonly AcquireOptions Alone = new()
     {
         Mode = LockMode.Exclusive,
@@ -26,95 +16,91 @@ internal sealed class JobLocks(JobDefinition job, ILockClient client, TimeProvid
         KeepIdle = TimeSpan.Zero,
     };
 
-    /// <summary>Throws now what would otherwise be refused at the job's first time, perhaps at night.</summary>
+    private readonly TimeSpan _clientTtl = LockSetExtensions.DefaultsOf(client).Ttl;
+    private volatile bool _isShortTtlRejected;
+
+    /// <summary>Null for a client that is not the library's own.</summary>
+    public ILockService? Service { get; } = (client as LockClient)?.Service;
+
+    /// <summary>The TTL of the locks that are renewed during a run: short enough that a dead process costs one further
+    /// occurrence at most. A client whose TTL was raised above the default keeps it.</summary>
+    public TimeSpan RunTtlOf(Occurrence occurrence) => _isShortTtlRejected || _clientTtl > LockRequest.DefaultTtl
+        ? _clientTtl
+        : new(Math.Min(_clientTtl.Ticks, Math.Max((occurrence.Next - occurrence.Due).Ticks / 2, ShortestRunTtl.Ticks)));
+
+    /// <summary>Throws now what would otherwise be rejected at the first occurrence, perhaps at night.</summary>
     public async Task CheckAsync(CancellationToken stop)
     {
-        var options = job.Options.MinHold is { } hold ? Alone with { MinHold = hold } : Alone;
+        var isChosen = job.Options is not { MinHold: null, MisfireThreshold: null };
+        var options = isChosen ? Alone with { MinHold = job.Options.ShortestHold } : Alone;
         if (await client.TryAcquireAsync($"{job.Key.Value}@start", options, stop).ConfigureAwait(false) is { } handle)
         {
             await LockHandle.GiveBackAsync(handle).ConfigureAwait(false);
         }
     }
 
-    /// <summary>The lock to run under, or why there is none.</summary>
-    /// <exception cref="TimeoutException">It is too late for this time.</exception>
-    public async Task<(ILockHandle? Handle, JobOutcome Otherwise)> TakeAsync(DateTimeOffset due, CancellationToken stop)
+    /// <summary>Takes a lock that is renewed until it is released, and soon expires if this process dies.</summary>
+    public async Task<ILockHandle?> TryHoldAsync(
+        LockKey key, Occurrence occurrence, ReentrancyScope scope, bool waits, CancellationToken cancellationToken)
     {
-        var gap = job.Schedule.After(due) - due;
-        var hold = job.Options.MinHold
-            ?? TimeSpan.FromTicks(Math.Clamp(gap.Ticks, ShortestUsualHold.Ticks, LockLimits.Default.MaxTtl.Ticks));
         while (true)
         {
+            var ttl = RunTtlOf(occurrence);
+            var options = Alone with
+            {
+                Ttl = ttl,
+                Wait = waits ? ttl : TimeSpan.Zero,
+                MaxHold = job.Options.MaxHold,
+                ReentrancyScope = scope,
+            };
             try
             {
-                return await TakeAsync(due, hold, stop).ConfigureAwait(false);
+                return await client.TryAcquireAsync(key, options, cancellationToken).ConfigureAwait(false);
             }
-            catch (LockRejectedException error) when (error.Key != job.Key && error.Violation.Field == "ttlMs"
-                && job.Options.MinHold is null && hold / 2 >= LockedJobOptions.LeastMinHold)
+            catch (LockRejectedException error) when (error.Violation.Field == "ttlMs" && ttl < _clientTtl)
             {
-                hold /= 2;
+                _isShortTtlRejected = true;
             }
         }
     }
 
-    private static string SuffixOf(DateTimeOffset due) =>
-        string.Create(CultureInfo.InvariantCulture, $"@{due.UtcDateTime:s}Z");
-
-    private async Task<(ILockHandle?, JobOutcome)> TakeAsync(DateTimeOffset due, TimeSpan hold, CancellationToken stop)
+    /// <summary>Takes a lock that stays taken for <see cref="Occurrence.Hold"/> once its handle is disposed, also if
+    /// this process ends.</summary>
+    public async Task<ILockHandle?> TryMarkAsync(LockKey key, Occurrence occurrence, ReentrancyScope scope)
     {
-        var latest = due + (hold / 2);
-        var ofTime = Alone with { Ttl = hold, MinHold = hold };
-        if (await AskAsync(job.Key.Value + SuffixOf(due), ofTime, due, latest, stop).ConfigureAwait(false)
-            is not { } taken)
+        while (true)
         {
-            return (null, JobOutcome.Elsewhere);
-        }
-
-        await using (taken.ConfigureAwait(false))
-        {
+            var options = Alone with { Ttl = occurrence.Hold, MinHold = occurrence.Hold, ReentrancyScope = scope };
             try
             {
-                // After the grant: the process may have stood still until another instance's lease was over.
-                if (time.GetUtcNow() > latest)
-                {
-                    throw new TimeoutException($"It is more than {Ranges.Show(hold / 2)} late (half of MinHold).");
-                }
-
-                var ofRun = Alone with { MaxHold = job.Options.MaxHold };
-                return (await AskAsync(job.Key, ofRun, due, latest, stop).ConfigureAwait(false), JobOutcome.Skipped);
+                return await client.TryAcquireAsync(key, options).ConfigureAwait(false);
             }
-            catch
+            catch (LockRejectedException error) when (error.Violation.Field == "ttlMs")
             {
-                await LockHandle.GiveBackAsync(taken).ConfigureAwait(false);
-                throw;
+                if (!occurrence.TryShortenHold())
+                {
+                    throw;
+                }
             }
         }
     }
 
-    /// <summary>Asks until the answer is certain, it is too late, or the next time has come.</summary>
-    private async Task<ILockHandle?> AskAsync(
-        LockKey key, AcquireOptions options, DateTimeOffset due, DateTimeOffset latest, CancellationToken stop)
+    public async Task<bool> IsMarkedAsync(LockKey key, ReentrancyScope scope)
     {
-        // A grant whose answer got lost must not pass for another instance's.
-        options = options with { ReentrancyScope = ReentrancyScope.New() };
-        var next = job.Schedule.After(due);
-        for (var isFirst = true; ; isFirst = false)
+        if (Service is not null)
         {
-            try
-            {
-                return await client.TryAcquireAsync(key, options, stop).ConfigureAwait(false);
-            }
-            catch (LockException error) when (
-                error is LockUnavailableException or LockRejectedException { Violation.MayPass: true }
-                && time.GetUtcNow() + RetryPause < (next < latest ? next : latest))
-            {
-                if (isFirst)
-                {
-                    log.JobRetries(job.Name, due, error.Message);
-                }
-
-                await Task.Delay(RetryPause, time, stop).ConfigureAwait(false);
-            }
+            var found = await Service.GetAsync(key).ConfigureAwait(false);
+            return found.State is LockState.Held or LockState.HeldOutside or LockState.HeldOverlong;
         }
+
+        // An ILockClient cannot read a lock.
+        var options = Alone with { ReentrancyScope = scope };
+        if (await client.TryAcquireAsync(key, options).ConfigureAwait(false) is not { } handle)
+        {
+            return true;
+        }
+
+        await handle.DisposeAsync().ConfigureAwait(false);
+        return false;
     }
 }

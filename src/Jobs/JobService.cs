@@ -1,5 +1,3 @@
-using LockActors.Client;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -8,136 +6,205 @@ namespace LockActors.Jobs;
 /// <summary>Follows the schedule of one job. It lets no exception reach the host, which would stop.</summary>
 internal sealed class JobService(
     JobDefinition job,
-    ILockClient client,
+    JobRunner runner,
     JobStatus status,
-    IServiceScopeFactory scopes,
     TimeProvider time,
-    ILogger<JobService> log) : BackgroundService
+    ILogger<JobService> log,
+    IHostApplicationLifetime? host = null) : BackgroundService
 {
-    /// <summary>Timers do not follow a wall clock that is set, so it is read this often.</summary>
-    private static readonly TimeSpan LongestSleep = TimeSpan.FromSeconds(10);
+    /// <summary>An attempt that begins this long after its due time is late.</summary>
+    private static readonly TimeSpan OnTime = TimeSpan.FromSeconds(1);
 
-    private readonly JobLocks _locks = new(job, client, time, log);
-    private Task _running = Task.CompletedTask;
-    private volatile bool _isRunning;
+    private readonly List<Task> _attempts = [];
+    private readonly Lock _gate = new();
+
+    private JobClock _clock = null!;
+    private DateTimeOffset _startedAt;
+    private Task _lateAttempt = Task.CompletedTask;
+    private DateTimeOffset? _lastRun;
+
+    /// <summary>Reads the clock at once: <see cref="ExecuteAsync"/> begins on another thread.</summary>
+    public override Task StartAsync(CancellationToken cancellationToken)
+    {
+        (_clock, _startedAt) = (new JobClock(job.Schedule, time), time.GetUtcNow());
+        return base.StartAsync(cancellationToken);
+    }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        var due = job.Schedule.After(time.GetUtcNow());
-        await CheckAsync(stoppingToken).ConfigureAwait(false);
-        log.JobScheduled(job.Name, due);
-        while (await WaitAsync(due, stoppingToken).ConfigureAwait(false))
+        // Also for a job that is disabled, which may have been started by hand.
+        stoppingToken.Register(runner.Dispose);
+        if (!job.Options.Enabled)
         {
-            await BeginAsync(due, stoppingToken).ConfigureAwait(false);
-            due = job.Schedule.After(due);
-            if (time.GetUtcNow() is var now && job.Schedule.After(due) <= now)
+            log.JobDisabled(job.Name);
+            return;
+        }
+
+        using var stopping = CancellationTokenSource.CreateLinkedTokenSource(
+            stoppingToken, host?.ApplicationStopping ?? default);
+        try
+        {
+            await FollowAsync(stopping.Token).ConfigureAwait(false);
+        }
+        catch (Exception error)
+        {
+            if (!stopping.IsCancellationRequested)
             {
-                // A process that stood still does not work off the times that passed.
-                due = job.Schedule.After(now);
+                Refuse(error);
             }
         }
 
-        await _running.ConfigureAwait(false);
+        await Task.WhenAll(_attempts).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private async Task CheckAsync(CancellationToken stop)
+    private async Task FollowAsync(CancellationToken stopping)
+    {
+        Announce();
+        await WaitForHostAsync(stopping).ConfigureAwait(false);
+        _attempts.Add(CheckAsync(stopping));
+        if (OccurrenceBeforeTheStart() is { } previous)
+        {
+            Begin(previous, stopping);
+        }
+
+        while (true)
+        {
+            var due = await _clock.WaitAsync(status.Plan, stopping).ConfigureAwait(false);
+            stopping.ThrowIfCancellationRequested();
+            Begin(due.Last, stopping);
+            if (due.Count > 1)
+            {
+                // After the attempt has begun, so that its success does not hide this from the health check.
+                log.JobPassedOver(job.Name, due.Count - 1, due.First);
+                status.Count(new(JobOutcome.Missed), status.Problems, due.Count - 1);
+            }
+        }
+    }
+
+    private void Announce()
+    {
+        status.Plan(_clock.Next);
+        log.JobScheduled(job.Name, _clock.Next);
+        if (job.Schedule is CronSchedule { DayFields: var (ofMonth, ofWeek) })
+        {
+            log.JobHasTwoDayFields(job.Name, ofMonth, ofWeek);
+        }
+    }
+
+    /// <summary>Hosted services that start later may still prepare what the job needs.</summary>
+    private async Task WaitForHostAsync(CancellationToken stopping)
+    {
+        if (host is not null)
+        {
+            var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            using var registration = host.ApplicationStarted.Register(started.SetResult);
+            await started.Task.WaitAsync(stopping).ConfigureAwait(false);
+        }
+    }
+
+    private async Task CheckAsync(CancellationToken stopping)
     {
         try
         {
-            await _locks.CheckAsync(stop).ConfigureAwait(false);
+            await runner.Locks.CheckAsync(stopping).ConfigureAwait(false);
         }
         catch (LockRejectedException error) when (!error.Violation.MayPass)
         {
-            log.JobRefused(job.Name, error.Message);
-            status.Refuse(error.Message);
+            Refuse(error);
         }
         catch (Exception)
         {
-            // The lock service may be there when the job is due. If it is not, that is logged then.
+            // The lock service may be there when the job is due. Until then the health check tells.
         }
     }
 
-    /// <returns>False when the host stops.</returns>
-    private async Task<bool> WaitAsync(DateTimeOffset due, CancellationToken stop)
+    private void Refuse(Exception error)
     {
-        status.Plan(due);
-        while (!stop.IsCancellationRequested && due - time.GetUtcNow() is { Ticks: > 0 } left)
-        {
-            var sleep = Math.Ceiling(Math.Min(left.TotalMilliseconds, LongestSleep.TotalMilliseconds));
-            await Task.Delay(TimeSpan.FromMilliseconds(sleep), time, stop)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-
-        return !stop.IsCancellationRequested;
+        status.Refuse(error.Message);
+        log.JobRefused(job.Name, error.Message);
     }
 
-    private async Task BeginAsync(DateTimeOffset due, CancellationToken stop)
+    /// <summary>The occurrence that may have passed while no instance was up. Only a claim that outlives its process
+    /// can tell that it has run.</summary>
+    private DateTimeOffset? OccurrenceBeforeTheStart() =>
+        runner.Locks.Service is IKnowsDurability { LeasesOutliveProcess: true }
+        && _clock.Previous(within: Occurrence.HoldOf(job.Options, TimeSpan.MaxValue) / 2) is { } due
+        && _startedAt <= new Occurrence(job, due).Latest
+            ? due
+            : null;
+
+    private void Begin(DateTimeOffset due, CancellationToken stopping)
     {
-        try
+        lock (_gate)
         {
-            var (handle, otherwise) = _isRunning
-                ? (null, JobOutcome.Skipped)
-                : await _locks.TakeAsync(due, stop).ConfigureAwait(false);
-            if (handle is not null)
+            // The clock was set back, and the claim may be over.
+            if (due == _lastRun)
             {
-                _isRunning = true;
-                _running = Task.Run(() => RunAsync(new JobRun(handle, due), stop), CancellationToken.None);
                 return;
             }
+        }
 
-            if (otherwise == JobOutcome.Skipped)
-            {
-                log.JobSkipped(job.Name, due, job.Key);
-            }
-
-            status.Count(otherwise);
-        }
-        catch (Exception) when (stop.IsCancellationRequested)
-        {
-            status.Count(JobOutcome.Cancelled);
-        }
-        catch (Exception error)
-        {
-            log.JobMissed(job.Name, due, error.Message);
-            status.Count(JobOutcome.Missed);
-        }
+        var isLate = time.GetUtcNow() - due > OnTime || !_lateAttempt.IsCompleted;
+        var attempt = AttemptAsync(new Occurrence(job, due), _lateAttempt, stopping);
+        _lateAttempt = isLate ? attempt : Task.CompletedTask;
+        _attempts.RemoveAll(static each => each.IsCompleted);
+        _attempts.Add(attempt);
     }
 
-    private async Task RunAsync(JobRun run, CancellationToken stop)
+    private async Task AttemptAsync(Occurrence occurrence, Task lateAttempt, CancellationToken stopping)
     {
-        var (begunAt, begun) = (time.GetUtcNow(), time.GetTimestamp());
-        var outcome = await WorkAsync(run, stop).ConfigureAwait(false);
-        var duration = time.GetElapsedTime(begun);
-        await run.Handle.DisposeAsync().ConfigureAwait(false);
-        log.JobEnded(job.Name, run.DueAt, outcome, duration);
-        _isRunning = false;
-        status.Count(outcome, (begunAt, duration));
-    }
-
-    private async Task<JobOutcome> WorkAsync(JobRun run, CancellationToken stop)
-    {
-        var lost = run.Handle.LostToken;
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(lost, stop);
-        FlowLocks.Note(run.Handle);
+        var known = status.Problems;
         try
         {
-            var scope = scopes.CreateAsyncScope();
-            await using (scope.ConfigureAwait(false))
+            // A run that began late delays this one, and does not make it be skipped.
+            if (occurrence.RetryUntil - OnTime - time.GetUtcNow() is { Ticks: > 0 } patience)
             {
-                var work = (ILockedJob)scope.ServiceProvider.GetRequiredService(job.Type);
-                await work.RunAsync(run, either.Token).ConfigureAwait(false);
+                await lateAttempt.WaitAsync(patience, time, stopping)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
-            return lost.IsCancellationRequested ? JobOutcome.Lost : JobOutcome.Succeeded;
+            var result = await new JobAttempt(job, occurrence, runner, time, log, stopping).RunAsync()
+                .ConfigureAwait(false);
+            Report(occurrence, result, known);
         }
-        catch (OperationCanceledException) when (lost.IsCancellationRequested || stop.IsCancellationRequested)
+        catch (Exception) when (stopping.IsCancellationRequested)
         {
-            return lost.IsCancellationRequested ? JobOutcome.Lost : JobOutcome.Cancelled;
+            status.Count(new(JobOutcome.Cancelled), known);
         }
         catch (Exception error)
         {
-            log.JobThrew(error, job.Name, run.DueAt);
-            return lost.IsCancellationRequested ? JobOutcome.Lost : JobOutcome.Failed;
+            log.JobMissed(job.Name, occurrence.Due, error.Message);
+            status.Count(new(JobOutcome.Missed), known);
         }
+    }
+
+    private void Report(Occurrence occurrence, JobResult result, int known)
+    {
+        switch (result.Outcome)
+        {
+            case JobOutcome.Missed when _startedAt > occurrence.Latest:
+                // The lock service allows only short claims, and one before the start is over.
+                return;
+            case JobOutcome.Missed:
+                log.JobMissed(
+                    job.Name,
+                    occurrence.Due,
+                    $"It is more than {Ranges.Show(occurrence.MisfireThreshold)} late (MisfireThreshold), and no "
+                    + "instance has recorded its end.");
+                break;
+            case JobOutcome.Skipped:
+                log.JobSkipped(job.Name, occurrence.Due, job.Key);
+                break;
+            case JobOutcome.Interrupted:
+                log.JobInterrupted(job.Name, occurrence.Due);
+                break;
+        }
+
+        lock (_gate)
+        {
+            _lastRun = result.Run is null ? _lastRun : occurrence.Due;
+        }
+
+        status.Count(result, known);
     }
 }

@@ -15,10 +15,15 @@ internal sealed class JobStatus : IHealthCheck, IDisposable
     private readonly KeyValuePair<string, object?> _name;
     private readonly Counter<long> _runs;
     private readonly Histogram<double> _duration;
+    private readonly LockServiceProbe? _probe;
     private string? _problem;
+    private int _problems;
 
-    public JobStatus(string name)
+    /// <param name="name">The name of the job.</param>
+    /// <param name="probe">Of its lock service; null if that cannot be read, or the job is disabled.</param>
+    public JobStatus(string name, LockServiceProbe? probe)
     {
+        _probe = probe;
         _name = new("job.name", name);
         _runs = _meter.CreateCounter<long>("lockactors.job.runs", "{run}", "Times at which a job was due.");
         _duration = _meter.CreateHistogram<double>(
@@ -29,6 +34,10 @@ internal sealed class JobStatus : IHealthCheck, IDisposable
         _meter.CreateObservableGauge("lockactors.job.last", () => Measure(LastRun), "s", "When a job last began.");
         _meter.CreateObservableGauge("lockactors.job.next", () => Measure(NextRun), "s", "When a job is due.");
     }
+
+    /// <summary>How many problems there were. A good outcome clears only the problems from before its attempt.
+    /// </summary>
+    public int Problems => Volatile.Read(ref _problems);
 
     public void Plan(DateTimeOffset due)
     {
@@ -43,36 +52,51 @@ internal sealed class JobStatus : IHealthCheck, IDisposable
         lock (_gate)
         {
             _problem = cause;
+            _problems++;
         }
     }
 
-    public void Count(JobOutcome outcome, (DateTimeOffset BegunAt, TimeSpan Duration)? run = null)
+    /// <param name="result">The outcome.</param>
+    /// <param name="knownProblems"><see cref="Problems"/> when its attempt began.</param>
+    /// <param name="occurrences">How many occurrences had it.</param>
+    public void Count(JobResult result, int knownProblems, int occurrences = 1)
     {
-        var word = outcome.ToString().ToLowerInvariant();
+        var word = result.Outcome.ToString().ToLowerInvariant();
         var tag = KeyValuePair.Create<string, object?>("job.outcome", word);
         lock (_gate)
         {
             _data["outcome"] = word;
-            _problem = outcome is JobOutcome.Succeeded or JobOutcome.Elsewhere or JobOutcome.Cancelled
-                ? null
-                : $"Last outcome: {word}. The log has the cause.";
-            if (run is var (begunAt, duration))
+            if (result.Outcome is not (JobOutcome.Succeeded or JobOutcome.Elsewhere or JobOutcome.Cancelled))
+            {
+                _problem = $"Last outcome: {word}. The log has the cause.";
+                _problems++;
+            }
+            else if (knownProblems == _problems)
+            {
+                _problem = null;
+            }
+
+            if (result.Run is var (begunAt, duration))
             {
                 (_data[LastRun], _data["duration"]) = (begunAt, duration);
                 _duration.Record(duration.TotalSeconds, _name, tag);
             }
         }
 
-        _runs.Add(1, _name, tag);
+        _runs.Add(occurrences, _name, tag);
     }
 
-    public Task<HealthCheckResult> CheckHealthAsync(
+    public async Task<HealthCheckResult> CheckHealthAsync(
         HealthCheckContext context, CancellationToken cancellationToken = default)
     {
+        var outage = _probe is null
+            ? null
+            : await _probe.FindOutageAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
         lock (_gate)
         {
-            var health = _problem is null ? HealthStatus.Healthy : context.Registration.FailureStatus;
-            return Task.FromResult(new HealthCheckResult(health, _problem, data: _data.ToDictionary()));
+            var problem = outage is null ? _problem : $"{_problem} {outage}".TrimStart();
+            var health = problem is null ? HealthStatus.Healthy : context.Registration.FailureStatus;
+            return new HealthCheckResult(health, problem, data: _data.ToDictionary());
         }
     }
 

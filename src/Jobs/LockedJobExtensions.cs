@@ -1,6 +1,6 @@
 using LockActors;
-using LockActors.Client;
 using LockActors.Jobs;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
@@ -14,7 +14,8 @@ public static class LockedJobExtensions
     /// <typeparam name="TJob">The job.</typeparam>
     /// <param name="services">The services of the application, with <c>AddLockClient()</c>.</param>
     /// <param name="key">The lock of the job, of at most 491 characters.</param>
-    /// <param name="cron">A cron expression as Cronos reads it: 5 fields, or 6 with seconds first.</param>
+    /// <param name="cron">A cron expression as Cronos reads it: 5 fields, or 6 with seconds first; 4,096
+    /// characters at most.</param>
     /// <param name="options">How it runs. Default: <see cref="LockedJobOptions"/> as it comes.</param>
     /// <exception cref="ArgumentException">A value is out of its range, or another job has the key or name.</exception>
     public static IServiceCollection AddLockedJob<TJob>(
@@ -22,7 +23,7 @@ public static class LockedJobExtensions
         where TJob : class, ILockedJob
     {
         options ??= new();
-        return Add(services, new(typeof(TJob), key, JobSchedule.Of(cron, options.TimeZone), options));
+        return Add<TJob>(services, key, new CronSchedule(cron, options.TimeZone), options);
     }
 
     /// <summary>Adds a job that one instance runs once in each interval, and its health check.</summary>
@@ -37,52 +38,60 @@ public static class LockedJobExtensions
         where TJob : class, ILockedJob
     {
         options ??= new();
-        return Add(services, new(typeof(TJob), key, JobSchedule.Of(interval, options.TimeZone), options));
+        return Add<TJob>(services, key, new IntervalSchedule(interval, options.TimeZone), options);
     }
 
-    private static IServiceCollection Add(IServiceCollection services, JobDefinition job)
+    /// <summary>Adds a job whose schedule and options are in a configuration section, and its health check. The section
+    /// is read now.</summary>
+    /// <typeparam name="TJob">The job.</typeparam>
+    /// <param name="services">The services of the application, with <c>AddLockClient()</c>.</param>
+    /// <param name="key">The lock of the job, of at most 491 characters.</param>
+    /// <param name="section"><c>Schedule</c>, a cron expression or an interval such as <c>00:05:00</c>, and any of the
+    /// <see cref="LockedJobOptions"/>. <c>TimeZone</c> is the id of a zone.</param>
+    /// <exception cref="ArgumentException">A setting is missing, unknown or out of its range, or another job has the
+    /// key or name.</exception>
+    public static IServiceCollection AddLockedJob<TJob>(
+        this IServiceCollection services, LockKey key, IConfiguration section)
+        where TJob : class, ILockedJob
+    {
+        ArgumentNullException.ThrowIfNull(section);
+        var (schedule, options) = JobSettings.Read(section);
+        return Add<TJob>(services, key, schedule, options);
+    }
+
+    private static IServiceCollection Add<TJob>(
+        IServiceCollection services, LockKey key, JobSchedule schedule, LockedJobOptions options)
+        where TJob : class, ILockedJob
     {
         ArgumentNullException.ThrowIfNull(services);
-        Validate(job, services.Select(static service => service.ServiceKey).OfType<JobDefinition>());
-        services.TryAddScoped(job.Type);
-        services.TryAddSingleton(TimeProvider.System);
-        services.AddKeyedSingleton(job, (_, _) => new JobStatus(job.Name));
+        Ranges.Require(key.Value.Length, 1, Occurrence.LongestKey, "key.Length");
+        options.Validate();
+        var name = NamesIn(services).Add(typeof(TJob), key, options.Name);
+        var job = new JobDefinition(typeof(TJob), name, key, schedule, options);
+        services.TryAddScoped<TJob>();
+        services.AddKeyedSingleton(key, (provider, _) => CatalogOf(provider).NewStatus(job));
+        services.AddKeyedSingleton(key, (provider, _) => CatalogOf(provider).NewRunner(job));
 
         // Degraded: a probe must not restart an application because one run failed.
-        services.AddHealthChecks().Add(new($"job-{job.Name}", StatusIn, HealthStatus.Degraded, tags: null));
-        return services.AddSingleton<IHostedService>(provider =>
-            ActivatorUtilities.CreateInstance<JobService>(provider, job, ClientOf(job, provider), StatusIn(provider)));
-
-        JobStatus StatusIn(IServiceProvider provider) => provider.GetRequiredKeyedService<JobStatus>(job);
+        services.AddHealthChecks().Add(
+            new($"job-{name}", provider => CatalogOf(provider).StatusOf(job), HealthStatus.Degraded, tags: null));
+        return services.AddSingleton<IHostedService>(provider => CatalogOf(provider).NewService(job));
     }
 
-    private static ILockClient ClientOf(JobDefinition job, IServiceProvider provider) =>
-        provider.GetKeyedService<ILockClient>(job.Options.Client) ?? throw new InvalidOperationException(
-            $"The job {job.Name} needs a lock client: "
-            + $"call AddLockClient({(job.Options.Client is { } name ? $"\"{name}\"" : "")}).");
+    private static JobCatalog CatalogOf(IServiceProvider provider) => provider.GetRequiredService<JobCatalog>();
 
-    private static void Validate(JobDefinition job, IEnumerable<JobDefinition> others)
+    /// <summary>The first job also adds what all jobs share.</summary>
+    private static JobNames NamesIn(IServiceCollection services)
     {
-        var options = job.Options;
-        ArgumentNullException.ThrowIfNull(options.TimeZone);
-        ArgumentException.ThrowIfNullOrWhiteSpace(job.Name, nameof(options.Name));
-        Ranges.Require(job.Key.Value.Length, 1, JobLocks.LongestKey, "key.Length");
-        if (options.MinHold is { } hold)
+        if (services.FirstOrDefault(static service => service.ServiceType == typeof(JobNames))?.ImplementationInstance
+            is not JobNames names)
         {
-            Ranges.Require(hold, LockedJobOptions.LeastMinHold, LockLimits.HighestTtl, nameof(options.MinHold));
+            services.AddSingleton(names = new JobNames());
+            services.AddSingleton<JobCatalog>();
+            services.TryAddSingleton<ILockedJobRunner>(CatalogOf);
+            services.TryAddSingleton(TimeProvider.System);
         }
 
-        if (new AcquireOptions { MaxHold = options.MaxHold }.FindViolation() is { } violation)
-        {
-            throw new ArgumentException(violation.Message);
-        }
-
-        if (others.FirstOrDefault(other => other.Key == job.Key
-            || other.Name.Equals(job.Name, StringComparison.OrdinalIgnoreCase)) is { } twin)
-        {
-            throw new ArgumentException(
-                $"The job {twin.Name} with the key '{twin.Key}' was added already. Each job needs a key and a "
-                + $"{nameof(LockedJobOptions)}.{nameof(options.Name)} of its own.");
-        }
+        return names;
     }
 }

@@ -1,26 +1,83 @@
+using LockActors.Client;
+using Microsoft.Extensions.Configuration;
+
 namespace LockActors.Jobs;
 
 /// <summary>How a job runs. Give all instances the same options.</summary>
 public sealed record LockedJobOptions
 {
-    internal static readonly TimeSpan LeastMinHold = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LeastMinHold = TimeSpan.FromSeconds(1);
+
+    /// <summary>Whether the job runs on its schedule. <see cref="ILockedJobRunner"/> can start it either way. Default:
+    /// true.</summary>
+    public bool Enabled { get; init; } = true;
 
     /// <summary>The zone in which a cron expression is read. Default: UTC, which all machines agree on.</summary>
+    [ConfigurationKeyName("TimeZoneInfo")]
     public TimeZoneInfo TimeZone { get; init; } = TimeZoneInfo.Utc;
 
-    /// <summary>How long a time of the schedule stays taken by the instance that runs it. Clocks may differ by half of
-    /// it, and a run may begin late by the other half. Default: null, the time until the next run, from 30 s to 10
-    /// minutes, and halved until the lock service allows it; range: 1 s to <see cref="LockLimits.MaxTtl"/>.</summary>
+    /// <summary>The id of <see cref="TimeZone"/>, such as <c>Europe/Berlin</c>. In configuration it is called
+    /// <c>TimeZone</c>.</summary>
+    /// <exception cref="ArgumentException">This system has no such zone.</exception>
+    [ConfigurationKeyName(nameof(TimeZone))]
+    public string TimeZoneId
+    {
+        get => TimeZone.Id;
+        init => TimeZone = value == TimeZone.Id ? TimeZone
+            : TimeZoneInfo.TryFindSystemTimeZoneById(value, out var zone) ? zone
+            : throw new ArgumentException(
+                $"TimeZone is '{Shown.Name(value)}', which this system does not know. Use an id like Europe/Berlin.");
+    }
+
+    /// <summary>How late a run may begin, for example after an outage or a start. A later occurrence is reported as
+    /// missed. Default: null, half of <see cref="MinHold"/>; range: 1 s to half of <see cref="LockLimits.MaxTtl"/>, and
+    /// of <see cref="MinHold"/> if that is set.</summary>
+    public TimeSpan? MisfireThreshold { get; init; }
+
+    /// <summary>How long an occurrence stays claimed by the instance that runs it. Clocks may differ by this time less
+    /// <see cref="MisfireThreshold"/>. Default: null, the time until the next run, from 30 s to 10 minutes, halved
+    /// until the lock service allows it, and at least twice <see cref="MisfireThreshold"/>; range: 1 s to
+    /// <see cref="LockLimits.MaxTtl"/>.</summary>
     public TimeSpan? MinHold { get; init; }
 
     /// <summary>How long the lock of a run is renewed at most; the run is cancelled when its lease ends. Default: null,
     /// as the client says; range: more than zero, or <see cref="Timeout.InfiniteTimeSpan"/>.</summary>
     public TimeSpan? MaxHold { get; init; }
 
-    /// <summary>The name of the job in logs, metrics and health checks. Default: null, that of its class.</summary>
+    /// <summary>Whether another instance runs an occurrence again, within <see cref="MisfireThreshold"/>, when its run
+    /// was cancelled by a shutdown or a lost lock, or its process died. The job must then be safe to repeat. Default:
+    /// false, an occurrence runs at most once.</summary>
+    public bool RerunIfInterrupted { get; init; }
+
+    /// <summary>The name of the job in logs, metrics and health checks. Default: null, that of its class; for further
+    /// jobs of that class, <c>Class:key</c>.</summary>
     public string? Name { get; init; }
 
     /// <summary>The name of the lock client, where it is one of several. Default: null, the application's one
     /// client.</summary>
     public string? Client { get; init; }
+
+    /// <summary>The shortest claim that these options allow.</summary>
+    internal TimeSpan ShortestHold => MinHold ?? (2 * MisfireThreshold) ?? LeastMinHold;
+
+    internal void Validate()
+    {
+        ArgumentNullException.ThrowIfNull(TimeZone);
+        if (Name is not null)
+        {
+            ArgumentException.ThrowIfNullOrWhiteSpace(Name);
+        }
+
+        Ranges.Require(MinHold ?? LeastMinHold, LeastMinHold, LockLimits.HighestTtl, nameof(MinHold));
+        if (MisfireThreshold is { } threshold)
+        {
+            Ranges.Require(threshold, LeastMinHold, LockLimits.HighestTtl / 2, nameof(MisfireThreshold));
+            Ranges.Require(ShortestHold, 2 * threshold, LockLimits.HighestTtl, nameof(MinHold));
+        }
+
+        if (new AcquireOptions { MaxHold = MaxHold }.FindViolation() is { } violation)
+        {
+            throw new ArgumentException(violation.Message);
+        }
+    }
 }

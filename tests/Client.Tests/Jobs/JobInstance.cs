@@ -5,7 +5,9 @@ using LockActors.TestKit;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Hosting.Internal;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace LockActors.Client.Tests.Jobs;
 
@@ -18,13 +20,20 @@ internal sealed class JobInstance : IAsyncDisposable
     private readonly MeterListener _listener = new();
     private ServiceProvider _services = null!;
 
+    public ApplicationLifetime Host { get; } = new(NullLogger<ApplicationLifetime>.Instance);
+
+    /// <summary>Whether other hosted services are still starting when the job's own has started.</summary>
+    public bool IsHostSlow { get; init; }
+
+    public IServiceProvider Services => _services;
+
     public LogLines Log { get; } = new(LogLevel.Warning);
 
     public ConcurrentQueue<JobRun> Runs { get; } = new();
 
     public Func<CancellationToken, Task> Work { get; set; } = static _ => Task.CompletedTask;
 
-    public async Task StartAsync(LockClient client, DateTimeOffset now, object schedule, LockedJobOptions options)
+    public async Task StartAsync(ILockClient client, DateTimeOffset now, object schedule, LockedJobOptions options)
     {
         _listener.InstrumentPublished = static (instrument, listener) =>
         {
@@ -44,13 +53,18 @@ internal sealed class JobInstance : IAsyncDisposable
         SetClock(now);
         options = options with { Name = _name };
         var services = new ServiceCollection().AddLogging(logging => logging.AddProvider(Log))
-            .AddSingleton<TimeProvider>(_clock).AddSingleton<ILockClient>(_ => client).AddSingleton(this);
+            .AddSingleton<TimeProvider>(_clock).AddSingleton(_ => client).AddSingleton(this)
+            .AddSingleton<IHostApplicationLifetime>(Host);
         _services = (schedule is string cron
             ? services.AddLockedJob<Job>("job", cron, options)
             : services.AddLockedJob<Job>("job", (TimeSpan)schedule, options)).BuildServiceProvider(true);
         Service = _services.GetServices<IHostedService>().OfType<BackgroundService>().Single();
         await Service.StartAsync(default);
-        await AsleepAsync();
+        if (!IsHostSlow)
+        {
+            Host.NotifyStarted();
+            await (options.Enabled ? AsleepAsync() : Service.ExecuteTask!);
+        }
     }
 
     private BackgroundService Service { get; set; } = null!;
@@ -58,14 +72,27 @@ internal sealed class JobInstance : IAsyncDisposable
     public void SetClock(DateTimeOffset now) => _clock.StepWall(now - _clock.GetUtcNow());
 
     /// <summary>Wakes the schedule at a time of its wall clock, and waits until it sleeps again.</summary>
-    public async Task<JobInstance> AtAsync(DateTimeOffset now)
+    /// <param name="now">The time.</param>
+    /// <param name="timers">How many timers it sets: one more for an occurrence that waits for a retry.</param>
+    public async Task<JobInstance> AtAsync(DateTimeOffset now, int timers = 1)
     {
-        _clock.Pause(TimeSpan.FromMinutes(1));
-        SetClock(now);
-        _clock.FireDue();
-        await AsleepAsync();
+        Wake(now);
+        await AsleepAsync(timers);
         return this;
     }
+
+    public void Wake(DateTimeOffset now)
+    {
+        _clock.Pause(TimeSpan.FromSeconds(10));
+        SetClock(now);
+        _clock.FireDue();
+    }
+
+    public Task UntilRunsAsync(int count) =>
+        Poll.UntilAsync(() => Runs.Count == count, $"{count} runs", TimeSpan.FromMinutes(1));
+
+    public Task UntilLoggedAsync(string text) => Poll.UntilAsync(
+        () => Log.All.Any(line => line.Contains(text, StringComparison.Ordinal)), text, TimeSpan.FromMinutes(1));
 
     public async Task<string> OutcomeAtAsync(DateTimeOffset now) => await (await AtAsync(now)).OutcomeAsync();
 
@@ -81,13 +108,15 @@ internal sealed class JobInstance : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        Host.StopApplication();
         await Service.StopAsync(default);
         await Service.ExecuteTask!;
         await _services.DisposeAsync();
         _listener.Dispose();
     }
 
-    private Task AsleepAsync() => Poll.UntilAsync(() => _clock.ArmedTimers == 1, "a timer", TimeSpan.FromMinutes(1));
+    public Task AsleepAsync(int timers = 1) =>
+        Poll.UntilAsync(() => _clock.ArmedTimers == timers, $"{timers} timers", TimeSpan.FromMinutes(1));
 
     internal sealed class Job(JobInstance instance) : ILockedJob
     {

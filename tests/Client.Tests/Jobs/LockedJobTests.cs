@@ -7,10 +7,8 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace LockActors.Client.Tests.Jobs;
 
-public sealed class LockedJobTests : LocalTestBase
+public sealed class LockedJobTests : JobTestBase
 {
-    private static readonly DateTimeOffset Night = new(2026, 1, 1, 2, 0, 0, TimeSpan.Zero);
-
     [Fact]
     public async Task Job_WhereClocksDifferByMoreThanItsInterval_RunsOnceAtEachTime()
     {
@@ -38,8 +36,8 @@ public sealed class LockedJobTests : LocalTestBase
         await using var other = await StartAsync();
         await using var late = await StartAsync(Interposed.Before(Service, (method, _) =>
             isAway && method == nameof(Service.AcquireAsync) ? Unanswered() : null));
-        await late.AtAsync(Night);
-        await late.AtAsync(Night.AddSeconds(1));
+        await late.AtAsync(Night, timers: 2);
+        await late.AtAsync(Night.AddSeconds(1), timers: 2);
         Assert.Contains("retrying", Assert.Single(late.Log.All), StringComparison.Ordinal);
         if (otherRuns)
         {
@@ -62,7 +60,7 @@ public sealed class LockedJobTests : LocalTestBase
             loses && arguments is [LockKey key, LockRequest request, _]
                 && Service.AcquireAsync(key, request).AsTask().IsCompleted ? Unanswered() : null));
         loses = true;
-        await one.AtAsync(Night);
+        await one.AtAsync(Night, timers: 2);
         loses = false;
 
         Assert.Single(one.Log.All);
@@ -76,6 +74,7 @@ public sealed class LockedJobTests : LocalTestBase
         var first = await StartAsync();
         first.Work = Hang;
         await first.AtAsync(Night);
+        await first.UntilRunsAsync(1);
         Assert.Equal(LockState.Held, (await Service.GetAsync("job")).State);
 
         await first.DisposeAsync();
@@ -93,6 +92,7 @@ public sealed class LockedJobTests : LocalTestBase
         await using var second = await StartAsync(now: Night.AddHours(1));
         first.Work = Hang;
         await first.AtAsync(Night);
+        await first.UntilRunsAsync(1);
 
         Assert.Equal("skipped", await first.OutcomeAtAsync(Night.AddDays(1)));
         Assert.Equal("skipped", await second.OutcomeAtAsync(Night.AddDays(1)));
@@ -163,26 +163,21 @@ public sealed class LockedJobTests : LocalTestBase
         Refused("1 to 491", () => services.AddLockedJob<JobInstance.Job>(new string('k', 492), "@daily"));
         Refused("MinHold", () => services.AddLockedJob<JobInstance.Job>("k", "@daily", new() { MinHold = new(1) }));
         services.AddLockedJob<JobInstance.Job>("k", "*/5 * * * * *");
-        Refused("added already", () => services.AddLockedJob<JobInstance.Job>("other", "@daily"));
+        Refused("key 'k' was added already", () => services.AddLockedJob<JobInstance.Job>("k", "@daily"));
+        Refused(
+            "key 'other' cannot have the name",
+            () => services.AddLockedJob<JobInstance.Job>("other", "@daily", new() { Name = "job" }));
+        Refused("year", () => services.AddLockedJob<JobInstance.Job>("y", "0 0 12 * * ? 2027"));
+        Refused("4096", () => services.AddLockedJob<JobInstance.Job>("l", $"{new string('1', 1 << 20)} * * * *"));
+        var hour = new LockedJobOptions { MisfireThreshold = TimeSpan.FromHours(1) };
+        Refused(
+            "MisfireThreshold",
+            () => services.AddLockedJob<JobInstance.Job>("m", "@daily", hour with { MisfireThreshold = new(1) }));
+        Refused(
+            "MinHold is 1h; it must be 2h",
+            () => services.AddLockedJob<JobInstance.Job>("m", "@daily", hour with { MinHold = hour.MisfireThreshold }));
 
         static void Refused(string expected, Action add) =>
             Assert.Contains(expected, Assert.ThrowsAny<ArgumentException>(add).Message, StringComparison.Ordinal);
-    }
-
-    private static object Unanswered() => new ValueTask<AcquireReply>(new AcquireReply(LockOutcome.Unavailable));
-
-    private static Task Hang(CancellationToken stop) => new TaskCompletionSource().Task.WaitAsync(stop);
-
-    private async Task<JobInstance> StartAsync(
-        ILockService? service = null,
-        object? schedule = null,
-        DateTimeOffset? now = null,
-        LockedJobOptions? options = null)
-    {
-        // A default of the client that must not reach a job.
-        var client = new LockClient(service ?? Service, new() { Acquire = new() { Limit = 5 } }, Clock);
-        var instance = new JobInstance();
-        await instance.StartAsync(client, now ?? Night.AddHours(-1), schedule ?? "0 2 * * *", options ?? new());
-        return instance;
     }
 }

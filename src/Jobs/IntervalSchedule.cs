@@ -1,0 +1,23 @@
+namespace LockActors.Jobs;
+
+/// <summary>The multiples of an interval since 1970.</summary>
+internal sealed class IntervalSchedule : JobSchedule
+{
+    private readonly long _ticks;
+    private readonly TimeZoneInfo _zone;
+
+    public IntervalSchedule(TimeSpan interval, TimeZoneInfo zone)
+    {
+        Ranges.Require(interval, TimeSpan.FromSeconds(1), TimeSpan.FromDays(366), nameof(interval));
+        if (interval.Ticks % TimeSpan.TicksPerSecond != 0)
+        {
+            throw new ArgumentException(
+                $"interval is {Ranges.Show(interval)}; it must be whole seconds.", nameof(interval));
+        }
+
+        (_ticks, _zone) = (interval.Ticks, zone);
+    }
+
+    public override DateTimeOffset After(DateTimeOffset moment) => TimeZoneInfo.ConvertTime(
+        moment.AddTicks(_ticks - ((moment - DateTimeOffset.UnixEpoch).Ticks % _ticks)), _zone);
+}

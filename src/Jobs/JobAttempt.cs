@@ -1,0 +1,202 @@
+using LockActors.Client;
+using Microsoft.Extensions.Logging;
+
+namespace LockActors.Jobs;
+
+/// <summary>The part of this instance in one occurrence: it runs it, learns that another instance has, or reports why
+/// not.</summary>
+/// <remarks>Instances take turns, so each waits until the one before it has finished or died. An occurrence that is
+/// open and not done then was interrupted. A claim without the open marker is that of release 3357a895, which records
+/// no end.</remarks>
+/// <param name="job">The job.</param>
+/// <param name="occurrence">The occurrence.</param>
+/// <param name="runner">Runs the job.</param>
+/// <param name="time">The clocks.</param>
+/// <param name="log">The log.</param>
+/// <param name="stopping">Fires when the host begins to stop; no run begins after that.</param>
+internal sealed class JobAttempt(
+    JobDefinition job,
+    Occurrence occurrence,
+    JobRunner runner,
+    TimeProvider time,
+    ILogger log,
+    CancellationToken stopping)
+{
+    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
+
+    /// <summary>A grant whose answer got lost must not pass for another instance's.</summary>
+    private readonly ReentrancyScope _scope = ReentrancyScope.New();
+
+    private bool _hasWaited;
+    private bool _hasWarned;
+
+    private JobLocks Locks => runner.Locks;
+
+    private bool IsLate => time.GetUtcNow() > occurrence.Latest;
+
+    /// <exception cref="LockException">The lock service did not answer in time, or rejects the job's locks.</exception>
+    /// <exception cref="OperationCanceledException">The host stops; the occurrence is left to other instances.
+    /// </exception>
+    public async Task<JobResult> RunAsync()
+    {
+        if (runner.IsRunning)
+        {
+            return new(JobOutcome.Skipped);
+        }
+
+        var turn = await WaitForTurnAsync().ConfigureAwait(false);
+        await using (turn.ConfigureAwait(false))
+        {
+            var open = await MarkAsync(occurrence.OpenKey).ConfigureAwait(false);
+            try
+            {
+                var result = await DecideAsync(open).ConfigureAwait(false);
+                if (result.Outcome is JobOutcome.Elsewhere or JobOutcome.Missed)
+                {
+                    await GiveBackAsync(open).ConfigureAwait(false);
+                }
+
+                return result;
+            }
+            finally
+            {
+                // After a failure the marker stays too, because a claim may have been left behind.
+                await KeepAsync(open).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private static Task GiveBackAsync(ILockHandle? marker) =>
+        marker is null ? Task.CompletedTask : LockHandle.GiveBackAsync(marker).AsTask();
+
+    /// <summary>A marker stays taken after this, for its <see cref="AcquireOptions.MinHold"/>.</summary>
+    private static Task KeepAsync(ILockHandle? marker) => ReleaseAsync(marker);
+
+    private static Task ReleaseAsync(ILockHandle? handle) => handle?.DisposeAsync().AsTask() ?? Task.CompletedTask;
+
+    private async Task<ILockHandle> WaitForTurnAsync()
+    {
+        while (true)
+        {
+            var turn = await RetryAsync(() => Locks.TryHoldAsync(
+                occurrence.TurnKey, occurrence, _scope, waits: _hasWaited, stopping)).ConfigureAwait(false);
+            if (turn is not null)
+            {
+                return turn;
+            }
+
+            _hasWaited = true;
+        }
+    }
+
+    /// <param name="open">The open marker; null if another instance has set it.</param>
+    private async Task<JobResult> DecideAsync(ILockHandle? open)
+    {
+        // After a long run, only the marker of its end is left.
+        var isResumed = open is null;
+        if ((isResumed || _hasWaited || IsLate) && await IsDoneAsync().ConfigureAwait(false))
+        {
+            return new(JobOutcome.Elsewhere);
+        }
+
+        var claim = await MarkAsync(occurrence.ClaimKey).ConfigureAwait(false);
+        if (claim is null && !(isResumed && job.Options.RerunIfInterrupted))
+        {
+            return new(isResumed ? JobOutcome.Interrupted : JobOutcome.Elsewhere);
+        }
+
+        try
+        {
+            // After the grant: the process may have stood still until another instance's claim was over.
+            return IsLate
+                ? new(isResumed ? JobOutcome.Interrupted : JobOutcome.Missed)
+                : await TryRunAsync(open, claim).ConfigureAwait(false);
+        }
+        finally
+        {
+            // This does nothing to a claim that was kept.
+            await GiveBackAsync(claim).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<JobResult> TryRunAsync(ILockHandle? open, ILockHandle? claim)
+    {
+        // The job's lock may still be that of the instance that died.
+        var handle = await RetryAsync(() => Locks.TryHoldAsync(
+            job.Key, occurrence, _scope, waits: open is null, open is null ? stopping : default)).ConfigureAwait(false);
+        try
+        {
+            stopping.ThrowIfCancellationRequested();
+            if (claim is null && await IsDoneAsync().ConfigureAwait(false))
+            {
+                // The other instance had only lost its turn, and has finished meanwhile.
+                return new(JobOutcome.Elsewhere);
+            }
+
+            var kept = Task.WhenAll(KeepAsync(open), KeepAsync(claim));
+            var result = handle is null
+                ? new(JobOutcome.Skipped)
+                : await runner.RunAsync(new JobRun(handle, occurrence.Due)).ConfigureAwait(false);
+            await kept.ConfigureAwait(false);
+            if (!(result.WasCancelled && job.Options.RerunIfInterrupted))
+            {
+                await RecordEndAsync().ConfigureAwait(false);
+            }
+
+            return result;
+        }
+        finally
+        {
+            await ReleaseAsync(handle).ConfigureAwait(false);
+        }
+    }
+
+    private async Task RecordEndAsync()
+    {
+        try
+        {
+            var until = time.GetUtcNow() + Locks.RunTtlOf(occurrence);
+            var done = await RetryAsync(() => Locks.TryMarkAsync(occurrence.DoneKey, occurrence, _scope), until)
+                .ConfigureAwait(false);
+            await KeepAsync(done).ConfigureAwait(false);
+        }
+        catch (Exception error) when (error is LockException or OperationCanceledException or ObjectDisposedException)
+        {
+            log.JobEndNotRecorded(job.Name, occurrence.Due, error.Message);
+        }
+    }
+
+    /// <summary>Not cancelled when the host stops: the next instance would meet a marker that is being undone.
+    /// </summary>
+    private Task<ILockHandle?> MarkAsync(LockKey key) => RetryAsync(() =>
+    {
+        stopping.ThrowIfCancellationRequested();
+        return Locks.TryMarkAsync(key, occurrence, _scope);
+    });
+
+    private Task<bool> IsDoneAsync() => RetryAsync(() => Locks.IsMarkedAsync(occurrence.DoneKey, _scope));
+
+    /// <summary>Asks until the answer is certain, by default until <see cref="Occurrence.RetryUntil"/>.</summary>
+    private async Task<T> RetryAsync<T>(Func<Task<T>> ask, DateTimeOffset? until = null)
+    {
+        while (true)
+        {
+            try
+            {
+                return await ask().ConfigureAwait(false);
+            }
+            catch (LockException error) when (
+                error is LockUnavailableException or LockRejectedException { Violation.MayPass: true }
+                && time.GetUtcNow() + RetryPause < (until ?? occurrence.RetryUntil))
+            {
+                if (until is null && !_hasWarned)
+                {
+                    _hasWarned = true;
+                    log.JobRetries(job.Name, occurrence.Due, error.Message);
+                }
+
+                await Task.Delay(RetryPause, time, stopping).ConfigureAwait(false);
+            }
+        }
+    }
+}

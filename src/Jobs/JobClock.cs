@@ -1,0 +1,81 @@
+namespace LockActors.Jobs;
+
+/// <summary>Waits for the occurrences of a schedule by a wall clock that may be set at any time.</summary>
+/// <param name="schedule">The schedule.</param>
+/// <param name="time">The clocks.</param>
+internal sealed class JobClock(JobSchedule schedule, TimeProvider time)
+{
+    /// <summary>Timers do not follow a wall clock that is set, so it is read this often.</summary>
+    private static readonly TimeSpan LongestSleep = TimeSpan.FromSeconds(10);
+
+    /// <summary>A timer that is set this long after the clock was read would fire too late.</summary>
+    private static readonly TimeSpan StaleReading = TimeSpan.FromMilliseconds(100);
+
+    private const int MostCounted = 100_000;
+
+    private DateTimeOffset _lastRead = time.GetUtcNow();
+    private long _lastReadAt = time.GetTimestamp();
+
+    /// <summary>The occurrence that is waited for.</summary>
+    public DateTimeOffset Next { get; private set; } = schedule.After(time.GetUtcNow());
+
+    /// <summary>The last occurrence up to now, if there was one within a time.</summary>
+    public DateTimeOffset? Previous(TimeSpan within) =>
+        schedule.After(_lastRead - within) is var first && first <= _lastRead ? Take(first, _lastRead).Last : null;
+
+    /// <summary>Waits until an occurrence is due. There are several if the process stood still, or the clock was set
+    /// forward.</summary>
+    public async Task<DueOccurrences> WaitAsync(Action<DateTimeOffset> onPlanned, CancellationToken stop)
+    {
+        while (true)
+        {
+            var (now, elapsed) = (time.GetUtcNow(), time.GetElapsedTime(_lastReadAt));
+            if (now < _lastRead)
+            {
+                // The clock was set back, at some moment since it was last read.
+                Next = schedule.After(now - elapsed);
+            }
+
+            (_lastRead, _lastReadAt) = (now, time.GetTimestamp());
+            if (Next <= now)
+            {
+                var due = Take(Next, now);
+                onPlanned(Next = schedule.After(now));
+                return due;
+            }
+
+            onPlanned(Next);
+            await SleepAsync(Next - now, stop).ConfigureAwait(false);
+        }
+    }
+
+    private DueOccurrences Take(DateTimeOffset first, DateTimeOffset now)
+    {
+        var (last, count) = (first, 1);
+        while (count < MostCounted && schedule.After(last) is var next && next <= now)
+        {
+            (last, count) = (next, count + 1);
+        }
+
+        return new(first, last, count);
+    }
+
+    private async Task SleepAsync(TimeSpan left, CancellationToken stop)
+    {
+        using var timer = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var milliseconds = Math.Ceiling(Math.Min(left.TotalMilliseconds, LongestSleep.TotalMilliseconds));
+        var sleep = Task.Delay(TimeSpan.FromMilliseconds(milliseconds), time, timer.Token);
+
+        // A fake clock that was advanced meanwhile would never fire the timer.
+        if (time.GetUtcNow() - _lastRead > StaleReading)
+        {
+            await timer.CancelAsync().ConfigureAwait(false);
+        }
+
+        await sleep.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        stop.ThrowIfCancellationRequested();
+    }
+}
+
+/// <summary>The occurrences that have become due since the clock was last read.</summary>
+internal readonly record struct DueOccurrences(DateTimeOffset First, DateTimeOffset Last, int Count);

@@ -1,0 +1,13 @@
+namespace LockActors.Jobs;
+
+/// <summary>The outcome of an occurrence in this instance, with the details of its run if there was one.</summary>
+internal sealed record JobResult(JobOutcome Outcome)
+{
+    public (DateTimeOffset BegunAt, TimeSpan Duration)? Run { get; init; }
+
+    /// <summary>Whether the run was told to stop before it returned, so that its work may be incomplete.</summary>
+    public bool WasCancelled { get; init; }
+
+    /// <summary>What the job threw.</summary>
+    public Exception? Error { get; init; }
+}

@@ -1,0 +1,109 @@
+using System.Runtime.ExceptionServices;
+using LockActors.Client;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace LockActors.Jobs;
+
+/// <summary>Runs one job under its lock, for its schedule or on request.</summary>
+internal sealed class JobRunner(
+    JobDefinition job,
+    JobLocks locks,
+    JobStatus status,
+    IServiceScopeFactory scopes,
+    TimeProvider time,
+    ILogger<JobService> log) : IDisposable
+{
+    private readonly CancellationTokenSource _stop = new();
+    private int _running;
+
+    public JobLocks Locks => locks;
+
+    /// <summary>Whether the job runs in this process, even if it has lost its lock.</summary>
+    public bool IsRunning => Volatile.Read(ref _running) > 0;
+
+    /// <summary>Cancels the run that goes on, and every later one.</summary>
+    public void Dispose() => _ = _stop.CancelAsync();
+
+    /// <summary>Throws nothing: the result has what the job threw.</summary>
+    public async Task<JobResult> RunAsync(JobRun run, CancellationToken cancellationToken = default)
+    {
+        var (begunAt, begun) = (time.GetUtcNow(), time.GetTimestamp());
+        var lost = run.Handle.LostToken;
+        using var any = CancellationTokenSource.CreateLinkedTokenSource(lost, _stop.Token, cancellationToken);
+        Interlocked.Increment(ref _running);
+
+        // On the thread pool, because a job may block before its first await.
+        var error = await Task.Run(() => WorkAsync(run, any.Token), CancellationToken.None).ConfigureAwait(false);
+        Interlocked.Decrement(ref _running);
+        var wasCancelled = any.IsCancellationRequested || lost.IsCancellationRequested;
+        var hasFailed = error is not null && !(error is OperationCanceledException && wasCancelled);
+        if (hasFailed)
+        {
+            log.JobThrew(error!, job.Name, run.DueAt);
+        }
+
+        var outcome = lost.IsCancellationRequested ? JobOutcome.Lost
+            : hasFailed ? JobOutcome.Failed
+            : error is null ? JobOutcome.Succeeded
+            : JobOutcome.Cancelled;
+        var duration = time.GetElapsedTime(begun);
+        log.JobEnded(job.Name, run.DueAt, outcome, duration);
+        return new(outcome) { Run = (begunAt, duration), WasCancelled = wasCancelled, Error = error };
+    }
+
+    /// <inheritdoc cref="ILockedJobRunner.TryRunAsync"/>
+    public async Task<bool> TryRunNowAsync(CancellationToken cancellationToken)
+    {
+        _stop.Token.ThrowIfCancellationRequested();
+        var (now, known) = (time.GetUtcNow(), status.Problems);
+        var next = new Occurrence(job, job.Schedule.After(now));
+        var handle = IsRunning
+            ? null
+            : await locks.TryHoldAsync(job.Key, next, default, waits: false, cancellationToken).ConfigureAwait(false);
+        if (handle is null)
+        {
+            return false;
+        }
+
+        JobResult result;
+        await using (handle.ConfigureAwait(false))
+        {
+            var run = new JobRun(handle, TimeZoneInfo.ConvertTime(now, job.Options.TimeZone));
+            result = await RunAsync(run, cancellationToken).ConfigureAwait(false);
+        }
+
+        status.Count(result, known);
+        if (result.Outcome == JobOutcome.Lost)
+        {
+            throw new LockLostException(job.Key, (handle as LockHandle)?.LostReason ?? EndReason.None, result.Error);
+        }
+
+        if (result.Error is { } error)
+        {
+            ExceptionDispatchInfo.Throw(error);
+        }
+
+        return true;
+    }
+
+    private async Task<Exception?> WorkAsync(JobRun run, CancellationToken cancellationToken)
+    {
+        FlowLocks.Note(run.Handle);
+        try
+        {
+            var scope = scopes.CreateAsyncScope();
+            await using (scope.ConfigureAwait(false))
+            {
+                var work = (ILockedJob)scope.ServiceProvider.GetRequiredService(job.Type);
+                await work.RunAsync(run, cancellationToken).ConfigureAwait(false);
+            }
+
+            return null;
+        }
+        catch (Exception error)
+        {
+            return error;
+        }
+    }
+}

@@ -1,0 +1,73 @@
+using System.Globalization;
+
+namespace LockActors.Jobs;
+
+/// <summary>One time at which a job is due: its deadlines, and the keys by which instances agree on it.</summary>
+/// <remarks>A claim lasts for <see cref="Hold"/>, and counts only if it was granted by <see cref="Latest"/>. So a
+/// second instance can claim it only if its clock is behind by more than the rest of that time.</remarks>
+internal sealed class Occurrence
+{
+    /// <summary>The longest key of a job that leaves room for each suffix.</summary>
+    public const int LongestKey = LockKey.MaxLength - 21;
+
+    private static readonly TimeSpan ShortestDefaultHold = TimeSpan.FromSeconds(30);
+
+    private readonly JobDefinition _job;
+
+    public Occurrence(JobDefinition job, DateTimeOffset due)
+    {
+        _job = job;
+        Due = due;
+        Next = job.Schedule.After(due);
+        Hold = HoldOf(job.Options, Next - due);
+    }
+
+    public DateTimeOffset Due { get; }
+
+    public DateTimeOffset Next { get; }
+
+    /// <summary>How long the claim and the markers last.</summary>
+    public TimeSpan Hold { get; private set; }
+
+    public TimeSpan MisfireThreshold => _job.Options.MisfireThreshold ?? Hold / 2;
+
+    /// <summary>The last moment at which a run may be claimed.</summary>
+    public DateTimeOffset Latest => Due + MisfireThreshold;
+
+    /// <summary>Retries end here, so that they do not pile up during an outage.</summary>
+    public DateTimeOffset RetryUntil => Next < Latest ? Next : Latest;
+
+    /// <summary>Held by the one instance that works on the occurrence. It expires soon if that instance dies.</summary>
+    public LockKey TurnKey => KeyOf("turn");
+
+    /// <summary>Says that an instance has set out to run it, and will record the end.</summary>
+    public LockKey OpenKey => KeyOf("open");
+
+    /// <summary>Says that a run may have begun. Release 3357a895 knows only this key.</summary>
+    public LockKey ClaimKey => string.Create(CultureInfo.InvariantCulture, $"{_job.Key.Value}@{Due.UtcDateTime:s}Z");
+
+    /// <summary>Says that the occurrence has an outcome.</summary>
+    public LockKey DoneKey => KeyOf("done");
+
+    /// <summary>The <see cref="Hold"/> of an occurrence that is followed by the next after a time.</summary>
+    public static TimeSpan HoldOf(LockedJobOptions options, TimeSpan interval) => options.MinHold ?? new TimeSpan(
+        Math.Max(
+            Math.Clamp(interval.Ticks, ShortestDefaultHold.Ticks, LockLimits.Default.MaxTtl.Ticks),
+            options.ShortestHold.Ticks));
+
+    /// <summary>For a lock service that allows no lease so long. False if the options allow no shorter one.</summary>
+    public bool TryShortenHold()
+    {
+        var shortest = _job.Options.ShortestHold;
+        if (Hold <= shortest)
+        {
+            return false;
+        }
+
+        Hold = Hold / 2 > shortest ? Hold / 2 : shortest;
+        return true;
+    }
+
+    private LockKey KeyOf(string name) =>
+        string.Create(CultureInfo.InvariantCulture, $"{_job.Key.Value}@{Due.UtcDateTime:yyyyMMdd'T'HHmmss}/{name}");
+}
