@@ -41,7 +41,7 @@ internal sealed class JobAttempt(
     {
         if (runner.IsRunning)
         {
-            return new(JobOutcome.Skipped);
+            return Skip();
         }
 
         var turn = await WaitForTurnAsync().ConfigureAwait(false);
@@ -135,7 +135,7 @@ internal sealed class JobAttempt(
 
             var kept = Task.WhenAll(KeepAsync(open), KeepAsync(claim));
             var result = handle is null
-                ? new(JobOutcome.Skipped)
+                ? Skip()
                 : await runner.RunAsync(new JobRun(handle, occurrence.Due)).ConfigureAwait(false);
             await kept.ConfigureAwait(false);
             if (!(result.WasCancelled && job.Options.RerunIfInterrupted))
@@ -149,6 +149,13 @@ internal sealed class JobAttempt(
         {
             await ReleaseAsync(handle).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Warns at once, because other instances stay silent when the end is recorded.</summary>
+    private JobResult Skip()
+    {
+        log.JobSkipped(job.Name, occurrence.Due, job.Key);
+        return new(JobOutcome.Skipped);
     }
 
     private async Task RecordEndAsync()

@@ -192,9 +192,6 @@ internal sealed class JobService(
                     $"It is more than {Ranges.Show(occurrence.MisfireThreshold)} late (MisfireThreshold), and no "
                     + "instance has recorded its end.");
                 break;
-            case JobOutcome.Skipped:
-                log.JobSkipped(job.Name, occurrence.Due, job.Key);
-                break;
             case JobOutcome.Interrupted:
                 log.JobInterrupted(job.Name, occurrence.Due);
                 break;

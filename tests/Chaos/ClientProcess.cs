@@ -19,8 +19,10 @@ internal sealed class ClientProcess(string name, int seed, string[] way) : IDisp
 
     /// <summary>What the processes said when they failed.</summary>
     public IEnumerable<string> Errors => _lives.SelectMany(static life => life.Lines)
-        .Where(static line => line is not (['{', ..] or "ready" or "over") && !IsWarning(line))
+        .Where(static line => line is not (['{', ..] or "ready" or "over") && !IsWarning(line) && !IsOfJob(line))
         .Select(line => $"{name}: {line}");
+
+    public IEnumerable<string> JobLines => _lives.SelectMany(static life => life.Lines).Where(IsOfJob);
 
     /// <summary>What a process of a <see cref="HealthyRun"/> logged.</summary>
     public IEnumerable<string> Warnings => Current.Lines.Where(IsWarning).Select(line => $"{name}: {line}");
@@ -38,6 +40,8 @@ internal sealed class ClientProcess(string name, int seed, string[] way) : IDisp
     }
 
     public void Dispose() => _lives.ForEach(static life => life.Dispose());
+
+    private static bool IsOfJob(string line) => line.StartsWith(JobLoad.Prefix, StringComparison.Ordinal);
 
     private static bool IsWarning(string line) => line.StartsWith(HealthyRun.WarningPrefix, StringComparison.Ordinal);
 }

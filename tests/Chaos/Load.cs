@@ -1,8 +1,6 @@
 using System.Text.Json;
 using LockActors.Actors;
 using LockActors.Client;
-using LockActors.Client.Http;
-using LockActors.Cluster;
 using LockActors.Redis;
 using LockActors.TestKit;
 using LockActors.TestKit.Histories;
@@ -47,31 +45,13 @@ internal sealed class Load(string name, ILockService service, LockClient client,
         var isHealthy = way is [HealthyRun.Flag, ..];
         way = isHealthy ? way[1..] : way;
         using var errors = new LogLines(isHealthy ? LogLevel.Warning : LogLevel.Critical);
-        var service = way switch
-        {
-            ["file", var path] => FileKills.Open(path),
-            ["http", var server] => new HttpLockService(
-                new Uri(server), isHealthy ? HealthyRun.HttpOptions : null, log: new Logger<HttpLockService>(errors)),
-            ["orleans", var membership, var id] => (await ClusterClient.ConnectAsync(membership, id)).Service,
-            _ => OverRedis(way[1..], errors, isHealthy),
-        };
-        LockMode[] modes = way switch
-        {
-            ["redis", _, _, _] or ["file", _] => [LockMode.Exclusive, LockMode.Shared, LockMode.Semaphore],
-            ["redis", ..] => [LockMode.Exclusive],
-            _ => [LockMode.Exclusive, LockMode.Shared, LockMode.Semaphore, LockMode.Upgradeable],
-        };
+        var service = await ClientRoute.ConnectAsync(way, errors, isHealthy);
+        var modes = ClientRoute.ModesOf(way);
         using var client = new LockClient(service, log: new Logger<LockClient>(errors));
         var (load, random) = (new Load(name, service, client, modes, isHealthy), new Random(seed));
         Console.WriteLine("ready");
-        await foreach (var work in Task.WhenEach(
-            Enumerable.Range(0, Workers).Select(worker => load.WorkAsync(worker, new Random(random.Next())))
-                .Append(load.OperateAsync(new Random(random.Next()), errors))))
-        {
-            await work;
-        }
-
-        await Task.WhenAll(Keys.Select(key => load.TakeAtLastAsync(key.Name)).Append(load.TakeAtLastAsync(LoopKey)));
+        var work = load.WorkAsync(random, errors);
+        await (isHealthy ? work : JobLoad.RunAsync(service, work));
         foreach (var line in isHealthy ? errors.All : [])
         {
             Console.WriteLine($"{HealthyRun.WarningPrefix}{line.ReplaceLineEndings(" ")}");
@@ -81,21 +61,19 @@ internal sealed class Load(string name, ILockService service, LockClient client,
         await Task.Run(Console.ReadLine);
     }
 
-    private static LocalLockService OverRedis(string[] words, LogLines errors, bool isHealthy)
-    {
-        var limits = isHealthy ? HealthyRun.Limits : new LockLimits { MaxTtl = Ttl };
-        var options = new RedisLeaseOptions
-        {
-            Replicas = CommandLine.Number("replicas", words[0], 0),
-            ShortFences = bool.Parse(words[1]),
-            Masters = words[2..],
-            MaxTtl = limits.MaxTtl,
-        };
-        var store = RedisLeaseStores.Create(isHealthy ? HealthyRun.Patient(options) : options, log: errors);
-        return new(new LocalLockOptions { Limits = limits, Store = store, Audit = errors });
-    }
-
     private static void Print(Call call) => Console.WriteLine(JsonSerializer.Serialize(call));
+
+    private async Task WorkAsync(Random random, LogLines errors)
+    {
+        await foreach (var work in Task.WhenEach(
+            Enumerable.Range(0, Workers).Select(worker => WorkAsync(worker, new Random(random.Next())))
+                .Append(OperateAsync(new Random(random.Next()), errors))))
+        {
+            await work;
+        }
+
+        await Task.WhenAll(Keys.Select(key => TakeAtLastAsync(key.Name)).Append(TakeAtLastAsync(LoopKey)));
+    }
 
     private async Task WorkAsync(int worker, Random random)
     {

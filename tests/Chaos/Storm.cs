@@ -50,16 +50,22 @@ internal sealed class Storm(Setup setup, int seed)
         _problems.AddRange(fleet.Errors);
         var promised = calls.Where(IsPromised).Select(AsPromised).ToList();
         var stalls = isHealthy ? HealthyRun.StallsOf(calls) : [];
-        var injected = _faults.Select(static fault => new InjectedFault(fault.From, fault.Until + Aftermath));
+        var injected = _faults.Select(AsInjected);
         var refusals = RefusalChecker.Review(
             isHealthy ? promised : promised.Select(WithoutTimeout),
             new() { Faults = [.. injected, .. stalls], HasStoreQueue = true });
         var health = isHealthy ? HealthyRun.Promise(fleet.Warnings, stalls) : null;
         var findings = HistoryChecker.Check(promised, new() { Health = health }).Concat(refusals.Findings);
         _problems.AddRange(findings.Select(static finding => $"{finding}"));
-        Report(calls, fleet, isHealthy ? $"{refusals}; {stalls.Count} calls stalled" : $"{refusals}");
+        var jobs = new JobHistory(
+            fleet.Clients.SelectMany(static client => client.JobLines),
+            [.. _faults.Where(static fault => fault.LosesLeases).Select(AsInjected)]);
+        _problems.AddRange(jobs.Problems);
+        Report(calls, fleet, isHealthy ? $"{refusals}; {stalls.Count} calls stalled" : $"{refusals}\n  job: {jobs}");
         return _problems.Count == 0;
     }
+
+    private static InjectedFault AsInjected(Fault fault) => new(fault.From, fault.Until + Aftermath);
 
     private static string Count(IEnumerable<string> names) =>
         string.Join(", ", names.Order().CountBy(static name => name).Select(static one => $"{one.Key} {one.Value}"));

@@ -1,15 +1,38 @@
+using LockActors.Simulation.Jobs;
 using LockActors.TestKit.Histories;
 
 namespace LockActors.Simulation;
 
 /// <summary>Runs a range of seeds of the simulation in a process whose thread pool has one thread, and names the
-/// first that fail. One seed alone tells what happened last.</summary>
+/// first that fail. One seed alone tells what happened last. After the word "jobs", it simulates scheduled
+/// jobs.</summary>
 internal static class Program
 {
     public static Task<int> Main(string[] args)
     {
         QuietPool.Narrow();
-        return Task.Run(() => RunAsync(Seeds.Parse(args[0])));
+        return Task.Run(
+            () => args is ["jobs", var seeds] ? RunJobsAsync(Seeds.Parse(seeds)) : RunAsync(Seeds.Parse(args[0])));
+    }
+
+    private static async Task<int> RunJobsAsync(Seeds seeds)
+    {
+        var (total, failures) = (new JobTally(), 0);
+        for (var seed = seeds.First; seed <= seeds.Last; seed++)
+        {
+            var run = new JobSimulation(seed);
+            var tally = await run.RunAsync();
+            total.Add(tally);
+            if (tally.Problems.Count > 0 && ++failures <= 5)
+            {
+                Console.WriteLine($"{Seeds.Repeat(seed)}, {run}: {string.Join(' ', tally.Problems.Take(3))}");
+                Console.Write(seeds.Count == 1 ? $"{run.Ledger.Trail}\n" : "");
+            }
+        }
+
+        Console.WriteLine($"{seeds.Count} runs, {failures} failed, {total}");
+        var didEnough = total[JobVerdict.Reported] > 0 && total[JobVerdict.Rerun] > 0;
+        return failures == 0 && (didEnough || seeds.Count == 1) ? 0 : 1;
     }
 
     private static async Task<int> RunAsync(Seeds seeds)

@@ -33,9 +33,15 @@ public class SimulationTests(ITestOutputHelper output)
     public async Task Simulation_OfTheSameSeeds_IsTheSame() =>
         Assert.Equal(await RunAsync(new Seeds(1, 10)), await RunAsync(new Seeds(1, 10)));
 
-    private static async Task<string> RunAsync(Seeds seeds)
+    [Theory]
+    [InlineData("1-20")]
+    [InlineData("21-40")]
+    public async Task Job_UnderFaults_RunsEachOccurrenceOnceOrReportsIt(string usual) =>
+        output.WriteLine(await RunAsync(Seeds.AskedForOr(usual), "jobs"));
+
+    private static async Task<string> RunAsync(Seeds seeds, params string[] kind)
     {
-        using var process = Process.Start(Executables.OfThisBuild("LockActors.Simulation", [$"{seeds}"]))!;
+        using var process = Process.Start(Executables.OfThisBuild("LockActors.Simulation", [.. kind, $"{seeds}"]))!;
         var errors = process.StandardError.ReadToEndAsync();
         var said = await process.StandardOutput.ReadToEndAsync() + await errors;
         await process.WaitForExitAsync();

@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using System.Text;
 using LockActors.Jobs;
 using LockActors.TestKit;
@@ -114,7 +115,7 @@ public sealed class JobSetupTests : JobTestBase, IDisposable
         await job.StopAsync(default);
     }
 
-    private sealed class CountingServices : List<ServiceDescriptor>, IServiceCollection
+    private sealed class CountingServices : Collection<ServiceDescriptor>, IServiceCollection
     {
         public int Reads { get; set; }
 
@@ -125,7 +126,7 @@ public sealed class JobSetupTests : JobTestBase, IDisposable
         }
 
         IEnumerator<ServiceDescriptor> IEnumerable<ServiceDescriptor>.GetEnumerator() =>
-            ToArray().Select(Read).GetEnumerator();
+            Items.Select(Read).GetEnumerator();
 
         private ServiceDescriptor Read(ServiceDescriptor service)
         {

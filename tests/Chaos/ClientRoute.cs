@@ -1,0 +1,42 @@
+using LockActors.Actors;
+using LockActors.Client.Http;
+using LockActors.Cluster;
+using LockActors.Redis;
+using LockActors.TestKit;
+using Microsoft.Extensions.Logging;
+
+namespace LockActors.Chaos;
+
+/// <summary>How a client process reaches its locks, as its arguments say.</summary>
+internal static class ClientRoute
+{
+    public static async Task<ILockService> ConnectAsync(string[] way, LogLines errors, bool isHealthy) => way switch
+    {
+        ["file", var path] => FileKills.Open(path),
+        ["http", var server] => new HttpLockService(
+            new Uri(server), isHealthy ? HealthyRun.HttpOptions : null, log: new Logger<HttpLockService>(errors)),
+        ["orleans", var membership, var id] => (await ClusterClient.ConnectAsync(membership, id)).Service,
+        _ => OverRedis(way[1..], errors, isHealthy),
+    };
+
+    public static LockMode[] ModesOf(string[] way) => way switch
+    {
+        ["redis", _, _, _] or ["file", _] => [LockMode.Exclusive, LockMode.Shared, LockMode.Semaphore],
+        ["redis", ..] => [LockMode.Exclusive],
+        _ => [LockMode.Exclusive, LockMode.Shared, LockMode.Semaphore, LockMode.Upgradeable],
+    };
+
+    private static LocalLockService OverRedis(string[] words, LogLines errors, bool isHealthy)
+    {
+        var limits = isHealthy ? HealthyRun.Limits : new LockLimits { MaxTtl = Load.Ttl };
+        var options = new RedisLeaseOptions
+        {
+            Replicas = CommandLine.Number("replicas", words[0], 0),
+            ShortFences = bool.Parse(words[1]),
+            Masters = words[2..],
+            MaxTtl = limits.MaxTtl,
+        };
+        var store = RedisLeaseStores.Create(isHealthy ? HealthyRun.Patient(options) : options, log: errors);
+        return new(new LocalLockOptions { Limits = limits, Store = store, Audit = errors });
+    }
+}
