@@ -5,6 +5,7 @@ using LockActors.Monitoring;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
+using Orleans.Messaging;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
@@ -88,10 +89,25 @@ public static class OrleansLockClientExtensions
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static void ConfigureGateways(IServiceCollection services)
     {
-        var soon = new ConfigureOptions<GatewayOptions>(
-            static gateways => gateways.GatewayListRefreshPeriod = TimeSpan.FromSeconds(2));
+        var soon = new ConfigureOptions<GatewayOptions>(gateways =>
+        {
+            if (!HasStaticGateways(services))
+            {
+                gateways.GatewayListRefreshPeriod = TimeSpan.FromSeconds(2);
+            }
+        });
 
         // First, so that the application's own setting overrides it wherever that stands.
         services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<GatewayOptions>>(soon));
     }
+
+    /// <summary>Orleans also uses the refresh period for how long it avoids a gateway that it could not connect to. A
+    /// static list never drops that gateway, so a short period would only make calls wait for it again and again.
+    /// </summary>
+    /// <remarks>Reads the registration, because the provider itself is made from the options that are being configured.
+    /// </remarks>
+    private static bool HasStaticGateways(IServiceCollection services) =>
+        services.LastOrDefault(static service =>
+            !service.IsKeyedService && service.ServiceType == typeof(IGatewayListProvider))
+        ?.ImplementationType == typeof(StaticGatewayListProvider);
 }

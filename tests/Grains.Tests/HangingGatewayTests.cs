@@ -2,10 +2,12 @@ using LockActors.Client.Orleans;
 using LockActors.Contracts;
 using LockActors.TestKit;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using NSubstitute;
 using NSubstitute.Extensions;
 using Orleans.Configuration;
+using Orleans.Messaging;
 
 namespace LockActors.Grains.Tests;
 
@@ -19,6 +21,40 @@ public sealed class HangingGatewayTests
     public void UseOrleans_ReadsTheGatewaysEveryTwoSeconds()
     {
         _services.AddLockClient().UseOrleans();
+
+        Assert.Equal(TimeSpan.FromSeconds(2), Options<GatewayOptions>().GatewayListRefreshPeriod);
+    }
+
+    /// <summary>Orleans avoids a gateway that it could not connect to for <c>MaxStaleness</c>. After that, calls wait
+    /// for the next attempt to connect.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void UseOrleans_WithAStaticList_AvoidsADeadGatewayAsLongAsOrleansDoes(bool isOrleansAddedFirst)
+    {
+        if (!isOrleansAddedFirst)
+        {
+            _services.AddLockClient().UseOrleans();
+        }
+
+        _services.AddOrleansClient(static client => client.UseLocalhostClustering([30000, 30001]));
+        if (isOrleansAddedFirst)
+        {
+            _services.AddLockClient().UseOrleans();
+        }
+
+        using var provider = _services.BuildServiceProvider();
+        Assert.Equal(
+            new GatewayOptions().GatewayListRefreshPeriod,
+            provider.GetRequiredService<IGatewayListProvider>().MaxStaleness);
+    }
+
+    [Fact]
+    public void UseOrleans_WhenMembershipReplacesAStaticList_ReadsTheGatewaysEveryTwoSeconds()
+    {
+        _services.AddLockClient().UseOrleans();
+        _services.AddOrleansClient(static client => client.UseLocalhostClustering());
+        _services.AddSingleton(Substitute.For<IGatewayListProvider>());
 
         Assert.Equal(TimeSpan.FromSeconds(2), Options<GatewayOptions>().GatewayListRefreshPeriod);
     }
