@@ -29,7 +29,8 @@ internal static partial class GrainLog
 
     [LoggerMessage(1014, LogLevel.Warning,
         "A silo that crashes is noticed after {Seconds} s or more, and its locks are unavailable until then: "
-        + "ClusterMembershipOptions.ProbeTimeout is {ProbeTimeout}. 1 s suits locks.",
+        + "ClusterMembershipOptions.ProbeTimeout is {ProbeTimeout}. Held leases with the default TTL can expire in "
+        + "that time. 1 s and 3 missed probes suit locks.",
         EventName = nameof(CrashesSeenLate))]
     public static partial void CrashesSeenLate(this ILogger log, double seconds, TimeSpan probeTimeout);
 
@@ -39,4 +40,10 @@ internal static partial class GrainLog
         EventName = nameof(SettingDiffers))]
     public static partial void SettingDiffers(
         this ILogger log, string setting, string own, string other, IPEndPoint silo);
+
+    [LoggerMessage(1016, LogLevel.Information,
+        "A silo that crashes is noticed after about {Seconds} s, and its locks are unavailable until then: "
+        + "ClusterMembershipOptions.ProbeTimeout is {ProbeTimeout}. In a cluster of several silos, 1 s suits locks.",
+        EventName = nameof(CrashDetectionTime))]
+    public static partial void CrashDetectionTime(this ILogger log, double seconds, TimeSpan probeTimeout);
 }

@@ -87,31 +87,36 @@ public sealed class SetupTests : IDisposable
         Assert.Contains("00:10:00", error.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>Orleans' default of 5 s leaves the locks of a silo that crashed without service for 12 s and
-    /// more.</summary>
+    /// <summary>Null is Orleans' default. A lease with the default TTL has 20 s left when it is renewed.</summary>
     [Theory]
-    [InlineData(null, true, true)]
-    [InlineData(1, true, false)]
-    [InlineData(null, false, false)]
-    public void ProbeTimeout_ThatIsLongForLocks_IsAWarning(int? seconds, bool hasStore, bool warns)
+    [InlineData(null, null, true, LogLevel.Information)]
+    [InlineData(6, 3, true, LogLevel.Information)]
+    [InlineData(5, 4, true, LogLevel.Warning)]
+    [InlineData(10, null, true, LogLevel.Warning)]
+    [InlineData(2, 10, true, LogLevel.Warning)]
+    [InlineData(1, null, true, LogLevel.None)]
+    [InlineData(10, null, false, LogLevel.None)]
+    public void ProbeTimeout_ThatIsLongForLocks_IsAWarningOnlyIfHeldLeasesCanExpire(
+        int? seconds, int? probes, bool hasStore, LogLevel level)
     {
-        var log = new LogLines(LogLevel.Warning);
+        var (lines, warnings) = (new LogLines(LogLevel.Information), new LogLines(LogLevel.Warning));
         var store = Substitute.For<ILeaseStore>();
         store.IsDurable.Returns(hasStore);
         _silo.AddLockGrains(options => options.Store = store);
-        _services.AddSingleton<ILoggerFactory>(log);
-        if (seconds is { } own)
+        _services.AddLogging(logging => logging.AddProvider(lines).AddProvider(warnings));
+        _services.Configure<ClusterMembershipOptions>(membership =>
         {
-            _services.Configure<ClusterMembershipOptions>(
-                membership => membership.ProbeTimeout = TimeSpan.FromSeconds(own));
-        }
+            membership.ProbeTimeout = seconds is { } own ? TimeSpan.FromSeconds(own) : membership.ProbeTimeout;
+            membership.NumMissedProbesLimit = probes ?? membership.NumMissedProbesLimit;
+        });
+        var timeout = Options<ClusterMembershipOptions>().ProbeTimeout;
 
-        _provider = _services.BuildServiceProvider();
-        _provider.GetServices<IConfigurationValidator>().OfType<CrashDetection>().Single().ValidateConfiguration();
+        _provider!.GetServices<IConfigurationValidator>().OfType<CrashDetection>().Single().ValidateConfiguration();
 
-        var isWarned = log.All.Any(
-            static line => line.Contains("ProbeTimeout is 00:00:05", StringComparison.Ordinal));
-        Assert.Equal(warns, isWarned);
+        Assert.Equal(level == LogLevel.Warning ? 1 : 0, warnings.All.Count);
+        Assert.Equal(
+            level == LogLevel.None ? 0 : 1,
+            lines.All.Count(line => line.Contains($"ProbeTimeout is {timeout}", StringComparison.Ordinal)));
     }
 
     [Fact]
