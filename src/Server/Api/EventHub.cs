@@ -1,4 +1,5 @@
 using LockActors.Monitoring;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
@@ -11,7 +12,8 @@ internal sealed class EventHub(
     IServiceProvider services,
     TimeProvider time,
     IOptions<LockServerOptions> options,
-    ILogger<EventHub> log) : IAsyncDisposable
+    ILogger<EventHub> log,
+    IHostApplicationLifetime? lifetime = null) : IAsyncDisposable
 {
     public const int MaxTail = 1000;
 
@@ -21,6 +23,7 @@ internal sealed class EventHub(
 
     private readonly ILockMonitor? _monitor = MonitorApi.Find(service, services);
     private readonly TimeSpan _tick = options.Value.EventHeartbeat / 2;
+    private readonly CancellationToken _stopping = lifetime?.ApplicationStopping ?? CancellationToken.None;
     private readonly Lock _gate = new();
 
     private TaskCompletionSource _more = NewSignal();
@@ -103,7 +106,8 @@ internal sealed class EventHub(
             return;
         }
 
-        _stop = new CancellationTokenSource();
+        // All streams end when the server begins to stop, and a silo that is leaving cannot poll the cluster.
+        _stop = CancellationTokenSource.CreateLinkedTokenSource(_stopping);
         _begun = NewSignal();
         var (before, begun, stop) = (_loop, _begun, _stop);
         _loop = Background.Detach(() => Task.Run(() => RunAsync(before, begun, stop), CancellationToken.None));
@@ -113,6 +117,14 @@ internal sealed class EventHub(
     {
         await before.ConfigureAwait(false);
         await Task.WhenAll(ReceiveAsync(begun, stop.Token), TickAsync(stop)).ConfigureAwait(false);
+        lock (_gate)
+        {
+            if (_stop == stop)
+            {
+                _stop = null;
+            }
+        }
+
         stop.Dispose();
     }
 
