@@ -20,6 +20,9 @@ internal static class ClusterSetup
     /// is longer than an application waits. All calls are short, but for moving a thousand keys at once.</summary>
     private static readonly TimeSpan CallLimit = TimeSpan.FromSeconds(7);
 
+    /// <summary>Waiters poll once a second, and learn from the answer where their grain went.</summary>
+    private static readonly TimeSpan ForwardingTime = TimeSpan.FromSeconds(1);
+
     public static ISiloBuilder UseCluster(this ISiloBuilder silo, SiloSettings settings)
     {
         silo.Configure<ClusterOptions>(cluster =>
@@ -79,6 +82,13 @@ internal static class ClusterSetup
 
         return silo;
     }
+
+    /// <summary>Keeps a silo running for a moment after its grains have migrated. By default it declares itself dead at
+    /// once, and other silos then fail the calls that it has just forwarded. A short drain timeout shortens the moment,
+    /// so that it does not cut the drain off.</summary>
+    public static void ForwardCallsBeforeLeaving(this ISiloBuilder silo, DrainSettings drain) =>
+        silo.Configure<SiloMessagingOptions>(messaging => messaging.WaitForMessageToBeQueuedForOutboundTime =
+            TimeSpan.FromTicks(Math.Min(ForwardingTime.Ticks, drain.Timeout.Ticks / 10)));
 
     public static void AddMembershipWatch(this IServiceCollection services)
     {

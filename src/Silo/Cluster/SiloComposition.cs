@@ -46,7 +46,11 @@ internal static class SiloComposition
                 PostgresStore.Use(grains, settings);
             }
 
-            silo.AddDashboard();
+            silo.AddDashboard().AddOutgoingGrainCallFilter<DashboardPolling>();
+            if (!cluster.IsAlone)
+            {
+                silo.ForwardCallsBeforeLeaving(settings.Drain);
+            }
         });
         builder.Services.AddOrleansLockService();
         builder.Services.AddSiloHealth();
