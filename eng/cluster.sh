@@ -51,7 +51,7 @@ fi
 
 cluster=${cluster:-local-$port-$$}
 folder=$(mktemp -d)
-redis_ids=() silo_ids=() stops=0
+redis_ids=() silo_ids=() stops=0 awaited=''
 
 # Ends only what was started here. Children have process groups of their own (set -m), so that ctrl-C reaches this
 # script alone: silos must drain before their Redis ends.
@@ -66,8 +66,12 @@ stop() {
   ((${#silo_ids[@]} > 0)) || exit 130
   if ((stops == 1)); then
     echo "Draining; a second ctrl-C ends at once."
-    kill -TERM "${silo_ids[@]}" 2>/dev/null
+    # A running cluster drains one silo at a time: silos that leave together hand their locks to each other.
+    kill -TERM "${awaited:-${silo_ids[@]}}" 2>/dev/null
   else
+    # SIGINT ends only a silo that is draining already.
+    kill -TERM "${silo_ids[@]}" 2>/dev/null
+    sleep 0.2
     kill -INT "${silo_ids[@]}" 2>/dev/null
   fi
 }
@@ -155,6 +159,7 @@ for ((i = 0; i < silos; i++)); do
 done
 worst=0
 if ((stops == 0 && ready == silos)); then
+  awaited=${silo_ids[0]}
   echo "A cluster of $ready silos with the cluster id $cluster; ctrl-C drains it."
 elif ((stops == 0)); then
   echo "Only $ready of $silos silos started, so the cluster ends. Their own lines say why." >&2
@@ -163,6 +168,8 @@ elif ((stops == 0)); then
 fi
 
 for ((i = 0; i < silos; i++)); do
+  awaited=${silo_ids[$i]}
+  ((stops == 0)) || kill -TERM "$awaited" 2>/dev/null
   # A signal ends the wait, not the silo.
   while kill -0 "${silo_ids[$i]}" 2>/dev/null; do
     wait "${silo_ids[$i]}" 2>/dev/null
