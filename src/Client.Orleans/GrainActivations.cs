@@ -18,7 +18,7 @@ internal static class GrainActivations
         {
             activation = new CallerActivation(GrainHolderName.Of(context.GrainId));
             context.SetComponent(activation);
-            context.Deactivated.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(activation.End);
+            context.Deactivated.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(activation.Dispose);
         }
 
         return activation;

@@ -114,7 +114,11 @@ public sealed class ActivationEndTests(ApplicationSilo plain, RegisteredClientSi
         ILockHandle? term = null;
         await using var election = await InGrainAsync(async locks => await locks.ElectLeaderAsync(
             _key,
-            gained: (handle, over) => Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, Lead(handle, over)),
+            gained: (handle, over) =>
+            {
+                term = handle;
+                return new TaskCompletionSource().Task.WaitAsync(over);
+            },
             lost: () => Task.FromResult(heldWhenLost.TrySetResult(term!.IsHeld)),
             new ElectionOptions { Acquire = Lasting }));
         await Poll.UntilAsync(() => term is not null, "the leader's work", Patience);
@@ -123,12 +127,6 @@ public sealed class ActivationEndTests(ApplicationSilo plain, RegisteredClientSi
 
         Assert.True(await heldWhenLost.Task.Soon());
         await UntilFreeAsync(_key);
-
-        CancellationToken Lead(ILockHandle handle, CancellationToken over)
-        {
-            term = handle;
-            return over;
-        }
     }
 
     [Fact]

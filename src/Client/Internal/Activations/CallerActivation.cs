@@ -1,10 +1,7 @@
-using System.Diagnostics.CodeAnalysis;
-
 namespace LockActors.Client;
 
 /// <summary>A grain activation that acquires locks. They are released when it ends.</summary>
-[SuppressMessage("Design", "CA1001", Justification = "Its token source has no timer, and is used after the end.")]
-internal sealed class CallerActivation(HolderName name)
+internal sealed class CallerActivation(HolderName name) : IDisposable
 {
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _ended = new();
@@ -39,7 +36,8 @@ internal sealed class CallerActivation(HolderName name)
         handle.Lease.EndWithActivation(handle.Turn, name);
     }
 
-    public void End()
+    /// <summary>The activation has ended.</summary>
+    public void Dispose()
     {
         List<(HeldLease Lease, int Turn)>? holds;
         lock (_gate)
