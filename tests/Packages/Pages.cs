@@ -1,6 +1,7 @@
 namespace LockActors.Packages;
 
-/// <summary>The C# of pages whose blocks are parts of applications: an application for each page.</summary>
+/// <summary>The C# of pages whose blocks are parts of applications: an application for each page. That of the
+/// guide also has the Orleans page and the README, which need the same packages.</summary>
 internal static class Pages
 {
     /// <summary>What the shorter blocks of the guide are about.</summary>
@@ -33,7 +34,9 @@ internal static class Pages
             ],
             "LockActors", "LockActors.EntityFrameworkCore", "LockActors.Grains", "LockActors.Redis.Recipes",
             "LockActors.Sqlite",
-            "LockActors.Jobs", "Microsoft.Orleans.Server 10.4.2", "Npgsql.EntityFrameworkCore.PostgreSQL 10.0.3"),
+            "LockActors.Jobs", "LockActors.TestingHost", "Microsoft.Orleans.Server 10.4.2",
+            "Microsoft.Orleans.Clustering.Redis 10.4.2", "Npgsql.EntityFrameworkCore.PostgreSQL 10.0.3",
+            "xunit 2.9.3"),
         Of(
             "MIGRATING",
             "IServiceCollection services",
@@ -53,7 +56,7 @@ internal static class Pages
     {
         // An app host has an SDK of its own; AspireTests compile one, and SchedulerTests what needs a scheduler.
         var blocks = Source.BlocksOf($"docs/{page}.md")
-            .Concat(page == "GUIDE" ? Source.ReadmeFragments() : [])
+            .Concat(page == "GUIDE" ? [.. Source.BlocksOf("docs/ORLEANS.md"), .. Source.ReadmeFragments()] : [])
             .Where(static block => !block.Contains("Projects.", StringComparison.Ordinal))
             .Where(static block => !SchedulerTests.IsRecipe(block)).ToList();
         var files = blocks.Index().ToDictionary(
