@@ -99,6 +99,9 @@ internal sealed class Rig
     public Answer[] Release(int lease, int? hold = null) => Follow(Machine.Release(
         NextCall(), Some.Lease(lease), hold is { } number ? Some.Request(number) : null, Moment));
 
+    public Answer[] LetExpire(LeaseId lease, int? hold = null) => Follow(Machine.LetExpire(
+        NextCall(), lease, hold is { } number ? Some.Request(number) : null, Moment));
+
     public Answer[] Cancel(int request) => Follow(Machine.Cancel(NextCall(), Some.Request(request), Moment));
 
     public Answer[] Revoke(FencingToken? token = null) => Follow(Machine.Revoke(NextCall(), token, Moment));

@@ -43,6 +43,14 @@ public class LeftKeyTests
     }
 
     [Fact]
+    public void DoneHolds_ComeBackAsTheyWere()
+    {
+        var back = Read(LeftKeyJson.ToBytes(Full with { DoneHolds = [Some.Request(2)] }));
+
+        Assert.Equal([Some.Request(2)], back.DoneHolds);
+    }
+
+    [Fact]
     public void Readers_ComeBackAsTheyWere()
     {
         var reader = new LeftReader
@@ -54,6 +62,7 @@ public class LeftKeyTests
             HeldFor = TimeSpan.FromSeconds(1),
             Left = TimeSpan.FromSeconds(2),
             ConfirmWithin = TimeSpan.Zero,
+            IsDone = true,
         };
 
         var back = Read(LeftKeyJson.ToBytes(new() { Readers = [reader], OtherReadersFor = TimeSpan.FromSeconds(3) }));

@@ -45,6 +45,9 @@ internal sealed class Holder
 
     private List<RequestId>? _more;
 
+    /// <summary>The requests whose work is over, and which only keep the lock taken.</summary>
+    private List<RequestId>? _done;
+
     /// <summary>The first of its requests; none when a machine before this one granted it.</summary>
     public RequestId Request { get; private set; }
 
@@ -52,6 +55,14 @@ internal sealed class Holder
     public int Count => 1 + (_more?.Count ?? 0);
 
     public RequestId[] Requests => [Request, .. _more ?? []];
+
+    public RequestId Newest => _more is [.., var last] ? last : Request;
+
+    /// <summary>Null when no request is done.</summary>
+    public RequestId[]? DoneRequests => _done is { Count: > 0 } ? [.. _done] : null;
+
+    /// <summary>Whether no code works under the lock any more, so that the end of the lease is no loss.</summary>
+    public bool IsDone => _done?.Count == Count && !MayHaveMoreRequests;
 
     /// <summary>Whether it may become the writer. It counts as two, so that its id tells.</summary>
     public bool IsUpgradeable => Lease.Permits > 1;
@@ -80,7 +91,22 @@ internal sealed class Holder
     {
         Request = requests[0];
         _more = requests.Length > 1 ? [.. requests[1..]] : null;
+        _done = null;
     }
+
+    /// <summary>Notes that the work of one of its requests is over. Any other request is ignored.</summary>
+    public void MarkDone(RequestId request)
+    {
+        if ((request == Request || Has(request)) && _done?.Contains(request) != true)
+        {
+            (_done ??= []).Add(request);
+        }
+    }
+
+    /// <summary>Whether the validity that it was told is over. That of a reader whom another machine granted the lock
+    /// is not known until it renews.</summary>
+    public bool HasOverrun(TimeSpan now) =>
+        ValidFor > TimeSpan.Zero && now >= Drift.HolderDeadline(CountedFrom, ValidFor);
 
     public void HoldToo(RequestId request)
     {
@@ -101,6 +127,7 @@ internal sealed class Holder
         var found = at < 0 ? Request : _more[at];
         Request = at < 0 ? _more[0] : Request;
         _more.RemoveAt(Math.Max(at, 0));
+        _done?.Remove(found);
         return found;
     }
 
@@ -137,7 +164,7 @@ internal sealed class Holder
     /// <summary>Makes it as new, for another grant.</summary>
     public void Clear()
     {
-        (Name, Scope, Awaits, _more) = (default, default, null, null);
+        (Name, Scope, Awaits, _more, _done) = (default, default, null, null, null);
         (MayHaveMoreRequests, CountedFrom, ValidFor, FullDeadline) = (false, default, default, default);
     }
 }

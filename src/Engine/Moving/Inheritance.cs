@@ -11,6 +11,7 @@ internal sealed record Inheritance(LeftKey Left, TimeSpan At)
     {
         Lease = lease.Describe(now),
         Holds = holders.Only is { MayHaveMoreRequests: false } only ? only.Requests : [],
+        DoneHolds = holders.Only?.DoneRequests,
         ConfirmWithin = holders.Only is { Confirmed: false } silent ? silent.Deadline - now : null,
         Readers = holders.AreSeveral ? [.. holders.Known.Select(holder => Of(holder, now))] : [],
         OtherReadersFor = holders.Unknown?.Deadline - now ?? default,
@@ -62,6 +63,11 @@ internal sealed record Inheritance(LeftKey Left, TimeSpan At)
                 Deadline = each.ConfirmWithin is { } window ? Earlier(full, At + window) : full,
             };
             holder.Hold(each.Request);
+            if (each.IsDone)
+            {
+                holder.MarkDone(each.Request);
+            }
+
             holders.Add(holder);
         }
     }
@@ -76,6 +82,7 @@ internal sealed record Inheritance(LeftKey Left, TimeSpan At)
         HeldFor = now - holder.GrantedAt,
         Left = holder.FullDeadline - now,
         ConfirmWithin = holder.Confirmed ? null : holder.Deadline - now,
+        IsDone = holder.IsDone,
     };
 
     private void Complete(ref Lease lease, Holder holder, RestoredLease told)
@@ -86,6 +93,11 @@ internal sealed record Inheritance(LeftKey Left, TimeSpan At)
             holder.MayHaveMoreRequests = false;
             holder.Hold([.. Left.Holds]);
             lease.Request = holder.Request;
+        }
+
+        foreach (var done in Left.DoneHolds ?? [])
+        {
+            holder.MarkDone(done);
         }
 
         if (Left.ConfirmWithin is { } window)

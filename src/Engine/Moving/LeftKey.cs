@@ -15,6 +15,10 @@ public sealed record LeftKey
     /// <summary>The requests that hold that lease. Default: none, they are not all known.</summary>
     public IReadOnlyList<RequestId> Holds { get; init => field = value ?? []; } = [];
 
+    /// <summary>The requests among <see cref="Holds"/> that are done, and let the lease expire. Default: null, none
+    /// is.</summary>
+    public IReadOnlyList<RequestId>? DoneHolds { get; init; }
+
     /// <summary>The holders that share the lock by that lease. Default: none, it is exclusive.</summary>
     public IReadOnlyList<LeftReader> Readers { get; init => field = value ?? []; } = [];
 

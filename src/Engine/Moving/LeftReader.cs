@@ -26,4 +26,7 @@ public sealed record LeftReader
 
     /// <summary>What is left of the time in which it must confirm its grant. Default: null, it did.</summary>
     public TimeSpan? ConfirmWithin { get; init; }
+
+    /// <summary>Whether it is done, and lets its lease expire. Default: false.</summary>
+    public bool IsDone { get; init; }
 }

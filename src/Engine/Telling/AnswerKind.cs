@@ -51,4 +51,7 @@ public enum AnswerKind
 
     /// <summary>To a lock actor that had the lease store asked: it told what it has.</summary>
     Loaded,
+
+    /// <summary>To a holder that lets its lease expire: that will count as a release.</summary>
+    Noted,
 }

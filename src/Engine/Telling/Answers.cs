@@ -74,11 +74,14 @@ internal static class Answers
     public static LockMode ModeOf(LockRequest request) => request.Raises.IsNone ? request.Mode : LockMode.Exclusive;
 
     /// <summary>A release that comes after the end of the holder's own time is that of a lock that it had
-    /// lost.</summary>
+    /// lost. A holder that is done loses nothing when its lease expires, here or a moment earlier in the store.
+    /// </summary>
     public static LockEventKind KindOfEnd(EndReason reason, Holder holder, TimeSpan now) => reason switch
     {
-        EndReason.Released when now >= Drift.HolderDeadline(holder.CountedFrom, holder.ValidFor) =>
-            LockEventKind.Expired,
+        EndReason.Released or EndReason.Expired when holder.IsDone => LockEventKind.Released,
+        EndReason.Lost when holder.IsDone && now >= Drift.HolderDeadline(holder.CountedFrom, holder.ValidFor) =>
+            LockEventKind.Released,
+        EndReason.Released when holder.HasOverrun(now) => LockEventKind.Expired,
         EndReason.Released or EndReason.Cancelled => LockEventKind.Released,
         EndReason.Expired => LockEventKind.Expired,
         EndReason.Revoked => LockEventKind.Revoked,
