@@ -82,6 +82,19 @@ public interface ILockService
     ValueTask<ReleaseReply> ReleaseAsync(
         LockKey key, LeaseId lease, RequestId? hold = null, CancellationToken cancellationToken = default);
 
+    /// <summary>Tells the service that the work of one hold is done, while the lock stays taken until its lease expires
+    /// or is released. When every hold is done, that end counts as a release: it is not reported as a loss, and no
+    /// <see cref="LockLimits.LockDelay"/> follows. A renewal does not undo this. By default the answer is
+    /// <see cref="LetExpireOutcome.Unsupported"/>, so a service in front of another one must pass the call on.
+    /// </summary>
+    /// <param name="key">The lock.</param>
+    /// <param name="lease">The lease.</param>
+    /// <param name="hold">The request id whose hold is done; null for the newest hold.</param>
+    /// <param name="cancellationToken">Ends waiting for the answer.</param>
+    ValueTask<LetExpireOutcome> LetExpireAsync(
+        LockKey key, LeaseId lease, RequestId? hold = null, CancellationToken cancellationToken = default) =>
+        new(LetExpireOutcome.Unsupported);
+
     /// <summary>Undoes a request whatever became of it: it leaves the queue, gives back its grant, or is refused
     /// should it arrive late.</summary>
     /// <param name="key">The lock.</param>

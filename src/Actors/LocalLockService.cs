@@ -100,6 +100,11 @@ public sealed partial class LocalLockService
         LockKey key, LeaseId lease, RequestId? hold = null, CancellationToken cancellationToken = default) =>
         _table.Get(key).ReleaseAsync(lease, hold, cancellationToken);
 
+    /// <inheritdoc/>
+    public ValueTask<LetExpireOutcome> LetExpireAsync(
+        LockKey key, LeaseId lease, RequestId? hold = null, CancellationToken cancellationToken = default) =>
+        _table.Get(key).LetExpireAsync(lease, hold, cancellationToken);
+
     ValueTask<bool> ISharesLeaseStore.RefreshAsync(LockKey key) =>
         _table.Store.IsDurable ? _table.Get(key).RefreshAsync(new()) : new(true);
 

@@ -54,6 +54,14 @@ public static class Replies
         _ => throw Unexpected(answer),
     };
 
+    internal static LetExpireOutcome ToLetExpire(in Answer answer) => answer.Kind switch
+    {
+        AnswerKind.Noted => LetExpireOutcome.Noted,
+        AnswerKind.NotHeld => LetExpireOutcome.NotHeld,
+        AnswerKind.Unavailable => LetExpireOutcome.Unavailable,
+        _ => throw Unexpected(answer),
+    };
+
     internal static CancelOutcome ToCancel(in Answer answer) => answer.Kind switch
     {
         AnswerKind.Cancelled => CancelOutcome.Cancelled,

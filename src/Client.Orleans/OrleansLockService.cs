@@ -79,6 +79,17 @@ public sealed partial class OrleansLockService : ILockService, IKnowsActivation,
                 : new(ReleaseOutcome.Unavailable);
 
     /// <inheritdoc/>
+    public async ValueTask<LetExpireOutcome> LetExpireAsync(
+        LockKey key, LeaseId lease, RequestId? hold = null, CancellationToken cancellationToken = default)
+    {
+        var (result, _) = await _transport.CallAsync(
+            static (grain, it) => LetExpireCall.SendAsync(grain, it.Lease, it.Hold),
+            (Lease: lease, Hold: hold), key, cancellationToken)
+            .ConfigureAwait(false);
+        return LetExpireCall.OutcomeOf(result);
+    }
+
+    /// <inheritdoc/>
     public async ValueTask<CancelOutcome> CancelAsync(
         LockKey key, RequestId request, CancellationToken cancellationToken = default)
     {

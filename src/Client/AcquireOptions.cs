@@ -68,10 +68,11 @@ public sealed partial record AcquireOptions
     public TimeSpan? MaxHold { get; init; }
 
     /// <summary>How long the lock stays taken at least, counted from its grant, though it is released before: a job of
-    /// a second then does not run again on a machine whose clock is behind. The release returns at once. If the process
-    /// or the client ends first, the lock is free when its lease runs out. Its <see cref="ReentrancyScope"/> may take
-    /// it again meanwhile. Default: zero; range: 0 to the longest time to live that the service allows
-    /// (<see cref="LockLimits.MaxTtl"/>).</summary>
+    /// a second then does not run again on a machine whose clock is behind. The release does not wait for that time: it
+    /// only tells the service that the holder is done. If the process or the client ends first, the lock is free when
+    /// its lease runs out, which then is no loss. Its <see cref="ReentrancyScope"/> may take it again meanwhile.
+    /// Default: zero; range: 0 to the longest time to live that the service allows (<see cref="LockLimits.MaxTtl"/>).
+    /// </summary>
     public TimeSpan MinHold
     {
         get => GivenMinHold ?? Usual(TimeSpan.Zero);

@@ -1,3 +1,6 @@
+using LockActors.TestKit;
+using Microsoft.Extensions.Logging;
+
 namespace LockActors.Client.Tests;
 
 /// <summary>What a client sends for a lock that is kept for <see cref="AcquireOptions.MinHold"/>.</summary>
@@ -38,6 +41,69 @@ public sealed class MinHoldCallsTests : HandleTestBase
         answer.SetResult(Service.Renewed(TimeSpan.FromMinutes(1)));
         Assert.True(await release.WaitAsync(TimeSpan.FromMinutes(1)));
         Assert.Empty(Service.Releases);
+    }
+
+    [Fact]
+    public async Task Release_InAScope_ExtendsAndAnnouncesTogetherAndWaitsForBoth()
+    {
+        var (renewed, noted) = (new TaskCompletionSource<RenewReply>(), new TaskCompletionSource<LetExpireOutcome>());
+        Service.OnRenew = _ => new(renewed.Task);
+        Service.OnLetExpire = () => new(noted.Task);
+
+        var release = Take(Minute with { ReentrancyScope = ReentrancyScope.New() }).ReleaseAsync().AsTask();
+
+        Assert.Equal((1, 1), (Service.Renewals.Count, Service.LetExpires.Count));
+        renewed.SetResult(Service.Renewed(TimeSpan.FromMinutes(1)));
+        Assert.False(release.IsCompleted);
+        noted.SetResult(LetExpireOutcome.Noted);
+        Assert.True(await release.Soon());
+    }
+
+    [Fact]
+    public async Task Release_WhoseNoticeFails_RetriesForAWhileWithoutAWarning()
+    {
+        var log = new LogLines(LogLevel.Warning);
+        using var client = new LockClient(Service, time: Clock, log: new Logger<LockClient>(log));
+        Service.OnLetExpire = () => Service.LetExpires.Count == 1
+            ? throw new IOException("The connection broke.")
+            : new(LetExpireOutcome.Unavailable);
+        var handle = await client.AcquireAsync(Some.Key, new() { MinHold = TimeSpan.FromDays(1) });
+
+        var release = handle.ReleaseAsync().AsTask();
+        await Poll.UntilAsync(
+            () =>
+            {
+                Clock.Advance(0.5);
+                return release.IsCompleted;
+            },
+            "the release",
+            TimeSpan.FromMinutes(1));
+
+        Assert.True(await release);
+        Assert.True(Service.LetExpires.Count > 1);
+        Assert.Empty(Service.Releases);
+        Assert.Empty(log.All);
+    }
+
+    [Fact]
+    public async Task Release_WhoseServiceIsDisposedOf_DoesNotRetryTheNotice()
+    {
+        Service.OnLetExpire = static () => throw new ObjectDisposedException("service");
+
+        Assert.True(await Take(Minute).ReleaseAsync().Soon());
+
+        Assert.Single(Service.LetExpires);
+    }
+
+    [Fact]
+    public async Task Release_OfALockThatWasLostWithinMinHold_DoesNotAnnounceAPlannedEnd()
+    {
+        var handle = Take(Minute with { Renewal = Renewal.Manual });
+        Clock.Advance(59.9);
+
+        Assert.False(await handle.ReleaseAsync());
+
+        Assert.Empty(Service.LetExpires);
     }
 
     [Fact]

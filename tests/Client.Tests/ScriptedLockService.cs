@@ -25,6 +25,8 @@ internal sealed class ScriptedLockService : ILockService
 
     public Func<ValueTask<ReleaseReply>> OnRelease { get; set; } = () => new(new ReleaseReply(ReleaseOutcome.Released));
 
+    public Func<ValueTask<LetExpireOutcome>> OnLetExpire { get; set; } = () => new(LetExpireOutcome.Noted);
+
     public Func<ValueTask<CancelOutcome>> OnCancel { get; set; } = () => new(CancelOutcome.Cancelled);
 
     public Func<ValueTask<LockSnapshot>> OnGet { get; set; } = static () => throw new NotSupportedException();
@@ -44,6 +46,8 @@ internal sealed class ScriptedLockService : ILockService
     public List<TimeSpan> Confirms { get; } = [];
 
     public List<TimeSpan> Releases { get; } = [];
+
+    public List<TimeSpan> LetExpires { get; } = [];
 
     /// <summary>Which hold each release named.</summary>
     public List<RequestId?> ReleasedHolds { get; } = [];
@@ -104,6 +108,13 @@ internal sealed class ScriptedLockService : ILockService
         Releases.Add(_clock.Now);
         ReleasedHolds.Add(hold);
         return OnRelease();
+    }
+
+    public ValueTask<LetExpireOutcome> LetExpireAsync(
+        LockKey key, LeaseId lease, RequestId? hold = null, CancellationToken cancellationToken = default)
+    {
+        LetExpires.Add(_clock.Now);
+        return OnLetExpire();
     }
 
     public ValueTask<CancelOutcome> CancelAsync(

@@ -116,6 +116,13 @@ public sealed class BadInputTests
         { "DELETE", "/v1/locks/", 400, "key", "1 to 512" },
     };
 
+    public static TheoryData<string, string, int, string?, string> LetExpireBodies => new()
+    {
+        { "let-expire", "{}", 400, "leaseId", "32 hexadecimal" },
+        { "let-expire", "{" + Lease + ",\"requestId\":\"x\"}", 400, "requestId", "UUID" },
+        { "let-expire", "{" + Lease + "}", 410, null, "notHeld" },
+    };
+
     public static TheoryData<string, string, int, string?, string> DeadlockBodies => new()
     {
         { "deadlock", "{}", 400, "requestId", "required" },
@@ -130,6 +137,7 @@ public sealed class BadInputTests
 
     [Theory]
     [MemberData(nameof(Bodies))]
+    [MemberData(nameof(LetExpireBodies))]
     [MemberData(nameof(DeadlockBodies))]
     public async Task Body_OfBadInput_IsRefusedByName(string verb, string body, int status, string? field, string names)
     {
@@ -160,7 +168,7 @@ public sealed class BadInputTests
         (string Path, Type Body)[] bodies =
         [
             ("/v1/locks/a/acquire", typeof(AcquireBody)), ("/v1/locks/a/renew", typeof(RenewBody)),
-            ("/v1/locks/a/confirm", typeof(ConfirmBody)),
+            ("/v1/locks/a/confirm", typeof(ConfirmBody)), ("/v1/locks/a/let-expire", typeof(ReleaseBody)),
             ("/v1/locks/a/release", typeof(ReleaseBody)), ("/v1/locks/a/cancel", typeof(CancelBody)),
             ("/v1/renew", typeof(RenewManyBody)), ("/v1/batch", typeof(BatchBody)), ("/v1/locks/a", typeof(RevokeBody)),
         ];

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace LockActors.Wire;
 
-/// <summary>The body of <c>POST /v1/locks/{key}/release</c>.</summary>
+/// <summary>The body of <c>POST /v1/locks/{key}/release</c> and of <c>/let-expire</c>.</summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed class ReleaseBody
 {

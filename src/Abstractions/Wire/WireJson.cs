@@ -20,6 +20,7 @@ namespace LockActors.Wire;
 [JsonSerializable(typeof(RenewAnswer))]
 [JsonSerializable(typeof(ReleaseBody))]
 [JsonSerializable(typeof(ReleaseAnswer))]
+[JsonSerializable(typeof(LetExpireAnswer))]
 [JsonSerializable(typeof(CancelBody))]
 [JsonSerializable(typeof(CancelAnswer))]
 [JsonSerializable(typeof(DeadlockBody))]

@@ -36,6 +36,12 @@ public static class WireStatus
     /// <summary>The lease, or the lock, was not held.</summary>
     public const string NotHeld = "notHeld";
 
+    /// <summary>The service knows that the hold is done, and that its lease is left to expire.</summary>
+    public const string Noted = "noted";
+
+    /// <summary>The lock service behind the server does not take this request.</summary>
+    public const string Unsupported = "unsupported";
+
     /// <summary>The request is undone.</summary>
     public const string Cancelled = "cancelled";
 

@@ -162,8 +162,8 @@ internal static class RunCommand
         return true;
     }
 
-    /// <summary>Keeps the locks for a short command. A lease that lockctl left to its end would count as
-    /// lost.</summary>
+    /// <summary>Keeps the locks for a short command. A server of an earlier release would count a lease that
+    /// lockctl left to its end as lost.</summary>
     /// <returns>A lock that was lost before. The release comes too late to tell that, so a renewal asks.</returns>
     private static async Task<LockKey?> StayAsync(Session session, LockSet held, TimeSpan left)
     {

@@ -53,6 +53,10 @@ internal sealed class RunService(ILockService service) : ILockService
         return reply;
     }
 
+    public ValueTask<LetExpireOutcome> LetExpireAsync(
+        LockKey key, LeaseId lease, RequestId? hold = null, CancellationToken cancellationToken = default) =>
+        service.LetExpireAsync(key, lease, hold, cancellationToken);
+
     public ValueTask<RenewReply> ConfirmAsync(
         LockKey key, LeaseId lease, CancellationToken cancellationToken = default) =>
         service.ConfirmAsync(key, lease, cancellationToken);

@@ -65,6 +65,26 @@ public sealed partial class HttpLockService
     }
 
     /// <inheritdoc/>
+    public async ValueTask<LetExpireOutcome> LetExpireAsync(
+        LockKey key, LeaseId lease, RequestId? hold = null, CancellationToken cancellationToken = default)
+    {
+        if (lease.IsNone)
+        {
+            return LetExpireOutcome.NotHeld;
+        }
+
+        var body = new ReleaseBody { LeaseId = lease.Reveal(), RequestId = hold?.Reveal() };
+        var answer = await _calls.PostAsync(
+            key, "let-expire", body, WireJson.Default.ReleaseBody, _options.Timeout, cancellationToken)
+            .ConfigureAwait(false);
+
+        // A server of an earlier release does not have the route, and a proxy may not let it through.
+        return answer.IsPassing
+            ? LetExpireOutcome.Unavailable
+            : answer.Read(WireJson.Default.LetExpireAnswer)?.ToOutcome() ?? LetExpireOutcome.Unsupported;
+    }
+
+    /// <inheritdoc/>
     public async ValueTask<CancelOutcome> CancelAsync(
         LockKey key, RequestId request, CancellationToken cancellationToken = default)
     {

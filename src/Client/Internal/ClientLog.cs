@@ -40,6 +40,11 @@ internal static partial class ClientLog
         EventName = nameof(ReleasedWithActivation))]
     public static partial void ReleasedWithActivation(this ILogger log, LoggedName key, string grain);
 
+    [LoggerMessage(3010, LogLevel.Debug,
+        "Telling the service that the holder of lock {Key} is done failed; it may report the lease as expired.",
+        EventName = nameof(LetExpireFailed))]
+    public static partial void LetExpireFailed(this ILogger log, Exception error, LoggedName key);
+
     [LoggerMessage(3040, LogLevel.Error,
         "Background work of the lock client failed; the client continues.",
         EventName = nameof(BackgroundWorkFailed))]

@@ -76,9 +76,7 @@ internal sealed partial class LockApi
         var reply = await service.ReleaseAsync(key, lease, known).ConfigureAwait(false);
         if (reply.Outcome == ReleaseOutcome.NotHeld && hold is { } sent)
         {
-            // The lease may have been granted by a server that knew its request by the other id.
-            var other = known == sent ? caller.Bind(sent) : sent;
-            reply = await service.ReleaseAsync(key, lease, other).ConfigureAwait(false);
+            reply = await service.ReleaseAsync(key, lease, OtherIdOf(caller, sent, known)).ConfigureAwait(false);
         }
 
         tenants.UsageOf(caller)?.OnEnded();
@@ -115,6 +113,10 @@ internal sealed partial class LockApi
                 .ConfigureAwait(false);
         }
     }
+
+    /// <summary>The lease may have been granted by a server that knew its request by this other id.</summary>
+    private static RequestId OtherIdOf(ApiKeyEntry caller, RequestId sent, RequestId? tried) =>
+        tried == sent ? caller.Bind(sent) : sent;
 
     private static LimitViolation? CheckTtl(HttpContext context, TimeSpan ttl) =>
         TenantLimits.CheckTtl(KeyIdentity.Of(context.User)!.Entry, ttl);

@@ -120,6 +120,17 @@ internal static class LockRoutes
             .Answers<ReleaseAnswer>(503, Unknown)
             .Refuses(BadBody)
             .RequireAuthorization(Access.Lock);
+        routes.Api(HttpMethods.Post, RawKey.Pattern + "/let-expire", locks.LetExpireAsync)
+            .Describe(
+                "letLockExpire", Tag,
+                "Marks one hold as done. The lock stays taken, and the expiry of its lease counts as a release.")
+            .Takes<ReleaseBody>()
+            .WithMetadata(RequestLimit.Passes)
+            .Answers<LetExpireAnswer>(200, "Noted; or unsupported, while a silo of an earlier release has the lock.")
+            .Answers<LetExpireAnswer>(410, "Not held by this lease.")
+            .Answers<LetExpireAnswer>(503, Unknown)
+            .Refuses(BadBody)
+            .RequireAuthorization(Access.Lock);
 
         void MapLease<TBody>(string verb, RequestDelegate handle, string id, string summary) =>
             routes.Api(HttpMethods.Post, RawKey.Pattern + verb, handle)

@@ -128,7 +128,7 @@ public sealed class ForeignRequestTests : IAsyncLifetime
             Assert.NotEqual(200, await StatusAsync("acquire", $"{{\"{field}\":\"{word}\"}}"));
         }
 
-        foreach (var verb in new[] { "release", "renew", "confirm" })
+        foreach (var verb in new[] { "release", "renew", "confirm", "let-expire" })
         {
             Assert.NotEqual(200, await StatusAsync(verb, $"{{\"leaseId\":\"{word}\"}}"));
         }

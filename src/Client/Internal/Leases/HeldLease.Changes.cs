@@ -205,14 +205,16 @@ internal sealed partial class HeldLease
     /// except where the grant is not confirmed yet, and in a scope, whose first hold chose the time to live.</summary>
     private async ValueTask<bool> ReleaseLateAsync(bool isHeld)
     {
-        if (isHeld && (_schedule.NeedsConfirm || _hold is not null))
-        {
-            await LateRelease.ExtendAsync(_runtime, _grant, Ttl).ConfigureAwait(false);
-        }
-
+        // The service takes these two in either order, so they share the time of one round trip.
+        var extended = isHeld && (_schedule.NeedsConfirm || _hold is not null)
+            ? LateRelease.ExtendAsync(_runtime, _grant, Ttl)
+            : Task.CompletedTask;
+        var announced = isHeld ? LateRelease.AnnounceAsync(_runtime, _grant, _hold) : Task.CompletedTask;
+        await extended.ConfigureAwait(false);
         Background.Watch(
             Background.Detach(() => LateRelease.SendAsync(_runtime, _grant, _hold, _keepUntil)),
             _runtime.Log.BackgroundWorkFailed);
+        await announced.ConfigureAwait(false);
         return isHeld;
     }
 

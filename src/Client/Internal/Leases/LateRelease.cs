@@ -10,6 +10,25 @@ internal static class LateRelease
                 .Outcome != RenewOutcome.Unavailable,
             error => runtime.Log.RenewalThrew(error, grant.Key));
 
+    /// <summary>Tells the service that the holder is done, so that the end of the lease is not reported as a loss. A
+    /// failure costs only that report, so it is no warning.</summary>
+    public static Task AnnounceAsync(ClientRuntime runtime, LockGrant grant, RequestId? hold) =>
+        runtime.BestEffortRetry.RunAsync(
+            async () =>
+            {
+                try
+                {
+                    return await runtime.Service.LetExpireAsync(grant.Key, grant.LeaseId, hold).ConfigureAwait(false)
+                        != LetExpireOutcome.Unavailable;
+                }
+                catch (ObjectDisposedException)
+                {
+                    // No later attempt can succeed.
+                    return true;
+                }
+            },
+            error => runtime.Log.LetExpireFailed(error, grant.Key));
+
     /// <summary>Releases the lease when the time has come. A client that is disposed of before leaves it to its end,
     /// for no release may come too soon.</summary>
     public static async Task SendAsync(ClientRuntime runtime, LockGrant grant, RequestId? hold, TimeSpan until)

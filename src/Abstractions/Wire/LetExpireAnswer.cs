@@ -1,0 +1,30 @@
+namespace LockActors.Wire;
+
+/// <summary>The answer to <c>POST /v1/locks/{key}/let-expire</c>.</summary>
+public sealed record LetExpireAnswer
+{
+    /// <summary><c>noted</c>, <c>notHeld</c>, <c>unsupported</c> or <c>unavailable</c>.</summary>
+    public required string Status { get; init; }
+
+    /// <summary>Writes an outcome.</summary>
+    /// <param name="outcome">The outcome.</param>
+    public static LetExpireAnswer Of(LetExpireOutcome outcome) => new()
+    {
+        Status = outcome switch
+        {
+            LetExpireOutcome.Noted => WireStatus.Noted,
+            LetExpireOutcome.NotHeld => WireStatus.NotHeld,
+            LetExpireOutcome.Unsupported => WireStatus.Unsupported,
+            _ => WireStatus.Unavailable,
+        },
+    };
+
+    /// <summary>Reads an outcome. What cannot be read is <see cref="LetExpireOutcome.Unavailable"/>.</summary>
+    public LetExpireOutcome ToOutcome() => Status switch
+    {
+        WireStatus.Noted => LetExpireOutcome.Noted,
+        WireStatus.NotHeld => LetExpireOutcome.NotHeld,
+        WireStatus.Unsupported => LetExpireOutcome.Unsupported,
+        _ => LetExpireOutcome.Unavailable,
+    };
+}
