@@ -1,4 +1,5 @@
 using LockActors.Client;
+using LockActors.Monitoring;
 using LockActors.TestKit;
 
 namespace LockActors.Conformance;
@@ -49,6 +50,12 @@ public abstract partial class StoreConformanceSuite
             var next = await Subject.Service.AcquireAsync(key, Request(LongWait)).Soon();
             await Subject.Service.ReleaseAsync(key, next.Grant!.LeaseId).Soon();
             Assert.False(IsReportedLost(key), $"{key} is reported as lost.");
+            if (Subject.Service is ILockMonitor monitor)
+            {
+                // The audit log is written in the background, which in process may be later than this.
+                var events = (await monitor.ActivityAsync(key)).Events;
+                Assert.DoesNotContain(events, static each => each.Kind is LockEventKind.Expired or LockEventKind.Lost);
+            }
         }
 
         bool IsLate() => Subject.Time.Monotonic() - begun > Brief * 0.9;
