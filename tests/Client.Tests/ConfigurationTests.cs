@@ -65,6 +65,7 @@ public sealed class ConfigurationTests
             ("KeepIdle", "00:00:07", new() { KeepIdle = time }),
             ("DetectDeadlocks", "true", new() { DetectDeadlocks = true }),
             ("LossPolicy", "Continue", new() { LossPolicy = LossPolicy.Continue }),
+            ("OutlivesActivation", "true", new() { OutlivesActivation = true }),
         ];
 
         Assert.All(all, static one => Assert.Equal(
