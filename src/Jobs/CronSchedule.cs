@@ -3,8 +3,8 @@ using Cronos;
 namespace LockActors.Jobs;
 
 /// <summary>A cron expression in a time zone.</summary>
-/// <remarks>Cronos only matches local times here, and this class maps them to instants. Cronos' own mapping assumes that
-/// daylight saving time is ahead of a fixed standard time, which is not so in Dublin or Casablanca.</remarks>
+/// <remarks>Cronos only matches local times here, and this class maps them to instants. Cronos itself assumes that
+/// daylight saving time is ahead of standard time, which is not so in Dublin.</remarks>
 internal sealed class CronSchedule : JobSchedule
 {
     /// <summary>Cronos parses lists by recursion. Lists of every possible value take about 550 characters.</summary>

@@ -64,8 +64,8 @@ internal sealed class JobLocks(JobDefinition job, ILockClient client)
         }
     }
 
-    /// <summary>Takes a lock that stays taken for <see cref="Occurrence.Hold"/> once its handle is disposed, also if
-    /// this process ends.</summary>
+    /// <summary>Takes a lock whose lease lasts <see cref="Occurrence.Hold"/>, also after its handle is disposed or this
+    /// process has ended.</summary>
     public async Task<ILockHandle?> TryMarkAsync(LockKey key, Occurrence occurrence, ReentrancyScope scope)
     {
         while (true)

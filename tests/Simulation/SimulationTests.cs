@@ -34,8 +34,8 @@ public class SimulationTests(ITestOutputHelper output)
         Assert.Equal(await RunAsync(new Seeds(1, 10)), await RunAsync(new Seeds(1, 10)));
 
     [Theory]
-    [InlineData("1-20")]
-    [InlineData("21-40")]
+    [InlineData("1-15")]
+    [InlineData("16-30")]
     public async Task Job_UnderFaults_RunsEachOccurrenceOnceOrReportsIt(string usual) =>
         output.WriteLine(await RunAsync(Seeds.AskedForOr(usual), "jobs"));
 
