@@ -21,8 +21,8 @@ public sealed class LockClientOptions
         set => _holder = value == _processName ? default(HolderName?) : value;
     }
 
-    /// <summary>How long a release, or disposing a handle, waits for the lock to be free. After that time the lease is
-    /// left to expire. Default: 5 s; range: 100 ms to 1 minute.</summary>
+    /// <summary>How long a release, or disposing a handle, waits for the lock to be free. After that time the release
+    /// is repeated in the background until the lease expires. Default: 5 s; range: 100 ms to 1 minute.</summary>
     public TimeSpan CleanupTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>How many renewals may be under way at once; one that is without an answer for 50 ms does not count any

@@ -146,10 +146,47 @@ public class ReleaseTests : HandleTestBase
     {
         Service.OnRelease = () => throws ? throw new IOException("cut") : new(Unavailable);
         var release = Take().ReleaseAsync().AsTask();
-        Clock.Advance(60);
+        Clock.Advance(5);
 
         Assert.False(await release.Soon());
         Assert.Equal([0, 0.05, 0.15, 0.35, 0.75, 1.55, 3.15], SecondsOf(Service.Releases));
+    }
+
+    /// <summary>Orleans takes 15 s by default to notice that the silo of a lock has crashed.</summary>
+    [Fact]
+    public async Task Release_AfterItsCallerStoppedWaiting_IsRepeatedUntilItIsAnswered()
+    {
+        Service.OnRelease = () => new(Unavailable);
+        var release = Take().ReleaseAsync().AsTask();
+        Clock.Advance(15);
+        Assert.False(await release.Soon());
+        var unanswered = Service.Releases.Count;
+
+        Service.OnRelease = () => new(new ReleaseReply(ReleaseOutcome.Released));
+        Clock.Advance(2);
+        Assert.Equal(unanswered + 1, Service.Releases.Count);
+
+        Clock.Advance(60);
+        Assert.Equal(unanswered + 1, Service.Releases.Count);
+    }
+
+    [Theory]
+    [InlineData(false, 29.15)]
+    [InlineData(true, 3.15)]
+    public async Task Release_ThatIsNeverAnswered_EndsWithTheLeaseOrTheClient(bool disposesClient, double last)
+    {
+        Service.OnRelease = () => new(Unavailable);
+        var release = Take().ReleaseAsync().AsTask();
+        Clock.Advance(5);
+        await release.Soon();
+        if (disposesClient)
+        {
+            Client.Dispose();
+        }
+
+        Clock.Advance(600);
+
+        Assert.Equal(last, SecondsOf(Service.Releases).Last());
     }
 
     [Fact]

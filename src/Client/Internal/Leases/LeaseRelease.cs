@@ -6,6 +6,11 @@ namespace LockActors.Client;
 /// over.</summary>
 internal static class LeaseRelease
 {
+    /// <summary>How often a release is repeated at most after its caller has stopped waiting.</summary>
+    private const int LateAttempts = 15;
+
+    private static readonly TimeSpan ShortestLatePause = TimeSpan.FromSeconds(1);
+
     /// <returns>Whether the lock was still held. What the service throws counts as no answer.</returns>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public static async ValueTask<bool> SendAsync(ClientRuntime runtime, LockGrant grant, RequestId? hold)
@@ -77,9 +82,46 @@ internal static class LeaseRelease
         if (!answered)
         {
             runtime.Log.ReleaseGivenUp(grant.Key, grant.Ttl);
+            Background.Watch(
+                Background.Detach(() => RepeatUntilExpiryAsync(runtime, grant, hold, begun + grant.Ttl)),
+                runtime.Log.BackgroundWorkFailed);
         }
 
         return wasHeld;
+    }
+
+    /// <summary>The service may be back long before the lease expires, as after the crash of a silo.</summary>
+    private static async Task RepeatUntilExpiryAsync(
+        ClientRuntime runtime, LockGrant grant, RequestId? hold, TimeSpan expiry)
+    {
+        var pause = grant.Ttl / LateAttempts > ShortestLatePause ? grant.Ttl / LateAttempts : ShortestLatePause;
+        Task<ReleaseReply>? attempt = null;
+        while (runtime.Time.Monotonic() + pause < expiry)
+        {
+            await Task.Delay(pause, runtime.Time, runtime.Closing)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (runtime.IsClosed
+                || (attempt is { IsCompletedSuccessfully: true } && IsFinal(await attempt.ConfigureAwait(false))))
+            {
+                return;
+            }
+
+            // Not awaited, because a call to a silo that has crashed may stay open for as long as the lease.
+            attempt = QuietlyAsync();
+        }
+
+        async Task<ReleaseReply> QuietlyAsync()
+        {
+            try
+            {
+                return await AttemptAsync(runtime, grant, hold).ConfigureAwait(false);
+            }
+            catch (Exception)
+            {
+                // The warning about this release has been logged.
+                return new(ReleaseOutcome.Unavailable);
+            }
+        }
     }
 
     private static async Task<ReleaseReply> FirstAnswerAsync(Task<ReleaseReply>? late, Task<ReleaseReply> again)
