@@ -44,7 +44,11 @@ internal sealed class JobAttempt(
             return Skip();
         }
 
-        var turn = await WaitForTurnAsync().ConfigureAwait(false);
+        if (await WaitForTurnAsync().ConfigureAwait(false) is not { } turn)
+        {
+            return new(JobOutcome.Elsewhere);
+        }
+
         await using (turn.ConfigureAwait(false))
         {
             var open = await MarkAsync(occurrence.OpenKey).ConfigureAwait(false);
@@ -74,19 +78,37 @@ internal sealed class JobAttempt(
 
     private static Task ReleaseAsync(ILockHandle? handle) => handle?.DisposeAsync().AsTask() ?? Task.CompletedTask;
 
-    private async Task<ILockHandle> WaitForTurnAsync()
+    /// <summary>Queues for a short run, and polls during a long one: a lock that is held for long while requests wait
+    /// for it is reported as stuck.</summary>
+    /// <returns>Null if the occurrence was done meanwhile.</returns>
+    private async Task<ILockHandle?> WaitForTurnAsync()
     {
-        while (true)
+        var turn = await TryAsync(waits: false).ConfigureAwait(false);
+        _hasWaited = turn is null;
+        turn ??= await TryAsync(waits: true).ConfigureAwait(false);
+        while (turn is null)
         {
-            var turn = await RetryAsync(() => Locks.TryHoldAsync(
-                occurrence.TurnKey, occurrence, _scope, waits: _hasWaited, stopping)).ConfigureAwait(false);
-            if (turn is not null)
+            var pause = Math.Min(Locks.RunTtlOf(occurrence).Ticks, occurrence.Hold.Ticks) / 3;
+            await Task.Delay(new TimeSpan(pause), time, stopping).ConfigureAwait(false);
+            try
             {
-                return turn;
-            }
+                if (await IsDoneAsync().ConfigureAwait(false))
+                {
+                    return null;
+                }
 
-            _hasWaited = true;
+                turn = await TryAsync(waits: false).ConfigureAwait(false);
+            }
+            catch (LockUnavailableException)
+            {
+                // The run may outlast a short outage. The health check reports the outage itself.
+            }
         }
+
+        return turn;
+
+        Task<ILockHandle?> TryAsync(bool waits) =>
+            RetryAsync(() => Locks.TryHoldAsync(occurrence.TurnKey, occurrence, _scope, waits, stopping));
     }
 
     /// <param name="open">The open marker; null if another instance has set it.</param>

@@ -7,6 +7,9 @@ internal sealed class JobLocks(JobDefinition job, ILockClient client)
 {
     private static readonly TimeSpan ShortestRunTtl = TimeSpan.FromSeconds(5);
 
+    /// <summary>Outlasts a dead holder's lease with the default TTL, and is below the alert on long waits.</summary>
+    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(45);
+
     private static readonly AcquireOptions Alone = new()
     {
         Mode = LockMode.Exclusive,
@@ -49,7 +52,7 @@ internal sealed class JobLocks(JobDefinition job, ILockClient client)
             var options = Alone with
             {
                 Ttl = ttl,
-                Wait = waits ? ttl : TimeSpan.Zero,
+                Wait = !waits ? TimeSpan.Zero : 1.5 * ttl < LongestWait ? 1.5 * ttl : LongestWait,
                 MaxHold = job.Options.MaxHold,
                 ReentrancyScope = scope,
             };

@@ -157,6 +157,27 @@ public sealed class LostOccurrenceTests : JobTestBase
         Assert.Empty(other.Runs);
     }
 
+    /// <summary>Waiters of a lock that is held for 15 minutes raise the alert LockStuck.</summary>
+    [Fact]
+    public async Task Run_ThatTakesLong_IsFollowedWithoutAWaiter()
+    {
+        var gate = new TaskCompletionSource();
+        await using var first = await StartAsync(instance: new() { Work = _ => gate.Task });
+        await using var other = await StartAsync();
+        await (await first.AtAsync(Night)).UntilRunsAsync(1);
+        await other.AtAsync(Night);
+        await UntilWaitingAsync();
+
+        Clock.Advance(46);
+
+        await other.AsleepAsync(timers: 2);
+        Assert.All((await Service.ListAsync(new())).Locks, static one => Assert.Equal(0, one.WaiterCount));
+        gate.SetResult();
+        Assert.Equal("succeeded", await first.OutcomeAsync());
+        Assert.Equal("elsewhere", await other.OutcomeAtAsync(Night.AddMinutes(20)));
+        Assert.Empty(other.Log.All);
+    }
+
     [Fact]
     public async Task Occurrence_AfterAnInstanceDiedInTheRunBefore_Runs()
     {
