@@ -155,6 +155,12 @@ internal sealed class JobAttempt(
                 return new(JobOutcome.Elsewhere);
             }
 
+            if (handle is { IsHeld: false })
+            {
+                // The process stood still, and another instance may have taken over.
+                throw new LockLostException(job.Key, EndReason.Expired);
+            }
+
             var kept = Task.WhenAll(KeepAsync(open), KeepAsync(claim));
             var result = handle is null
                 ? Skip()

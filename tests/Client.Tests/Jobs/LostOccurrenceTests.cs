@@ -157,6 +157,26 @@ public sealed class LostOccurrenceTests : JobTestBase
         Assert.Empty(other.Runs);
     }
 
+    [Fact]
+    public async Task Occurrence_WhoseLockExpiredDuringAPause_DoesNotBeginAndIsReported()
+    {
+        await using var one = await StartAsync(Interposed.Before(Service, (_, arguments) =>
+            arguments is [LockKey { Value: "job" } key, LockRequest request, _]
+                ? new ValueTask<AcquireReply>(PauseAfterAsync(key, request))
+                : null));
+
+        Assert.Equal("missed", await one.OutcomeAtAsync(Night));
+
+        Assert.Empty(one.Runs);
+
+        async Task<AcquireReply> PauseAfterAsync(LockKey key, LockRequest request)
+        {
+            var reply = await Service.AcquireAsync(key, request);
+            Clock.Pause(TimeSpan.FromSeconds(31));
+            return reply;
+        }
+    }
+
     /// <summary>Waiters of a lock that is held for 15 minutes raise the alert LockStuck.</summary>
     [Fact]
     public async Task Run_ThatTakesLong_IsFollowedWithoutAWaiter()
