@@ -13,7 +13,8 @@ public sealed partial class OrleansLockService : ILockService, IKnowsActivation,
     private readonly OrleansTransport _transport;
     private readonly TimeProvider _time;
     private readonly Silos _silos;
-    private IServiceProvider? _application;
+    private bool _isAttached;
+    private ILocalSilo? _localSilo;
     private IGrainContextAccessor? _contexts;
 
     /// <summary>Makes the service.</summary>
@@ -34,9 +35,7 @@ public sealed partial class OrleansLockService : ILockService, IKnowsActivation,
 
     CallerActivation? IKnowsActivation.CurrentActivation => GrainActivations.Current(_contexts);
 
-    /// <summary>Only a silo with lock grains has that service.</summary>
-    bool IKnowsDurability.LeasesOutliveProcess =>
-        _application is not null && _application.GetService<IKnowsDurability>()?.LeasesOutliveProcess != false;
+    bool IKnowsDurability.LeasesOutliveProcess => _localSilo?.LeasesOutliveProcess ?? _isAttached;
 
     /// <inheritdoc/>
     public ValueTask<AcquireReply> AcquireAsync(
@@ -75,13 +74,18 @@ public sealed partial class OrleansLockService : ILockService, IKnowsActivation,
 
     /// <inheritdoc/>
     public async ValueTask<ReleaseReply> ReleaseAsync(
-        LockKey key, LeaseId lease, RequestId? hold = null, CancellationToken cancellationToken = default) =>
-        await _transport.CallAsync(
+        LockKey key, LeaseId lease, RequestId? hold = null, CancellationToken cancellationToken = default)
+    {
+        if (_localSilo?.TryReleaseAtStop(key, lease, hold) is { } direct)
+        {
+            return await direct.WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        var (result, _) = await _transport.CallAsync(
             static (grain, it) => grain.ReleaseAsync(it.Lease, it.Hold),
-            (Lease: lease.ToBits(), Hold: hold?.Value), key, cancellationToken)
-            .ConfigureAwait(false) is ({ } result, _)
-                ? new(result.Outcome, result.Reason, result.HoldsLeft)
-                : new(ReleaseOutcome.Unavailable);
+            (Lease: lease.ToBits(), Hold: hold?.Value), key, cancellationToken).ConfigureAwait(false);
+        return result is null ? new(ReleaseOutcome.Unavailable) : new(result.Outcome, result.Reason, result.HoldsLeft);
+    }
 
     /// <inheritdoc/>
     public async ValueTask<LetExpireOutcome> LetExpireAsync(
@@ -150,7 +154,7 @@ public sealed partial class OrleansLockService : ILockService, IKnowsActivation,
     /// Orleans, until idle leases are back.</summary>
     internal void AttachTo(IServiceProvider application)
     {
-        _application = application;
+        (_isAttached, _localSilo) = (true, application.GetService<ILocalSilo>());
         _contexts = application.GetService<IGrainContextAccessor>();
         HostEnd.Watch(application, () => LeaseKeeper.CloseAll(this));
     }

@@ -24,7 +24,10 @@ public static class LockGrainSiloBuilderExtensions
         }
 
         builder.Services.TryAddSingleton<LockGrainServices>();
-        builder.Services.TryAddSingleton<IKnowsDurability, SiloDurability>();
+        builder.Services.TryAddSingleton<LocalSilo>();
+        builder.Services.TryAddSingleton<ILocalSilo>(static services => services.GetRequiredService<LocalSilo>());
+        builder.Services.TryAddEnumerable(ServiceDescriptor.Singleton<ILifecycleParticipant<ISiloLifecycle>, LocalSilo>(
+            static services => services.GetRequiredService<LocalSilo>()));
         builder.Services.TryAddSingleton<OtherReleases>();
         builder.Services.TryAddSingleton<IOtherReleases>(
             static services => services.GetRequiredService<OtherReleases>());

@@ -1,0 +1,62 @@
+using Microsoft.Extensions.DependencyInjection;
+
+namespace LockActors.Grains;
+
+/// <summary>What a silo does for the lock clients of its own process.</summary>
+internal sealed class LocalSilo(IServiceProvider services, ISiloStatusOracle status)
+    : ILocalSilo, ILifecycleParticipant<ISiloLifecycle>
+{
+    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(2);
+
+    private readonly Lock _gate = new();
+    private readonly List<Task> _releases = [];
+
+    public bool LeasesOutliveProcess => Silo.Table.Store.IsDurable;
+
+    /// <summary>Not before it is needed, because the options must be validated first.</summary>
+    private LockGrainServices Silo => field ??= services.GetRequiredService<LockGrainServices>();
+
+    public void Participate(ISiloLifecycle lifecycle) => lifecycle.Subscribe(
+        nameof(LocalSilo), ServiceLifecycleStage.First, static _ => Task.CompletedTask, FinishReleasesAsync);
+
+    public Task<ReleaseReply>? TryReleaseAtStop(LockKey key, LeaseId lease, RequestId? hold)
+    {
+        if (!status.CurrentStatus.IsTerminating() || Silo.OtherSilos().Count > 0)
+        {
+            return null;
+        }
+
+        lock (_gate)
+        {
+            var release = ReleaseAsync(key, lease, hold);
+            _releases.Add(release);
+            return release;
+        }
+    }
+
+    /// <summary>Waits for the releases of the grains that were deactivated, for 2 s at most.</summary>
+    private async Task FinishReleasesAsync(CancellationToken cancellationToken)
+    {
+        Task releases;
+        lock (_gate)
+        {
+            releases = Task.WhenAll(_releases);
+        }
+
+        if (!releases.IsCompleted)
+        {
+            await releases.WaitAsync(LongestWait, Silo.Time, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task<ReleaseReply> ReleaseAsync(LockKey key, LeaseId lease, RequestId? hold)
+    {
+        var reply = await Silo.Table.Get(key).ReleaseAsync(lease, hold).ConfigureAwait(false);
+
+        // The actor may have left with its grain meanwhile. A new one finds the lease in the store.
+        return reply.Outcome == ReleaseOutcome.Unavailable
+            ? await Silo.Table.Get(key).ReleaseAsync(lease, hold).ConfigureAwait(false)
+            : reply;
+    }
+}

@@ -1,0 +1,36 @@
+using LockActors.Client;
+using LockActors.Contracts;
+using LockActors.TestKit;
+using Microsoft.Extensions.DependencyInjection;
+using Orleans.TestingHost;
+
+namespace LockActors.Grains.Tests;
+
+/// <summary>The last silo stops, so no lock grain can be activated for a release.</summary>
+public sealed class LastSiloReleaseTests
+{
+    [Fact]
+    public async Task Stop_WhileGrainsHoldLocks_RemovesTheirLeases()
+    {
+        var store = new SharedLeaseStore(TimeProvider.System);
+        var builder = new InProcessTestClusterBuilder(1);
+        builder.ConfigureSilo((_, silo) => silo.AddLockGrains(options => options.Store = store));
+        await using var cluster = builder.Build();
+        await cluster.DeployAsync();
+        var options = new AcquireOptions { Ttl = TimeSpan.FromMinutes(5) };
+        var handles = await Task.WhenAll(Enumerable.Range(0, 10).Select(number => HolderGrain.RunAsync(
+            cluster.Client.GetGrain<IHolderGrain>($"{number}"),
+            services => services.GetRequiredService<IGrainFactory>().GetGrain<ILockGrain>($"key/{number}")
+                .AcquireAsync(options, CancellationToken.None))));
+
+        await cluster.StopAllSilosAsync();
+
+        foreach (var handle in handles)
+        {
+            await Poll.UntilAsync(
+                async () => (await store.LoadAsync(handle.Key)).Lease is null,
+                $"the removal of {handle.Key}",
+                TimeSpan.FromMinutes(1));
+        }
+    }
+}
