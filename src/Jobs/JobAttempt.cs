@@ -88,8 +88,7 @@ internal sealed class JobAttempt(
         turn ??= await TryAsync(waits: true).ConfigureAwait(false);
         while (turn is null)
         {
-            var pause = Math.Min(Locks.RunTtlOf(occurrence).Ticks, occurrence.Hold.Ticks) / 3;
-            await Task.Delay(new TimeSpan(pause), time, stopping).ConfigureAwait(false);
+            await Task.Delay(Locks.PollIntervalOf(occurrence), time, stopping).ConfigureAwait(false);
             try
             {
                 if (await IsDoneAsync().ConfigureAwait(false))
@@ -129,7 +128,7 @@ internal sealed class JobAttempt(
 
         try
         {
-            // After the grant: the process may have stood still until another instance's claim was over.
+            // After the grant: the process may have been paused until another instance's claim was over.
             return IsLate
                 ? new(isResumed ? JobOutcome.Interrupted : JobOutcome.Missed)
                 : await TryRunAsync(open, claim).ConfigureAwait(false);
@@ -155,10 +154,20 @@ internal sealed class JobAttempt(
                 return new(JobOutcome.Elsewhere);
             }
 
+            if (handle is not null && await IsOvertakenAsync().ConfigureAwait(false))
+            {
+                return new(JobOutcome.Missed) { Cause = "A later occurrence has been claimed already." };
+            }
+
             if (handle is { IsHeld: false })
             {
-                // The process stood still, and another instance may have taken over.
+                // The process was paused, and another instance may have taken over.
                 throw new LockLostException(job.Key, EndReason.Expired);
+            }
+
+            if (handle is not null && claim is null)
+            {
+                log.JobReruns(job.Name, occurrence.Due);
             }
 
             var kept = Task.WhenAll(KeepAsync(open), KeepAsync(claim));
@@ -166,7 +175,7 @@ internal sealed class JobAttempt(
                 ? Skip()
                 : await runner.RunAsync(new JobRun(handle, occurrence.Due)).ConfigureAwait(false);
             await kept.ConfigureAwait(false);
-            if (!(result.WasCancelled && job.Options.RerunIfInterrupted))
+            if (result.Outcome != JobOutcome.Cancelled && !(result.WasCancelled && job.Options.RerunIfInterrupted))
             {
                 await RecordEndAsync().ConfigureAwait(false);
             }
@@ -177,6 +186,22 @@ internal sealed class JobAttempt(
         {
             await ReleaseAsync(handle).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>A run after a newer one would have the higher fencing token, and could overwrite its results.</summary>
+    private async Task<bool> IsOvertakenAsync()
+    {
+        for (var later = new Occurrence(job, occurrence.Next);
+            later.Due <= time.GetUtcNow();
+            later = new Occurrence(job, later.Next))
+        {
+            if (await Locks.IsMarkedAsync(later.ClaimKey).ConfigureAwait(false))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     /// <summary>Warns at once, because other instances stay silent when the end is recorded.</summary>
@@ -209,7 +234,7 @@ internal sealed class JobAttempt(
         return Locks.TryMarkAsync(key, occurrence, _scope);
     });
 
-    private Task<bool> IsDoneAsync() => RetryAsync(() => Locks.IsMarkedAsync(occurrence.DoneKey, _scope));
+    private Task<bool> IsDoneAsync() => RetryAsync(() => Locks.IsMarkedAsync(occurrence.DoneKey));
 
     /// <summary>Asks until the answer is certain, by default until <see cref="Occurrence.RetryUntil"/>.</summary>
     private async Task<T> RetryAsync<T>(Func<Task<T>> ask, DateTimeOffset? until = null)

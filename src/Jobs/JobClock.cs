@@ -19,11 +19,22 @@ internal sealed class JobClock(JobSchedule schedule, TimeProvider time)
     /// <summary>The occurrence that is waited for.</summary>
     public DateTimeOffset Next { get; private set; } = schedule.After(time.GetUtcNow());
 
-    /// <summary>The last occurrence up to now, if there was one within a time.</summary>
-    public DateTimeOffset? Previous(TimeSpan within) =>
-        schedule.After(_lastRead - within) is var first && first <= _lastRead ? Take(first, _lastRead).Last : null;
+    /// <summary>The last occurrence up to now, if there was one in the last 36 hours.</summary>
+    public DateTimeOffset? Previous()
+    {
+        // A schedule can only be read forwards, and a frequent one has many occurrences in a day.
+        for (var within = TimeSpan.FromSeconds(1); within < TimeSpan.FromDays(2); within *= 2)
+        {
+            if (schedule.After(_lastRead - within) is var first && first <= _lastRead)
+            {
+                return Take(first, _lastRead).Last;
+            }
+        }
 
-    /// <summary>Waits until an occurrence is due. There are several if the process stood still, or the clock was set
+        return null;
+    }
+
+    /// <summary>Waits until an occurrence is due. There are several if the process was paused, or the clock was set
     /// forward.</summary>
     public async Task<DueOccurrences> WaitAsync(Action<DateTimeOffset> onPlanned, CancellationToken stop)
     {

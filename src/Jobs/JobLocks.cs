@@ -26,10 +26,22 @@ internal sealed class JobLocks(JobDefinition job, ILockClient client)
     public ILockService? Service { get; } = (client as LockClient)?.Service;
 
     /// <summary>The TTL of the locks that are renewed during a run: short enough that a dead process costs one further
-    /// occurrence at most. A client whose TTL was raised above the default keeps it.</summary>
-    public TimeSpan RunTtlOf(Occurrence occurrence) => _isShortTtlRejected || _clientTtl > LockRequest.DefaultTtl
-        ? _clientTtl
-        : new(Math.Min(_clientTtl.Ticks, Math.Max((occurrence.Next - occurrence.Due).Ticks / 2, ShortestRunTtl.Ticks)));
+    /// occurrence at most, and leaves time for a rerun. A client whose TTL was raised above the default keeps it.
+    /// </summary>
+    public TimeSpan RunTtlOf(Occurrence occurrence)
+    {
+        if (_isShortTtlRejected || _clientTtl > LockRequest.DefaultTtl)
+        {
+            return _clientTtl;
+        }
+
+        var ttl = (occurrence.Next - occurrence.Due) / 2;
+        ttl = job.Options.RerunIfInterrupted ? Shorter(ttl, occurrence.MisfireThreshold / 3) : ttl;
+        return Shorter(_clientTtl, ttl > ShortestRunTtl ? ttl : ShortestRunTtl);
+    }
+
+    /// <summary>How often the run of another instance is checked, so that the marker of its end is seen.</summary>
+    public TimeSpan PollIntervalOf(Occurrence occurrence) => Shorter(RunTtlOf(occurrence), occurrence.Hold) / 3;
 
     /// <summary>Throws now what would otherwise be rejected at the first occurrence, perhaps at night.</summary>
     public async Task CheckAsync(CancellationToken stop)
@@ -52,7 +64,7 @@ internal sealed class JobLocks(JobDefinition job, ILockClient client)
             var options = Alone with
             {
                 Ttl = ttl,
-                Wait = !waits ? TimeSpan.Zero : 1.5 * ttl < LongestWait ? 1.5 * ttl : LongestWait,
+                Wait = waits ? Shorter(1.5 * ttl, LongestWait) : TimeSpan.Zero,
                 MaxHold = job.Options.MaxHold,
                 ReentrancyScope = scope,
             };
@@ -88,7 +100,7 @@ internal sealed class JobLocks(JobDefinition job, ILockClient client)
         }
     }
 
-    public async Task<bool> IsMarkedAsync(LockKey key, ReentrancyScope scope)
+    public async Task<bool> IsMarkedAsync(LockKey key)
     {
         if (Service is not null)
         {
@@ -97,8 +109,7 @@ internal sealed class JobLocks(JobDefinition job, ILockClient client)
         }
 
         // An ILockClient cannot read a lock.
-        var options = Alone with { ReentrancyScope = scope };
-        if (await client.TryAcquireAsync(key, options).ConfigureAwait(false) is not { } handle)
+        if (await client.TryAcquireAsync(key, Alone).ConfigureAwait(false) is not { } handle)
         {
             return true;
         }
@@ -106,4 +117,6 @@ internal sealed class JobLocks(JobDefinition job, ILockClient client)
         await handle.DisposeAsync().ConfigureAwait(false);
         return false;
     }
+
+    private static TimeSpan Shorter(TimeSpan first, TimeSpan second) => first < second ? first : second;
 }

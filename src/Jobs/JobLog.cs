@@ -31,7 +31,7 @@ internal static partial class JobLog
     public static partial void JobInterrupted(this ILogger log, LoggedName job, DateTimeOffset due);
 
     [LoggerMessage(8009, LogLevel.Warning,
-        "This instance missed {Count} occurrences of job {Job} from {Due:u} on: it stood still or was starting, or its "
+        "This instance missed {Count} occurrence(s) of job {Job} from {Due:u} on: it was paused or starting, or its "
         + "clock was set forward.")]
     public static partial void JobPassedOver(this ILogger log, LoggedName job, int count, DateTimeOffset due);
 
@@ -47,4 +47,11 @@ internal static partial class JobLog
 
     [LoggerMessage(8012, LogLevel.Information, "The schedule of job {Job} is disabled.")]
     public static partial void JobDisabled(this ILogger log, LoggedName job);
+
+    [LoggerMessage(8013, LogLevel.Warning,
+        "Job {Job} of {Due:u} was cancelled because the host is stopping; its work may be incomplete.")]
+    public static partial void JobCancelled(this ILogger log, LoggedName job, DateTimeOffset due);
+
+    [LoggerMessage(8014, LogLevel.Information, "Job {Job} of {Due:u} was interrupted, and runs again here.")]
+    public static partial void JobReruns(this ILogger log, LoggedName job, DateTimeOffset due);
 }

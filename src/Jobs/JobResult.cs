@@ -8,6 +8,9 @@ internal sealed record JobResult(JobOutcome Outcome)
     /// <summary>Whether the run was told to stop before it returned, so that its work may be incomplete.</summary>
     public bool WasCancelled { get; init; }
 
+    /// <summary>Why it was missed, unless it was too late.</summary>
+    public string? Cause { get; init; }
+
     /// <summary>What the job threw.</summary>
     public Exception? Error { get; init; }
 }

@@ -50,7 +50,7 @@ internal sealed class JobService(
         {
             if (!stopping.IsCancellationRequested)
             {
-                Refuse(error);
+                Refuse(error.Message);
             }
         }
 
@@ -62,11 +62,7 @@ internal sealed class JobService(
         Announce();
         await WaitForHostAsync(stopping).ConfigureAwait(false);
         _attempts.Add(CheckAsync(stopping));
-        if (OccurrenceBeforeTheStart() is { } previous)
-        {
-            Begin(previous, stopping);
-        }
-
+        CatchUp(stopping);
         while (true)
         {
             var due = await _clock.WaitAsync(status.Plan, stopping).ConfigureAwait(false);
@@ -110,7 +106,8 @@ internal sealed class JobService(
         }
         catch (LockRejectedException error) when (!error.Violation.MayPass)
         {
-            Refuse(error);
+            var isForThreshold = error.Violation.Field == "minHold" && job.Options.MinHold is null;
+            Refuse(isForThreshold ? $"MisfireThreshold needs a MinHold twice as long. {error.Message}" : error.Message);
         }
         catch (Exception)
         {
@@ -118,20 +115,49 @@ internal sealed class JobService(
         }
     }
 
-    private void Refuse(Exception error)
+    private void Refuse(string cause)
     {
-        status.Refuse(error.Message);
-        log.JobRefused(job.Name, error.Message);
+        status.Refuse(cause);
+        log.JobRefused(job.Name, cause);
     }
 
-    /// <summary>The occurrence that may have passed while no instance was up. Only a claim that outlives its process
-    /// can tell that it has run.</summary>
-    private DateTimeOffset? OccurrenceBeforeTheStart() =>
-        runner.Locks.Service is IKnowsDurability { LeasesOutliveProcess: true }
-        && _clock.Previous(within: Occurrence.HoldOf(job.Options, TimeSpan.MaxValue) / 2) is { } due
-        && _startedAt <= new Occurrence(job, due).Latest
-            ? due
-            : null;
+    /// <summary>The last occurrence may have passed while no instance was up, or its run may still go on. Only leases
+    /// that outlive their process can tell.</summary>
+    private void CatchUp(CancellationToken stopping)
+    {
+        if (runner.Locks.Service is not IKnowsDurability { LeasesOutliveProcess: true }
+            || _clock.Previous() is not { } due)
+        {
+            return;
+        }
+
+        var previous = new Occurrence(job, due);
+        if (_startedAt <= previous.Latest)
+        {
+            Begin(due, stopping);
+        }
+        else
+        {
+            _attempts.Add(FollowEarlierRunAsync(previous, stopping));
+        }
+    }
+
+    private async Task FollowEarlierRunAsync(Occurrence occurrence, CancellationToken stopping)
+    {
+        try
+        {
+            var known = status.Problems;
+            var run = new EarlierRun(occurrence, runner.Locks, time);
+            if (await run.FollowAsync(stopping).ConfigureAwait(false) is { } outcome)
+            {
+                Report(occurrence, new(outcome), known);
+            }
+        }
+        catch (Exception error) when (error is LockException or OperationCanceledException)
+        {
+            // The occurrence was not this instance's to run, and the health check reports an outage.
+        }
+    }
 
     private void Begin(DateTimeOffset due, CancellationToken stopping)
     {
@@ -189,8 +215,11 @@ internal sealed class JobService(
                 log.JobMissed(
                     job.Name,
                     occurrence.Due,
-                    $"It is more than {Ranges.Show(occurrence.MisfireThreshold)} late (MisfireThreshold), and no "
-                    + "instance has recorded its end.");
+                    result.Cause ?? $"It is more than {Ranges.Show(occurrence.MisfireThreshold)} late "
+                        + "(MisfireThreshold), and no instance has recorded its end.");
+                break;
+            case JobOutcome.Cancelled:
+                log.JobCancelled(job.Name, occurrence.Due);
                 break;
             case JobOutcome.Interrupted:
                 log.JobInterrupted(job.Name, occurrence.Due);

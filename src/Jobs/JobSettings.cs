@@ -58,7 +58,7 @@ internal static class JobSettings
     }
 
     private static JobSchedule ScheduleOf(string text, TimeZoneInfo zone) =>
-        text.Contains(':', StringComparison.Ordinal)
+        text[0] != '@' && !text.AsSpan().ContainsAny(' ', '\t')
             ? new IntervalSchedule(SpanOf(text), zone)
             : new CronSchedule(text, zone);
 

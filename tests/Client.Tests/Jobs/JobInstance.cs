@@ -25,6 +25,9 @@ internal sealed class JobInstance : IAsyncDisposable
     /// <summary>Whether other hosted services are still starting when the job's own has started.</summary>
     public bool IsHostSlow { get; init; }
 
+    /// <summary>How many timers it has set once it has started.</summary>
+    public int Timers { get; init; } = 1;
+
     public IServiceProvider Services => _services;
 
     public LogLines Log { get; } = new(LogLevel.Warning);
@@ -63,7 +66,7 @@ internal sealed class JobInstance : IAsyncDisposable
         if (!IsHostSlow)
         {
             Host.NotifyStarted();
-            await (options.Enabled ? AsleepAsync() : Service.ExecuteTask!);
+            await (options.Enabled ? AsleepAsync(Timers) : Service.ExecuteTask!);
         }
     }
 

@@ -82,7 +82,7 @@ public sealed class LockedJobTests : JobTestBase
         Assert.Equal("cancelled", await first.OutcomeAsync());
         Assert.Equal(LockState.Free, (await Service.GetAsync("job")).State);
         Clock.Advance(290);
-        Assert.Equal("elsewhere", await behind.OutcomeAtAsync(Night));
+        Assert.Equal("interrupted", await behind.OutcomeAtAsync(Night));
     }
 
     [Fact]

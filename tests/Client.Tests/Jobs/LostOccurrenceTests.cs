@@ -124,7 +124,7 @@ public sealed class LostOccurrenceTests : JobTestBase
         await one.AtAsync(Night.AddSeconds(30));
 
         Assert.Equal(["missed", "succeeded"], new[] { await one.OutcomeAsync(), await one.OutcomeAsync() }.Order());
-        Assert.Contains("missed 3 occurrences", Assert.Single(one.Log.All), StringComparison.Ordinal);
+        Assert.Contains("missed 3 occurrence", Assert.Single(one.Log.All), StringComparison.Ordinal);
         Assert.Equal(HealthStatus.Degraded, (await one.HealthAsync()).Status);
     }
 

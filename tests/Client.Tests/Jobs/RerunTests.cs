@@ -8,7 +8,7 @@ public sealed class RerunTests : JobTestBase
 
     [Theory]
     [InlineData(true, "succeeded")]
-    [InlineData(false, "elsewhere")]
+    [InlineData(false, "interrupted")]
     public async Task Run_ThatAShutdownCancels_IsRepeatedOnlyWithTheOption(bool reruns, string outcome)
     {
         var options = new LockedJobOptions { RerunIfInterrupted = reruns };
@@ -21,6 +21,7 @@ public sealed class RerunTests : JobTestBase
         await first.DisposeAsync();
 
         Assert.Equal(outcome, await second.OutcomeAsync());
+        Assert.Contains("was cancelled", Assert.Single(first.Log.All), StringComparison.Ordinal);
         Assert.Equal(reruns ? [Night] : [], second.Runs.Select(static run => run.DueAt));
     }
 
@@ -36,6 +37,18 @@ public sealed class RerunTests : JobTestBase
 
         Assert.Equal("elsewhere", await third.OutcomeAtAsync(Night.AddMinutes(1)));
         Assert.True(second.Runs.Single().Handle.Token > dead.Runs.Single().Handle.Token);
+    }
+
+    [Theory]
+    [InlineData(30, 15)]
+    [InlineData(60, 30)]
+    public async Task Run_WhoseProcessDies_FreesItsLockWellWithinTheMisfireThreshold(int interval, int threshold)
+    {
+        await StartDyingAsync(TimeSpan.FromSeconds(interval), Rerun);
+
+        Clock.Advance(threshold / 2.0);
+
+        Assert.Equal(LockState.Free, (await Service.GetAsync("job")).State);
     }
 
     [Fact]
