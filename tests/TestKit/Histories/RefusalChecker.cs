@@ -73,13 +73,10 @@ public static class RefusalChecker
 
     /// <summary>Whether the recall of a cached lease took too long for a try. All tries share the wait for one recall,
     /// so an earlier call may have begun it, unless the lock was granted since.</summary>
-    private static bool IsRecallOverdue(Call cached, Call refused, List<Call> calls)
-    {
-        var others = calls.FindAll(call => Acquires(call) && !ReferenceEquals(call, cached));
-        return refused.From - refused.Asked >= RecallWait
-            || (others.Exists(call => cached.Asked <= call.From && refused.From - call.Asked >= RecallWait)
-                && !others.Exists(call => call.IsGrant && cached.From < call.From && call.From < refused.Asked));
-    }
+    private static bool IsRecallOverdue(Call cached, Call refused, TimeSpan lastGrant, List<Call> calls) =>
+        refused.From - refused.Asked >= RecallWait
+        || (cached.From >= lastGrant && calls.Exists(call => Acquires(call) && !ReferenceEquals(call, cached)
+            && cached.Asked <= call.From && refused.From - call.Asked >= RecallWait));
 
     /// <summary>Whether another instance may have revoked the lease of a hold. Its own instance cannot tell that from
     /// a store that lost data, so it grants nothing, in any mode, until the hold has ended.</summary>
@@ -94,6 +91,7 @@ public static class RefusalChecker
             ? Earlier(call.Asked + call.Wait - handoff, call.From)
             : call.Asked;
 
+        var lastGrant = calls.Max(other => other.IsGrant && other.From < call.Asked ? other.From : TimeSpan.MinValue);
         var others = claims.FindAll(claim =>
             claim.Call.Asked <= call.From && from <= EndOf(claim) && !IsUpgradeOf(call, claim));
         if (call.Verb == Verb.Get)
@@ -126,7 +124,7 @@ public static class RefusalChecker
         TimeSpan EndOf(Claim claim) => claim.EndFor(
             call,
             countsCached: claim.Call.CachedUntil >= from && (call.Verb == Verb.Get
-                || (IsWaiter(call) ? from == call.Asked : IsRecallOverdue(claim.Call, call, calls))));
+                || (IsWaiter(call) ? from == call.Asked : IsRecallOverdue(claim.Call, call, lastGrant, calls))));
     }
 
     private static bool WaitsAtAnotherInstance(Call waiter, Call refused) =>
