@@ -24,6 +24,9 @@ internal sealed class JobAttempt(
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
 
+    private static readonly JobResult Overtaken =
+        new(JobOutcome.Missed) { Cause = "A later occurrence has been claimed already." };
+
     /// <summary>A grant whose answer got lost must not pass for another instance's.</summary>
     private readonly ReentrancyScope _scope = ReentrancyScope.New();
 
@@ -91,7 +94,7 @@ internal sealed class JobAttempt(
             await Task.Delay(Locks.PollIntervalOf(occurrence), time, stopping).ConfigureAwait(false);
             try
             {
-                if (await IsDoneAsync().ConfigureAwait(false))
+                if (Locks.CanRead && await IsDoneAsync().ConfigureAwait(false))
                 {
                     return null;
                 }
@@ -129,8 +132,8 @@ internal sealed class JobAttempt(
         try
         {
             // After the grant: the process may have been paused until another instance's claim was over.
-            return IsLate
-                ? new(isResumed ? JobOutcome.Interrupted : JobOutcome.Missed)
+            return IsLate ? new(isResumed ? JobOutcome.Interrupted : JobOutcome.Missed)
+                : await IsOvertakenAsync().ConfigureAwait(false) ? Overtaken
                 : await TryRunAsync(open, claim).ConfigureAwait(false);
         }
         finally
@@ -156,7 +159,7 @@ internal sealed class JobAttempt(
 
             if (handle is not null && await IsOvertakenAsync().ConfigureAwait(false))
             {
-                return new(JobOutcome.Missed) { Cause = "A later occurrence has been claimed already." };
+                return Overtaken;
             }
 
             if (handle is { IsHeld: false })
@@ -188,11 +191,12 @@ internal sealed class JobAttempt(
         }
     }
 
-    /// <summary>A run after a newer one would have the higher fencing token, and could overwrite its results.</summary>
+    /// <summary>A run after a newer one would have the higher fencing token, and could overwrite its results. This
+    /// is asked before the job's lock too, so that the newer one does not find that lock taken.</summary>
     private async Task<bool> IsOvertakenAsync()
     {
         for (var later = new Occurrence(job, occurrence.Next);
-            later.Due <= time.GetUtcNow();
+            Locks.CanRead && later.Due <= time.GetUtcNow();
             later = new Occurrence(job, later.Next))
         {
             if (await Locks.IsMarkedAsync(later.ClaimKey).ConfigureAwait(false))

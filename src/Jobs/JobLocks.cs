@@ -25,6 +25,10 @@ internal sealed class JobLocks(JobDefinition job, ILockClient client)
     /// <summary>Null for a client that is not the library's own.</summary>
     public ILockService? Service { get; } = (client as LockClient)?.Service;
 
+    /// <summary>If not, <see cref="IsMarkedAsync"/> takes the lock for a moment, which only an instance that has the
+    /// turn may do.</summary>
+    public bool CanRead => Service is not null;
+
     /// <summary>The TTL of the locks that are renewed during a run: short enough that a dead process costs one further
     /// occurrence at most, and leaves time for a rerun. A client whose TTL was raised above the default keeps it.
     /// </summary>
@@ -108,7 +112,6 @@ internal sealed class JobLocks(JobDefinition job, ILockClient client)
             return found.State is LockState.Held or LockState.HeldOutside or LockState.HeldOverlong;
         }
 
-        // An ILockClient cannot read a lock.
         if (await client.TryAcquireAsync(key, Alone).ConfigureAwait(false) is not { } handle)
         {
             return true;

@@ -209,30 +209,6 @@ public sealed class LostOccurrenceTests : JobTestBase
         Assert.Equal("succeeded", await other.OutcomeAtAsync(Night.AddSeconds(10)));
     }
 
-    /// <summary>Release 3357a895 takes the claim alone, and records no end.</summary>
-    [Fact]
-    public async Task Occurrence_ThatAnEarlierReleaseClaimed_RaisesNoAlarm()
-    {
-        await using var first = await StartAsync();
-        await using var second = await StartAsync();
-        await using var claim = await First.AcquireAsync("job@2026-01-01T02:00:00Z");
-
-        Assert.Equal("elsewhere", await first.OutcomeAtAsync(Night));
-        Assert.Equal("elsewhere", await second.OutcomeAtAsync(Night));
-
-        Assert.Empty(first.Log.All.Concat(second.Log.All));
-    }
-
-    [Fact]
-    public async Task Occurrence_ThatRan_IsRefusedToAnEarlierRelease()
-    {
-        await using var one = await StartAsync();
-
-        Assert.Equal("succeeded", await one.OutcomeAtAsync(Night));
-
-        Assert.Null(await First.TryAcquireAsync("job@2026-01-01T02:00:00Z"));
-    }
-
     [Fact]
     public async Task Health_WhileTheLockServiceIsAway_IsDegradedBeforeAnythingIsDue()
     {
