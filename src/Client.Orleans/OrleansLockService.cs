@@ -154,7 +154,8 @@ public sealed partial class OrleansLockService : ILockService, IKnowsActivation,
     /// Orleans, until idle leases are back.</summary>
     internal void AttachTo(IServiceProvider application)
     {
-        (_isAttached, _localSilo) = (true, application.GetService<ILocalSilo>());
+        _isAttached = true;
+        _localSilo = application.GetService<ILocalSilo>();
         _contexts = application.GetService<IGrainContextAccessor>();
         HostEnd.Watch(application, () => LeaseKeeper.CloseAll(this));
     }

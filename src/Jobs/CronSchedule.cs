@@ -44,7 +44,8 @@ internal sealed class CronSchedule : JobSchedule
 
     public override DateTimeOffset After(DateTimeOffset moment)
     {
-        var (from, inclusive) = (moment, false);
+        var from = moment;
+        var inclusive = false;
         while (true)
         {
             var offset = _zone.GetUtcOffset(from);
@@ -62,7 +63,8 @@ internal sealed class CronSchedule : JobSchedule
                     return change;
                 }
 
-                (from, inclusive) = (change, true);
+                from = change;
+                inclusive = true;
             }
             else if (_isInterval || !IsRepeated(match))
             {
@@ -70,7 +72,8 @@ internal sealed class CronSchedule : JobSchedule
             }
             else
             {
-                (from, inclusive) = (match, false);
+                from = match;
+                inclusive = false;
             }
         }
     }
@@ -101,7 +104,8 @@ internal sealed class CronSchedule : JobSchedule
     private DateTimeOffset? FirstChange(DateTimeOffset after, DateTimeOffset until)
     {
         var offset = _zone.GetUtcOffset(after);
-        var (same, changed) = (after.ToUnixTimeSeconds(), after.ToUnixTimeSeconds());
+        var same = after.ToUnixTimeSeconds();
+        var changed = same;
         while (HasOffset(changed))
         {
             if (changed == until.ToUnixTimeSeconds())
@@ -109,13 +113,21 @@ internal sealed class CronSchedule : JobSchedule
                 return null;
             }
 
-            (same, changed) = (changed, Math.Min(changed + (long)Day.TotalSeconds, until.ToUnixTimeSeconds()));
+            same = changed;
+            changed = Math.Min(changed + (long)Day.TotalSeconds, until.ToUnixTimeSeconds());
         }
 
         while (changed - same > 1)
         {
             var middle = (same + changed) / 2;
-            (same, changed) = HasOffset(middle) ? (middle, changed) : (same, middle);
+            if (HasOffset(middle))
+            {
+                same = middle;
+            }
+            else
+            {
+                changed = middle;
+            }
         }
 
         return TimeZoneInfo.ConvertTime(DateTimeOffset.FromUnixTimeSeconds(changed), _zone);

@@ -15,7 +15,8 @@ internal sealed class IntervalSchedule : JobSchedule
                 $"interval is {Ranges.Show(interval)}; it must be whole seconds.", nameof(interval));
         }
 
-        (_ticks, _zone) = (interval.Ticks, zone);
+        _ticks = interval.Ticks;
+        _zone = zone;
     }
 
     public override DateTimeOffset After(DateTimeOffset moment) => TimeZoneInfo.ConvertTime(

@@ -40,14 +40,16 @@ internal sealed class JobClock(JobSchedule schedule, TimeProvider time)
     {
         while (true)
         {
-            var (now, elapsed) = (time.GetUtcNow(), time.GetElapsedTime(_lastReadAt));
+            var now = time.GetUtcNow();
+            var elapsed = time.GetElapsedTime(_lastReadAt);
             if (now < _lastRead)
             {
                 // The clock was set back, at some moment since it was last read.
                 Next = schedule.After(now - elapsed);
             }
 
-            (_lastRead, _lastReadAt) = (now, time.GetTimestamp());
+            _lastRead = now;
+            _lastReadAt = time.GetTimestamp();
             if (Next <= now)
             {
                 var due = Take(Next, now);
@@ -62,10 +64,12 @@ internal sealed class JobClock(JobSchedule schedule, TimeProvider time)
 
     private DueOccurrences Take(DateTimeOffset first, DateTimeOffset now)
     {
-        var (last, count) = (first, 1);
+        var last = first;
+        var count = 1;
         while (count < MostCounted && schedule.After(last) is var next && next <= now)
         {
-            (last, count) = (next, count + 1);
+            last = next;
+            count = count + 1;
         }
 
         return new(first, last, count);

@@ -28,7 +28,8 @@ internal sealed class JobRunner(
     /// <summary>Throws nothing: the result has what the job threw.</summary>
     public async Task<JobResult> RunAsync(JobRun run, CancellationToken cancellationToken = default)
     {
-        var (begunAt, begun) = (time.GetUtcNow(), time.GetTimestamp());
+        var begunAt = time.GetUtcNow();
+        var begun = time.GetTimestamp();
         var lost = run.Handle.LostToken;
         using var any = CancellationTokenSource.CreateLinkedTokenSource(lost, _stop.Token, cancellationToken);
         Interlocked.Increment(ref _running);
@@ -56,7 +57,8 @@ internal sealed class JobRunner(
     public async Task<bool> TryRunNowAsync(CancellationToken cancellationToken)
     {
         _stop.Token.ThrowIfCancellationRequested();
-        var (now, known) = (time.GetUtcNow(), status.Problems);
+        var now = time.GetUtcNow();
+        var known = status.Problems;
         var next = new Occurrence(job, job.Schedule.After(now));
         var handle = IsRunning
             ? null

@@ -26,7 +26,8 @@ internal sealed class JobService(
     /// <summary>Reads the clock at once: <see cref="ExecuteAsync"/> begins on another thread.</summary>
     public override Task StartAsync(CancellationToken cancellationToken)
     {
-        (_clock, _startedAt) = (new JobClock(job.Schedule, time), time.GetUtcNow());
+        _clock = new JobClock(job.Schedule, time);
+        _startedAt = time.GetUtcNow();
         return base.StartAsync(cancellationToken);
     }
 

@@ -18,12 +18,14 @@ internal sealed class JobHistory
         var seconds = lines.Select(static line => line.Split(' '))
             .Where(static words => words is [_, _, { Length: 10 }])
             .ToLookup(static words => words[1], static words => long.Parse(words[2], CultureInfo.InvariantCulture));
-        var (from, until) = (seconds["from"].DefaultIfEmpty().Min(), seconds["until"].DefaultIfEmpty().Min());
+        var from = seconds["from"].DefaultIfEmpty().Min();
+        var until = seconds["until"].DefaultIfEmpty().Min();
         var step = (long)JobLoad.Interval.TotalSeconds;
         var toRealTime = RealTime.Now - (TimeProvider.System.GetUtcNow() - DateTimeOffset.UnixEpoch);
         for (var due = (from / step * step) + step; due < until; due += step)
         {
-            var (runs, at) = (seconds["ran"].Count(each => each == due), TimeSpan.FromSeconds(due) + toRealTime);
+            var runs = seconds["ran"].Count(each => each == due);
+            var at = TimeSpan.FromSeconds(due) + toRealTime;
             var verdict = runs == 1 ? "run once"
                 : runs == 0 && seconds["reported"].Contains(due) ? "reported"
                 : runs == 0 && due > until - UnsettledSeconds ? "unsettled at the stop"

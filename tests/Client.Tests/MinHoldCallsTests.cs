@@ -46,7 +46,8 @@ public sealed class MinHoldCallsTests : HandleTestBase
     [Fact]
     public async Task Release_InAScope_ExtendsAndAnnouncesTogetherAndWaitsForBoth()
     {
-        var (renewed, noted) = (new TaskCompletionSource<RenewReply>(), new TaskCompletionSource<LetExpireOutcome>());
+        var renewed = new TaskCompletionSource<RenewReply>();
+        var noted = new TaskCompletionSource<LetExpireOutcome>();
         Service.OnRenew = _ => new(renewed.Task);
         Service.OnLetExpire = () => new(noted.Task);
 

@@ -98,10 +98,13 @@ public class LetExpireTests
         {
             var rig = new Rig();
             rig.Acquire(1, scope: "a");
-            var (held, working, hasReentered) = (new HashSet<int> { 1 }, new HashSet<int> { 1 }, false);
+            var held = new HashSet<int> { 1 };
+            var working = new HashSet<int> { 1 };
+            var hasReentered = false;
             for (var (left, rest) = (4, history); left > 0 && held.Count > 0; left--, rest /= Kinds)
             {
-                var (step, hold) = (rest % Kinds, 1 + (rest % 2));
+                var step = rest % Kinds;
+                var hold = 1 + (rest % 2);
                 if (step < 2)
                 {
                     rig.LetExpire(First, hold).Only(held.Contains(hold) ? AnswerKind.Noted : AnswerKind.NotHeld);

@@ -88,7 +88,8 @@ public sealed class ActivationEndTests(ApplicationSilo plain, RegisteredClientSi
     [Fact]
     public async Task Deactivation_WhileWorkRunsUnderALock_LeavesItHeldUntilTheWorkEnds()
     {
-        var (begun, gate) = (new TaskCompletionSource<ILockHandle>(), new TaskCompletionSource());
+        var begun = new TaskCompletionSource<ILockHandle>();
+        var gate = new TaskCompletionSource();
         var run = await InGrainAsync(locks => ValueTask.FromResult(locks.RunAsync(
             _key,
             (handle, _) =>

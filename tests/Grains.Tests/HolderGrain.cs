@@ -10,7 +10,8 @@ public sealed class HolderGrain : Grain, IHolderGrain
     /// <summary>Runs work inside a grain, with the services of its silo.</summary>
     public static async Task<T> RunAsync<T>(IHolderGrain grain, Func<IServiceProvider, ValueTask<T>> work)
     {
-        var (id, result) = (Guid.NewGuid(), default(T));
+        var id = Guid.NewGuid();
+        var result = default(T);
         Work[id] = async services => result = await work(services);
         await grain.RunAsync(id);
         return result!;

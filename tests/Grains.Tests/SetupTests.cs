@@ -99,7 +99,8 @@ public sealed class SetupTests : IDisposable
     public void ProbeTimeout_ThatIsLongForLocks_IsAWarningOnlyIfHeldLeasesCanExpire(
         int? seconds, int? probes, bool hasStore, LogLevel level)
     {
-        var (lines, warnings) = (new LogLines(LogLevel.Information), new LogLines(LogLevel.Warning));
+        var lines = new LogLines(LogLevel.Information);
+        var warnings = new LogLines(LogLevel.Warning);
         var store = Substitute.For<ILeaseStore>();
         store.IsDurable.Returns(hasStore);
         _silo.AddLockGrains(options => options.Store = store);

@@ -17,7 +17,8 @@ internal static class Program
 
     private static async Task<int> RunJobsAsync(Seeds seeds)
     {
-        var (total, failures) = (new JobTally(), 0);
+        var total = new JobTally();
+        var failures = 0;
         for (var seed = seeds.First; seed <= seeds.Last; seed++)
         {
             var run = new JobSimulation(seed);

@@ -43,7 +43,8 @@ public sealed class OneDatabaseTests : FileTestBase
     {
         await HoldAsync();
         await EndAllAsync();
-        var (command, elsewhere) = (await MountAloneAsync(Mounted), PathOf("elsewhere.db"));
+        var command = await MountAloneAsync(Mounted);
+        var elsewhere = PathOf("elsewhere.db");
         using var container = new ChildProcess(Executables.Of([.. command, "begin", Mounted]));
         await container.HearAsync("opened");
 

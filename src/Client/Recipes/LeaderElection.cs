@@ -49,7 +49,8 @@ public sealed class LeaderElection : IAsyncDisposable
         if (acquire is { Activation: { } activation, OutlivesActivation: false })
         {
             // The election resigns, and releases its lock itself once the leader's work has ended.
-            (activationEnded, _acquire) = (activation.Ended, _acquire with { OutlivesActivation = true });
+            activationEnded = activation.Ended;
+            _acquire = _acquire with { OutlivesActivation = true };
         }
 
         _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, activationEnded);

@@ -164,7 +164,8 @@ internal sealed class Holder
     /// <summary>Makes it as new, for another grant.</summary>
     public void Clear()
     {
-        (Name, Scope, Awaits, _more, _done) = (default, default, null, null, null);
+        (Name, Scope, Awaits, _more) = (default, default, null, null);
+        _done = null;
         (MayHaveMoreRequests, CountedFrom, ValidFor, FullDeadline) = (false, default, default, default);
     }
 }

@@ -15,7 +15,8 @@ public sealed class LetExpireTests
     [InlineData(HttpStatusCode.Forbidden)]
     public async Task Release_AtAServerWithoutTheRoute_AsksOnceAndQuietlyKeepsTheLock(HttpStatusCode status)
     {
-        var (clock, log) = (new SimClock(), new LogLines(LogLevel.Warning));
+        var clock = new SimClock();
+        var log = new LogLines(LogLevel.Warning);
         await using var server = await RunningServer.StartAsync();
         var trip = new Trip
         {

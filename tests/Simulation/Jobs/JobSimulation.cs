@@ -78,7 +78,8 @@ internal sealed class JobSimulation
     private void DoHarm()
     {
         var place = Simulator.Random.Next(_hosts.Length);
-        var (host, length) = (_hosts[place], Simulator.Between(0.1, Simulator.Chance(0.8) ? 8 : 40));
+        var host = _hosts[place];
+        var length = Simulator.Between(0.1, Simulator.Chance(0.8) ? 8 : 40);
         switch (Simulator.Random.Next(12))
         {
             case 0 or 1 or 2:

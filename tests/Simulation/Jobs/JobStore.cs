@@ -68,7 +68,8 @@ internal sealed class JobStore(Simulator simulator)
                 var result = IsDown ? failure : call();
                 simulator.After(Latency(), () =>
                 {
-                    var (isLost, wait) = (IsDown, IsDown ? Timeout : TimeSpan.Zero);
+                    var isLost = IsDown;
+                    var wait = IsDown ? Timeout : TimeSpan.Zero;
                     process.After(wait, () => answer.SetResult(isLost ? failure : result));
                 });
             }));

@@ -42,7 +42,8 @@ internal sealed class CallerActivation(HolderName name) : IDisposable
         List<(HeldLease Lease, int Turn)>? holds;
         lock (_gate)
         {
-            (holds, _holds) = (_holds, null);
+            holds = _holds;
+            _holds = null;
         }
 
         _ = _ended.CancelAsync();
