@@ -2,8 +2,9 @@ namespace LockActors.Jobs;
 
 /// <summary>Waits for the occurrences of a schedule by a wall clock that may be set at any time.</summary>
 /// <param name="schedule">The schedule.</param>
+/// <param name="start">The present time. Occurrences after it are waited for.</param>
 /// <param name="time">The clocks.</param>
-internal sealed class JobClock(JobSchedule schedule, TimeProvider time)
+internal sealed class JobClock(JobSchedule schedule, DateTimeOffset start, TimeProvider time)
 {
     /// <summary>Timers do not follow a wall clock that is set, so it is read this often.</summary>
     private static readonly TimeSpan LongestSleep = TimeSpan.FromSeconds(10);
@@ -13,11 +14,11 @@ internal sealed class JobClock(JobSchedule schedule, TimeProvider time)
 
     private const int MostCounted = 100_000;
 
-    private DateTimeOffset _lastRead = time.GetUtcNow();
+    private DateTimeOffset _lastRead = start;
     private long _lastReadAt = time.GetTimestamp();
 
     /// <summary>The occurrence that is waited for.</summary>
-    public DateTimeOffset Next { get; private set; } = schedule.After(time.GetUtcNow());
+    public DateTimeOffset Next { get; private set; } = schedule.After(start);
 
     /// <summary>The last occurrence up to now, if there was one in the last 36 hours.</summary>
     public DateTimeOffset? Previous()
@@ -69,7 +70,7 @@ internal sealed class JobClock(JobSchedule schedule, TimeProvider time)
         while (count < MostCounted && schedule.After(last) is var next && next <= now)
         {
             last = next;
-            count = count + 1;
+            count++;
         }
 
         return new(first, last, count);

@@ -26,8 +26,8 @@ internal sealed class JobService(
     /// <summary>Reads the clock at once: <see cref="ExecuteAsync"/> begins on another thread.</summary>
     public override Task StartAsync(CancellationToken cancellationToken)
     {
-        _clock = new JobClock(job.Schedule, time);
         _startedAt = time.GetUtcNow();
+        _clock = new JobClock(job.Schedule, _startedAt, time);
         return base.StartAsync(cancellationToken);
     }
 

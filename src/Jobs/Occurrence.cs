@@ -19,7 +19,8 @@ internal sealed class Occurrence
         _job = job;
         Due = due;
         Next = job.Schedule.After(due);
-        Hold = HoldOf(job.Options, Next - due);
+        var usual = Math.Clamp((Next - due).Ticks, ShortestDefaultHold.Ticks, LockLimits.Default.MaxTtl.Ticks);
+        Hold = job.Options.MinHold ?? new TimeSpan(Math.Max(usual, job.Options.ShortestHold.Ticks));
     }
 
     public DateTimeOffset Due { get; }
@@ -48,12 +49,6 @@ internal sealed class Occurrence
 
     /// <summary>Says that the occurrence has an outcome.</summary>
     public LockKey DoneKey => KeyOf("done");
-
-    /// <summary>The <see cref="Hold"/> of an occurrence that is followed by the next after a time.</summary>
-    public static TimeSpan HoldOf(LockedJobOptions options, TimeSpan interval) => options.MinHold ?? new TimeSpan(
-        Math.Max(
-            Math.Clamp(interval.Ticks, ShortestDefaultHold.Ticks, LockLimits.Default.MaxTtl.Ticks),
-            options.ShortestHold.Ticks));
 
     /// <summary>For a lock service that allows no lease so long. False if the options allow no shorter one.</summary>
     public bool TryShortenHold()
