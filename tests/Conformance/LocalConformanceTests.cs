@@ -6,6 +6,33 @@ namespace LockActors.Conformance;
 /// <summary>The suite on <see cref="LocalLockService"/>.</summary>
 public sealed class LocalConformanceTests : ConformanceSuite
 {
+    [Fact]
+    public async Task History_OfARenewalThatIsAnsweredDuringTheRelease_ShowsNoOverlap()
+    {
+        var renewed = new TaskCompletionSource<RenewReply>();
+        var released = new TaskCompletionSource<ReleaseReply>();
+        var history = new CaseHistory(Subject);
+        var service = new Recorder(history).Around(Interposed.Before(Subject.Service, (method, _) => method switch
+        {
+            nameof(ILockService.RenewAsync) => new ValueTask<RenewReply>(renewed.Task),
+            nameof(ILockService.ReleaseAsync) => new ValueTask<ReleaseReply>(released.Task),
+            _ => null,
+        }));
+        var lease = (await service.AcquireAsync(Key, Request())).Grant!.LeaseId;
+        var renewing = service.RenewAsync(Key, lease, Ttl);
+        var releasing = service.ReleaseAsync(Key, lease);
+
+        renewed.SetResult(await Subject.Service.RenewAsync(Key, lease, Ttl));
+        await renewing;
+        var reply = await Subject.Service.ReleaseAsync(Key, lease);
+        var next = await service.AcquireAsync(Key, Request());
+        released.SetResult(reply);
+        await releasing;
+
+        Assert.NotNull(next.Grant);
+        history.Check();
+    }
+
     /// <inheritdoc/>
     protected override Task<ServiceUnderTest> StartAsync() => Task.FromResult<ServiceUnderTest>(new Local());
 

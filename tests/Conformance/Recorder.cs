@@ -9,6 +9,7 @@ internal sealed class Recorder(CaseHistory history)
 {
     private readonly Dictionary<RequestId, Call> _requests = [];
     private readonly Dictionary<(LockKey, LeaseId), Call> _held = [];
+    private readonly HashSet<(LockKey, LeaseId)> _releasing = [];
 
     /// <summary>A service that records its calls and passes them on.</summary>
     public ILockService Around(ILockService inner) =>
@@ -139,7 +140,8 @@ internal sealed class Recorder(CaseHistory history)
     {
         if (reply.Outcome == RenewOutcome.Renewed && _held.TryGetValue((key, lease), out var call))
         {
-            call.Until = reply.ValidUntil;
+            // The holder has let go when it sends a release, whatever a renewal answers after that.
+            call.Until = _releasing.Contains((key, lease)) ? call.Until : reply.ValidUntil;
             history.NoteExpiry(call, reply.ValidUntil, now + reply.ValidFor);
         }
     }
@@ -152,14 +154,22 @@ internal sealed class Recorder(CaseHistory history)
         {
             call = _held.GetValueOrDefault((key, lease));
             call?.End(now);
+            _releasing.Add((key, lease));
         });
-        var reply = await inner.ReleaseAsync(key, lease, hold, cancel).ConfigureAwait(false);
-        if (call is not null && reply is { Outcome: ReleaseOutcome.Released, HoldsLeft: 0 })
+        try
         {
-            history.Note(now => Free(call, (key, lease), now));
-        }
+            var reply = await inner.ReleaseAsync(key, lease, hold, cancel).ConfigureAwait(false);
+            if (call is not null && reply is { Outcome: ReleaseOutcome.Released, HoldsLeft: 0 })
+            {
+                history.Note(now => Free(call, (key, lease), now));
+            }
 
-        return reply;
+            return reply;
+        }
+        finally
+        {
+            history.Note(_ => _releasing.Remove((key, lease)));
+        }
     }
 
     /// <summary>A renewal that the release overtook must not bring the hold back.</summary>
