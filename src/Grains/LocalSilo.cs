@@ -16,8 +16,12 @@ internal sealed class LocalSilo(IServiceProvider services, ISiloStatusOracle sta
     /// <summary>Not before it is needed, because the options must be validated first.</summary>
     private LockGrainServices Silo => field ??= services.GetRequiredService<LockGrainServices>();
 
-    public void Participate(ISiloLifecycle lifecycle) => lifecycle.Subscribe(
-        nameof(LocalSilo), ServiceLifecycleStage.First, static _ => Task.CompletedTask, FinishReleasesAsync);
+    public void Participate(ISiloLifecycle lifecycle)
+    {
+        lifecycle.Subscribe(
+            nameof(LocalSilo), ServiceLifecycleStage.First, static _ => Task.CompletedTask, FinishReleasesAsync);
+        lifecycle.Subscribe(nameof(LocalSilo), ServiceLifecycleStage.Active, ResolveAsync);
+    }
 
     public Task<ReleaseReply>? TryReleaseAtStop(LockKey key, LeaseId lease, RequestId? hold)
     {
@@ -33,6 +37,9 @@ internal sealed class LocalSilo(IServiceProvider services, ISiloStatusOracle sta
             return release;
         }
     }
+
+    /// <summary>A release may begin after the container is disposed of, and can resolve nothing then.</summary>
+    private Task ResolveAsync(CancellationToken cancellationToken) => Task.FromResult(Silo);
 
     /// <summary>Waits for the releases of the grains that were deactivated, for 2 s at most.</summary>
     private async Task FinishReleasesAsync(CancellationToken cancellationToken)

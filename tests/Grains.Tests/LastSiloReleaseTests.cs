@@ -33,4 +33,28 @@ public sealed class LastSiloReleaseTests
                 TimeSpan.FromMinutes(1));
         }
     }
+
+    /// <summary>An ended activation releases on a thread of the pool, which the stop may overtake.</summary>
+    [Fact]
+    public async Task Release_ThatBeginsAfterTheStop_RemovesTheLease()
+    {
+        var store = new SharedLeaseStore(TimeProvider.System);
+        var builder = new InProcessTestClusterBuilder(1);
+        builder.ConfigureSilo((_, silo) => silo.AddLockGrains(options => options.Store = store));
+        await using var cluster = builder.Build();
+        await cluster.DeployAsync();
+        var options = new AcquireOptions { Ttl = TimeSpan.FromMinutes(5), OutlivesActivation = true };
+        var handle = await HolderGrain.RunAsync(
+            cluster.Client.GetGrain<IHolderGrain>("late"),
+            services => services.GetRequiredService<IGrainFactory>().GetGrain<ILockGrain>("key/late")
+                .AcquireAsync(options, CancellationToken.None));
+        await cluster.StopAllSilosAsync();
+
+        await handle.DisposeAsync();
+
+        await Poll.UntilAsync(
+            async () => (await store.LoadAsync(handle.Key)).Lease is null,
+            $"the removal of {handle.Key}",
+            TimeSpan.FromMinutes(1));
+    }
 }
