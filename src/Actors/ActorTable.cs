@@ -28,6 +28,7 @@ internal sealed class ActorTable : IDisposable
         store.MayHaveForgotten += Index.Reclaim;
         Recalls = store as IRecallingStore;
         Recalls?.Wanted += OnWanted;
+        StoreReader = store is ISharedStore shared ? new StoreReader(shared.Listing, time) : null;
         ActorInstruments.Watch(this, Index.All);
         _remove = Remove;
         _deadlines = new Deadlines<LockActor>(
@@ -43,6 +44,9 @@ internal sealed class ActorTable : IDisposable
     public ILeaseStore Store { get; }
 
     public IRecallingStore? Recalls { get; }
+
+    /// <inheritdoc cref="IHasStoreReader.StoreReader"/>
+    public IStoreReader? StoreReader { get; }
 
     public TimeSpan Memory { get; }
 

@@ -8,7 +8,8 @@ namespace LockActors.Actors;
 /// <summary>The in-process host: the actors of one process by key. Everything but the way over the network is the
 /// same as in a cluster.</summary>
 public sealed partial class LocalLockService
-    : ILockService, ILockMonitor, IRequestOwner, ISharesLeaseStore, IKnowsDurability, IDisposable, IAsyncDisposable
+    : ILockService, ILockMonitor, IRequestOwner, ISharesLeaseStore, IKnowsDurability, IHasStoreReader, IDisposable,
+        IAsyncDisposable
 {
     private readonly ActorTable _table;
 
@@ -38,6 +39,8 @@ public sealed partial class LocalLockService
     internal ActorTable Table => _table;
 
     TimeSpan ISharesLeaseStore.MaxTtl => _table.Limits.MaxTtl;
+
+    IStoreReader? IHasStoreReader.StoreReader => _table.StoreReader;
 
     /// <inheritdoc/>
     public ValueTask<AcquireReply> AcquireAsync(
@@ -148,7 +151,13 @@ public sealed partial class LocalLockService
     {
         ArgumentNullException.ThrowIfNull(query);
         cancellationToken.ThrowIfCancellationRequested();
-        var (page, member) = (LockPages.Of(_table.Index, query), _table.Monitor.Source);
+        if (query.IncludeStore && query.Check() is null && _table.StoreReader is { } store)
+        {
+            return CombinedLocks.ListAsync(this, store, query, cancellationToken);
+        }
+
+        var page = LockPages.Of(_table.Index, query);
+        var member = _table.Monitor.Source;
         return new(page with { Locks = [.. page.Locks.Select(found => found with { Member = member })] });
     }
 }

@@ -73,7 +73,7 @@ public sealed partial class OrleansLockMonitor(IGrainFactory grains, TimeProvide
         return new LockCluster
         {
             Members = [.. members.OrderBy(member => member.Name, StringComparer.Ordinal)],
-            Store = asked?.Store ?? "none",
+            Store = asked?.Store ?? "unknown",
             Masters = asked?.Masters ?? [],
         };
     }

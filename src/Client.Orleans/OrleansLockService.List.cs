@@ -13,6 +13,11 @@ public sealed partial class OrleansLockService
             throw new ArgumentException(violation.Message, nameof(query));
         }
 
+        if (query.IncludeStore && _localSilo?.StoreReader is { } store)
+        {
+            return await CombinedLocks.ListAsync(this, store, query, cancellationToken).ConfigureAwait(false);
+        }
+
         var silos = await _silos.ActiveAsync(cancellationToken).ConfigureAwait(false);
         var view = LockQueryView.Of(query);
         var answers = await Task.WhenAll(silos.Select(silo => _silos.CallAsync<ILockIndexGrain, LockPageView>(
@@ -37,6 +42,9 @@ public sealed partial class OrleansLockService
         return new LockPage(shown, next, unreachable)
         {
             Total = query.Count ? pages.Sum(page => page.Total ?? 0) : null,
+            StoreProblem = query.IncludeStore && _localSilo is null
+                ? "only a silo with lock grains can read its lease store; ask there, or use lockctl --store"
+                : null,
         };
     }
 }

@@ -8,7 +8,8 @@ namespace LockActors.Client.Orleans;
 /// pushed to one observer of this process, and a slow poll is the fallback and the sign of life.</summary>
 /// <remarks>Calls that fail on the way are tried again with the same request id as long as there is time to
 /// wait.</remarks>
-public sealed partial class OrleansLockService : ILockService, IKnowsActivation, IKnowsDurability, IDisposable
+public sealed partial class OrleansLockService
+    : ILockService, IKnowsActivation, IKnowsDurability, IHasStoreReader, IDisposable
 {
     private readonly OrleansTransport _transport;
     private readonly TimeProvider _time;
@@ -36,6 +37,8 @@ public sealed partial class OrleansLockService : ILockService, IKnowsActivation,
     CallerActivation? IKnowsActivation.CurrentActivation => GrainActivations.Current(_contexts);
 
     bool IKnowsDurability.LeasesOutliveProcess => _localSilo?.LeasesOutliveProcess ?? _isAttached;
+
+    IStoreReader? IHasStoreReader.StoreReader => _localSilo?.StoreReader;
 
     /// <inheritdoc/>
     public ValueTask<AcquireReply> AcquireAsync(

@@ -48,6 +48,11 @@ public sealed record LockView
     [Id(8)]
     public HolderView[] Holders { get; init; } = [];
 
+    /// <summary>Whether the silo knows the lease only from the lease store; false from silos of earlier
+    /// releases.</summary>
+    [Id(10)]
+    public bool IsHeldElsewhere { get; init; }
+
     /// <summary>The view of a snapshot.</summary>
     /// <param name="snapshot">The snapshot.</param>
     public static LockView Of(LockSnapshot snapshot)
@@ -61,6 +66,7 @@ public sealed record LockView
             WaiterCount = snapshot.WaiterCount,
             Waiters = [.. snapshot.Waiters.Select(WaiterView.Of)],
             HeldOutsideFor = snapshot.HeldOutsideFor,
+            IsHeldElsewhere = snapshot.IsHeldElsewhere,
             Member = snapshot.Member,
             LongestWait = snapshot.LongestWait,
             HolderCount = snapshot.HolderCount,
@@ -79,6 +85,7 @@ public sealed record LockView
         WaiterCount = WaiterCount,
         Waiters = [.. Waiters.Select(waiter => waiter.ToSnapshot())],
         HeldOutsideFor = HeldOutsideFor,
+        IsHeldElsewhere = IsHeldElsewhere,
         Member = Member,
         LongestWait = LongestWait,
     };

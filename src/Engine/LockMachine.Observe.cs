@@ -68,6 +68,7 @@ public sealed partial class LockMachine
             Holder = holders.FirstOrDefault(),
             Holders = holders,
             HolderCount = holders.Length == 0 ? 0 : _holders.Count,
+            IsHeldElsewhere = holders.Length > 0 && _lease.Origin == LeaseOrigin.Recovered,
             WaiterCount = Tally(now).Waiting,
             LongestWait = LongestWaitAt(now),
             Waiters = withWaiters ? [.. Waiters.Select((waiter, at) => Snapshots.Of(waiter, at + 1, now))] : [],

@@ -13,6 +13,8 @@ internal sealed class LocalSilo(IServiceProvider services, ISiloStatusOracle sta
 
     public bool LeasesOutliveProcess => Silo.Table.Store.IsDurable;
 
+    public IStoreReader? StoreReader => Silo.Table.StoreReader;
+
     /// <summary>Not before it is needed, because the options must be validated first.</summary>
     private LockGrainServices Silo => field ??= services.GetRequiredService<LockGrainServices>();
 

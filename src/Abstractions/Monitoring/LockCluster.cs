@@ -6,7 +6,8 @@ public sealed record LockCluster
     /// <summary>The processes that keep locks.</summary>
     public required IReadOnlyList<LockMember> Members { get; init; }
 
-    /// <summary>Where leases are kept: <c>none</c> (in memory), <c>redis</c> or <c>redlock</c>.</summary>
+    /// <summary>Where leases are kept: <c>none</c> (in memory), <c>file</c>, <c>redis</c>, <c>redlock</c> or
+    /// <c>storage</c>. It is <c>unknown</c> if no silo answered.</summary>
     public string Store { get; init; } = "none";
 
     /// <summary>The masters of the lease store, as the process that was asked sees them.</summary>

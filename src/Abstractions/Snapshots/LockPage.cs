@@ -10,4 +10,12 @@ public sealed record LockPage(
 {
     /// <summary>How many locks the query found on all pages, if <see cref="LockQuery.Count"/> asked for it.</summary>
     public int? Total { get; init; }
+
+    /// <summary>Why locks of other processes are missing although <see cref="LockQuery.IncludeStore"/> asked for them.
+    /// Null if the whole store was read.</summary>
+    public string? StoreProblem { get; init; }
+
+    /// <summary>How long ago the store was scanned, if an earlier scan of a large store was reused. Locks that other
+    /// processes took since then may be missing. Null if the store was scanned for this page, or not at all.</summary>
+    public TimeSpan? StoreScanAge { get; init; }
 }

@@ -33,6 +33,11 @@ public sealed partial record LockQuery
     /// <summary>Whether to count all locks that the query finds, on this page and others. Default: no.</summary>
     public bool Count { get; init; }
 
+    /// <summary>Whether to also list the locks that other processes hold in the same Redis or lease file, and the keys
+    /// of third-party Redis clients. This scans the store. Default: false, only the locks that this service
+    /// knows.</summary>
+    public bool IncludeStore { get; init; }
+
     /// <summary>Whether a lock is one that the query asks for, apart from its key.</summary>
     /// <param name="found">The lock.</param>
     public bool Matches(LockSnapshot found)

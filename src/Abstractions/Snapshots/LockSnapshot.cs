@@ -19,8 +19,18 @@ public sealed record LockSnapshot
     public IReadOnlyList<HolderSnapshot> Holders { get => field ?? (Holder is null ? [] : [Holder]); init; }
 
     /// <summary>For how much longer a client outside this service holds the lock; null when none does, or that is not
-    /// known, and in lists. <see cref="TimeSpan.MaxValue"/> when it never ends by itself.</summary>
+    /// known, and in lists without <see cref="LockQuery.IncludeStore"/>. <see cref="TimeSpan.MaxValue"/> when it never
+    /// ends by itself.</summary>
     public TimeSpan? HeldOutsideFor { get; init; }
+
+    /// <summary>Whether another process granted the lease, and this service knows it only from the lease store. Its
+    /// TTL, its last renewal and the waiters inside that process are then unknown.</summary>
+    public bool IsHeldElsewhere { get; init; }
+
+    /// <summary>How many other processes wait in the lease store's wait queue. Each counts once in
+    /// <see cref="WaiterCount"/>. It is 0 without <see cref="LockQuery.IncludeStore"/>, and on a Redlock quorum, which
+    /// has no wait queue.</summary>
+    public int WaitingProcesses { get; init; }
 
     /// <summary>The process that keeps the lock, as <see cref="Monitoring.LockMember.Address"/> names it; null when
     /// that is not known.</summary>

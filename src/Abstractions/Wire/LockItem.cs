@@ -20,9 +20,17 @@ public sealed record LockItem
     /// lists.</summary>
     public IReadOnlyList<HolderItem>? Holders { get; init; }
 
-    /// <summary>For how much longer a client outside this service holds the lock; left out of lists, when none does,
-    /// and when it never ends by itself.</summary>
+    /// <summary>For how much longer a client outside this service holds the lock; left out of lists without
+    /// <c>includeStore</c>, when none does, and when it never ends by itself.</summary>
     public long? HeldOutsideForMs { get; init; }
+
+    /// <summary>True if another process granted the lease, and this service knows it only from the lease store. Left
+    /// out otherwise.</summary>
+    public bool? HeldElsewhere { get; init; }
+
+    /// <summary>How many other processes wait in the lease store's wait queue; each counts once in <c>waiterCount</c>.
+    /// Left out without <c>includeStore</c>, and when none waits.</summary>
+    public int? WaitingProcesses { get; init; }
 
     /// <summary>The process that keeps the lock, by its address in <c>GET /v1/cluster</c>; left out when that is not
     /// known.</summary>
@@ -53,6 +61,8 @@ public sealed record LockItem
             HeldOutsideForMs = snapshot.HeldOutsideFor is { } left && left < TimeSpan.MaxValue
                 ? WireTime.Floor(left)
                 : null,
+            HeldElsewhere = snapshot.IsHeldElsewhere ? true : null,
+            WaitingProcesses = snapshot.WaitingProcesses > 0 ? snapshot.WaitingProcesses : null,
             Member = snapshot.Member,
             WaiterCount = snapshot.WaiterCount,
             LongestWaitMs = snapshot.LongestWait is { } wait ? WireTime.Floor(wait) : null,
@@ -70,6 +80,8 @@ public sealed record LockItem
         HolderCount = HolderCount ?? 0,
         Holders = Holders is { Count: > 0 } several ? [.. several.Select(holder => holder.ToSnapshot())] : null!,
         HeldOutsideFor = HeldOutsideForMs is { } left ? WireTime.Read(left) : null,
+        IsHeldElsewhere = HeldElsewhere ?? false,
+        WaitingProcesses = WaitingProcesses ?? 0,
         Member = Member,
         WaiterCount = WaiterCount,
         LongestWait = LongestWaitMs is { } wait ? WireTime.Read(wait) : null,

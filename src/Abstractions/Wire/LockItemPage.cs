@@ -16,6 +16,14 @@ public sealed record LockItemPage
     /// <summary>How many locks the query found on all pages, if it asked to count them.</summary>
     public int? Total { get; init; }
 
+    /// <summary>Why locks of other processes are missing although <c>includeStore</c> asked for them; left out if the
+    /// whole store was read.</summary>
+    public string? StoreProblem { get; init; }
+
+    /// <summary>How long ago the store was scanned, if an earlier scan of a large store was reused. Locks that other
+    /// processes took since then may be missing.</summary>
+    public long? StoreScanAgeMs { get; init; }
+
     /// <summary>Writes a page.</summary>
     /// <param name="page">The page.</param>
     public static LockItemPage Of(LockPage page)
@@ -27,11 +35,17 @@ public sealed record LockItemPage
             Next = page.Next,
             Unreachable = page.Unreachable.Count == 0 ? null : page.Unreachable,
             Total = page.Total,
+            StoreProblem = page.StoreProblem,
+            StoreScanAgeMs = page.StoreScanAge is { } age ? WireTime.Floor(age) : null,
         };
     }
 
     /// <summary>Reads a page.</summary>
     /// <exception cref="ArgumentException">A key is none.</exception>
-    public LockPage ToPage() =>
-        new([.. Locks.Select(item => item.ToSnapshot())], Next, Unreachable ?? []) { Total = Total };
+    public LockPage ToPage() => new([.. Locks.Select(item => item.ToSnapshot())], Next, Unreachable ?? [])
+    {
+        Total = Total,
+        StoreProblem = StoreProblem,
+        StoreScanAge = StoreScanAgeMs is { } age ? WireTime.Read(age) : null,
+    };
 }

@@ -8,6 +8,9 @@ public sealed partial class HttpLockService
 {
     private const int Ok = 200;
 
+    /// <summary>The server answers after it has scanned its store, which may have millions of keys.</summary>
+    private static readonly TimeSpan ScanTimeout = TimeSpan.FromMinutes(2);
+
     /// <inheritdoc/>
     public async ValueTask<LockSnapshot> GetAsync(LockKey key, CancellationToken cancellationToken = default)
     {
@@ -32,7 +35,8 @@ public sealed partial class HttpLockService
         var path = string.Create(
             CultureInfo.InvariantCulture,
             $"/v1/locks?limit={query.Limit}&prefix={prefix}&after={after}{FiltersOf(query)}");
-        var page = await LookAsync(path, WireJson.Default.LockItemPage, default, cancellationToken)
+        var timeout = query.IncludeStore && _options.Timeout < ScanTimeout ? ScanTimeout : _options.Timeout;
+        var page = await LookAsync(path, WireJson.Default.LockItemPage, default, cancellationToken, timeout)
             .ConfigureAwait(false);
         return Read(page, static page => page.ToPage());
     }
@@ -54,7 +58,9 @@ public sealed partial class HttpLockService
                 CultureInfo.InvariantCulture, $"&heldLongerThanMs={WireTime.Ceiling(query.HeldLongerThan)}")
             : "";
         var waiter = query.Waiter.Length > 0 ? $"&waiter={Uri.EscapeDataString(query.Waiter)}" : "";
-        return $"{state}{holder}{waiter}{held}{(query.Count ? "&count=true" : "")}";
+        var count = query.Count ? "&count=true" : "";
+        var store = query.IncludeStore ? "&includeStore=true" : "";
+        return $"{state}{holder}{waiter}{held}{count}{store}";
     }
 
     /// <summary>Makes what it says of an answer, which may come from anything that speaks JSON.</summary>
@@ -72,10 +78,10 @@ public sealed partial class HttpLockService
     }
 
     private async ValueTask<T> LookAsync<T>(
-        string path, JsonTypeInfo<T> type, LockKey key, CancellationToken cancellationToken)
+        string path, JsonTypeInfo<T> type, LockKey key, CancellationToken cancellationToken, TimeSpan? timeout = null)
         where T : class
     {
-        var answer = await _calls.SendAsync(HttpMethod.Get, path, null, _options.Timeout, cancellationToken)
+        var answer = await _calls.SendAsync(HttpMethod.Get, path, null, timeout ?? _options.Timeout, cancellationToken)
             .ConfigureAwait(false);
         return answer.Status == Ok && answer.Read(type) is { } found
             ? found

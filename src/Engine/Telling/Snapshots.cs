@@ -54,12 +54,19 @@ internal static class Snapshots
 
         var count = here.HolderCount + holders.Count - here.Holders.Count;
         holders = [.. holders.OrderByDescending(static holder => holder.HeldFor)];
-        return here with { State = LockState.Held, Holder = holders[0], Holders = holders, HolderCount = count };
+        return here with
+        {
+            State = LockState.Held,
+            Holder = holders[0],
+            Holders = holders,
+            HolderCount = count,
+            IsHeldElsewhere = here.Holder is null || here.IsHeldElsewhere,
+        };
     }
 
     public static string NameOf(HolderName holder, RequestId request) => holder.IsNone ? $"{request}" : holder.Value;
 
-    private static HolderSnapshot Of(RestoredLease lease, Moment now) => new()
+    public static HolderSnapshot Of(RestoredLease lease, Moment now) => new()
     {
         Name = lease.Holder.IsNone && lease.Lease.IsOfGroup
             ? $"lock service {lease.Lease.Service:x8}"

@@ -11,7 +11,7 @@ namespace LockActors.Redis;
 /// <remarks>Docs: SAFETY.md tells what one Redis promises. A failover to a replica may forget the newest
 /// leases.</remarks>
 internal sealed partial class RedisLeaseStore
-    : ILeaseStore, ILeaseStoreHealth, IHasKeyPrefix, IAsyncDisposable, IDisposable
+    : ILeaseStore, ILeaseStoreHealth, IHasKeyPrefix, ISharedStore, IAsyncDisposable, IDisposable
 {
     private readonly RedisLeaseOptions _options;
     private readonly RedisCommands _commands;
@@ -33,6 +33,7 @@ internal sealed partial class RedisLeaseStore
         _probe = new WriteProbe(time);
         _revokes = new RecentRevokes(options.MaxTtl, time);
         _master = new RedisMaster(options, time, log);
+        Listing = new RedisListing([_master], static states => states[0].ToStoredState(), options, time);
         MayHaveForgotten += RepeatRevokes;
     }
 
@@ -43,6 +44,8 @@ internal sealed partial class RedisLeaseStore
     }
 
     public RedisMaster Master => _master;
+
+    public IStoreListing Listing { get; }
 
     public bool IsDurable => true;
 
@@ -110,23 +113,8 @@ internal sealed partial class RedisLeaseStore
     public ValueTask<StoreReply> RemoveOverlongAsync(LockKey key, StoreEffect effect) =>
         ChangeAsync(_commands.RemoveOverlong(key, effect.Longest, ""));
 
-    public async ValueTask<StoredState> LoadAsync(LockKey key)
-    {
-        if (await AskAsync(key).ConfigureAwait(false) is not { } state)
-        {
-            return StoredState.Unanswered(_master.Failure);
-        }
-
-        var shares = FenceText.SharesIn(state.Held, state.Left);
-        var lease = FenceText.LeaseOf(state.Fence, state.Held, state.Left) is { } found
-            ? found with { MayHaveEnded = state.MayHaveEnded }
-            : null;
-        return new StoredState(IsKnown: true, lease, FenceText.TokenOf(state.Fence))
-        {
-            Readers = [.. shares.Select(static share => share.Lease)],
-            Shares = shares,
-        };
-    }
+    public async ValueTask<StoredState> LoadAsync(LockKey key) =>
+        (await AskAsync(key).ConfigureAwait(false))?.ToStoredState() ?? StoredState.Unanswered(_master.Failure);
 
     public async ValueTask<TimeSpan?> LookOutsideAsync(LockKey key) =>
         (await AskAsync(key).ConfigureAwait(false))?.Outside;

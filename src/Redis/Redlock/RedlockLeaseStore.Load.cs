@@ -62,8 +62,7 @@ internal sealed partial class RedlockLeaseStore
         var load = _commands.Load(key);
         var states = await Task.WhenAll(
             _masters.Select(master => master.LoadAsync(load, _options.NodeTimeout).AsTask())).ConfigureAwait(false);
-        var left = states.Select(static state => state?.Outside).OfType<TimeSpan>().OrderDescending().ToArray();
-        return left.Length < Majority ? null : left[Majority - 1];
+        return MasterState.OutsideOn(states.OfType<MasterState>(), Majority);
     }
 
     /// <summary>What a majority of the masters knows. A lease that a majority cannot have was never granted, or is on

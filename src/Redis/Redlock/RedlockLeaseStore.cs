@@ -11,7 +11,7 @@ namespace LockActors.Redis.Redlock;
 /// SAFETY.md tells what this promises, and what only the fencing token saves.
 /// </remarks>
 internal sealed partial class RedlockLeaseStore
-    : ILeaseStore, ILeaseStoreHealth, IHasKeyPrefix, IAsyncDisposable, IDisposable
+    : ILeaseStore, ILeaseStoreHealth, IHasKeyPrefix, ISharedStore, IAsyncDisposable, IDisposable
 {
     /// <summary>A new service on new masters would wait for no reason.</summary>
     private const string WayOut =
@@ -46,11 +46,14 @@ internal sealed partial class RedlockLeaseStore
             new MaxTtlRecord(options, log));
         _masters = [.. options.Sources(time).Select(source => new RedisMaster(source, time, log, members))];
         _contention = new RedlockContention(_commands, _masters.Length, time);
+        Listing = new RedisListing(_masters, states => Judge(states, _masters.Length), options, time);
         if (_masters.Length % 2 == 0)
         {
             log.EvenMasters(_masters.Length, _masters.Length - 1);
         }
     }
+
+    public IStoreListing Listing { get; }
 
     public bool IsDurable => true;
 

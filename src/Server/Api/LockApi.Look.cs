@@ -16,9 +16,20 @@ internal sealed partial class LockApi
             return;
         }
 
+        if (Queries.ReadFlag(context.Request.Query, Queries.IncludeStore, out var includeStore) is { } violation)
+        {
+            await context.Response.WriteProblemAsync(violation).ConfigureAwait(false);
+            return;
+        }
+
         try
         {
             var found = await service.GetAsync(key, context.RequestAborted).ConfigureAwait(false);
+            if (includeStore && service is IHasStoreReader { StoreReader: { } store })
+            {
+                found = await CombinedLocks.AddStoreAsync(found, store, context.RequestAborted).ConfigureAwait(false);
+            }
+
             var snapshot = found.For(KeyIdentity.Of(context.User)!.Entry);
             await context.Response
                 .WriteAsync(StatusCodes.Status200OK, LockItem.Of(snapshot), WireJson.Default.LockItem)

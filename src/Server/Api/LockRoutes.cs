@@ -30,6 +30,9 @@ internal static class LockRoutes
         MapCancel(routes, locks);
     }
 
+    private static QueryDoc IncludeStore(string description) =>
+        new(Queries.IncludeStore, description, JsonSchemaType.Boolean) { Default = false };
+
     private static void MapMany(ServerRoutes routes, LockApi locks)
     {
         routes.Api(HttpMethods.Get, RawKey.Root, locks.ListAsync)
@@ -43,7 +46,8 @@ internal static class LockRoutes
                 new("owner", "The same as holder."),
                 new("waiter", "Only locks with a waiter whose name contains this text; the answer has those waiters."),
                 QueryDoc.Number("heldLongerThanMs", "Only locks held for at least this long.", 0, int.MaxValue),
-                new("count", "Whether to count all matching locks.", JsonSchemaType.Boolean) { Default = false })
+                new("count", "Whether to count all matching locks.", JsonSchemaType.Boolean) { Default = false },
+                IncludeStore("Whether to also list the locks that other processes hold in the lease store."))
             .Answers<LockItemPage>(200, "A page.")
             .Refuses(400, 503)
             .RequireAuthorization(Access.Read)
@@ -68,6 +72,7 @@ internal static class LockRoutes
     {
         routes.Api(HttpMethods.Get, RawKey.Pattern, locks.GetAsync)
             .Describe("getLock", Tag, "One lock with its holder and its waiters.")
+            .Takes(IncludeStore("Whether to also count the other processes that wait in the lease store."))
             .Answers<LockItem>(200, "The lock; one that is not in use is free.")
             .Refuses(400, 503)
             .RequireAuthorization(Access.Read);

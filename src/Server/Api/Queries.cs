@@ -8,6 +8,8 @@ namespace LockActors.Server.Api;
 /// <summary>Reads what stands behind the question mark.</summary>
 internal static class Queries
 {
+    public const string IncludeStore = "includeStore";
+
     private static readonly Dictionary<string, LockState> States = new(StringComparer.Ordinal)
     {
         ["free"] = LockState.Free,
@@ -18,14 +20,17 @@ internal static class Queries
         ["paused"] = LockState.Paused,
     };
 
+    private static readonly string[] ListParameters =
+    [
+        "prefix", "limit", "after", "state", "holder", "owner", "waiter", "heldLongerThanMs", "count", IncludeStore,
+    ];
+
     public static IReadOnlyList<string> StateNames { get; } = [.. States.Keys];
 
     public static LimitViolation? ReadList(IQueryCollection given, out LockQuery query)
     {
         query = new LockQuery();
-        if (UnknownIn(
-            given, "prefix", "limit", "after", "state", "holder", "owner", "waiter", "heldLongerThanMs", "count")
-            is { } unknown)
+        if (UnknownIn(given, ListParameters) is { } unknown)
         {
             return unknown;
         }
@@ -34,8 +39,9 @@ internal static class Queries
         var heldViolation = ReadNumber(given, "heldLongerThanMs", 0, 0, int.MaxValue, out var held);
         violation ??= heldViolation ?? ReadState(given, out _);
         ReadState(given, out var state);
-        var count = given["count"].ToString();
-        violation ??= count is "" or "true" or "false" ? null : new("count", "count must be true or false.");
+        var countViolation = ReadFlag(given, "count", out var count);
+        var storeViolation = ReadFlag(given, IncludeStore, out var includeStore);
+        violation ??= countViolation ?? storeViolation;
         query = new LockQuery
         {
             Prefix = given["prefix"].ToString(),
@@ -45,7 +51,8 @@ internal static class Queries
             Holder = given[given.ContainsKey("holder") ? "holder" : "owner"].ToString(),
             Waiter = given["waiter"].ToString(),
             HeldLongerThan = TimeSpan.FromMilliseconds(held),
-            Count = count == "true",
+            Count = count,
+            IncludeStore = includeStore,
         };
         return violation ?? query.Check();
     }
@@ -98,6 +105,13 @@ internal static class Queries
         }
 
         return null;
+    }
+
+    public static LimitViolation? ReadFlag(IQueryCollection given, string name, out bool isSet)
+    {
+        var text = given[name].ToString();
+        isSet = text == "true";
+        return text is "" or "true" or "false" ? null : new(name, $"{name} must be true or false.");
     }
 
     private static LimitViolation? ReadNumber(

@@ -42,7 +42,11 @@ internal static class KeyScope
             var more = await service.ListAsync(
                 query with { Prefix = prefix, Limit = Math.Max(room, 1) }, cancellationToken).ConfigureAwait(false);
             total += more.Total;
-            page = page is null ? more : Join(page, more, room);
+            page = page is null ? more : Join(page, more, room) with
+            {
+                StoreProblem = page.StoreProblem ?? more.StoreProblem,
+                StoreScanAge = page.StoreScanAge ?? more.StoreScanAge,
+            };
         }
 
         return page! with { Total = total };

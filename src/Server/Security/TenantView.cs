@@ -25,6 +25,7 @@ internal static class TenantView
     {
         Locks = [.. page.Locks.Select(found => found.For(reader))],
         Unreachable = Hide(page.Unreachable),
+        StoreProblem = page.StoreProblem is null ? null : "the lease store could not be read completely",
     };
 
     public static AcquireReply For(this AcquireReply reply, ApiKeyEntry reader) =>

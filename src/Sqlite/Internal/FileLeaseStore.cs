@@ -7,7 +7,7 @@ namespace LockActors.Sqlite;
 
 /// <summary>Keeps leases in a SQLite file that processes of one machine share. A grant or a renewal is answered once it
 /// is on disk.</summary>
-internal sealed class FileLeaseStore : ILeaseStore, ILeaseStoreHealth, IAsyncDisposable, IDisposable
+internal sealed class FileLeaseStore : ILeaseStore, ILeaseStoreHealth, ISharedStore, IAsyncDisposable, IDisposable
 {
     public static readonly TimeSpan UsualTimeout = TimeSpan.FromSeconds(5);
 
@@ -25,6 +25,8 @@ internal sealed class FileLeaseStore : ILeaseStore, ILeaseStoreHealth, IAsyncDis
         _file = new(_path, time);
         _writer = new(_file, _watches, time, timeout);
     }
+
+    public IStoreListing Listing => new FileListing(_writer);
 
     public bool IsDurable => true;
 

@@ -42,20 +42,22 @@ internal sealed class FileWriter
     /// <param name="flushes">Whether a holder will count on the change.</param>
     /// <param name="edit">Gets the row and the time.</param>
     /// <returns>Null once it is committed; otherwise why that is not known.</returns>
-    public async ValueTask<string?> ChangeAsync(LockKey key, bool flushes, Action<LockRow, TimeSpan> edit)
-    {
-        if (_isClosing)
+    public ValueTask<string?> ChangeAsync(LockKey key, bool flushes, Action<LockRow, TimeSpan> edit) => RunAsync(
+        flushes,
+        (file, now) =>
         {
-            return $"{_file.Path}: the file is closed";
-        }
+            var row = file.Read(key.Value, now);
+            edit(row, now);
+            if (row.IsChanged)
+            {
+                file.Write(key.Value, row, now);
+            }
+        });
 
-        var change = new Change(key.Value, flushes, edit, RealTime + _timeout);
-        _changes.Enqueue(change);
-        Wake();
-        await ((Task)change.Task).WaitAsync(_timeout, TimeProvider.System)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return change.Task.IsCompleted ? change.Task.Result : _file.Explain(new TimeoutException());
-    }
+    /// <summary>Reads the file within a transaction.</summary>
+    /// <param name="read">Gets the file and the time.</param>
+    /// <returns>Null once it is done; otherwise why it failed.</returns>
+    public ValueTask<string?> ReadAsync(Action<LeaseFile, TimeSpan> read) => RunAsync(flushes: false, read);
 
     public void Wake() => _signal.Set();
 
@@ -65,6 +67,21 @@ internal sealed class FileWriter
         _isClosing = true;
         Wake();
         return _ended.Task;
+    }
+
+    private async ValueTask<string?> RunAsync(bool flushes, Action<LeaseFile, TimeSpan> work)
+    {
+        if (_isClosing)
+        {
+            return $"{_file.Path}: the file is closed";
+        }
+
+        var change = new Change(flushes, work, RealTime + _timeout);
+        _changes.Enqueue(change);
+        Wake();
+        await ((Task)change.Task).WaitAsync(_timeout, TimeProvider.System)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return change.Task.IsCompleted ? change.Task.Result : _file.Explain(new TimeoutException());
     }
 
     private void Run()
@@ -102,12 +119,7 @@ internal sealed class FileWriter
             var now = _time.Monotonic();
             foreach (var change in batch)
             {
-                var row = _file.Read(change.Key, now);
-                change.Edit(row, now);
-                if (row.IsChanged)
-                {
-                    _file.Write(change.Key, row, now);
-                }
+                change.Work(_file, now);
             }
 
             if ((_unswept += batch.Count) >= SweepEvery)
@@ -155,14 +167,12 @@ internal sealed class FileWriter
         _runsSince = RealTime;
     }
 
-    private sealed class Change(string key, bool flushes, Action<LockRow, TimeSpan> edit, TimeSpan until)
+    private sealed class Change(bool flushes, Action<LeaseFile, TimeSpan> work, TimeSpan until)
         : TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously)
     {
-        public string Key => key;
-
         public bool Flushes => flushes;
 
-        public Action<LockRow, TimeSpan> Edit => edit;
+        public Action<LeaseFile, TimeSpan> Work => work;
 
         public TimeSpan Until => until;
     }

@@ -125,6 +125,20 @@ internal sealed class LeaseFile : IDisposable
         return row;
     }
 
+    /// <summary>The keys of the next rows, and whether each had a lease or a waiter when it was written.</summary>
+    public List<(string Key, bool IsInUse)> ReadKeys(string after, int rows)
+    {
+        var keys = new List<(string, bool)>();
+        using var next = Ask("SELECT key, state IS NOT NULL FROM locks WHERE key > ?1 ORDER BY key LIMIT ?2")
+            .With(1, after).With(2, rows);
+        while (next.Next())
+        {
+            keys.Add((next.Text(0), next.Number(1) != 0));
+        }
+
+        return keys;
+    }
+
     public void Write(string key, LockRow row, TimeSpan now)
     {
         foreach (var lease in row.Leases)

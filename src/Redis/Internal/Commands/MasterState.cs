@@ -1,3 +1,4 @@
+using LockActors.Actors;
 using StackExchange.Redis;
 
 namespace LockActors.Redis;
@@ -14,6 +15,24 @@ internal readonly record struct MasterState(string Held, TimeSpan Left, string F
         Held.Length == 0 || FenceText.LeaseOf(Fence, Held, Left) is not null ? null
         : Left > TimeSpan.Zero ? Left
         : TimeSpan.MaxValue;
+
+    /// <summary>How long a third-party client keeps the key on a majority of the masters; null if none does.</summary>
+    public static TimeSpan? OutsideOn(IEnumerable<MasterState> states, int majority) =>
+        states.Select(static state => state.Outside).OrderDescending().ElementAtOrDefault(majority - 1);
+
+    /// <summary>The leases of the lock, on a Redis that is not part of a quorum.</summary>
+    public StoredState ToStoredState()
+    {
+        var shares = FenceText.SharesIn(Held, Left);
+        var lease = FenceText.LeaseOf(Fence, Held, Left) is { } found
+            ? found with { MayHaveEnded = MayHaveEnded }
+            : null;
+        return new StoredState(IsKnown: true, lease, FenceText.TokenOf(Fence))
+        {
+            Readers = [.. shares.Select(static share => share.Lease)],
+            Shares = shares,
+        };
+    }
 
     /// <summary>Reads <c>{value, milliseconds, fence[, 1]}</c>; null where it is something else.</summary>
     public static MasterState? Of(RedisResult reply)

@@ -24,6 +24,34 @@ internal sealed class RedisKeys(string prefix)
     /// <summary>The key with the <c>MaxTtl</c> of the instance that connected to a Redlock master last.</summary>
     public static RedisKey MaxTtl(string prefix) => $"{{{prefix}}}:maxttl";
 
+    /// <summary>The lock, its fence and its line, without caching the names.</summary>
+    public static RedisKey[] AllOf(LockKey key, string prefix)
+    {
+        var name = prefix + Escape(key.Value);
+        return [name, FenceOf(name), LineOf(name)];
+    }
+
+    public static string Escape(string key) => key.AsSpan().IndexOfAny('{', '}', '%') < 0
+        ? key
+        : key.Replace("%", "%25", StringComparison.Ordinal)
+            .Replace("{", "%7B", StringComparison.Ordinal)
+            .Replace("}", "%7D", StringComparison.Ordinal);
+
+    /// <summary>The lock key that has this name in Redis; null if none has.</summary>
+    public static string? KeyOf(string name, string prefix)
+    {
+        if (!name.StartsWith(prefix, StringComparison.Ordinal))
+        {
+            return null;
+        }
+
+        var escaped = name[prefix.Length..];
+        var key = escaped.Replace("%7B", "{", StringComparison.Ordinal)
+            .Replace("%7D", "}", StringComparison.Ordinal)
+            .Replace("%25", "%", StringComparison.Ordinal);
+        return Escape(key) == escaped ? key : null;
+    }
+
     public string NameOf(LockKey key) => Find(key).Name;
 
     /// <summary>An argument, not a key of the script: an access rule for single locks may forbid it.</summary>
@@ -51,15 +79,13 @@ internal sealed class RedisKeys(string prefix)
         }
 
         var name = prefix + Escape(key.Value);
-        RedisKey[] keys = [name, $"{{{name}}}:fence"];
-        return recent = new Named(key, name, keys, [name, $"{{{name}}}:line"], _marks.Beside(name));
+        RedisKey[] keys = [name, FenceOf(name)];
+        return recent = new Named(key, name, keys, [name, LineOf(name)], _marks.Beside(name));
     }
 
-    private static string Escape(string key) => key.AsSpan().IndexOfAny('{', '}', '%') < 0
-        ? key
-        : key.Replace("%", "%25", StringComparison.Ordinal)
-            .Replace("{", "%7B", StringComparison.Ordinal)
-            .Replace("}", "%7D", StringComparison.Ordinal);
+    private static string FenceOf(string name) => $"{{{name}}}:fence";
+
+    private static string LineOf(string name) => $"{{{name}}}:line";
 
     private sealed record Named(LockKey Key, string Name, RedisKey[] Keys, RedisKey[] Line, RedisValue Mark);
 }

@@ -18,6 +18,10 @@ internal sealed partial class RedisMaster
 
     private bool IsConnected => Connection is { IsConnected: true };
 
+    /// <summary>Whether an exception means that Redis did not carry out a command, and not that this program is broken.
+    /// </summary>
+    public static bool IsFailure(Exception error) => error is not (InvariantViolationException or OutOfMemoryException);
+
     private void NoteAnswer(bool hasWritten)
     {
         if (_failure is not null && (hasWritten || !_refusesWrites)
@@ -56,7 +60,7 @@ internal sealed partial class RedisMaster
     }
 
     /// <summary>The client library wraps the reason in the state of its pools.</summary>
-    private string CauseOf(Exception error, TimeSpan timeout, RedisKey[] keys) => error switch
+    public string CauseOf(Exception error, TimeSpan timeout, params RedisKey[] keys) => error switch
     {
         // A lock of another type counts as held by a foreign client, so this is about the fence.
         RedisServerException when error.Message.Contains("WRONGTYPE", StringComparison.Ordinal) && keys.Length > 1 =>

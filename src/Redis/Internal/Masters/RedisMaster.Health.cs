@@ -17,7 +17,7 @@ internal sealed partial class RedisMaster
             return await LookAsync().WaitAsync(timeout < LongestLook ? timeout : LongestLook, _time)
                 .ConfigureAwait(false);
         }
-        catch (Exception error) when (error is not (InvariantViolationException or OutOfMemoryException))
+        catch (Exception error) when (IsFailure(error))
         {
             // A master that is down is what is asked for here, and is logged where it is used.
             return new StoreMaster { EndPoint = Name };

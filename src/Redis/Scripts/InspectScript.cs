@@ -1,0 +1,26 @@
+namespace LockActors.Redis.Scripts;
+
+/// <summary>Reads a lock for operators, and changes nothing.</summary>
+internal static class InspectScript
+{
+    /// <summary><c>KEYS</c>: the lock, its fencing counter and its wait queue. Returns the lock's value, its time left
+    /// and the counter's text, then the wait queue and the server's time in milliseconds. A key of another type has the
+    /// value <c>?</c>, and a long value of a third-party client is cut off.</summary>
+    public static readonly RedisScript Inspect = new(
+        """
+        local function text_of(key)
+          local value = redis.pcall('GET', key)
+          return type(value) == 'string' and value or ''
+        end
+
+        local value = redis.pcall('GET', KEYS[1])
+        if type(value) == 'table' or value == '' then
+          value = '?'
+        elseif value and not string.find(value, '^readers:') and not string.find(value, '^permits%d+:') then
+          value = string.sub(value, 1, 128)
+        end
+        local time = redis.pcall('TIME')
+        local now = time.err and 0 or time[1] * 1000 + math.floor(time[2] / 1000)
+        return {{value or '', redis.call('PTTL', KEYS[1]), text_of(KEYS[2])}, text_of(KEYS[3]), now}
+        """);
+}
