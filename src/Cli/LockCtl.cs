@@ -44,9 +44,9 @@ internal static class LockCtl
         var parsed = CreateRoot(session).Parse(
             args.Length == 0 ? ["help"] : args,
             new ParserConfiguration { ResponseFileTokenReplacer = null, EnablePosixBundling = false });
-        if (parsed.Errors.Count > 0)
+        if (Suggestions.Explain(parsed).ToArray() is [_, ..] errors)
         {
-            foreach (var error in Suggestions.Explain(parsed))
+            foreach (var error in errors)
             {
                 session.Say(error);
             }

@@ -5,9 +5,20 @@ namespace LockActors.Cli;
 /// <summary>What was meant by a word that lockctl does not know.</summary>
 internal static class Suggestions
 {
-    /// <summary>What is wrong with a command line, one line a fault.</summary>
+    /// <summary>What is wrong with a command line, one line a fault; empty if it is correct.</summary>
     public static IEnumerable<string> Explain(ParseResult parsed)
     {
+        // It shifts the words that follow it, so the parser's errors would blame the wrong ones.
+        if (UnknownOptions.Explain(parsed) is { } unknown)
+        {
+            return [unknown];
+        }
+
+        if (parsed.Errors.Count == 0)
+        {
+            return [];
+        }
+
         var command = parsed.CommandResult.Command;
         var names = command.Subcommands.Where(static child => !child.Hidden).Select(static child => child.Name)
             .ToArray();
@@ -37,13 +48,40 @@ internal static class Suggestions
         .Select(static found => found.Name)
         .FirstOrDefault();
 
+    /// <summary>A sentence that says what to write instead of an unknown option, or null if no option of the command
+    /// is similar.</summary>
+    public static string? ForOption(string word, ParseResult parsed)
+    {
+        var name = NameOf(word);
+        string[] options =
+        [
+            .. parsed.CommandResult.Command.Options.Concat(parsed.RootCommandResult.Command.Options)
+                .Select(static option => option.Name),
+        ];
+        if (EquivalentOfFlock(name) is { } equivalent && options.Contains(equivalent.Split(' ')[0]))
+        {
+            return $"use '{equivalent}' for flock's {name}.";
+        }
+
+        return Nearest(name, options) is { } meant ? $"did you mean '{meant}'?" : null;
+    }
+
+    /// <summary>An option without its <c>=value</c>, which may be a secret.</summary>
+    public static string NameOf(string option) => option.Split('=', 2)[0];
+
+    private static string? EquivalentOfFlock(string option) => option switch
+    {
+        "-n" or "--nb" or "--nonblock" or "--nonblocking" => "--wait 0",
+        "-w" or "--timeout" => "--wait TIME",
+        "-s" => "--shared",
+        _ => null,
+    };
+
     private static string AddTo(string error, ParseResult parsed)
     {
         var unknown = parsed.UnmatchedTokens.FirstOrDefault(word =>
-            word.StartsWith("--", StringComparison.Ordinal)
-            && error.Contains($"'{word}'", StringComparison.Ordinal));
-        var options = parsed.CommandResult.Command.Options.Concat(parsed.RootCommandResult.Command.Options);
-        var meant = unknown is null ? null : Nearest(unknown, options.Select(static option => option.Name));
-        return meant is null ? error : $"{error.TrimEnd('.')}; did you mean '{meant}'?";
+            UnknownOptions.LooksLikeOption(word) && error.Contains($"'{word}'", StringComparison.Ordinal));
+        var suggestion = unknown is null ? null : ForOption(unknown, parsed);
+        return suggestion is null ? error : $"{error.TrimEnd('.')}; {suggestion}";
     }
 }

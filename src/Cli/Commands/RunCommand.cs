@@ -144,11 +144,7 @@ internal static class RunCommand
     {
         if (!Executable.TryFind(word, out path, out code))
         {
-            var isOption = word.StartsWith('-');
-            code = isOption ? ExitCodes.Usage : code;
-            session.Say(isOption
-                ? $"{word} is neither an option of lockctl run nor a command; see lockctl run --help"
-                : $"{word}: {Executable.Explain(word, code)}");
+            session.Say($"{word}: {Executable.Explain(word, code)}");
             return false;
         }
 

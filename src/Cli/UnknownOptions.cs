@@ -1,0 +1,74 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using LockActors.Cli.Processes;
+
+namespace LockActors.Cli;
+
+/// <summary>Finds an unknown option that the parser accepted as KEY or as the name of COMMAND. A key may begin with a
+/// dash, so a word in its place is refused only if the command line can also be read with that word as an
+/// option.</summary>
+internal static class UnknownOptions
+{
+    /// <summary>The message for the first unknown option, or null if there is none.</summary>
+    public static string? Explain(ParseResult parsed)
+    {
+        var result = parsed.CommandResult;
+        if (parsed.Action is Help || result.Command.Arguments is not [Argument<LockKey>, ..])
+        {
+            return null;
+        }
+
+        Token[] arguments =
+            [.. result.Command.Arguments.SelectMany(argument => result.GetResult(argument)?.Tokens ?? [])];
+        if (arguments is not [var key, .. var command])
+        {
+            return null;
+        }
+
+        var mayBeOption = LooksLikeOption(key.Value) && !FollowsSeparator(parsed, key);
+        if (mayBeOption && Suggestions.ForOption(key.Value, parsed) is { } suggestion)
+        {
+            return ExplainKey(key.Value, result.Command, $"; {suggestion}");
+        }
+
+        if (command is [var name, ..] && LooksLikeOption(name.Value) && !IsCommand(name))
+        {
+            return $"{Suggestions.NameOf(name.Value)} is neither an option of lockctl run nor a command"
+                + (Suggestions.ForOption(name.Value, parsed) is { } meant ? $"; {meant}" : "");
+        }
+
+        return mayBeOption && HasAnotherKey(parsed, command) ? ExplainKey(key.Value, result.Command, ".") : null;
+    }
+
+    /// <summary>Whether a word has the form of an option. A dash alone does not.</summary>
+    public static bool LooksLikeOption(string word) => word is ['-', _, ..];
+
+    /// <summary>Whether a word after the parsed KEY may be the key that the user meant.</summary>
+    private static bool HasAnotherKey(ParseResult parsed, Token[] command)
+    {
+        if (command is not [var name, .. var rest])
+        {
+            return parsed.UnmatchedTokens is [var extra, ..] && !LooksLikeOption(extra);
+        }
+
+        if (parsed.Tokens.Any(IsSeparator))
+        {
+            return !FollowsSeparator(parsed, name);
+        }
+
+        // Without '--', only the programs that exist tell "-key echo hello" from "-option key ./script".
+        return rest is [var next, ..] && (!IsCommand(name) || IsCommand(next));
+    }
+
+    private static string ExplainKey(string word, Command command, string ending) =>
+        $"{Suggestions.NameOf(word)} is not an option of lockctl {command.Name}{ending} "
+        + $"Put a key that begins with a dash after '--': lockctl {command.Name} -- "
+        + string.Join(' ', command.Arguments.Select(static argument => argument.Name));
+
+    private static bool FollowsSeparator(ParseResult parsed, Token word) =>
+        parsed.Tokens.TakeWhile(token => !ReferenceEquals(token, word)).Any(IsSeparator);
+
+    private static bool IsSeparator(Token token) => token.Type == TokenType.DoubleDash;
+
+    private static bool IsCommand(Token word) => Executable.TryFind(word.Value, out _, out _);
+}
