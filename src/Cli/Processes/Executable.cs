@@ -5,6 +5,8 @@ namespace LockActors.Cli.Processes;
 /// <summary>Finds commands as a shell does: by a path if there is a slash in the name, on PATH otherwise.</summary>
 internal static class Executable
 {
+    private const string DefaultExtensions = ".COM;.EXE;.BAT;.CMD";
+
     private const UnixFileMode AnyExecute =
         UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
@@ -16,7 +18,10 @@ internal static class Executable
             : [.. (Environment.GetEnvironmentVariable("PATH") ?? "")
                 .Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
                 .Select(folder => Path.GetFullPath(Path.Combine(folder, name)))];
-        var files = name.Length == 0 ? [] : places.SelectMany(Spellings).Where(File.Exists).ToArray();
+        var candidates = OperatingSystem.IsWindows()
+            ? CandidatesOnWindows(places, Environment.GetEnvironmentVariable("PATHEXT"))
+            : places;
+        var files = name.Length == 0 ? [] : candidates.Where(File.Exists).ToArray();
         path = files.FirstOrDefault(IsExecutable);
         code = files.Length == 0 ? ExitCodes.CommandNotFound : ExitCodes.CannotExecute;
         return path is not null;
@@ -29,11 +34,22 @@ internal static class Executable
             ? $"command not found on PATH; ./{name} is the file in this folder"
         : "command not found";
 
-    /// <summary>On Windows, endings such as .exe may be left out.</summary>
-    private static IEnumerable<string> Spellings(string path) => OperatingSystem.IsWindows()
-        ? (Environment.GetEnvironmentVariable("PATHEXT") ?? ".COM;.EXE;.BAT;.CMD")
-            .Split(';', StringSplitOptions.RemoveEmptyEntries).Select(ending => path + ending).Prepend(path)
-        : [path];
+    /// <summary>The files that a command may mean on Windows, in the order of cmd.exe: folder by folder, and in each
+    /// by the order of PATHEXT. Files without such an extension come last, because tools like npm install a shell
+    /// script of the same name beside their .cmd file.</summary>
+    /// <param name="places">The name of the command in each folder to search.</param>
+    /// <param name="pathExt">The value of PATHEXT.</param>
+    public static string[] CandidatesOnWindows(string[] places, string? pathExt)
+    {
+        var extensions = (string.IsNullOrWhiteSpace(pathExt) ? DefaultExtensions : pathExt)
+            .Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        return
+        [
+            .. places
+                .SelectMany(place => extensions.Select(extension => place + extension).Prepend(place))
+                .OrderBy(file => !extensions.Contains(Path.GetExtension(file), StringComparer.OrdinalIgnoreCase)),
+        ];
+    }
 
     private static bool IsExecutable(string path) =>
         OperatingSystem.IsWindows() || (File.GetUnixFileMode(path) & AnyExecute) != 0;
