@@ -14,6 +14,11 @@ internal static class Durations
         ("", TimeSpan.FromSeconds(1)),
     ];
 
+    /// <summary>What is left of a wait. It loses whole seconds only, because messages name it, and a refused connection
+    /// takes none.</summary>
+    public static TimeSpan LeftOf(TimeSpan wait, TimeSpan elapsed) =>
+        wait - TimeSpan.FromSeconds(Math.Floor(elapsed.TotalSeconds));
+
     /// <summary>Reads a duration. One that is longer than any TimeSpan is read as the longest.</summary>
     public static bool TryParse(string text, out TimeSpan duration)
     {

@@ -8,7 +8,8 @@ internal static class ExitCodes
     /// <summary>EX_USAGE: a wrong flag, or a limit of the service is broken.</summary>
     public const int Usage = 64;
 
-    /// <summary>EX_UNAVAILABLE: no lock server answers, or it refuses this client.</summary>
+    /// <summary>EX_UNAVAILABLE: the lock server or the lease store does not answer, or refuses this client.
+    /// </summary>
     public const int NoServer = 69;
 
     /// <summary>EX_CANTCREAT: the output cannot be written, for example to a full disk.</summary>

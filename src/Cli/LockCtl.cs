@@ -13,9 +13,6 @@ internal static class LockCtl
         var common = new CommonOptions(session);
         var root = new RootCommand("Distributed locks for the command line.")
         {
-            common.Server,
-            common.KeyFile,
-            common.Json,
             RunCommand.Create(common),
             AcquireCommand.Create(common),
             RenewCommand.Create(common),
@@ -28,6 +25,11 @@ internal static class LockCtl
             BenchCommand.Create(common),
             KeyCommand.Create(common),
         };
+        foreach (var option in common.Target.All.Append(common.KeyFile).Append(common.Json))
+        {
+            root.Add(option);
+        }
+
         root.Add(CompletionCommand.Create(root, session));
         root.Add(CompleteKeysCommand.Create(root, common));
         root.Add(HelpCommand.Create(root, session));

@@ -7,10 +7,15 @@ using LockActors.Wire;
 
 namespace LockActors.Cli;
 
-/// <summary>How a server is, for people and for scripts.</summary>
+/// <summary>The state of a server, or of a lease store that is used directly, for people and for scripts.</summary>
 internal sealed record ServerStatus
 {
+    private const string UnknownStore = "unknown: no silo answered";
+
     public required string Server { get; init; }
+
+    /// <summary>Whether <see cref="Server"/> names a lease store.</summary>
+    public bool IsStore { get; init; }
 
     public bool IsReachable { get; init; }
 
@@ -36,7 +41,7 @@ internal sealed record ServerStatus
 
     public string Describe()
     {
-        var rows = new List<string[]> { new[] { "server", Server }, new[] { "state", State() } };
+        List<string[]> rows = [["server", IsStore ? "none" : Server], ["state", State()]];
         if (Overview is { } counts)
         {
             var whose = counts.Prefixes is { } prefixes ? $" below {string.Join(", ", prefixes)}" : "";
@@ -82,27 +87,12 @@ internal sealed record ServerStatus
         { IsReady: true } => "ready",
         { IsReachable: false } => $"not reachable: {Problem}",
         { Failing.Count: 0 } => "not ready",
-        _ => $"not ready: {Explain(Failing, Reasons)}",
+        _ => $"not ready: {FailingChecks.Explain(Failing, Reasons)}",
     };
-
-    /// <summary>What keeps a server from being ready, in words.</summary>
-    public static string Explain(IEnumerable<string> failing, IReadOnlyDictionary<string, string>? reasons = null) =>
-        string.Join(", ", failing.Select(check => check == "store" && reasons?.GetValueOrDefault(check) is { } reason
-            ? $"{check} ({Shown.Line(reason)})"
-            : Explain(check)));
 
     private static string Contended(OverviewAnswer counts) => counts.Contended == 1
         ? "1 lock has waiters"
         : string.Create(CultureInfo.InvariantCulture, $"{counts.Contended} locks have waiters");
-
-    private static string Explain(string failing) => failing switch
-    {
-        "draining" => "draining (it is stopping)",
-        "locks" => "locks (the lock service does not answer)",
-        "store" => "store (the lease store takes no writes)",
-        "membership" => "membership (the silo is not an active member of its cluster)",
-        _ => failing,
-    };
 
     private static string Describe(LockMember member)
     {
@@ -119,7 +109,10 @@ internal sealed record ServerStatus
         var voting = cluster.Masters.Count(static master => master.Votes);
         return cluster.Store switch
         {
+            // A server of an earlier release reports "none" when no silo answers.
+            "none" when !cluster.Members.Any(static member => member.Answered) => UnknownStore,
             "none" => "none: leases are in the memory of the silos",
+            "unknown" => UnknownStore,
             "redlock" => $"redlock, {voting} of {cluster.Masters.Count} masters vote",
             _ => cluster.Store,
         };

@@ -10,7 +10,7 @@ internal sealed class Session
 {
     private const string DefaultServer = "http://127.0.0.1:8080";
     public const string KeyVariable = "LOCKACTORS_API_KEY";
-    private const string ServerVariable = "LOCKACTORS_SERVER";
+    public const string ServerVariable = "LOCKACTORS_SERVER";
 
     private readonly TextWriter? _output;
     private readonly TextWriter? _error;
@@ -60,6 +60,9 @@ internal sealed class Session
 
     /// <summary>The server of this run; null until one is opened.</summary>
     public string? Opened { get; private set; }
+
+    /// <summary>The lease store that this run uses directly; null until one is opened.</summary>
+    public string? Store { get; set; }
 
     /// <summary>What went wrong with the newest answer of the server; null when nothing did.</summary>
     public HttpFailure? LastFailure => _failure ?? _service?.LastFailure;
@@ -127,9 +130,6 @@ internal sealed class Session
     /// <summary>Tells that the server is away and asked again, unless its service told it.</summary>
     public void SayTryingAgain() => _log?.SayTryingAgain(Opened!, LastFailure?.Reason);
 
-    /// <summary>Tells that the server answers, but can grant no lock, and is asked again.</summary>
-    public void SayNotReady(string why) => Say($"{Opened} is not ready: {why}; retrying{_log?.Until()}");
-
     public HttpLockOptions HttpOptions() => new() { ApiKey = Key };
 
     /// <summary>What the client library warns of, for people.</summary>
@@ -158,6 +158,12 @@ internal sealed class Session
     /// <summary>What an error means, in one line.</summary>
     public string Explain(LockException error)
     {
+        if (Store is not null && error is LockUnavailableException { Detail: var cause })
+        {
+            var lockOf = error.Key.Value.Length == 0 ? "" : $" for '{error.Key}'";
+            return $"the store is unavailable{lockOf}: {cause ?? Store}";
+        }
+
         var isUnknown = error is LockUnavailableException;
         return isUnknown || error is LockRejectedException { Violation.Field: "apiKey" }
             ? Explain(error, Opened, LastFailure?.Status, LastFailure?.Reason, Key is not null)

@@ -33,7 +33,7 @@ internal sealed class StderrLog<T>(
     }
 
     /// <summary>How much longer the command waits, as the end of a sentence; empty when it does not say.</summary>
-    public string Until()
+    private string Until()
     {
         var rest = wait - (time.Monotonic() - _begun);
         return rest > TimeSpan.Zero ? $" for {Durations.Show(rest)}" : "";

@@ -32,7 +32,7 @@ internal static class Arrows
         ["OpenTelemetry"] = ["Abstractions"],
         ["Server"] = ["Wire"],
         ["Silo"] = ["Client.Orleans", "Grains", "OpenTelemetry", "Redis", "Server", "Sqlite"],
-        ["Cli"] = ["Client"],
+        ["Cli"] = ["Redis", "Sqlite"],
         ["Templates"] = [],
         ["Aspire.Client"] = ["Client.Http", "Hosting", "OpenTelemetry"],
         ["Aspire.Hosting"] = ["Silo", "Wire"],

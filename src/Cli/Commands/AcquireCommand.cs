@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using LockActors.Cli.Processes;
-using LockActors.Client.Http;
+using LockActors.Cli.Targets;
 using LockActors.Wire;
 
 namespace LockActors.Cli.Commands;
@@ -32,7 +32,7 @@ internal static class AcquireCommand
             var (kind, limit, permits) = mode.Read(parsed);
             return RunAsync(
                 common.Session,
-                parsed.GetValue(common.Server),
+                common.Target.ServerOf(parsed),
                 parsed.GetValue(common.Json),
                 parsed.GetValue(key),
                 new LockRequest
@@ -54,17 +54,18 @@ internal static class AcquireCommand
     private static async Task<int> RunAsync(
         Session session, string? server, bool json, LockKey key, LockRequest request, bool isWaitAsked)
     {
-        using var service = session.Open(server, request.Wait);
+        var target = new ServerTarget(session, server, request.Wait);
+        await using var disposal = target.ConfigureAwait(false);
+        var service = target.Service;
         var signals = session.Signals;
         AcquireReply reply;
         try
         {
             request = request with
             {
-                Wait = await FirstCall.MakeAsync(session, service, request.Wait, isWaitAsked, signals.Ended)
-                    .ConfigureAwait(false),
+                Wait = await target.ConnectAsync(request.Wait, isWaitAsked, signals.Ended).ConfigureAwait(false),
             };
-            using var progress = Progress.Begin(session, () => key, request.Holder);
+            using var progress = Progress.Begin(session, target, () => key, request.Holder, request.Wait);
             reply = await service.AcquireAsync(key, request, signals.Ended).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (signals.Ended.IsCancellationRequested)
@@ -101,7 +102,7 @@ internal static class AcquireCommand
     /// <summary>Writes the lease. One that does not reach its reader is known to no client, so it is
     /// released.</summary>
     private static async Task<int> HandOverAsync(
-        Session session, HttpLockService service, bool json, AcquireAnswer answer, LockGrant grant, RequestId request)
+        Session session, ILockService service, bool json, AcquireAnswer answer, LockGrant grant, RequestId request)
     {
         try
         {

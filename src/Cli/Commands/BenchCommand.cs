@@ -41,7 +41,7 @@ internal static class BenchCommand
         var command = new Command("bench", "Measures pairs of acquire and release.") { workers, time, hot, prefix };
         command.SetAction((parsed, cancelled) => RunAsync(
             common.Session,
-            parsed.GetValue(common.Server),
+            common.Target.ServerOf(parsed),
             parsed.GetValue(common.Json),
             parsed.GetValue(workers),
             parsed.GetValue(time),

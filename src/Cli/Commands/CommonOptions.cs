@@ -11,11 +11,12 @@ internal sealed class CommonOptions
     private const string ScopeVariable = "LOCK_SCOPE";
 
     /// <summary>No server can be set to more (LockLimits); most allow less, and say so.</summary>
-    private static readonly TimeSpan LongestOfAServer = TimeSpan.FromHours(24);
+    public static readonly TimeSpan LongestOfAServer = TimeSpan.FromHours(24);
 
     public CommonOptions(Session session)
     {
         Session = session;
+        Target = new TargetOptions(session);
         KeyFile = new("--key-file")
         {
             Description = $"A file with the API key (default: {Session.KeyVariable}).",
@@ -27,13 +28,7 @@ internal sealed class CommonOptions
 
     public Session Session { get; }
 
-    public Option<string?> Server { get; } = new("--server")
-    {
-        Description = "The lock server (default: LOCKACTORS_SERVER, or http://127.0.0.1:8080).",
-        HelpName = "URL",
-        Recursive = true,
-        Validators = { CheckServer },
-    };
+    public TargetOptions Target { get; }
 
     public Option<string?> KeyFile { get; }
 
@@ -146,7 +141,7 @@ internal sealed class CommonOptions
 
     public static Option<TimeSpan> Wait() => Duration(
         "--wait",
-        "How long to wait for the lock, 0 not at all. If you set it, a server that is away is waited for too",
+        "How long to wait for the lock, 0 not at all. If you set it, an unreachable server or store is waited for too",
         TimeSpan.FromHours(1),
         LongestOfAServer);
 
@@ -181,14 +176,6 @@ internal sealed class CommonOptions
         }
 
         return duration;
-    }
-
-    private static void CheckServer(OptionResult result)
-    {
-        if (result.GetValueOrDefault<string?>() is { } server && Session.Check(server) is { } error)
-        {
-            result.AddError(error);
-        }
     }
 
     private void CheckKeyFile(OptionResult result)

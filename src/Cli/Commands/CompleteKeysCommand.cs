@@ -5,7 +5,7 @@ using LockActors.Client.Http;
 namespace LockActors.Cli.Commands;
 
 /// <summary>lockctl complete-keys: what a shell offers in the place of a key. Says nothing when the server does not
-/// answer soon, for a person waits at a prompt.</summary>
+/// answer soon, for a person waits at a prompt, and scans no lease store for the same reason.</summary>
 internal static class CompleteKeysCommand
 {
     public const string Name = "complete-keys";
@@ -47,12 +47,12 @@ internal static class CompleteKeysCommand
 
         var parsed = root.Parse(
             words, new ParserConfiguration { ResponseFileTokenReplacer = null, EnablePosixBundling = false });
-        if (!IsKey(parsed.CommandResult, words))
+        if (!IsKey(parsed.CommandResult, words) || common.Target.NamesStore(parsed))
         {
             return ExitCodes.Ok;
         }
 
-        var server = parsed.GetResult(common.Server)?.Tokens is [.., var named] ? named.Value : null;
+        var server = parsed.GetResult(common.Target.Server)?.Tokens is [.., var named] ? named.Value : null;
         foreach (var key in await FindAsync(common.Session, server, typed).ConfigureAwait(false))
         {
             common.Session.Output.WriteLine(key[kept..]);

@@ -7,4 +7,7 @@ internal static class Holders
     /// clocks may drift.</summary>
     public static TimeSpan TimeLeft(this HolderSnapshot holder) =>
         holder.Ttl > TimeSpan.Zero && holder.ExpiresIn > holder.Ttl ? holder.Ttl : holder.ExpiresIn;
+
+    /// <summary>How long the key of a third-party client has left.</summary>
+    public static string ShowOutside(TimeSpan left) => left == TimeSpan.MaxValue ? "forever" : Durations.Show(left);
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
+using LockActors.Cli.Targets;
 using LockActors.Wire;
 
 namespace LockActors.Cli.Commands;
@@ -46,10 +47,15 @@ internal static class ListCommand
             HelpName = "ORDER",
             CustomParser = ReadOrder,
         };
-        var command = new Command("ls", "Lists the locks in use.") { prefix, state, owner, held, sort };
+        var all = new Option<bool>("--all")
+        {
+            Description = "Also the locks that other processes hold in the server's Redis or lease file. With --store "
+                + "they are always listed.",
+        };
+        var command = new Command("ls", "Lists the locks in use.") { prefix, state, owner, held, sort, all };
         command.SetAction((parsed, cancelled) => RunAsync(
             common.Session,
-            parsed.GetValue(common.Server),
+            common.Target.Open(parsed),
             parsed.GetValue(common.Json),
             new LockQuery
             {
@@ -58,6 +64,7 @@ internal static class ListCommand
                 Holder = parsed.GetValue(owner)!,
                 HeldLongerThan = parsed.GetValue(held),
                 Limit = LockQuery.MaxLimit,
+                IncludeStore = parsed.GetValue(all),
             },
             parsed.GetValue(sort)));
         return command;
@@ -91,13 +98,20 @@ internal static class ListCommand
     }
 
     private static async Task<int> RunAsync(
-        Session session, string? server, bool json, LockQuery query, LockOrder? order)
+        Session session, ILockTarget target, bool json, LockQuery query, LockOrder? order)
     {
-        using var service = session.Open(server);
+        await using var disposal = target.ConfigureAwait(false);
         var locks = new List<LockSnapshot>();
-        while (true)
+        string? storeProblem = null;
+        for (var isFirst = true; ; isFirst = false)
         {
-            var page = await service.ListAsync(query).ConfigureAwait(false);
+            var page = await target.ListAsync(query).ConfigureAwait(false);
+            storeProblem ??= page.StoreProblem;
+            if (isFirst && page.StoreScanAge is { } age)
+            {
+                session.Say($"locks that other processes took in the last {Durations.Show(age)} may be missing");
+            }
+
             if (json && order is null)
             {
                 Write(session, page.Locks);
@@ -125,12 +139,20 @@ internal static class ListCommand
         {
             Write(session, sorted);
         }
-        else
+        else if (storeProblem is null || locks.Count > 0)
         {
-            session.Output.WriteLine(Output.Table(sorted.Select(RowOf).Prepend(Columns)));
+            // In a store, every lock is held by another process.
+            var marksOthers = target is ServerTarget && query.IncludeStore;
+            session.Output.WriteLine(Output.Table(sorted.Select(found => RowOf(found, marksOthers)).Prepend(Columns)));
         }
 
-        return ExitCodes.Ok;
+        if (storeProblem is null)
+        {
+            return ExitCodes.Ok;
+        }
+
+        session.Say($"locks in the store are not listed: {storeProblem}");
+        return ExitCodes.NoServer;
     }
 
     private static void Write(Session session, IEnumerable<LockSnapshot> locks)
@@ -150,17 +172,24 @@ internal static class ListCommand
         _ => locks,
     };
 
-    private static string[] RowOf(LockSnapshot found) =>
+    private static string[] RowOf(LockSnapshot found, bool marksOthers) =>
     [
         Shown.Name(found.Key.Value),
-        LockItem.Of(found).State,
+        marksOthers && found.IsHeldElsewhere ? "heldElsewhere" : LockItem.Of(found).State,
         found.Holder is { } held ? Shown.Name(held.Name) + (held.Kept ? " kept" : "") + OthersOf(found) : "-",
         found.Holder?.Token.ToString() ?? "-",
-        found.Holder is { } holder ? Durations.Show(holder.TimeLeft()) : "-",
+        TimeLeftOf(found),
         found.WaiterCount.ToString(CultureInfo.InvariantCulture),
         found.Holder is { HeldFor: var time } ? Durations.Show(time) : "-",
         found.LongestWait is { } wait ? Durations.Show(wait) : "-",
     ];
+
+    private static string TimeLeftOf(LockSnapshot found) => found switch
+    {
+        { Holder: { } holder } => Durations.Show(holder.TimeLeft()),
+        { HeldOutsideFor: { } left } => Holders.ShowOutside(left),
+        _ => "-",
+    };
 
     /// <summary>How many share the lock with the holder that is named.</summary>
     private static string OthersOf(LockSnapshot found) =>

@@ -1,38 +1,42 @@
-using LockActors.Client.Http;
-using LockActors.Wire;
+using LockActors.Cli.Targets;
 
 namespace LockActors.Cli.Commands;
 
-/// <summary>Looks at a lock while it is waited for. Tells once why a server that answers grants no lock, such as that
-/// its lease store is away, and on a terminal the place in the queue and the time. The request for the lock goes
+/// <summary>Reports on a lock while it is waited for. It says once why no lock can be granted, such as that the lease
+/// store is unreachable, and shows the position in the queue and the time on a terminal. The request for the lock goes
 /// on.</summary>
 internal sealed class Progress : IDisposable
 {
     private const string Clear = "\r\u001b[K";
-    private const int ServerErrors = 500;
     private static readonly TimeSpan Step = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan StoreStep = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan Timeout = new HttpLockOptions().Timeout;
 
     private readonly Session _session;
-    private readonly HttpCalls _calls;
+    private readonly string _target;
+    private readonly IWaitMonitor _monitor;
     private readonly CancellationTokenSource _end = new();
     private readonly Lock _turn = new();
     private bool _shown;
     private bool _ended;
 
-    /// <summary>Calls of its own, so that their failures are not mixed up with those of the request.</summary>
-    private Progress(Session session) =>
-        (_session, _calls) = (session, new HttpCalls(new Uri(session.Opened!), session.HttpOptions(), session.Time));
+    private Progress(Session session, ILockTarget target)
+    {
+        _session = session;
+        _target = target.Name;
+        _monitor = target.CreateMonitor();
+    }
 
-    /// <summary>Begins to look.</summary>
+    /// <summary>Begins to report.</summary>
     /// <param name="session">The run of lockctl.</param>
+    /// <param name="target">Where the lock is.</param>
     /// <param name="key">Tells which lock is waited for at a moment.</param>
     /// <param name="holder">The name of the waiter.</param>
-    public static Progress Begin(Session session, Func<LockKey> key, HolderName holder)
+    /// <param name="wait">How long the command waits from now on.</param>
+    public static Progress Begin(
+        Session session, ILockTarget target, Func<LockKey> key, HolderName holder, TimeSpan wait)
     {
-        var progress = new Progress(session);
-        _ = progress.LookAsync(key, holder.Value);
+        var progress = new Progress(session, target);
+        _ = progress.LookAsync(key, holder.Value, wait);
         return progress;
     }
 
@@ -57,13 +61,16 @@ internal sealed class Progress : IDisposable
 
         _end.Cancel();
         _end.Dispose();
-        _calls.Dispose();
+        _monitor.Dispose();
     }
 
-    private async Task LookAsync(Func<LockKey> key, string name)
+    private async Task LookAsync(Func<LockKey> key, string name, TimeSpan wait)
     {
-        var (time, end, isTerminal) = (_session.Time, _end.Token, _session.IsErrorTerminal);
-        var (period, looksForStore) = isTerminal ? (Step, (int)(StoreStep / Step)) : (StoreStep, 1);
+        var time = _session.Time;
+        var end = _end.Token;
+        var isTerminal = _session.IsErrorTerminal;
+        var period = isTerminal ? Step : StoreStep;
+        var looksForStore = (int)(StoreStep / period);
         var begun = time.GetTimestamp();
         var isStoreTold = false;
         using var timer = new PeriodicTimer(Step, time);
@@ -73,17 +80,18 @@ internal sealed class Progress : IDisposable
             {
                 await timer.WaitForNextTickAsync(end).ConfigureAwait(false);
                 timer.Period = period;
-                var answer = await GetAsync(HttpCalls.PathOf(key()), end).ConfigureAwait(false);
-                var found = answer.Read(WireJson.Default.LockItem);
+                var (found, suspectsStore) = await _monitor.ReadAsync(key(), end).ConfigureAwait(false);
                 if (isTerminal && found is not null)
                 {
-                    Show(Describe(found.ToSnapshot(), name, time.GetElapsedTime(begun)));
+                    Show(Describe(found, name, time.GetElapsedTime(begun)));
                 }
 
-                // The lock first: asking whether the server is ready tries a write in the store.
-                if (!isStoreTold && look % looksForStore == 0 && MayWaitForStore(answer.Status, found))
+                // The lock first: asking whether the target is ready tries a write in the store.
+                if (!isStoreTold && look % looksForStore == 0 && suspectsStore
+                    && await _monitor.WhyNotReadyAsync(end).ConfigureAwait(false) is { } why)
                 {
-                    isStoreTold = await TellStoreAsync(end).ConfigureAwait(false);
+                    isStoreTold = true;
+                    SayNotReady(why, wait - time.GetElapsedTime(begun));
                 }
             }
         }
@@ -97,35 +105,18 @@ internal sealed class Progress : IDisposable
         }
     }
 
-    /// <summary>A lock that no silo knows yet cannot be shown without the store. If the server does not answer at all,
-    /// the request for the lock says so.</summary>
-    private static bool MayWaitForStore(int status, LockItem? found) => found is not null
-        ? WireNames.StateOf(found.State) is LockState.Paused or LockState.Granting
-        : status >= ServerErrors;
-
-    /// <summary>Tells what keeps the server from being ready; false when nothing does.</summary>
-    private async Task<bool> TellStoreAsync(CancellationToken end)
+    private void SayNotReady(string why, TimeSpan left)
     {
-        var ready = (await GetAsync("/health/ready", end).ConfigureAwait(false)).Read(WireJson.Default.HealthAnswer);
-        if (ready is not { Failing: { Count: > 0 } failing })
-        {
-            return false;
-        }
-
         lock (_turn)
         {
             if (!_ended)
             {
                 Hide_NeedsTurn();
-                _session.SayNotReady(ServerStatus.Explain(failing));
+                var until = left > TimeSpan.Zero ? $" for {Durations.Show(left)}" : "";
+                _session.Say($"{_target} is not ready: {why}; retrying{until}");
             }
         }
-
-        return true;
     }
-
-    private ValueTask<HttpAnswer> GetAsync(string path, CancellationToken end) =>
-        _calls.SendAsync(HttpMethod.Get, path, null, Timeout, end);
 
     private void Show(string line)
     {

@@ -13,7 +13,7 @@ internal static class ReleaseCommand
         var command = new Command("release", "Releases a lock that acquire took.") { key, lease };
         command.SetAction((parsed, cancelled) => RunAsync(
             common.Session,
-            parsed.GetValue(common.Server),
+            common.Target.ServerOf(parsed),
             parsed.GetValue(common.Json),
             parsed.GetValue(key),
             common.LeaseOf(parsed, lease, parsed.GetValue(key))));

@@ -14,7 +14,7 @@ internal static class RenewCommand
         var command = new Command("renew", "Renews a lease with a new TTL, which starts now.") { key, lease, ttl };
         command.SetAction((parsed, cancelled) => RunAsync(
             common.Session,
-            parsed.GetValue(common.Server),
+            common.Target.ServerOf(parsed),
             parsed.GetValue(common.Json),
             parsed.GetValue(key),
             common.LeaseOf(parsed, lease, parsed.GetValue(key)),

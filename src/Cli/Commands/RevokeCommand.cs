@@ -1,4 +1,5 @@
 using System.CommandLine;
+using LockActors.Cli.Targets;
 using LockActors.Monitoring;
 using LockActors.Wire;
 
@@ -7,6 +8,8 @@ namespace LockActors.Cli.Commands;
 /// <summary>lockctl revoke: ends a lease of another client.</summary>
 internal static class RevokeCommand
 {
+    private const string ThirdParty = "--third-party";
+
     public static Command Create(CommonOptions common)
     {
         var key = CommonOptions.Key();
@@ -28,44 +31,71 @@ internal static class RevokeCommand
         };
         var reason = new Option<string>("--reason")
         {
-            Description = "The reason, for the audit log and the lock's history.",
+            Description = "The reason, for the server's audit log and the lock's history.",
             HelpName = "TEXT",
             Required = true,
+        };
+        var thirdParty = new Option<bool>(ThirdParty)
+        {
+            Description = "Delete the Redis key of a third-party client, such as DistributedLock, and leave a lease of "
+                + "LockActors alone. It needs --store.",
         };
         var command = new Command(
             "revoke",
             "Ends another client's lease. The holder learns of it at its next renewal. Until then, only resources "
             + "that check fencing tokens are protected.")
         {
-            key, token, reason,
+            key, token, reason, thirdParty,
         };
-        command.SetAction((parsed, cancelled) => RunAsync(
-            common.Session,
-            parsed.GetValue(common.Server),
-            parsed.GetValue(common.Json),
-            parsed.GetValue(key),
-            parsed.GetValue(token) is { } number ? new FencingToken(number) : null,
-            parsed.GetValue(reason)!));
+        command.SetAction(async (parsed, cancelled) =>
+        {
+            var note = new RevokeNote(null, parsed.GetValue(reason)!);
+            if (note.Check() is { } violation)
+            {
+                throw new UsageException(violation.Message);
+            }
+
+            FencingToken? named = parsed.GetValue(token) is { } number ? new FencingToken(number) : null;
+            var target = common.Target.Open(parsed);
+            await using var disposal = target.ConfigureAwait(false);
+            var revoking = parsed.GetValue(thirdParty)
+                ? DeleteThirdPartyKeyAsync(target, parsed.GetValue(key), named)
+                : RevokeAsync(common.Session, target, parsed.GetValue(key), named, note);
+            return Report(common.Session, parsed.GetValue(common.Json), await revoking.ConfigureAwait(false));
+        });
         return command;
     }
 
-    private static async Task<int> RunAsync(
-        Session session, string? server, bool json, LockKey key, FencingToken? token, string reason)
+    private static async Task<RevokeOutcome> RevokeAsync(
+        Session session, ILockTarget target, LockKey key, FencingToken? token, RevokeNote note)
     {
-        var note = new RevokeNote(null, reason);
-        if (note.Check() is { } violation)
+        var outcome = await target.RevokeAsync(key, token, note).ConfigureAwait(false);
+        if (outcome == RevokeOutcome.NotHeld && target is StoreTarget
+            && await target.GetAsync(key).ConfigureAwait(false) is { State: LockState.HeldOutside })
         {
-            session.Say(violation.Message);
-            return ExitCodes.Usage;
+            session.Say($"a third-party client holds '{key}'; {ThirdParty} deletes its key");
         }
 
-        using var service = session.Open(server);
-        var outcome = await service.RevokeAsync(key, token, note).ConfigureAwait(false);
-        if (outcome == RevokeOutcome.Unavailable)
+        return outcome == RevokeOutcome.Unavailable ? throw new LockUnavailableException(key) : outcome;
+    }
+
+    /// <summary>Not through a server: with an empty key prefix, its admins could delete any string in that Redis.
+    /// </summary>
+    private static async Task<RevokeOutcome> DeleteThirdPartyKeyAsync(
+        ILockTarget target, LockKey key, FencingToken? token)
+    {
+        if (target is not StoreTarget store || token is not null)
         {
-            throw new LockUnavailableException(key);
+            throw new UsageException($"{ThirdParty} needs --store, and takes no --token");
         }
 
+        return await store.DeleteThirdPartyKeyAsync(key).ConfigureAwait(false)
+            ? RevokeOutcome.Revoked
+            : RevokeOutcome.NotHeld;
+    }
+
+    private static int Report(Session session, bool json, RevokeOutcome outcome)
+    {
         var text = outcome == RevokeOutcome.Revoked ? "revoked" : "not held";
         Output.Write(session.Output, json, RevokeAnswer.Of(outcome), WireJson.Default.RevokeAnswer, text);
         return outcome == RevokeOutcome.Revoked ? ExitCodes.Ok : ExitCodes.Lost;

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Diagnostics.CodeAnalysis;
 using LockActors.Cli.Processes;
+using LockActors.Cli.Targets;
 using LockActors.Client;
 
 namespace LockActors.Cli.Commands;
@@ -33,7 +34,7 @@ internal static class RunCommand
             "Runs a command while the lock is held, with LOCK_KEY and LOCK_TOKEN in its environment. "
             + "A signal is sent to the command and its child processes; the lock is released when they have ended. "
             + "When the command ends by itself, the lock is released at once; what it left in the background runs on. "
-            + "Exit codes: the command's own; 75 not acquired in time, 74 lock lost, 69 no server, 64 usage, "
+            + "Exit codes: the command's own; 75 not acquired in time, 74 lock lost, 69 no server or store, 64 usage, "
             + "126 and 127 no such command.")
         {
             key, words, and, ttl, wait, holder, scope, atLeast, grace,
@@ -42,9 +43,15 @@ internal static class RunCommand
         command.SetAction((parsed, cancelled) =>
         {
             var (kind, limit, permits) = mode.Read(parsed);
+            if (!parsed.GetValue(scope).IsNone && common.Target.NamesStore(parsed))
+            {
+                throw new UsageException(
+                    "--scope and LOCK_SCOPE need a lock server: in a store, a scope ends at its process");
+            }
+
             return RunAsync(
                 common.Session,
-                parsed.GetValue(common.Server),
+                () => common.Target.Open(parsed, parsed.GetValue(wait)),
                 ReadKeys(parsed, key, and),
                 parsed.GetValue(words)!,
                 new AcquireOptions
@@ -76,7 +83,7 @@ internal static class RunCommand
 
     private static async Task<int> RunAsync(
         Session session,
-        string? server,
+        Func<ILockTarget> open,
         LockKey[] keys,
         string[] words,
         AcquireOptions options,
@@ -90,15 +97,15 @@ internal static class RunCommand
         }
 
         var signals = session.Signals;
-        using var service = session.Open(server, options.Wait);
-        var locks = new RunService(service);
+        var target = open();
+        await using var disposal = target.ConfigureAwait(false);
+        var locks = new RunService(target.Service);
         using var client = new LockClient(locks, time: session.Time, log: session.Log<LockClient>());
         LockSet held;
         try
         {
-            var wait = await FirstCall.MakeAsync(session, service, options.Wait, isWaitAsked, signals.Ended)
-                .ConfigureAwait(false);
-            using var progress = Progress.Begin(session, () => locks.Asked, options.Holder);
+            var wait = await target.ConnectAsync(options.Wait, isWaitAsked, signals.Ended).ConfigureAwait(false);
+            using var progress = Progress.Begin(session, target, () => locks.Asked, options.Holder, wait);
             held = await client.AcquireAllAsync(keys, options with { Wait = wait }, signals.Ended)
                 .ConfigureAwait(false);
         }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using LockActors.Cli.Targets;
 using LockActors.Wire;
 
 namespace LockActors.Cli.Commands;
@@ -12,15 +13,14 @@ internal static class ShowCommand
         var key = CommonOptions.Key();
         var command = new Command("show", "Shows one lock with its holder and its waiters.") { key };
         command.SetAction((parsed, cancelled) => RunAsync(
-            common.Session,
-            parsed.GetValue(common.Server), parsed.GetValue(common.Json), parsed.GetValue(key)));
+            common.Session, common.Target.Open(parsed), parsed.GetValue(common.Json), parsed.GetValue(key)));
         return command;
     }
 
-    private static async Task<int> RunAsync(Session session, string? server, bool json, LockKey key)
+    private static async Task<int> RunAsync(Session session, ILockTarget target, bool json, LockKey key)
     {
-        using var service = session.Open(server);
-        var found = await service.GetAsync(key).ConfigureAwait(false);
+        await using var disposal = target.ConfigureAwait(false);
+        var found = await target.GetAsync(key).ConfigureAwait(false);
         Output.Write(session.Output, json, LockItem.Of(found), WireJson.Default.LockItem, Describe(found));
         return ExitCodes.Ok;
     }
@@ -41,7 +41,7 @@ internal static class ShowCommand
         if (found.HeldOutsideFor is { } outside)
         {
             rows.Add(["", "a client outside this service holds its key"]);
-            rows.Add(["time left", Durations.Show(outside)]);
+            rows.Add(["time left", Holders.ShowOutside(outside)]);
         }
 
         if (found.Holder is { } holder)
@@ -60,7 +60,8 @@ internal static class ShowCommand
 
             rows.Add(["token", holder.Token.ToString()]);
             rows.Add(["held for", Durations.Show(holder.HeldFor)]);
-            rows.Add(["time left", $"{Durations.Show(holder.TimeLeft())} of {Durations.Show(holder.Ttl)}"]);
+            var ofTtl = found.IsHeldElsewhere ? "" : $" of {Durations.Show(holder.Ttl)}";
+            rows.Add(["time left", Durations.Show(holder.TimeLeft()) + ofTtl]);
             if (found.HolderCount > 1)
             {
                 rows.Add(["shared by", string.Create(CultureInfo.InvariantCulture, $"{found.HolderCount} holders")]);
@@ -89,6 +90,11 @@ internal static class ShowCommand
         {
             var name = Shown.Name(waiter.Name) + Modes.Behind(waiter.Mode, waiter.Permits);
             rows.Add([$"  {waiter.Position}.", $"{name}, since {Durations.Show(waiter.WaitedFor)}"]);
+        }
+
+        if (found is { WaitingProcesses: > 0, LongestWait: { } longest })
+        {
+            rows.Add(["", $"the store counts each process once; the first has waited for {Durations.Show(longest)}"]);
         }
 
         return Output.Table(rows);

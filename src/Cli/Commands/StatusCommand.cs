@@ -6,7 +6,7 @@ using LockActors.Wire;
 
 namespace LockActors.Cli.Commands;
 
-/// <summary>lockctl status: how a server is.</summary>
+/// <summary>lockctl status: the state of a server or a lease store.</summary>
 internal static class StatusCommand
 {
     private const int Ok = 200;
@@ -16,30 +16,29 @@ internal static class StatusCommand
     {
         var command = new Command(
             "status",
-            "Shows the state of a server: whether it answers and is ready, its locks, silos and Redis masters. "
-            + "Exit codes: 0 ready, 69 not ready, no answer or no access.");
-        command.SetAction((parsed, cancelled) => RunAsync(
-            common.Session,
-            parsed.GetValue(common.Server), parsed.GetValue(common.Json)));
+            "Shows the state of a server or a store: whether it answers and is ready, its locks, silos and Redis "
+            + "masters. Exit codes: 0 ready, 69 not ready, no answer or no access.");
+        command.SetAction(async (parsed, cancelled) =>
+        {
+            var session = common.Session;
+            var reading = common.Target.StoreOf(parsed) is { } store
+                ? StoreStatus.ReadAsync(session, store)
+                : ReadAsync(session, parsed.GetValue(common.Target.Server));
+            var status = await reading.ConfigureAwait(false);
+            session.Output.WriteLine(parsed.GetValue(common.Json) ? status.ToJson().ToJsonString() : status.Describe());
+            return status is { IsReady: true, Refusal: null } ? ExitCodes.Ok : ExitCodes.NoServer;
+        });
         return command;
     }
 
-    private static async Task<int> RunAsync(Session session, string? option, bool json)
+    private static async Task<ServerStatus> ReadAsync(Session session, string? server)
     {
-        var server = session.NameOf(option);
-        using var calls = new HttpCalls(new Uri(server), session.HttpOptions(), session.Time);
-        var status = await ReadAsync(calls, session.Key is not null, session.Time).ConfigureAwait(false);
-        session.Output.WriteLine(json ? status.ToJson().ToJsonString() : status.Describe());
-        return status is { IsReady: true, Refusal: null } ? ExitCodes.Ok : ExitCodes.NoServer;
-    }
-
-    private static async Task<ServerStatus> ReadAsync(HttpCalls calls, bool hasKey, TimeProvider time)
-    {
+        using var calls = new HttpCalls(new Uri(session.NameOf(server)), session.HttpOptions(), session.Time);
         var status = new ServerStatus { Server = calls.Server };
         var live = await GetAsync(calls, "/health/live").ConfigureAwait(false);
         if (live.Status != Ok || live.Read(WireJson.Default.HealthAnswer) is null)
         {
-            var found = await Diagnosis.FindAsync(calls.Server, live, time).ConfigureAwait(false);
+            var found = await Diagnosis.FindAsync(calls.Server, live, session.Time).ConfigureAwait(false);
             return status with { Problem = found ?? live.Explain() };
         }
 
@@ -60,7 +59,7 @@ internal static class StatusCommand
         {
             Overview = Read(counts, OverviewJson.Default.OverviewAnswer),
             Cluster = Read(members, MonitorJson.Default.LockCluster),
-            Refusal = RefusalOf(counts, hasKey),
+            Refusal = RefusalOf(counts, hasKey: session.Key is not null),
         };
     }
 

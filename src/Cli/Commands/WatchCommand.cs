@@ -32,7 +32,7 @@ internal static class WatchCommand
             parsed.GetValue(common.Json),
             new EventReader(
                 common.Session,
-                parsed.GetValue(common.Server),
+                common.Target.ServerOf(parsed),
                 parsed.GetValue(prefix)!,
                 parsed.GetValue(kinds) ?? []),
             parsed.GetValue(count)));

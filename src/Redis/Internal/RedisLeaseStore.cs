@@ -11,7 +11,7 @@ namespace LockActors.Redis;
 /// <remarks>Docs: SAFETY.md tells what one Redis promises. A failover to a replica may forget the newest
 /// leases.</remarks>
 internal sealed partial class RedisLeaseStore
-    : ILeaseStore, ILeaseStoreHealth, IHasKeyPrefix, ISharedStore, IAsyncDisposable, IDisposable
+    : ILeaseStore, ILeaseStoreHealth, IHasKeyPrefix, ISharedStore, IHasThirdPartyKeys, IAsyncDisposable, IDisposable
 {
     private readonly RedisLeaseOptions _options;
     private readonly RedisCommands _commands;
@@ -46,6 +46,8 @@ internal sealed partial class RedisLeaseStore
     public RedisMaster Master => _master;
 
     public IStoreListing Listing { get; }
+
+    public ThirdPartyKeys ThirdPartyKeys => new([_master], _options, _time);
 
     public bool IsDurable => true;
 

@@ -11,7 +11,7 @@ namespace LockActors.Redis.Redlock;
 /// SAFETY.md tells what this promises, and what only the fencing token saves.
 /// </remarks>
 internal sealed partial class RedlockLeaseStore
-    : ILeaseStore, ILeaseStoreHealth, IHasKeyPrefix, ISharedStore, IAsyncDisposable, IDisposable
+    : ILeaseStore, ILeaseStoreHealth, IHasKeyPrefix, ISharedStore, IHasThirdPartyKeys, IAsyncDisposable, IDisposable
 {
     /// <summary>A new service on new masters would wait for no reason.</summary>
     private const string WayOut =
@@ -54,6 +54,8 @@ internal sealed partial class RedlockLeaseStore
     }
 
     public IStoreListing Listing { get; }
+
+    public ThirdPartyKeys ThirdPartyKeys => new(_masters, _options, _time);
 
     public bool IsDurable => true;
 

@@ -3,7 +3,7 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>The reply of one master to <see cref="Scripts.InspectScript.Inspect"/>.</summary>
+/// <summary>The reply of one master to <see cref="Scripts.OperatorScripts.Inspect"/>.</summary>
 /// <param name="State">The lock and its fencing counter.</param>
 /// <param name="Waits">How long each live process in the wait queue has waited.</param>
 internal sealed record InspectedLock(MasterState State, IReadOnlyList<TimeSpan> Waits)

@@ -1,6 +1,5 @@
 using LockActors.Actors;
 using LockActors.Redis.Scripts;
-using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
@@ -88,21 +87,13 @@ internal sealed class RedisListing(
         {
             try
             {
-                locks[at] = await InspectAsync(master, key).WaitAsync(timeout, time).ConfigureAwait(false);
+                var reading = master.EvaluateAsync(OperatorScripts.Inspect, key, options.KeyPrefix);
+                locks[at] = InspectedLock.Of(await reading.WaitAsync(timeout, time).ConfigureAwait(false));
             }
             catch (Exception error) when (RedisMaster.IsFailure(error))
             {
                 problem = $"{master.Name}: {master.CauseOf(error, timeout)}";
             }
         }
-    }
-
-    private async Task<InspectedLock> InspectAsync(RedisMaster master, LockKey key)
-    {
-        var connection = await master.ConnectAsync().ConfigureAwait(false);
-        var names = RedisKeys.AllOf(key, options.KeyPrefix);
-        return InspectedLock.Of(
-            await master.EvaluateAsync(connection, InspectScript.Inspect, [RedisValue.Null], names)
-                .ConfigureAwait(false));
     }
 }

@@ -130,6 +130,14 @@ internal sealed partial class RedisMaster : IAsyncDisposable
         }
     }
 
+    /// <summary>Connects, and runs a script without arguments on the keys of a lock.</summary>
+    internal async Task<RedisResult> EvaluateAsync(RedisScript script, LockKey key, string keyPrefix)
+    {
+        var connection = await ConnectAsync().ConfigureAwait(false);
+        return await EvaluateAsync(connection, script, [RedisValue.Null], RedisKeys.AllOf(key, keyPrefix))
+            .ConfigureAwait(false);
+    }
+
     /// <summary>Drops a connection that mixes up replies: every later one would be wrong as well. The next call makes a
     /// new one, or waits until the application's was tested.</summary>
     private void Abandon(IConnectionMultiplexer connection)

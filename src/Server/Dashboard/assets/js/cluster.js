@@ -7,6 +7,7 @@ import { hrefOfMember } from "./view.js";
 const REFRESH = 3000;
 const STORES = {
   none: "in memory", file: "a file", redis: "one Redis", redlock: "Redlock quorum", storage: "grain storage",
+  unknown: "unknown",
 };
 
 export function clusterPage(main) {
@@ -43,7 +44,9 @@ export function clusterPage(main) {
         cluster.masters.length > 1 ? `, ${votes} of ${cluster.masters.length} votes` : ""}`);
       replace(members, cluster.members.map(memberCard));
       replace(masters, cluster.masters.length === 0
-        ? h("div", { class: "card" }, empty("No servers", "Leases are kept in memory; there is nothing else to watch."))
+        ? h("div", { class: "card" }, cluster.store === "unknown"
+          ? empty("No silo answered", "Only a silo knows where leases are kept.")
+          : empty("No servers", "Leases are kept in memory; there is nothing else to watch."))
         : cluster.masters.map(master => masterCard(master, cluster.store === "file")));
       link.hidden = !cluster.members.some(member => member.address.includes("@") || member.address.includes(":"));
     } catch (error) {

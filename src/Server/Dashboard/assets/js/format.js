@@ -40,7 +40,8 @@ const STATES = {
   held: ["Held", "held"], free: ["Free", "free"], granting: ["Granting", "wait"],
   heldOutside: ["Held outside", "wait"], heldOverlong: ["Held overlong", "bad"], paused: ["Paused", "wait"],
 };
-export const stateOf = state => STATES[state] ?? [state, "free"];
+export const stateOf = ({ state, heldElsewhere }) =>
+  heldElsewhere ? ["Held elsewhere", "held"] : STATES[state] ?? [state, "free"];
 
 const KINDS = {
   granted: ["Granted", "held"], reentered: ["Re-entered", "held"], released: ["Released", ""],

@@ -1,7 +1,7 @@
 // All locks in use, page by page.
 import { get } from "./api.js";
 import { empty } from "./dom.js";
-import { number } from "./format.js";
+import { number, span } from "./format.js";
 
 const PAGE = 1000;
 const MOST = 50000;
@@ -11,26 +11,31 @@ export async function loadAll(signal, onFirst, filter = "") {
   const found = [];
   const silent = new Set();
   let after = "";
+  let store = {};
   while (after !== undefined && found.length < MOST) {
     const page = await get(`v1/locks?limit=${PAGE}&after=${encodeURIComponent(after)}${filter}`, signal);
     const at = performance.now();
     for (const lock of page.locks) found.push(Object.assign(lock, { at }));
     for (const member of page.unreachable ?? []) silent.add(member);
+    store = { problem: store.problem ?? page.storeProblem, age: after === "" ? page.storeScanAgeMs : store.age };
     if (after === "" && page.next !== undefined) onFirst?.([...found]);
     after = page.next;
   }
 
   const gaps = [
     silent.size > 0 && `no answer from ${[...silent].join(", ")}, whose locks are missing`,
+    store.problem && `locks of other processes are missing: ${store.problem}`,
+    store.age >= 1000 && `locks that other processes took in the last ${span(store.age)} may be missing`,
     after !== undefined && `only the first ${number(MOST)} locks`,
   ];
   return Object.assign(found, { gaps: gaps.filter(Boolean).join("; ") });
 }
 
 // What to say when there is nothing to show.
-export const emptyList = gaps => gaps
+export const emptyList = (gaps, includesStore) => gaps
   ? empty("No lock to show", `${gaps[0].toUpperCase()}${gaps.slice(1)}.`)
-  : empty("No lock is in use", "Locks show up here as soon as a client takes one.");
+  : empty("No lock is in use", "Locks show up here as soon as a client takes one."
+    + (includesStore ? "" : " For applications that use the same Redis or file directly, choose Include other processes."));
 
 // A long list is asked for less often.
 export const pauseFor = locks => Math.min(10000, Math.max(2000, locks.length));

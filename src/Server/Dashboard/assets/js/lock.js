@@ -52,7 +52,7 @@ export function lockPage(main, key) {
     }
   };
   const paint = () => {
-    const [name, tone] = stateOf(lock.state);
+    const [name, tone] = stateOf(lock);
     text(state, name);
     state.dataset.state = tone;
     text(member, lock.member ? `on ${lock.member}` : "");
@@ -69,12 +69,14 @@ export function lockPage(main, key) {
 
     text(queueTitle, lock.waiterCount ? plural(lock.waiterCount, "request") : "");
     replace(queue, lock.waiterCount === 0
-      ? h("li", {}, h("div", { class: "empty" }, "No waiters")) : lock.waiters?.map(row));
+      ? h("li", {}, h("div", { class: "empty" }, "No waiters")) : lock.waiters?.map(row),
+    lock.waitingProcesses > 0 && h("li", { id: "waiting-processes" }, h("div", { class: "empty" },
+      `${plural(lock.waitingProcesses, "other process waits", "other processes wait")} in the lease store`)));
     tick();
   };
   const loadLock = oneAtATime(async () => {
     try {
-      const found = await get(pathOf(key), stop.signal);
+      const found = await get(`${pathOf(key)}?includeStore=true`, stop.signal);
       cause = found.state === "paused" ? await causeOfPause(stop.signal) : "";
       keep(pathOf(key), found);
       lock = found;
@@ -136,7 +138,8 @@ const NO_HOLDER = {
   free: ["No holder", "It is free for the next client that asks."],
   paused: ["Not granted for a moment",
     "The lease store does not answer or has just started, or the last holder was lost and others are kept out for a while."],
-  heldOutside: ["Held by a client outside this service", "Waiters get it as soon as it is free."],
+  heldOutside: ["Held by a client outside this service",
+    "Waiters get it as soon as it is free. To delete its key, use lockctl revoke --third-party with --store."],
   heldOverlong: ["Its key in Redis lasts longer than any lease",
     "The clock of Redis went back, or a client outside this service set it so. Revoking the lock removes the key."],
 };
@@ -197,6 +200,9 @@ function holderParts() {
       text(confirmed, holder.confirmed ? "yes" : "not yet");
       text(mode, modeOf(holder));
       mode.parentElement.hidden = !modeOf(holder);
+
+      // The lease store does not record these.
+      for (const fact of [ttl, renewed, holds, confirmed]) fact.parentElement.hidden = Boolean(lock.heldElsewhere);
     },
     tick(holder, past) {
       const left = Math.max(0, holder.expiresInMs - past);

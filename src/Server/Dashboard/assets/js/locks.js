@@ -49,6 +49,9 @@ export function locksPage(main, query) {
   }, `Kept by ${view.member} ×`);
   const contended = h("input", { type: "checkbox", id: "contended" });
   contended.checked = view.contended;
+  const store = h("input", { type: "checkbox", id: "include-store" });
+  store.checked = view.store;
+  const storeFilter = () => view.store ? "&includeStore=true" : "";
   const count = h("span", { class: "muted", role: "status", id: "count" }, "Loading");
   const head = h("div", { class: "locks-head", role: "row" }, COLUMNS.map(([, name], at) => h("div", {
     role: "columnheader", class: at === 5 ? "num" : "",
@@ -75,7 +78,10 @@ export function locksPage(main, query) {
   main.append(
     h("div", { class: "head" }, h("h1", {}, "Locks"), count, h("span", { class: "end" }, revoke)),
     h("div", { class: "filters", role: "search" }, search, state, held,
-      h("label", { class: "check" }, contended, "Contended only"), member),
+      h("label", { class: "check" }, contended, "Contended only"),
+      h("label", { class: "check", title: "Scans the lease store for locks that did not go through this service" },
+        store, "Include other processes"),
+      member),
     h("div", { class: "card locks" }, h("div", { role: "grid", "aria-label": "Locks", id: "grid" },
       h("div", { role: "rowgroup" }, head), rows.element), none));
   rows.grid = main.querySelector("#grid");
@@ -94,7 +100,7 @@ export function locksPage(main, query) {
     rows.element.hidden = chosenLocks.length === 0;
     if (chosenLocks.length === 0) {
       replace(none, locks.length === 0
-        ? emptyList(gaps)
+        ? emptyList(gaps, view.store)
         : empty("No lock matches", "Change the search or the filters. Esc clears the search."));
     }
   };
@@ -144,7 +150,7 @@ export function locksPage(main, query) {
         locks = noteBeginnings(some);
         filter();
         text(count, "Loading");
-      }));
+      }, storeFilter()));
       gaps = locks.gaps;
       last = locks;
       filter();
@@ -164,7 +170,7 @@ export function locksPage(main, query) {
     const keys = [...changed].slice(0, ALONE);
     changed.clear();
     try {
-      const found = await Promise.all(keys.map(key => get(pathOf(key), stop.signal)));
+      const found = await Promise.all(keys.map(key => get(`${pathOf(key)}?includeStore=${view.store}`, stop.signal)));
       const at = performance.now();
       const used = found.filter(lock => lock.state !== "free" || lock.waiterCount > 0);
       const other = locks.filter(lock => !keys.includes(lock.key));
@@ -199,6 +205,13 @@ export function locksPage(main, query) {
   });
 
   for (const control of [search, state, held, contended]) control.addEventListener("input", chosen);
+  store.addEventListener("input", () => {
+    view.store = store.checked;
+    writeView(view);
+    text(count, "Loading");
+    whole = true;
+    settle();
+  });
   search.addEventListener("keydown", event => {
     if (event.key === "Escape") {
       search.value = "";
@@ -210,7 +223,7 @@ export function locksPage(main, query) {
   });
   let closeDialog = () => {};
   revoke.addEventListener("click", () => {
-    closeDialog = askToRevokeMany(search.value.trim(), load);
+    closeDialog = askToRevokeMany(search.value.trim(), load, storeFilter());
   });
   const ticker = setInterval(rows.tick, 250);
 
@@ -261,17 +274,18 @@ function makeRow(foundOf) {
     h("div", { class: "state", role: "gridcell" }, cells.state), cells.holder, cells.held, leftCell, cells.waits);
   const tick = lock => {
     const past = performance.now() - lock.at;
-    const left = Math.max(0, (lock.holder?.expiresInMs ?? 0) - past);
+    const expiresIn = lock.holder?.expiresInMs ?? lock.heldOutsideForMs;
+    const left = Math.max(0, (expiresIn ?? 0) - past);
     const share = lock.holder ? Math.min(1, left / Math.max(1, lock.holder.ttlMs)) : 0;
     cells.bar.style.width = `${(share * 100).toFixed(1)}%`;
     bar.dataset.tone = share < .15 ? "bad" : share < .33 ? "wait" : "";
-    text(cells.left, lock.holder ? span(left) : "");
+    text(cells.left, expiresIn === undefined ? "" : span(left));
     text(cells.held, lock.holder ? span(lock.holder.heldForMs + past) : "");
   };
   return {
     element, tick,
     fill(lock) {
-      const [name, tone] = stateOf(lock.state);
+      const [name, tone] = stateOf(lock);
       text(cells.key, shown(lock.key));
       element.title = shown(lock.key);
       text(cells.state, name);

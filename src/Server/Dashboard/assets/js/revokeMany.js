@@ -9,7 +9,7 @@ const SHOWN = 5;
 
 // Asks which locks, shows how many are held and what they are, and revokes these leases, by their tokens, and no later
 // ones. Returns what takes the question back.
-export function askToRevokeMany(begin, onDone) {
+export function askToRevokeMany(begin, onDone, filter = "") {
   const prefix = h("input", {
     id: "many-prefix", required: true, autocomplete: "off", spellcheck: "false", maxlength: 512,
   });
@@ -47,12 +47,13 @@ export function askToRevokeMany(begin, onDone) {
     text(hits, prefix.value ? "Counting" : "Enter a prefix. An empty one would match every lock.");
     if (!prefix.value) return;
     try {
-      const query = `prefix=${encodeURIComponent(prefix.value)}&state=held&count=true&limit=${MOST}`;
+      const query = `prefix=${encodeURIComponent(prefix.value)}&state=held&count=true&limit=${MOST}${filter}`;
       const page = await get(`v1/locks?${query}`, stop.signal);
       if (mine !== round) return;
       found = page.locks.filter(lock => lock.holder);
       const all = page.next === undefined ? found.length : page.total;
-      const gaps = page.unreachable ? `; no answer from ${page.unreachable.join(", ")}, whose locks are missing` : "";
+      const gaps = (page.unreachable ? `; no answer from ${page.unreachable.join(", ")}, whose locks are missing` : "")
+        + (page.storeProblem ? `; locks of other processes are missing: ${page.storeProblem}` : "");
       text(hits, (all > found.length ? `${number(all)} locks are held, of which this revokes the first ${number(MOST)}`
         : `${plural(found.length, "lock is", "locks are")} held`) + gaps);
       replace(examples, found.slice(0, SHOWN).map(lock => h("li", { class: "ellipsis" }, shown(lock.key))),

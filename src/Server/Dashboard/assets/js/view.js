@@ -25,6 +25,7 @@ export function readView(query) {
   const at = NAMES.indexOf(down ? sort.slice(1) : sort);
   return {
     search: given.get("q") ?? "", state: given.get("state") ?? "", held: given.get("held") ?? "0",
+    store: given.get("store") === "1",
     contended: given.get("contended") === "1", member: given.get("member") ?? "", ...(at < 0 ? FIRST : { sort: at, down }),
   };
 }
@@ -35,6 +36,7 @@ export function writeView(view) {
   if (view.state) given.set("state", view.state);
   if (view.held && view.held !== "0") given.set("held", view.held);
   if (view.contended) given.set("contended", "1");
+  if (view.store) given.set("store", "1");
   if (view.member) given.set("member", view.member);
   if (view.sort >= 0) given.set("sort", (view.down ? "-" : "") + NAMES[view.sort]);
   const query = given.toString();

@@ -1,0 +1,74 @@
+using LockActors.Cli.Targets;
+using LockActors.Wire;
+
+namespace LockActors.Cli.Commands;
+
+/// <summary>Reads the state of a lease store for <c>lockctl status --store</c>.</summary>
+internal static class StoreStatus
+{
+    private const string Check = "store";
+
+    public static async Task<ServerStatus> ReadAsync(Session session, StoreSettings settings)
+    {
+        try
+        {
+            var target = settings.Open(session, mayCreate: false);
+            await using var disposal = target.ConfigureAwait(false);
+            return await ReadAsync(target, session.Time).ConfigureAwait(false);
+        }
+        catch (LockUnavailableException error)
+        {
+            return new ServerStatus { Server = session.Store!, IsStore = true, Problem = error.Detail };
+        }
+    }
+
+    private static async Task<ServerStatus> ReadAsync(StoreTarget target, TimeProvider time)
+    {
+        var problem = await target.WhyUnreachableAsync().ConfigureAwait(false);
+        var status = new ServerStatus
+        {
+            Server = target.Name,
+            IsStore = true,
+            IsReachable = problem is null,
+            Problem = problem,
+            Cluster = await target.DescribeAsync().ConfigureAwait(false),
+        };
+        if (problem is not null)
+        {
+            return status;
+        }
+
+        status = await target.WhyNotWritableAsync().ConfigureAwait(false) is { } reason
+            ? status with { Failing = [Check], Reasons = new Dictionary<string, string> { [Check] = reason } }
+            : status with { IsReady = true };
+        return await AddCountsAsync(status, target, time).ConfigureAwait(false);
+    }
+
+    private static async Task<ServerStatus> AddCountsAsync(ServerStatus status, StoreTarget target, TimeProvider time)
+    {
+        var locks = new List<LockSnapshot>();
+        for (var after = ""; after is not null;)
+        {
+            var page = await target.ListAsync(new LockQuery { After = after, Limit = LockQuery.MaxLimit })
+                .ConfigureAwait(false);
+            if (page.StoreProblem is { } problem)
+            {
+                return status with { Refusal = problem };
+            }
+
+            locks.AddRange(page.Locks);
+            after = page.Next;
+        }
+
+        return status with
+        {
+            Overview = new OverviewAnswer
+            {
+                At = time.GetUtcNow(),
+                Held = locks.Count(static found => found.State is LockState.Held or LockState.HeldOutside),
+                Waiting = locks.Sum(static found => found.WaiterCount),
+                Contended = locks.Count(static found => found.WaiterCount > 0),
+            },
+        };
+    }
+}

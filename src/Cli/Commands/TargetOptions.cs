@@ -1,0 +1,152 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using LockActors.Cli.Targets;
+using LockActors.Redis;
+
+namespace LockActors.Cli.Commands;
+
+/// <summary>The options that say where locks are. An option overrides the environment, and there a server overrides a
+/// store.</summary>
+internal sealed class TargetOptions(Session session)
+{
+    private const string StoreVariable = "LOCKACTORS_STORE";
+
+    /// <summary>The server's own --store takes these. Set by mistake, the variable has always been ignored.</summary>
+    private static readonly string[] KindsOfStore = ["none", "file", "redis", "redlock", "postgres"];
+
+    private readonly Option<string[]> _store = new("--store")
+    {
+        Description = "Use a lease store directly, without a server: redis://HOST:PORT, several of them for a Redlock "
+            + $"quorum, or the path of a lease file (default: {StoreVariable}). For run, ls, show, revoke and status.",
+        HelpName = "STORE",
+        Recursive = true,
+    };
+
+    private readonly Option<string?> _keyPrefix = new("--key-prefix")
+    {
+        Description = "With --store: what the names of locks in Redis begin with (default: lock:). DistributedLock "
+            + "uses '', and RedLock.net redlock:.",
+        HelpName = "TEXT",
+        Recursive = true,
+    };
+
+    private readonly Option<TimeSpan> _maxTtl = CreateMaxTtl();
+
+    private readonly Option<YoungMasters?> _young = new("--redis-young")
+    {
+        Description = "With --store: whether a recently restarted master of a quorum may vote, allow or exclude "
+            + "(default: exclude).",
+        HelpName = "RULE",
+        Recursive = true,
+        CustomParser = ReadYoung,
+    };
+
+    public Option<string?> Server { get; } = new("--server")
+    {
+        Description = "The lock server (default: LOCKACTORS_SERVER, or http://127.0.0.1:8080).",
+        HelpName = "URL",
+        Recursive = true,
+        Validators = { CheckServer },
+    };
+
+    public IEnumerable<Option> All => [Server, _store, _keyPrefix, _maxTtl, _young];
+
+    /// <summary>Opens the server or the store of a command.</summary>
+    /// <param name="parsed">The command line.</param>
+    /// <param name="wait">For a command that takes a lock, how long it waits. Only such a command creates a lease
+    /// file.</param>
+    /// <exception cref="UsageException">The options are wrong, or contradict each other.</exception>
+    /// <exception cref="LockUnavailableException">A lease file cannot be opened.</exception>
+    public ILockTarget Open(ParseResult parsed, TimeSpan? wait = null) => StoreOf(parsed) is { } store
+        ? store.Open(session, mayCreate: wait is not null)
+        : new ServerTarget(session, parsed.GetValue(Server), wait ?? TimeSpan.Zero);
+
+    /// <summary>The server that the command line names, if any, for a command that needs one.</summary>
+    /// <exception cref="UsageException">A store is named.</exception>
+    public string? ServerOf(ParseResult parsed) => StoreOf(parsed) is { } store
+        ? throw new UsageException(
+            $"{parsed.CommandResult.Command.Name} needs a lock server, and {store.Source} names a store; name a "
+            + "server with --server. Without one there are run, ls, show, revoke and status")
+        : parsed.GetValue(Server);
+
+    /// <summary>The store of a command; null if it uses a server.</summary>
+    /// <exception cref="UsageException">The options contradict each other.</exception>
+    public StoreSettings? StoreOf(ParseResult parsed)
+    {
+        if (AddressesOf(parsed) is { } store)
+        {
+            return store with
+            {
+                KeyPrefix = parsed.GetValue(_keyPrefix),
+                MaxTtl = MaxTtlOf(parsed),
+                YoungMasters = parsed.GetValue(_young),
+            };
+        }
+
+        return new Option[] { _keyPrefix, _maxTtl, _young }.FirstOrDefault(option => IsGiven(parsed, option)) is { } stray
+            ? throw new UsageException($"{stray.Name} needs --store; a server has its own setting")
+            : null;
+    }
+
+    /// <summary>Whether a store is named. The command line may be incomplete.</summary>
+    public bool NamesStore(ParseResult parsed) => IsGiven(parsed, _store) || VariableOf(parsed) is not null;
+
+    private static bool IsGiven(ParseResult parsed, Option option) => parsed.GetResult(option) is { Implicit: false };
+
+    private static Option<TimeSpan> CreateMaxTtl()
+    {
+        var option = CommonOptions.Duration(
+            "--max-ttl",
+            "With --store: the longest TTL of a lease. On a quorum it must be that of all other processes",
+            LockLimits.Default.MaxTtl,
+            CommonOptions.LongestOfAServer);
+        option.Recursive = true;
+        return option;
+    }
+
+    private static YoungMasters? ReadYoung(ArgumentResult result)
+    {
+        var text = result.Tokens[0].Value;
+        if (Enum.GetNames<YoungMasters>().Contains(text, StringComparer.OrdinalIgnoreCase))
+        {
+            return Enum.Parse<YoungMasters>(text, ignoreCase: true);
+        }
+
+        result.AddError($"--redis-young takes allow or exclude, not '{text}'");
+        return null;
+    }
+
+    private static void CheckServer(OptionResult result)
+    {
+        if (result.GetValueOrDefault<string?>() is { } server && Session.Check(server) is { } error)
+        {
+            result.AddError(error);
+        }
+    }
+
+    private TimeSpan? MaxTtlOf(ParseResult parsed) => parsed.GetValue(_maxTtl) switch
+    {
+        _ when !IsGiven(parsed, _maxTtl) => null,
+        { TotalSeconds: < 1 } => throw new UsageException("--max-ttl takes a time of at least 1s"),
+        var longest => longest,
+    };
+
+    private StoreSettings? AddressesOf(ParseResult parsed)
+    {
+        if (IsGiven(parsed, _store))
+        {
+            return IsGiven(parsed, Server)
+                ? throw new UsageException("--server and --store exclude each other")
+                : new StoreSettings(_store.Name, parsed.GetValue(_store)!);
+        }
+
+        return VariableOf(parsed) is { } address ? new StoreSettings(StoreVariable, [address]) : null;
+    }
+
+    private string? VariableOf(ParseResult parsed)
+    {
+        var hasServer = IsGiven(parsed, Server) || session.Variable(Session.ServerVariable) is { Length: > 0 };
+        return !hasServer && session.Variable(StoreVariable) is { Length: > 0 } text
+            && !KindsOfStore.Contains(text, StringComparer.OrdinalIgnoreCase) ? text : null;
+    }
+}

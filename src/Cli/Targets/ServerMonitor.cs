@@ -1,0 +1,36 @@
+using LockActors.Client.Http;
+using LockActors.Wire;
+
+namespace LockActors.Cli.Targets;
+
+/// <summary>Asks a server about a wait. It makes calls of its own, so that their failures are not mixed up with those
+/// of the request for the lock.</summary>
+internal sealed class ServerMonitor(HttpCalls calls) : IWaitMonitor
+{
+    private const int ServerErrors = 500;
+    private static readonly TimeSpan Timeout = new HttpLockOptions().Timeout;
+
+    /// <summary>A lock that no silo knows yet cannot be shown without the store. If the server does not answer at all,
+    /// the request for the lock says so.</summary>
+    public async Task<(LockSnapshot? Found, bool SuspectsStore)> ReadAsync(
+        LockKey key, CancellationToken cancellationToken)
+    {
+        var answer = await GetAsync(HttpCalls.PathOf(key), cancellationToken).ConfigureAwait(false);
+        return answer.Read(WireJson.Default.LockItem)?.ToSnapshot() is { } found
+            ? (found, found.State is LockState.Paused or LockState.Granting)
+            : (null, answer.Status >= ServerErrors);
+    }
+
+    public async Task<string?> WhyNotReadyAsync(CancellationToken cancellationToken)
+    {
+        var answer = await GetAsync("/health/ready", cancellationToken).ConfigureAwait(false);
+        return answer.Read(WireJson.Default.HealthAnswer) is { Failing: { Count: > 0 } failing }
+            ? FailingChecks.Explain(failing)
+            : null;
+    }
+
+    public void Dispose() => calls.Dispose();
+
+    private ValueTask<HttpAnswer> GetAsync(string path, CancellationToken cancellationToken) =>
+        calls.SendAsync(HttpMethod.Get, path, null, Timeout, cancellationToken);
+}

@@ -1,0 +1,29 @@
+using LockActors.Actors;
+
+namespace LockActors.Cli.Targets;
+
+/// <summary>Asks a lease store about a wait.</summary>
+internal sealed class StoreMonitor(ILeaseStore store, IStoreReader reader) : IWaitMonitor
+{
+    public async Task<(LockSnapshot? Found, bool SuspectsStore)> ReadAsync(
+        LockKey key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var found = await reader.GetAsync(key, cancellationToken).ConfigureAwait(false);
+            return (found, found.State == LockState.Free);
+        }
+        catch (LockUnavailableException)
+        {
+            return (null, true);
+        }
+    }
+
+    public Task<string?> WhyNotReadyAsync(CancellationToken cancellationToken) =>
+        store.CheckAsync(LockKey.HealthProbe).AsTask().WaitAsync(cancellationToken);
+
+    public void Dispose()
+    {
+        // The store belongs to the target.
+    }
+}

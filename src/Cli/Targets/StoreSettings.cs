@@ -1,0 +1,121 @@
+using LockActors.Redis;
+using LockActors.Sqlite;
+
+namespace LockActors.Cli.Targets;
+
+/// <summary>The lease store that a command line or the environment names.</summary>
+/// <param name="Source">The option or the variable that names it, for messages.</param>
+/// <param name="Addresses">Connection strings of Redis masters, or one path. They may contain passwords.</param>
+internal sealed record StoreSettings(string Source, IReadOnlyList<string> Addresses)
+{
+    private static readonly string[] FileEndings = [".db", ".sqlite", ".sqlite3"];
+
+    /// <summary>Null for the default.</summary>
+    public string? KeyPrefix { get; init; }
+
+    /// <summary>Null for the default.</summary>
+    public TimeSpan? MaxTtl { get; init; }
+
+    /// <summary>Null for the default.</summary>
+    public YoungMasters? YoungMasters { get; init; }
+
+    /// <summary>Opens the store.</summary>
+    /// <param name="session">The run of lockctl.</param>
+    /// <param name="mayCreate">Whether a lease file that does not exist is created.</param>
+    /// <exception cref="UsageException">A setting is wrong.</exception>
+    /// <exception cref="LockUnavailableException">The file cannot keep leases.</exception>
+    public StoreTarget Open(Session session, bool mayCreate)
+    {
+        if (Addresses.All(IsRedis))
+        {
+            return OpenRedis(session);
+        }
+
+        if (Addresses is not [{ Length: > 0 } path] || path.Contains("://", StringComparison.Ordinal))
+        {
+            throw new UsageException(
+                $"{Source} takes redis://HOST:PORT, several of them for a quorum, or the path of one lease file. "
+                + "A lock server, and its leases in PostgreSQL, are reached with --server");
+        }
+
+        return OpenFile(session, path, mayCreate);
+    }
+
+    private static bool IsRedis(string address) =>
+        ConnectionUrl.IsUrl(address) || ConnectionStrings.IsHostAndPort(address.Split(',')[0]);
+
+    private static bool LooksLikeFile(string path) =>
+        Path.GetFileName(path) != path || FileEndings.Contains(Path.GetExtension(path), StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>An error of the library, which calls a setting by the name of its property.</summary>
+    private UsageException Refuse(ArgumentException error) =>
+        new(error.Message.Replace(nameof(RedisLeaseOptions.Masters), Source, StringComparison.Ordinal)
+            .Replace(nameof(RedisLeaseOptions.KeyPrefix), "--key-prefix", StringComparison.Ordinal)
+            .TrimEnd('.'));
+
+    private StoreTarget OpenRedis(Session session)
+    {
+        var options = new RedisLeaseOptions { Masters = [.. Addresses.SelectMany(ConnectionStrings.Split)] };
+        options.KeyPrefix = KeyPrefix ?? options.KeyPrefix;
+        options.MaxTtl = MaxTtl ?? options.MaxTtl;
+        options.YoungMasters = YoungMasters ?? options.YoungMasters;
+        options.FenceRetention = options.MaxTtl > options.FenceRetention ? options.MaxTtl : options.FenceRetention;
+        try
+        {
+            var store = RedisLeaseStores.Create(options, session.Time, new StoreLog(session.Say));
+            session.Store = store.ToString();
+            return new StoreTarget(session.Store!, store, options.Limits, session.Time);
+        }
+        catch (ArgumentException error)
+        {
+            throw Refuse(error);
+        }
+    }
+
+    private StoreTarget OpenFile(Session session, string path, bool mayCreate)
+    {
+        if (KeyPrefix is not null || YoungMasters is not null)
+        {
+            throw new UsageException($"--key-prefix and --redis-young are for Redis, and {Source} names a file");
+        }
+
+        // A host name that became a new file would exclude no other machine.
+        if (!File.Exists(path) && !LooksLikeFile(path))
+        {
+            var name = ConnectionStrings.IsShowable(path) ? path : "NAME";
+            throw new UsageException($"{Source}: write redis://{name} for a Redis, or ./{name} for a new lease file");
+        }
+
+        var full = Path.GetFullPath(path);
+        session.Store = full;
+        var limits = MaxTtl is { } longest ? LockLimits.Default.WithMaxTtl(longest) : LockLimits.Default;
+        return new StoreTarget(full, OpenFile(full, mayCreate, session), limits, session.Time);
+    }
+
+    private static FileLeaseStore OpenFile(string path, bool mayCreate, Session session)
+    {
+        if (!mayCreate && !Path.Exists(path))
+        {
+            throw new LockUnavailableException(default, $"{path}: there is no such file; lockctl run creates it");
+        }
+
+        if (FileSystems.SharedNameOf(path) is { } system)
+        {
+            throw new LockUnavailableException(
+                default,
+                $"{path}: the file is on a network file system ({system}), where machines would not exclude each "
+                + "other; name one on a local disk");
+        }
+
+        try
+        {
+            var store = new FileLeaseStore(path, session.Time, FileLeaseStore.UsualTimeout);
+            store.WarnIfMountedAlone(new StoreLog(session.Say));
+            return store;
+        }
+        catch (IOException error)
+        {
+            throw new LockUnavailableException(default, error.Message);
+        }
+    }
+}
