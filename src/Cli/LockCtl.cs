@@ -42,10 +42,7 @@ internal static class LockCtl
     /// <param name="session">Where it runs.</param>
     public static async Task<int> RunAsync(string[] args, Session session)
     {
-        // A key may begin with '@', and may be '-abc'.
-        var parsed = CreateRoot(session).Parse(
-            args.Length == 0 ? ["help"] : args,
-            new ParserConfiguration { ResponseFileTokenReplacer = null, EnablePosixBundling = false });
+        var parsed = Arguments.Parse(CreateRoot(session), args.Length == 0 ? ["help"] : args);
         if (Suggestions.Explain(parsed).ToArray() is [_, ..] errors)
         {
             foreach (var error in errors)

@@ -164,6 +164,11 @@ internal sealed class Session
             return $"the store is unavailable{lockOf}: {cause ?? Store}";
         }
 
+        if (Store is not null && error is LockRejectedException { Violation.Field: "ttl" or "ttlMs" })
+        {
+            return $"{error.Message} --max-ttl sets the limit.";
+        }
+
         var isUnknown = error is LockUnavailableException;
         return isUnknown || error is LockRejectedException { Violation.Field: "apiKey" }
             ? Explain(error, Opened, LastFailure?.Status, LastFailure?.Reason, Key is not null)

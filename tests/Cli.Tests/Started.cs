@@ -37,6 +37,7 @@ internal sealed class Started : IDisposable
     public static Started Run(ProcessStartInfo start, string? server = null)
     {
         start.Environment["LOCKACTORS_SERVER"] = server;
+        start.Environment["LOCKACTORS_STORE"] = null;
         start.Environment["LOCK_LEASE"] = null;
         start.Environment["LOCK_KEY"] = null;
         start.Environment["LOCKACTORS_API_KEY"] = null;

@@ -75,6 +75,17 @@ public sealed class StatusTests
         Assert.Contains("unknown: the API key is missing (HTTP 401", told.Output, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("unknown")]
+    [InlineData("none")]
+    public void Describe_WhenNoSiloAnswers_DoesNotClaimThatLeasesAreInMemory(string store)
+    {
+        LockMember silent = new() { Address = "1", Name = "one", Status = "Active" };
+        var status = new ServerStatus { Server = "http://a", Cluster = new() { Store = store, Members = [silent] } };
+
+        Assert.EndsWith("store   unknown: no silo answered", status.Describe());
+    }
+
     [Fact]
     public void Describe_OfAFile_NamesNoMasters()
     {

@@ -22,7 +22,8 @@ internal sealed class StoreReader(IStoreListing store, TimeProvider time) : ISto
         var now = Now;
 
         // Only the first holder, as in every list.
-        var locks = read.Locks.Select(stored => stored.ToSnapshot(now))
+        var locks = read.Locks.Where(static stored => !stored.IsProbablyData)
+            .Select(stored => stored.ToSnapshot(now))
             .Select(static found => found with { Holders = [.. found.Holders.Take(1)] });
         return new LockPage([.. locks], keys.Count > query.Limit ? keys[query.Limit - 1].Value : null, Unreachable: [])
         {

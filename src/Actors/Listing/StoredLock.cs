@@ -11,6 +11,9 @@ internal sealed record StoredLock(LockKey Key, StoredState State)
     /// not expire, and null if no such client holds it.</summary>
     public TimeSpan? ThirdPartyLeft { get; init; }
 
+    /// <summary>Whether the key is probably data of an application, which lists leave out.</summary>
+    public bool IsProbablyData { get; init; }
+
     /// <summary>Whether the lock was released, and is reserved for the process that waited longest.</summary>
     public bool IsReserved { get; init; }
 

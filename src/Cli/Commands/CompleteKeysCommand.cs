@@ -45,8 +45,7 @@ internal static class CompleteKeysCommand
             return ExitCodes.Ok;
         }
 
-        var parsed = root.Parse(
-            words, new ParserConfiguration { ResponseFileTokenReplacer = null, EnablePosixBundling = false });
+        var parsed = root.Parse(words, Arguments.Configuration);
         if (!IsKey(parsed.CommandResult, words) || common.Target.NamesStore(parsed))
         {
             return ExitCodes.Ok;

@@ -53,7 +53,7 @@ internal static class RunCommand
                 common.Session,
                 () => common.Target.Open(parsed, parsed.GetValue(wait)),
                 ReadKeys(parsed, key, and),
-                parsed.GetValue(words)!,
+                [.. parsed.GetValue(words)!.Select(Arguments.Unmask)],
                 new AcquireOptions
                 {
                     Ttl = parsed.GetValue(ttl),

@@ -55,9 +55,13 @@ internal sealed class RedisListing(
     private StoredLock Describe(LockKey key, InspectedLock[] votes)
     {
         MasterState[] states = [.. votes.Select(static vote => vote.State)];
+        var thirdPartyLeft = MasterState.OutsideOn(states, Majority);
         return new StoredLock(key, judge(states))
         {
-            ThirdPartyLeft = MasterState.OutsideOn(states, Majority),
+            ThirdPartyLeft = thirdPartyLeft,
+
+            // Without a key prefix every key of the Redis is found, and only an expiry suggests a lock.
+            IsProbablyData = options.KeyPrefix.Length == 0 && thirdPartyLeft == TimeSpan.MaxValue,
             IsReserved = votes[0].IsReserved,
             Waits = votes[0].Waits,
         };

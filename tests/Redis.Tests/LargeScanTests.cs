@@ -1,0 +1,67 @@
+using LockActors.Actors;
+using LockActors.TestKit;
+
+namespace LockActors.Redis.Tests;
+
+/// <summary>Lists of a Redis with many keys, or with several shards.</summary>
+public sealed class LargeScanTests
+{
+    private static readonly LockQuery All = new() { IncludeStore = true, Limit = LockQuery.MaxLimit };
+
+    [RedisFact]
+    public async Task List_OfALargeRedis_ScansInStepsOnceAndReadsTheCurrentLocks()
+    {
+        await using var rig = await RedisRig.StartAsync();
+        var plain = await rig.PlainAsync();
+        await plain.ScriptEvaluateAsync("for i = 1, 20000 do redis.call('SET', '{lock:' .. i .. '}:fence', i) end");
+        var holder = rig.Service();
+        var released = await holder.TakeAsync("released");
+        await holder.TakeAsync("stuck");
+        using var service = new LocalLockService(new() { Store = rig.Store() }, new TickingClock());
+
+        var first = await service.ListAsync(All);
+        var statistics = await rig.Server.AskAsync("INFO commandstats");
+        await holder.ReleaseAsync(released);
+        await rig.Server.AskAsync("ACL SETUSER default -scan");
+        var second = await service.ListAsync(All);
+
+        Assert.Equal((2, null), (first.Locks.Count, first.StoreScanAge));
+        Assert.Matches(@"cmdstat_scan:calls=[3-9]\d,", statistics);
+        Assert.DoesNotContain("cmdstat_keys", statistics, StringComparison.Ordinal);
+        Assert.Equal("stuck", Assert.Single(second.Locks).Key.Value);
+        Assert.Null(second.StoreProblem);
+        Assert.NotNull(second.StoreScanAge);
+    }
+
+    [RedisFact]
+    public async Task List_OfACluster_CoversEveryShardAndNamesOneThatFails()
+    {
+        await using var cluster = await RedisCluster.StartAsync();
+        await using var rig = new RedisRig { Servers = [] };
+        var holder = rig.Service(OnCluster);
+        string[] keys = [.. Enumerable.Range(10, 30).Select(static number => $"k{number}")];
+        await Task.WhenAll(keys.Select(key => holder.TakeAsync(key)));
+        var service = rig.Service(OnCluster);
+
+        var whole = await service.ListAsync(All);
+        await cluster.Servers[1].AskAsync("ACL SETUSER default -scan");
+        var partial = await service.ListAsync(All);
+
+        Assert.Equal(keys, whole.Locks.Select(static found => found.Key.Value));
+        Assert.Null(whole.StoreProblem);
+        Assert.InRange(partial.Locks.Count, 1, keys.Length - 1);
+        Assert.StartsWith($"the shard {cluster.Servers[1].EndPoint}: ", partial.StoreProblem, StringComparison.Ordinal);
+
+        RedisLeaseOptions OnCluster(RedisLeaseOptions options) =>
+            options with { Masters = [$"{cluster.ConnectionString},{PatientRedis.Words}"] };
+    }
+
+    /// <summary>Moves on by one step each time that it is read, so a scan takes the same time on every machine.
+    /// </summary>
+    private sealed class TickingClock : TimeProvider
+    {
+        private long _readings;
+
+        public override long GetTimestamp() => Interlocked.Increment(ref _readings) * TimestampFrequency;
+    }
+}
