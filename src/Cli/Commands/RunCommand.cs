@@ -26,7 +26,8 @@ internal static class RunCommand
         var atLeast = CommonOptions.AtLeast();
         var grace = CommonOptions.Duration(
             "--grace",
-            "How long the command and its child processes may run after SIGTERM or a lost lock",
+            "How long the command and its child processes may run after SIGTERM or a lost lock; on Windows, after "
+            + "Ctrl-C",
             TimeSpan.FromSeconds(5),
             TimeSpan.FromDays(30));
         var command = new Command(
@@ -221,7 +222,7 @@ internal static class RunCommand
         }
         catch (OperationCanceledException)
         {
-            // SIGTERM was passed on; the lock is held until the tree is gone.
+            // The command was asked to end; the lock is held until the tree is gone.
         }
 
         if (child.IsWholeTree && (signals.AskedToEnd || child.EndedBySignal))

@@ -28,6 +28,11 @@ internal abstract class Child : IDisposable
     /// <summary>Passes a signal on.</summary>
     public abstract void Send(int signal);
 
+    /// <summary>Tells this object that the user pressed Ctrl-C or Ctrl-Break.</summary>
+    /// <returns>True if the command has received the key from its console as a request to end, so that
+    /// <see cref="StopAsync"/> must follow. False where the key is an ordinary signal.</returns>
+    public virtual bool TryBeginConsoleStop() => false;
+
     /// <summary>Waits, for a while, until it is known and said that the command is stopped.</summary>
     public virtual void AwaitStop(TimeSpan limit)
     {

@@ -5,11 +5,11 @@ namespace LockActors.Cli.Processes;
 
 /// <summary>A command on a system other than Linux, as .NET starts it: signals and the grace are for the command
 /// alone.</summary>
-internal sealed class PlainChild : Child
+internal class PlainChild : Child
 {
     private readonly Process _process;
 
-    private PlainChild(Process process)
+    protected PlainChild(Process process)
     {
         _process = process;
         Ended = WaitAsync();
@@ -45,22 +45,17 @@ internal sealed class PlainChild : Child
             start.Environment[name] = value;
         }
 
-        return Process.Start(start) is { } process ? new PlainChild(process) : null;
+        if (Process.Start(start) is not { } process)
+        {
+            return null;
+        }
+
+        return OperatingSystem.IsWindows() ? new WindowsChild(process) : new PlainChild(process);
     }
 
     public override void Send(int signal)
     {
-        if (_process.HasExited)
-        {
-            return;
-        }
-
-        if (OperatingSystem.IsWindows())
-        {
-            // There are no signals to pass on.
-            _process.Kill(entireProcessTree: true);
-        }
-        else
+        if (!_process.HasExited)
         {
             Native.Send(_process.Id, signal);
         }
@@ -68,24 +63,24 @@ internal sealed class PlainChild : Child
 
     public override async Task StopAsync(TimeSpan grace)
     {
-        if (!OperatingSystem.IsWindows())
+        Send(Native.SigTerm);
+        try
         {
-            Send(Native.SigTerm);
-            try
-            {
-                await Ended.WaitAsync(grace, TimeProvider.System).ConfigureAwait(false);
-            }
-            catch (TimeoutException)
-            {
-                // It had its time.
-            }
+            await Ended.WaitAsync(grace, TimeProvider.System).ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            // It had its time.
         }
 
-        _process.Kill(entireProcessTree: true);
+        Kill();
         await Ended.ConfigureAwait(false);
     }
 
     public override void Dispose() => _process.Dispose();
+
+    /// <summary>Kills the command and its descendants.</summary>
+    protected void Kill() => _process.Kill(entireProcessTree: true);
 
     private async Task<int> WaitAsync()
     {

@@ -59,12 +59,18 @@ internal sealed class Signals
                 Register(PosixSignal.SIGTERM, Native.SigTerm),
                 Register(PosixSignal.SIGHUP, SigHup),
             ]);
+        if (OperatingSystem.IsWindows())
+        {
+            // Ctrl-Break, which would end lockctl and leave the lock to expire.
+            Registrations.Add(Register(PosixSignal.SIGQUIT, SigQuit));
+        }
     }
 
     /// <summary>Cancelled by the first signal that comes before there is a command.</summary>
     public CancellationToken Ended => _ended.Token;
 
-    /// <summary>Cancelled when SIGTERM was passed to a command with all that it started.</summary>
+    /// <summary>Cancelled when the grace period of the command begins: SIGTERM was passed to it with all that it
+    /// started, or a Windows console sent it Ctrl-C or Ctrl-Break.</summary>
     public CancellationToken Terminated => _terminated.Token;
 
     /// <summary>Whether one of the signals that ask for an end (SIGHUP, SIGINT, SIGQUIT, SIGTERM) came while the
@@ -145,6 +151,11 @@ internal sealed class Signals
             if (_child is null)
             {
                 _ = _ended.CancelAsync();
+            }
+            else if (signal is SigInt or SigQuit && _child.TryBeginConsoleStop())
+            {
+                AskedToEnd = true;
+                _ = _terminated.CancelAsync();
             }
             else if (signal is SigInt or SigQuit && Terminal.IsInForeground)
             {
