@@ -2,6 +2,12 @@
 # Builds everything and runs every test. Usage: ./test.sh [--long] [--filter F]
 # --long adds what only length can show: storms, many seeds, every combination.
 set -uo pipefail
+# eng/tests.sh uses wait -n and mapfile, and macOS ships bash 3.2.
+if ((BASH_VERSINFO[0] * 100 + BASH_VERSINFO[1] < 403)); then
+  echo "test.sh needs bash 4.3 or later, and this is bash $BASH_VERSION. On macOS, run 'brew install bash' and put" \
+    "that bash first on PATH. README.md has a 'dotnet test' command that needs no bash." >&2
+  exit 69
+fi
 # shellcheck source-path=SCRIPTDIR source=eng/build.sh
 source "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/eng/build.sh"
 # shellcheck source-path=SCRIPTDIR source=eng/tests.sh
