@@ -34,6 +34,7 @@ internal static class Commands
             "file" => FileBench.RunAsync(),
             "waiting" => WaitingKeysBench.RunAsync([.. rest.Select(static count => Number(count, 0))]),
             "fences" => FencesBench.RunAsync(Number(rest.FirstOrDefault(), 1_000_000)),
+            "listing" => ListingBench.RunAsync(Number(rest.FirstOrDefault(), 1_000_000)),
             "rows" => Rows.RunAsync(Number(rest.FirstOrDefault(), 100_000)),
             "placement" => Placements.RunAsync(TimeSpan.FromSeconds(Number(rest.FirstOrDefault(), 5))),
             "asking" => Asking.RunAsync(rest.FirstOrDefault()),

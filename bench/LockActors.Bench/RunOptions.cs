@@ -43,6 +43,7 @@ internal sealed class RunOptions
           failovers [N]        two holders, lost locks and outages when Redis fails over to a replica that lags
           drain [KEYS]         how long a silo takes to leave while keys are held
           fences [KEYS]        memory that keys leave in Redis, with and without ShortFences
+          listing [KEYS]       lockctl ls --store in a large Redis, and acquires meanwhile
           rows [KEYS]          rows that keys leave in PostgreSQL
           placement [SECONDS]  the ways to place grains on three silos
           asking [SILO.dll]    what is left in a silo of keys that are out of use, and how long lists take

@@ -90,6 +90,24 @@ public sealed class ServerProcessTests : IDisposable
             await server.Error);
     }
 
+    [RedisFact]
+    public async Task List_WithAll_HasTheLocksThatOthersHoldInTheRedisOfTheSilo()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        var store = $"{redis.EndPoint},{PatientRedis.Words}";
+        using var server = Start("--port", "0", "--store", "redis", "--redis", store, "--Store:CommandTimeout", "20s");
+        using var run = Started.LockCtl(null, "run", "--store", store, "direct", "--", "sh", "-c", "echo in; read end");
+        await run.ReadLineAsync();
+        var address = (await AddressAsync(server)).OriginalString;
+        await Called.LockCtlAsync(address, "acquire", "served", "--ttl", "5m");
+
+        var usual = await Called.LockCtlAsync(address, "ls");
+        var all = await Called.LockCtlAsync(address, "ls", "--all");
+
+        Assert.Matches(@"^KEY .*\nserved +held .*\n$", usual.Output);
+        Assert.Matches(@"^KEY .*\ndirect +heldElsewhere .*\nserved +held .*\n$", all.Output);
+    }
+
     private Started Start(params string[] args)
     {
         var start = Executables.OfThisBuild("LockActors.Silo", args);

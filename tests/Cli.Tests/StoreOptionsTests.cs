@@ -86,6 +86,7 @@ public sealed class StoreOptionsTests
     public async Task Key_OfAThirdParty_IsListedWithoutItsValueAndDeletedOnlyWhenAsked()
     {
         await using var redis = await RedisServer.StartAsync();
+        await redis.AskAsync("FLUSHALL");
         await redis.AskAsync("SET report SECRET EX 500");
         string[] store = ["--store", $"{redis.EndPoint},{PatientRedis.Words}", "--key-prefix="];
 
@@ -94,10 +95,9 @@ public sealed class StoreOptionsTests
         var deleted = await Called.LockCtlAsync(null, [.. store, "revoke", "report", "--reason", "r", "--third-party"]);
 
         Assert.Matches(@"\nreport +heldOutside +- +- +\dm\d+s +0 +- +-\n$", list.Output);
-        Assert.Equal(
-            (ExitCodes.Lost, "not held\n", "lockctl: a third-party client holds 'report'; --third-party deletes its key\n"),
-            kept);
+        Assert.Equal((ExitCodes.Lost, "not held\n"), (kept.Code, kept.Output));
+        Assert.Equal("lockctl: a third-party client holds 'report'; --third-party deletes its key\n", kept.Error);
         Assert.Equal((ExitCodes.Ok, "revoked\n", ""), deleted);
-        Assert.Contains("0", await redis.AskAsync("EXISTS report"), StringComparison.Ordinal);
+        Assert.DoesNotContain("keys=", await redis.AskAsync("INFO keyspace"), StringComparison.Ordinal);
     }
 }

@@ -56,6 +56,29 @@ public sealed class SilentSiloTests
     }
 
     [Fact]
+    public async Task Cluster_WhoseSilosAllFail_HasAnUnknownStore()
+    {
+        var failing = Substitute.For<ILockMonitorGrain>();
+        failing.ReturnsForAll(static _ => ValueTask.FromException<byte[]?>(new TimeoutException()));
+        _grains.GetGrain<ILockMonitorGrain>(Arg.Any<string>()).Returns(failing);
+
+        var cluster = await AnswerAsync(new OrleansLockMonitor(_grains, _clock).ClusterAsync().AsTask(), seconds: 1);
+
+        Assert.Equal("unknown", cluster.Store);
+    }
+
+    [Fact]
+    public async Task List_WithTheStoreOutsideASilo_SaysThatItCannotReadIt()
+    {
+        using var service = new OrleansLockService(_grains, time: _clock);
+
+        var page = await AnswerAsync(service.ListAsync(new LockQuery { IncludeStore = true }).AsTask(), seconds: 3);
+
+        Assert.Equal(2, page.Locks.Count);
+        Assert.StartsWith("only a silo with lock grains", page.StoreProblem, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task List_OfAClusterWhoseFirstSiloHangs_NamesItAndShowsTheLocksOfTheOthers()
     {
         using var service = new OrleansLockService(_grains, time: _clock);

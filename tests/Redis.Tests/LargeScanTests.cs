@@ -26,7 +26,7 @@ public sealed class LargeScanTests
         var second = await service.ListAsync(All);
 
         Assert.Equal((2, null), (first.Locks.Count, first.StoreScanAge));
-        Assert.Matches(@"cmdstat_scan:calls=[3-9]\d,", statistics);
+        Assert.Matches(@"cmdstat_scan:calls=(9\d|1[01]\d),", statistics);
         Assert.DoesNotContain("cmdstat_keys", statistics, StringComparison.Ordinal);
         Assert.Equal("stuck", Assert.Single(second.Locks).Key.Value);
         Assert.Null(second.StoreProblem);

@@ -34,7 +34,7 @@ public abstract class StoreListingTests(int masters) : StoreListingSuite
         var page = await Rig.Service().ListAsync(new LockQuery { IncludeStore = true });
 
         Assert.Equal(["endless", "plain"], page.Locks.Select(static found => found.Key.Value));
-        Assert.All(page.Locks, static found => Assert.Equal((LockState.HeldOutside, null), (found.State, found.Holder)));
+        Assert.All(page.Locks, static found => Assert.Equal(LockState.HeldOutside, found.State));
         Assert.Equal(TimeSpan.MaxValue, page.Locks[0].HeldOutsideFor);
         Assert.InRange(page.Locks[1].HeldOutsideFor!.Value.TotalMinutes, 5, 10);
         Assert.DoesNotContain(

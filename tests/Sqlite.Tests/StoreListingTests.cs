@@ -20,8 +20,9 @@ public sealed class StoreListingTests : StoreListingSuite
         var store = _stores.Open();
         await using var service = new LocalLockService(new() { Store = store });
         string[] keys = [.. Enumerable.Range(0, 2100).Select(static number => $"k{number:D4}")];
+        var ttl = TimeSpan.FromMinutes(5);
         await Task.WhenAll(keys.Select(key =>
-            service.AcquireAsync(key, new LockRequest { Id = RequestId.New(), Ttl = TimeSpan.FromMinutes(5) }).AsTask()));
+            service.AcquireAsync(key, new LockRequest { Id = RequestId.New(), Ttl = ttl }).AsTask()));
 
         var scan = await store.Listing.ScanAsync("k2");
 

@@ -125,7 +125,8 @@ public abstract class StoreListingSuite : IAsyncLifetime
     {
         Skip.IfNot(HasQueueAndReaders, "a quorum has no shared leases");
         var here = Start();
-        var request = mode == LockMode.Shared ? Request() with { Mode = mode } : Request() with { Mode = mode, Limit = 9 };
+        var request = Request() with { Mode = mode };
+        request = mode == LockMode.Semaphore ? request with { Limit = 9 } : request;
         foreach (var service in new[] { here, here, Start() })
         {
             Assert.True((await service.AcquireAsync("k", request with { Id = RequestId.New() })).IsGranted);

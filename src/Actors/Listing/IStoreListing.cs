@@ -7,7 +7,7 @@ internal interface IStoreListing
     /// <param name="prefix">Only keys that begin with this text.</param>
     Task<KeyScan> ScanAsync(string prefix);
 
-    /// <summary>Reads locks. Those that could not be read are left out, and the result says why.</summary>
+    /// <summary>Reads locks. A lock that could not be read is left out, and the result says why.</summary>
     /// <param name="keys">At most <see cref="LockQuery.MaxLimit"/> keys.</param>
     Task<StoredLocks> ReadAsync(IReadOnlyList<LockKey> keys);
 }

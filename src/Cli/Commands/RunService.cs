@@ -37,6 +37,12 @@ internal sealed class RunService(ILockService service) : ILockService
         LockKey key, LeaseId lease, RequestId? hold = null, CancellationToken cancellationToken = default)
     {
         var isFirst = _unanswered.TryAdd(lease, (key, hold));
+        if (isFirst && service is ISharesLeaseStore store)
+        {
+            // Only the store knows whether another process has revoked the lease since its last renewal.
+            await store.RefreshAsync(key).ConfigureAwait(false);
+        }
+
         var reply = await service.ReleaseAsync(key, lease, hold, cancellationToken).ConfigureAwait(false);
         if (reply.Outcome != ReleaseOutcome.Unavailable)
         {

@@ -85,6 +85,12 @@ internal static class ShowCommand
             rows.Add(["kept by", member]);
         }
 
+        AddWaiters(rows, found);
+        return Output.Table(rows);
+    }
+
+    private static void AddWaiters(List<string[]> rows, LockSnapshot found)
+    {
         rows.Add(["waiting", found.WaiterCount.ToString(CultureInfo.InvariantCulture)]);
         foreach (var waiter in found.Waiters)
         {
@@ -94,10 +100,8 @@ internal static class ShowCommand
 
         if (found is { WaitingProcesses: > 0, LongestWait: { } longest })
         {
-            rows.Add(["", $"the store counts each process once; the first has waited for {Durations.Show(longest)}"]);
+            rows.Add(["", $"the store counts each process once; the longest wait is {Durations.Show(longest)}"]);
         }
-
-        return Output.Table(rows);
     }
 
     private static string NamesOf(IReadOnlyList<LockKey> keys) =>

@@ -8,11 +8,11 @@ internal static class StoreStatus
 {
     private const string Check = "store";
 
-    public static async Task<ServerStatus> ReadAsync(Session session, StoreSettings settings)
+    public static async Task<ServerStatus> ReadAsync(Session session, NamedStore store)
     {
         try
         {
-            var target = settings.Open(session, mayCreate: false);
+            var target = store.Open(session, StoreUse.Check);
             await using var disposal = target.ConfigureAwait(false);
             return await ReadAsync(target, session.Time).ConfigureAwait(false);
         }

@@ -58,7 +58,7 @@ internal sealed class TargetOptions(Session session)
     /// <exception cref="UsageException">The options are wrong, or contradict each other.</exception>
     /// <exception cref="LockUnavailableException">A lease file cannot be opened.</exception>
     public ILockTarget Open(ParseResult parsed, TimeSpan? wait = null) => StoreOf(parsed) is { } store
-        ? store.Open(session, mayCreate: wait is not null)
+        ? store.Open(session, wait is null ? StoreUse.Inspect : StoreUse.Lock)
         : new ServerTarget(session, parsed.GetValue(Server), wait ?? TimeSpan.Zero);
 
     /// <summary>The server that the command line names, if any, for a command that needs one.</summary>
@@ -71,7 +71,7 @@ internal sealed class TargetOptions(Session session)
 
     /// <summary>The store of a command; null if it uses a server.</summary>
     /// <exception cref="UsageException">The options contradict each other.</exception>
-    public StoreSettings? StoreOf(ParseResult parsed)
+    public NamedStore? StoreOf(ParseResult parsed)
     {
         if (AddressesOf(parsed) is { } store)
         {
@@ -83,7 +83,8 @@ internal sealed class TargetOptions(Session session)
             };
         }
 
-        return new Option[] { _keyPrefix, _maxTtl, _young }.FirstOrDefault(option => IsGiven(parsed, option)) is { } stray
+        Option[] ofStores = [_keyPrefix, _maxTtl, _young];
+        return Array.Find(ofStores, option => IsGiven(parsed, option)) is { } stray
             ? throw new UsageException($"{stray.Name} needs --store; a server has its own setting")
             : null;
     }
@@ -131,16 +132,16 @@ internal sealed class TargetOptions(Session session)
         var longest => longest,
     };
 
-    private StoreSettings? AddressesOf(ParseResult parsed)
+    private NamedStore? AddressesOf(ParseResult parsed)
     {
         if (IsGiven(parsed, _store))
         {
             return IsGiven(parsed, Server)
                 ? throw new UsageException("--server and --store exclude each other")
-                : new StoreSettings(_store.Name, parsed.GetValue(_store)!);
+                : new NamedStore(_store.Name, parsed.GetValue(_store)!);
         }
 
-        return VariableOf(parsed) is { } address ? new StoreSettings(StoreVariable, [address]) : null;
+        return VariableOf(parsed) is { } address ? new NamedStore(StoreVariable, [address]) : null;
     }
 
     private string? VariableOf(ParseResult parsed)

@@ -9,13 +9,12 @@ namespace LockActors.Redis;
 /// it does not know the server's version.</remarks>
 internal sealed class KeyScanner(string keyPrefix, TimeSpan timeout, TimeProvider time)
 {
-    /// <summary>How many keys one command examines. Locks wait while it runs, for some tenths of a millisecond.
-    /// </summary>
-    private const int KeysPerCommand = 500;
+    /// <summary>How many keys one command examines. Locks wait while it runs, for about 0.2 ms.</summary>
+    private const int KeysPerCommand = 200;
 
     /// <summary>A scan of one server is costly if it needs more commands than this, so beyond about 10,000 keys.
     /// </summary>
-    private const int CheapCommands = 20;
+    private const int CheapCommands = 50;
 
     /// <summary>Adds the keys of one master, or of every shard of its cluster.</summary>
     /// <returns>Why keys are missing; null if none is.</returns>
@@ -48,20 +47,21 @@ internal sealed class KeyScanner(string keyPrefix, TimeSpan timeout, TimeProvide
         return problems.Count == 0 ? null : string.Join("; ", problems);
     }
 
-    /// <summary>The servers that hold keys. Of a cluster, those that are down are included, so that they are reported.
-    /// </summary>
+    /// <summary>The servers that hold keys. A shard that is down is included, so that it is reported.</summary>
     private static IServer[] MastersOf(IConnectionMultiplexer connection)
     {
         var servers = connection.GetServers();
-        var cluster = Array.Find(servers, static server => server is { IsConnected: true, ClusterConfiguration: not null })
-            ?.ClusterConfiguration;
+        var cluster = servers.Where(static server => server.IsConnected)
+            .Select(static server => server.ClusterConfiguration)
+            .FirstOrDefault(static configuration => configuration is not null);
 
         // The client library computes no hash slots for a lone cluster node that does not know its own address.
         if (cluster is not null && connection.GetHashSlot("any") >= 0)
         {
             return
             [
-                .. cluster.Nodes.Where(static node => node is { IsReplica: false, Slots.Count: > 0, EndPoint: not null })
+                .. cluster.Nodes
+                    .Where(static node => node is { IsReplica: false, Slots.Count: > 0, EndPoint: not null })
                     .Select(node => connection.GetServer(node.EndPoint!)),
             ];
         }

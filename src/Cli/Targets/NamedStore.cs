@@ -6,7 +6,7 @@ namespace LockActors.Cli.Targets;
 /// <summary>The lease store that a command line or the environment names.</summary>
 /// <param name="Source">The option or the variable that names it, for messages.</param>
 /// <param name="Addresses">Connection strings of Redis masters, or one path. They may contain passwords.</param>
-internal sealed record StoreSettings(string Source, IReadOnlyList<string> Addresses)
+internal sealed record NamedStore(string Source, IReadOnlyList<string> Addresses)
 {
     private static readonly string[] FileEndings = [".db", ".sqlite", ".sqlite3"];
 
@@ -21,14 +21,14 @@ internal sealed record StoreSettings(string Source, IReadOnlyList<string> Addres
 
     /// <summary>Opens the store.</summary>
     /// <param name="session">The run of lockctl.</param>
-    /// <param name="mayCreate">Whether a lease file that does not exist is created.</param>
+    /// <param name="use">What the command does with it.</param>
     /// <exception cref="UsageException">A setting is wrong.</exception>
     /// <exception cref="LockUnavailableException">The file cannot keep leases.</exception>
-    public StoreTarget Open(Session session, bool mayCreate)
+    public StoreTarget Open(Session session, StoreUse use)
     {
         if (Addresses.All(IsRedis))
         {
-            return OpenRedis(session);
+            return OpenRedis(session, use);
         }
 
         if (Addresses is not [{ Length: > 0 } path] || path.Contains("://", StringComparison.Ordinal))
@@ -38,14 +38,14 @@ internal sealed record StoreSettings(string Source, IReadOnlyList<string> Addres
                 + "A lock server, and its leases in PostgreSQL, are reached with --server");
         }
 
-        return OpenFile(session, path, mayCreate);
+        return OpenFile(session, path, mayCreate: use == StoreUse.Lock);
     }
 
     private static bool IsRedis(string address) =>
         ConnectionUrl.IsUrl(address) || ConnectionStrings.IsHostAndPort(address.Split(',')[0]);
 
-    private static bool LooksLikeFile(string path) =>
-        Path.GetFileName(path) != path || FileEndings.Contains(Path.GetExtension(path), StringComparer.OrdinalIgnoreCase);
+    private static bool LooksLikeFile(string path) => Path.GetFileName(path) != path
+        || FileEndings.Contains(Path.GetExtension(path), StringComparer.OrdinalIgnoreCase);
 
     /// <summary>An error of the library, which calls a setting by the name of its property.</summary>
     private UsageException Refuse(ArgumentException error) =>
@@ -53,13 +53,19 @@ internal sealed record StoreSettings(string Source, IReadOnlyList<string> Addres
             .Replace(nameof(RedisLeaseOptions.KeyPrefix), "--key-prefix", StringComparison.Ordinal)
             .TrimEnd('.'));
 
-    private StoreTarget OpenRedis(Session session)
+    private StoreTarget OpenRedis(Session session, StoreUse use)
     {
         var options = new RedisLeaseOptions { Masters = [.. Addresses.SelectMany(ConnectionStrings.Split)] };
         options.KeyPrefix = KeyPrefix ?? options.KeyPrefix;
         options.MaxTtl = MaxTtl ?? options.MaxTtl;
         options.YoungMasters = YoungMasters ?? options.YoungMasters;
         options.FenceRetention = options.MaxTtl > options.FenceRetention ? options.MaxTtl : options.FenceRetention;
+        if (use == StoreUse.Inspect && options.Masters.Count == 1)
+        {
+            // Restart detection matters only to grants, and would write its markers below any key prefix.
+            options.YoungMasters = Redis.YoungMasters.Allow;
+        }
+
         try
         {
             var store = RedisLeaseStores.Create(options, session.Time, new StoreLog(session.Say));
