@@ -24,6 +24,7 @@ internal static class Commands
             "share" => SharesBench.TakeShareAsync(
                 Enum.Parse<Kind>(rest[0]), Number(rest[1], 0), rest[2], Number(rest[3], 0)),
 
+            "work" => ApplicationWork.RunAsync(RunOptions.Parse(rest)),
             "machine" => MachineBench.RunAsync(),
             "handoff" => HandoffBench.RunAsync(rest is [var server] ? new Uri(server) : null),
             "processes" => ProcessesBench.RunAsync(),

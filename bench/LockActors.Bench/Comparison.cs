@@ -24,7 +24,8 @@ internal static class Comparison
         RunOptions options,
         IReadOnlyList<Contender> contenders,
         IReadOnlyList<Scenario> scenarios,
-        CancellationToken stop)
+        CancellationToken stop,
+        TimeSpan redisDelay = default)
     {
         var rounds = new List<Round>();
         if (contenders.Count == 0)
@@ -32,7 +33,7 @@ internal static class Comparison
             return rounds;
         }
 
-        await using var fleet = new Fleet();
+        await using var fleet = new Fleet(redisDelay);
         var started = await StartAsync(fleet, contenders, stop);
         var runs = scenarios.Count * options.Rounds * started.Count;
         foreach (var scenario in scenarios)
@@ -71,7 +72,7 @@ internal static class Comparison
                 started.Add(contender);
                 foreach (var starter in Starters)
                 {
-                    await fleet.WarmUpAsync(contender, starter, Start / Starters.Length, stop);
+                    await fleet.RunClientsAsync(contender, starter, Start / Starters.Length, stop);
                 }
             }
         }
@@ -103,7 +104,7 @@ internal static class Comparison
         for (var warmed = TimeSpan.Zero; warmed < options.LongestWarmUp; warmed += options.WarmUp)
         {
             var before = await fleet.CompilingAsync(contender, stop);
-            await fleet.WarmUpAsync(contender, scenario, options.WarmUp, stop);
+            await fleet.RunClientsAsync(contender, scenario, options.WarmUp, stop);
             if (await fleet.CompilingAsync(contender, stop) - before < Compiled * options.WarmUp.TotalSeconds)
             {
                 return;

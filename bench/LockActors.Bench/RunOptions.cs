@@ -29,6 +29,7 @@ internal sealed class RunOptions
         Progress goes to standard error, the tables to standard output.
 
         Apart from the comparison:
+          work [FLAGS]         what applications do, on one Redis without a server; takes --seconds and --rounds
           machine              what a decision of the engine costs
           handoff [SERVER]     one hot key, with and without local hand-off
           processes            one hot key, two client processes of 16 workers and a server process

@@ -14,4 +14,7 @@ internal enum KeyChoice
 
     /// <summary>A fresh one nine times, then the hot one.</summary>
     Mixed,
+
+    /// <summary>One of <see cref="ZipfKeys"/>: a few are wanted often, and most of them rarely.</summary>
+    Zipf,
 }

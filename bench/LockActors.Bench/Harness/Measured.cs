@@ -14,6 +14,11 @@ internal sealed record Measured
 
     public required double Longest { get; init; }
 
+    /// <summary>Microseconds of an acquire and its release together, without the hold. Node does not tell.</summary>
+    public double PairP50 { get; init; }
+
+    public double PairP99 { get; init; }
+
     /// <summary>Jain's fairness index of the workers' pairs: 1 when all got the same, 1/n when one got all.</summary>
     public required double Jain { get; init; }
 
@@ -22,4 +27,19 @@ internal sealed record Measured
 
     /// <summary>Bytes that the client process allocated.</summary>
     public required long Allocated { get; init; }
+
+    /// <summary>Adds up processes that ran at the same time. Times and fairness are those of the worst.</summary>
+    public static Measured Sum(IReadOnlyCollection<Measured> all) => new()
+    {
+        Pairs = all.Sum(static one => one.Pairs),
+        Seconds = all.Max(static one => one.Seconds),
+        P50 = all.Max(static one => one.P50),
+        P99 = all.Max(static one => one.P99),
+        Longest = all.Max(static one => one.Longest),
+        PairP50 = all.Max(static one => one.PairP50),
+        PairP99 = all.Max(static one => one.PairP99),
+        Jain = all.Min(static one => one.Jain),
+        Cpu = all.Sum(static one => one.Cpu),
+        Allocated = all.Sum(static one => one.Allocated),
+    };
 }

@@ -1,9 +1,9 @@
 namespace LockActors.Bench.Harness;
 
-/// <summary>Workers that take and release locks as fast as they can.</summary>
+/// <summary>Workers that take and release locks, as fast as they can or at a fixed rate.</summary>
 /// <param name="Name">How the tables name it.</param>
 /// <param name="Keys">Which keys they want.</param>
-/// <param name="Workers">How many workers run at once.</param>
+/// <param name="Workers">How many workers run at once in each process.</param>
 /// <param name="HoldMs">How long each keeps its lock, in milliseconds.</param>
 internal sealed record Scenario(string Name, KeyChoice Keys, int Workers, int HoldMs = 0)
 {
@@ -19,6 +19,13 @@ internal sealed record Scenario(string Name, KeyChoice Keys, int Workers, int Ho
         new("hot 32 held 5 ms", KeyChoice.Hot, 32, HoldMs: 5),
         new("mixed 64", KeyChoice.Mixed, 64),
     ];
+
+    /// <summary>How many client processes run it together.</summary>
+    public int Processes { get; init; } = 1;
+
+    /// <summary>How many requests arrive in a second, whether or not earlier ones are done (an open loop); 0 if each
+    /// worker begins its next request when it has finished one.</summary>
+    public int Rate { get; init; }
 
     /// <summary>Whether the table of aims has it.</summary>
     public bool IsAim => HoldMs == 0 && Workers is 1 or 32 or 64 && Keys != KeyChoice.Mixed;

@@ -1,0 +1,96 @@
+using System.Diagnostics;
+using LockActors.Bench.Systems;
+
+namespace LockActors.Bench.Harness;
+
+/// <summary>Takes and releases the locks of a scenario, and records how long that took.</summary>
+/// <param name="scenario">The scenario.</param>
+/// <param name="taker">The system.</param>
+/// <param name="hold">How long a lock is held; null for not at all.</param>
+/// <param name="name">Sets the worker's own keys apart.</param>
+internal sealed class Worker(Scenario scenario, ILockTaker taker, PreciseDelay? hold, string name)
+{
+    /// <summary>A service that answers at once would let one worker keep its thread for ever. A prime, so that no
+    /// pattern of keys falls in step with it.</summary>
+    private const int PairsPerTurn = 251;
+
+    private const int HotOneIn = 10;
+
+    private readonly LockKey _own = $"bench/{name}";
+    private readonly Lock _gate = new();
+    private long _begun;
+
+    /// <summary>From each request until its lock was held.</summary>
+    public Waits Acquires { get; } = new();
+
+    /// <summary>The same with the release.</summary>
+    public Waits Pairs { get; } = new();
+
+    /// <summary>Works until a <see cref="Stopwatch"/> timestamp, and finishes what it has begun.</summary>
+    public Task RunAsync(long end) => scenario.Rate > 0
+        ? Task.Factory.StartNew(() => Arrive(end), default, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+            .Unwrap()
+        : Task.Run(() => RepeatAsync(Stopwatch.GetTimestamp(), end));
+
+    /// <summary>Times count from when a request was due, so a stall shows in every request that it delays.</summary>
+    private Task Arrive(long end)
+    {
+        var requests = new List<Task>();
+        for (var due = Stopwatch.GetTimestamp(); due < end; due += Stopwatch.Frequency / scenario.Rate)
+        {
+            PreciseDelay.SleepUntil(due);
+            requests.Add(RepeatAsync(due, end: due));
+        }
+
+        return Task.WhenAll(requests);
+    }
+
+    /// <summary>Takes and releases a lock, and goes on with the next until the end. It is one method, so that the
+    /// benchmark allocates nothing for a pair.</summary>
+    private async Task RepeatAsync(long asked, long end)
+    {
+        do
+        {
+            var key = Next();
+            var taken = await taker.TakeAsync(key);
+            var acquire = Stopwatch.GetTimestamp() - asked;
+            if (hold is not null)
+            {
+                await hold.WaitAsync();
+            }
+
+            var releasing = Stopwatch.GetTimestamp();
+            await taker.ReleaseAsync(key, taken);
+            Record(acquire, release: Stopwatch.GetTimestamp() - releasing);
+            if (_begun % PairsPerTurn == 0)
+            {
+                await Task.Yield();
+            }
+
+            asked = Stopwatch.GetTimestamp();
+        }
+        while (asked < end);
+    }
+
+    private void Record(long acquire, long release)
+    {
+        lock (_gate)
+        {
+            Acquires.Add(acquire);
+            Pairs.Add(acquire + release);
+        }
+    }
+
+    private LockKey Next()
+    {
+        _begun++;
+        return scenario.Keys switch
+        {
+            KeyChoice.Own => _own,
+            KeyChoice.Hot => "bench/hot",
+            KeyChoice.Mixed when _begun % HotOneIn == 0 => "bench/hot",
+            KeyChoice.Zipf => ZipfKeys.Next(Random.Shared),
+            _ => $"bench/{name}/{_begun}",
+        };
+    }
+}
