@@ -64,6 +64,9 @@ internal sealed class Session
     /// <summary>The lease store that this run uses directly; null until one is opened.</summary>
     public string? Store { get; set; }
 
+    /// <summary>Why a command to that store failed last; null if none did.</summary>
+    public string? StoreFailure { get; set; }
+
     /// <summary>What went wrong with the newest answer of the server; null when nothing did.</summary>
     public HttpFailure? LastFailure => _failure ?? _service?.LastFailure;
 
@@ -134,7 +137,8 @@ internal sealed class Session
 
     /// <summary>What the client library warns of, for people.</summary>
     /// <param name="wait">For how long the command waits for a lock. Default: it does not.</param>
-    public StderrLog<T> Log<T>(TimeSpan wait = default) => new(Say, () => LastFailure?.Reason, Time, wait);
+    public StderrLog<T> Log<T>(TimeSpan wait = default) =>
+        new(Say, () => LastFailure?.Reason ?? StoreFailure, Time, wait);
 
     /// <summary>Notes what went wrong with a request that the service did not make.</summary>
     public void Note(string server, HttpFailure failure) => (Opened, _failure) = (server, failure);

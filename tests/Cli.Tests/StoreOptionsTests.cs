@@ -63,6 +63,31 @@ public sealed class StoreOptionsTests
     }
 
     [Fact]
+    public async Task Run_InAFolderThatIsMissing_DoesNotCreateIt()
+    {
+        await using var folder = new TempFolder();
+        var typo = folder.PathOf("typo");
+
+        var told = await Started.LockCtlAsync(null, "run", "--store", Path.Combine(typo, "locks.db"), "k", "true");
+
+        Assert.Equal(ExitCodes.NoServer, told.Code);
+        Assert.Contains("its folder does not exist", told.Error, StringComparison.Ordinal);
+        Assert.False(Directory.Exists(typo));
+    }
+
+    [RedisFact]
+    public async Task Status_OfARedisThatAnswersButRunsNoScript_IsReachableAndNotReady()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.AskAsync("ACL SETUSER default -evalsha");
+
+        var told = await Called.LockCtlAsync(null, "status", "--store", $"{redis.EndPoint},{PatientRedis.Words}");
+
+        Assert.Equal(ExitCodes.NoServer, told.Code);
+        Assert.Matches(@"state +not ready: store \(.*NOPERM", told.Output);
+    }
+
+    [Fact]
     public async Task Variable_OfAStoreBesideThatOfAServer_IsIgnored()
     {
         var server = await Server.SharedAsync();

@@ -56,6 +56,40 @@ public sealed class LargeScanTests
             options with { Masters = [$"{cluster.ConnectionString},{PatientRedis.Words}"] };
     }
 
+    [RedisFact]
+    public async Task List_OfAClusterWithAMasterThatIsDeclaredFailed_SaysThatItsSlotsAreMissing()
+    {
+        await using var cluster = await RedisCluster.StartAsync();
+        await using var rig = new RedisRig { Servers = [] };
+        foreach (var server in cluster.Servers)
+        {
+            await server.AskAsync("CONFIG SET cluster-require-full-coverage no");
+            await server.AskAsync("CONFIG SET cluster-node-timeout 500");
+        }
+
+        await cluster.Servers[2].KillAsync();
+        await Poll.UntilAsync(
+            async () => (await cluster.Servers[0].AskAsync("CLUSTER NODES"))
+                .Contains(",fail ", StringComparison.Ordinal),
+            "a master that is declared failed",
+            LockRequests.Patience);
+
+        // Connecting takes its whole time limit, because a node is down. On a busy machine that may be too short.
+        string? problem = null;
+        await Poll.UntilAsync(
+            async () =>
+            {
+                var service = rig.Service(
+                    options => options with { Masters = [$"{cluster.ConnectionString},connectTimeout=1000"] });
+                problem = (await service.ListAsync(All)).StoreProblem;
+                return problem?.StartsWith(cluster.ConnectionString, StringComparison.Ordinal) != true;
+            },
+            "a connection",
+            LockRequests.Patience);
+
+        Assert.Matches(@"\d+ of 16384 hash slots have no master", problem);
+    }
+
     /// <summary>Moves on by one step each time that it is read, so a scan takes the same time on every machine.
     /// </summary>
     private sealed class TickingClock : TimeProvider

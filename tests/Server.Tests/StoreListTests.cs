@@ -29,6 +29,20 @@ public sealed class StoreListTests
     }
 
     [RedisFact]
+    public async Task Get_OfALeaseOfAnApplication_ShowsItWithoutTakingItOver()
+    {
+        await using var redis = await SharedRedis.StartAsync();
+        await using var server = await RunningServer.StartAsync(redis.OfServer);
+        await redis.TakeAsync("k");
+
+        var found = await server.Http.GetFromJsonAsync("/v1/locks/k?includeStore=true", WireJson.Default.LockItem);
+
+        Assert.Equal(("application", true, null), (found!.Holder!.Name, found.HeldElsewhere, found.Member));
+        Assert.Equal("""{"locks":[]}""", await server.Http.GetStringAsync("/v1/locks"));
+        Assert.Empty((await redis.OfServer.ActivityAsync("k")).Events);
+    }
+
+    [RedisFact]
     public async Task List_OfATenant_HasItsPrefixesOnlyAndNamesNoServer()
     {
         var keys = new Keys();

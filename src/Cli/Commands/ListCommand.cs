@@ -151,7 +151,7 @@ internal static class ListCommand
             return ExitCodes.Ok;
         }
 
-        session.Say($"locks in the store are not listed: {storeProblem}");
+        session.Say($"the list is incomplete: {storeProblem}");
         return ExitCodes.NoServer;
     }
 

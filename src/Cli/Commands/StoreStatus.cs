@@ -25,22 +25,20 @@ internal static class StoreStatus
     private static async Task<ServerStatus> ReadAsync(StoreTarget target, TimeProvider time)
     {
         var problem = await target.WhyUnreachableAsync().ConfigureAwait(false);
-        var status = new ServerStatus
+        var cluster = await target.DescribeAsync().ConfigureAwait(false);
+        var status = new ServerStatus { Server = target.Name, IsStore = true, Cluster = cluster };
+        if (problem is not null && !cluster.Masters.Any(static master => master.Up))
         {
-            Server = target.Name,
-            IsStore = true,
-            IsReachable = problem is null,
-            Problem = problem,
-            Cluster = await target.DescribeAsync().ConfigureAwait(false),
-        };
-        if (problem is not null)
-        {
-            return status;
+            return status with { Problem = problem };
         }
 
-        status = await target.WhyNotWritableAsync().ConfigureAwait(false) is { } reason
-            ? status with { Failing = [Check], Reasons = new Dictionary<string, string> { [Check] = reason } }
-            : status with { IsReady = true };
+        problem ??= await target.WhyNotWritableAsync().ConfigureAwait(false);
+        status = status with { IsReachable = true, IsReady = problem is null };
+        if (problem is not null)
+        {
+            status = status with { Failing = [Check], Reasons = new Dictionary<string, string> { [Check] = problem } };
+        }
+
         return await AddCountsAsync(status, target, time).ConfigureAwait(false);
     }
 

@@ -68,7 +68,7 @@ internal sealed record NamedStore(string Source, IReadOnlyList<string> Addresses
 
         try
         {
-            var store = RedisLeaseStores.Create(options, session.Time, new StoreLog(session.Say));
+            var store = RedisLeaseStores.Create(options, session.Time, new StoreLog(session));
             session.Store = store.ToString();
             return new StoreTarget(session.Store!, store, options.Limits, session.Time);
         }
@@ -105,6 +105,11 @@ internal sealed record NamedStore(string Source, IReadOnlyList<string> Addresses
             throw new LockUnavailableException(default, $"{path}: there is no such file; lockctl run creates it");
         }
 
+        if (!Directory.Exists(Path.GetDirectoryName(path) ?? path))
+        {
+            throw new LockUnavailableException(default, $"{path}: its folder does not exist");
+        }
+
         if (FileSystems.SharedNameOf(path) is { } system)
         {
             throw new LockUnavailableException(
@@ -116,7 +121,7 @@ internal sealed record NamedStore(string Source, IReadOnlyList<string> Addresses
         try
         {
             var store = new FileLeaseStore(path, session.Time, FileLeaseStore.UsualTimeout);
-            store.WarnIfMountedAlone(new StoreLog(session.Say));
+            store.WarnIfMountedAlone(new StoreLog(session));
             return store;
         }
         catch (IOException error)

@@ -4,7 +4,7 @@ namespace LockActors.Cli.Targets;
 
 /// <summary>Writes the warnings of a lease store to standard error. Failed commands and masters without a vote are left
 /// out: the command reports them itself if they keep it from its lock, and cron mails every line.</summary>
-internal sealed class StoreLog(Action<string> say) : ILoggerFactory, ILogger
+internal sealed class StoreLog(Session session) : ILoggerFactory, ILogger
 {
     public ILogger CreateLogger(string categoryName) => this;
 
@@ -17,10 +17,14 @@ internal sealed class StoreLog(Action<string> say) : ILoggerFactory, ILogger
         Exception? exception,
         Func<TState, Exception?, string> formatter)
     {
-        if (IsEnabled(logLevel)
-            && eventId.Name is not ("CommandFailed" or "NotConnected" or "MasterIsYoung" or "AgeUnknown"))
+        if (eventId.Name is "CommandFailed" or "NotConnected")
         {
-            say(formatter(state, exception));
+            var values = state as IEnumerable<KeyValuePair<string, object?>> ?? [];
+            session.StoreFailure = values.FirstOrDefault(static value => value.Key == "Cause").Value?.ToString();
+        }
+        else if (IsEnabled(logLevel) && eventId.Name is not ("MasterIsYoung" or "AgeUnknown"))
+        {
+            session.Say(formatter(state, exception));
         }
     }
 

@@ -24,12 +24,10 @@ internal sealed partial class LockApi
 
         try
         {
-            var found = await service.GetAsync(key, context.RequestAborted).ConfigureAwait(false);
-            if (includeStore && service is IHasStoreReader { StoreReader: { } store })
-            {
-                found = await CombinedLocks.AddStoreAsync(found, store, context.RequestAborted).ConfigureAwait(false);
-            }
-
+            var reading = includeStore && service is IHasStoreReader { StoreReader: { } store }
+                ? CombinedLocks.GetAsync(service, store, key, context.RequestAborted)
+                : service.GetAsync(key, context.RequestAborted);
+            var found = await reading.ConfigureAwait(false);
             var snapshot = found.For(KeyIdentity.Of(context.User)!.Entry);
             await context.Response
                 .WriteAsync(StatusCodes.Status200OK, LockItem.Of(snapshot), WireJson.Default.LockItem)

@@ -58,19 +58,33 @@ internal static class CombinedLocks
         };
     }
 
-    /// <summary>Adds the waiting processes to a lock that a service has just described. That description has the
-    /// holders in the store already, and stands as it is if the store does not answer.</summary>
-    public static async ValueTask<LockSnapshot> AddStoreAsync(
-        LockSnapshot own, IStoreReader store, CancellationToken cancellationToken)
+    /// <summary>Describes one lock, with the processes that wait for it. If only the store knows the lock, the service
+    /// is not asked: it would take the lease over, list it as its own, and report it as restored.</summary>
+    public static async ValueTask<LockSnapshot> GetAsync(
+        ILockService service, IStoreReader store, LockKey key, CancellationToken cancellationToken)
     {
+        LockSnapshot stored;
         try
         {
-            return WithWaiters(own, own, await store.GetAsync(own.Key, cancellationToken).ConfigureAwait(false));
+            stored = await store.GetAsync(key, cancellationToken).ConfigureAwait(false);
         }
         catch (LockUnavailableException)
         {
-            return own;
+            return await service.GetAsync(key, cancellationToken).ConfigureAwait(false);
         }
+
+        if (stored.State != LockState.Free)
+        {
+            var known = await service.ListAsync(new LockQuery { Prefix = key.Value, Limit = 1 }, cancellationToken)
+                .ConfigureAwait(false);
+            if (known.Unreachable.Count == 0 && known.Locks.All(found => found.Key != key))
+            {
+                return stored;
+            }
+        }
+
+        var own = await service.GetAsync(key, cancellationToken).ConfigureAwait(false);
+        return WithWaiters(own, own, stored);
     }
 
     private static LockSnapshot Combine(LockSnapshot own, LockSnapshot stored) =>

@@ -24,18 +24,33 @@ internal sealed class KeyScanner(string keyPrefix, TimeSpan timeout, TimeProvide
         var problems = new List<string>();
         try
         {
-            var connection = await master.ConnectAsync().WaitAsync(master.TimeFor(timeout), time).ConfigureAwait(false);
+            // Connecting has a time limit of its own, which it uses up if a node of a cluster is down.
+            var connection = await master.ConnectAsync().ConfigureAwait(false);
             var database = connection.GetDatabase().Database;
-            var servers = MastersOf(connection);
-            foreach (var server in servers)
+            var limit = master.TimeFor(timeout);
+            if (await ShardsOfAsync(connection, limit).ConfigureAwait(false) is not { } shards)
+            {
+                await ScanAsync(MasterOf(connection), database, pattern, limit, scan).ConfigureAwait(false);
+                return null;
+            }
+
+            // The client library leaves out a master that the cluster has declared failed.
+            var slots = shards.SelectMany(static shard => shard.Slots).Sum(static range => range.To - range.From + 1);
+            if (slots < SlotMarks.Slots)
+            {
+                problems.Add($"{SlotMarks.Slots - slots} of {SlotMarks.Slots} hash slots have no master");
+            }
+
+            foreach (var shard in shards)
             {
                 try
                 {
-                    await ScanAsync(server, database, pattern, master.TimeFor(timeout), scan).ConfigureAwait(false);
+                    var server = connection.GetServer(shard.EndPoint!);
+                    await ScanAsync(server, database, pattern, limit, scan).ConfigureAwait(false);
                 }
-                catch (Exception error) when (servers.Length > 1 && RedisMaster.IsFailure(error))
+                catch (Exception error) when (RedisMaster.IsFailure(error))
                 {
-                    problems.Add($"the shard {server.EndPoint}: {CauseOf(master, error)}");
+                    problems.Add($"the shard {shard.EndPoint}: {CauseOf(master, error)}");
                 }
             }
         }
@@ -47,26 +62,10 @@ internal sealed class KeyScanner(string keyPrefix, TimeSpan timeout, TimeProvide
         return problems.Count == 0 ? null : string.Join("; ", problems);
     }
 
-    /// <summary>The servers that hold keys. A shard that is down is included, so that it is reported.</summary>
-    private static IServer[] MastersOf(IConnectionMultiplexer connection)
+    private static IServer MasterOf(IConnectionMultiplexer connection)
     {
         var servers = connection.GetServers();
-        var cluster = servers.Where(static server => server.IsConnected)
-            .Select(static server => server.ClusterConfiguration)
-            .FirstOrDefault(static configuration => configuration is not null);
-
-        // The client library computes no hash slots for a lone cluster node that does not know its own address.
-        if (cluster is not null && connection.GetHashSlot("any") >= 0)
-        {
-            return
-            [
-                .. cluster.Nodes
-                    .Where(static node => node is { IsReplica: false, Slots.Count: > 0, EndPoint: not null })
-                    .Select(node => connection.GetServer(node.EndPoint!)),
-            ];
-        }
-
-        return [Array.Find(servers, static server => server is { IsConnected: true, IsReplica: false }) ?? servers[0]];
+        return Array.Find(servers, static server => server is { IsConnected: true, IsReplica: false }) ?? servers[0];
     }
 
     /// <summary>Matches the names that begin with a text. The keys beside a lock begin with a brace, and no lock does.
@@ -80,6 +79,31 @@ internal sealed class KeyScanner(string keyPrefix, TimeSpan timeout, TimeProvide
         }
 
         return beginning.Length == 0 ? "[^{]*" : $"{pattern}*";
+    }
+
+    /// <summary>The masters that have hash slots; null if this is no cluster.</summary>
+    private async Task<ClusterNode[]?> ShardsOfAsync(IConnectionMultiplexer connection, TimeSpan limit)
+    {
+        // The client library computes no hash slots for a lone cluster node that does not know its own address.
+        if (connection.GetHashSlot("any") < 0)
+        {
+            return null;
+        }
+
+        var server = MasterOf(connection);
+        ClusterConfiguration? cluster;
+        try
+        {
+            cluster = await server.ClusterNodesAsync().WaitAsync(limit, time).ConfigureAwait(false);
+        }
+        catch (RedisCommandException)
+        {
+            // An application's connection without allowAdmin knows only what it learned when it connected.
+            cluster = server.ClusterConfiguration;
+        }
+
+        return cluster?.Nodes.Where(static node => node is { IsReplica: false, Slots.Count: > 0, EndPoint: not null })
+            .ToArray();
     }
 
     private async Task ScanAsync(IServer server, int database, string pattern, TimeSpan limit, KeyScan scan)

@@ -35,7 +35,8 @@ export async function loadAll(signal, onFirst, filter = "") {
 export const emptyList = (gaps, includesStore) => gaps
   ? empty("No lock to show", `${gaps[0].toUpperCase()}${gaps.slice(1)}.`)
   : empty("No lock is in use", "Locks show up here as soon as a client takes one."
-    + (includesStore ? "" : " For applications that use the same Redis or file directly, choose Include other processes."));
+    + (includesStore ? "" : " For applications that use the same Redis or file directly,"
+      + " choose Include other processes on the Locks page."));
 
 // A long list is asked for less often.
 export const pauseFor = locks => Math.min(10000, Math.max(2000, locks.length));

@@ -139,7 +139,8 @@ const NO_HOLDER = {
   paused: ["Not granted for a moment",
     "The lease store does not answer or has just started, or the last holder was lost and others are kept out for a while."],
   heldOutside: ["Held by a client outside this service",
-    "Waiters get it as soon as it is free. To delete its key, use lockctl revoke --third-party with --store."],
+    "Waiters get it as soon as it is free. To delete its key, use lockctl revoke --third-party, with the --store and"
+      + " --key-prefix of this server."],
   heldOverlong: ["Its key in Redis lasts longer than any lease",
     "The clock of Redis went back, or a client outside this service set it so. Revoking the lock removes the key."],
 };
