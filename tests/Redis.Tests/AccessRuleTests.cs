@@ -11,7 +11,7 @@ public sealed class AccessRuleTests
     private const string Documented =
         "user locks on >PASSWORD ~lock:* ~{lock:* resetchannels &__keyspace@*__:lock:* -@all"
         + " +hello +ping +echo +client|setname +client|id +eval +evalsha +script|load"
-        + " +get +set +del +pttl +pexpire +info +time +publish +subscribe +unsubscribe";
+        + " +get +mget +set +del +pttl +pexpire +info +time +publish +subscribe +unsubscribe";
 
     /// <summary>And for a user of a Sentinel.</summary>
     internal const string DocumentedOfSentinel =
@@ -91,6 +91,22 @@ public sealed class AccessRuleTests
         await plain.KeyDeleteAsync($"lock:{Key}");
 
         Assert.Equal(LockOutcome.Granted, (await waiting.Soon()).Outcome);
+    }
+
+    /// <summary>As the documentation of 3357a895 had it.</summary>
+    [RedisTheory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task User_WithoutMget_TakesAndReleasesAllTheSame(int masters)
+    {
+        await using var rig = await StartAsync(masters, Documented.Replace(" +mget", "", StringComparison.Ordinal));
+        var service = rig.Service(AsUser);
+
+        var first = await service.TakeAsync(Key, wait: Minute);
+        await service.ReleaseAsync(first);
+        var second = await rig.Service(AsUser).TakeAsync(Key, wait: Minute / 2);
+
+        Assert.True(second.Token > first.Token);
     }
 
     /// <summary>As the documentation had it before processes waited in line.</summary>

@@ -1,13 +1,13 @@
 namespace LockActors.Redis.Scripts;
 
-/// <summary>The main part of <see cref="LeaseScripts.Leases"/>: it compares the server's marker, and runs one verb
-/// after another.</summary>
+/// <summary>The frame of <see cref="LeaseScripts.Leases"/>: it compares the server's marker first, and runs one verb
+/// after another in the end.</summary>
 internal static class BatchScript
 {
     /// <summary>The reply if the marker is another one.</summary>
     public const string ServerChanged = "changed";
 
-    public const string Run =
+    public const string CompareMarker =
         """
         -- A marker that the script may not read stops nothing, unless a cluster has it on another shard.
         if #ARGV > 3 and ARGV[2] ~= '' then
@@ -15,6 +15,10 @@ internal static class BatchScript
           local is_known = type(marker) ~= 'table' or string.find(tostring(marker.err), 'non local key')
           if marker ~= ARGV[3] and is_known then return 'changed' end
         end
+        """ + "\n";
+
+    public const string Run =
+        """
         local replies
         local key, first = 1, 4
         for i = 1, #ARGV[1] do
@@ -38,7 +42,9 @@ internal static class BatchScript
           elseif letter == 'Z' then verb, keys, values = revoke, 3, 4
           end
           local last, ran, reply = first + values - 1
-          if keys == 2 then
+          if served[i] then
+            ran, reply = true, true
+          elseif keys == 2 then
             ran, reply = pcall(verb, KEYS[key], KEYS[key + 1], unpack(ARGV, first, last))
           else
             ran, reply = pcall(verb, KEYS[key], KEYS[key + 1], KEYS[key + 2], unpack(ARGV, first, last))

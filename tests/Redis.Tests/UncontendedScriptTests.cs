@@ -1,0 +1,163 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using LockActors.Redis.Scripts;
+using LockActors.TestKit;
+using StackExchange.Redis;
+
+namespace LockActors.Redis.Tests;
+
+/// <summary>The part of the script that serves uncontended calls saves commands, and changes no outcome.</summary>
+public sealed partial class UncontendedScriptTests
+{
+    private const int Ttl = 600_000;
+    private const string SharedLease = "aaaaaaaaaaaaaaaa0001000000000000";
+
+    /// <summary>Stops the script's clock: no key lasts less than ten minutes, and times left are rounded up to that.
+    /// </summary>
+    private const string FixedTime =
+        """
+        local function timeless(run)
+          return function(command, ...)
+            if command == 'TIME' then return {'1', '1000'} end
+            local arguments = {...}
+            for i, word in ipairs(arguments) do
+              if word == 'PX' then arguments[i + 1] = math.max(600000, tonumber(arguments[i + 1])) end
+            end
+            local reply = run(command, unpack(arguments))
+            return command == 'PTTL' and reply > 0 and math.ceil(reply / 600000) * 600000 or reply
+          end
+        end
+        local redis = {call = timeless(redis.call), pcall = timeless(redis.pcall)}
+
+        """;
+
+    /// <summary>Every key with its value, and its time left.</summary>
+    private const string Dump =
+        """
+        local lines = redis.call('KEYS', '*')
+        table.sort(lines)
+        for i, key in ipairs(lines) do
+          local value = redis.pcall('GET', key)
+          lines[i] = key .. ' ' .. (type(value) == 'string' and value or 'list') .. ' ' .. redis.call('PTTL', key)
+        end
+        return table.concat(lines, '\n')
+        """;
+
+    private static readonly string[] Locks = ["a", "b", "c"];
+    private static readonly string[] Leases = [new('1', 32), new('2', 32), SharedLease];
+
+    [RedisFact]
+    public async Task Batch_OfAnyCallsOnAnyKeys_HasTheOutcomeThatTheVerbsAloneHave()
+    {
+        await using var rig = await RedisRig.StartAsync();
+        var plain = await rig.PlainAsync();
+        var verbsAlone = LeaseScripts.Leases.Text.Replace(
+            UncontendedScript.Serve, "local served = {}\n", StringComparison.Ordinal);
+        Assert.NotEqual(LeaseScripts.Leases.Text, verbsAlone);
+
+        for (var seed = 1; seed <= 400; seed++)
+        {
+            var expected = await OutcomeAsync(plain, verbsAlone, seed);
+
+            Assert.Equal(expected, await OutcomeAsync(plain, LeaseScripts.Leases.Text, seed));
+        }
+    }
+
+    [RedisFact]
+    public async Task Batch_OfNewKeysAndReleases_TakesAtMostTwoAndAHalfCommandsAPair()
+    {
+        const int Pairs = 8;
+        await using var rig = await RedisRig.StartAsync();
+        var plain = await rig.PlainAsync();
+        var script = LeaseScripts.Leases.Text;
+        var numbers = Enumerable.Range(0, Pairs).ToList();
+        await RunAsync(plain, script, [.. numbers.Select(static n => Place($"old{n}", Leases[0], token: 5))]);
+        await plain.ExecuteAsync("CONFIG", "RESETSTAT");
+
+        var calls = numbers.SelectMany(
+            static n => new[] { Release($"old{n}", Leases[0]), Place($"new{n}", Leases[1], token: 5) });
+        await RunAsync(plain, script, [.. calls]);
+
+        var statistics = (string?)await plain.ExecuteAsync("INFO", "commandstats");
+        var commands = ScriptCommands().Matches(statistics!)
+            .Sum(static match => int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture));
+        Assert.InRange(commands, 2 * Pairs, 2.5 * Pairs);
+        Assert.Equal([RedisValue.Null, Leases[1]], await plain.StringGetAsync(["old0", "new0"]));
+    }
+
+    private static Call Place(string name, string lease, int token) => new(
+        'F', [name, $"{{{name}}}:fence"], [lease, Ttl, token, $"{token}|{token}|{lease}", Ttl, $"{{{name}}}:top"]);
+
+    private static Call Release(string name, string lease, int mostLeft = -1) =>
+        new('N', [name, $"{{{name}}}:line"], [lease, mostLeft, "channel"]);
+
+    private static Call AnyCall(Random random)
+    {
+        var name = Locks[random.Next(Locks.Length)];
+        var lease = Leases[random.Next(Leases.Length)];
+        return random.Next(10) switch
+        {
+            < 4 => Place(name, lease, token: random.Next(4, 8)),
+            < 8 => Release(name, lease),
+            8 => Release(name, lease, mostLeft: 1000),
+            _ => new('R', [name, $"{{{name}}}:fence"], [lease, -1, -1, 0]),
+        };
+    }
+
+    /// <summary>Gives a key one of some values, or makes it a list, or leaves it out.</summary>
+    private static Task SetAnyAsync(IDatabase plain, Random random, string key, params string[] values)
+    {
+        var choice = random.Next(2 * (values.Length + 1));
+        if (choice == values.Length)
+        {
+            return plain.ListLeftPushAsync(key, "another type");
+        }
+
+        var expiry = TimeSpan.FromMilliseconds(2 * Ttl);
+        return choice < values.Length ? plain.StringSetAsync(key, values[choice], expiry) : Task.CompletedTask;
+    }
+
+    /// <summary>The replies to a random batch on random keys, and the keys afterwards.</summary>
+    private static async Task<string> OutcomeAsync(IDatabase plain, string script, int seed)
+    {
+        var random = new Random(seed);
+        List<Task> setup = [plain.ExecuteAsync("FLUSHDB")];
+        foreach (var name in Locks)
+        {
+            setup.Add(SetAnyAsync(plain, random, name, Leases));
+            setup.Add(SetAnyAsync(plain, random, $"{{{name}}}:fence", "3", "6|6|x"));
+            setup.Add(SetAnyAsync(plain, random, $"{{{name}}}:top", "5", "6", "text"));
+            if (random.Next(3) == 0)
+            {
+                setup.Add(plain.StringSetAsync($"{{{name}}}:line", "1 waiter 9999"));
+            }
+        }
+
+        await Task.WhenAll(setup);
+        Call[] calls = [.. Enumerable.Range(0, random.Next(1, 7)).Select(_ => AnyCall(random))];
+        var reply = await RunAsync(plain, FixedTime + script, calls);
+        return $"seed {seed}: {Describe(reply)}\n{await plain.ScriptEvaluateAsync(FixedTime + Dump)}";
+    }
+
+    /// <summary>Without the line numbers in errors, which differ between the two scripts.</summary>
+    private static string Describe(RedisResult reply) => reply.Length < 0
+        ? PlaceInScript().Replace(reply.ToString(), "")
+        : $"[{string.Join(' ', ((RedisResult[])reply!).Select(Describe))}]";
+
+    private static Task<RedisResult> RunAsync(IDatabase plain, string script, Call[] calls)
+    {
+        var letters = string.Concat(calls.Select(static call => call.Letter));
+        return plain.ScriptEvaluateAsync(
+            script,
+            [.. calls.SelectMany(static call => call.Keys)],
+            [letters, "", "", .. calls.SelectMany(static call => call.Values), "call"]);
+    }
+
+    [GeneratedRegex(@"cmdstat_(?!config|info|script)[^:]+:calls=(\d+)")]
+    private static partial Regex ScriptCommands();
+
+    [GeneratedRegex(@"^.*user_script:? ?\d+")]
+    private static partial Regex PlaceInScript();
+
+    private sealed record Call(char Letter, RedisKey[] Keys, RedisValue[] Values);
+}
