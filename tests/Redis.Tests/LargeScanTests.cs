@@ -17,18 +17,18 @@ public sealed class LargeScanTests
         var holder = rig.Service();
         var released = await holder.TakeAsync("released");
         await holder.TakeAsync("stuck");
-        using var service = new LocalLockService(new() { Store = rig.Store() }, new TickingClock());
+        var reader = new StoreReader(((ISharedStore)rig.Store()).Listing, new TickingClock());
 
-        var first = await service.ListAsync(All);
+        var first = await reader.ListAsync(All, default);
         var statistics = await rig.Server.AskAsync("INFO commandstats");
         await holder.ReleaseAsync(released);
         await rig.Server.AskAsync("ACL SETUSER default -scan");
-        var second = await service.ListAsync(All);
+        var second = await reader.ListAsync(All, default);
 
         Assert.Equal((2, null), (first.Locks.Count, first.StoreScanAge));
         Assert.Matches(@"cmdstat_scan:calls=(9\d|1[01]\d),", statistics);
         Assert.DoesNotContain("cmdstat_keys", statistics, StringComparison.Ordinal);
-        Assert.Equal("stuck", Assert.Single(second.Locks).Key.Value);
+        Assert.Equal([LockState.Free, LockState.Held], second.Locks.Select(static found => found.State));
         Assert.Null(second.StoreProblem);
         Assert.NotNull(second.StoreScanAge);
     }

@@ -22,5 +22,19 @@ public sealed class LoneClusterNodeTests(LoneClusterNodeTests.OneNode cluster)
         Assert.True(reply.IsGranted, reply.Cause);
     }
 
+    [RedisFact]
+    public async Task List_WithTheStore_FindsTheLockOfAnotherProcess()
+    {
+        await using var rig = new RedisRig { Servers = [] };
+        await rig.Service(OnTheNode).TakeAsync("listed");
+
+        var page = await rig.Service(OnTheNode).ListAsync(new LockQuery { Prefix = "listed", IncludeStore = true });
+
+        Assert.Equal((1, null), (page.Locks.Count, page.StoreProblem));
+
+        RedisLeaseOptions OnTheNode(RedisLeaseOptions options) =>
+            options with { Masters = [$"{cluster.Redis.ConnectionString},{PatientRedis.Words}"] };
+    }
+
     public sealed class OneNode() : ServersFixture<RedisCluster>(static () => RedisCluster.StartAsync(masters: 1));
 }

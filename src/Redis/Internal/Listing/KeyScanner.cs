@@ -84,8 +84,7 @@ internal sealed class KeyScanner(string keyPrefix, TimeSpan timeout, TimeProvide
     /// <summary>The masters that have hash slots; null if this is no cluster.</summary>
     private async Task<ClusterNode[]?> ShardsOfAsync(IConnectionMultiplexer connection, TimeSpan limit)
     {
-        // The client library computes no hash slots for a lone cluster node that does not know its own address.
-        if (connection.GetHashSlot("any") < 0)
+        if (!RedisMaster.IsCluster(connection))
         {
             return null;
         }
@@ -102,8 +101,13 @@ internal sealed class KeyScanner(string keyPrefix, TimeSpan timeout, TimeProvide
             cluster = server.ClusterConfiguration;
         }
 
-        return cluster?.Nodes.Where(static node => node is { IsReplica: false, Slots.Count: > 0, EndPoint: not null })
-            .ToArray();
+        // The client library computes no hash slots for a lone cluster node that does not know its own address.
+        if (cluster is null || (cluster.Nodes.Count <= 1 && connection.GetHashSlot("any") < 0))
+        {
+            return null;
+        }
+
+        return [.. cluster.Nodes.Where(static node => node is { IsReplica: false, Slots.Count: > 0, EndPoint: { } })];
     }
 
     private async Task ScanAsync(IServer server, int database, string pattern, TimeSpan limit, KeyScan scan)
