@@ -45,7 +45,7 @@ public abstract class StoreTests(int masters) : IAsyncLifetime
         var list = await LockCtlAsync("ls");
         var shown = await LockCtlAsync("show", "k", "--json");
         var status = await LockCtlAsync("status");
-        var refused = await LockCtlAsync("run", "--wait", "0", "k", "--", "true");
+        var refused = await Started.LockCtlAsync(null, ["run", .. Store, "--wait", "0", "k", "--", "true"]);
         run.CloseInput();
 
         Assert.Matches($@"^KEY +STATE .*\nk +held +worker +{token} ", list.Output);
@@ -85,7 +85,7 @@ public abstract class StoreTests(int masters) : IAsyncLifetime
         Assert.Matches(@"\nk +held +\S+ +\d+ +[45]m", (await LockCtlAsync("ls")).Output);
     }
 
-    private Started Run(params string[] args) => Started.LockCtl(null, ["run", .. Store, .. args]);
+    private Started Run(params string[] args) => Started.LockCtl(null, ["run", "--ttl", "5m", .. Store, .. args]);
 
     private Task<(int Code, string Output, string Error)> LockCtlAsync(params string[] args) =>
         Called.LockCtlAsync(null, [.. Store, .. args]);

@@ -10,6 +10,14 @@ internal sealed record NamedStore(string Source, IReadOnlyList<string> Addresses
 {
     private static readonly string[] FileEndings = [".db", ".sqlite", ".sqlite3"];
 
+    /// <summary>How long a master of a quorum has for its vote. The library's 50 ms are too short for a program that
+    /// has just started, and for an operator's distant machine.</summary>
+    private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long Redis has for a command of an operator. A holder keeps the library's shorter limit, by which
+    /// it replaces a silent connection before its lease expires.</summary>
+    private static readonly TimeSpan OperatorTimeout = TimeSpan.FromSeconds(5);
+
     /// <summary>Null for the default.</summary>
     public string? KeyPrefix { get; init; }
 
@@ -60,6 +68,8 @@ internal sealed record NamedStore(string Source, IReadOnlyList<string> Addresses
         options.MaxTtl = MaxTtl ?? options.MaxTtl;
         options.YoungMasters = YoungMasters ?? options.YoungMasters;
         options.FenceRetention = options.MaxTtl > options.FenceRetention ? options.MaxTtl : options.FenceRetention;
+        options.NodeTimeout = NodeTimeout;
+        options.CommandTimeout = use == StoreUse.Lock ? options.CommandTimeout : OperatorTimeout;
         if (use == StoreUse.Inspect && options.Masters.Count == 1)
         {
             // Restart detection matters only to grants, and would write its markers below any key prefix.
