@@ -25,7 +25,7 @@ public sealed class WireTests
         LockQueryView: 0 Prefix, 1 After, 2 Limit, 3 State, 4 Holder, 5 HeldLongerThan, 6 Count,
           7 Waiter
         LockView: 0 Key, 1 State, 2 Holder, 3 WaiterCount, 4 Waiters, 5 HeldOutsideFor,
-          6 Member, 7 LongestWait, 8 Holders, 9 HolderCount
+          6 Member, 7 LongestWait, 8 Holders, 9 HolderCount, 10 IsHeldElsewhere
         ReleaseResult: 0 Outcome, 1 Reason, 2 HoldsLeft
         RenewCall: 0 Key, 1 LeaseId, 2 Ttl
         RenewResult: 0 Outcome, 1 ValidFor, 2 Reason, 3 Field, 4 Message, 5 MayKeep

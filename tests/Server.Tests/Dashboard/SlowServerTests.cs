@@ -10,7 +10,7 @@ public sealed class SlowServerTests(Browser browser)
 {
     [ChromiumTheory]
     [InlineData("#/", "**/v1/overview")]
-    [InlineData("#/locks/k", "**/v1/locks/k")]
+    [InlineData("#/locks/k", "**/v1/locks/k?includeStore=true")]
     [InlineData("#/locks/k", "**/v1/locks/k/activity")]
     [InlineData("#/cluster", "**/v1/cluster")]
     public async Task Page_AsksNoMoreUntilItIsAnswered(string hash, string path)
