@@ -14,6 +14,9 @@ internal static class Durations
         ("", TimeSpan.FromSeconds(1)),
     ];
 
+    /// <summary>The end of a message that says for how much longer a command retries.</summary>
+    public static string Retrying(TimeSpan left) => left > TimeSpan.Zero ? $"retrying for {Show(left)}" : "retrying";
+
     /// <summary>What is left of a wait. It loses whole seconds only, because messages name it, and a refused connection
     /// takes none.</summary>
     public static TimeSpan LeftOf(TimeSpan wait, TimeSpan elapsed) =>

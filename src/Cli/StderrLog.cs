@@ -32,13 +32,6 @@ internal sealed class StderrLog<T>(
         }
     }
 
-    /// <summary>How much longer the command waits, as the end of a sentence; empty when it does not say.</summary>
-    private string Until()
-    {
-        var rest = wait - (time.Monotonic() - _begun);
-        return rest > TimeSpan.Zero ? $" for {Durations.Show(rest)}" : "";
-    }
-
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;
 
@@ -102,6 +95,7 @@ internal sealed class StderrLog<T>(
     {
         var isFirst = !_triesAgain;
         _triesAgain = true;
-        return isFirst ? $"{server} does not answer ({failure}); retrying{Until()}" : "";
+        var left = wait - (time.Monotonic() - _begun);
+        return isFirst ? $"{server} does not answer ({failure}); {Durations.Retrying(left)}" : "";
     }
 }

@@ -125,6 +125,22 @@ internal sealed class CommonOptions
         }
     }
 
+    /// <summary>Reads the name of an enum member, in any case; null after adding an error.</summary>
+    /// <param name="result">The option's value.</param>
+    /// <param name="rule">What the option takes, as the beginning of the error.</param>
+    public static T? ReadChoice<T>(ArgumentResult result, string rule)
+        where T : struct, Enum
+    {
+        var text = result.Tokens[0].Value;
+        if (Enum.GetNames<T>().Contains(text, StringComparer.OrdinalIgnoreCase))
+        {
+            return Enum.Parse<T>(text, ignoreCase: true);
+        }
+
+        result.AddError($"{rule}, not '{text}'");
+        return null;
+    }
+
     /// <summary>A flag that takes a duration, up to a limit.</summary>
     public static Option<TimeSpan> Duration(
         string name, string description, TimeSpan value, TimeSpan limit, string? shown = null) =>

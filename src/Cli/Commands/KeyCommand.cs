@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.CommandLine.Parsing;
 using System.Text.Json.Nodes;
 using LockActors.Wire;
 
@@ -17,7 +16,8 @@ internal static class KeyCommand
             Description = "The role: read, lock (also acquires and releases) or admin (also revokes). Default: lock.",
             HelpName = "ROLE",
             DefaultValueFactory = static _ => ApiRole.Lock,
-            CustomParser = ReadRole,
+            CustomParser = static result =>
+                CommonOptions.ReadChoice<ApiRole>(result, "--role takes read, lock or admin") ?? default,
         };
         var prefix = new Option<string[]>("--prefix")
         {
@@ -45,18 +45,6 @@ internal static class KeyCommand
             parsed.GetValue(role),
             parsed.GetValue(prefix) ?? []));
         return command;
-    }
-
-    private static ApiRole ReadRole(ArgumentResult result)
-    {
-        var text = result.Tokens[0].Value;
-        if (!Enum.GetNames<ApiRole>().Contains(text, StringComparer.OrdinalIgnoreCase))
-        {
-            result.AddError($"--role takes read, lock or admin, not '{text}'");
-            return default;
-        }
-
-        return Enum.Parse<ApiRole>(text, ignoreCase: true);
     }
 
     private static int New(Session session, bool json, string name, ApiRole role, IEnumerable<string> prefixes)

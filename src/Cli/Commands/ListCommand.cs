@@ -45,7 +45,8 @@ internal static class ListCommand
             Description = "The order: held (longest held first), wait (longest waited for first) or waiters (most "
                 + "waiters first) (default: by key).",
             HelpName = "ORDER",
-            CustomParser = ReadOrder,
+            CustomParser = static result =>
+                CommonOptions.ReadChoice<LockOrder>(result, "--sort takes held, wait or waiters"),
         };
         var all = new Option<bool>("--all")
         {
@@ -83,18 +84,6 @@ internal static class ListCommand
         }
 
         return found[0];
-    }
-
-    private static LockOrder? ReadOrder(ArgumentResult result)
-    {
-        var text = result.Tokens[0].Value;
-        if (Enum.GetNames<LockOrder>().Contains(text, StringComparer.OrdinalIgnoreCase))
-        {
-            return Enum.Parse<LockOrder>(text, ignoreCase: true);
-        }
-
-        result.AddError($"--sort takes held, wait or waiters, not '{text}'");
-        return null;
     }
 
     private static async Task<int> RunAsync(

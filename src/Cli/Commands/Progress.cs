@@ -112,8 +112,7 @@ internal sealed class Progress : IDisposable
             if (!_ended)
             {
                 Hide_NeedsTurn();
-                var until = left > TimeSpan.Zero ? $" for {Durations.Show(left)}" : "";
-                _session.Say($"{_target} is not ready: {why}; retrying{until}");
+                _session.Say($"{_target} is not ready: {why}; {Durations.Retrying(left)}");
             }
         }
     }

@@ -38,7 +38,8 @@ internal sealed class TargetOptions(Session session)
             + "(default: exclude).",
         HelpName = "RULE",
         Recursive = true,
-        CustomParser = ReadYoung,
+        CustomParser = static result =>
+            CommonOptions.ReadChoice<YoungMasters>(result, "--redis-young takes allow or exclude"),
     };
 
     public Option<string?> Server { get; } = new("--server")
@@ -103,18 +104,6 @@ internal sealed class TargetOptions(Session session)
             CommonOptions.LongestOfAServer);
         option.Recursive = true;
         return option;
-    }
-
-    private static YoungMasters? ReadYoung(ArgumentResult result)
-    {
-        var text = result.Tokens[0].Value;
-        if (Enum.GetNames<YoungMasters>().Contains(text, StringComparer.OrdinalIgnoreCase))
-        {
-            return Enum.Parse<YoungMasters>(text, ignoreCase: true);
-        }
-
-        result.AddError($"--redis-young takes allow or exclude, not '{text}'");
-        return null;
     }
 
     private static void CheckServer(OptionResult result)
