@@ -64,8 +64,13 @@ public sealed class Browser : IAsyncLifetime
         await page.UnrouteAllAsync();
         await page.EvaluateAsync("() => { try { localStorage.clear(); sessionStorage.clear(); } catch { } }");
         await page.GotoAsync("about:blank");
-        await page.Context.ClearCookiesAsync();
         _idle.Push(page);
+
+        // All pages share the cookies, and a page that is still open needs its session.
+        if (_idle.Count == page.Context.Pages.Count)
+        {
+            await page.Context.ClearCookiesAsync();
+        }
     }
 
     /// <summary>Opens a window of its own, for a test that changes more than a page can give back.</summary>
