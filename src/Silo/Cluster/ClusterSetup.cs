@@ -1,6 +1,7 @@
 using System.Net;
 using LockActors.Redis;
 using LockActors.Server;
+using LockActors.Silo.Cluster.Routing;
 using LockActors.Silo.Settings;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Orleans.Configuration;
@@ -10,9 +11,6 @@ namespace LockActors.Silo.Cluster;
 /// <summary>Makes a silo what its settings say.</summary>
 internal static class ClusterSetup
 {
-    /// <summary>How many grains a silo remembers the place of.</summary>
-    private const int RememberedPlaces = 100_000;
-
     /// <summary>How long clients have to turn to other gateways before grains leave a silo that stops.</summary>
     private static readonly TimeSpan GatewayNotice = TimeSpan.FromMilliseconds(500);
 
@@ -46,24 +44,7 @@ internal static class ClusterSetup
                 settings.PrimaryEndPoint ?? new IPEndPoint(settings.AdvertisedAddress, settings.SiloPort));
         }
 
-        if (settings.Directory == DirectoryKind.Distributed)
-        {
-            silo.AddDistributedGrainDirectory();
-
-            // By default the keys of a silo that crashed are held back for 30 s, in case it still runs. Here two
-            // activations do no harm, so no client waits for it.
-            silo.Configure<GrainDirectoryOptions>(static directory => directory.RangeLeaseDuration = TimeSpan.Zero);
-        }
-
-        // A place that is remembered takes some 340 bytes, and most locks are used once.
-        silo.Configure<GrainDirectoryOptions>(static directory => directory.CacheSize = RememberedPlaces);
-        silo.Services.AddSingleton<PlacementStrategy>(settings.Placement switch
-        {
-            PlacementKind.Resources => new ResourceOptimizedPlacement(),
-            PlacementKind.Random => new RandomPlacement(),
-            PlacementKind.Hash => new HashBasedPlacement(),
-            _ => new PreferLocalPlacement(),
-        });
+        silo.UseRouting(settings);
         if (settings.Tls.IsOn)
         {
             silo.UseTls(ClusterTls.Load(settings.Tls).Apply);

@@ -8,4 +8,8 @@ internal enum DirectoryKind
 
     /// <summary>Consistent over changes of membership; experimental in Orleans 10.2.</summary>
     Distributed = 1,
+
+    /// <summary>The distributed directory with evenly sized partitions, and each grain on the silo that owns its entry.
+    /// <see cref="PlacementKind"/> has no effect.</summary>
+    Colocated = 2,
 }

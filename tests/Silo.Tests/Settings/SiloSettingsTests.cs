@@ -50,7 +50,7 @@ public sealed class SiloSettingsTests
     [InlineData("--primary 127.0.0.1", "--primary is '127.0.0.1'; it must be IP:PORT.")]
     [InlineData("--cluster-id a/b", "--cluster-id is 'a/b'; it must be 1 to 100 letters")]
     [InlineData("--Silo:AdvertisedIp 0.0.0.0", "--Silo:AdvertisedIp is '0.0.0.0'; it must be an IP address that")]
-    [InlineData("--Silo:Directory none", "--Silo:Directory is 'none'; it must be local or distributed.")]
+    [InlineData("--Silo:Directory none", "--Silo:Directory is 'none'; it must be local, distributed or colocated.")]
     [InlineData("--Silo:ProbeTimeout 1h", "--Silo:ProbeTimeout is '1h'; it must be 200ms to 1m.")]
     [InlineData("--Silo:MissedProbes 0", "--Silo:MissedProbes is '0'; it must be 1 to 20.")]
     [InlineData("--Silo:TableRefresh 1ms", "--Silo:TableRefresh is '1ms'; it must be 1s to 10m.")]

@@ -1,0 +1,4 @@
+namespace LockActors.Silo.Cluster.Routing;
+
+/// <summary>Selects <see cref="ColocatedPlacementDirector"/>.</summary>
+internal sealed class ColocatedPlacement : PlacementStrategy;
