@@ -54,6 +54,23 @@ public class KeptLeaseTests : HandleTestBase
         Assert.Equal(2, Service.Acquires.Count);
     }
 
+    [Theory]
+    [InlineData(LossPolicy.Continue, LossPolicy.Cancel)]
+    [InlineData(LossPolicy.Cancel, LossPolicy.Continue)]
+    public async Task LaterHolder_OfACachedLease_HasItsOwnLossPolicy(LossPolicy first, LossPolicy later)
+    {
+        await Take(Keeping with { LossPolicy = first }).ReleaseAsync();
+        var handle = Take(Keeping with { LossPolicy = later });
+        var lost = handle.LostToken;
+        Service.OnRenew = _ => new(new RenewReply(RenewOutcome.Unavailable));
+
+        Clock.Advance(60);
+
+        Assert.Single(Service.Acquires);
+        Assert.False(handle.IsHeld);
+        Assert.Equal(later == LossPolicy.Cancel, lost.IsCancellationRequested);
+    }
+
     [Fact]
     public async Task Lease_InConstantUse_GoesBackAfterTenSeconds()
     {

@@ -38,6 +38,19 @@ public sealed class MarkTests : OneRedisTestBase
         Assert.Equal(StoreOutcome.Done, (await PlaceAsync(behind, token + 1)).Outcome);
     }
 
+    /// <summary>The mark stands for other locks of the slot too, whose tokens may be higher.</summary>
+    [RedisFact]
+    public async Task Mark_WhenALockWithAFenceGetsALowerToken_DoesNotFall()
+    {
+        var mark = Now;
+        await Plain.StringSetAsync(Mark, mark);
+        await Plain.StringSetAsync(Fence, "500|500|");
+
+        Assert.Equal(StoreOutcome.Done, (await PlaceAsync(Store(shortFences: true), mark - 9_000_000)).Outcome);
+
+        Assert.Equal(mark, (long)await Plain.StringGetAsync(Mark));
+    }
+
     [RedisTheory]
     [InlineData(false, 0)]
     [InlineData(true, TimeSpan.MicrosecondsPerDay)]

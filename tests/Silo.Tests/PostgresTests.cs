@@ -178,6 +178,39 @@ public sealed class PostgresTests(PostgresFixture fixture) : IClassFixture<Postg
         Assert.Equal(2, await retention.SweepAsync(CancellationToken.None));
     }
 
+    /// <summary>The sweep reads the old row, and its deletion waits for the write.</summary>
+    [PostgresFact]
+    public async Task Retention_OfALeaseThatIsWrittenDuringTheSweep_LeavesIt()
+    {
+        var connections = new PostgresConnections($"{Postgres.Connection};Search Path=lockactors");
+        await new PostgresSchema(connections).CreateAsync(CancellationToken.None);
+        await Postgres.ExecuteAsync(
+            """
+            INSERT INTO lockactors.lease (service, kind, lock, payload, modified)
+            VALUES ('s', 'k', 'lock/held', '"Lease":', now() - interval '1 day')
+            """);
+        var clock = new SimClock();
+        using var retention = new PostgresRetention(connections, Ttl, clock, NullLogger<PostgresRetention>.Instance);
+        await retention.SweepAsync(CancellationToken.None);
+        clock.Advance(Ttl);
+        await using var silo = new NpgsqlConnection(Postgres.PatientConnection);
+        await silo.OpenAsync();
+        await using var write = await silo.BeginTransactionAsync();
+        await using var grant = new NpgsqlCommand(
+            "UPDATE lockactors.lease SET version = version + 1, modified = now() WHERE service = 's'", silo);
+        await grant.ExecuteNonQueryAsync();
+
+        var sweep = retention.SweepAsync(CancellationToken.None);
+        await Poll.UntilAsync(
+            async () => await Postgres.CountAsync("SELECT count(*) FROM pg_locks WHERE NOT granted") > 0,
+            "the deletion to wait",
+            Patience);
+        await write.CommitAsync();
+
+        Assert.Equal(0, await sweep);
+        Assert.Equal(1, await LeasesAsync("held"));
+    }
+
     /// <summary>Rows look old at once when the database's clock steps forward. What a silo has seen unchanged for
     /// longer than any lease lasts is old.</summary>
     [PostgresFact]

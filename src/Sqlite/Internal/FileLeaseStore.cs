@@ -26,6 +26,9 @@ internal sealed class FileLeaseStore : ILeaseStore, ILeaseStoreHealth, ISharedSt
         _writer = new(_file, _watches, time, timeout);
     }
 
+    /// <summary>The open file, for tests that inspect it while no call is under way.</summary>
+    public LeaseFile File => _file;
+
     public IStoreListing Listing => new FileListing(_writer);
 
     public bool IsDurable => true;

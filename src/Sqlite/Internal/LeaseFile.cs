@@ -43,6 +43,17 @@ internal sealed class LeaseFile : IDisposable
     /// <summary>How often <see cref="Read"/> was called.</summary>
     public long RowsRead { get; private set; }
 
+    /// <summary>Whether SQLite is set to flush a commit to disk.</summary>
+    public bool FlushesCommits
+    {
+        get
+        {
+            const int Full = 2;
+            using var level = Ask("PRAGMA synchronous");
+            return level.Next() && level.Number(0) >= Full;
+        }
+    }
+
     /// <summary>Changes when another process has committed. Reads shared memory only.</summary>
     public long Commits
     {

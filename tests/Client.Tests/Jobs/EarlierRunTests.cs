@@ -56,11 +56,28 @@ public sealed class EarlierRunTests : JobTestBase
         Assert.Contains("later occurrence", Assert.Single(slow.Log.All), StringComparison.Ordinal);
     }
 
-    private static ILockService Delaying(LocalLockService service, Task gate) => Interposed.Before(
-        service,
-        (_, arguments) => arguments is [LockKey { Value: "job" } key, LockRequest request, _]
-            ? new ValueTask<AcquireReply>(AcquireAfterAsync(service, gate, key, request))
-            : null);
+    /// <summary>The claim of an instance whose clock is ahead by the tolerated skew may have expired by then.</summary>
+    [Theory]
+    [InlineData(299, "succeeded")]
+    [InlineData(301, "missed")]
+    public async Task Occurrence_WhoseClaimIsGrantedLate_RunsOnlyWithinHalfOfItsHold(int seconds, string outcome)
+    {
+        var gate = new TaskCompletionSource();
+        await using var slow = await StartAsync(Delaying(Service, gate.Task, "job@2026-01-01T02:00:00Z"));
+        await slow.AtAsync(Night);
+        slow.SetClock(Night.AddSeconds(seconds));
+
+        gate.SetResult();
+
+        Assert.Equal(outcome, await slow.OutcomeAsync());
+    }
+
+    private static ILockService Delaying(LocalLockService service, Task gate, string delayed = "job") =>
+        Interposed.Before(
+            service,
+            (_, arguments) => arguments is [LockKey key, LockRequest request, _] && key.Value == delayed
+                ? new ValueTask<AcquireReply>(AcquireAfterAsync(service, gate, key, request))
+                : null);
 
     private static async Task<AcquireReply> AcquireAfterAsync(
         LocalLockService service, Task gate, LockKey key, LockRequest request)
