@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Plants the faults of tests/Mutants in a copy of HEAD, one at a time, and names the first layer of tests that fails.
 # Usage: eng/mutants.sh [--layer PROJECT] [NAME...]    A name may be the beginning of several.
-# Exit codes: 0 all were caught, 1 one escapes or does not compile, 64 wrong arguments.
+# Exit codes: 0 all were caught, 1 one escapes, only hangs or does not compile, 64 wrong arguments.
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=build.sh
 source "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/build.sh"
@@ -9,6 +9,9 @@ source "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/build.sh"
 tree=$artifacts/mutants
 log=$artifacts/mutants.log
 only=
+
+# By test project: a filter for the tests that caught a fault.
+declare -A catchers=()
 
 # The test projects that reach a file, the nearest first.
 layers_of() { # PATCH
@@ -19,8 +22,16 @@ layers_of() { # PATCH
     Client) echo Client.Tests Redis.Tests Conformance Simulation ;;
     Grains | Client.Orleans) echo Grains.Tests Simulation Silo.Tests ;;
     Cli) echo Cli.Tests ;;
+    Sqlite) echo Sqlite.Tests Conformance ;;
+    Jobs) echo Client.Tests Simulation ;;
+    EntityFrameworkCore) echo Fencing.Tests ;;
+    Server) echo Server.Tests ;;
     *) echo Silo.Tests Server.Tests ;;
   esac
+}
+
+build_layer() { # PROJECT
+  dotnet build "$tree/tests/$1" -c Release -m:1 -p:RunAnalyzers=false -v quiet -nologo >"$log" 2>&1
 }
 
 # Prints the first test that fails; false if none does.
@@ -36,7 +47,12 @@ catching_test() { # PROJECT FILTER
   local filter=$2 test
   while test=$(first_failure "$1" "$filter"); do
     cp "$log" "$log.before"
-    if [[ $test == *' '* ]] || first_failure "$1" "FullyQualifiedName~$test" >/dev/null; then
+    if [[ $test == *' '* ]]; then
+      echo "($1 hangs or crashes, which does not count: artifacts/mutants.$1.log)" >&2
+      mv "$log.before" "$artifacts/mutants.$1.log"
+      return 1
+    fi
+    if first_failure "$1" "FullyQualifiedName~$test" >/dev/null; then
       echo "$test"
       return
     fi
@@ -52,15 +68,30 @@ hunt() { # PATCH
   local layer first test
   first=$(sed -n 's/^Try first: //p' "$1")
   for layer in ${only:-$(layers_of "$1")}; do
-    dotnet build "$tree/tests/$layer" -c Release -m:1 -p:RunAnalyzers=false -v quiet -nologo >"$log" 2>&1 ||
-      { echo "does not compile: $(grep -m 1 -o 'error .*' "$log")" && return 1; }
+    build_layer "$layer" || { echo "does not compile: $(grep -m 1 -o 'error .*' "$log")" && return 1; }
     if { [[ -n $first ]] && test=$(catching_test "$layer" "$first"); } || test=$(catching_test "$layer" LockActors); then
       echo "$layer: $test"
+      catchers[$layer]+="|FullyQualifiedName~$test"
       return
     fi
   done
   echo ESCAPED
   return 1
+}
+
+# A test that fails without any fault has caught nothing.
+check_catchers() {
+  local layer test
+  git -C "$tree" checkout -q -f --detach FETCH_HEAD
+  printf '%-36s ' "without a fault"
+  for layer in "${!catchers[@]}"; do
+    build_layer "$layer" || { echo "$layer does not compile" && return 1; }
+    if test=$(first_failure "$layer" "${catchers[$layer]#|}"); then
+      echo "FAILS TOO: $layer: $test"
+      return 1
+    fi
+  done
+  echo "these tests pass"
 }
 
 refuse() {
@@ -92,4 +123,5 @@ for name in "${@:-}"; do
     hunt "$patch" || code=1
   done
 done
+check_catchers || code=1
 exit "$code"
