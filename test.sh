@@ -14,6 +14,8 @@ source "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/eng/build.sh"
 source "$root/eng/tests.sh"
 # shellcheck source-path=SCRIPTDIR source=eng/test-lengths.sh
 source "$root/eng/test-lengths.sh"
+# shellcheck source-path=SCRIPTDIR source=eng/tools.sh
+source "$root/eng/tools.sh"
 
 solution=$root/LockActors.sln
 filter=
@@ -38,57 +40,6 @@ parse() {
   done
 }
 
-install_tools() {
-  local missing=()
-  command -v redis-server >/dev/null || missing+=(redis-server)
-  command -v chromium >/dev/null || command -v chromium-browser >/dev/null || command -v google-chrome >/dev/null ||
-    missing+=(chromium)
-  command -v docker-compose >/dev/null || missing+=(docker-compose)
-  command -v initdb >/dev/null || compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || missing+=(postgresql)
-  command -v pgbouncer >/dev/null || [[ -x /usr/sbin/pgbouncer ]] || missing+=(pgbouncer)
-  command -v faketime >/dev/null || missing+=(faketime)
-  # Where systemd runs, these packages start servers that listen on every address.
-  if [[ ! -d /run/systemd/system ]]; then
-    command -v promtool >/dev/null || missing+=(prometheus)
-    command -v nginx >/dev/null || [[ -x /usr/sbin/nginx ]] || missing+=(nginx-light)
-  fi
-  ((${#missing[@]} > 0)) || return 0
-  if [[ $(id -u) == 0 && -f /etc/debian_version ]]; then
-    echo "Installing ${missing[*]} with apt-get."
-    if apt-get update -qq >/dev/null 2>&1 &&
-      DEBIAN_FRONTEND=noninteractive apt-get install -y -qq "${missing[@]}" >/dev/null 2>&1; then
-      return 0
-    fi
-  fi
-  echo "Missing here: ${missing[*]}. The tests that need them count as skipped."
-}
-
-# Only long tests use Valkey and Garnet. They look for them on PATH and in artifacts/tools.
-install_other_servers() {
-  [[ ${LOCKACTORS_LONG:-} == 1 ]] || return 0
-  install_valkey || echo "Missing here: valkey-server. The tests that need it count as skipped."
-  install_garnet || echo "Missing here: garnet-server. The tests that need it count as skipped."
-}
-
-install_valkey() {
-  command -v valkey-server >/dev/null || [[ -x $artifacts/tools/valkey/bin/valkey-server ]] && return 0
-  echo "Installing valkey-server."
-  # Where systemd runs, the package starts a server on the port of Redis.
-  if [[ $(id -u) == 0 && -f /etc/debian_version && ! -d /run/systemd/system ]] &&
-    apt-get update -qq >/dev/null 2>&1 &&
-    DEBIAN_FRONTEND=noninteractive apt-get install -y -qq valkey-server >/dev/null 2>&1; then
-    return 0
-  fi
-  command -v micromamba >/dev/null &&
-    micromamba create -y -p "$artifacts/tools/valkey" -c conda-forge valkey-server >/dev/null 2>&1
-}
-
-install_garnet() {
-  command -v garnet-server >/dev/null || [[ -x $artifacts/tools/garnet/garnet-server ]] && return 0
-  echo "Installing garnet-server."
-  dotnet tool install garnet-server --version 2.2.13 --tool-path "$artifacts/tools/garnet" >/dev/null 2>&1
-}
-
 build() {
   local log=$artifacts/build.log
   echo "Restoring packages."
@@ -103,15 +54,28 @@ build() {
   finish
 }
 
+count_lint() {
+  cat "$artifacts/lint.log"
+  case $1 in
+    0) passed=$((passed + 1)) ;;
+    69) if [[ ${CI:-} == true ]]; then fail "lint"; else skipped=$((skipped + 1)); fi ;;
+    *) fail "lint" ;;
+  esac
+}
+
 parse "$@"
 cd "$root" || exit 1
-{ install_tools; install_other_servers; } &
-installing=$!
+mkdir -p "$artifacts"
+{ install_tools; install_other_servers; eng/lint.sh >"$artifacts/lint.log" 2>&1; } &
+preparing=$!
 build
-wait "$installing"
+wait "$preparing"
+linted=$?
 run_tests "$filter"
 count_tests
 count_chaos
+[[ -n $filter ]] || count_lint "$linted"
 check_lengths
+report_missing_tools
 repeat_failures
 finish
