@@ -1,50 +1,58 @@
-using System.Globalization;
-using System.Text.Json;
-using LockActors.Bench.Clusters;
+using System.Diagnostics;
 using LockActors.Bench.Micro;
-using LockActors.Bench.Processes;
-using LockActors.Bench.Systems;
+using LockActors.Bench.Report;
+using LockActors.Bench.Sections;
 
 namespace LockActors.Bench;
 
-/// <summary>What this program does beside the comparison, by the first word of its command line.</summary>
+/// <summary>Runs the measurements that the command line names.</summary>
 internal static class Commands
 {
-    /// <summary>False when the command line names none of them.</summary>
-    public static async Task<bool> TryRunAsync(string[] args)
-    {
-        var rest = args.Skip(1).ToArray();
-        var work = args.FirstOrDefault() switch
+    private const int ManyKeys = 1_000_000;
+
+    private static readonly OrderedDictionary<string, Func<RunOptions, CancellationToken, Task<Section>>> Headline =
+        new()
         {
-            // The processes that the comparison starts.
-            "client" => ClientRole.RunAsync(JsonSerializer.Deserialize<Opening>(rest[0])!),
-            "silo" => SiloRole.RunAsync(rest),
-            "contend" => ProcessesBench.ContendAloneAsync(new Uri(rest[0]), Number(rest.ElementAtOrDefault(1), 0)),
-
-            "share" => SharesBench.TakeShareAsync(
-                Enum.Parse<Kind>(rest[0]), Number(rest[1], 0), rest[2], Number(rest[3], 0)),
-
-            "work" => ApplicationWork.RunAsync(RunOptions.Parse(rest)),
-            "machine" => MachineBench.RunAsync(),
-            "handoff" => HandoffBench.RunAsync(rest is [var server] ? new Uri(server) : null),
-            "processes" => ProcessesBench.RunAsync(),
-            "readers" => ReadersBench.RunAsync(),
-            "recalls" => RecallsBench.RunAsync(),
-            "first" => FirstSecondsBench.RunAsync(Number(rest.FirstOrDefault(), 5), [.. rest.Skip(1)]),
-            "shares" => SharesBench.RunAsync(Number(rest.FirstOrDefault(), 10)),
-            "file" => FileBench.RunAsync(),
-            "waiting" => WaitingKeysBench.RunAsync([.. rest.Select(static count => Number(count, 0))]),
-            "fences" => FencesBench.RunAsync(Number(rest.FirstOrDefault(), 1_000_000)),
-            "listing" => ListingBench.RunAsync(Number(rest.FirstOrDefault(), 1_000_000)),
-            "rows" => Rows.RunAsync(Number(rest.FirstOrDefault(), 100_000)),
-            "placement" => Placements.RunAsync(TimeSpan.FromSeconds(Number(rest.FirstOrDefault(), 5))),
-            "asking" => Asking.RunAsync(rest.FirstOrDefault()),
-            _ => null,
+            ["work"] = static (options, token) => new ApplicationWork(options, token).RunAsync(),
+            ["server"] = ServerBesideEtcd.RunAsync,
+            ["start"] = FirstSeconds.RunAsync,
+            ["cluster"] = ClusterCapacity.RunAsync,
         };
-        await (work ?? Task.CompletedTask);
-        return work is not null;
-    }
 
-    private static int Number(string? text, int usual) =>
-        text is null ? usual : int.Parse(text, CultureInfo.InvariantCulture);
+    private static readonly Dictionary<string, Func<RunOptions, CancellationToken, Task>> ForTheManual = new()
+    {
+        ["leases"] = LeasesBench.RunAsync,
+        ["fences"] = static (options, token) => FencesBench.RunAsync(options.Keys ?? ManyKeys, token),
+        ["listing"] = static (options, _) => ListingBench.RunAsync(options.Keys ?? ManyKeys),
+        ["shares"] = SharesBench.RunAsync,
+    };
+
+    public static IEnumerable<string> Names => Headline.Keys.Concat(ForTheManual.Keys);
+
+    /// <summary>Prints each table as soon as it is complete, so that a later failure does not lose it.</summary>
+    public static async Task RunAsync(RunOptions options, CancellationToken cancellationToken)
+    {
+        var sections = new List<Section>();
+        foreach (var name in options.Names.Count > 0 ? options.Names : [.. Headline.Keys])
+        {
+            var begun = Stopwatch.GetTimestamp();
+            if (Headline.TryGetValue(name, out var measureAsync))
+            {
+                sections.Add(await measureAsync(options, cancellationToken));
+                Console.WriteLine(sections[^1]);
+                Console.Error.WriteLine($"Other programs took {sections[^1].Foreign:0%} of the machine.");
+            }
+            else
+            {
+                await ForTheManual[name](options, cancellationToken);
+            }
+
+            Console.Error.WriteLine($"{name} took {Stopwatch.GetElapsedTime(begun).TotalSeconds:0} s.");
+        }
+
+        if (options.Writes)
+        {
+            Document.Write(sections, options);
+        }
+    }
 }

@@ -1,18 +1,22 @@
-using System.Diagnostics;
+using System.Globalization;
 using System.Runtime.InteropServices;
+using System.Text.Json;
 using LockActors.Bench;
 using LockActors.Bench.Processes;
-using LockActors.Bench.Report;
 
-if (await Commands.TryRunAsync(args))
+if (args is [ClientRole.Command, var opening])
 {
+    await ClientRole.RunAsync(JsonSerializer.Deserialize<Opening>(opening)!);
     return 0;
 }
+
+// The tables read the same on every machine.
+CultureInfo.DefaultThreadCurrentCulture = CultureInfo.InvariantCulture;
 
 RunOptions options;
 try
 {
-    options = RunOptions.Parse(args);
+    options = RunOptions.Parse(args, Commands.Names);
 }
 catch (FormatException problem)
 {
@@ -20,50 +24,43 @@ catch (FormatException problem)
     return 64;
 }
 
-if (options.IsHelp || options.IsList)
+if (options.IsHelp)
 {
-    Console.WriteLine(options.IsHelp ? RunOptions.Help : options.List());
+    Console.WriteLine(RunOptions.Help);
     return 0;
 }
 
-var begun = Stopwatch.GetTimestamp();
-using var stop = new CancellationTokenSource();
-using var interrupted = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnStop);
-using var terminated = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnStop);
+// After a signal, a measurement has a few seconds to stop its processes and delete their folders.
+var cleanupTime = TimeSpan.FromSeconds(10);
+using var stopping = new CancellationTokenSource();
+using var abandoning = new CancellationTokenSource();
+using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
+using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
+using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, OnSignal);
 try
 {
-    var results = new Results
-    {
-        Options = options,
-        Command = string.Join(' ', args.Prepend("bench/run.sh").Select(Quote)),
-        Systems = await Comparison.RunAsync(options, options.Systems, options.Scenarios, stop.Token),
-        Clusters = await Comparison.RunAsync(
-            options, options.Clusters, [.. options.Scenarios.Where(static one => one.IsForClusters)], stop.Token),
-        Leases = await LeaseCosts.RunAsync(options.Holders, options.Keys, stop.Token),
-    };
-    Console.WriteLine(string.Join('\n', Document.Text(results)));
-    if (options.Writes)
-    {
-        Document.Write(results, Repository.Find());
-    }
-
-    Console.Error.WriteLine($"took {Stopwatch.GetElapsedTime(begun):hh\\:mm\\:ss}");
+    await Commands.RunAsync(options, stopping.Token).WaitAsync(abandoning.Token);
     return 0;
 }
-catch (ChildEndedException problem)
-{
-    Console.Error.WriteLine($"bench: {problem.Message}");
-    return 1;
-}
-catch (OperationCanceledException) when (stop.IsCancellationRequested)
+catch (Exception) when (stopping.IsCancellationRequested)
 {
     return 130;
 }
-
-void OnStop(PosixSignalContext signal)
+catch (Exception problem)
 {
-    signal.Cancel = true;
-    stop.Cancel();
+    // Every exception is caught, because an unhandled one would end the process without its finally blocks.
+    var isExpected = problem is ChildEndedException or InvalidOperationException;
+    Console.Error.WriteLine($"bench: {(isExpected ? problem.Message : problem)}");
+    return 1;
+}
+finally
+{
+    Descendants.Kill();
 }
 
-static string Quote(string argument) => argument.Contains(' ') ? $"\"{argument}\"" : argument;
+void OnSignal(PosixSignalContext signal)
+{
+    signal.Cancel = true;
+    abandoning.CancelAfter(cleanupTime);
+    stopping.Cancel();
+}

@@ -1,186 +1,129 @@
 using System.Globalization;
-using LockActors.Bench.Harness;
-using LockActors.Bench.Systems;
+using LockActors.Bench.Processes;
 
 namespace LockActors.Bench;
 
 /// <summary>What the command line asks for.</summary>
-internal sealed class RunOptions
+internal sealed record RunOptions
 {
     public const string Help = """
-        bench/run.sh [FLAGS]
+        bench/run.sh [NAME...] [FLAGS]
 
-          --quick              the rows of the table of aims, in under 3 minutes
-          --parts A,B          of systems, clusters and leases             (all; quick: systems)
-                                 systems: pairs/s of every system, beside other libraries
-                                 clusters: one to three silos, and the places where they keep leases
-                                 leases: the cost of holding and renewing many, and memory of keys out of use
-          --systems A,B        only systems whose names have the words of A or of B, as in "tcp 1,redlock"
-          --scenarios A,B      only scenarios whose names have them, as in "own 64,hot"
-          --seconds N          how long each run lasts                     (2; quick: 0.5)
-          --rounds N           how often each system has its turn          (3; quick: 2)
-          --warm-up N          seconds of each scenario before each run,   (0.5; quick: 0.2)
-                                 repeated while the runtime compiles code
-          --keys N             how many leases are held in the part leases (100,000)
-          --write              write docs/benchmarks too
-          --list               the names of systems and scenarios
-          --help
+        The headline sections. Without a name, all four run:
+          work                 what applications do, without a server, beside DistributedLock.Redis and RedLock.net
+          server               the server through an Orleans client and over HTTP, beside etcd if that is on PATH
+          start                the first 10 seconds of a server that has just started
+          cluster              the cost of a pair with more silos, and with a Redis Cluster
+
+        Figures that the manual refers to:
+          leases               the cost of holding and renewing many leases      (--keys, default 100,000)
+          fences               memory that used keys leave in Redis              (--keys, default 1,000,000)
+          listing              lockctl ls --store in a large Redis               (--keys, default 1,000,000)
+          shares               three processes that loop on one lock
+
+        Flags:
+          --rounds N           how often each system has its turn                (3)
+          --seconds N          the length of a round, at least 0.5               (2)
+          --warm-up N          the longest warm-up in seconds, and half as much  (30)
+                                 again for each further silo
+          --server PATH        another build of the server: its folder, executable or assembly
+          --set NAME=VALUE     a setting of every server, such as Silo:Placement=hash; may be repeated
+          --silos A,B          cluster: the numbers of silos, over one Redis     (1,2,4,8)
+          --shards A,B         cluster: the numbers of shards under one silo     (3; 1 adds no column)
+          --write              replace the measured part of docs/benchmarks; takes no NAME
+
+        Faults, measured by the chaos program; these take no flags:
+          failovers [N]        two holders, lost locks and outages when Redis fails over to a replica that lags
+          kills [N [HOME]]     what N kills of silos cost; HOME is Redis, Postgres or RedisGrainStorage
+          drain [KEYS]         how long a silo takes to leave while keys are held
+          file-kills [N]       N kills of a server and of processes that share a file, with their history checked
 
         Progress goes to standard error, the tables to standard output.
-
-        Apart from the comparison:
-          work [FLAGS]         what applications do, on one Redis without a server; takes --seconds and --rounds
-          machine              what a decision of the engine costs
-          handoff [SERVER]     one hot key, with and without local hand-off
-          processes            one hot key, two client processes of 16 workers and a server process
-          readers              32 workers that read and write under one lock
-          recalls              the wait for a lock whose lease another client keeps
-          first [N [SILOS]]    the first 10 seconds of N new silos, of these assemblies in turns, and of N new clients
-          shares [SECONDS]     three processes that loop on one lock, each with a client of its own
-          file                 leases in a file below TMPDIR, beside Redis, memory and DistributedLock.FileSystem
-          waiting [KEYS...]    the latency of a free lock while so many other keys are waited for
-          file-kills [N]       N kills of a server and of processes that share a file, with their history checked
-          kills [N [HOME]]     what N kills of silos cost; HOME is Redis, Postgres or RedisGrainStorage
-          failovers [N]        two holders, lost locks and outages when Redis fails over to a replica that lags
-          drain [KEYS]         how long a silo takes to leave while keys are held
-          fences [KEYS]        memory that keys leave in Redis, with and without ShortFences
-          listing [KEYS]       lockctl ls --store in a large Redis, and acquires meanwhile
-          rows [KEYS]          rows that keys leave in PostgreSQL
-          placement [SECONDS]  the ways to place grains on three silos
-          asking [SILO.dll]    what is left in a silo of keys that are out of use, and how long lists take
         """;
 
-    private const string SystemsPart = "systems";
-    private const string ClustersPart = "clusters";
-    private const string LeasesPart = "leases";
+    /// <summary>The server caches its metrics for 300 ms, so a shorter round would count no messages.</summary>
+    private const double ShortestRound = 0.5;
+    private const double LongestTime = 3600;
 
-    private static readonly string[] All = [""];
+    /// <summary>The command line, as it can be typed again.</summary>
+    public required string CommandLine { get; init; }
 
-    private double? _seconds;
-    private double? _warmUp;
-    private int? _rounds;
-    private string[]? _parts;
-    private string[] _systems = All;
-    private string[] _scenarios = All;
+    /// <summary>What to measure; none for all headline sections.</summary>
+    public IReadOnlyList<string> Names { get; private init; } = [];
 
-    public bool IsQuick { get; private set; }
+    public bool IsHelp { get; private init; }
 
-    public bool IsList { get; private set; }
+    public bool Writes { get; private init; }
 
-    public bool IsHelp { get; private set; }
+    public int Rounds { get; private init; } = 3;
 
-    public bool Writes { get; private set; }
+    public TimeSpan Duration { get; private init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>How many leases are held at once.</summary>
-    public int Keys { get; private set; } = 100_000;
+    /// <summary>The longest warm-up of a system with at most one silo.</summary>
+    public TimeSpan WarmUp { get; private init; } = TimeSpan.FromSeconds(30);
 
-    public TimeSpan Duration => TimeSpan.FromSeconds(_seconds ?? (IsQuick ? 0.5 : 2));
+    public ServerProgram Server { get; private init; } = ServerProgram.OfThisBuild;
 
-    public TimeSpan WarmUp => TimeSpan.FromSeconds(_warmUp ?? (IsQuick ? 0.2 : 0.5));
+    public IReadOnlyList<int> Silos { get; private init; } = [1, 2, 4, 8];
 
-    /// <summary>How long warm-ups follow each other while code is being compiled.</summary>
-    public TimeSpan LongestWarmUp => TimeSpan.FromSeconds(IsQuick ? 0.6 : 30);
+    public IReadOnlyList<int> Shards { get; private init; } = [3];
 
-    public int Rounds => _rounds ?? (IsQuick ? 2 : 3);
+    /// <summary>How many keys; null for the default of each measurement.</summary>
+    public int? Keys { get; private init; }
 
-    public IReadOnlyList<Contender> Systems => Has(SystemsPart)
-        ? [.. Contender.Systems.Where(one => (one.IsAim || !IsQuick || _systems != All) && Matches(_systems, one.Name))]
-        : [];
-
-    public IReadOnlyList<Contender> Clusters =>
-        Has(ClustersPart) ? [.. Contender.Clusters.Where(one => Matches(_systems, one.Name))] : [];
-
-    public IReadOnlyList<Contender> Holders => Has(LeasesPart)
-        ? [.. Contender.Systems.Where(one => one.IsHeld && Matches(_systems, one.Name))]
-        : [];
-
-    public IReadOnlyList<Scenario> Scenarios =>
-        [.. Scenario.All.Where(one => (one.IsAim || !IsQuick || _scenarios != All) && Matches(_scenarios, one.Name))];
-
-    /// <summary>Reads the flags.</summary>
-    /// <exception cref="FormatException">There is one that cannot be read; the message names it.</exception>
-    public static RunOptions Parse(string[] args)
+    /// <param name="names">The names of all measurements.</param>
+    /// <exception cref="FormatException">An argument is wrong; the message names it.</exception>
+    public static RunOptions Parse(string[] args, IEnumerable<string> names)
     {
-        var options = new RunOptions();
-        for (var i = 0; i < args.Length; i++)
+        var quoted = args.Select(static argument => argument.Contains(' ') ? $"\"{argument}\"" : argument);
+        var options = new RunOptions { CommandLine = string.Join(' ', quoted.Prepend("bench/run.sh")) };
+        var rest = new Queue<string>(args);
+        while (rest.TryDequeue(out var word))
         {
-            var flag = args[i];
-            if (!options.TrySet(flag, () => ++i < args.Length ? args[i] : throw Unreadable($"{flag} needs a value")))
-            {
-                throw Unreadable($"unknown flag '{flag}'");
-            }
+            options = names.Contains(word)
+                ? options with { Names = [.. options.Names, word] }
+                : options.With(word, () => rest.Count > 0 ? rest.Dequeue() : throw Wrong($"{word} needs a value"));
         }
 
-        return options;
+        return options is { Writes: true, Names.Count: > 0 }
+            ? throw Wrong("--write records one run of all headline sections, so it takes no names")
+            : options;
     }
 
-    /// <summary>The names that the filters leave.</summary>
-    public string List() => string.Join(
-        '\n',
-        [
-            "Systems:", .. Systems.Select(Indented), "Clusters:", .. Clusters.Select(Indented), "Scenarios:",
-            .. Scenarios.Select(static one => $"  {one.Name}: {one.Describe()}"),
-        ]);
-
-    private static string Indented(Contender contender) => $"  {contender.Name}";
-
-    private bool TrySet(string flag, Func<string> value)
+    private RunOptions With(string flag, Func<string> value) => flag switch
     {
-        switch (flag)
-        {
-            case "--quick":
-                return IsQuick = true;
-            case "--list":
-                return IsList = true;
-            case "--help" or "-h":
-                return IsHelp = true;
-            case "--write":
-                return Writes = true;
-            case "--parts":
-                _parts = Split(value());
-                return _parts.All(static part => part is SystemsPart or ClustersPart or LeasesPart)
-                    ? true
-                    : throw Unreadable($"{flag} takes {SystemsPart}, {ClustersPart} and {LeasesPart}");
-            case "--systems":
-                _systems = Split(value());
-                return true;
-            case "--scenarios":
-                _scenarios = Split(value());
-                return true;
-            case "--seconds":
-                _seconds = Number(flag, value());
-                return true;
-            case "--warm-up":
-                _warmUp = Number(flag, value());
-                return true;
-            case "--rounds":
-                _rounds = (int)Math.Ceiling(Number(flag, value()));
-                return true;
-            case "--keys":
-                Keys = (int)Math.Ceiling(Number(flag, value()));
-                return true;
-            default:
-                return false;
-        }
-    }
+        "--help" or "-h" => this with { IsHelp = true },
+        "--write" => this with { Writes = true },
+        "--rounds" => this with { Rounds = Count(flag, value()) },
+        "--seconds" => this with { Duration = Seconds(flag, value()) },
+        "--warm-up" => this with { WarmUp = Seconds(flag, value()) },
+        "--keys" => this with { Keys = Count(flag, value()) },
+        "--silos" => this with { Silos = Counts(flag, value()) },
+        "--shards" => this with { Shards = Counts(flag, value()) },
+        "--server" => this with { Server = Server with { Command = ServerCommand(value()) } },
+        "--set" => this with { Server = Server with { Settings = [.. Server.Settings, .. Setting(value())] } },
+        _ => throw Wrong($"unknown argument '{flag}'"),
+    };
 
-    private bool Has(string part) => _parts?.Contains(part) ?? (!IsQuick || part == SystemsPart);
+    private static string[] ServerCommand(string path) =>
+        ServerProgram.FindCommand(path) ?? throw Wrong($"--server found no server at '{path}'");
 
-    private static string[] Split(string text) => text.Split(',', StringSplitOptions.TrimEntries);
+    private static string[] Setting(string text) => text.Split('=', 2) is [{ Length: > 0 } name, var value]
+        ? [$"--{name}", value]
+        : throw Wrong($"--set needs NAME=VALUE, not '{text}'");
 
-    /// <summary>Whether each word of one of the parts begins a word of the name, as "tcp 1" does for "over TCP, 1
-    /// master".</summary>
-    private static bool Matches(string[] parts, string name)
-    {
-        var words = name.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries);
-        return parts.Any(part => part.Split(' ').All(
-            begin => words.Any(word => word.StartsWith(begin, StringComparison.OrdinalIgnoreCase))));
-    }
+    private static int[] Counts(string flag, string text) =>
+        [.. text.Split(',').Select(part => Count(flag, part)).Distinct()];
 
-    private static double Number(string flag, string text) =>
-        double.TryParse(text, CultureInfo.InvariantCulture, out var number) && number > 0
-            ? number
-            : throw Unreadable($"{flag} needs a number above 0, not '{text}'");
+    private static int Count(string flag, string text) =>
+        int.TryParse(text, CultureInfo.InvariantCulture, out var count) && count > 0
+            ? count
+            : throw Wrong($"{flag} needs a whole number above 0, not '{text}'");
 
-    private static FormatException Unreadable(string problem) => new($"{problem}. --help lists the flags.");
+    private static TimeSpan Seconds(string flag, string text) =>
+        double.TryParse(text, CultureInfo.InvariantCulture, out var time) && time is >= ShortestRound and <= LongestTime
+            ? TimeSpan.FromSeconds(time)
+            : throw Wrong($"{flag} needs {ShortestRound} to {LongestTime} seconds, not '{text}'");
+
+    private static FormatException Wrong(string problem) => new($"{problem}. --help lists the names and flags.");
 }

@@ -7,28 +7,20 @@ internal sealed record Measured
 
     public required double Seconds { get; init; }
 
-    /// <summary>Microseconds, as all waits: from the call until the lock was held.</summary>
+    /// <summary>Microseconds, like the next two: an acquire and its release together, without the hold.</summary>
     public required double P50 { get; init; }
 
     public required double P99 { get; init; }
 
     public required double Longest { get; init; }
 
-    /// <summary>Microseconds of an acquire and its release together, without the hold. Node does not tell.</summary>
-    public double PairP50 { get; init; }
-
-    public double PairP99 { get; init; }
-
-    /// <summary>Jain's fairness index of the workers' pairs: 1 when all got the same, 1/n when one got all.</summary>
-    public required double Jain { get; init; }
-
-    /// <summary>Seconds of processor time of the client process and its children.</summary>
+    /// <summary>Seconds of processor time of the client process.</summary>
     public required double Cpu { get; init; }
 
     /// <summary>Bytes that the client process allocated.</summary>
     public required long Allocated { get; init; }
 
-    /// <summary>Adds up processes that ran at the same time. Times and fairness are those of the worst.</summary>
+    /// <summary>Adds up processes that ran at the same time. Times are those of the worst.</summary>
     public static Measured Sum(IReadOnlyCollection<Measured> all) => new()
     {
         Pairs = all.Sum(static one => one.Pairs),
@@ -36,9 +28,6 @@ internal sealed record Measured
         P50 = all.Max(static one => one.P50),
         P99 = all.Max(static one => one.P99),
         Longest = all.Max(static one => one.Longest),
-        PairP50 = all.Max(static one => one.PairP50),
-        PairP99 = all.Max(static one => one.PairP99),
-        Jain = all.Min(static one => one.Jain),
         Cpu = all.Sum(static one => one.Cpu),
         Allocated = all.Sum(static one => one.Allocated),
     };

@@ -3,25 +3,53 @@ using LockActors.Bench.Systems;
 namespace LockActors.Bench.Harness;
 
 /// <summary>One run of a scenario by one system.</summary>
-/// <param name="Contender">The system.</param>
-/// <param name="Scenario">What it did.</param>
-/// <param name="Client">What the client process saw.</param>
-/// <param name="SiloCpu">Seconds of processor time of the silo process; 0 without one.</param>
-/// <param name="SiloAllocated">Bytes that the silo process allocated; null without one.</param>
-/// <param name="RedisCpu">Seconds of processor time of all Redis masters.</param>
-/// <param name="RedisCommands">Commands that they ran, those of scripts included.</param>
-/// <param name="Foreign">Which part of the machine's processor time went to processes of other programs.</param>
-internal sealed record Round(
-    Contender Contender,
-    Scenario Scenario,
-    Measured Client,
-    double SiloCpu,
-    long? SiloAllocated,
-    double RedisCpu,
-    long RedisCommands,
-    double Foreign)
+internal sealed record Round
 {
+    public required Contender Contender { get; init; }
+
+    /// <summary>What the client processes saw.</summary>
+    public required Measured Client { get; init; }
+
+    /// <summary>Seconds of processor time of the silos or of etcd.</summary>
+    public required double ServerCpu { get; init; }
+
+    /// <summary>How many messages the silos sent over the network, to silos and to clients.</summary>
+    public required double Messages { get; init; }
+
+    /// <summary>Seconds of JIT compilation in clients and silos.</summary>
+    public required double Compiling { get; init; }
+
+    public required RedisTotals Redis { get; init; }
+
+    /// <summary>Which part of the machine's processor time went to other programs.</summary>
+    public required double Foreign { get; init; }
+
     public double PairsPerSecond => Client.Pairs / Client.Seconds;
 
-    public double CpuPerPair => (Client.Cpu + SiloCpu + RedisCpu) / Client.Pairs;
+    /// <summary>Seconds of processor time of clients, servers and Redis together.</summary>
+    public double Cpu => Client.Cpu + ServerCpu + Redis.Cpu;
+
+    public static async Task<Round> MeasureAsync(Deployment deployment, Scenario scenario, TimeSpan duration)
+    {
+        // Metrics are read first and last, so that the work of exporting them is not counted.
+        var metricsBefore = await deployment.ReadMetricsAsync();
+        var load = new ForeignLoad();
+        var redisBefore = await deployment.Backend.ReadRedisAsync();
+        var serverCpuBefore = deployment.Backend.ServerCpu;
+        var client = Measured.Sum(await deployment.RunAsync(scenario, duration));
+        var serverCpu = deployment.Backend.ServerCpu;
+        var redis = await deployment.Backend.ReadRedisAsync();
+        var foreign = load.Read();
+        var metrics = await deployment.ReadMetricsAsync();
+        return new Round
+        {
+            Contender = deployment.Contender,
+            Client = client,
+            ServerCpu = serverCpu - serverCpuBefore,
+            Messages = metrics.Messages - metricsBefore.Messages,
+            Compiling = metrics.Compiling - metricsBefore.Compiling,
+            Redis = redis.Since(redisBefore),
+            Foreign = foreign,
+        };
+    }
 }

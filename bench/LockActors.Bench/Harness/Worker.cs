@@ -14,16 +14,10 @@ internal sealed class Worker(Scenario scenario, ILockTaker taker, PreciseDelay? 
     /// pattern of keys falls in step with it.</summary>
     private const int PairsPerTurn = 251;
 
-    private const int HotOneIn = 10;
-
-    private readonly LockKey _own = $"bench/{name}";
     private readonly Lock _gate = new();
     private long _begun;
 
-    /// <summary>From each request until its lock was held.</summary>
-    public Waits Acquires { get; } = new();
-
-    /// <summary>The same with the release.</summary>
+    /// <summary>The time of each acquire and its release together, without the hold.</summary>
     public Waits Pairs { get; } = new();
 
     /// <summary>Works until a <see cref="Stopwatch"/> timestamp, and finishes what it has begun.</summary>
@@ -76,7 +70,6 @@ internal sealed class Worker(Scenario scenario, ILockTaker taker, PreciseDelay? 
     {
         lock (_gate)
         {
-            Acquires.Add(acquire);
             Pairs.Add(acquire + release);
         }
     }
@@ -86,9 +79,7 @@ internal sealed class Worker(Scenario scenario, ILockTaker taker, PreciseDelay? 
         _begun++;
         return scenario.Keys switch
         {
-            KeyChoice.Own => _own,
             KeyChoice.Hot => "bench/hot",
-            KeyChoice.Mixed when _begun % HotOneIn == 0 => "bench/hot",
             KeyChoice.Zipf => ZipfKeys.Next(Random.Shared),
             _ => $"bench/{name}/{_begun}",
         };

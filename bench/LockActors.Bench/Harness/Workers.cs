@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using LockActors.Bench.Processes;
 using LockActors.Bench.Systems;
 
 namespace LockActors.Bench.Harness;
@@ -15,38 +14,32 @@ internal static class Workers
         var all = Enumerable.Range(0, scenario.Workers)
             .Select(number => new Worker(scenario, taker, hold, $"{run}/{number}")).ToArray();
         GC.Collect();
-        var (others, own) = (Descendants.Cpu(), Environment.CpuUsage.TotalTime.TotalSeconds);
+        var cpu = Environment.CpuUsage.TotalTime.TotalSeconds;
         var allocated = GC.GetTotalAllocatedBytes(precise: true);
         var begun = Stopwatch.GetTimestamp();
         var end = begun + (long)(duration.TotalSeconds * Stopwatch.Frequency);
         await Task.WhenAll(all.Select(worker => worker.RunAsync(end)));
         var seconds = Stopwatch.GetElapsedTime(begun).TotalSeconds;
         allocated = GC.GetTotalAllocatedBytes(precise: true) - allocated;
-        own = Environment.CpuUsage.TotalTime.TotalSeconds - own;
-        return Sum(all, seconds, own + Descendants.Cpu() - others, allocated);
+        cpu = Environment.CpuUsage.TotalTime.TotalSeconds - cpu;
+        return Sum(all, seconds, cpu, allocated);
     }
 
     private static Measured Sum(Worker[] all, double seconds, double cpu, long allocated)
     {
-        var waits = new Waits();
         var pairs = new Waits();
         foreach (var worker in all)
         {
-            waits.Add(worker.Acquires);
             pairs.Add(worker.Pairs);
         }
 
         return new Measured
         {
-            Pairs = waits.Count,
+            Pairs = pairs.Count,
             Seconds = seconds,
-            P50 = Microseconds(waits.Quantile(0.5)),
-            P99 = Microseconds(waits.Quantile(0.99)),
-            Longest = Microseconds(waits.Longest),
-            PairP50 = Microseconds(pairs.Quantile(0.5)),
-            PairP99 = Microseconds(pairs.Quantile(0.99)),
-            Jain = (double)waits.Count * waits.Count
-                / (all.Length * all.Sum(static worker => (double)worker.Pairs.Count * worker.Pairs.Count)),
+            Longest = Microseconds(pairs.Longest),
+            P50 = Microseconds(pairs.Quantile(0.5)),
+            P99 = Microseconds(pairs.Quantile(0.99)),
             Cpu = cpu,
             Allocated = allocated,
         };

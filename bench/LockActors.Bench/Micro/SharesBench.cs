@@ -1,8 +1,5 @@
-using System.Diagnostics;
-using System.Globalization;
-using LockActors.Bench.Processes;
+using LockActors.Bench.Harness;
 using LockActors.Bench.Systems;
-using LockActors.TestKit;
 
 namespace LockActors.Bench.Micro;
 
@@ -10,64 +7,19 @@ namespace LockActors.Bench.Micro;
 /// each got, and the longest wait.</summary>
 internal static class SharesBench
 {
-    private const int ProcessCount = 3;
-    private static readonly TimeSpan Hold = TimeSpan.FromMilliseconds(20);
+    private static readonly Scenario Shared = new("one shared lock", KeyChoice.Hot, 1, HoldMs: 20) { Processes = 3 };
+    private static readonly TimeSpan Duration = TimeSpan.FromSeconds(10);
 
-    public static async Task RunAsync(int seconds)
+    public static async Task RunAsync(RunOptions options, CancellationToken cancellationToken)
     {
-        await using var redis = await RedisServer.StartAsync();
-        using var server = Start("LockActors.Silo", "--port", "0", "--store", "redis", "--redis", redis.EndPoint);
-        var port = (await server.StandardOutput.ReadLineAsync())!.Split(':')[^1];
-        foreach (var kind in (Kind[])[Kind.DistributedLock, Kind.RedLockNet, Kind.InProcess, Kind.Http])
+        foreach (var system in (Contender[])[Contender.DistributedLock, Contender.RedLockNet, Contender.InProcess])
         {
-            var shares = await ShareAsync(ProcessCount, kind, port, redis.EndPoint, seconds);
-            Console.WriteLine($"{new Contender(kind, 1).Name}: {shares}");
+            await using var deployment = await Deployment.StartAsync(system, options.Server, cancellationToken);
+            await deployment.RunAsync(Shared, TimeSpan.Zero);
+            var processes = await deployment.RunAsync(Shared, Duration);
+            Console.WriteLine(
+                $"{system.Name}: {string.Join(" / ", processes.Select(static process => process.Pairs))} holds, "
+                + $"longest wait {Measured.Sum(processes).Longest / 1000:N0} ms");
         }
-
-        server.Kill();
     }
-
-    public static async Task<string> ShareAsync(int processes, Kind kind, string port, string store, int seconds)
-    {
-        string[] arguments = ["share", $"{kind}", port, store, $"{seconds}"];
-        var clients = Enumerable.Range(0, processes).Select(_ => Start("LockActors.Bench", arguments)).ToArray();
-        foreach (var client in clients)
-        {
-            await client.StandardOutput.ReadLineAsync();
-        }
-
-        Array.ForEach(clients, client => client.StandardInput.WriteLine());
-        var reports = await Task.WhenAll(clients.Select(client => client.StandardOutput.ReadLineAsync()));
-        var holds = string.Join(" / ", reports.Select(static report => report!.Split(' ')[0]));
-        var longest = reports.Max(static report => Number(report!.Split(' ')[1]));
-        Array.ForEach(clients, client => client.Dispose());
-        return $"{holds} holds, longest wait {longest:0} ms";
-    }
-
-    /// <summary>One of the processes: says that it is ready, begins when told to, and reports.</summary>
-    public static async Task TakeShareAsync(Kind kind, int port, string master, int seconds)
-    {
-        var taker = await ClientRole.OpenAsync(kind, port, [master]);
-        await taker.ReleaseAsync("warm-up", await taker.TakeAsync("warm-up"));
-        Console.WriteLine("ready");
-        Console.ReadLine();
-        var (begun, holds, longest) = (Stopwatch.GetTimestamp(), 0, TimeSpan.Zero);
-        while (Stopwatch.GetElapsedTime(begun).TotalSeconds < seconds)
-        {
-            var asked = Stopwatch.GetTimestamp();
-            var taken = await taker.TakeAsync("shared");
-            var waited = Stopwatch.GetElapsedTime(asked);
-            longest = waited > longest ? waited : longest;
-            await Task.Delay(Hold);
-            await taker.ReleaseAsync("shared", taken);
-            holds++;
-        }
-
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{holds} {longest.TotalMilliseconds}"));
-    }
-
-    private static double Number(string text) => double.Parse(text, CultureInfo.InvariantCulture);
-
-    private static Process Start(string project, params string[] args) =>
-        Process.Start(Executables.OfThisBuild(project, args))!;
 }

@@ -4,29 +4,29 @@ using LockActors.Bench.Harness;
 using LockActors.Bench.Systems;
 using LockActors.Client;
 using LockActors.Client.Http;
-using LockActors.Cluster;
 using LockActors.Redis;
 using LockActors.TestKit;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Orleans.Configuration;
 using StackExchange.Redis;
 
 namespace LockActors.Bench.Processes;
 
-/// <summary>A process with one system's client, or all of that system: each has a heap, a thread pool and compiled code
-/// of its own.</summary>
+/// <summary>A process with one system's client, so that each has a heap, a thread pool and compiled code of its own.
+/// </summary>
 internal static class ClientRole
 {
+    /// <summary>The first argument of such a process. The second is its <see cref="Opening"/>.</summary>
+    public const string Command = "client";
+
+    /// <summary>The default cluster id and service id of the server.</summary>
+    private const string ClusterId = "lockactors";
+
     public static async Task RunAsync(Opening opening)
     {
-        var contender = opening.Contender;
-        await using var cluster = contender.Kind == Kind.Cluster
-            ? await LocalCluster.StartAsync(contender.Silos, contender.Home)
-            : null;
-        var taker = cluster is null
-            ? await OpenAsync(contender.Kind, opening.Port, opening.Masters)
-            : await OpenAsync(cluster);
+        var taker = await OpenAsync(opening);
         var holding = new Holding(taker);
         await Serving.RunAsync(Usage.Now(), async order =>
         {
@@ -50,66 +50,60 @@ internal static class ClientRole
         });
     }
 
-    public static async Task<ILockTaker> OpenAsync(Kind kind, int port, string[] masters)
+    private static async Task<ILockTaker> OpenAsync(Opening opening) => opening.Kind switch
     {
-        switch (kind)
-        {
-            case Kind.Spin:
-                return new SpinTaker((await ConnectAsync(masters))[0].GetDatabase());
-            case Kind.DistributedLock:
-                return new DistributedLockTaker(
-                    [.. (await ConnectAsync(masters)).Select(connection => connection.GetDatabase())]);
-            case Kind.RedLockNet:
-                return new RedLockNetTaker(await ConnectAsync(masters));
-            case Kind.InProcess:
-                var store = Leases.Options(masters, "local") is { } leases
-                    ? RedisLeaseStores.Create(leases)
-                    : NoLeaseStore.Instance;
-                return new ClientTaker(new LockClient(new LocalLockService(new LocalLockOptions { Store = store })));
-            case Kind.File:
-                return new ClientTaker(Sqlite.FileLocks.Create(masters[0]));
-            case Kind.FileSystem:
-                return new FileSystemTaker(new(masters[0]));
-            case Kind.Http:
-                return new ClientTaker(new LockClient(
-                    new HttpLockService(new Uri($"http://{IPAddress.Loopback}:{port}"))));
-            default:
-                return await OpenOrleansAsync(kind, port, masters);
-        }
+        Kind.DistributedLock => new DistributedLockTaker([(await ConnectAsync(opening.Redis)).GetDatabase()]),
+        Kind.RedLockNet => new RedLockNetTaker([await ConnectAsync(opening.Redis)]),
+        Kind.InProcess => OpenInProcess(opening.Redis),
+        Kind.CoHosted => await StartHostAsync(host => host.UseOrleans(silo => ConfigureSilo(silo, opening.Redis))),
+        Kind.Orleans => await StartHostAsync(
+            host => host.UseOrleansClient(client => ConfigureClient(client, opening.Ports))),
+        Kind.Http => OpenHttp(opening.Ports[0]),
+        Kind.Etcd => new EtcdTaker(opening.Ports[0]),
+        _ => throw new ArgumentOutOfRangeException(nameof(opening)),
+    };
+
+    private static ClientTaker OpenInProcess(string redis)
+    {
+        var store = RedisLeaseStores.Create(new RedisLeaseOptions { Masters = [redis] });
+        return new ClientTaker(new LockClient(new LocalLockService(new LocalLockOptions { Store = store })));
     }
 
-    private static async Task<ILockTaker> OpenAsync(LocalCluster cluster)
-    {
-        var client = await cluster.ConnectAsync();
-        await cluster.UntilWholeAsync(client);
-        return new ClientTaker(client.Locks);
-    }
+    private static ClientTaker OpenHttp(int port) =>
+        new(new LockClient(new HttpLockService(new Uri($"http://{IPAddress.Loopback}:{port}"))));
 
-    private static async Task<ILockTaker> OpenOrleansAsync(Kind kind, int gateway, string[] masters)
+    private static async Task<ILockTaker> StartHostAsync(Action<HostApplicationBuilder> useOrleans)
     {
         var builder = Host.CreateApplicationBuilder();
         builder.Logging.ClearProviders();
-        if (kind is Kind.Tcp or Kind.TcpKept or Kind.TcpEcho)
-        {
-            builder.UseOrleansClient(client => client.UseLocalhostClustering(gateway));
-        }
-        else
-        {
-            var ports = FreePorts.Find(2);
-            builder.UseOrleans(
-                silo => SiloRole.Configure(silo, ports[0], ports[1], Leases.Options(masters, "co-hosted")));
-        }
-
-        var keepIdle = TimeSpan.FromSeconds(kind == Kind.TcpKept ? 1 : 0);
-        builder.Services.AddLockClient(options => options.Acquire = new AcquireOptions { KeepIdle = keepIdle })
-            .UseOrleans();
+        useOrleans(builder);
+        builder.Services.AddLockClient().UseOrleans();
         var host = builder.Build();
         await host.StartAsync();
-        return kind is Kind.TcpEcho or Kind.CoHostedEcho
-            ? new EchoTaker(host.Services.GetRequiredService<IGrainFactory>())
-            : new ClientTaker(host.Services.GetRequiredService<ILockClient>());
+        return new ClientTaker(host.Services.GetRequiredService<ILockClient>());
     }
 
-    private static Task<ConnectionMultiplexer[]> ConnectAsync(string[] masters) => Task.WhenAll(
-        masters.Select(static master => ConnectionMultiplexer.ConnectAsync($"{master},abortConnect=false")));
+    private static void ConfigureClient(IClientBuilder client, int[] gateways)
+    {
+        client.UseStaticClustering([.. gateways.Select(static port => new IPEndPoint(IPAddress.Loopback, port))]);
+        client.Configure<ClusterOptions>(static cluster =>
+        {
+            cluster.ClusterId = ClusterId;
+            cluster.ServiceId = ClusterId;
+        });
+    }
+
+    private static void ConfigureSilo(ISiloBuilder silo, string redis)
+    {
+        var ports = FreePorts.Find(2);
+        silo.UseLocalhostClustering(ports[0], ports[1]);
+
+        // The manual recommends this size.
+        silo.Configure<GrainDirectoryOptions>(static directory => directory.CacheSize = 100_000);
+        silo.Services.AddRedisLeaseStore(new RedisLeaseOptions { Masters = [redis] });
+        silo.AddLockGrains();
+    }
+
+    private static Task<ConnectionMultiplexer> ConnectAsync(string redis) =>
+        ConnectionMultiplexer.ConnectAsync($"{redis},abortConnect=false");
 }

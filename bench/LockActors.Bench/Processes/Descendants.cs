@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 
 namespace LockActors.Bench.Processes;
@@ -8,23 +9,39 @@ internal static class Descendants
     private const double TicksPerSecond = 100;
 
     /// <summary>Seconds of processor time of all that still run.</summary>
-    public static double Cpu()
+    public static double Cpu() => List().Sum(static process => process.Cpu);
+
+    /// <summary>Kills all that still run.</summary>
+    public static void Kill()
+    {
+        foreach (var descendant in List())
+        {
+            try
+            {
+                using var process = Process.GetProcessById(descendant.Id);
+                process.Kill();
+            }
+            catch (ArgumentException)
+            {
+                // It has just ended.
+            }
+        }
+    }
+
+    private static IEnumerable<(int Id, int Parent, double Cpu)> List()
     {
         var all = Directory.EnumerateDirectories("/proc")
             .Where(static folder => char.IsAsciiDigit(Path.GetFileName(folder)[0]))
-            .Select(Read).OfType<(int Id, int Parent, double Cpu)>().ToList();
-        var cpu = 0.0;
+            .Select(Read).OfType<(int Id, int Parent, double Cpu)>().ToLookup(static process => process.Parent);
         var parents = new Queue<int>([Environment.ProcessId]);
         while (parents.TryDequeue(out var parent))
         {
-            foreach (var child in all.Where(one => one.Parent == parent))
+            foreach (var child in all[parent])
             {
-                cpu += child.Cpu;
                 parents.Enqueue(child.Id);
+                yield return child;
             }
         }
-
-        return cpu;
     }
 
     private static (int Id, int Parent, double Cpu)? Read(string folder)

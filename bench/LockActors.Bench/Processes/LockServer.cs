@@ -1,45 +1,49 @@
-using System.Diagnostics;
+using System.Globalization;
 using LockActors.TestKit;
 
 namespace LockActors.Bench.Processes;
 
-/// <summary>The lock server of this project in a process of its own, on free ports. It is killed at the end.</summary>
+/// <summary>One silo of the shipped server, on free ports. Disposing kills it.</summary>
 internal sealed class LockServer : IDisposable
 {
-    private const string Listening = "LockActors (silo) listening on ";
+    /// <summary>Orleans records the size of each message that it writes to a connection.</summary>
+    private const string SentMessages = "orleans_messaging_sent_messages_size_bytes_count";
+    private const string CompilationTime = "dotnet_jit_compilation_time_seconds_total";
 
-    private readonly Process _process;
-
-    private LockServer(Process process, Uri address) => (_process, Address) = (process, address);
-
-    public Uri Address { get; }
-
-    public int Id => _process.Id;
-
-    /// <summary>Starts one and waits until it listens.</summary>
-    /// <param name="silo">Its assembly; null for that of this build.</param>
-    /// <param name="args">Its settings, beside the ports.</param>
-    public static async Task<LockServer> StartAsync(string? silo, params IEnumerable<string> args)
+    /// <param name="program">The build and its settings.</param>
+    /// <param name="redis">The Redis that stores the leases.</param>
+    /// <param name="membership">The Redis with the membership table; null for a silo that is alone.</param>
+    public LockServer(ServerProgram program, string redis, string? membership = null)
     {
-        var ports = FreePorts.Find(2);
-        args = ["--port", "0", "--silo-port", $"{ports[0]}", "--gateway-port", $"{ports[1]}", .. args];
-        var process = Process.Start(silo is null
-            ? Executables.OfThisBuild("LockActors.Silo", args)
-            : new ProcessStartInfo("dotnet", [silo, .. args]) { RedirectStandardOutput = true })!;
-        var line = await process.StandardOutput.ReadLineAsync();
-        if (line is not null && line.StartsWith(Listening, StringComparison.Ordinal))
-        {
-            return new LockServer(process, new Uri(line[Listening.Length..]));
-        }
-
-        process.Kill();
-        throw new InvalidOperationException($"The silo does not listen: {line}");
+        var ports = FreePorts.Find(3);
+        GatewayPort = ports[2];
+        string[] clustering = membership is null ? [] : ["--clustering", "redis", "--cluster-redis", membership];
+        string[] command =
+        [
+            .. program.Command, "--port", $"{ports[0]}", "--silo-port", $"{ports[1]}", "--gateway-port", $"{ports[2]}",
+            "--store", "redis", "--redis", redis, .. clustering, .. program.Settings,
+        ];
+        Process = new ServerProcess("The lock server", command, ports[0]);
     }
 
-    public void Dispose()
+    public ServerProcess Process { get; }
+
+    public int GatewayPort { get; }
+
+    public Task WaitUntilReadyAsync(CancellationToken cancellationToken) =>
+        Process.GetAsync("/health/ready", cancellationToken);
+
+    /// <summary>Reads its metrics, which the server caches for 300 ms.</summary>
+    /// <returns>The messages that it has sent to silos and clients, and its seconds of JIT compilation.</returns>
+    public async Task<(double Messages, double Compiling)> ReadMetricsAsync(CancellationToken cancellationToken)
     {
-        _process.Kill();
-        _process.WaitForExit();
-        _process.Dispose();
+        var lines = (await Process.GetAsync("/metrics", cancellationToken)).Split('\n');
+        return (Sum(SentMessages), Sum(CompilationTime));
+
+        double Sum(string metric) => lines
+            .Where(line => line.StartsWith(metric, StringComparison.Ordinal))
+            .Sum(static line => double.Parse(line.AsSpan(line.LastIndexOf(' ')), CultureInfo.InvariantCulture));
     }
+
+    public void Dispose() => Process.Dispose();
 }

@@ -3,7 +3,7 @@ using LockActors.Bench.Systems;
 namespace LockActors.Bench.Processes;
 
 /// <summary>What a client process is told on its command line.</summary>
-/// <param name="Contender">The system whose client it is.</param>
-/// <param name="Port">Where the silo process listens; 0 without one.</param>
-/// <param name="Masters">The Redis masters that keep the leases.</param>
-internal sealed record Opening(Contender Contender, int Port, string[] Masters);
+/// <param name="Kind">The system whose client it is.</param>
+/// <param name="Redis">The Redis that stores the leases; empty for etcd.</param>
+/// <param name="Ports">The loopback ports of its servers; none without a server.</param>
+internal sealed record Opening(Kind Kind, string Redis, int[] Ports);

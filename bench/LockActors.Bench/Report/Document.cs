@@ -1,13 +1,10 @@
-using System.Globalization;
-using System.Runtime;
 using LockActors.Bench.Harness;
 
 namespace LockActors.Bench.Report;
 
-/// <summary>What a run says to people: on the screen, and as <c>docs/benchmarks</c>.</summary>
+/// <summary>Writes the measured part of <c>docs/benchmarks/README.md</c>.</summary>
 internal static class Document
 {
-    private const double Busy = 0.1;
     private const int RoundsThatCount = 3;
 
     /// <summary>What stands outside of these lines is written by hand.</summary>
@@ -16,43 +13,12 @@ internal static class Document
 
     private static readonly TimeSpan RunThatCounts = TimeSpan.FromSeconds(1);
 
-    /// <summary>The tables, without what explains them.</summary>
-    public static IEnumerable<string> Text(Results results)
+    public static void Write(IReadOnlyList<Section> sections, RunOptions options)
     {
-        var rows = Row.Sum(results.Systems);
-        var text = rows.Any(static row => row.Scenario.IsAim) ? Tables.Aims(rows) : [];
-        text = rows.Count == 0 ? text : text.Concat(Tables.Systems(rows));
-        text = results.Clusters.Count == 0 ? text : text.Concat(Tables.Clusters(Row.Sum(results.Clusters)));
-        return results.Leases.Count == 0
-            ? text
-            : text.Concat(Tables.Leases(results.Leases, results.Options.Keys));
-    }
-
-    /// <summary>Writes the images, and the part of the file that is not written by hand.</summary>
-    /// <param name="results">What was measured.</param>
-    /// <param name="root">The folder of the repository.</param>
-    public static void Write(Results results, string root)
-    {
-        var folder = Directory.CreateDirectory(Path.Combine(root, "docs", "benchmarks")).FullName;
-        var rows = Row.Sum(results.Systems);
-        var images = new List<string>();
-        foreach (var (masters, title, name) in new[]
-        {
-            (1, "Pairs a second, leases on 1 Redis master", "one-master.svg"),
-            (5, "Pairs a second, leases on 5 Redis masters", "five-masters.svg"),
-        })
-        {
-            var shown = rows.Where(row => row.Scenario.IsAim && row.Contender.Masters == masters).ToList();
-            if (shown.Count > 0)
-            {
-                File.WriteAllText(Path.Combine(folder, name), Chart.Draw(title, shown));
-                images.AddRange([$"![{title}]({name})", ""]);
-            }
-        }
-
-        IEnumerable<string> lines = [Begin, .. Head(results, root), "", .. images, .. Text(results), "", End];
-        var file = Path.Combine(folder, "README.md");
-        File.WriteAllText(file, Replace(File.ReadAllText(file), string.Join('\n', lines)));
+        var root = Repository.Find();
+        var file = Path.Combine(root, "docs", "benchmarks", "README.md");
+        var part = string.Join('\n', [Begin, .. Head(sections, options, root), "", string.Join('\n', sections), End]);
+        File.WriteAllText(file, Replace(File.ReadAllText(file), part));
     }
 
     /// <summary>A page without the two lines gets the part at its end.</summary>
@@ -65,32 +31,19 @@ internal static class Document
             : page[..begin] + part + page[(end + End.Length)..];
     }
 
-    private static IEnumerable<string> Head(Results results, string root)
+    private static IEnumerable<string> Head(IReadOnlyList<Section> sections, RunOptions options, string root)
     {
-        var options = results.Options;
-        var (median, most) = results.Foreign;
-        if (options.Rounds < RoundsThatCount || options.Duration < RunThatCounts || median > Busy)
+        var foreign = sections.Max(static section => section.Foreign);
+        if (options.Rounds < RoundsThatCount || options.Duration < RunThatCounts || foreign > ForeignLoad.Tolerable)
         {
-            yield return "**These figures are of a trial run, which was short or on a busy machine: they show what is"
-                + " measured, and not how fast anything is.**";
+            yield return "**These figures come from a short run or a busy machine. Do not rely on their times.**";
             yield return "";
         }
 
-        yield return $"- Machine: {Machine.Describe()}. Clients, silos and Redis share it. Other programs took"
-            + string.Create(CultureInfo.InvariantCulture, $" {median:0%} of it (median; at the most {most:0%}).");
-        yield return string.Create(
-            CultureInfo.InvariantCulture, $"- Date: {TimeProvider.System.GetUtcNow():yyyy-MM-dd}, commit ")
-            + $"{Versions.Commit(root)}.";
+        yield return $"- Command: `{options.CommandLine}`, {TimeProvider.System.GetUtcNow():yyyy-MM-dd}, commit "
+            + $"{Versions.Commit(root)}. Medians of {options.Rounds} rounds of {options.Duration.TotalSeconds} s.";
+        yield return $"- Machine: {Machine.Describe()}, shared by clients and servers. Other programs took "
+            + $"{foreign:0%} of it in the most disturbed section.";
         yield return $"- Versions: {Versions.Describe()}.";
-        yield return $"- Every process: {(GCSettings.IsServerGC ? "server" : "workstation")} garbage collector,"
-            + " concurrent; tiered compilation with profiles, as ASP.NET Core services have them.";
-        yield return $"- Command: `{results.Command}`: "
-            + string.Create(
-                CultureInfo.InvariantCulture,
-                $"{options.Rounds} rounds of {options.Duration.TotalSeconds} s, in which the systems take turns.");
-        if (results.Incomplete.Select(static contender => contender.Name).ToArray() is { Length: > 0 } incomplete)
-        {
-            yield return $"- Could not run, or ended on the way: {string.Join("; ", incomplete)}.";
-        }
     }
 }

@@ -6,10 +6,10 @@ using System.Text.RegularExpressions;
 namespace LockActors.Bench.Report;
 
 /// <summary>What was measured, and on what.</summary>
-internal static partial class Versions
+internal static class Versions
 {
     private static readonly string[] Packages =
-        ["StackExchange.Redis", "DistributedLock.Redis", "RedLock.net", "Microsoft.Orleans.Server"];
+        ["StackExchange.Redis", "DistributedLock.Redis", "RedLock.net", "dotnet-etcd", "Microsoft.Orleans.Server"];
 
     /// <summary>The runtime, the libraries and the servers.</summary>
     public static string Describe()
@@ -17,8 +17,10 @@ internal static partial class Versions
         var resolved = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "LockActors.Bench.deps.json"));
         var packages = Packages.Select(
             name => $"{name} {Regex.Match(resolved, $"\"{Regex.Escape(name)}/([^\"]+)\"").Groups[1].Value}");
-        var redis = RedisVersion().Match(Say("redis-server", "--version")).Groups[1].Value;
-        return string.Join(", ", packages.Prepend(RuntimeInformation.FrameworkDescription).Append($"Redis {redis}"));
+        var redis = Regex.Match(Say("redis-server", "--version"), "v=([0-9.]+)").Groups[1].Value;
+        var etcd = Regex.Match(Say("etcd", "--version"), "etcd Version: ([0-9.]+)");
+        string[] servers = etcd.Success ? [$"Redis {redis}", $"etcd {etcd.Groups[1].Value}"] : [$"Redis {redis}"];
+        return string.Join(", ", [RuntimeInformation.FrameworkDescription, .. packages, .. servers]);
     }
 
     /// <summary>The commit of this project, where it is known.</summary>
@@ -38,7 +40,4 @@ internal static partial class Versions
             return "";
         }
     }
-
-    [GeneratedRegex(@"v=([0-9.]+)")]
-    private static partial Regex RedisVersion();
 }

@@ -3,38 +3,21 @@ namespace LockActors.Bench.Systems;
 /// <summary>What takes the locks.</summary>
 internal enum Kind
 {
-    Spin = 0,
-    DistributedLock,
+    DistributedLock = 0,
     RedLockNet,
-    NodeRedlock,
 
-    /// <summary>LockActors in the client's process.</summary>
+    /// <summary>LockActors in the client's process, without a server.</summary>
     InProcess,
 
     /// <summary>LockActors in a silo in the client's process.</summary>
     CoHosted,
 
-    /// <summary>LockActors in a silo process, by the Orleans client.</summary>
-    Tcp,
+    /// <summary>The LockActors server, through an Orleans client.</summary>
+    Orleans,
 
-    /// <summary>The same, by a client that keeps its leases until others want them.</summary>
-    TcpKept,
-
-    /// <summary>LockActors in a silo process, by HTTP.</summary>
+    /// <summary>The LockActors server, over HTTP.</summary>
     Http,
 
-    /// <summary>Two calls of a grain that does nothing, in a silo in the client's process.</summary>
-    CoHostedEcho,
-
-    /// <summary>Two calls of a grain that does nothing, in a silo process.</summary>
-    TcpEcho,
-
-    /// <summary>The server of this project, as one or several processes, by the Orleans client.</summary>
-    Cluster,
-
-    /// <summary>LockActors in the client's process, over a file.</summary>
-    File,
-
-    /// <summary>DistributedLock.FileSystem.</summary>
-    FileSystem,
+    /// <summary>The lock API of one etcd node.</summary>
+    Etcd,
 }

@@ -5,7 +5,7 @@ using StackExchange.Redis;
 
 namespace LockActors.Bench.Systems;
 
-/// <summary>RedLock.net, which tries again every 10 ms, as the plain spin does.</summary>
+/// <summary>RedLock.net, which tries again every 10 ms.</summary>
 internal sealed class RedLockNetTaker(IEnumerable<ConnectionMultiplexer> connections) : ILockTaker
 {
     private static readonly TimeSpan Wait = TimeSpan.FromMinutes(1);

@@ -1,0 +1,76 @@
+using LockActors.Bench.Processes;
+using LockActors.Bench.Systems;
+using LockActors.TestKit;
+
+namespace LockActors.Bench.Harness;
+
+/// <summary>The servers of one system: its Redis, and its silos or etcd. Systems share none of them, so the keys that
+/// one leaves behind do not slow down another.</summary>
+internal sealed class Backend : IAsyncDisposable
+{
+    private readonly List<LockServer> _silos = [];
+    private RedisServer? _redis;
+    private RedisCluster? _redisCluster;
+    private RedisServer? _membership;
+    private DelayingProxy? _proxy;
+    private EtcdServer? _etcd;
+
+    /// <summary>Seconds of processor time of the silos or of etcd.</summary>
+    public double ServerCpu => _etcd?.Process.Cpu ?? _silos.Sum(static silo => silo.Process.Cpu);
+
+    private IReadOnlyList<RedisServer> Shards => _redisCluster?.Servers ?? (_redis is null ? [] : [_redis]);
+
+    private string RedisAddress => _proxy?.EndPoint ?? _redisCluster?.ConnectionString ?? _redis?.EndPoint ?? "";
+
+    /// <summary>Starts the servers and waits until they are ready. Dispose this object after a failure too.</summary>
+    public async Task StartAsync(Contender contender, ServerProgram program, CancellationToken cancellationToken)
+    {
+        if (contender.Kind == Kind.Etcd)
+        {
+            _etcd = new EtcdServer();
+            await _etcd.WaitUntilReadyAsync(cancellationToken);
+            return;
+        }
+
+        _redis = contender.Shards == 1 ? await RedisServer.StartAsync() : null;
+        _redisCluster = contender.Shards > 1 ? await RedisCluster.StartAsync(contender.Shards) : null;
+        _proxy = contender.RedisDelay > TimeSpan.Zero ? new DelayingProxy(RedisAddress, contender.RedisDelay) : null;
+        _membership = contender.Silos > 1 ? await RedisServer.StartAsync() : null;
+
+        // One at a time: silos that start together on few cores miss each other's probes.
+        while (_silos.Count < contender.Silos)
+        {
+            _silos.Add(new LockServer(program, RedisAddress, _membership?.EndPoint));
+            await _silos[^1].WaitUntilReadyAsync(cancellationToken);
+        }
+    }
+
+    /// <summary>How a client reaches these servers.</summary>
+    public Opening OpeningFor(Kind kind) => new(kind, RedisAddress, kind switch
+    {
+        Kind.Etcd => [_etcd!.Process.Address.Port],
+        Kind.Http => [_silos[0].Process.Address.Port],
+        _ => [.. _silos.Select(static silo => silo.GatewayPort)],
+    });
+
+    public Task<RedisTotals> ReadRedisAsync() => RedisTotals.ReadAsync(Shards);
+
+    /// <summary>The sums of <see cref="LockServer.ReadMetricsAsync"/> over all silos.</summary>
+    public async Task<(double Messages, double Compiling)> ReadMetricsAsync(CancellationToken cancellationToken)
+    {
+        var all = await Task.WhenAll(_silos.Select(silo => silo.ReadMetricsAsync(cancellationToken)));
+        return (all.Sum(static silo => silo.Messages), all.Sum(static silo => silo.Compiling));
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _silos.ForEach(static silo => silo.Dispose());
+        _etcd?.Dispose();
+        _proxy?.Dispose();
+        IAsyncDisposable?[] stores = [_redis, _redisCluster, _membership];
+        foreach (var store in stores.OfType<IAsyncDisposable>())
+        {
+            await store.DisposeAsync();
+        }
+    }
+}
