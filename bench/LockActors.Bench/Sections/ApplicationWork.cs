@@ -16,9 +16,10 @@ internal sealed class ApplicationWork(RunOptions options, CancellationToken canc
 
     private static readonly TimeSpan NetworkDelay = TimeSpan.FromMilliseconds(0.5);
 
-    /// <summary>Long enough for a process to have compiled the code of its timers.</summary>
-    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(20);
-    private static readonly TimeSpan Idle = TimeSpan.FromSeconds(10);
+    /// <summary>The runtime compiles a method again after 30 calls and after 60, so the code of a timer that fires once
+    /// a second is final after about a minute.</summary>
+    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(70);
+    private static readonly TimeSpan Idle = TimeSpan.FromSeconds(15);
 
     private static readonly Scenario AtAFixedRate = new("500 new keys a second", KeyChoice.Fresh, 1) { Rate = 500 };
 

@@ -15,6 +15,9 @@ internal static class FirstSeconds
 {
     private const int Count = 10;
 
+    /// <summary>Unmeasured load on the warm server, which was idle while the new one ran.</summary>
+    private static readonly TimeSpan LeadIn = TimeSpan.FromSeconds(2);
+
     public static async Task<Section> RunAsync(RunOptions options, CancellationToken cancellationToken)
     {
         await using var redis = await RedisServer.StartAsync();
@@ -26,16 +29,19 @@ internal static class FirstSeconds
         await WarmUp.RunAsync("the server for the warm rate", WarmUpStepAsync, options.WarmUp);
 
         var starts = new List<Start>();
-        var warmRounds = new List<Measured>();
+        var warmRates = new List<double>();
         for (var number = 1; number <= options.Rounds; number++)
         {
-            starts.Add(await MeasureStartAsync(options.Server, cancellationToken));
-            await LoadWarmAsync(TimeSpan.FromSeconds(0.5));
-            warmRounds.Add(await LoadWarmAsync(options.Duration));
-            Console.Error.WriteLine($"  round {number}: {string.Join(' ', starts[^1].Pairs)} pairs/s");
+            var start = await MeasureStartAsync(options.Server, cancellationToken);
+            await LoadWarmAsync(LeadIn);
+            var load = new ForeignLoad();
+            var measured = await LoadWarmAsync(options.Duration);
+            starts.Add(start with { Foreign = Math.Max(start.Foreign, load.Read()) });
+            warmRates.Add(measured.Pairs / measured.Seconds);
+            Console.Error.WriteLine($"  round {number}: {string.Join(' ', start.Pairs)}, warm {warmRates[^1]:0}");
         }
 
-        return Summarize(starts, warmRounds.Median(static round => round.Pairs / round.Seconds));
+        return Summarize(starts, warmRates.Median(static rate => rate));
 
         Task<Measured> LoadWarmAsync(TimeSpan time) =>
             LoadAsync(new CountingTaker(new ClientTaker(client), Count), time, cancellationToken);
