@@ -24,8 +24,8 @@ internal sealed record RunOptions
         Flags:
           --rounds N           how often each system has its turn                (3)
           --seconds N          the length of a round, at least 0.5               (2)
-          --warm-up N          the longest warm-up in seconds, and half as much  (30)
-                                 again for each further silo
+          --warm-up N          the longest warm-up in seconds, and a quarter     (50)
+                                 more for each further silo
           --server PATH        another build of the server: its folder, executable or assembly
           --set NAME=VALUE     a setting of every server, such as Silo:Placement=hash; may be repeated
           --silos A,B          cluster: the numbers of silos, over one Redis     (1,2,4,8)
@@ -60,7 +60,7 @@ internal sealed record RunOptions
     public TimeSpan Duration { get; private init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>The longest warm-up of a system with at most one silo.</summary>
-    public TimeSpan WarmUp { get; private init; } = TimeSpan.FromSeconds(30);
+    public TimeSpan WarmUp { get; private init; } = TimeSpan.FromSeconds(50);
 
     public ServerProgram Server { get; private init; } = ServerProgram.OfThisBuild;
 

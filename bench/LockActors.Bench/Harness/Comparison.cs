@@ -54,7 +54,7 @@ internal sealed class Comparison(RunOptions options, CancellationToken cancellat
             }
 
             // Every silo compiles the same code again, on the same cores.
-            var limit = options.WarmUp * Math.Max(1, (contender.Silos + 1) / 2.0);
+            var limit = options.WarmUp * Math.Max(1, (contender.Silos + 3) / 4.0);
             await WarmUp.RunAsync(contender.Name, time => LoadAsync(deployment, time), limit);
         }
 

@@ -13,7 +13,8 @@ internal static class WarmUp
 
     /// <param name="loadAsync">Loads the system for a time, and returns its seconds of compilation so far.</param>
     /// <param name="limit">After this time no further step begins.</param>
-    public static async Task RunAsync(string name, Func<TimeSpan, Task<double>> loadAsync, TimeSpan limit)
+    /// <returns>Whether the system became warm within the limit.</returns>
+    public static async Task<bool> RunAsync(string name, Func<TimeSpan, Task<double>> loadAsync, TimeSpan limit)
     {
         var begun = Stopwatch.GetTimestamp();
         var step = limit < Step ? limit : Step;
@@ -28,5 +29,6 @@ internal static class WarmUp
 
         var seconds = Stopwatch.GetElapsedTime(begun).TotalSeconds;
         Console.Error.WriteLine($"  {name}: {(isWarm ? "warm" : "still compiling")} after {seconds:0} s");
+        return isWarm;
     }
 }

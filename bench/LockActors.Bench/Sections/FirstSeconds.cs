@@ -26,7 +26,7 @@ internal static class FirstSeconds
         using var service = new HttpLockService(warm.Process.Address);
         using var client = new LockClient(service);
         Console.Error.WriteLine("a server that has just started");
-        await WarmUp.RunAsync("the server for the warm rate", WarmUpStepAsync, options.WarmUp);
+        var isWarm = await WarmUp.RunAsync("the server for the warm rate", WarmUpStepAsync, options.WarmUp);
 
         var starts = new List<Start>();
         var warmRates = new List<double>();
@@ -41,7 +41,7 @@ internal static class FirstSeconds
             Console.Error.WriteLine($"  round {number}: {string.Join(' ', start.Pairs)}, warm {warmRates[^1]:0}");
         }
 
-        return Summarize(starts, warmRates.Median(static rate => rate));
+        return Summarize(starts, warmRates.Median(static rate => rate), isWarm);
 
         Task<Measured> LoadWarmAsync(TimeSpan time) =>
             LoadAsync(new CountingTaker(new ClientTaker(client), Count), time, cancellationToken);
@@ -75,7 +75,7 @@ internal static class FirstSeconds
     private static Task<Measured> LoadAsync(CountingTaker taker, TimeSpan time, CancellationToken cancellationToken) =>
         Workers.RunAsync(Scenario.NewKeys, taker, time).WaitAsync(cancellationToken);
 
-    private static Section Summarize(List<Start> starts, double warmRate)
+    private static Section Summarize(List<Start> starts, double warmRate, bool isWarm)
     {
         var rates = Enumerable.Range(0, Count).Select(second => starts.Median(start => start.Pairs[second])).ToArray();
         var table = new Table([.. Enumerable.Range(1, Count).Select(static second => $"{second}"), "warm"]);
@@ -85,7 +85,8 @@ internal static class FirstSeconds
             "A server that has just started",
             $"It serves its first lock {starts.Median(static start => start.FirstLock):0.0} s after its start, with "
             + $"{starts.Median(static start => start.FirstLockCpu):0.0} s of processor time. Then 64 workers take new "
-            + "keys over HTTP. The columns are the seconds of that load.",
+            + "keys over HTTP. The columns are the seconds of that load."
+            + (isWarm ? "" : " **The warm server was still compiling, so the ratios are too high.**"),
             table,
             starts.Median(static start => start.Foreign));
     }
