@@ -89,7 +89,14 @@ internal sealed partial class RedisLeaseStore
 
         var mayHaveOthers = effect.Lease.IsOfGroup || effect.Old.IsOfGroup || line.HasPassedOn(name)
             || (!effect.Old.IsNone && line.IsToLook(name, _time.Monotonic()));
-        return ChangeAsync(mayHaveOthers ? _commands.Queue(key, effect, line) : _commands.Place(key, effect));
+        if (!mayHaveOthers)
+        {
+            return ChangeAsync(_commands.Place(key, effect));
+        }
+
+        var command = _commands.Queue(key, effect, line);
+        var isExclusiveWait = effect is { WaitedFor: not null, Lease.IsOfGroup: false, Old.IsOfGroup: false };
+        return isExclusiveWait ? EnterQueueAsync(line, name, command) : ChangeAsync(command);
     }
 
     public ValueTask<StoreReply> ReplaceAsync(LockKey key, StoreEffect effect) => PlaceAsync(key, effect);
@@ -140,8 +147,7 @@ internal sealed partial class RedisLeaseStore
         }
 
         var name = _commands.NameOf(key);
-        var place = new LinePlace(name, _polls, onFreed, place => Leave(line, key, place));
-        place.Watch = KeyWatch.Begin(_master, name, place.OnFreed);
+        var place = new LinePlace(name, _master, _polls, onFreed, place => Leave(line, key, place));
         line.Enter(place, connection);
         return place;
     }
@@ -180,11 +186,29 @@ internal sealed partial class RedisLeaseStore
     private ValueTask<StoreReply> PollToPlaceAsync(LockKey key, StoreEffect effect, LeaseLine line, LinePlace place) =>
         place.Polls.RunAsync(effect, _time, poll => QueueAsync(place, _commands.Queue(key, poll, line)));
 
+    /// <summary>A refusal has put this process into the wait queue, which the watch that follows need not repeat.
+    /// </summary>
+    private async ValueTask<StoreReply> EnterQueueAsync(LeaseLine line, string name, LeaseCommand command)
+    {
+        line.NoteQueueing(name, _master.Connection);
+        var reply = await ChangeAsync(command).ConfigureAwait(false);
+        if (!IsHeldByOther(reply))
+        {
+            line.ForgetQueueing(name);
+        }
+
+        return reply;
+    }
+
     private async ValueTask<StoreReply> QueueAsync(LinePlace place, LeaseCommand command)
     {
         var heard = place.Heard;
         var reply = await ChangeAsync(command).ConfigureAwait(false);
         place.IsInLine = reply.Outcome != StoreOutcome.Done;
+        if (IsHeldByOther(reply))
+        {
+            place.WatchKey();
+        }
 
         // A message that came meanwhile may be later than the reply. What lasts longer than a lease can is told as it
         // is.
@@ -244,6 +268,9 @@ internal sealed partial class RedisLeaseStore
         Recall(command.Key, reply.Tag);
         return Reply(reply);
     }
+
+    private static bool IsHeldByOther(in StoreReply reply) =>
+        reply is { Outcome: StoreOutcome.Refused, Refusal.Kind: StoreRefusalKind.HeldByOther };
 
     private static StoreReply Reply(in MasterReply reply) => reply.Answer switch
     {

@@ -25,10 +25,11 @@ internal sealed class LeaseLine
 
     // Each lock has its own place here, and one that comes later takes it over.
     private readonly string?[] _passedOn = new string?[RecentLocks];
+    private readonly string?[] _queued = new string?[RecentLocks];
     private readonly (string? Name, TimeSpan At)[] _looks = new (string?, TimeSpan)[RecentLocks];
     private readonly Lock _gate = new();
     private readonly RedisChannel _channel;
-    private Task _listening = Task.CompletedTask;
+    private volatile Task? _listening;
     private IConnectionMultiplexer? _connection;
 
     /// <param name="prefix">What the names of all locks begin with.</param>
@@ -85,11 +86,35 @@ internal sealed class LeaseLine
         return true;
     }
 
+    /// <summary>A call that enters the wait queue of a lock is about to be sent, before the lock has a place here.
+    /// Unless a message for the lock arrives first, that place needs no poll to begin with.</summary>
+    public void NoteQueueing(string name, IConnectionMultiplexer? connection)
+    {
+        if (_connection == connection && _listening is { IsCompletedSuccessfully: true })
+        {
+            Volatile.Write(ref _queued[PlaceOf(name)], name);
+        }
+    }
+
+    /// <summary>Takes back <see cref="NoteQueueing"/>. False if it was taken back already, or never noted.</summary>
+    public bool ForgetQueueing(string name)
+    {
+        ref var queued = ref _queued[PlaceOf(name)];
+        var noted = Volatile.Read(ref queued);
+        return noted == name && ReferenceEquals(Interlocked.CompareExchange(ref queued, null, noted), noted);
+    }
+
     /// <summary>Begins to wait for a lock.</summary>
     public void Enter(LinePlace place, IConnectionMultiplexer connection)
     {
+        // In the opposite order to OnTurn, so a concurrent message finds the place or causes the first poll.
         _places[place.Name] = place;
-        Background.Run(() => LookAsync(place, connection), Ignore);
+        Interlocked.MemoryBarrier();
+        if (!ForgetQueueing(place.Name))
+        {
+            place.WatchKey();
+            Background.Run(() => LookAsync(place, connection), Ignore);
+        }
     }
 
     public void Leave(LinePlace place) => _places.TryRemove(KeyValuePair.Create(place.Name, place));
@@ -108,7 +133,7 @@ internal sealed class LeaseLine
     {
         lock (_gate)
         {
-            if (_connection != connection || _listening.IsFaulted)
+            if (_connection != connection || _listening is null or { IsFaulted: true })
             {
                 _connection = connection;
                 _listening = Background.Detach(() => connection.GetSubscriber().SubscribeAsync(_channel, OnTurn));
@@ -118,7 +143,12 @@ internal sealed class LeaseLine
         }
     }
 
-    private void OnTurn(RedisChannel channel, RedisValue name) => Find(name.ToString())?.OnFreed();
+    private void OnTurn(RedisChannel channel, RedisValue message)
+    {
+        var name = message.ToString();
+        ForgetQueueing(name);
+        Find(name)?.OnFreed();
+    }
 
     /// <summary>A hint that cannot be had is done without: the actor looks now and then by itself.</summary>
     private static void Ignore(Exception error)
