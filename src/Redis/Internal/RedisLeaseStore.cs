@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using LockActors.Actors;
 using LockActors.Engine;
 using LockActors.Monitoring;
@@ -20,6 +19,8 @@ internal sealed partial class RedisLeaseStore
     private readonly RecentRevokes _revokes;
     private readonly TimeProvider _time;
     private readonly PollThrottle _polls = new(TimeProvider.System);
+    private readonly Func<LeaseCall, MasterReply, StoreReply> _readChange;
+    private readonly Func<LeaseCall, MasterReply, StoreReply> _readRemoval;
 
     // Made with the first connection, which knows the database.
     private LeaseLine? _line;
@@ -28,6 +29,8 @@ internal sealed partial class RedisLeaseStore
     {
         _options = options;
         _time = time;
+        _readChange = ReadChange;
+        _readRemoval = ReadRemoval;
         _commands = new RedisCommands(options);
         _recalls = new RecallChannel(options.KeyPrefix, time);
         _probe = new WriteProbe(time);
@@ -116,7 +119,7 @@ internal sealed partial class RedisLeaseStore
         var removal = effect.UnsharedEpoch == 0
             ? _commands.PassOn(key, effect, line)
             : _commands.Release(key, effect, line);
-        return PassOnAsync(line, _commands.NameOf(key), removal);
+        return _master.RunAsync(removal, Timeout, _readRemoval);
     }
 
     public ValueTask<StoreReply> RemoveOverlongAsync(LockKey key, StoreEffect effect) =>
@@ -219,11 +222,9 @@ internal sealed partial class RedisLeaseStore
             : reply;
     }
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<StoreReply> PassOnAsync(LeaseLine line, string name, LeaseCommand command)
+    private StoreReply ReadRemoval(LeaseCall call, MasterReply reply)
     {
-        var reply = await _master.RunAsync(command, Timeout).ConfigureAwait(false);
-        line.NotePassedOn(name, reply.Answer == MasterResultCode.OthersWait);
+        _line!.NotePassedOn(_commands.NameOf(call.Command.Key), reply.Answer == MasterResultCode.OthersWait);
         return Reply(reply);
     }
 
@@ -261,11 +262,11 @@ internal sealed partial class RedisLeaseStore
     private ValueTask<MasterState?> AskAsync(LockKey key) =>
         _master.LoadAsync(_commands.Load(key), Timeout);
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<StoreReply> ChangeAsync(LeaseCommand command)
+    private ValueTask<StoreReply> ChangeAsync(LeaseCommand command) => _master.RunAsync(command, Timeout, _readChange);
+
+    private StoreReply ReadChange(LeaseCall call, MasterReply reply)
     {
-        var reply = await _master.RunAsync(command, Timeout).ConfigureAwait(false);
-        Recall(command.Key, reply.Tag);
+        Recall(call.Command.Key, reply.Tag);
         return Reply(reply);
     }
 

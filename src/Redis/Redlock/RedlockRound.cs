@@ -4,7 +4,7 @@ namespace LockActors.Redis.Redlock;
 
 /// <summary>One vote: every master is asked at once, and the outcome is known as soon as enough have
 /// answered.</summary>
-internal sealed class RedlockRound : IReplyTo
+internal sealed class RedlockRound
 {
     private readonly Lock _gate = new();
     private readonly RedlockQuorum _quorum;
@@ -43,7 +43,7 @@ internal sealed class RedlockRound : IReplyTo
         var round = new RedlockRound(masters.Count, command, onReply, refusalIsDone);
         for (var i = 0; i < masters.Count; i++)
         {
-            masters[i].Begin(new LeaseCall(masters[i], command, timeout, round, i));
+            masters[i].Begin(new Vote(round, i, masters[i], timeout));
         }
 
         return round;
@@ -66,7 +66,7 @@ internal sealed class RedlockRound : IReplyTo
         }
     }
 
-    void IReplyTo.OnReply(int master, in MasterReply reply)
+    private void OnReply(int master, in MasterReply reply)
     {
         lock (_gate)
         {
@@ -78,5 +78,12 @@ internal sealed class RedlockRound : IReplyTo
         }
 
         _onReply?.Invoke(this, master, reply);
+    }
+
+    /// <summary>The call to the master with a number.</summary>
+    private sealed class Vote(RedlockRound round, int number, RedisMaster master, TimeSpan timeout)
+        : LeaseCall(master, round.Command, timeout)
+    {
+        protected override void OnReply(in MasterReply reply, bool isAlone) => round.OnReply(number, reply);
     }
 }

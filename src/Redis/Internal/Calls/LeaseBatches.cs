@@ -116,10 +116,10 @@ internal sealed class LeaseBatches
             return;
         }
 
-        Interlocked.Add(ref _underWay, -calls.Count);
+        var isAlone = Interlocked.Add(ref _underWay, -calls.Count) == 0 && calls.Count == 1;
         for (var i = 0; i < calls.Count; i++)
         {
-            calls[i].Master.Take(calls[i], LeaseBatch.ReplyTo(i, replies));
+            calls[i].Master.Take(calls[i], LeaseBatch.ReplyTo(i, replies), isAlone: isAlone);
         }
     }
 

@@ -7,10 +7,7 @@ namespace LockActors.Redis;
 /// <param name="master">The master.</param>
 /// <param name="command">The command.</param>
 /// <param name="timeout">How long the master has.</param>
-/// <param name="to">Who hears the reply.</param>
-/// <param name="number">The master's number, for them.</param>
-internal sealed class LeaseCall(RedisMaster master, LeaseCommand command, TimeSpan timeout, IReplyTo to, int number)
-    : IDeadlineOwner
+internal abstract class LeaseCall(RedisMaster master, LeaseCommand command, TimeSpan timeout) : IDeadlineOwner
 {
     private bool _isOver;
     private List<LeaseCall>? _followers;
@@ -69,9 +66,14 @@ internal sealed class LeaseCall(RedisMaster master, LeaseCommand command, TimeSp
     }
 
     /// <summary>Tells the reply to whom it is for.</summary>
-    public void Tell(in MasterReply reply, RedisResult? result)
+    public void Tell(in MasterReply reply, RedisResult? result, bool isAlone)
     {
         Result = result;
-        to.OnReply(number, reply);
+        OnReply(reply, isAlone);
     }
+
+    /// <summary>The master has replied, or failed to. Called once, on the thread that brought the reply.</summary>
+    /// <param name="reply">What it said.</param>
+    /// <param name="isAlone">Whether no other call needs this thread. Otherwise this method must not block.</param>
+    protected abstract void OnReply(in MasterReply reply, bool isAlone);
 }

@@ -1,3 +1,4 @@
+using System.Text;
 using StackExchange.Redis;
 
 namespace LockActors.Redis;
@@ -11,6 +12,9 @@ namespace LockActors.Redis;
 internal sealed class RedisKeys(string prefix)
 {
     private const int RecentKeys = 1024;
+
+    private static readonly RedisKey Fence = "}:fence";
+    private static readonly RedisKey Line = "}:line";
 
     /// <summary>A lock is placed, and removed soon after: its names are made once.</summary>
     private readonly Named?[] _recent = new Named?[RecentKeys];
@@ -28,7 +32,8 @@ internal sealed class RedisKeys(string prefix)
     public static RedisKey[] AllOf(LockKey key, string prefix)
     {
         var name = prefix + Escape(key.Value);
-        return [name, FenceOf(name), LineOf(name)];
+        var tag = OpenTagOf(name);
+        return [name, Fence.Prepend(tag), Line.Prepend(tag)];
     }
 
     public static string Escape(string key) => key.AsSpan().IndexOfAny('{', '}', '%') < 0
@@ -79,13 +84,20 @@ internal sealed class RedisKeys(string prefix)
         }
 
         var name = prefix + Escape(key.Value);
-        RedisKey[] keys = [name, FenceOf(name)];
-        return recent = new Named(key, name, keys, [name, LineOf(name)], _marks.Beside(name));
+        var tag = OpenTagOf(name);
+        RedisKey[] keys = [name, Fence.Prepend(tag)];
+        return recent = new Named(key, name, keys, [name, Line.Prepend(tag)], _marks.Beside(name));
     }
 
-    private static string FenceOf(string name) => $"{{{name}}}:fence";
-
-    private static string LineOf(string name) => $"{{{name}}}:line";
+    /// <summary>The start of <c>{NAME}:fence</c> and <c>{NAME}:line</c>. The client library keeps a prefix apart from
+    /// the rest of a key, so both share these bytes.</summary>
+    private static byte[] OpenTagOf(string name)
+    {
+        var tag = new byte[1 + Encoding.UTF8.GetByteCount(name)];
+        tag[0] = (byte)'{';
+        Encoding.UTF8.GetBytes(name, tag.AsSpan(1));
+        return tag;
+    }
 
     private sealed record Named(LockKey Key, string Name, RedisKey[] Keys, RedisKey[] Line, RedisValue Mark);
 }

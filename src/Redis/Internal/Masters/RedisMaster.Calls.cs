@@ -29,23 +29,20 @@ internal sealed partial class RedisMaster
     /// <summary>Has the master carry out a command, and tells what it said.</summary>
     /// <param name="command">The command.</param>
     /// <param name="timeout">How long it may take.</param>
-    public ValueTask<MasterReply> RunAsync(LeaseCommand command, TimeSpan timeout)
+    public ValueTask<MasterReply> RunAsync(LeaseCommand command, TimeSpan timeout) =>
+        RunAsync(command, timeout, static (_, reply) => reply);
+
+    /// <summary>The same with a conversion of the reply, which saves the caller an asynchronous method.</summary>
+    public ValueTask<T> RunAsync<T>(LeaseCommand command, TimeSpan timeout, Func<LeaseCall, MasterReply, T> read)
     {
-        var reply = new AwaitedReply();
-        Begin(new LeaseCall(this, command, timeout, reply, number: 0));
-        return reply.Task;
+        var call = new AwaitedCall<T>(this, command, timeout, read);
+        Begin(call);
+        return call.Task;
     }
 
     /// <summary>Asks what the master knows of a lock; null when it did not answer.</summary>
-    /// <inheritdoc cref="RunAsync"/>
-    public async ValueTask<MasterState?> LoadAsync(LeaseCommand command, TimeSpan timeout)
-    {
-        var reply = new AwaitedReply();
-        var call = new LeaseCall(this, command, timeout, reply, number: 0);
-        Begin(call);
-        await reply.Task.ConfigureAwait(false);
-        return call.Result is { } result ? MasterState.Of(result) : null;
-    }
+    public ValueTask<MasterState?> LoadAsync(LeaseCommand command, TimeSpan timeout) =>
+        RunAsync(command, timeout, static (call, _) => call.Result is { } result ? MasterState.Of(result) : null);
 
     /// <summary>Has the master carry out a command. The call ends in bounded time.</summary>
     public void Begin(LeaseCall call)
@@ -204,7 +201,8 @@ internal sealed partial class RedisMaster
     /// <param name="result"><see cref="RedisScript.Done"/>, what the verb says, or <c>{error}</c>.</param>
     /// <param name="missing">Which replicas do not have a change that counts only when they do. Default: null, none.
     /// </param>
-    internal void Take(LeaseCall call, RedisResult result, string? missing = null)
+    /// <param name="isAlone">Whether no other call is under way, so that its caller may go on on this thread.</param>
+    internal void Take(LeaseCall call, RedisResult result, string? missing = null, bool isAlone = false)
     {
         if (result.Length == 1)
         {
@@ -217,7 +215,7 @@ internal sealed partial class RedisMaster
             var reply = MasterReply.Of(result, call.Command.Verb.Answers);
             NoteAnswer(hasWritten: !reply.IsRefusal && !call.Command.Lease.IsNone);
             reply = missing is null || reply.IsRefusal ? reply : MasterReply.Unanswered($"{Name}: {missing}");
-            End(call, reply, result);
+            End(call, reply, result, isAlone);
         }
     }
 
@@ -250,7 +248,7 @@ internal sealed partial class RedisMaster
     private void TimeOut(LeaseCall call) => ThreadPool.UnsafeQueueUserWorkItem(
         static call => call.Master.Fail(call, new TimeoutException()), call, preferLocal: false);
 
-    internal void End(LeaseCall call, in MasterReply reply, RedisResult? result = null)
+    internal void End(LeaseCall call, in MasterReply reply, RedisResult? result = null, bool isAlone = false)
     {
         if (!call.TryEnd(out var followers))
         {
@@ -262,7 +260,7 @@ internal sealed partial class RedisMaster
         _arrivals?.Remove(call);
         Changes.End();
         EndTrace(call);
-        call.Tell(reply, result);
+        call.Tell(reply, result, isAlone && followers is null);
         followers?.ForEach(Send);
     }
 
