@@ -15,7 +15,7 @@ internal struct Pending<T>
 
     public readonly ReadOnlySpan<T> Asked => All[.._asked];
 
-    public void Add(in T call) => (_all ??= new(1)).Add(call);
+    public void Add(in T call) => (_all ??= SpareLists<T>.Rent()).Add(call);
 
     public void MarkAsked() => _asked = All.Length;
 
@@ -23,6 +23,7 @@ internal struct Pending<T>
     {
         _all?.RemoveRange(0, _asked);
         _asked = 0;
+        SpareLists<T>.ReturnIfEmpty(ref _all);
     }
 
     public readonly void RemoveAll(Predicate<T> isServed) => _all?.RemoveAll(isServed);

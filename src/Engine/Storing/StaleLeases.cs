@@ -25,7 +25,7 @@ internal struct StaleLeases(TimeSpan linger)
     public void Add(in Entry entry)
     {
         Invariant.Require(!entry.Lease.IsNone);
-        (_entries ??= new(1)).Add(entry);
+        (_entries ??= SpareLists<Entry>.Rent()).Add(entry);
     }
 
     /// <summary>A lease ended before the store lets it go. It lingers only if its key is taken again at once, as it was
@@ -68,6 +68,7 @@ internal struct StaleLeases(TimeSpan linger)
     {
         Clear(lease);
         _lingered = 0;
+        SpareLists<Entry>.ReturnIfEmpty(ref _entries);
     }
 
     /// <summary>Whether a grant comes so soon after a release that its lease may linger.</summary>
