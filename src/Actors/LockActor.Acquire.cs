@@ -39,7 +39,7 @@ public sealed partial class LockActor
         }
 
         LockActor? successor;
-        OpenCall? open = null;
+        OpenCall<AcquireReply>? open = null;
         CallId call = default;
         Answer answer = default;
         lock (_turn)
@@ -50,6 +50,7 @@ public sealed partial class LockActor
                 open = Call_NeedsTurn(
                     static (machine, call, it, now) => machine.Acquire(call, it.request, it.Lease, now),
                     (request, Lease: LeaseId.New()),
+                    static (in answer, actor) => Replies.ToAcquire(answer, actor.Key),
                     out answer);
                 call = new CallId(_lastCall);
             }
@@ -73,7 +74,7 @@ public sealed partial class LockActor
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<AcquireReply> WaitForGrantAsync(
-        OpenCall open,
+        OpenCall<AcquireReply> open,
         CallId call,
         LockRequest request,
         IRequestOwner? owner,
@@ -94,9 +95,9 @@ public sealed partial class LockActor
                 }
             }
 
-            var answer = await open.Task.ConfigureAwait(false);
+            var reply = await open.Task.ConfigureAwait(false);
             cancellationToken.ThrowIfCancellationRequested();
-            var reply = Explain(Replies.ToAcquire(answer, Key));
+            reply = Explain(reply);
             if (reply.Outcome == LockOutcome.Queued && request.Wait <= TimeSpan.Zero)
             {
                 // Another call of the request has taken its place. A caller that does not wait, and hears that it is

@@ -48,7 +48,6 @@ public sealed partial class LockActor
 
         Volatile.Write(ref _isOver, true);
         Volatile.Write(ref _retired, true);
-        _answer = new Answer { Call = _call, Kind = AnswerKind.Unavailable };
         _open.Answer(new Answer { Kind = AnswerKind.Unavailable });
         _drained?.TrySetResult();
         EndOutsideWatch_NeedsTurn();

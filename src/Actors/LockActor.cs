@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using LockActors.Engine;
 
 namespace LockActors.Actors;
@@ -11,6 +12,10 @@ public sealed partial class LockActor : IDeadlineOwner
     /// <summary>How long it is remembered how a key's last requests ended: 30 s. Longer than clients go on with a
     /// request that was not answered: HTTP clients 10 s, Orleans clients the 30 s of a call.</summary>
     public static readonly TimeSpan Memory = TimeSpan.FromSeconds(30);
+
+    /// <summary>Room for the answer of a turn, which as a field would be a fourth of every actor.</summary>
+    [ThreadStatic]
+    private static StrongBox<Answer>? _spareAnswer;
 
     private readonly Lock _turn = new();
     private readonly LockMachine _machine;
@@ -26,7 +31,7 @@ public sealed partial class LockActor : IDeadlineOwner
 
     // The call of the turn under way, and its answer if that came within the turn.
     private CallId _call;
-    private Answer _answer;
+    private StrongBox<Answer>? _answer;
 
     /// <summary>Makes the actor of a key.</summary>
     /// <param name="key">The lock.</param>
@@ -90,21 +95,21 @@ public sealed partial class LockActor : IDeadlineOwner
     private LockActor? Successor_NeedsTurn() => _retired && !_leaves ? _table.Get(Key, Address) : null;
 
     /// <summary>Runs the command of a call within its turn: to its answer, or to the promise of one.</summary>
-    private OpenCall? Call_NeedsTurn<TState>(
-        Func<LockMachine, CallId, TState, Moment, Decision> command, TState state, out Answer answer)
+    private OpenCall<T>? Call_NeedsTurn<TState, T>(
+        Func<LockMachine, CallId, TState, Moment, Decision> command, TState state, Reading<T> read, out Answer answer)
     {
         _hasServed = true;
         _call = new CallId(++_lastCall);
-        _answer = default;
+        var room = _spareAnswer ?? new();
+        _spareAnswer = null;
+        _answer = room;
         Run_NeedsTurn(
             static (machine, it, now) => it.command(machine, it._call, it.state, now),
             (command, state, _call));
-        if (_isOver)
-        {
-            _answer = new Answer { Call = _call, Kind = AnswerKind.Unavailable };
-        }
-
-        answer = _answer;
+        answer = _isOver ? new Answer { Call = _call, Kind = AnswerKind.Unavailable } : room.Value;
+        room.Value = default;
+        _answer = null;
+        _spareAnswer = room;
         var call = _call;
         _call = default;
         if (answer.Kind != default)
@@ -112,7 +117,9 @@ public sealed partial class LockActor : IDeadlineOwner
             return null;
         }
 
-        return _open.Add(call);
+        var open = new OpenCall<T>(this, read);
+        _open.Add(call, open);
+        return open;
     }
 
     /// <summary>Carries out what the machine decided, until it waits for the store or has nothing more to do.</summary>
@@ -191,7 +198,7 @@ public sealed partial class LockActor : IDeadlineOwner
         }
         else if (answer.Call == _call)
         {
-            _answer = answer;
+            _answer!.Value = answer;
         }
         else if (_open.Remove(answer.Call, out var open))
         {

@@ -2,25 +2,43 @@ using LockActors.Engine;
 
 namespace LockActors.Actors;
 
-/// <summary>A call that waits for its answer. Its caller goes on outside the actor's turn.</summary>
-internal sealed class OpenCall : TaskCompletionSource<Answer>, IThreadPoolWorkItem
+/// <summary>Converts an answer of the machine to the reply that a caller gets.</summary>
+internal delegate T Reading<T>(in Answer answer, LockActor actor);
+
+/// <summary>An open call whose task is its caller's. It keeps the reply, which is much smaller than the answer.
+/// </summary>
+/// <typeparam name="T">The reply.</typeparam>
+/// <param name="actor">The actor that was called.</param>
+/// <param name="read">Converts the answer, within the actor's turn.</param>
+internal sealed class OpenCall<T>(LockActor actor, Reading<T> read)
+    : TaskCompletionSource<T>, IOpenCall, IThreadPoolWorkItem
 {
-    private Answer _answer;
+    private T _reply = default!;
+    private InvariantViolationException? _error;
 
     /// <summary>Cancels the call when its caller gives up; the answer may come all the same. Until the result is
     /// disposed.</summary>
     public CancellationTokenRegistration CancelWith(CancellationToken cancellationToken) =>
-        cancellationToken.UnsafeRegister(static (call, token) => ((OpenCall)call!).TrySetCanceled(token), this);
+        cancellationToken.UnsafeRegister(static (call, token) => ((OpenCall<T>)call!).TrySetCanceled(token), this);
 
-    /// <summary>Takes the answer, for <see cref="Answer"/>.</summary>
-    public void Take(in Answer answer) => _answer = answer;
+    public void Take(in Answer answer)
+    {
+        try
+        {
+            _reply = read(answer, actor);
+        }
+        catch (InvariantViolationException error)
+        {
+            // The actor has forgotten the call by now, and could not answer it after a fault.
+            _error = error;
+        }
+    }
 
-    /// <summary>Lets the caller go on, on this thread if that is one of the pool. Not within a turn.</summary>
     public void Answer()
     {
         if (Thread.CurrentThread.IsThreadPoolThread)
         {
-            TrySetResult(_answer);
+            Complete();
         }
         else
         {
@@ -28,12 +46,13 @@ internal sealed class OpenCall : TaskCompletionSource<Answer>, IThreadPoolWorkIt
         }
     }
 
-    /// <summary>Lets the caller go on, on a thread of the pool.</summary>
     public void AnswerLater(in Answer answer)
     {
-        _answer = answer;
+        Take(answer);
         ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: true);
     }
 
-    void IThreadPoolWorkItem.Execute() => TrySetResult(_answer);
+    void IThreadPoolWorkItem.Execute() => Complete();
+
+    private bool Complete() => _error is null ? TrySetResult(_reply) : TrySetException(_error);
 }

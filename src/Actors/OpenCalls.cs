@@ -7,14 +7,13 @@ namespace LockActors.Actors;
 internal struct OpenCalls
 {
     private CallId _onlyId;
-    private OpenCall? _only;
-    private Dictionary<CallId, OpenCall>? _more;
+    private IOpenCall? _only;
+    private Dictionary<CallId, IOpenCall>? _more;
 
     public readonly int Count => (_only is null ? 0 : 1) + (_more?.Count ?? 0);
 
-    public OpenCall Add(CallId id)
+    public void Add(CallId id, IOpenCall open)
     {
-        var open = new OpenCall();
         if (_only is null)
         {
             (_onlyId, _only) = (id, open);
@@ -23,11 +22,9 @@ internal struct OpenCalls
         {
             (_more ??= []).Add(id, open);
         }
-
-        return open;
     }
 
-    public bool Remove(CallId id, [NotNullWhen(true)] out OpenCall? open)
+    public bool Remove(CallId id, [NotNullWhen(true)] out IOpenCall? open)
     {
         if (_only is not null && _onlyId == id)
         {
@@ -43,7 +40,7 @@ internal struct OpenCalls
     public void Answer(in Answer answer)
     {
         _only?.AnswerLater(answer);
-        foreach (var open in _more?.Values ?? Enumerable.Empty<OpenCall>())
+        foreach (var open in _more?.Values ?? Enumerable.Empty<IOpenCall>())
         {
             open.AnswerLater(answer);
         }

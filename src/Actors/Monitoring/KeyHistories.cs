@@ -16,11 +16,10 @@ internal sealed class KeyHistories
         lock (_gate)
         {
             Remove(key)?.Drop();
-            _byKey[key] = _byUse.AddLast((key, history));
-            if (_byUse.Count > Capacity)
-            {
-                Remove(_byUse.First!.Value.Key)?.Drop();
-            }
+            var node = _byUse.Count < Capacity ? new(default) : DropOldest();
+            node.Value = (key, history);
+            _byUse.AddLast(node);
+            _byKey[key] = node;
         }
     }
 
@@ -39,6 +38,14 @@ internal sealed class KeyHistories
         {
             return _byKey.TryGetValue(key, out var node) ? node.Value.History.Describe(key) : null;
         }
+    }
+
+    /// <returns>Its node, for the next history.</returns>
+    private LinkedListNode<(LockKey Key, KeyHistory History)> DropOldest()
+    {
+        var oldest = _byUse.First!;
+        Remove(oldest.Value.Key)?.Drop();
+        return oldest;
     }
 
     private KeyHistory? Remove(LockKey key)

@@ -14,14 +14,20 @@ internal sealed class KeyHistory(ActivityStripe stripe, HistoryBudget budget)
     /// <summary>A key that is used once has a grant and a release.</summary>
     private const int First = 2;
 
-    private readonly DurationHistogram _hold = new();
-    private readonly DurationHistogram _wait = new();
+    /// <summary>Null as long as the first entries have all durations.</summary>
+    private Durations? _durations;
     private HistoryEntry[] _entries = new HistoryEntry[First];
     private int _count;
     private int _next;
 
     public void Add(in HistoryEntry entry, TimeSpan now)
     {
+        if (_count == First)
+        {
+            _durations ??= DurationsOfEntries();
+        }
+
+        _durations?.Add(entry.Fact);
         if (_count == _entries.Length && _count < LockActivity.MaxEvents)
         {
             Grow();
@@ -41,13 +47,14 @@ internal sealed class KeyHistory(ActivityStripe stripe, HistoryBudget budget)
             events.Add(_entries[(_next - i + _entries.Length) % _entries.Length].ToEvent(key));
         }
 
+        var durations = _durations ?? DurationsOfEntries();
         return new LockActivity
         {
             Key = key.Value,
             Events = events,
-            Hold = _hold.Summarize(),
-            Wait = _wait.Summarize(),
-            SuggestedTtl = _hold.Count == 0 ? null : Suggest(_hold.Percentile(0.999)),
+            Hold = durations.Hold.Summarize(),
+            Wait = durations.Wait.Summarize(),
+            SuggestedTtl = durations.Hold.Count == 0 ? null : Suggest(durations.Hold.Percentile(0.999)),
         };
     }
 
@@ -58,22 +65,27 @@ internal sealed class KeyHistory(ActivityStripe stripe, HistoryBudget budget)
     {
         if (fact.Kind == LockEventKind.Granted)
         {
-            _wait.Add(fact.Lasted);
             stripe.NoteGrant(fact.Lasted, now);
         }
         else if (fact.IsEnd)
         {
-            if (fact.Kind == LockEventKind.Released)
-            {
-                _hold.Add(fact.Lasted);
-            }
-
             stripe.NoteEnd(fact, now);
         }
         else if (fact.IsFailure)
         {
             stripe.NoteFailure(fact.Kind);
         }
+    }
+
+    private Durations DurationsOfEntries()
+    {
+        var durations = new Durations();
+        foreach (ref readonly var entry in _entries.AsSpan(0, _count))
+        {
+            durations.Add(entry.Fact);
+        }
+
+        return durations;
     }
 
     private static TimeSpan Suggest(TimeSpan longest)
@@ -98,6 +110,25 @@ internal sealed class KeyHistory(ActivityStripe stripe, HistoryBudget budget)
         Array.Copy(_entries, _next, grown, 0, tail);
         Array.Copy(_entries, 0, grown, tail, _next);
         (_next, _entries) = (_count, grown);
+    }
+
+    private sealed class Durations
+    {
+        public DurationHistogram Hold { get; } = new();
+
+        public DurationHistogram Wait { get; } = new();
+
+        public void Add(in Fact fact)
+        {
+            if (fact.Kind == LockEventKind.Granted)
+            {
+                Wait.Add(fact.Lasted);
+            }
+            else if (fact.Kind == LockEventKind.Released)
+            {
+                Hold.Add(fact.Lasted);
+            }
+        }
     }
 }
 
