@@ -6,6 +6,7 @@ public sealed partial record AcquireOptions
 {
     private static readonly TimeSpan UsualWait = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan UsualPatience = TimeSpan.FromSeconds(10);
+    private static readonly AcquireOptions NothingSet = new();
 
     /// <summary>How long to wait for the lock. Default: 30 s, but zero for <see cref="ILockClient.TryAcquireAsync"/>,
     /// whatever the client says; range: 0 or more, or <see cref="Timeout.InfiniteTimeSpan"/>, which waits until the
@@ -215,7 +216,7 @@ public sealed partial record AcquireOptions
     }
 
     /// <summary>These options, and where they set nothing, the other ones.</summary>
-    internal AcquireOptions Over(AcquireOptions others) => new()
+    internal AcquireOptions Over(AcquireOptions others) => others == NothingSet ? this : new()
     {
         GivenWait = GivenWait ?? others.GivenWait,
         GivenTtl = GivenTtl ?? others.GivenTtl,

@@ -14,13 +14,28 @@ public sealed partial class LockClient
 
     /// <summary>One request at a time asks the service on behalf of all that wait here for the key; the lease is passed
     /// on among them.</summary>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<ILockHandle?> TakeTurnAsync(
+    private ValueTask<ILockHandle?> TakeTurnAsync(
         LockKey key, AcquireOptions options, TimeSpan waitUntil, FlowLocks flow, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
+        var place = _queues.Enter(key, options);
+        return place is { Queue: { } queue, Waiter: null, Lease: null }
+            ? AcquireFromServiceAsync(key, options, options.WaitOrMaxValue, waitUntil, queue, flow, cancellationToken)
+            : TakeTurnAfterOthersAsync(key, options, place, waitUntil, flow, cancellationToken);
+    }
+
+    /// <summary>The same where this client holds the key, asks for it or has cached its lease.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<ILockHandle?> TakeTurnAfterOthersAsync(
+        LockKey key,
+        AcquireOptions options,
+        LocalPlace place,
+        TimeSpan waitUntil,
+        FlowLocks flow,
+        CancellationToken cancellationToken)
+    {
         var wait = options.WaitOrMaxValue;
-        var (queue, waiter, lease) = _queues.Enter(key, options);
+        var (queue, waiter, lease) = place;
         if (queue is null)
         {
             // The service would recall what this client holds.
@@ -53,25 +68,15 @@ public sealed partial class LockClient
             }
         }
 
-        ILockHandle? taken = null;
-        try
+        if (cancellationToken.IsCancellationRequested || (wait <= TimeSpan.Zero && waiter is not null))
         {
+            queue.PassOn();
             cancellationToken.ThrowIfCancellationRequested();
-            if (wait > TimeSpan.Zero || waiter is null)
-            {
-                taken = await AcquireFromServiceAsync(key, options, wait, waitUntil, queue, flow, cancellationToken)
-                    .ConfigureAwait(false);
-            }
+            return null;
+        }
 
-            return taken;
-        }
-        finally
-        {
-            if (taken is null)
-            {
-                queue.PassOn();
-            }
-        }
+        return await AcquireFromServiceAsync(key, options, wait, waitUntil, queue, flow, cancellationToken)
+            .ConfigureAwait(false);
     }
 
     /// <summary>Waits in this client's own line. The answer is a handle, or null; and whether to ask the service

@@ -8,7 +8,8 @@ public sealed partial class LockClient
     private volatile bool _blocksRefused;
 
     /// <summary>Asks the service, which tries again, takes back and confirms as long as there is time to wait. A
-    /// request that ended because its place was lost is followed by a new one.</summary>
+    /// request that ended because its place was lost is followed by a new one. Without a grant, the turn in the local
+    /// queue goes to the next waiter.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<ILockHandle?> AcquireFromServiceAsync(
         LockKey key,
@@ -19,47 +20,59 @@ public sealed partial class LockClient
         FlowLocks flow,
         CancellationToken cancellationToken)
     {
-        using var either = cancellationToken.CanBeCanceled
-            ? CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _runtime.Closing)
-            : null;
-        while (true)
+        ILockHandle? handle = null;
+        try
         {
-            ObjectDisposedException.ThrowIf(_runtime.IsClosed, this);
-            var request = RequestOf(options, wait, queue);
-            AcquireReply reply;
-            try
+            using var either = cancellationToken.CanBeCanceled
+                ? CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _runtime.Closing)
+                : null;
+            while (true)
             {
-                var ended = either?.Token ?? _runtime.Closing;
-                reply = await DeadlockWatch.AcquireAsync(_runtime, key, request, options, flow, ended)
-                    .ConfigureAwait(false);
-            }
-            catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested || _runtime.IsClosed)
-            {
-                throw WhyCancelled(cancellationToken);
-            }
+                ObjectDisposedException.ThrowIf(_runtime.IsClosed, this);
+                var request = RequestOf(options, wait, queue);
+                AcquireReply reply;
+                try
+                {
+                    var ended = either?.Token ?? _runtime.Closing;
+                    reply = await DeadlockWatch.AcquireAsync(_runtime, key, request, options, flow, ended)
+                        .ConfigureAwait(false);
+                }
+                catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested || _runtime.IsClosed)
+                {
+                    throw WhyCancelled(cancellationToken);
+                }
 
-            wait = waitUntil - _time.Monotonic();
-            switch (reply.Outcome)
-            {
-                case LockOutcome.Granted:
-                    return Hold(new HeldLease(_runtime, reply.Grant!, request.Id, options, queue));
-                case LockOutcome.Unavailable:
-                    throw new LockUnavailableException(key, reply.Cause?.TrimEnd('.'));
-                case LockOutcome.Rejected when request.TokenBlock > 1 && reply.Violation!.Field == "tokenBlock":
-                    _blocksRefused = true;
-                    break;
-                case LockOutcome.Rejected:
-                    throw new LockRejectedException(key, options.Explain(key, reply.Violation!));
-                case LockOutcome.Ended when wait > TimeSpan.Zero:
-                    break;
-                case LockOutcome.TimedOut when request.Wait > TimeSpan.Zero && options.EndsWithATry:
-                    wait = TimeSpan.Zero;
-                    break;
-                default:
-                    return null;
-            }
+                wait = waitUntil - _time.Monotonic();
+                switch (reply.Outcome)
+                {
+                    case LockOutcome.Granted:
+                        handle = Hold(new HeldLease(_runtime, reply.Grant!, request.Id, options, queue));
+                        return handle;
+                    case LockOutcome.Unavailable:
+                        throw new LockUnavailableException(key, reply.Cause?.TrimEnd('.'));
+                    case LockOutcome.Rejected when request.TokenBlock > 1 && reply.Violation!.Field == "tokenBlock":
+                        _blocksRefused = true;
+                        break;
+                    case LockOutcome.Rejected:
+                        throw new LockRejectedException(key, options.Explain(key, reply.Violation!));
+                    case LockOutcome.Ended when wait > TimeSpan.Zero:
+                        break;
+                    case LockOutcome.TimedOut when request.Wait > TimeSpan.Zero && options.EndsWithATry:
+                        wait = TimeSpan.Zero;
+                        break;
+                    default:
+                        return null;
+                }
 
-            wait = wait > TimeSpan.Zero ? wait : TimeSpan.Zero;
+                wait = wait > TimeSpan.Zero ? wait : TimeSpan.Zero;
+            }
+        }
+        finally
+        {
+            if (handle is null)
+            {
+                queue?.PassOn();
+            }
         }
     }
 

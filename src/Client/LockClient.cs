@@ -67,7 +67,7 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
         LockKey key, AcquireOptions? options = null, CancellationToken cancellationToken = default)
     {
         options = AcquireOptions.ToTry(options, Defaults).ForCallerOf(this);
-        return AcquireInFlowAsync(key, options, FlowLocks.Enter(options, key), cancellationToken);
+        return TryAcquireAsync(key, options, FlowLocks.Enter(options, key), cancellationToken);
     }
 
     /// <summary>The exception for a wait that ended without the lock.</summary>
@@ -113,24 +113,40 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
     /// they can, and no others are kept.</summary>
     internal Task StopKeepingAsync() => _runtime.Keeper.CloseAsync();
 
-    private async ValueTask<ILockHandle> AcquireAsync(
-        LockKey key, AcquireOptions options, FlowLocks flow, CancellationToken cancellationToken) =>
-        await AcquireInFlowAsync(key, options, flow, cancellationToken).ConfigureAwait(false)
-            ?? throw await ExplainAsync(key, options.Wait, flow).ConfigureAwait(false);
+    private static void TieToActivation(ILockHandle? handle, AcquireOptions options)
+    {
+        if (handle is LockHandle held && options is { Activation: { } activation, OutlivesActivation: false })
+        {
+            activation.Own(held);
+        }
+    }
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<ILockHandle?> AcquireInFlowAsync(
+    private async ValueTask<ILockHandle> AcquireAsync(
         LockKey key, AcquireOptions options, FlowLocks flow, CancellationToken cancellationToken)
     {
         ILockHandle? handle = null;
         try
         {
             handle = await AcquireOrNullAsync(key, options, flow, cancellationToken).ConfigureAwait(false);
-            if (handle is LockHandle held && options is { Activation: { } activation, OutlivesActivation: false })
-            {
-                activation.Own(held);
-            }
+            TieToActivation(handle, options);
+        }
+        finally
+        {
+            flow.End(handle);
+        }
 
+        return handle ?? throw await ExplainAsync(key, options.Wait, flow).ConfigureAwait(false);
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<ILockHandle?> TryAcquireAsync(
+        LockKey key, AcquireOptions options, FlowLocks flow, CancellationToken cancellationToken)
+    {
+        ILockHandle? handle = null;
+        try
+        {
+            handle = await AcquireOrNullAsync(key, options, flow, cancellationToken).ConfigureAwait(false);
+            TieToActivation(handle, options);
             return handle;
         }
         finally

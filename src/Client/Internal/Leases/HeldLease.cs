@@ -223,10 +223,20 @@ internal sealed partial class HeldLease : IDeadlineOwner
     public ValueTask DisposeAsync(int turn, bool unused = false)
     {
         var release = ReleaseAsync(turn, CancellationToken.None, unused);
-        return release.IsCompletedSuccessfully ? default : WaitAsync(release.AsTask());
+        return release.IsCompletedSuccessfully ? default : WaitAsync(release);
 
-        static async ValueTask WaitAsync(Task release) =>
-            await release.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        // Not pooled, because callers may block on the result.
+        static async ValueTask WaitAsync(ValueTask<bool> release)
+        {
+            try
+            {
+                await release.ConfigureAwait(false);
+            }
+            catch (Exception)
+            {
+                // Disposing never throws: the lease expires.
+            }
+        }
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
