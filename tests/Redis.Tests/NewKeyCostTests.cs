@@ -12,10 +12,12 @@ public sealed class NewKeyCostTests : OneRedisTestBase
     private const int Workers = 64;
     private const int PairsPerWorker = 40;
     private const double Pairs = Workers * PairsPerWorker;
+    private const double MaxBytes = 6_500;
+    private const double MaxCommands = 2.5;
 
-    /// <summary>The first rounds fill caches, and what earlier tests left running can only add to a round. So the
-    /// cheapest round counts.</summary>
-    private const int Rounds = 8;
+    /// <summary>Cold caches, code that is not optimized yet and what earlier tests left running can only add to a
+    /// round. So rounds go on until one is within the bounds.</summary>
+    private const int MaxRounds = 40;
 
     private static readonly AcquireOptions Options = new() { Wait = TimeSpan.FromMinutes(1) };
 
@@ -27,18 +29,19 @@ public sealed class NewKeyCostTests : OneRedisTestBase
             Masters = [$"{Rig.Server.EndPoint},{PatientRedis.Words}"],
             CommandTimeout = TimeSpan.FromSeconds(20),
         });
-        var costs = new List<(double Bytes, double Commands)>();
-        for (var round = 0; round < Rounds; round++)
+        var bytes = double.MaxValue;
+        var commands = double.MaxValue;
+        for (var round = 0; round < MaxRounds && (bytes > MaxBytes || commands > MaxCommands); round++)
         {
             await Plain.ExecuteAsync("CONFIG", "RESETSTAT");
             var before = GC.GetTotalAllocatedBytes(precise: true);
             await RunRoundAsync(client, round).Soon();
-            var bytes = GC.GetTotalAllocatedBytes(precise: true) - before;
-            costs.Add((bytes / Pairs, (await CommandCounts.ReadAsync(Plain)).Total / Pairs));
+            bytes = (GC.GetTotalAllocatedBytes(precise: true) - before) / Pairs;
+            commands = (await CommandCounts.ReadAsync(Plain)).Total / Pairs;
         }
 
-        Assert.InRange(costs.Min(static cost => cost.Bytes), 0, 6_500);
-        Assert.InRange(costs.Min(static cost => cost.Commands), 2, 2.5);
+        Assert.InRange(bytes, 0, MaxBytes);
+        Assert.InRange(commands, 2, MaxCommands);
     }
 
     private static Task RunRoundAsync(LockClient client, int round) => Task.WhenAll(
