@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using LockActors.Actors;
 using LockActors.Engine;
 using LockActors.Monitoring;
@@ -20,6 +19,8 @@ internal sealed partial class RedisLeaseStore
     private readonly RecentRevokes _revokes;
     private readonly TimeProvider _time;
     private readonly PollThrottle _polls = new(TimeProvider.System);
+    private readonly Func<LeaseCall, MasterReply, StoreReply> _readChange;
+    private readonly Func<LeaseCall, MasterReply, StoreReply> _readRemoval;
 
     // Made with the first connection, which knows the database.
     private LeaseLine? _line;
@@ -28,6 +29,8 @@ internal sealed partial class RedisLeaseStore
     {
         _options = options;
         _time = time;
+        _readChange = ReadChange;
+        _readRemoval = ReadRemoval;
         _commands = new RedisCommands(options);
         _recalls = new RecallChannel(options.KeyPrefix, time);
         _probe = new WriteProbe(time);
@@ -89,7 +92,14 @@ internal sealed partial class RedisLeaseStore
 
         var mayHaveOthers = effect.Lease.IsOfGroup || effect.Old.IsOfGroup || line.HasPassedOn(name)
             || (!effect.Old.IsNone && line.IsToLook(name, _time.Monotonic()));
-        return ChangeAsync(mayHaveOthers ? _commands.Queue(key, effect, line) : _commands.Place(key, effect));
+        if (!mayHaveOthers)
+        {
+            return ChangeAsync(_commands.Place(key, effect));
+        }
+
+        var command = _commands.Queue(key, effect, line);
+        var isExclusiveWait = effect is { WaitedFor: not null, Lease.IsOfGroup: false, Old.IsOfGroup: false };
+        return isExclusiveWait ? EnterQueueAsync(line, name, command) : ChangeAsync(command);
     }
 
     public ValueTask<StoreReply> ReplaceAsync(LockKey key, StoreEffect effect) => PlaceAsync(key, effect);
@@ -109,7 +119,7 @@ internal sealed partial class RedisLeaseStore
         var removal = effect.UnsharedEpoch == 0
             ? _commands.PassOn(key, effect, line)
             : _commands.Release(key, effect, line);
-        return PassOnAsync(line, _commands.NameOf(key), removal);
+        return _master.RunAsync(removal, Timeout, _readRemoval);
     }
 
     public ValueTask<StoreReply> RemoveOverlongAsync(LockKey key, StoreEffect effect) =>
@@ -140,8 +150,7 @@ internal sealed partial class RedisLeaseStore
         }
 
         var name = _commands.NameOf(key);
-        var place = new LinePlace(name, _polls, onFreed, place => Leave(line, key, place));
-        place.Watch = KeyWatch.Begin(_master, name, place.OnFreed);
+        var place = new LinePlace(name, _master, _polls, onFreed, place => Leave(line, key, place));
         line.Enter(place, connection);
         return place;
     }
@@ -180,11 +189,29 @@ internal sealed partial class RedisLeaseStore
     private ValueTask<StoreReply> PollToPlaceAsync(LockKey key, StoreEffect effect, LeaseLine line, LinePlace place) =>
         place.Polls.RunAsync(effect, _time, poll => QueueAsync(place, _commands.Queue(key, poll, line)));
 
+    /// <summary>A refusal has put this process into the wait queue, which the watch that follows need not repeat.
+    /// </summary>
+    private async ValueTask<StoreReply> EnterQueueAsync(LeaseLine line, string name, LeaseCommand command)
+    {
+        line.NoteQueueing(name, _master.Connection);
+        var reply = await ChangeAsync(command).ConfigureAwait(false);
+        if (!IsHeldByOther(reply))
+        {
+            line.ForgetQueueing(name);
+        }
+
+        return reply;
+    }
+
     private async ValueTask<StoreReply> QueueAsync(LinePlace place, LeaseCommand command)
     {
         var heard = place.Heard;
         var reply = await ChangeAsync(command).ConfigureAwait(false);
         place.IsInLine = reply.Outcome != StoreOutcome.Done;
+        if (IsHeldByOther(reply))
+        {
+            place.WatchKey();
+        }
 
         // A message that came meanwhile may be later than the reply. What lasts longer than a lease can is told as it
         // is.
@@ -195,11 +222,9 @@ internal sealed partial class RedisLeaseStore
             : reply;
     }
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<StoreReply> PassOnAsync(LeaseLine line, string name, LeaseCommand command)
+    private StoreReply ReadRemoval(LeaseCall call, MasterReply reply)
     {
-        var reply = await _master.RunAsync(command, Timeout).ConfigureAwait(false);
-        line.NotePassedOn(name, reply.Answer == MasterResultCode.OthersWait);
+        _line!.NotePassedOn(_commands.NameOf(call.Command.Key), reply.Answer == MasterResultCode.OthersWait);
         return Reply(reply);
     }
 
@@ -237,13 +262,16 @@ internal sealed partial class RedisLeaseStore
     private ValueTask<MasterState?> AskAsync(LockKey key) =>
         _master.LoadAsync(_commands.Load(key), Timeout);
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<StoreReply> ChangeAsync(LeaseCommand command)
+    private ValueTask<StoreReply> ChangeAsync(LeaseCommand command) => _master.RunAsync(command, Timeout, _readChange);
+
+    private StoreReply ReadChange(LeaseCall call, MasterReply reply)
     {
-        var reply = await _master.RunAsync(command, Timeout).ConfigureAwait(false);
-        Recall(command.Key, reply.Tag);
+        Recall(call.Command.Key, reply.Tag);
         return Reply(reply);
     }
+
+    private static bool IsHeldByOther(in StoreReply reply) =>
+        reply is { Outcome: StoreOutcome.Refused, Refusal.Kind: StoreRefusalKind.HeldByOther };
 
     private static StoreReply Reply(in MasterReply reply) => reply.Answer switch
     {
