@@ -12,6 +12,20 @@ public sealed class KillTests(RedisCluster cluster) : ClusterTestBase(cluster)
     private static readonly TimeSpan Takeover = TimeSpan.FromSeconds(25);
 
     [RedisFact]
+    public async Task Kill_OfTheHostOfAHeldKey_LeavesTheLockWithItsHolderUntilItsRelease()
+    {
+        var key = NewKey();
+        var holder = await GrantedAsync(key);
+        var waiters = await QueueAsync(key, 1);
+
+        await (await HostOfAsync(key)).KillAsync();
+
+        Assert.Equal(RenewOutcome.Renewed, (await RenewAsync(key, holder.LeaseId)).Outcome);
+        Assert.Equal(holder.Token, (await App.Service.GetAsync(key)).Holder!.Token);
+        await ServeInOrderAsync(key, holder, waiters);
+    }
+
+    [RedisFact]
     [Trait(TestLength.Name, TestLength.Long)]
     public async Task Kill_OfTheHostOfAHeldKey_IsNotNoticedByItsHolder()
     {
