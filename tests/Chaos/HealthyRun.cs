@@ -17,7 +17,7 @@ internal static class HealthyRun
     /// <summary>Short holds leave the lock free, or changing hands, when many calls arrive.</summary>
     public const int LongestHoldMs = 5;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     /// <summary>Just below the shortest time limit that is left: 5 s for a release, and for a grain call.</summary>
     private static readonly TimeSpan Stall = TimeSpan.FromSeconds(4);
@@ -57,8 +57,14 @@ internal static class HealthyRun
            select new InjectedFault(start, end!.Value + (call.Verb == Verb.Get ? TimeSpan.Zero : Limits.MaxTtl)),
     ];
 
-    /// <summary>The logs are not on the clock of the history, so any stall excuses all warnings.</summary>
-    public static HealthPromise Promise(IEnumerable<string> warnings, List<InjectedFault> stalls) => new(
-        [.. warnings.Select(static text => new LoggedWarning(RealTime.Now, text))],
-        Until: stalls.Select(static stall => stall.From).Append(TimeSpan.MaxValue).Min());
+    /// <summary>The logs are not on the clock of the history, so any stall excuses all warnings. It may also leave a
+    /// lease behind, for which calls then wait.</summary>
+    public static Promises Promise(IEnumerable<string> warnings, List<InjectedFault> stalls) => new()
+    {
+        Health = new(
+            [.. warnings.Select(static text => new LoggedWarning(RealTime.Now, text))],
+            Until: stalls.Select(static stall => stall.From).Append(TimeSpan.MaxValue).Min()),
+        LongestCall = stalls.Count == 0 ? 3 * Patience : null,
+        LongestIdle = stalls.Count == 0 ? static (_, _) => Patience / 2 : null,
+    };
 }

@@ -51,7 +51,9 @@ internal sealed class Load(string name, ILockService service, LockClient client,
         var (load, random) = (new Load(name, service, client, modes, isHealthy), new Random(seed));
         Console.WriteLine("ready");
         var work = load.WorkAsync(random, errors);
-        await (isHealthy ? work : JobLoad.RunAsync(service, work));
+        await (isHealthy
+            ? Task.WhenAll(work, new QueueLoad(name, load.Instance, service, Print).RunAsync(load._end))
+            : JobLoad.RunAsync(service, work));
         foreach (var line in isHealthy ? errors.All : [])
         {
             Console.WriteLine($"{HealthyRun.WarningPrefix}{line.ReplaceLineEndings(" ")}");

@@ -54,14 +54,17 @@ internal sealed class Storm(Setup setup, int seed)
         var refusals = RefusalChecker.Review(
             isHealthy ? promised : promised.Select(WithoutTimeout),
             new() { Faults = [.. injected, .. stalls], HasStoreQueue = true });
-        var health = isHealthy ? HealthyRun.Promise(fleet.Warnings, stalls) : null;
-        var findings = HistoryChecker.Check(promised, new() { Health = health }).Concat(refusals.Findings);
+        var promises = isHealthy ? HealthyRun.Promise(fleet.Warnings, stalls) : null;
+        var findings = HistoryChecker.Check(promised, promises).Concat(refusals.Findings);
         _problems.AddRange(findings.Select(static finding => $"{finding}"));
         var jobs = new JobHistory(
             fleet.Clients.SelectMany(static client => client.JobLines),
             [.. _faults.Where(static fault => fault.LosesLeases).Select(AsInjected)]);
         _problems.AddRange(jobs.Problems);
-        Report(calls, fleet, isHealthy ? $"{refusals}; {stalls.Count} calls stalled" : $"{refusals}\n  job: {jobs}");
+        var queued = calls.Count(static call => call is { IsGrant: true, Queued: not null });
+        Report(calls, fleet, isHealthy
+            ? $"{refusals}; {queued} waiters checked for order; {stalls.Count} calls stalled"
+            : $"{refusals}\n  job: {jobs}");
         return _problems.Count == 0;
     }
 
