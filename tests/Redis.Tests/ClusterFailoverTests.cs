@@ -1,4 +1,5 @@
 using LockActors.Actors;
+using LockActors.Redis.Scripts;
 using LockActors.TestKit;
 
 namespace LockActors.Redis.Tests;
@@ -43,6 +44,44 @@ public sealed class ClusterFailoverTests(ClusterFailoverTests.TwoShards cluster)
         await holder.RenewSoonAsync(grant);
     }
 
+    /// <summary>The old master stays up and redirects, so no connection ends. The replica has its master's marker, and
+    /// knows the script, as one does that was the master before. The paused clock keeps the store from probing.
+    /// </summary>
+    [RedisFact]
+    public async Task Takeover_ThatNoProbeHasSeen_StopsTheNextGrant()
+    {
+        await using var redis = await RedisCluster.StartAsync(masters: 2);
+        var replica = redis.Servers[await redis.AddReplicaAsync(master: 0)];
+        await TwoShards.EndGracePeriodsAsync(redis);
+        await using var rig = new RedisRig { Servers = [replica] };
+        var keys = await KeysOfAsync(0);
+        var service = rig.Service(rig.Store(options => WithLongGrace(options, redis), time: new SimClock()));
+        await service.ReleaseAsync(await service.TakeSoonAsync(keys[0]));
+        await (await rig.ConnectAsync()).GetServer(replica.EndPoint).ScriptLoadAsync(LeaseScripts.Leases.Text);
+        await Poll.UntilAsync(
+            async () => await replica.AskAsync("DBSIZE") == await redis.Servers[0].AskAsync("DBSIZE"),
+            "the replica",
+            LockRequests.Patience);
+
+        await replica.AskAsync("CLUSTER FAILOVER TAKEOVER");
+        await Poll.UntilAsync(
+            async () => (await redis.Servers[0].AskAsync("INFO replication")).Contains(
+                "role:slave", StringComparison.Ordinal),
+            "the old master to step down",
+            LockRequests.Patience);
+
+        var reply = await service.TryAsync(keys[1]);
+        Assert.Equal(LockOutcome.Unavailable, reply.Outcome);
+        Assert.Contains("(GracePeriod)", reply.Cause, StringComparison.Ordinal);
+    }
+
+    private static RedisLeaseOptions WithLongGrace(RedisLeaseOptions options, RedisCluster redis) => options with
+    {
+        Masters = [$"{redis.ConnectionString},{PatientRedis.Words}"],
+        YoungMasters = YoungMasters.Exclude,
+        GracePeriod = TimeSpan.FromMinutes(5),
+    };
+
     private async Task<LockKey[]> KeysOfAsync(int shard)
     {
         List<LockKey> keys = [];
@@ -57,21 +96,22 @@ public sealed class ClusterFailoverTests(ClusterFailoverTests.TwoShards cluster)
         return [.. keys];
     }
 
-    private LocalLockService Service(RedisRig rig) => rig.Service(options => options with
-    {
-        Masters = [$"{cluster.Redis.ConnectionString},{PatientRedis.Words}"],
-        YoungMasters = YoungMasters.Exclude,
-        GracePeriod = TimeSpan.FromMinutes(5),
-    });
+    private LocalLockService Service(RedisRig rig) => rig.Service(options => WithLongGrace(options, cluster.Redis));
 
     /// <summary>Two masters, of which the first has a replica.</summary>
     public sealed class TwoShards() : ServersFixture<RedisCluster>(static async () =>
     {
         var redis = await RedisCluster.StartAsync(masters: 2);
         await redis.AddReplicaAsync(master: 0);
-        var tags = new SlotMarks("lock:");
-        await redis.Servers[0].ServeAtOnceAsync(tags.TagOf((SlotMarks.Slots / 2) - 1));
-        await redis.Servers[1].ServeAtOnceAsync(tags.TagOf(SlotMarks.Slots - 1));
+        await EndGracePeriodsAsync(redis);
         return redis;
-    });
+    })
+    {
+        internal static async Task EndGracePeriodsAsync(RedisCluster redis)
+        {
+            var tags = new SlotMarks("lock:");
+            await redis.Servers[0].ServeAtOnceAsync(tags.TagOf((SlotMarks.Slots / 2) - 1));
+            await redis.Servers[1].ServeAtOnceAsync(tags.TagOf(SlotMarks.Slots - 1));
+        }
+    }
 }

@@ -11,9 +11,16 @@ internal static class BatchScript
         """
         -- A marker that the script may not read stops nothing, unless a cluster has it on another shard.
         if #ARGV > 3 and ARGV[2] ~= '' then
+          local expected = ARGV[3]
+          if string.sub(expected, 1, 1) == '+' then
+            -- A promoted replica has a copy of the marker, which begins with the run id of its old master.
+            expected = string.sub(expected, 2)
+            local run = string.match(tostring(redis.pcall('INFO', 'server')), 'run_id:(%w+)')
+            if run and run ~= string.match(expected, '^%w+') then return 'changed' end
+          end
           local marker = redis.pcall('GET', ARGV[2])
           local is_known = type(marker) ~= 'table' or string.find(tostring(marker.err), 'non local key')
-          if marker ~= ARGV[3] and is_known then return 'changed' end
+          if marker ~= expected and is_known then return 'changed' end
         end
         """ + "\n";
 

@@ -6,8 +6,8 @@ internal static class ServerScripts
     /// <summary>Reads the server's marker, and writes a new one if the server is not the one that it names.
     /// <c>KEYS</c>: see <see cref="RedisKeys.Serving"/>. <c>ARGV</c>: the marker that the client read last, or empty; a
     /// random id; the client's clock in milliseconds. Answers the marker, the milliseconds since the grace period
-    /// began, the server's uptime in milliseconds or -1, and 1 if it can detect a failover; <c>{error}</c> on a
-    /// replica.</summary>
+    /// began, the server's uptime in milliseconds or -1, 1 if it can detect a failover, and 1 if it has or lately
+    /// had a replica; <c>{error}</c> on a replica.</summary>
     /// <remarks>The marker is <c>ID SINCE</c>: the server's run id, or the random one where it reports none, and when
     /// the grace period began. A server without a marker may be a new installation, so the period counts from its
     /// start. The first client that knew an earlier server begins it anew, since holders may have been unable to reach
@@ -37,7 +37,9 @@ internal static class ServerScripts
         end
         -- The clocks of two clients are not compared.
         local elapsed = time.err and knew_another and 0 or now - since
-        return {marker, elapsed, seconds and seconds * 1000 or -1, run and 1 or 0}
+        -- The backlog stays while a replica is cut off, which is when it misses leases.
+        local has_replica = string.find(roles, 'repl_backlog_active:1') or string.find(roles, 'connected_slaves:[1-9]')
+        return {marker, elapsed, seconds and seconds * 1000 or -1, run and 1 or 0, has_replica and 1 or 0}
         """);
 
     /// <summary>Writes <c>ARGV[1]</c> to <c>KEYS[1]</c>. Answers the value that it replaced, or empty.</summary>

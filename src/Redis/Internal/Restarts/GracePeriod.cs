@@ -17,6 +17,7 @@ internal sealed class GracePeriod(RedisKey[] keys, TimeSpan length, TimeProvider
     private volatile string _marker = "";
     private volatile ServerMarker? _expected;
     private TimeSpan? _until;
+    private bool _isReplicated;
     private long _generation;
     private Task? _probe;
 
@@ -87,6 +88,13 @@ internal sealed class GracePeriod(RedisKey[] keys, TimeSpan length, TimeProvider
     {
         lock (_gate)
         {
+            // It stays so: the server that is asked next may be the replica, which has none of its own yet.
+            if (!_isReplicated && report is { IsReplicated: true, ShowsFailovers: true })
+            {
+                _isReplicated = true;
+                _expected = _expected is null ? null : NewExpected();
+            }
+
             var isNew = report.Marker.Length > 0 && report.Marker != _marker;
             if (generation != _generation || (!isNew && _until is not null))
             {
@@ -106,7 +114,7 @@ internal sealed class GracePeriod(RedisKey[] keys, TimeSpan length, TimeProvider
 
             var isAnother = _marker.Length > 0;
             _marker = report.Marker;
-            _expected = new((byte[]?)keys[0], report.Marker);
+            _expected = NewExpected();
             return isAnother;
         }
     }
@@ -117,7 +125,7 @@ internal sealed class GracePeriod(RedisKey[] keys, TimeSpan length, TimeProvider
     {
         lock (_gate)
         {
-            _expected ??= _marker.Length > 0 ? new((byte[]?)keys[0], _marker) : null;
+            _expected ??= _marker.Length > 0 ? NewExpected() : null;
         }
     }
 
@@ -133,4 +141,6 @@ internal sealed class GracePeriod(RedisKey[] keys, TimeSpan length, TimeProvider
             }
         }
     }
+
+    private ServerMarker NewExpected() => new((byte[]?)keys[0], _isReplicated ? $"+{_marker}" : _marker);
 }

@@ -10,6 +10,9 @@ namespace LockActors.Redis;
 /// run id tells the two apart.</param>
 internal sealed record ServerReport(string Marker, TimeSpan Elapsed, TimeSpan? Uptime, bool ShowsFailovers)
 {
+    /// <summary>Whether it has a replica, or had one lately.</summary>
+    public bool IsReplicated { get; init; }
+
     /// <summary>The report of a server that refuses the script.</summary>
     public static ServerReport Forbidden { get; } = new("", TimeSpan.MaxValue, Uptime: null, ShowsFailovers: false);
 
@@ -17,9 +20,12 @@ internal sealed record ServerReport(string Marker, TimeSpan Elapsed, TimeSpan? U
     /// <exception cref="RedisServerException">The server is a replica.</exception>
     public static ServerReport Of(RedisResult reply) => reply.Length == 1
         ? throw ServerErrors.Of(reply[0])
-        : new(
+        : new ServerReport(
             (string?)reply[0] ?? "",
             Expiry.In((long)reply[1]),
             (long)reply[2] < 0 ? null : Expiry.In((long)reply[2]),
-            ShowsFailovers: (long)reply[3] == 1);
+            ShowsFailovers: (long)reply[3] == 1)
+        {
+            IsReplicated = (long)reply[4] == 1,
+        };
 }
