@@ -94,6 +94,25 @@ public sealed class NewKeyTests
         }
     }
 
+    [RedisTheory]
+    [InlineData(true, "on the member 127.0.0.1:")]
+    [InlineData(false, "on this silo, but not on the member 127.0.0.1:")]
+    public async Task Start_BesideAMemberWithAnotherDirectory_IsRefusedUntilThatHasStopped(bool isFirst, string where)
+    {
+        var colocated = new SiloSettings { Directory = DirectoryKind.Colocated };
+        var (before, after) = isFirst ? (colocated, new SiloSettings()) : (new SiloSettings(), colocated);
+        await using var redis = await RedisServer.StartAsync();
+        await using var first = await StartAsync(redis, before, new DirectoryCalls());
+        await first.Service.AcquireAsync("held", NewRequest());
+
+        var error = await Assert.ThrowsAsync<ServerHostException>(() => StartAsync(redis, after, new DirectoryCalls()));
+        await first.StopAsync();
+        await using var second = await StartAsync(redis, after, new DirectoryCalls());
+
+        Assert.StartsWith($"Silo:Directory is colocated {where}", error.Message, StringComparison.Ordinal);
+        Assert.Equal(LockOutcome.Busy, (await second.Service.AcquireAsync("held", NewRequest())).Outcome);
+    }
+
     private static Task UntilBothAreMembersAsync(RunningSilo silo) => Poll.UntilAsync(
         () => silo.Services.GetRequiredService<IClusterMembershipService>().CurrentSnapshot.Members.Values
             .Count(static member => member.Status == SiloStatus.Active) == 2,

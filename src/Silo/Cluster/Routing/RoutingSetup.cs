@@ -18,6 +18,11 @@ internal static class RoutingSetup
     public static void UseRouting(this ISiloBuilder silo, SiloSettings settings)
     {
         silo.Configure<GrainDirectoryOptions>(static directory => directory.CacheSize = CachedLocations);
+        if (!settings.IsAlone)
+        {
+            silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, DirectoryAgreement>();
+        }
+
         if (settings.Directory != DirectoryKind.Local)
         {
             silo.AddDistributedGrainDirectory();
@@ -49,6 +54,7 @@ internal static class RoutingSetup
     private static void UseColocation(ISiloBuilder silo)
     {
         silo.Configure<GrainDirectoryOptions>(static directory => directory.PartitionsPerSilo = ColocatedPartitions);
+        silo.Configure<SiloOptions>(static options => options.SiloName = DirectoryAgreement.NewColocatedName());
         silo.Services.AddSingleton<DirectoryRing>();
         silo.Services.AddSingleton<PlacementStrategy, ColocatedPlacement>();
         silo.AddPlacementDirector<ColocatedPlacement, ColocatedPlacementDirector>();
