@@ -52,6 +52,7 @@ public sealed class ClusterFailoverTests(ClusterFailoverTests.TwoShards cluster)
     {
         await using var redis = await RedisCluster.StartAsync(masters: 2);
         var replica = redis.Servers[await redis.AddReplicaAsync(master: 0)];
+        await redis.UntilSettledAsync();
         await TwoShards.EndGracePeriodsAsync(redis);
         await using var rig = new RedisRig { Servers = [replica] };
         var keys = await KeysOfAsync(0);

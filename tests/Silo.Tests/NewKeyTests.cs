@@ -127,7 +127,12 @@ public sealed class NewKeyTests
     private static Task<RunningSilo> StartAsync(RedisServer redis, SiloSettings settings, DirectoryCalls calls) =>
         RunningSilo.StartAsync(
             settings with { Clustering = ClusteringKind.Redis, Redis = redis.EndPoint },
-            new StoreSettings { Kind = LeaseStoreKind.Redis, Masters = [$"{redis.EndPoint},{PatientRedis.Words}"] },
+            new StoreSettings
+            {
+                Kind = LeaseStoreKind.Redis,
+                Masters = [$"{redis.EndPoint},{PatientRedis.Words}"],
+                CommandTimeout = TimeSpan.FromSeconds(20),
+            },
             services => services.AddSingleton<IOutgoingGrainCallFilter>(calls));
 
     private sealed record Call(string Method, GrainId Grain, SiloAddress? Host, SiloAddress? Partition);
