@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace LockActors.Cli.Tests;
 
-/// <summary>Each command with each flag that it takes. tests/House compares the list with those of the
+/// <summary>Each command with each flag that it takes. tests/Architecture.Tests compares the list with those of the
 /// releases.</summary>
 public sealed class CommandListTests
 {

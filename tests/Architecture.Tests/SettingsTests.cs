@@ -1,0 +1,44 @@
+using System.Text.RegularExpressions;
+
+namespace LockActors.Architecture.Tests;
+
+/// <summary>docs/OPERATIONS.md lists every setting of the server with its flag, and no other.</summary>
+public sealed partial class SettingsTests
+{
+    private const string Kind = "setting ";
+
+    /// <summary>Of the first release; it is read and has no effect.</summary>
+    private const string Former = "Limits:MaxWait";
+
+    [Fact]
+    public void Settings_AreThoseOfTheDocument()
+    {
+        var inCode = PublicNames.Current().Where(static name => name.StartsWith(Kind, StringComparison.Ordinal))
+            .Select(static name => name[Kind.Length..]).ToList();
+        var leaves = inCode.Where(name => name != Former
+            && !inCode.Exists(other => other.StartsWith($"{name}:", StringComparison.Ordinal)));
+
+        Assert.Equal(leaves.Order(StringComparer.Ordinal), Rows().Keys.Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public void Flags_AreThoseOfTheDocument()
+    {
+        var inCode = Flag().Matches(Repository.ReadText("src/Silo/Settings/CommandLine.cs"))
+            .ToDictionary(static match => match.Groups[2].Value, static match => match.Groups[1].Value);
+
+        Assert.NotEmpty(inCode);
+        Assert.Equal(
+            inCode.OrderBy(static pair => pair.Key, StringComparer.Ordinal),
+            Rows().Where(static row => row.Value.Length > 0).OrderBy(static row => row.Key, StringComparer.Ordinal));
+    }
+
+    private static Dictionary<string, string> Rows() => Row().Matches(Repository.ReadText("docs/OPERATIONS.md"))
+        .ToDictionary(static match => match.Groups[1].Value, static match => match.Groups[2].Value);
+
+    [GeneratedRegex(@"^\| `([A-Z]\w*(?::\w+)*)` \| (?:`(--[a-z-]+)` )?\|", RegexOptions.Multiline)]
+    private static partial Regex Row();
+
+    [GeneratedRegex(@"\((?:Text|Switch)\(""(--[a-z-]+)""[\s\S]*?\),\s*""([A-Z][\w:]*)""\)")]
+    private static partial Regex Flag();
+}
