@@ -111,21 +111,23 @@ public sealed partial record LockLimits
         ? null
         : new(
             "ttlMs",
-            $"The time to live (ttlMs) is {Ranges.Show(ttl)}; "
-            + $"it must be {Ranges.Show(MinTtl)} to {Ranges.Show(MaxTtl)}.");
+            $"The time to live (ttlMs) is {OptionRanges.Show(ttl)}; "
+            + $"it must be {OptionRanges.Show(MinTtl)} to {OptionRanges.Show(MaxTtl)}.");
 
     /// <summary>Checks these limits against their ranges.</summary>
     /// <exception cref="ArgumentOutOfRangeException">A limit is out of its range; the message names both.</exception>
     public void Validate()
     {
-        Ranges.Require(MinTtl, LowestTtl, MaxTtl, nameof(MinTtl));
-        Ranges.Require(MaxTtl, MinTtl, HighestTtl, nameof(MaxTtl));
-        Ranges.Require(MaxWaiters, 0, 100_000, nameof(MaxWaiters));
-        Ranges.Require(MaxHolds, 1, 10_000, nameof(MaxHolds));
-        Ranges.Require(MaxTokenBlock, 1, 1024, nameof(MaxTokenBlock));
-        Ranges.Require(ConfirmWindow, TimeSpan.FromMilliseconds(50), TimeSpan.FromMinutes(1), nameof(ConfirmWindow));
-        Ranges.Require(LivenessWindow, TimeSpan.FromMilliseconds(50), TimeSpan.FromMinutes(10), nameof(LivenessWindow));
-        Ranges.Require(LockDelay, TimeSpan.Zero, TimeSpan.FromMinutes(5), nameof(LockDelay));
+        OptionRanges.Require(MinTtl, LowestTtl, MaxTtl, nameof(MinTtl));
+        OptionRanges.Require(MaxTtl, MinTtl, HighestTtl, nameof(MaxTtl));
+        OptionRanges.Require(MaxWaiters, 0, 100_000, nameof(MaxWaiters));
+        OptionRanges.Require(MaxHolds, 1, 10_000, nameof(MaxHolds));
+        OptionRanges.Require(MaxTokenBlock, 1, 1024, nameof(MaxTokenBlock));
+        OptionRanges.Require(
+            ConfirmWindow, TimeSpan.FromMilliseconds(50), TimeSpan.FromMinutes(1), nameof(ConfirmWindow));
+        OptionRanges.Require(
+            LivenessWindow, TimeSpan.FromMilliseconds(50), TimeSpan.FromMinutes(10), nameof(LivenessWindow));
+        OptionRanges.Require(LockDelay, TimeSpan.Zero, TimeSpan.FromMinutes(5), nameof(LockDelay));
     }
 
     /// <summary>These limits with another <see cref="MaxTtl"/>, or the nearest one in its range.</summary>

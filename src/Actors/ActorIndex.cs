@@ -39,7 +39,7 @@ public sealed class ActorIndex
             ref var place = ref actor.Place;
             if (place.IsNone)
             {
-                place = new ActorPlace { IsNew = true, Older = _newest };
+                place = new ActorIndexEntry { IsNew = true, Older = _newest };
                 if (_newest is not null)
                 {
                     _newest.Place.Newer = actor;
@@ -124,7 +124,7 @@ public sealed class ActorIndex
             for (var i = 0; i < AtOnce && _newest is { } actor; i++)
             {
                 TakeOut(actor);
-                actor.Place = new ActorPlace { Number = ++_lastNumber };
+                actor.Place = new ActorIndexEntry { Number = ++_lastNumber };
                 _entries.Add(new Entry(actor.Key.Value, _lastNumber, actor));
             }
 
@@ -193,7 +193,7 @@ public sealed class ActorIndex
 }
 
 /// <summary>Where an actor stands in its <see cref="ActorIndex"/>, under whose lock this is.</summary>
-internal struct ActorPlace
+internal struct ActorIndexEntry
 {
     /// <summary>In the order of keys: tells actors of one key apart. Zero for an actor that is not in order.</summary>
     public long Number;

@@ -12,8 +12,8 @@ internal sealed class ActorTable : IDisposable
 {
     private readonly ConcurrentDictionary<LockKey, LockActor> _actors = new();
     private readonly Action<LockActor> _remove;
-    private readonly Deadlines<LockActor> _deadlines;
-    private readonly FreeKeys _free;
+    private readonly DeadlineTimer<LockActor> _deadlines;
+    private readonly IdleActorEvictor _free;
     private readonly FenceFloor _fence = new();
 
     /// <param name="limits">The limits of the service.</param>
@@ -31,12 +31,12 @@ internal sealed class ActorTable : IDisposable
         StoreReader = store is ISharedStore shared ? new StoreReader(shared.Listing, time) : null;
         ActorInstruments.Watch(this, Index.All);
         _remove = Remove;
-        _deadlines = new Deadlines<LockActor>(
+        _deadlines = new DeadlineTimer<LockActor>(
             time,
             static (actor, due) => actor.Wake(due),
             static _ => { }); // An actor reports its faults by itself.
         Former = new(memory);
-        _free = new FreeKeys(time, Retire);
+        _free = new IdleActorEvictor(time, Retire);
     }
 
     public LockLimits Limits { get; }
@@ -65,7 +65,7 @@ internal sealed class ActorTable : IDisposable
     public ActorIndex Index { get; } = new();
 
     /// <summary>How the last requests of keys without an actor ended.</summary>
-    public FormerKeys Former { get; }
+    public RecentOutcomes Former { get; }
 
     /// <summary>New actors begin above it: no actor that went had a higher token.</summary>
     public FencingToken Fence => _fence.Token;
@@ -90,7 +90,7 @@ internal sealed class ActorTable : IDisposable
     /// <summary>The actor of a key, which is made if there is none.</summary>
     /// <param name="key">The lock.</param>
     /// <param name="address">Where calls for it arrive from now on. Default: null, where they arrived before.</param>
-    public LockActor Get(LockKey key, IActorAddress? address = null)
+    public LockActor Get(LockKey key, IActorActivation? address = null)
     {
         while (true)
         {

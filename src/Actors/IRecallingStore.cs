@@ -1,6 +1,6 @@
 namespace LockActors.Actors;
 
-/// <summary>A lease store through which other processes recall a cached lease, by its <see cref="IdleTag"/>.</summary>
+/// <summary>A lease store through which other processes recall a cached lease, by its <see cref="CacheTag"/>.</summary>
 internal interface IRecallingStore
 {
     /// <summary>Raised when another process wants a lock.</summary>

@@ -34,6 +34,6 @@ public sealed record LocalLockOptions
         ArgumentNullException.ThrowIfNull(Store);
         ArgumentNullException.ThrowIfNull(LongHeld);
         Limits.Validate();
-        Ranges.Require(IdleAfter, TimeSpan.FromSeconds(1), TimeSpan.FromHours(1), nameof(IdleAfter));
+        OptionRanges.Require(IdleAfter, TimeSpan.FromSeconds(1), TimeSpan.FromHours(1), nameof(IdleAfter));
     }
 }

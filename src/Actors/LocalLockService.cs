@@ -8,7 +8,7 @@ namespace LockActors.Actors;
 /// <summary>The in-process host: the actors of one process by key. Everything but the way over the network is the
 /// same as in a cluster.</summary>
 public sealed partial class LocalLockService
-    : ILockService, ILockMonitor, IRequestOwner, ISharesLeaseStore, IKnowsDurability, IHasStoreReader, IDisposable,
+    : ILockService, ILockMonitor, IRequestOwner, ISharesLeaseStore, IDurabilityInfo, IHasStoreReader, IDisposable,
         IAsyncDisposable
 {
     private readonly ActorTable _table;
@@ -108,7 +108,7 @@ public sealed partial class LocalLockService
         LockKey key, LeaseId lease, RequestId? hold = null, CancellationToken cancellationToken = default) =>
         _table.Get(key).LetExpireAsync(lease, hold, cancellationToken);
 
-    bool IKnowsDurability.LeasesOutliveProcess => _table.Store.IsDurable;
+    bool IDurabilityInfo.LeasesOutliveProcess => _table.Store.IsDurable;
 
     ValueTask<bool> ISharesLeaseStore.RefreshAsync(LockKey key) =>
         _table.Store.IsDurable ? _table.Get(key).RefreshAsync(new()) : new(true);
@@ -153,7 +153,7 @@ public sealed partial class LocalLockService
         cancellationToken.ThrowIfCancellationRequested();
         if (query.IncludeStore && query.Check() is null && _table.StoreReader is { } store)
         {
-            return CombinedLocks.ListAsync(this, store, query, cancellationToken);
+            return MergedLockList.ListAsync(this, store, query, cancellationToken);
         }
 
         var page = LockPages.Of(_table.Index, query);

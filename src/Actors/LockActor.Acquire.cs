@@ -39,7 +39,7 @@ public sealed partial class LockActor
         }
 
         LockActor? successor;
-        OpenCall<AcquireReply>? open = null;
+        PendingCall<AcquireReply>? open = null;
         CallId call = default;
         Answer answer = default;
         lock (_turn)
@@ -74,7 +74,7 @@ public sealed partial class LockActor
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<AcquireReply> WaitForGrantAsync(
-        OpenCall<AcquireReply> open,
+        PendingCall<AcquireReply> open,
         CallId call,
         LockRequest request,
         IRequestOwner? owner,

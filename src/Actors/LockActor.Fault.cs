@@ -52,6 +52,6 @@ public sealed partial class LockActor
         _drained?.TrySetResult();
         EndOutsideWatch_NeedsTurn();
         _table.Monitor.RecordFault(Key, error);
-        Background.Guard(() => _table.Replace(this), failure => _table.Monitor.RecordFault(Key, failure));
+        BackgroundWork.Guard(() => _table.Replace(this), failure => _table.Monitor.RecordFault(Key, failure));
     }
 }

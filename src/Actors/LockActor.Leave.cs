@@ -74,7 +74,7 @@ public sealed partial class LockActor
         }
 
         // A client of this process gives an idle lease back within the call, so that it is removed with the rest.
-        (kept.Keeper as ILeaseKeeper)?.Recall(kept.Lease);
+        (kept.Keeper as ILeaseCache)?.Recall(kept.Lease);
         lock (_turn)
         {
             if (_retired)

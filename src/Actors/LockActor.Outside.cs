@@ -53,10 +53,10 @@ public sealed partial class LockActor
         _isQueuedUnwatched = false;
 
         // Before the store is asked, so that one which calls back at once does not begin a second watch.
-        _outsideWatch = NoWatch.Instance;
+        _outsideWatch = NullKeyWatch.Instance;
         try
         {
-            _outsideWatch = _table.Store.WatchOutside(Key, LookOutside) ?? NoWatch.Instance;
+            _outsideWatch = _table.Store.WatchOutside(Key, LookOutside) ?? NullKeyWatch.Instance;
         }
         catch (Exception error) when (error is not InvariantViolationException)
         {

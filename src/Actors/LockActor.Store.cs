@@ -20,7 +20,7 @@ public sealed partial class LockActor
     /// <summary>Whether the turn under way is that of a store's answer, and the first call that it answered: that one
     /// goes on right after the turn, on the thread that brought the answer.</summary>
     private bool _follows;
-    private IOpenCall? _answered;
+    private IPendingCall? _answered;
 
     private ValueTask<StoreReply> Change_NeedsTurn(in StoreEffect effect)
     {
@@ -126,7 +126,7 @@ public sealed partial class LockActor
             return;
         }
 
-        IOpenCall? answered;
+        IPendingCall? answered;
         lock (_turn)
         {
             if (!TryTakeReply_NeedsTurn(out var reply))

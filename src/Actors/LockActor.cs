@@ -22,9 +22,9 @@ public sealed partial class LockActor : IDeadlineOwner
     private readonly ActorTable _table;
 
     /// <summary>Belongs to the index that the actor is in.</summary>
-    internal ActorPlace Place;
+    internal ActorIndexEntry Place;
 
-    private OpenCalls _open;
+    private PendingCalls _open;
     private long _lastCall;
     private TimeSpan _wakeAt = Decision.NoDeadline;
     private bool _retired;
@@ -56,7 +56,7 @@ public sealed partial class LockActor : IDeadlineOwner
     int IDeadlineOwner.DeadlinePlace { get; set; }
 
     /// <summary>Where calls for the actor arrive; null for its own process.</summary>
-    internal IActorAddress? Address { get; set; }
+    internal IActorActivation? Address { get; set; }
 
     /// <summary>Whether it has retired, so that nothing is due any more. Needs no turn.</summary>
     internal bool IsRetired => Volatile.Read(ref _retired);
@@ -95,7 +95,7 @@ public sealed partial class LockActor : IDeadlineOwner
     private LockActor? Successor_NeedsTurn() => _retired && !_leaves ? _table.Get(Key, Address) : null;
 
     /// <summary>Runs the command of a call within its turn: to its answer, or to the promise of one.</summary>
-    private OpenCall<T>? Call_NeedsTurn<TState, T>(
+    private PendingCall<T>? Call_NeedsTurn<TState, T>(
         Func<LockMachine, CallId, TState, Moment, Decision> command, TState state, Reading<T> read, out Answer answer)
     {
         _hasServed = true;
@@ -117,7 +117,7 @@ public sealed partial class LockActor : IDeadlineOwner
             return null;
         }
 
-        var open = new OpenCall<T>(this, read);
+        var open = new PendingCall<T>(this, read);
         _open.Add(call, open);
         return open;
     }
@@ -185,7 +185,7 @@ public sealed partial class LockActor : IDeadlineOwner
     {
         if (answer.Call.IsNone)
         {
-            if (answer is { Kind: AnswerKind.Recalled, Caller: ILeaseKeeper keeper })
+            if (answer is { Kind: AnswerKind.Recalled, Caller: ILeaseCache keeper })
             {
                 // Its release is a turn of its own.
                 ThreadPool.UnsafeQueueUserWorkItem(

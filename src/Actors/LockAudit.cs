@@ -16,18 +16,18 @@ public static partial class LockAudit
 
     /// <summary>Tells that an actor broke an invariant.</summary>
     internal static void WriteFault(ILogger log, LockKey key, Exception error) => ThreadPool.UnsafeQueueUserWorkItem(
-        static entry => Background.Guard(() => entry.log.ActorFaulted(entry.error, entry.key), static _ => { }),
+        static entry => BackgroundWork.Guard(() => entry.log.ActorFaulted(entry.error, entry.key), static _ => { }),
         (log, key, error),
         preferLocal: false);
 
     /// <summary>Tells that the process ends while the lease store has yet to remove a lease that is over.</summary>
     internal static void WriteUndrained(ILogger log, LockKey key) =>
-        Background.Guard(() => log.LeaseLeftBehind(key), static _ => { });
+        BackgroundWork.Guard(() => log.LeaseLeftBehind(key), static _ => { });
 
     /// <summary>Tells that a lock's key lasts longer in the lease store than this service ever sets it.</summary>
     internal static void WriteOverlong(ILogger log, LockKey key, TimeSpan left, TimeSpan longest) =>
         ThreadPool.UnsafeQueueUserWorkItem(
-            static entry => Background.Guard(
+            static entry => BackgroundWork.Guard(
                 () => entry.log.KeyOverlong(entry.key, entry.left, entry.longest), static _ => { }),
             (log, key, left, longest),
             preferLocal: false);
@@ -35,14 +35,14 @@ public static partial class LockAudit
     /// <summary>Tells that a lock cannot be granted any more, because its fencing tokens are used up.</summary>
     internal static void WriteTokensUsedUp(ILogger log, LockKey key, FencingToken last) =>
         ThreadPool.UnsafeQueueUserWorkItem(
-            static entry => Background.Guard(
+            static entry => BackgroundWork.Guard(
                 () => entry.log.TokensUsedUp(entry.key, entry.last, FencingToken.Highest), static _ => { }),
             (log, key, last),
             preferLocal: false);
 
     // On a thread of the pool a logger's fault would end the process, and there is nowhere to tell of it.
     private static void WriteNow(ILogger log, LockKey key, Fact fact) =>
-        Background.Guard(() => Log(log, key, fact), static _ => { });
+        BackgroundWork.Guard(() => Log(log, key, fact), static _ => { });
 
     private static void Log(ILogger log, LockKey key, Fact fact)
     {

@@ -80,12 +80,12 @@ internal sealed class EventReader : IDisposable
     {
         var time = found.WaitedFor is { } waited ? $" after waiting {Durations.Show(waited)}"
             : found.HeldFor is { } held ? $" after {Durations.Show(held)}" : "";
-        var mode = found.Mode is null ? "" : $" mode {Shown.Line(found.Mode)}";
+        var mode = found.Mode is null ? "" : $" mode {DisplayText.Line(found.Mode)}";
         var token = found.Token == 0 ? "" : $" token {found.Token}";
-        var by = found.By is null ? "" : $" by {Shown.Name(found.By)}";
-        var reason = found.Reason is null ? "" : $": {Shown.Line(found.Reason)}";
-        return $"{found.At:HH:mm:ss.fff} {found.Kind.ToString().ToLowerInvariant(),-9} {Shown.Name(found.Key)} "
-            + $"{Shown.Name(found.Holder)}{mode}{token}{time}{by}{reason}";
+        var by = found.By is null ? "" : $" by {DisplayText.Name(found.By)}";
+        var reason = found.Reason is null ? "" : $": {DisplayText.Line(found.Reason)}";
+        return $"{found.At:HH:mm:ss.fff} {found.Kind.ToString().ToLowerInvariant(),-9} {DisplayText.Name(found.Key)} "
+            + $"{DisplayText.Name(found.Holder)}{mode}{token}{time}{by}{reason}";
     }
 
     /// <summary>A stream of events; null when no server answers for the moment.</summary>
@@ -177,7 +177,7 @@ internal sealed class EventReader : IDisposable
         HttpResponseMessage response, bool json, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var stream = await response.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
-        var watched = new WatchedStream(stream, Silence, _time);
+        var watched = new IdleTimeoutStream(stream, Silence, _time);
         var parser = SseParser.Create(watched);
         var reader = parser.EnumerateAsync(cancellationToken).GetAsyncEnumerator(cancellationToken);
         await using (reader.ConfigureAwait(false))
@@ -212,7 +212,7 @@ internal sealed class EventReader : IDisposable
     private static string InOneLine(string json)
     {
         var read = JsonNode.Parse(json)!;
-        return Shown.Line(json) == json ? json : read.ToJsonString();
+        return DisplayText.Line(json) == json ? json : read.ToJsonString();
     }
 
     private static async ValueTask<bool> NextAsync(IAsyncEnumerator<SseItem<string>> reader)

@@ -6,7 +6,7 @@ internal static class FailingChecks
     /// <summary>What keeps a server from being ready, in words.</summary>
     public static string Explain(IEnumerable<string> failing, IReadOnlyDictionary<string, string>? reasons = null) =>
         string.Join(", ", failing.Select(check => check == "store" && reasons?.GetValueOrDefault(check) is { } reason
-            ? $"{check} ({Shown.Line(reason)})"
+            ? $"{check} ({DisplayText.Line(reason)})"
             : Explain(check)));
 
     private static string Explain(string failing) => failing switch

@@ -72,7 +72,7 @@ internal sealed class Session
 
     /// <summary>The API key of this run: of the file that was named, or of the environment. Never of the command line,
     /// which others on this machine can read.</summary>
-    public string? Key => _key ??= Variable(KeyVariable) is { Length: > 0 } text ? KeyText.Find(text, out _) : null;
+    public string? Key => _key ??= Variable(KeyVariable) is { Length: > 0 } text ? ApiKeyText.Find(text, out _) : null;
 
     /// <summary>Why there is no API key in the environment, as the end of a sentence; null when there is one, or none
     /// is meant to be there.</summary>
@@ -83,7 +83,7 @@ internal sealed class Session
             var problem = default(string);
             if (Key is null && Variable(KeyVariable) is { Length: > 0 } text)
             {
-                KeyText.Find(text, out problem);
+                ApiKeyText.Find(text, out problem);
             }
 
             return problem;
@@ -105,7 +105,7 @@ internal sealed class Session
     }
 
     /// <summary>Tells a person something, apart from the output.</summary>
-    public void Say(string message) => Error.WriteLine($"lockctl: {Shown.Line(message)}");
+    public void Say(string message) => Error.WriteLine($"lockctl: {DisplayText.Line(message)}");
 
     /// <summary>The server that was named, in the command line or the environment.</summary>
     /// <exception cref="UsageException">The environment names none.</exception>
@@ -199,7 +199,7 @@ internal sealed class Session
     {
         try
         {
-            _key = KeyText.Find(File.ReadAllText(file), out var problem);
+            _key = ApiKeyText.Find(File.ReadAllText(file), out var problem);
             return problem is null ? null : $"--key-file '{file}' {problem}";
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

@@ -11,7 +11,7 @@ internal sealed class GrantObserver : ILockObserver
     private readonly ConcurrentDictionary<Guid, OrleansAcquire> _waiting = new();
 
     // One for each lock client, and for no longer than it lives.
-    private readonly ConditionalWeakTable<ILeaseKeeper, object?> _keepers = [];
+    private readonly ConditionalWeakTable<ILeaseCache, object?> _keepers = [];
 
     public ValueTask OnGrantedAsync(GrantNotice notice)
     {
@@ -35,7 +35,7 @@ internal sealed class GrantObserver : ILockObserver
     }
 
     /// <summary>A client that keeps leases is told of their recalls.</summary>
-    public void Know(ILeaseKeeper keeper)
+    public void Know(ILeaseCache keeper)
     {
         if (!_keepers.TryGetValue(keeper, out _))
         {

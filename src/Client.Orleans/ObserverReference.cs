@@ -31,7 +31,7 @@ internal sealed class ObserverReference(IGrainFactory grains, ILockObserver obse
         catch (InvalidOperationException)
         {
             // A reference that stays costs its memory until the silo ends.
-            Background.Watch(Task.Run(Delete), static _ => { });
+            BackgroundWork.Watch(Task.Run(Delete), static _ => { });
         }
     }
 

@@ -68,7 +68,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     /// <summary>An attempt listens until it is time to show that the request lives.</summary>
     protected override TimeSpan LongestHold => _transport.Options.PollInterval;
 
-    protected override RetryPauses Pauses => new(_transport.Options.RetryInterval, _transport.Options.RetryInterval);
+    protected override RetryBackoff Pauses => new(_transport.Options.RetryInterval, _transport.Options.RetryInterval);
 
     /// <summary>A grain that was not reached may be found elsewhere. One that says so itself, because the lease store
     /// does not answer, is asked again only for a caller that does not come back by itself.</summary>
@@ -132,7 +132,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         : base.PauseAsync(pause, cancellationToken);
 
     /// <summary>The request keeps its place, but it must not hold up waiters that are still there.</summary>
-    protected override void Detach() => Background.Run(
+    protected override void Detach() => BackgroundWork.Run(
         () => _transport.GrainOf(Key).DetachAsync(_call.RequestId, _call.Ask).AsTask(), static _ => { });
 
     protected override void End()
@@ -167,7 +167,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         var asking = CallGrainAsync(call, sent, cancellationToken).AsTask();
         if (await IsPushedBeforeAsync(asking).ConfigureAwait(false))
         {
-            Background.Run(() => ReturnSecondGrantAsync(asking, Notice!.LeaseId), static _ => { });
+            BackgroundWork.Run(() => ReturnSecondGrantAsync(asking, Notice!.LeaseId), static _ => { });
             return Pushed();
         }
 

@@ -50,7 +50,7 @@ public static class OrleansLockClientExtensions
 
         var services = builder.Services;
         services.TryAddSingleton(TimeProvider.System);
-        services.TryAddTransient(static _ => new HostEnd());
+        services.TryAddTransient(static _ => new ShutdownHook());
         if (builder.Name is null)
         {
             services.TryAddSingleton<ILockMonitor>(static provider => new OrleansLockMonitor(

@@ -15,7 +15,9 @@ public sealed record OrleansLockOptions
     /// <exception cref="ArgumentOutOfRangeException">An option is out of its range; the message names both.</exception>
     public void Validate()
     {
-        Ranges.Require(PollInterval, TimeSpan.FromMilliseconds(50), TimeSpan.FromMinutes(1), nameof(PollInterval));
-        Ranges.Require(RetryInterval, TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(10), nameof(RetryInterval));
+        OptionRanges.Require(
+            PollInterval, TimeSpan.FromMilliseconds(50), TimeSpan.FromMinutes(1), nameof(PollInterval));
+        OptionRanges.Require(
+            RetryInterval, TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(10), nameof(RetryInterval));
     }
 }

@@ -15,7 +15,7 @@ public sealed partial class OrleansLockService
 
         if (query.IncludeStore && _localSilo?.StoreReader is { } store)
         {
-            return await CombinedLocks.ListAsync(this, store, query, cancellationToken).ConfigureAwait(false);
+            return await MergedLockList.ListAsync(this, store, query, cancellationToken).ConfigureAwait(false);
         }
 
         var silos = await _silos.ActiveAsync(cancellationToken).ConfigureAwait(false);

@@ -11,7 +11,7 @@ public sealed partial class OrleansLockService
     /// attempt goes by another, as likely as not.</summary>
     private const int RenewalGrains = 16;
 
-    private readonly SingleRenewals _single;
+    private readonly RenewalFallback _single;
 
     /// <summary>Leases with a renewal that was sent to their lock's grain and is not answered yet.</summary>
     private readonly ConcurrentDictionary<LeaseId, bool> _unanswered = new();

@@ -9,7 +9,7 @@ namespace LockActors.Client.Orleans;
 /// <remarks>Calls that fail on the way are tried again with the same request id as long as there is time to
 /// wait.</remarks>
 public sealed partial class OrleansLockService
-    : ILockService, IKnowsActivation, IKnowsDurability, IHasStoreReader, IDisposable
+    : ILockService, IActivationAware, IDurabilityInfo, IHasStoreReader, IDisposable
 {
     private readonly OrleansTransport _transport;
     private readonly TimeProvider _time;
@@ -29,14 +29,14 @@ public sealed partial class OrleansLockService
         options ??= new OrleansLockOptions();
         options.Validate();
         _time = time ?? TimeProvider.System;
-        _single = new SingleRenewals(this, _time);
+        _single = new RenewalFallback(this, _time);
         _silos = new Silos(grains, _time);
         _transport = new OrleansTransport(grains, options, _time);
     }
 
-    CallerActivation? IKnowsActivation.CurrentActivation => GrainActivations.Current(_contexts);
+    CallerActivation? IActivationAware.CurrentActivation => GrainActivations.Current(_contexts);
 
-    bool IKnowsDurability.LeasesOutliveProcess => _localSilo?.LeasesOutliveProcess ?? _isAttached;
+    bool IDurabilityInfo.LeasesOutliveProcess => _localSilo?.LeasesOutliveProcess ?? _isAttached;
 
     IStoreReader? IHasStoreReader.StoreReader => _localSilo?.StoreReader;
 
@@ -149,7 +149,7 @@ public sealed partial class OrleansLockService
     /// <see cref="ObjectDisposedException"/> and are taken back.</summary>
     public void Dispose()
     {
-        LeaseKeeper.CloseAll(this);
+        LeaseCache.CloseAll(this);
         _transport.Dispose();
     }
 
@@ -160,7 +160,7 @@ public sealed partial class OrleansLockService
         _isAttached = true;
         _localSilo = application.GetService<ILocalSilo>();
         _contexts = application.GetService<IGrainContextAccessor>();
-        HostEnd.Watch(application, () => LeaseKeeper.CloseAll(this));
+        ShutdownHook.Watch(application, () => LeaseCache.CloseAll(this));
     }
 
     private static async ValueTask<LockView> Describe(ILockGrain grain) =>

@@ -18,7 +18,7 @@ internal sealed class OrleansTransport : IDisposable
         (_grains, _time) = (grains, time);
         _locks = new LockGrains(grains);
         Options = options;
-        Polls = new Deadlines<OrleansAcquire>(
+        Polls = new DeadlineTimer<OrleansAcquire>(
             time,
             static (waiting, _) => waiting.Signal(),
             static _ => { }); // Signal completes a source and cannot fail.
@@ -32,7 +32,7 @@ internal sealed class OrleansTransport : IDisposable
     public GrantObserver Grants { get; } = new();
 
     /// <summary>When waiting requests ask again.</summary>
-    public Deadlines<OrleansAcquire> Polls { get; }
+    public DeadlineTimer<OrleansAcquire> Polls { get; }
 
     public ValueTask<ILockObserver> GetObserverAsync() => _observer.GetAsync();
 
@@ -55,7 +55,7 @@ internal sealed class OrleansTransport : IDisposable
     /// <summary>The grain to call; the calls of the asynchronous method that asks for it tell their trace.</summary>
     public ILockGrain GrainOf(LockKey key)
     {
-        TraceFlow.Begin();
+        TracePropagation.Begin();
         return _locks.Of(key.Value);
     }
 

@@ -169,16 +169,16 @@ public sealed partial record AcquireOptions
         MaxHoldOrMaxValue <= TimeSpan.Zero
             ? new(
                 "maxHold",
-                $"{nameof(MaxHold)} is {Ranges.Show(MaxHoldOrMaxValue)}; it must be more than zero, or "
+                $"{nameof(MaxHold)} is {OptionRanges.Show(MaxHoldOrMaxValue)}; it must be more than zero, or "
                 + "Timeout.InfiniteTimeSpan.")
-        : Ranges.ProblemOf(MinHold, TimeSpan.Zero, LockLimits.HighestTtl, nameof(MinHold)) is { } problem
+        : OptionRanges.ProblemOf(MinHold, TimeSpan.Zero, LockLimits.HighestTtl, nameof(MinHold)) is { } problem
             ? new("minHold", problem)
-        : Ranges.ProblemOf(KeepIdle, TimeSpan.Zero, KeptLease.Longest, nameof(KeepIdle)) is { } tooLong
+        : OptionRanges.ProblemOf(KeepIdle, TimeSpan.Zero, CachedLease.Longest, nameof(KeepIdle)) is { } tooLong
             ? new("keepIdle", tooLong)
         : Wait < TimeSpan.Zero && Wait != Timeout.InfiniteTimeSpan
             ? new(
                 "waitMs",
-                $"{nameof(Wait)} is {Ranges.Show(Wait)}; it must be 0 or more, or Timeout.InfiniteTimeSpan.")
+                $"{nameof(Wait)} is {OptionRanges.Show(Wait)}; it must be 0 or more, or Timeout.InfiniteTimeSpan.")
         : Limit == 0 && GivenPermits is null or 1 ? null
         : FindViolationOfSemaphore();
 
@@ -201,8 +201,10 @@ public sealed partial record AcquireOptions
                 : null;
         }
 
-        return Ranges.ProblemOf(Limit, 1, LockLimits.MostPermits, nameof(Limit)) is { } ofLimit ? new("limit", ofLimit)
-            : Ranges.ProblemOf(Permits, 1, Math.Min(Limit, LockLimits.MostAtOnce), nameof(Permits)) is { } ofPermits
+        return OptionRanges.ProblemOf(Limit, 1, LockLimits.MostPermits, nameof(Limit)) is { } ofLimit
+            ? new("limit", ofLimit)
+            : OptionRanges.ProblemOf(Permits, 1, Math.Min(Limit, LockLimits.MostAtOnce), nameof(Permits))
+                is { } ofPermits
                 ? new("permits", ofPermits)
             : null;
     }

@@ -5,7 +5,7 @@ namespace LockActors.Client;
 /// <summary>A lock that is held, until it is released or lost.</summary>
 /// <remarks>Disposing releases the lock, never throws, and may be repeated. When it completes, the lock is free or has
 /// its next holder. It waits for that for <see cref="LockClientOptions.CleanupTimeout"/> at most.</remarks>
-[JsonConverter(typeof(HandleIsNoData))]
+[JsonConverter(typeof(HandleJsonGuard))]
 public interface ILockHandle : IAsyncDisposable
 {
     /// <summary>The lock.</summary>

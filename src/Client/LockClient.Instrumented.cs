@@ -4,7 +4,7 @@ public sealed partial class LockClient
 {
     /// <summary>Takes a lock and tells the instruments what came of it.</summary>
     private async ValueTask<ILockHandle?> AcquireInstrumentedAsync(
-        LockKey key, AcquireOptions options, TimeSpan begun, FlowLocks flow, CancellationToken cancellationToken)
+        LockKey key, AcquireOptions options, TimeSpan begun, AmbientLocks flow, CancellationToken cancellationToken)
     {
         using var activity = ClientInstruments.StartAcquire(key, options.Mode);
         var outcome = "unavailable";

@@ -15,7 +15,7 @@ public sealed partial class LockClient
     /// <summary>One request at a time asks the service on behalf of all that wait here for the key; the lease is passed
     /// on among them.</summary>
     private ValueTask<ILockHandle?> TakeTurnAsync(
-        LockKey key, AcquireOptions options, TimeSpan waitUntil, FlowLocks flow, CancellationToken cancellationToken)
+        LockKey key, AcquireOptions options, TimeSpan waitUntil, AmbientLocks flow, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         var place = _queues.Enter(key, options);
@@ -29,9 +29,9 @@ public sealed partial class LockClient
     private async ValueTask<ILockHandle?> TakeTurnAfterOthersAsync(
         LockKey key,
         AcquireOptions options,
-        LocalPlace place,
+        LocalQueueEntry place,
         TimeSpan waitUntil,
-        FlowLocks flow,
+        AmbientLocks flow,
         CancellationToken cancellationToken)
     {
         var wait = options.WaitOrMaxValue;
@@ -50,7 +50,7 @@ public sealed partial class LockClient
             if (again.Token.Value % TurnsAtOnce == 0)
             {
                 // A loop that never waits would keep its thread from all other work, renewals among it.
-                await Background.YieldAsync().ConfigureAwait(false);
+                await BackgroundWork.YieldAsync().ConfigureAwait(false);
             }
 
             return again;
@@ -105,7 +105,7 @@ public sealed partial class LockClient
         {
             if (!queue.TryLeave(waiter))
             {
-                Background.Watch(GiveOnAsync(queue, waiter), _log.BackgroundWorkFailed);
+                BackgroundWork.Watch(GiveOnAsync(queue, waiter), _log.BackgroundWorkFailed);
             }
 
             throw;
@@ -119,10 +119,10 @@ public sealed partial class LockClient
         LocalQueue queue,
         LocalWaiter waiter,
         TimeSpan waitUntil,
-        FlowLocks flow,
+        AmbientLocks flow,
         CancellationToken cancellationToken)
     {
-        await ((Task)waiter.Task).WaitAsync(DeadlockWatch.FirstLook, _time, cancellationToken)
+        await ((Task)waiter.Task).WaitAsync(DeadlockDetector.FirstLook, _time, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (waiter.Task.IsCompleted || cancellationToken.IsCancellationRequested)
         {
@@ -137,13 +137,13 @@ public sealed partial class LockClient
         {
             if (!queue.TryLeave(waiter))
             {
-                Background.Watch(GiveOnAsync(queue, waiter), _log.BackgroundWorkFailed);
+                BackgroundWork.Watch(GiveOnAsync(queue, waiter), _log.BackgroundWorkFailed);
             }
         }
         else if (await waiter.Task.ConfigureAwait(false) is { } handle)
         {
             await ask.CancelAsync().ConfigureAwait(false);
-            Background.Watch(GiveBackAsync(asked), _log.BackgroundWorkFailed);
+            BackgroundWork.Watch(GiveBackAsync(asked), _log.BackgroundWorkFailed);
             return (handle, false);
         }
         else

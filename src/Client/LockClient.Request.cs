@@ -17,7 +17,7 @@ public sealed partial class LockClient
         TimeSpan wait,
         TimeSpan waitUntil,
         LocalQueue? queue,
-        FlowLocks flow,
+        AmbientLocks flow,
         CancellationToken cancellationToken)
     {
         ILockHandle? handle = null;
@@ -34,7 +34,7 @@ public sealed partial class LockClient
                 try
                 {
                     var ended = either?.Token ?? _runtime.Closing;
-                    reply = await DeadlockWatch.AcquireAsync(_runtime, key, request, options, flow, ended)
+                    reply = await DeadlockDetector.AcquireAsync(_runtime, key, request, options, flow, ended)
                         .ConfigureAwait(false);
                 }
                 catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested || _runtime.IsClosed)
@@ -116,7 +116,7 @@ public sealed partial class LockClient
         var handle = lease.Begin();
         if (_runtime.IsClosed)
         {
-            Background.Run(() => LockHandle.GiveBackAsync(handle).AsTask(), _log.BackgroundWorkFailed);
+            BackgroundWork.Run(() => LockHandle.GiveBackAsync(handle).AsTask(), _log.BackgroundWorkFailed);
             throw new ObjectDisposedException(nameof(LockClient));
         }
 

@@ -59,7 +59,7 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
         LockKey key, AcquireOptions? options = null, CancellationToken cancellationToken = default)
     {
         options = (options?.Over(Defaults) ?? Defaults).ForCallerOf(this);
-        return AcquireAsync(key, options, FlowLocks.Enter(options, key), cancellationToken);
+        return AcquireAsync(key, options, AmbientLocks.Enter(options, key), cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -67,11 +67,11 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
         LockKey key, AcquireOptions? options = null, CancellationToken cancellationToken = default)
     {
         options = AcquireOptions.ToTry(options, Defaults).ForCallerOf(this);
-        return TryAcquireAsync(key, options, FlowLocks.Enter(options, key), cancellationToken);
+        return TryAcquireAsync(key, options, AmbientLocks.Enter(options, key), cancellationToken);
     }
 
     /// <summary>The exception for a wait that ended without the lock.</summary>
-    internal async ValueTask<LockTimeoutException> ExplainAsync(LockKey key, TimeSpan waited, FlowLocks flow) =>
+    internal async ValueTask<LockTimeoutException> ExplainAsync(LockKey key, TimeSpan waited, AmbientLocks flow) =>
         flow.Deadlock is { } cycle
             ? new LockDeadlockException(key, waited, cycle)
             : await LockTimeoutException.ExplainAsync(_service, key, waited, _time, flow.AdviceFor(key))
@@ -81,8 +81,8 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
     /// held run out by themselves, and their holders are told; release them first.</summary>
     public void Dispose()
     {
-        Background.Watch(End(), _log.BackgroundWorkFailed);
-        Background.Run(EndOwnedAsync, _log.BackgroundWorkFailed);
+        BackgroundWork.Watch(End(), _log.BackgroundWorkFailed);
+        BackgroundWork.Run(EndOwnedAsync, _log.BackgroundWorkFailed);
     }
 
     /// <summary>Does the same, and waits until a lock service that the client made for itself has given back what was
@@ -122,7 +122,7 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
     }
 
     private async ValueTask<ILockHandle> AcquireAsync(
-        LockKey key, AcquireOptions options, FlowLocks flow, CancellationToken cancellationToken)
+        LockKey key, AcquireOptions options, AmbientLocks flow, CancellationToken cancellationToken)
     {
         ILockHandle? handle = null;
         try
@@ -140,7 +140,7 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<ILockHandle?> TryAcquireAsync(
-        LockKey key, AcquireOptions options, FlowLocks flow, CancellationToken cancellationToken)
+        LockKey key, AcquireOptions options, AmbientLocks flow, CancellationToken cancellationToken)
     {
         ILockHandle? handle = null;
         try
@@ -156,7 +156,7 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
     }
 
     private ValueTask<ILockHandle?> AcquireOrNullAsync(
-        LockKey key, AcquireOptions options, FlowLocks flow, CancellationToken cancellationToken)
+        LockKey key, AcquireOptions options, AmbientLocks flow, CancellationToken cancellationToken)
     {
         ObjectDisposedException.ThrowIf(_runtime.IsClosed, this);
         if (options.FindViolation() is { } violation)
@@ -171,7 +171,7 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
     }
 
     private ValueTask<ILockHandle?> AcquireCoreAsync(
-        LockKey key, AcquireOptions options, TimeSpan begun, FlowLocks flow, CancellationToken cancellationToken)
+        LockKey key, AcquireOptions options, TimeSpan begun, AmbientLocks flow, CancellationToken cancellationToken)
     {
         var wait = options.WaitOrMaxValue;
         var waitUntil = begun.After(wait);

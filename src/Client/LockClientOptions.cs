@@ -47,18 +47,18 @@ public sealed class LockClientOptions
     public void Validate()
     {
         ArgumentNullException.ThrowIfNull(Acquire);
-        Ranges.Require(
+        OptionRanges.Require(
             Acquire.Ttl, LockLimits.LowestTtl, LockLimits.HighestTtl, $"{nameof(Acquire)}.{nameof(Acquire.Ttl)}");
         if (Acquire.FindViolation() is { } violation)
         {
             throw new ArgumentException($"{nameof(Acquire)}.{violation.Message}");
         }
 
-        Ranges.Require(
+        OptionRanges.Require(
             CleanupTimeout, TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(1), nameof(CleanupTimeout));
-        Ranges.Require(MaxConcurrentRenewals, 1, 1024, nameof(MaxConcurrentRenewals));
-        Ranges.Require(MaxLocalHandoffs, 0, 63, nameof(MaxLocalHandoffs));
-        Ranges.Require(
+        OptionRanges.Require(MaxConcurrentRenewals, 1, 1024, nameof(MaxConcurrentRenewals));
+        OptionRanges.Require(MaxLocalHandoffs, 0, 63, nameof(MaxLocalHandoffs));
+        OptionRanges.Require(
             LocalHandoffTime ?? TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromHours(1), nameof(LocalHandoffTime));
     }
 }

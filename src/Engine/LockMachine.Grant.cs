@@ -214,7 +214,7 @@ public sealed partial class LockMachine
         }
     }
 
-    private void HoldToo(in TimeRequest asked, Holder holder)
+    private void HoldToo(in RenewalRequest asked, Holder holder)
     {
         holder.HoldToo(asked.Request);
         NoteHolder(LockEventKind.Reentered, holder, asked.Request);
@@ -223,7 +223,7 @@ public sealed partial class LockMachine
 
     /// <summary>The second request is granted after the store knows of it, or a restart would let the first one's
     /// release free the lock under it.</summary>
-    private void GrantHeld(in TimeRequest asked, Holder holder)
+    private void GrantHeld(in RenewalRequest asked, Holder holder)
     {
         if (holder.Count > 1 && !_lease.IsReentered)
         {

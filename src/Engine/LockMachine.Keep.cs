@@ -29,7 +29,7 @@ public sealed partial class LockMachine
             && (_recall ??= new()).Allows(placing, _limits, Now);
         if (placing is { MayKeep: true, MayBePlaced: false } && Address is { } address)
         {
-            placing.Lease = placing.Lease.With(IdleTag.Of(address));
+            placing.Lease = placing.Lease.With(CacheTag.Of(address));
         }
     }
 

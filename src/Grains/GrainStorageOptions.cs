@@ -22,8 +22,8 @@ public sealed record GrainStorageOptions
     /// range.</exception>
     public void Validate()
     {
-        Ranges.Require(
+        OptionRanges.Require(
             CallTimeout, TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(30), nameof(CallTimeout));
-        Ranges.Require(Linger, TimeSpan.Zero, TimeSpan.FromSeconds(1), nameof(Linger));
+        OptionRanges.Require(Linger, TimeSpan.Zero, TimeSpan.FromSeconds(1), nameof(Linger));
     }
 }

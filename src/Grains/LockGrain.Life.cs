@@ -5,7 +5,7 @@ using Orleans.Runtime.Placement;
 
 namespace LockActors.Grains;
 
-internal sealed partial class LockGrain : IActorAddress
+internal sealed partial class LockGrain : IActorActivation
 {
     private const string LeftEntry = "lockactors.left";
     private const string WaitingEntry = "lockactors.waiting";
@@ -111,7 +111,7 @@ internal sealed partial class LockGrain : IActorAddress
         rehydrationContext.TryGetValue<AcquireCall>(KeeperEntry, out var keeper);
         _left = LeftKeyJson.FromBytes(bytes) with
         {
-            Waiting = [.. GrainWire.Read(calls ?? [], waited ?? [])],
+            Waiting = [.. GrainMessageMapper.Read(calls ?? [], waited ?? [])],
             Keeper = keeper,
         };
     }
@@ -129,17 +129,17 @@ internal sealed partial class LockGrain : IActorAddress
         if (answer.Kind == AnswerKind.Recalled)
         {
             var lease = answer.Lease.ToBits();
-            Background.Run(() => observer.OnRecalledAsync(lease).AsTask(), static _ => { });
+            BackgroundWork.Run(() => observer.OnRecalledAsync(lease).AsTask(), static _ => { });
             return;
         }
 
-        var notice = GrainWire.NoticeOf(Replies.ToGrant(answer, _key), answer.Request, _silo.Time);
-        Background.Run(
+        var notice = GrainMessageMapper.NoticeOf(Replies.ToGrant(answer, _key), answer.Request, _silo.Time);
+        BackgroundWork.Run(
             () => observer.OnGrantedAsync(notice with { WaitedFor = call.WaitedFor }).AsTask(), static _ => { });
     }
 
     /// <summary>Calls that are on their way are answered; the next ones reach a new activation.</summary>
-    public void OnRetired() => Background.Guard(() => this.DeactivateOnIdle(), _silo.Log.GrainWorkFailed);
+    public void OnRetired() => BackgroundWork.Guard(() => this.DeactivateOnIdle(), _silo.Log.GrainWorkFailed);
 
     private LockActor Meet()
     {

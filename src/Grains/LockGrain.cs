@@ -39,7 +39,7 @@ internal sealed partial class LockGrain
     public Task Invoke(IIncomingGrainCallContext context)
     {
         if (context is { MethodName: nameof(AcquireAsync), SourceId: { } source }
-            && context.Request.GetArgument(0) is AcquireCall call && GrainWire.HolderOf(call) is null
+            && context.Request.GetArgument(0) is AcquireCall call && GrainMessageMapper.HolderOf(call) is null
             && !source.IsClient())
         {
             context.Request.SetArgument(0, call with { Holder = GrainHolderName.Of(source).Value });
@@ -53,14 +53,14 @@ internal sealed partial class LockGrain
         if (_keyError is not null)
         {
             this.DeactivateOnIdle();
-            return GrainWire.Reject(new LimitViolation("key", _keyError));
+            return GrainMessageMapper.Reject(new LimitViolation("key", _keyError));
         }
 
-        if (!GrainWire.TryRead(call, out var request, out var violation)
+        if (!GrainMessageMapper.TryRead(call, out var request, out var violation)
             || (violation = _silo.Table.Limits.Check(_key, request)) is not null)
         {
             Actor.ReportIdle();
-            return GrainWire.Reject(violation);
+            return GrainMessageMapper.Reject(violation);
         }
 
         if (call.Observer is null && Actor.CallerOf(request.Id) is AcquireCall { Observer: { } observer })
@@ -76,11 +76,11 @@ internal sealed partial class LockGrain
             reply = PendingAcquire.Confirmed(reply.Grant, await Actor.ConfirmAsync(reply.Grant.LeaseId));
         }
 
-        return GrainWire.Of(reply, request.Id, _silo.Time);
+        return GrainMessageMapper.Of(reply, request.Id, _silo.Time);
     }
 
     public async ValueTask<RenewResult> ConfirmAsync(Guid leaseId) =>
-        GrainWire.Of(await Actor.ConfirmAsync(LeaseId.FromBits(leaseId)), _silo.Time);
+        GrainMessageMapper.Of(await Actor.ConfirmAsync(LeaseId.FromBits(leaseId)), _silo.Time);
 
     public async ValueTask<RenewResult> RenewAsync(Guid leaseId, TimeSpan ttl)
     {
@@ -92,10 +92,10 @@ internal sealed partial class LockGrain
         if (_silo.Table.Limits.CheckTtl(ttl) is { } violation)
         {
             Actor.ReportIdle();
-            return GrainWire.RejectRenewal(violation);
+            return GrainMessageMapper.RejectRenewal(violation);
         }
 
-        return GrainWire.Of(await Actor.RenewAsync(LeaseId.FromBits(leaseId), ttl), _silo.Time);
+        return GrainMessageMapper.Of(await Actor.RenewAsync(LeaseId.FromBits(leaseId), ttl), _silo.Time);
     }
 
     [Obsolete("Use RenewAsync.")]

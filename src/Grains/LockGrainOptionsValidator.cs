@@ -16,7 +16,7 @@ internal sealed class LockGrainOptionsValidator(IOptions<LockGrainOptions> optio
         try
         {
             options.Value.Limits.Validate();
-            Ranges.Require(
+            OptionRanges.Require(
                 options.Value.IdleAfter,
                 TimeSpan.FromSeconds(1),
                 TimeSpan.FromHours(1),

@@ -28,19 +28,19 @@ public static class LockGrainSiloBuilderExtensions
         builder.Services.TryAddSingleton<ILocalSilo>(static services => services.GetRequiredService<LocalSilo>());
         builder.Services.TryAddEnumerable(ServiceDescriptor.Singleton<ILifecycleParticipant<ISiloLifecycle>, LocalSilo>(
             static services => services.GetRequiredService<LocalSilo>()));
-        builder.Services.TryAddSingleton<OtherReleases>();
-        builder.Services.TryAddSingleton<IOtherReleases>(
-            static services => services.GetRequiredService<OtherReleases>());
+        builder.Services.TryAddSingleton<PeerVersions>();
+        builder.Services.TryAddSingleton<IPeerVersions>(
+            static services => services.GetRequiredService<PeerVersions>());
         builder.Services.TryAddEnumerable(
-            ServiceDescriptor.Singleton<ILifecycleParticipant<ISiloLifecycle>, LoneSilo>());
+            ServiceDescriptor.Singleton<ILifecycleParticipant<ISiloLifecycle>, SingleSiloGuard>());
         builder.Services.TryAddEnumerable(
             ServiceDescriptor.Singleton<ILifecycleParticipant<ISiloLifecycle>, SettingsComparison>());
         builder.Services.TryAddEnumerable(
             ServiceDescriptor.Singleton<IConfigurationValidator, LockGrainOptionsValidator>());
         builder.Services.TryAddEnumerable(
-            ServiceDescriptor.Singleton<IConfigurationValidator, CrashDetection>());
+            ServiceDescriptor.Singleton<IConfigurationValidator, CrashDetectionWarning>());
         builder.Services.TryAddEnumerable(
-            ServiceDescriptor.Singleton<IPostConfigureOptions<LockGrainOptions>, ContainerLeaseStore>());
+            ServiceDescriptor.Singleton<IPostConfigureOptions<LockGrainOptions>, LeaseStoreResolver>());
         return new LockGrainsBuilder(builder);
     }
 }

@@ -47,7 +47,7 @@ public sealed class LockGrainsBuilder : ISiloBuilder
         var log = (services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance)
             .CreateLogger("LockActors.Grains");
         var store = new GrainStorageLeaseStore(
-            storage, name, options, time, log, () => services.GetRequiredService<OtherReleases>().HaveOneRow);
+            storage, name, options, time, log, () => services.GetRequiredService<PeerVersions>().HaveOneRow);
         if (store.IsInMemory)
         {
             log.StorageIsMemory(name);

@@ -45,7 +45,7 @@ internal sealed class LockRenewalGrain(IGrainContext context, LockGrainServices 
             // An actor of this silo needs no message to its grain.
             return LockKey.TryParse(call.Key, out var key, out _) && services.Table.Find(key) is { } actor
                 && services.Table.Limits.CheckTtl(call.Ttl) is null
-                    ? GrainWire.Of(
+                    ? GrainMessageMapper.Of(
                         await actor.RenewAsync(LeaseId.FromBits(call.LeaseId), call.Ttl), services.Time)
                     : await services.Locks.Of(call.Key).RenewAsync(call.LeaseId, call.Ttl);
         }

@@ -40,7 +40,7 @@ internal sealed class StorageCalls(
     /// <summary>Reads the row of a lock. Null when the storage did not answer.</summary>
     /// <remarks>Some storages do not tell all names apart: Azure tables keep <c>orders/42</c> and <c>orders_42</c> in
     /// one row. It belongs to the lock that wrote it first, and the other one has a row of another name.</remarks>
-    public async Task<SeenRow?> ReadAsync(LockKey key)
+    public async Task<CachedRow?> ReadAsync(LockKey key)
     {
         var first = await ReadAsync(key, isApart: false).ConfigureAwait(false);
         if (first is not { ETag: not null } || first.Row.Key == key.Value)
@@ -60,7 +60,7 @@ internal sealed class StorageCalls(
             : apart with { Row = new LeaseRow { Fence = first.Row.Fence } };
     }
 
-    private async Task<SeenRow?> ReadAsync(LockKey key, bool isApart)
+    private async Task<CachedRow?> ReadAsync(LockKey key, bool isApart)
     {
         var state = new GrainState<LeaseRow>(new LeaseRow());
         try
@@ -69,7 +69,7 @@ internal sealed class StorageCalls(
                 .ConfigureAwait(false);
             Succeed(isWrite: false);
             var row = state.RecordExists && state.State is { } found ? found : new LeaseRow();
-            return new SeenRow(row, state.ETag, time.Monotonic()) { IsApart = isApart };
+            return new CachedRow(row, state.ETag, time.Monotonic()) { IsApart = isApart };
         }
         catch (Exception error) when (IsOperating(error))
         {
@@ -79,8 +79,8 @@ internal sealed class StorageCalls(
     }
 
     /// <summary>Writes a row if it still has the version that was seen. Refused: it has another one.</summary>
-    public async ValueTask<(StoreOutcome Outcome, SeenRow? Written)> WriteAsync(
-        LockKey key, string verb, LeaseRow row, SeenRow seen)
+    public async ValueTask<(StoreOutcome Outcome, CachedRow? Written)> WriteAsync(
+        LockKey key, string verb, LeaseRow row, CachedRow seen)
     {
         row.Key = key.Value;
         var name = NameOf(key, seen.IsApart);
@@ -94,7 +94,7 @@ internal sealed class StorageCalls(
             }
 
             Succeed(isWrite: true);
-            return (StoreOutcome.Done, new SeenRow(row, state.ETag, time.Monotonic()) { IsApart = seen.IsApart });
+            return (StoreOutcome.Done, new CachedRow(row, state.ETag, time.Monotonic()) { IsApart = seen.IsApart });
         }
         catch (InconsistentStateException)
         {
@@ -121,8 +121,8 @@ internal sealed class StorageCalls(
         }
         catch (TimeoutException) when (!work.IsCompleted)
         {
-            Background.Watch(work, static _ => { });
-            throw new TimeoutException($"no answer in {Ranges.Show(options.CallTimeout)}");
+            BackgroundWork.Watch(work, static _ => { });
+            throw new TimeoutException($"no answer in {OptionRanges.Show(options.CallTimeout)}");
         }
     }
 

@@ -25,7 +25,7 @@ internal sealed class CronSchedule : JobSchedule
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(cron);
         cron = cron.Trim();
-        Ranges.Require(cron.Length, 1, MaxLength, "cron.Length");
+        OptionRanges.Require(cron.Length, 1, MaxLength, "cron.Length");
         var fields = cron.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
         _expression = Parse(cron, fields.Length);
         _zone = zone;
@@ -80,7 +80,7 @@ internal sealed class CronSchedule : JobSchedule
 
     private static CronExpression Parse(string cron, int fields)
     {
-        var expected = $"'{Shown.Name(cron)}' must be a cron expression of 5 fields, or 6 with seconds first.";
+        var expected = $"'{DisplayText.Name(cron)}' must be a cron expression of 5 fields, or 6 with seconds first.";
         if (fields == FieldsWithSeconds + 1)
         {
             throw new ArgumentException($"{expected} Remove the seventh field, Quartz's year.", nameof(cron));

@@ -8,11 +8,11 @@ internal sealed class IntervalSchedule : JobSchedule
 
     public IntervalSchedule(TimeSpan interval, TimeZoneInfo zone)
     {
-        Ranges.Require(interval, TimeSpan.FromSeconds(1), TimeSpan.FromDays(366), nameof(interval));
+        OptionRanges.Require(interval, TimeSpan.FromSeconds(1), TimeSpan.FromDays(366), nameof(interval));
         if (interval.Ticks % TimeSpan.TicksPerSecond != 0)
         {
             throw new ArgumentException(
-                $"interval is {Ranges.Show(interval)}; it must be whole seconds.", nameof(interval));
+                $"interval is {OptionRanges.Show(interval)}; it must be whole seconds.", nameof(interval));
         }
 
         _ticks = interval.Ticks;

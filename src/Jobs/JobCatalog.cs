@@ -29,6 +29,6 @@ internal sealed class JobCatalog(IServiceProvider services, TimeProvider time) :
 
     private ILockClient ClientOf(JobDefinition job) =>
         services.GetKeyedService<ILockClient>(job.Options.Client) ?? throw new InvalidOperationException(
-            $"The job {Shown.Name(job.Name)} needs a lock client: "
+            $"The job {DisplayText.Name(job.Name)} needs a lock client: "
             + $"call AddLockClient({(job.Options.Client is { } name ? $"\"{name}\"" : "")}).");
 }

@@ -14,7 +14,8 @@ internal sealed class JobNames
         if (_namesByKey.TryGetValue(key, out var other))
         {
             throw new ArgumentException(
-                $"The job {Shown.Name(other)} with the key '{key}' was added already. Each job needs a key of its own.",
+                $"The job {DisplayText.Name(other)} with the key '{key}' was added already. Each "
+                + "job needs a key of its own.",
                 nameof(key));
         }
 
@@ -22,7 +23,8 @@ internal sealed class JobNames
         if (!_keysByName.TryAdd(name, key))
         {
             throw new ArgumentException(
-                $"The job with the key '{key}' cannot have the name {Shown.Name(name)}: a job of that name was added "
+                $"The job with the key '{key}' cannot have the name {DisplayText.Name(name)}: a job "
+                + "of that name was added "
                 + $"already, with the key '{_keysByName[name]}'. Set another {nameof(LockedJobOptions)}.Name.");
         }
 

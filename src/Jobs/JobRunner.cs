@@ -91,7 +91,7 @@ internal sealed class JobRunner(
 
     private async Task<Exception?> WorkAsync(JobRun run, CancellationToken cancellationToken)
     {
-        FlowLocks.Note(run.Handle);
+        AmbientLocks.Note(run.Handle);
         try
         {
             var scope = scopes.CreateAsyncScope();

@@ -126,7 +126,7 @@ internal sealed class JobService(
     /// that outlive their process can tell.</summary>
     private void CatchUp(CancellationToken stopping)
     {
-        if (runner.Locks.Service is not IKnowsDurability { LeasesOutliveProcess: true }
+        if (runner.Locks.Service is not IDurabilityInfo { LeasesOutliveProcess: true }
             || _clock.Previous() is not { } due)
         {
             return;
@@ -148,7 +148,7 @@ internal sealed class JobService(
         try
         {
             var known = status.Problems;
-            var run = new EarlierRun(occurrence, runner.Locks, time);
+            var run = new MissedOccurrenceObserver(occurrence, runner.Locks, time);
             if (await run.FollowAsync(stopping).ConfigureAwait(false) is { } outcome)
             {
                 Report(occurrence, new(outcome), known);
@@ -216,7 +216,7 @@ internal sealed class JobService(
                 log.JobMissed(
                     job.Name,
                     occurrence.Due,
-                    result.Cause ?? $"It is more than {Ranges.Show(occurrence.MisfireThreshold)} late "
+                    result.Cause ?? $"It is more than {OptionRanges.Show(occurrence.MisfireThreshold)} late "
                         + "(MisfireThreshold), and no instance has recorded its end.");
                 break;
             case JobOutcome.Cancelled:

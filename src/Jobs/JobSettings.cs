@@ -64,12 +64,13 @@ internal static class JobSettings
 
     private static bool FlagOf(string text) => bool.TryParse(text, out var flag)
         ? flag
-        : throw new ArgumentException($"'{Shown.Name(text)}' must be true or false.");
+        : throw new ArgumentException($"'{DisplayText.Name(text)}' must be true or false.");
 
     /// <summary>.NET reads a bare number, and hours above 23, as days.</summary>
     private static TimeSpan SpanOf(string text) =>
         text.Count(static letter => letter == ':') == 2
         && TimeSpan.TryParseExact(text, "c", CultureInfo.InvariantCulture, out var span)
             ? span
-            : throw new ArgumentException($"'{Shown.Name(text)}' must be a time as 00:05:00, or with days 1.00:00:00.");
+            : throw new ArgumentException($"'{DisplayText.Name(text)}' must be a time as 00:05:00, "
+                + "or with days 1.00:00:00.");
 }

@@ -26,7 +26,8 @@ public sealed record LockedJobOptions
         init => TimeZone = value == TimeZone.Id ? TimeZone
             : TimeZoneInfo.TryFindSystemTimeZoneById(value, out var zone) ? zone
             : throw new ArgumentException(
-                $"TimeZone is '{Shown.Name(value)}', which this system does not know. Use an id like Europe/Berlin.");
+                $"TimeZone is '{DisplayText.Name(value)}', which this system does not know. Use an "
+                + "id like Europe/Berlin.");
     }
 
     /// <summary>How late a run may begin, for example after an outage or a start. A later occurrence is reported as
@@ -68,11 +69,11 @@ public sealed record LockedJobOptions
             ArgumentException.ThrowIfNullOrWhiteSpace(Name);
         }
 
-        Ranges.Require(MinHold ?? LeastMinHold, LeastMinHold, LockLimits.HighestTtl, nameof(MinHold));
+        OptionRanges.Require(MinHold ?? LeastMinHold, LeastMinHold, LockLimits.HighestTtl, nameof(MinHold));
         if (MisfireThreshold is { } threshold)
         {
-            Ranges.Require(threshold, LeastMinHold, LockLimits.HighestTtl / 2, nameof(MisfireThreshold));
-            Ranges.Require(ShortestHold, 2 * threshold, LockLimits.HighestTtl, nameof(MinHold));
+            OptionRanges.Require(threshold, LeastMinHold, LockLimits.HighestTtl / 2, nameof(MisfireThreshold));
+            OptionRanges.Require(ShortestHold, 2 * threshold, LockLimits.HighestTtl, nameof(MinHold));
         }
 
         if (new AcquireOptions { MaxHold = MaxHold }.FindViolation() is { } violation)

@@ -151,7 +151,7 @@ public sealed record RedisLeaseOptions
 
     private static void Within(TimeSpan value, TimeSpan lowest, TimeSpan highest, string name)
     {
-        if (Ranges.ProblemOf(value, lowest, highest, name) is { } problem)
+        if (OptionRanges.ProblemOf(value, lowest, highest, name) is { } problem)
         {
             throw new ArgumentException(problem);
         }

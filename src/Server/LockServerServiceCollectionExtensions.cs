@@ -51,7 +51,7 @@ public static class LockServerServiceCollectionExtensions
         services.TryAddSingleton<EventHub>();
         services.TryAddSingleton<MappedServers>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, KeyStartupFilter>());
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<MatcherPolicy, YieldPolicy>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<MatcherPolicy, ApplicationRoutePrecedence>());
         return services;
     }
 

@@ -9,7 +9,7 @@ public class BackgroundTests
     {
         Request.Value = "first";
 
-        var seen = await Background.Detach(static async () =>
+        var seen = await BackgroundWork.Detach(static async () =>
         {
             await Task.Yield();
             return Request.Value;

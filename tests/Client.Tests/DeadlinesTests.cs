@@ -10,7 +10,7 @@ public sealed class DeadlinesTests
         var clock = new SimClock();
         var reached = new List<string>();
         var failures = new List<Exception>();
-        using var deadlines = new Deadlines<Owner>(
+        using var deadlines = new DeadlineTimer<Owner>(
             clock,
             (owner, _) =>
             {
@@ -37,7 +37,7 @@ public sealed class DeadlinesTests
     {
         var clock = new SimClock();
         var reached = 0;
-        using var deadlines = new Deadlines<Owner>(
+        using var deadlines = new DeadlineTimer<Owner>(
             clock,
             (_, _) =>
             {
@@ -59,7 +59,7 @@ public sealed class DeadlinesTests
     {
         var clock = new SimClock();
         var reached = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        using var deadlines = new Deadlines<Owner>(clock, (_, _) => reached.SetResult(), static _ => { });
+        using var deadlines = new DeadlineTimer<Owner>(clock, (_, _) => reached.SetResult(), static _ => { });
 
         deadlines.Set(new("late"), clock.Now - TimeSpan.FromSeconds(1));
 
@@ -71,7 +71,7 @@ public sealed class DeadlinesTests
     {
         var clock = new SimClock();
         var reached = new List<string>();
-        using var deadlines = new Deadlines<Owner>(clock, (owner, _) => reached.Add(owner.Name), static _ => { });
+        using var deadlines = new DeadlineTimer<Owner>(clock, (owner, _) => reached.Add(owner.Name), static _ => { });
         var owners = Enumerable.Range(0, 100).Select(number => new Owner($"{number:D2}")).ToArray();
         var random = new Random(7);
         var due = new Dictionary<string, int>();

@@ -148,7 +148,7 @@ internal sealed class RandomHistory
                 break;
             case 2 when _machine.IsWorthAsking:
                 Say("inquire");
-                Follow(_machine.Inquire(Call(), new Inquiry(), Moment));
+                Follow(_machine.Inquire(Call(), new LoadRequest(), Moment));
                 break;
         }
     }

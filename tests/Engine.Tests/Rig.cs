@@ -116,7 +116,7 @@ internal sealed class Rig
     {
         if (Effect.Verb == StoreVerb.None)
         {
-            Assert.Empty(Follow(Machine.Inquire(default, new Inquiry(), Moment)));
+            Assert.Empty(Follow(Machine.Inquire(default, new LoadRequest(), Moment)));
         }
 
         Assert.Equal(StoreVerb.Load, Effect.Verb);

@@ -57,7 +57,7 @@ public sealed class FreeGrainTests : IAsyncLifetime
     public async Task Key_AmongMoreFreeOnesThanKeepTheirGrains_IsGrantedAtOnce()
     {
         var all = await Task.WhenAll(
-            Enumerable.Range(0, FreeKeys.Capacity + 100).Select(i => TakeAsync($"free/{i}")));
+            Enumerable.Range(0, IdleActorEvictor.Capacity + 100).Select(i => TakeAsync($"free/{i}")));
         await Task.WhenAll(all.Select(grant => Service.ReleaseAsync(grant.Key, grant.LeaseId).AsTask()));
 
         for (var i = 0; i < 50; i++)

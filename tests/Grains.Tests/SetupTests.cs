@@ -112,7 +112,8 @@ public sealed class SetupTests : IDisposable
         });
         var timeout = Options<ClusterMembershipOptions>().ProbeTimeout;
 
-        _provider!.GetServices<IConfigurationValidator>().OfType<CrashDetection>().Single().ValidateConfiguration();
+        _provider!.GetServices<IConfigurationValidator>().OfType<CrashDetectionWarning>().Single()
+            .ValidateConfiguration();
 
         Assert.Equal(level == LogLevel.Warning ? 1 : 0, warnings.All.Count);
         Assert.Equal(

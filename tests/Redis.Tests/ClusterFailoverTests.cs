@@ -110,9 +110,10 @@ public sealed class ClusterFailoverTests(ClusterFailoverTests.TwoShards cluster)
     {
         internal static async Task EndGracePeriodsAsync(RedisCluster redis)
         {
-            var tags = new SlotMarks("lock:");
-            await redis.Servers[0].ServeAtOnceAsync(tags.TagOf((SlotMarks.Slots / 2) - 1));
-            await redis.Servers[1].ServeAtOnceAsync(tags.TagOf(SlotMarks.Slots - 1));
+            var tags = new SlotHighWaterMarks("lock:");
+            await redis.Servers[0].ServeAtOnceAsync(
+                tags.TagOf((SlotHighWaterMarks.Slots / 2) - 1));
+            await redis.Servers[1].ServeAtOnceAsync(tags.TagOf(SlotHighWaterMarks.Slots - 1));
         }
     }
 }

@@ -8,10 +8,10 @@ namespace LockActors.Redis.Tests;
 public sealed class ClusterReshardingTests(ClusterFailoverTests.TwoShards replicated)
     : IClassFixture<ClusterFailoverTests.TwoShards>
 {
-    private const int HighestOfFirst = (SlotMarks.Slots / 2) - 1;
-    private static readonly SlotMarks Tags = new("lock:");
+    private const int HighestOfFirst = (SlotHighWaterMarks.Slots / 2) - 1;
+    private static readonly SlotHighWaterMarks Tags = new("lock:");
     private static readonly string FirstMarker = MarkerIn(HighestOfFirst);
-    private static readonly string SecondMarker = MarkerIn(SlotMarks.Slots - 1);
+    private static readonly string SecondMarker = MarkerIn(SlotHighWaterMarks.Slots - 1);
 
     [RedisFact]
     public async Task Failover_AfterTheSlotOfTheMarkerMoved_RestoresTheLeasesOfTheShard()
@@ -107,7 +107,7 @@ public sealed class ClusterReshardingTests(ClusterFailoverTests.TwoShards replic
         var redis = await RedisCluster.StartAsync(masters: 2);
         await redis.Servers[0].ServeAtOnceAsync(Tags.TagOf(HighestOfFirst));
         await redis.Servers[0].ServeAtOnceAsync(Tags.TagOf(HighestOfFirst - 1));
-        await redis.Servers[1].ServeAtOnceAsync(Tags.TagOf(SlotMarks.Slots - 1));
+        await redis.Servers[1].ServeAtOnceAsync(Tags.TagOf(SlotHighWaterMarks.Slots - 1));
         return redis;
     }
 

@@ -117,7 +117,7 @@ public sealed class InstancesTests : OneRedisTestBase
         }
 
         Assert.Distinct(tokens);
-        Assert.InRange(tokens.Max(), 1, FenceText.TokenOf((await Plain.StringGetAsync("{lock:seen}:fence"))!).Value);
+        Assert.InRange(tokens.Max(), 1, FenceRecord.TokenOf((await Plain.StringGetAsync("{lock:seen}:fence"))!).Value);
     }
 
     [RedisFact]

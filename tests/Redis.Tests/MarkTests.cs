@@ -10,7 +10,7 @@ public sealed class MarkTests : OneRedisTestBase
 {
     private const string Fence = "{lock:once}:fence";
 
-    private static readonly RedisKey Mark = (string)new SlotMarks("lock:").Beside("lock:once")!;
+    private static readonly RedisKey Mark = (string)new SlotHighWaterMarks("lock:").Beside("lock:once")!;
 
     private static long Now => TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds() * 1000;
 
@@ -20,7 +20,7 @@ public sealed class MarkTests : OneRedisTestBase
     [InlineData("", "Prüfung", "{16308}:top")]
     [InlineData("app:é:", "a", "{app:é:8146}:top")]
     public void Mark_IsTheSmallestNumberInTheSlotOfItsLock(string prefix, string key, string mark) =>
-        Assert.Equal(mark, new SlotMarks(prefix).Beside(prefix + key));
+        Assert.Equal(mark, new SlotHighWaterMarks(prefix).Beside(prefix + key));
 
     [RedisTheory]
     [InlineData(false)]

@@ -132,10 +132,11 @@ public sealed class OtherServerTests
     {
         var cluster = await RedisCluster.StartAsync(
             shards, Installed(product) with { ExtraArguments = ["--cluster-announce-ip", "127.0.0.1"] });
-        var tags = new SlotMarks("lock:");
+        var tags = new SlotHighWaterMarks("lock:");
         for (var shard = 0; shard < shards; shard++)
         {
-            await cluster.Servers[shard].ServeAtOnceAsync(tags.TagOf((SlotMarks.Slots * (shard + 1) / shards) - 1));
+            await cluster.Servers[shard].ServeAtOnceAsync(
+                tags.TagOf((SlotHighWaterMarks.Slots * (shard + 1) / shards) - 1));
         }
 
         return cluster;

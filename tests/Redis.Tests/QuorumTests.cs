@@ -145,8 +145,8 @@ public sealed class QuorumTests
         text = text.Replace("LEASE", lease, StringComparison.Ordinal)
             .Replace("REQUEST", lease, StringComparison.Ordinal);
 
-        Assert.Null(FenceText.LeaseOf(text, lease, TimeSpan.FromSeconds(1)));
-        Assert.Equal(text.StartsWith("12", StringComparison.Ordinal) ? 12 : 0, FenceText.TokenOf(text).Value);
+        Assert.Null(FenceRecord.LeaseOf(text, lease, TimeSpan.FromSeconds(1)));
+        Assert.Equal(text.StartsWith("12", StringComparison.Ordinal) ? 12 : 0, FenceRecord.TokenOf(text).Value);
     }
 
     [Fact]
@@ -163,8 +163,8 @@ public sealed class QuorumTests
             Holder = new string('鍵', HolderName.MaxLength),
         };
 
-        var text = FenceText.Of(effect).ToString();
-        var lease = FenceText.LeaseOf(text, effect.Lease.Reveal(), TimeSpan.FromSeconds(1))!;
+        var text = FenceRecord.Of(effect).ToString();
+        var lease = FenceRecord.LeaseOf(text, effect.Lease.Reveal(), TimeSpan.FromSeconds(1))!;
 
         Assert.Equal((effect.Lease, effect.Token, effect.Request), (lease.Lease, lease.Token, lease.Request));
         Assert.Equal((effect.ReentrancyScope, effect.Holder), (lease.ReentrancyScope, lease.Holder));

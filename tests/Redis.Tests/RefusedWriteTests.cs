@@ -25,7 +25,7 @@ public sealed class RefusedWriteTests
         for (var i = 0; i < 2; i++)
         {
             Answer(commands.Place("key", lease), RedisResult.Create([(RedisValue)error]));
-            Answer(commands.Extend("key", lease, IfMissing.Refuse), done);
+            Answer(commands.Extend("key", lease, MissingLeasePolicy.Refuse), done);
             Answer(commands.Remove("key", lease.Lease, TimeSpan.MaxValue), RedisResult.Create([(RedisValue)4, 0, 0]));
         }
 

@@ -122,7 +122,7 @@ public sealed class RevokedLeaseTests
         await RevokeByAProcessThatEndsAsync(rig);
 
         var master = await ((RedisLeaseStore)rig.Store(masters: 1)).Master.RunAsync(
-            new RedisCommands(new()).Extend(Key, lease, IfMissing.Place), LockRequests.Patience);
+            new RedisCommands(new()).Extend(Key, lease, MissingLeasePolicy.Place), LockRequests.Patience);
 
         Assert.Equal(MasterResultCode.FenceTooLow, master.Answer);
     }

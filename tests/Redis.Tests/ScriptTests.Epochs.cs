@@ -8,7 +8,7 @@ public sealed partial class ScriptTests
     public async Task Lease_InAnotherEpoch_IsNeitherPlacedAgainNorReplaced()
     {
         await PlaceAsync(First);
-        await ExtendAsync(First with { MoreTokens = 1 }, IfMissing.Refuse);
+        await ExtendAsync(First with { MoreTokens = 1 }, MissingLeasePolicy.Refuse);
         var replacing = Second with { Old = First.Lease, OldEpoch = 1 };
 
         Assert.Equal(MasterResultCode.HeldByOther, (await PlaceAsync(First with { Token = Second.Token })).Answer);
@@ -21,7 +21,8 @@ public sealed partial class ScriptTests
     {
         await PlaceAsync(Second);
 
-        var late = await ExtendAsync(First with { Old = Second.Lease, OldLeftAtMost = Second.Ttl }, IfMissing.Refuse);
+        var late = await ExtendAsync(
+            First with { Old = Second.Lease, OldLeftAtMost = Second.Ttl }, MissingLeasePolicy.Refuse);
 
         Assert.Equal(MasterResultCode.FenceTooLow, late.Answer);
     }

@@ -71,11 +71,11 @@ public sealed partial class ScriptTests : IAsyncLifetime
         await PlaceAsync(First);
         await _plain.KeyPersistAsync("lock:script");
 
-        var look = await ExtendAsync(First with { Ttl = TimeSpan.Zero }, IfMissing.Refuse);
+        var look = await ExtendAsync(First with { Ttl = TimeSpan.Zero }, MissingLeasePolicy.Refuse);
         Assert.Equal(MasterResultCode.Done, look.Answer);
         Assert.Null(await _plain.KeyTimeToLiveAsync("lock:script"));
         Assert.True(await _plain.KeyExistsAsync("lock:script"));
-        Assert.Equal(MasterResultCode.Done, (await ExtendAsync(First, IfMissing.Refuse)).Answer);
+        Assert.Equal(MasterResultCode.Done, (await ExtendAsync(First, MissingLeasePolicy.Refuse)).Answer);
         Assert.InRange((await _plain.KeyTimeToLiveAsync("lock:script"))!.Value, First.Ttl / 2, First.Ttl);
     }
 
@@ -158,7 +158,7 @@ public sealed partial class ScriptTests : IAsyncLifetime
 
         var longer = First with { Ttl = TimeSpan.FromMinutes(5) };
 
-        Assert.Equal(MasterResultCode.Done, (await ExtendAsync(longer, IfMissing.Refuse)).Answer);
+        Assert.Equal(MasterResultCode.Done, (await ExtendAsync(longer, MissingLeasePolicy.Refuse)).Answer);
         Assert.True(await _plain.KeyTimeToLiveAsync("lock:script") > TimeSpan.FromMinutes(4));
     }
 
@@ -168,7 +168,7 @@ public sealed partial class ScriptTests : IAsyncLifetime
         await PlaceAsync(First);
         await _plain.KeyDeleteAsync("{lock:script}:fence");
 
-        await ExtendAsync(First, IfMissing.Refuse);
+        await ExtendAsync(First, MissingLeasePolicy.Refuse);
 
         Assert.StartsWith("100|100|", await _plain.StringGetAsync("{lock:script}:fence"), StringComparison.Ordinal);
     }
@@ -176,10 +176,10 @@ public sealed partial class ScriptTests : IAsyncLifetime
     [RedisFact]
     public async Task Extend_WhereItIsNot_SaysWhatIsThere()
     {
-        Assert.Equal(MasterResultCode.Absent, (await ExtendAsync(First, IfMissing.Refuse)).Answer);
-        Assert.Equal(MasterResultCode.PlacedAgain, (await ExtendAsync(First, IfMissing.Place)).Answer);
-        Assert.Equal(MasterResultCode.Done, (await ExtendAsync(First, IfMissing.Place)).Answer);
-        Assert.Equal(MasterResultCode.HeldByOther, (await ExtendAsync(Second, IfMissing.Place)).Answer);
+        Assert.Equal(MasterResultCode.Absent, (await ExtendAsync(First, MissingLeasePolicy.Refuse)).Answer);
+        Assert.Equal(MasterResultCode.PlacedAgain, (await ExtendAsync(First, MissingLeasePolicy.Place)).Answer);
+        Assert.Equal(MasterResultCode.Done, (await ExtendAsync(First, MissingLeasePolicy.Place)).Answer);
+        Assert.Equal(MasterResultCode.HeldByOther, (await ExtendAsync(Second, MissingLeasePolicy.Place)).Answer);
     }
 
     /// <summary>Without the fence, masters on which another client is about to place something would look as if they
@@ -189,7 +189,7 @@ public sealed partial class ScriptTests : IAsyncLifetime
     {
         await PlaceAsync(Second);
 
-        var reply = await ExtendAsync(First with { Ttl = TimeSpan.Zero }, IfMissing.Refuse);
+        var reply = await ExtendAsync(First with { Ttl = TimeSpan.Zero }, MissingLeasePolicy.Refuse);
 
         Assert.Equal((MasterResultCode.HeldByOther, 200), (reply.Answer, reply.Fence.Value));
     }
@@ -200,7 +200,7 @@ public sealed partial class ScriptTests : IAsyncLifetime
         await PlaceAsync(Second);
         await RemoveAsync(Second.Lease);
 
-        var reply = await ExtendAsync(First, IfMissing.Place);
+        var reply = await ExtendAsync(First, MissingLeasePolicy.Place);
 
         Assert.Equal((MasterResultCode.FenceTooLow, 200), (reply.Answer, reply.Fence.Value));
         Assert.False(await _plain.KeyExistsAsync("lock:script"));
@@ -248,7 +248,7 @@ public sealed partial class ScriptTests : IAsyncLifetime
         await PlaceAsync(First with { Holder = HolderName.Parse("a|b") });
 
         var state = (await _master.LoadAsync(_commands.Load(Key), Timeout))!.Value;
-        var lease = FenceText.LeaseOf(state.Fence, state.Held, state.Left)!;
+        var lease = FenceRecord.LeaseOf(state.Fence, state.Held, state.Left)!;
 
         Assert.Equal((First.Lease, First.Token, "a|b"), (lease.Lease, lease.Token, lease.Holder.Value));
         Assert.Equal(First.Request, lease.Request);
@@ -269,11 +269,11 @@ public sealed partial class ScriptTests : IAsyncLifetime
 
     private Task<MasterReply> PlaceAsync(StoreEffect effect) => RunAsync(_commands.Place(Key, effect));
 
-    private Task<MasterReply> ExtendAsync(StoreEffect effect, IfMissing ifMissing) =>
+    private Task<MasterReply> ExtendAsync(StoreEffect effect, MissingLeasePolicy ifMissing) =>
         RunAsync(_commands.Extend(Key, effect, ifMissing));
 
     private async Task<MasterResultCode> UndoAsync(StoreEffect placing) => (await RunAsync(
-        _commands.Remove(Key, placing.Lease, TimeSpan.MaxValue, FenceText.LastToken(placing)))).Answer;
+        _commands.Remove(Key, placing.Lease, TimeSpan.MaxValue, FenceRecord.LastToken(placing)))).Answer;
 
     private async Task<MasterResultCode> RemoveAsync(LeaseId lease, TimeSpan? leftAtMost = null) =>
         (await RunAsync(_commands.Remove(Key, lease, leftAtMost ?? TimeSpan.MaxValue))).Answer;

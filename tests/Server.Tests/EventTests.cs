@@ -140,7 +140,7 @@ public sealed class EventTests(ITestOutputHelper output)
 
         // More than the ring and the socket's buffers hold together.
         var holder = new string('o', HolderName.MaxLength);
-        for (var i = 0; i < 3 * NumberedRing<LockEvent>.Capacity; i += 1000)
+        for (var i = 0; i < 3 * SequencedRingBuffer<LockEvent>.Capacity; i += 1000)
         {
             for (var j = 0; j < 1000; j++)
             {

@@ -31,7 +31,7 @@ public sealed class FirstReleaseTests
     public async Task RequestId_IsPassedOnAsItIs_OnlyBesideAServerOfTheFirstRelease(bool isBeside)
     {
         await using var server = await RunningServer.StartAsync(services: services =>
-            services.AddSingleton<IOtherReleases>(new Releases(isBeside)));
+            services.AddSingleton<IPeerVersions>(new Releases(isBeside)));
         var sent = RequestId.New();
         using var taken = await server.SendAsync(
             HttpMethod.Post, $"{Lock}/acquire", $$"""{"requestId":"{{sent.Reveal()}}"}""");
@@ -91,7 +91,7 @@ public sealed class FirstReleaseTests
     private static async Task<JsonElement> ReadAsync(RunningServer server, string path) =>
         JsonSerializer.Deserialize<JsonElement>(await server.Http.GetStringAsync(path));
 
-    private sealed record Releases(bool HaveFirst) : IOtherReleases;
+    private sealed record Releases(bool HaveFirst) : IPeerVersions;
 
     private static string? Text(JsonElement item, string name) => item.GetProperty(name).GetString();
 }

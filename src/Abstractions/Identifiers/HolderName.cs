@@ -36,7 +36,7 @@ public readonly record struct HolderName
     /// <param name="error">What is wrong with the text, with the limit, when the answer is false.</param>
     public static bool TryParse(string? value, out HolderName name, [NotNullWhen(false)] out string? error)
     {
-        error = Texts.Explain("holder", value, MaxLength);
+        error = TextValidation.Explain("holder", value, MaxLength);
         name = error is null ? new HolderName(value!) : default;
         return error is null;
     }

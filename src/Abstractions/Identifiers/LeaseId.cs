@@ -30,9 +30,9 @@ public readonly record struct LeaseId
     /// <summary>The service that granted a lock to a group.</summary>
     internal uint Service => (uint)Halves.GetElement(0);
 
-    internal IdleTag Tag => IsOfGroup ? default : new(Service);
+    internal CacheTag Tag => IsOfGroup ? default : new(Service);
 
-    internal LeaseId With(IdleTag tag) =>
+    internal LeaseId With(CacheTag tag) =>
         FromHalves(Halves.WithElement(0, (Halves.GetElement(0) & ~(ulong)uint.MaxValue) | tag.Bits));
 
     /// <summary>How many permits a lease of a group has. It is in the id, so that it outlives the memory of the

@@ -46,7 +46,7 @@ public readonly record struct LockKey : IComparable<LockKey>
     /// <param name="error">What is wrong with the text, with the limit, when the answer is false.</param>
     public static bool TryParse(string? value, out LockKey key, [NotNullWhen(false)] out string? error)
     {
-        error = Texts.Explain("key", value, MaxLength);
+        error = TextValidation.Explain("key", value, MaxLength);
         key = error is null ? new LockKey(value!) : default;
         return error is null;
     }
@@ -59,7 +59,7 @@ public readonly record struct LockKey : IComparable<LockKey>
     public static LockKey FromName(string name)
     {
         ArgumentNullException.ThrowIfNull(name);
-        return new(HashedName.IsOne(name) || Texts.Explain("key", name, MaxLength) is not null
+        return new(HashedName.IsOne(name) || TextValidation.Explain("key", name, MaxLength) is not null
             ? HashedName.Of(name)
             : name);
     }

@@ -18,5 +18,5 @@ public sealed record RevokeNote(string? By = null, string? Reason = null)
     public LimitViolation? Check() => Explain("by", By, MaxByLength) ?? Explain("reason", Reason, MaxReasonLength);
 
     private static LimitViolation? Explain(string field, string? text, int maxLength) =>
-        text is not null && Texts.Explain(field, text, maxLength) is { } error ? new(field, error) : null;
+        text is not null && TextValidation.Explain(field, text, maxLength) is { } error ? new(field, error) : null;
 }

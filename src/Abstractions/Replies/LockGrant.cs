@@ -28,7 +28,7 @@ public sealed record LockGrant
     /// <summary>Whether the lease lasts its full time without being confirmed.</summary>
     public bool Confirmed { get; init; } = true;
 
-    /// <summary>Whether the client may keep the lease when its holder is done (<see cref="ILeaseKeeper"/>).</summary>
+    /// <summary>Whether the client may keep the lease when its holder is done (<see cref="ILeaseCache"/>).</summary>
     internal bool MayKeep { get; init; }
 
     /// <summary>The moment on the monotonic clock until which the holder may rely on the grant: <see

@@ -82,7 +82,7 @@ public sealed partial record LockRequest
 
     /// <summary>Who keeps leases for this client, and gives them back when they are recalled. What it gives back does
     /// not linger in the store. Default: null, <see cref="Caller"/> hears of recalls.</summary>
-    internal ILeaseKeeper? Keeper { get; init; }
+    internal ILeaseCache? Keeper { get; init; }
 
     /// <summary>Whether a grant that had to wait is provisional until the caller confirms it, within
     /// <see cref="LockLimits.ConfirmWindow"/>. Default: false.</summary>

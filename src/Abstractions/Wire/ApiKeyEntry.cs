@@ -111,7 +111,8 @@ public sealed record ApiKeyEntry
             {
                 error = name switch
                 {
-                    "name" => $"its name is not valid: {Texts.Explain("it", value, MaxNameLength)!.TrimEnd('.')}",
+                    "name" => $"its name is not valid: "
+                        + $"{TextValidation.Explain("it", value, MaxNameLength)!.TrimEnd('.')}",
                     "role" or "sha256" or "prefix" or "max-locks" or "max-waiters" or "max-ttl-ms" =>
                         $"its {name} is not valid",
                     _ => "it has an unknown word; a blank is written as %20, and the words are name=, role=, sha256=, "
@@ -166,7 +167,7 @@ public sealed record ApiKeyEntry
 
     private ApiKeyEntry? With(string name, string value) => name switch
     {
-        "name" when Texts.Explain(name, value, MaxNameLength) is null => this with { Name = value },
+        "name" when TextValidation.Explain(name, value, MaxNameLength) is null => this with { Name = value },
         "role" when Enum.GetNames<ApiRole>().Contains(value, StringComparer.OrdinalIgnoreCase) =>
             this with { Role = Enum.Parse<ApiRole>(value, ignoreCase: true) },
         "sha256" when value.Length == 2 * SHA256.HashSizeInBytes && value.All(char.IsAsciiHexDigit) =>

@@ -10,7 +10,7 @@ internal sealed class ProcessEvents(string source, TimeProvider time)
     public static readonly TimeSpan Afterwards = TimeSpan.FromMinutes(1);
 
     private readonly Lock _gate = new();
-    private readonly NumberedRing<(LockKey Key, HistoryEntry Entry)> _ring = new();
+    private readonly SequencedRingBuffer<(LockKey Key, HistoryEntry Entry)> _ring = new();
 
     /// <summary>Before this number events are missing.</summary>
     private long _from = 1;

@@ -40,13 +40,13 @@ internal static class ListCommand
         };
         var held = CommonOptions.Duration(
             "--held-longer-than", "Only locks that have been held for at least this long", default, LongestHeld, "all");
-        var sort = new Option<LockOrder?>("--sort")
+        var sort = new Option<LockSortOrder?>("--sort")
         {
             Description = "The order: held (longest held first), wait (longest waited for first) or waiters (most "
                 + "waiters first) (default: by key).",
             HelpName = "ORDER",
             CustomParser = static result =>
-                CommonOptions.ReadChoice<LockOrder>(result, "--sort takes held, wait or waiters"),
+                CommonOptions.ReadChoice<LockSortOrder>(result, "--sort takes held, wait or waiters"),
         };
         var all = new Option<bool>("--all")
         {
@@ -87,7 +87,7 @@ internal static class ListCommand
     }
 
     private static async Task<int> RunAsync(
-        Session session, ILockTarget target, bool json, LockQuery query, LockOrder? order)
+        Session session, ILockTarget target, bool json, LockQuery query, LockSortOrder? order)
     {
         await using var disposal = target.ConfigureAwait(false);
         var locks = new List<LockSnapshot>();
@@ -153,19 +153,19 @@ internal static class ListCommand
     }
 
     /// <summary>Locks of which the order says nothing come last.</summary>
-    private static IEnumerable<LockSnapshot> Sort(List<LockSnapshot> locks, LockOrder? order) => order switch
+    private static IEnumerable<LockSnapshot> Sort(List<LockSnapshot> locks, LockSortOrder? order) => order switch
     {
-        LockOrder.Held => locks.OrderByDescending(static found => found.Holder?.HeldFor),
-        LockOrder.Wait => locks.OrderByDescending(static found => found.LongestWait),
-        LockOrder.Waiters => locks.OrderByDescending(static found => found.WaiterCount),
+        LockSortOrder.Held => locks.OrderByDescending(static found => found.Holder?.HeldFor),
+        LockSortOrder.Wait => locks.OrderByDescending(static found => found.LongestWait),
+        LockSortOrder.Waiters => locks.OrderByDescending(static found => found.WaiterCount),
         _ => locks,
     };
 
     private static string[] RowOf(LockSnapshot found, bool marksOthers) =>
     [
-        Shown.Name(found.Key.Value),
+        DisplayText.Name(found.Key.Value),
         marksOthers && found.IsHeldElsewhere ? "heldElsewhere" : LockItem.Of(found).State,
-        found.Holder is { } held ? Shown.Name(held.Name) + (held.Kept ? " kept" : "") + OthersOf(found) : "-",
+        found.Holder is { } held ? DisplayText.Name(held.Name) + (held.Kept ? " kept" : "") + OthersOf(found) : "-",
         found.Holder?.Token.ToString() ?? "-",
         TimeLeftOf(found),
         found.WaiterCount.ToString(CultureInfo.InvariantCulture),

@@ -12,7 +12,7 @@ internal static class Output
     /// <summary>Columns, as wide as they need to be, of texts that may be a server's.</summary>
     public static string Table(IEnumerable<string[]> texts)
     {
-        var rows = texts.Select(static row => row.Select(Shown.Line).ToArray()).ToList();
+        var rows = texts.Select(static row => row.Select(DisplayText.Line).ToArray()).ToList();
         var widths = rows[0].Select((_, column) => rows.Max(row => row[column].Length)).ToArray();
         return string.Join('\n', rows.Select(row =>
             string.Join("  ", row.Select((cell, column) => cell.PadRight(widths[column]))).TrimEnd()));

@@ -46,7 +46,7 @@ internal sealed class Progress : IDisposable
         var place = found.Waiters.FirstOrDefault(waiter => waiter.Name == name)?.Position;
         var queue = place is null ? "waiting" : $"place {place} of {found.WaiterCount}";
         var holder = found.Holder is { } held
-            ? $", held by {Shown.Name(held.Name)} for {Durations.Show(held.HeldFor)}"
+            ? $", held by {DisplayText.Name(held.Name)} for {Durations.Show(held.HeldFor)}"
             : "";
         return $"lock '{found.Key}': {queue}, {Durations.Show(waited)}{holder}";
     }
@@ -124,7 +124,7 @@ internal sealed class Progress : IDisposable
             if (!_ended)
             {
                 _shown = true;
-                _session.Error.Write(Clear + Shown.Line(line));
+                _session.Error.Write(Clear + DisplayText.Line(line));
             }
         }
     }

@@ -30,7 +30,7 @@ internal static class ShowCommand
     {
         var rows = new List<string[]>
         {
-            new[] { "key", Shown.Name(found.Key.Value) },
+            new[] { "key", DisplayText.Name(found.Key.Value) },
             new[] { "state", LockItem.Of(found).State },
         };
         if (found.State == LockState.HeldOverlong)
@@ -46,8 +46,10 @@ internal static class ShowCommand
 
         if (found.Holder is { } holder)
         {
-            rows.Add(["holder", Shown.Name(holder.Name) + (holder.Kept ? ", kept until others want the lock" : "")]);
-            rows.AddRange(holder.ApiKeyName is { } apiKey ? new[] { new[] { "API key", Shown.Name(apiKey) } } : []);
+            rows.Add(
+                ["holder", DisplayText.Name(holder.Name) + (holder.Kept ? ", kept until others want the lock" : "")]);
+            rows.AddRange(
+                holder.ApiKeyName is { } apiKey ? new[] { new[] { "API key", DisplayText.Name(apiKey) } } : []);
             if (WireNames.UnlessExclusive(holder.Mode) is { } mode)
             {
                 rows.Add(["mode", mode]);
@@ -68,7 +70,7 @@ internal static class ShowCommand
                 rows.AddRange(found.Holders.Skip(1).Select(static other => new[]
                 {
                     "",
-                    Shown.Name(other.Name) + Modes.Behind(other.Mode, other.Permits)
+                    DisplayText.Name(other.Name) + Modes.Behind(other.Mode, other.Permits)
                         + $", since {Durations.Show(other.HeldFor)}"
                         + (other.WaitsFor.Count > 0 ? $", waits for {NamesOf(other.WaitsFor)}" : ""),
                 }));
@@ -94,7 +96,7 @@ internal static class ShowCommand
         rows.Add(["waiting", found.WaiterCount.ToString(CultureInfo.InvariantCulture)]);
         foreach (var waiter in found.Waiters)
         {
-            var name = Shown.Name(waiter.Name) + Modes.Behind(waiter.Mode, waiter.Permits);
+            var name = DisplayText.Name(waiter.Name) + Modes.Behind(waiter.Mode, waiter.Permits);
             rows.Add([$"  {waiter.Position}.", $"{name}, since {Durations.Show(waiter.WaitedFor)}"]);
         }
 
@@ -105,5 +107,5 @@ internal static class ShowCommand
     }
 
     private static string NamesOf(IReadOnlyList<LockKey> keys) =>
-        string.Join(", ", keys.Select(static key => Shown.Name(key.Value)));
+        string.Join(", ", keys.Select(static key => DisplayText.Name(key.Value)));
 }

@@ -49,7 +49,7 @@ public abstract class LockBackgroundService(
     private async Task<bool> TryFinishAsync(CancellationToken stoppingToken)
     {
         var handle = await AcquireAsync(stoppingToken).ConfigureAwait(false);
-        FlowLocks.Note(handle);
+        AmbientLocks.Note(handle);
         await using (handle.ConfigureAwait(false))
         {
             var lost = handle.LostToken;

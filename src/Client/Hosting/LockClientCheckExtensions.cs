@@ -20,7 +20,7 @@ public static class LockClientCheckExtensions
         ArgumentNullException.ThrowIfNull(builder);
         return builder.Add(new HealthCheckRegistration(
             name,
-            provider => new LockClientCheck(client is null
+            provider => new LockClientHealthCheck(client is null
                 ? provider.GetRequiredService<ILockService>()
                 : provider.GetRequiredKeyedService<ILockService>(client)),
             failureStatus: null,

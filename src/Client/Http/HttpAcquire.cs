@@ -24,7 +24,7 @@ internal sealed class HttpAcquire(
 
     protected override TimeSpan LongestHold => options.HoldFor;
 
-    protected override RetryPauses Pauses => new(options.ShortestRetry, options.LongestRetry);
+    protected override RetryBackoff Pauses => new(options.ShortestRetry, options.LongestRetry);
 
     // A process that ends after a cancelled acquire, as a command does, would take the undoing with it.
     protected override bool UndoesBeforeItThrows => true;

@@ -18,7 +18,7 @@ internal sealed class HttpBatches(HttpCalls calls, HttpLockOptions options, Time
     private const int BadGateway = 502;
 
     private readonly bool _isAllowed = options.CreateHandler is null;
-    private readonly LaterAddition _batches = new(time);
+    private readonly PeerFeature _batches = new(time);
     private readonly ConcurrentQueue<Made> _made = new();
     private int _underWay;
     private int _isSending;

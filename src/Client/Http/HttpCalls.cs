@@ -37,7 +37,7 @@ internal sealed class HttpCalls : IDisposable
     {
         Server = server.AbsoluteUri.TrimEnd('/');
         _time = time;
-        Holders = new LaterAddition(time);
+        Holders = new PeerFeature(time);
 
         // With TLS the server chooses: HTTP/2 where it has it, HTTP/1.1 where not. Without TLS there is nothing to
         // choose with, so HTTP/2 must be known to be there.
@@ -58,7 +58,7 @@ internal sealed class HttpCalls : IDisposable
     public HttpFailure? LastFailure { get; private set; }
 
     /// <summary>The names of holders, which a server of the first release refuses.</summary>
-    public LaterAddition Holders { get; }
+    public PeerFeature Holders { get; }
 
     /// <summary>The path of a lock. Keys that look like steps of a path are escaped too.</summary>
     public static string PathOf(LockKey key) => Locks + Escape(key);

@@ -41,10 +41,12 @@ public sealed class HttpLockOptions
     /// <exception cref="ArgumentOutOfRangeException">An option is out of its range; the message names both.</exception>
     public void Validate()
     {
-        Ranges.Require(HoldFor, TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(1), nameof(HoldFor));
-        Ranges.Require(Timeout, TimeSpan.FromMilliseconds(50), TimeSpan.FromMinutes(1), nameof(Timeout));
-        Ranges.Require(ShortestRetry, TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(10), nameof(ShortestRetry));
-        Ranges.Require(LongestRetry, TimeSpan.FromMilliseconds(10), TimeSpan.FromMinutes(1), nameof(LongestRetry));
+        OptionRanges.Require(HoldFor, TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(1), nameof(HoldFor));
+        OptionRanges.Require(Timeout, TimeSpan.FromMilliseconds(50), TimeSpan.FromMinutes(1), nameof(Timeout));
+        OptionRanges.Require(
+            ShortestRetry, TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(10), nameof(ShortestRetry));
+        OptionRanges.Require(
+            LongestRetry, TimeSpan.FromMilliseconds(10), TimeSpan.FromMinutes(1), nameof(LongestRetry));
         if (ApiKey is not null && (ApiKey.Length == 0 || !ApiKey.All(static letter => letter is > ' ' and <= '~')))
         {
             // Not with the value, which is a secret.

@@ -6,7 +6,7 @@ namespace LockActors.Client.Http;
 /// <summary>The lock service of a server, over HTTP. A request that waits is held open by the server for a while at a
 /// time, and goes on with the same request id when the connection breaks or the server starts again.</summary>
 /// <remarks>Validity is counted from before the request was sent that brought the answer.</remarks>
-public sealed partial class HttpLockService : ILockService, IKnowsDurability, IDisposable
+public sealed partial class HttpLockService : ILockService, IDurabilityInfo, IDisposable
 {
     private readonly HttpLockOptions _options;
     private readonly TimeProvider _time;
@@ -32,13 +32,13 @@ public sealed partial class HttpLockService : ILockService, IKnowsDurability, ID
         ServerAddress.Require(server, isResolved: _options.CreateHandler is not null);
         _options.Validate();
         _time = time ?? TimeProvider.System;
-        _single = new SingleRenewals(this, _time);
+        _single = new RenewalFallback(this, _time);
         _log = log ?? NullLogger<HttpLockService>.Instance;
         _calls = new HttpCalls(server, _options, _time);
         _batches = new HttpBatches(_calls, _options, _time);
     }
 
-    bool IKnowsDurability.LeasesOutliveProcess => true;
+    bool IDurabilityInfo.LeasesOutliveProcess => true;
 
     /// <summary>What went wrong with the newest answer; null when nothing did.</summary>
     internal HttpFailure? LastFailure => _calls.LastFailure;

@@ -36,7 +36,7 @@ internal static class ClientInstruments
         "lockactors.kept.recalled", "{lease}", "Leases that others wanted while a client might keep them.");
 
     private static readonly ObservableGauge<int> Kept = Meter.CreateObservableGauge(
-        "lockactors.kept", LeaseKeeper.CountIdle, "{lease}", "Leases that a client keeps now without a holder.");
+        "lockactors.kept", LeaseCache.CountIdle, "{lease}", "Leases that a client keeps now without a holder.");
 
     /// <summary>Whether anybody wants to know about acquires.</summary>
     public static bool WatchesAcquires => AcquireDuration.Enabled || Source.HasListeners();

@@ -17,9 +17,9 @@ internal sealed class ClientRuntime : IDisposable
         BestEffortRetry = new BestEffortRetry(time, options.CleanupTimeout);
         Throttle = new RenewalThrottle(options.MaxConcurrentRenewals, time);
         Batch = new RenewalBatch(this);
-        Keeper = new LeaseKeeper(service, log.BackgroundWorkFailed);
-        LongestIdle = service is ISharesLeaseStore ? KeptLease.LongestIdleInSharedStore : KeptLease.Longest;
-        Watch = new Deadlines<HeldLease>(
+        Keeper = new LeaseCache(service, log.BackgroundWorkFailed);
+        LongestIdle = service is ISharesLeaseStore ? CachedLease.LongestIdleInSharedStore : CachedLease.Longest;
+        Watch = new DeadlineTimer<HeldLease>(
             time,
             static (lease, due) => lease.OnDue(due),
             log.BackgroundWorkFailed,
@@ -38,12 +38,12 @@ internal sealed class ClientRuntime : IDisposable
 
     public RenewalBatch Batch { get; }
 
-    public Deadlines<HeldLease> Watch { get; }
+    public DeadlineTimer<HeldLease> Watch { get; }
 
     /// <summary>How long a deadlock must stand at least before a wait is given up for it.</summary>
     public TimeSpan DeadlockPatience { get; set; } = TimeSpan.FromMilliseconds(750);
 
-    public LeaseKeeper Keeper { get; }
+    public LeaseCache Keeper { get; }
 
     /// <summary>The most of <see cref="AcquireOptions.KeepIdle"/> that counts.</summary>
     public TimeSpan LongestIdle { get; }

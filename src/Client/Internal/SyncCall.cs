@@ -6,13 +6,13 @@ internal static class SyncCall
 {
     public static T Run<T>(ValueTask<T> call)
     {
-        using var spare = SpareThread.Unless(call.IsCompleted);
+        using var spare = ThreadPoolBoost.Unless(call.IsCompleted);
         return call.AsTask().GetAwaiter().GetResult();
     }
 
     public static void Run(ValueTask call)
     {
-        using var spare = SpareThread.Unless(call.IsCompleted);
+        using var spare = ThreadPoolBoost.Unless(call.IsCompleted);
         call.AsTask().GetAwaiter().GetResult();
     }
 }

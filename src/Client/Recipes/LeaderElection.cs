@@ -140,7 +140,7 @@ public sealed class LeaderElection : IAsyncDisposable
     {
         _term = handle;
         Inside.Value = this;
-        FlowLocks.Note(handle);
+        AmbientLocks.Note(handle);
         var worked = false;
         await using (handle.ConfigureAwait(false))
         {
@@ -198,7 +198,7 @@ public sealed class LeaderElection : IAsyncDisposable
         ? Task.CompletedTask
         : _caller.RunAsync(() =>
         {
-            Background.Guard(() => listener(error), thrown => _log.ElectionListenerThrew(thrown, Key));
+            BackgroundWork.Guard(() => listener(error), thrown => _log.ElectionListenerThrew(thrown, Key));
             return Task.CompletedTask;
         });
 

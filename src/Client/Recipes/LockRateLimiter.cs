@@ -66,7 +66,7 @@ public sealed class LockRateLimiter : RateLimiter
             return Conclude(handle, handle is not null);
         }
 
-        Background.Watch(GiveBackAsync(attempt), static _ => { });
+        BackgroundWork.Watch(GiveBackAsync(attempt), static _ => { });
         return Conclude(null, isAcquired: false);
     }
 
@@ -148,7 +148,7 @@ public sealed class LockRateLimiter : RateLimiter
                 Interlocked.Decrement(ref limiter._held);
 
                 // Goes on in the background: a lease is disposed of without waiting.
-                Background.Run(() => handle.DisposeAsync().AsTask(), static _ => { });
+                BackgroundWork.Run(() => handle.DisposeAsync().AsTask(), static _ => { });
             }
         }
     }

@@ -4,7 +4,7 @@ namespace LockActors.Client;
 
 /// <summary>Several locks that are held together.</summary>
 /// <remarks>Disposing releases them all, never throws, and may be repeated.</remarks>
-[JsonConverter(typeof(HandleIsNoData))]
+[JsonConverter(typeof(HandleJsonGuard))]
 public sealed class LockSet : IAsyncDisposable
 {
     private readonly IReadOnlyList<ILockHandle> _handles;
@@ -27,7 +27,7 @@ public sealed class LockSet : IAsyncDisposable
             // What a handle knows by its clock may not have come here yet.
             if (_handles.Any(static handle => handle.LostToken.IsCancellationRequested))
             {
-                Background.Run(_lost.CancelAsync, static _ => { });
+                BackgroundWork.Run(_lost.CancelAsync, static _ => { });
             }
 
             return _lost.Token;

@@ -82,8 +82,8 @@ public static class LockSetExtensions
         return (client as LockClient)?.Defaults ?? new AcquireOptions();
     }
 
-    private static FlowLocks Enter(ILockClient client, AcquireOptions? options) =>
-        FlowLocks.Enter((client as LockClient)?.Defaults is { } defaults
+    private static AmbientLocks Enter(ILockClient client, AcquireOptions? options) =>
+        AmbientLocks.Enter((client as LockClient)?.Defaults is { } defaults
             ? options?.Over(defaults) ?? defaults
             : options ?? new AcquireOptions());
 
@@ -91,7 +91,7 @@ public static class LockSetExtensions
         ILockClient client,
         Func<AcquireOptions, Wanted[]> order,
         AcquireOptions? options,
-        FlowLocks flow,
+        AmbientLocks flow,
         CancellationToken cancellationToken)
     {
         options = options?.Over(DefaultsOf(client)) ?? DefaultsOf(client);
@@ -106,7 +106,7 @@ public static class LockSetExtensions
         ILockClient client,
         Func<AcquireOptions, Wanted[]> order,
         AcquireOptions? options,
-        FlowLocks flow,
+        AmbientLocks flow,
         CancellationToken cancellationToken)
     {
         options = AcquireOptions.ToTry(options, DefaultsOf(client));
@@ -114,11 +114,11 @@ public static class LockSetExtensions
         return set;
     }
 
-    private static async ValueTask<(LockSet? Set, LockKey Missing, FlowLocks? Asked)> TakeInFlowAsync(
+    private static async ValueTask<(LockSet? Set, LockKey Missing, AmbientLocks? Asked)> TakeInFlowAsync(
         ILockClient client,
         Func<AcquireOptions, Wanted[]> order,
         AcquireOptions options,
-        FlowLocks flow,
+        AmbientLocks flow,
         CancellationToken cancellationToken)
     {
         LockSet? set = null;
@@ -169,7 +169,7 @@ public static class LockSetExtensions
     }
 
     /// <returns>The locks; or the one that was not acquired, and what its acquire noted.</returns>
-    private static async ValueTask<(LockSet? Set, LockKey Missing, FlowLocks? Asked)> TakeAllAsync(
+    private static async ValueTask<(LockSet? Set, LockKey Missing, AmbientLocks? Asked)> TakeAllAsync(
         ILockClient client, Wanted[] all, AcquireOptions options, CancellationToken cancellationToken)
     {
         var time = (client as LockClient)?.Time ?? TimeProvider.System;
@@ -189,7 +189,7 @@ public static class LockSetExtensions
                     var wait = how with { Wait = left > least ? left : least };
                     if (await client.TryAcquireAsync(key, wait, cancellationToken).ConfigureAwait(false) is not { } one)
                     {
-                        return (null, key, how.DetectDeadlocks ? FlowLocks.Last : null);
+                        return (null, key, how.DetectDeadlocks ? AmbientLocks.Last : null);
                     }
 
                     taken.Add(one);

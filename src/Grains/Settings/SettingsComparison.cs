@@ -33,8 +33,9 @@ internal sealed class SettingsComparison(
             if (member.Status == SiloStatus.Active && !member.SiloAddress.Equals(silo.SiloAddress))
             {
                 // A silo that does not answer has crashed or is leaving, and its settings no longer matter.
-                Background.Run(
-                    () => Background.Detach(() => Task.Run(() => CompareAsync(member.SiloAddress))), static _ => { });
+                BackgroundWork.Run(
+                    () => BackgroundWork.Detach(
+                        () => Task.Run(() => CompareAsync(member.SiloAddress))), static _ => { });
             }
         }
 

@@ -22,13 +22,13 @@ internal sealed partial class RedisLeaseStore
         Recall(key, effect.Lease.Tag);
         return ChangeAsync(Line is { } line && effect.WaitedFor is not null && !effect.Lease.IsOfGroup
             ? _commands.Await(key, effect, line)
-            : Extension(key, effect, IfMissing.Refuse));
+            : Extension(key, effect, MissingLeasePolicy.Refuse));
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<StoreReply> RenewAsync(LockKey key, StoreEffect effect)
     {
-        var renewal = Extension(key, effect, IfMissing.PutBack);
+        var renewal = Extension(key, effect, MissingLeasePolicy.PutBack);
         if (_master.Guard?.IsInGracePeriod(renewal.Keys[0]) != true)
         {
             // A renewal may reach a new master before this process knows that it is one.
@@ -64,7 +64,7 @@ internal sealed partial class RedisLeaseStore
     /// <summary>Puts a lease back while no new one is placed.</summary>
     private async ValueTask<StoreReply> ReclaimAsync(LockKey key, StoreEffect effect)
     {
-        var reply = await PutAsync(effect, IfMissing.PutBack).ConfigureAwait(false);
+        var reply = await PutAsync(effect, MissingLeasePolicy.PutBack).ConfigureAwait(false);
         if (reply.Outcome != StoreOutcome.Refused)
         {
             return reply;
@@ -73,20 +73,20 @@ internal sealed partial class RedisLeaseStore
         // It ran out early, unless Redis knows of a later one: the replica's clock is ahead, or it missed renewals.
         if (reply.Refusal.Kind == StoreRefusalKind.Absent)
         {
-            var placed = await PutAsync(effect, IfMissing.Place).ConfigureAwait(false);
+            var placed = await PutAsync(effect, MissingLeasePolicy.Place).ConfigureAwait(false);
             return placed.Refusal.Kind == StoreRefusalKind.FenceTooLow ? reply : placed;
         }
 
         // A replica that lagged may still have a lease of another process. With a lower token it ended before this one.
         return reply.Refusal.Kind == StoreRefusalKind.HeldByOther
             && await AskAsync(key).ConfigureAwait(false) is { } state
-            && FenceText.LeaseOf(state.Fence, state.Held, state.Left) is { } older
+            && FenceRecord.LeaseOf(state.Fence, state.Held, state.Left) is { } older
             && older.Token < effect.Token
             && await IsInGracePeriodAsync(key, Timeout).ConfigureAwait(false) == true
-            ? await PutAsync(effect with { LastEnded = older.Lease }, IfMissing.PutBack).ConfigureAwait(false)
+            ? await PutAsync(effect with { LastEnded = older.Lease }, MissingLeasePolicy.PutBack).ConfigureAwait(false)
             : reply;
 
-        ValueTask<StoreReply> PutAsync(StoreEffect lease, IfMissing ifMissing) =>
+        ValueTask<StoreReply> PutAsync(StoreEffect lease, MissingLeasePolicy ifMissing) =>
             ChangeAsync(Extension(key, lease, ifMissing) with { IsReclaim = true });
     }
 
@@ -94,7 +94,7 @@ internal sealed partial class RedisLeaseStore
     private ValueTask<bool?> IsInGracePeriodAsync(LockKey key, TimeSpan timeout) =>
         _master.Guard?.IsInGracePeriodAsync(_commands.NameOf(key), timeout) ?? new(false);
 
-    private LeaseCommand Extension(LockKey key, in StoreEffect effect, IfMissing ifMissing) =>
+    private LeaseCommand Extension(LockKey key, in StoreEffect effect, MissingLeasePolicy ifMissing) =>
         Line is { } line && effect.Lease.IsOfGroup
             ? _commands.ExtendShared(key, effect, line, ifMissing)
             : _commands.Extend(key, effect, ifMissing);

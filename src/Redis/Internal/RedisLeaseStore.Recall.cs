@@ -18,11 +18,11 @@ internal sealed partial class RedisLeaseStore : IRecallingStore
 
     /// <summary>Asks for a lease that may be idle in its process. A message that gets lost is sent again at the next
     /// look.</summary>
-    private void Recall(LockKey key, IdleTag lease)
+    private void Recall(LockKey key, CacheTag lease)
     {
         if (lease.MayBeIdle && Line is { } line)
         {
-            Background.Watch(ChangeAsync(_commands.Recall(key, lease, line)).AsTask(), static _ => { });
+            BackgroundWork.Watch(ChangeAsync(_commands.Recall(key, lease, line)).AsTask(), static _ => { });
         }
     }
 }

@@ -23,7 +23,7 @@ internal sealed partial class RedisLeaseStore
     private readonly Func<LeaseCall, MasterReply, StoreReply> _readRemoval;
 
     // Made with the first connection, which knows the database.
-    private LeaseLine? _line;
+    private SharedWaitQueue? _line;
 
     public RedisLeaseStore(RedisLeaseOptions options, TimeProvider time, ILogger log)
     {
@@ -150,7 +150,7 @@ internal sealed partial class RedisLeaseStore
         }
 
         var name = _commands.NameOf(key);
-        var place = new LinePlace(name, _master, _polls, onFreed, place => Leave(line, key, place));
+        var place = new WaitQueueEntry(name, _master, _polls, onFreed, place => Leave(line, key, place));
         line.Enter(place, connection);
         return place;
     }
@@ -169,7 +169,7 @@ internal sealed partial class RedisLeaseStore
     }
 
     /// <summary>For a container that is not disposed asynchronously: does the same, and does not wait for it.</summary>
-    public void Dispose() => Background.Run(() => DisposeAsync().AsTask(), static _ => { });
+    public void Dispose() => BackgroundWork.Run(() => DisposeAsync().AsTask(), static _ => { });
 
     /// <summary>Names the store in errors.</summary>
     public override string ToString() => $"Redis {_master.Name}";
@@ -181,17 +181,18 @@ internal sealed partial class RedisLeaseStore
 
     private TimeSpan Timeout => _master.TimeFor(_options.CommandTimeout);
 
-    private LeaseLine? Line => _line ??= _master.Connection is { } connection
-        ? new LeaseLine(_options.KeyPrefix, connection.GetDatabase().Database)
+    private SharedWaitQueue? Line => _line ??= _master.Connection is { } connection
+        ? new SharedWaitQueue(_options.KeyPrefix, connection.GetDatabase().Database)
         : null;
 
     /// <summary>A method of its own, so that only polls allocate the closure.</summary>
-    private ValueTask<StoreReply> PollToPlaceAsync(LockKey key, StoreEffect effect, LeaseLine line, LinePlace place) =>
+    private ValueTask<StoreReply> PollToPlaceAsync(
+        LockKey key, StoreEffect effect, SharedWaitQueue line, WaitQueueEntry place) =>
         place.Polls.RunAsync(effect, _time, poll => QueueAsync(place, _commands.Queue(key, poll, line)));
 
     /// <summary>A refusal has put this process into the wait queue, which the watch that follows need not repeat.
     /// </summary>
-    private async ValueTask<StoreReply> EnterQueueAsync(LeaseLine line, string name, LeaseCommand command)
+    private async ValueTask<StoreReply> EnterQueueAsync(SharedWaitQueue line, string name, LeaseCommand command)
     {
         line.NoteQueueing(name, _master.Connection);
         var reply = await ChangeAsync(command).ConfigureAwait(false);
@@ -203,7 +204,7 @@ internal sealed partial class RedisLeaseStore
         return reply;
     }
 
-    private async ValueTask<StoreReply> QueueAsync(LinePlace place, LeaseCommand command)
+    private async ValueTask<StoreReply> QueueAsync(WaitQueueEntry place, LeaseCommand command)
     {
         var heard = place.Heard;
         var reply = await ChangeAsync(command).ConfigureAwait(false);
@@ -216,7 +217,7 @@ internal sealed partial class RedisLeaseStore
         // A message that came meanwhile may be later than the reply. What lasts longer than a lease can is told as it
         // is.
         var refusal = reply.Refusal;
-        var nextLook = place.Heard == heard ? LeaseLine.LongestLook : TimeSpan.Zero;
+        var nextLook = place.Heard == heard ? SharedWaitQueue.LongestLook : TimeSpan.Zero;
         return refusal.HeldFor > nextLook && refusal.HeldFor <= command.Longest
             ? reply with { Refusal = refusal with { HeldFor = nextLook } }
             : reply;
@@ -246,16 +247,16 @@ internal sealed partial class RedisLeaseStore
     {
         foreach (var command in _revokes.Current())
         {
-            Background.Run(() => ChangeAsync(command).AsTask(), static _ => { });
+            BackgroundWork.Run(() => ChangeAsync(command).AsTask(), static _ => { });
         }
     }
 
-    private void Leave(LeaseLine line, LockKey key, LinePlace place)
+    private void Leave(SharedWaitQueue line, LockKey key, WaitQueueEntry place)
     {
         line.Leave(place);
         if (place.IsInLine)
         {
-            Background.Run(() => ChangeAsync(_commands.Leave(key, line)).AsTask(), static _ => { });
+            BackgroundWork.Run(() => ChangeAsync(_commands.Leave(key, line)).AsTask(), static _ => { });
         }
     }
 

@@ -12,7 +12,7 @@ internal sealed class RedlockCleanup(RedisCommands commands, TimeProvider time, 
     private static readonly TimeSpan LastRetry = TimeSpan.FromSeconds(2);
 
     private readonly ConcurrentDictionary<LeaseId, CancellationTokenSource> _running = new();
-    private readonly WorkUnderWay _work = new();
+    private readonly InFlightCounter _work = new();
 
     /// <summary>Leaves the votes of a lease alone: it is about to be placed again.</summary>
     public void Stop(LeaseId lease)
@@ -48,7 +48,7 @@ internal sealed class RedlockCleanup(RedisCommands commands, TimeProvider time, 
         var stop = new CancellationTokenSource();
         if (_running.TryAdd(lost.Lease, stop))
         {
-            Background.Watch(
+            BackgroundWork.Watch(
                 GoOnAsync(left, key, lost, timeout, time.Monotonic() + lost.Ttl, stop),
                 error => log.CleanupFailed(error, key));
         }
@@ -89,7 +89,7 @@ internal sealed class RedlockCleanup(RedisCommands commands, TimeProvider time, 
         IReadOnlyList<RedisMaster> masters, LockKey key, StoreEffect lost, TimeSpan timeout)
     {
         // By its token, because the request may be placed again before this arrives, over another connection.
-        var removal = commands.Remove(key, lost.Lease, TimeSpan.MaxValue, FenceText.LastToken(lost));
+        var removal = commands.Remove(key, lost.Lease, TimeSpan.MaxValue, FenceRecord.LastToken(lost));
         var replies = await Task.WhenAll(masters.Select(master => master.RunAsync(removal, timeout).AsTask()))
             .ConfigureAwait(false);
         return [.. masters.Where((_, at) => replies[at].Answer == MasterResultCode.Unknown)];

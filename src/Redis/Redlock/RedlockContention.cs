@@ -33,7 +33,7 @@ internal sealed class RedlockContention(RedisCommands commands, int masterCount,
         _retrying.TryRemove((key, effect.Request), out var attempts) ? attempts : null;
 
     /// <summary>Answers a placing whose round was lost, and whose votes are withdrawn.</summary>
-    public async ValueTask<StoreReply> ResolveAsync(LostRound lost, Attempts? earlier)
+    public async ValueTask<StoreReply> ResolveAsync(FailedRound lost, Attempts? earlier)
     {
         var attempts = earlier ?? new Attempts(Backoffs: 0, time.Monotonic() + Budget);
         if (lost.Holder is { } heldFor)
@@ -78,13 +78,13 @@ internal sealed class RedlockContention(RedisCommands commands, int masterCount,
 
     /// <summary>Values that outlast every lease are no votes of a lost round. The actor reports them to the operator,
     /// or replaces its own after a clock step.</summary>
-    private static bool IsOverlong(LostRound lost) =>
+    private static bool IsOverlong(FailedRound lost) =>
         lost.Effect.Longest > TimeSpan.Zero && lost.FreeIn > lost.Effect.Longest;
 
-    private static StoreReply Held(TimeSpan heldFor, LostRound lost) =>
+    private static StoreReply Held(TimeSpan heldFor, FailedRound lost) =>
         StoreReply.Refused(StoreRefusalKind.HeldByOther, lost.FreeIn > heldFor ? lost.FreeIn : heldFor, lost.Fence);
 
-    private StoreReply Retry(LostRound lost, Attempts attempts, FencingToken fence)
+    private StoreReply Retry(FailedRound lost, Attempts attempts, FencingToken fence)
     {
         // A request that was cancelled meanwhile does not come back for its entry.
         var expired = time.Monotonic() - Budget;
@@ -94,11 +94,11 @@ internal sealed class RedlockContention(RedisCommands commands, int masterCount,
         }
 
         _retrying[(lost.Key, lost.Effect.Request)] = attempts;
-        var highest = Math.Max(fence.Value, FenceText.LastToken(lost.Effect));
+        var highest = Math.Max(fence.Value, FenceRecord.LastToken(lost.Effect));
         return StoreReply.Refused(StoreRefusalKind.FenceTooLow, fence: new(highest));
     }
 
-    private async Task<RedlockVotes> ReadAsync(LostRound lost)
+    private async Task<RedlockVotes> ReadAsync(FailedRound lost)
     {
         var load = commands.Load(lost.Key);
         var states = await Task.WhenAll(lost.Voters.Select(master => master.LoadAsync(load, lost.Timeout).AsTask()))

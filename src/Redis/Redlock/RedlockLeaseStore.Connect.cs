@@ -27,7 +27,7 @@ internal sealed partial class RedlockLeaseStore
     private async Task ConnectAsync()
     {
         var asked = _masters.Select(master => master.StandingAsync(TimeForCommand(master)).AsTask()).ToList();
-        while (asked.Count > 0 && _masters.Count(static master => master.Standing() == MasterStanding.Voter) < Majority)
+        while (asked.Count > 0 && _masters.Count(static master => master.Standing() == VoterStatus.Voter) < Majority)
         {
             asked.Remove(await Task.WhenAny(asked).ConfigureAwait(false));
         }

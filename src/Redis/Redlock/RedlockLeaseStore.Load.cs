@@ -76,7 +76,7 @@ internal sealed partial class RedlockLeaseStore
             return StoredState.Unknown;
         }
 
-        var fence = states.Max(state => FenceText.TokenOf(state.Fence));
+        var fence = states.Max(state => FenceRecord.TokenOf(state.Fence));
         var lease = states.Where(state => state.Held.Length > 0)
             .GroupBy(state => state.Held)
             .Where(votes => votes.Count() + masters - states.Count >= majority)
@@ -91,7 +91,7 @@ internal sealed partial class RedlockLeaseStore
         // The lease has a majority for as long as its majority-th longest vote.
         var left = votes.Select(vote => vote.Left).OrderDescending().Take(majority).Last();
         var leases = votes
-            .Select(vote => FenceText.LeaseOf(vote.Fence, vote.Held, left))
+            .Select(vote => FenceRecord.LeaseOf(vote.Fence, vote.Held, left))
             .OfType<RestoredLease>()
             .ToArray();
         return leases.FirstOrDefault(lease => lease.IsReentered) ?? leases.FirstOrDefault();

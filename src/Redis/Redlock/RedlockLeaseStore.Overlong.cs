@@ -33,7 +33,7 @@ internal sealed partial class RedlockLeaseStore
         }
     }
 
-    private void HealLater(RedlockRound round, RedisMaster master, LockKey key, TimeSpan longest) => Background.Run(
+    private void HealLater(RedlockRound round, RedisMaster master, LockKey key, TimeSpan longest) => BackgroundWork.Run(
         () => HealAsync(round, master, key, longest), error => _log.CleanupFailed(error, key));
 
     private async Task HealAsync(RedlockRound round, RedisMaster master, LockKey key, TimeSpan longest)

@@ -36,7 +36,7 @@ internal sealed partial class RedlockLeaseStore
 
         // The cleanup has waited for every reply, even if the round was decided earlier.
         var lost = round.Read(
-            quorum => new LostRound(key, effect, quorum, _masters) { Duration = duration, Timeout = timeout });
+            quorum => new FailedRound(key, effect, quorum, _masters) { Duration = duration, Timeout = timeout });
         return won || votesLeft >= Majority || lost.Voters.Length < Majority
             ? Unanswered(round)
             : await _contention.ResolveAsync(lost, attempts).ConfigureAwait(false);

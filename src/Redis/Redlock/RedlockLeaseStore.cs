@@ -88,7 +88,7 @@ internal sealed partial class RedlockLeaseStore
     }
 
     /// <summary>For a container that is not disposed asynchronously: does the same, and does not wait for it.</summary>
-    public void Dispose() => Background.Run(() => DisposeAsync().AsTask(), static _ => { });
+    public void Dispose() => BackgroundWork.Run(() => DisposeAsync().AsTask(), static _ => { });
 
     /// <summary>Names the store in errors.</summary>
     public override string ToString() => $"Redlock {string.Join(", ", _masters.Select(master => master.Name))}";
@@ -100,7 +100,7 @@ internal sealed partial class RedlockLeaseStore
     private string Why(IReadOnlyList<string> causes) =>
         $"{_masters.Length - causes.Count} of {_masters.Length} masters may vote, and {Majority} must"
         + string.Concat(causes.Select(static cause => $"; {cause}"))
-        + (Array.Exists(_masters, static master => master.Standing() == MasterStanding.Young) ? WayOut : "");
+        + (Array.Exists(_masters, static master => master.Standing() == VoterStatus.Young) ? WayOut : "");
 
     private TimeSpan TimeoutFor(TimeSpan ttl) => RedlockQuorum.NodeTimeout(_options.NodeTimeout, ttl);
 }

@@ -11,7 +11,7 @@ internal sealed class RedlockVotes(MasterState[] states, int masterCount)
     public bool IsMajorityFree => states.Count(static state => state.Held.Length == 0) >= Majority;
 
     /// <summary>The highest fencing token that a master knows.</summary>
-    public FencingToken Fence => states.Select(static state => FenceText.TokenOf(state.Fence)).DefaultIfEmpty().Max();
+    public FencingToken Fence => states.Select(static state => FenceRecord.TokenOf(state.Fence)).DefaultIfEmpty().Max();
 
     /// <summary>How much longer one value stays on a majority; null if none has a majority.</summary>
     public TimeSpan? Holder => TimeLeft(_byValue.FirstOrDefault(votes => votes.Count() >= Majority));

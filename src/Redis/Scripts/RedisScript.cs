@@ -31,7 +31,7 @@ internal sealed class RedisScript(string body)
     /// <param name="values">Its arguments, and one more element at the end for the call's number.</param>
     /// <param name="mustBeKnown">Whether to fail with <see cref="IsUnknown"/> where Redis does not know the script, and
     /// not to make it known. Default: no.</param>
-    /// <exception cref="ForeignReplyException">The reply answers another call; what became of this one is not
+    /// <exception cref="MismatchedReplyException">The reply answers another call; what became of this one is not
     /// known.</exception>
     /// <exception cref="RedisException">Redis refused, or did not answer.</exception>
     public async Task<RedisResult> RunAsync(
@@ -85,7 +85,7 @@ internal sealed class RedisScript(string body)
             return Done;
         }
 
-        return reply.Length == 2 && IsNumber(reply[1], values[^1]) ? reply[0] : throw new ForeignReplyException();
+        return reply.Length == 2 && IsNumber(reply[1], values[^1]) ? reply[0] : throw new MismatchedReplyException();
     }
 
     private static bool IsNumber(RedisResult element, RedisValue call) =>

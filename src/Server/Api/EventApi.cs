@@ -13,7 +13,7 @@ namespace LockActors.Server.Api;
 internal sealed class EventApi(
     EventHub hub,
     Sessions sessions,
-    SealedPositions positions,
+    EncryptedEventIds positions,
     TimeProvider time,
     IOptions<LockServerOptions> options,
     ILogger<EventApi> log,

@@ -110,7 +110,7 @@ internal sealed class EventHub(
         _stop = CancellationTokenSource.CreateLinkedTokenSource(_stopping);
         _begun = NewSignal();
         var (before, begun, stop) = (_loop, _begun, _stop);
-        _loop = Background.Detach(() => Task.Run(() => RunAsync(before, begun, stop), CancellationToken.None));
+        _loop = BackgroundWork.Detach(() => Task.Run(() => RunAsync(before, begun, stop), CancellationToken.None));
     }
 
     private async Task RunAsync(Task before, TaskCompletionSource begun, CancellationTokenSource stop)

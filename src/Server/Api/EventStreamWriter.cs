@@ -15,7 +15,7 @@ internal sealed class EventStreamWriter(
     LockServerOptions options,
     EventCursor cursor,
     EventFilter filter,
-    SealedPositions positions)
+    EncryptedEventIds positions)
 {
     /// <summary>So many at once, that a stream which catches up lets others run.</summary>
     private const int BatchSize = 256;

@@ -25,7 +25,7 @@ internal sealed partial class LockApi
         try
         {
             var reading = includeStore && service is IHasStoreReader { StoreReader: { } store }
-                ? CombinedLocks.GetAsync(service, store, key, context.RequestAborted)
+                ? MergedLockList.GetAsync(service, store, key, context.RequestAborted)
                 : service.GetAsync(key, context.RequestAborted);
             var found = await reading.ConfigureAwait(false);
             var snapshot = found.For(KeyIdentity.Of(context.User)!.Entry);
@@ -53,7 +53,7 @@ internal sealed partial class LockApi
         }
 
         var reader = KeyIdentity.Of(context.User)!.Entry;
-        var prefixes = KeyScope.Narrow(reader, query.Prefix);
+        var prefixes = TenantScope.Narrow(reader, query.Prefix);
         if (prefixes.IsEmpty)
         {
             await context.Response.WriteProblemAsync(new ApiError(

@@ -22,7 +22,7 @@ internal sealed partial class LockApi(
     ILogger<LockApi> log,
     ILoggerFactory logs,
     IHostApplicationLifetime? lifetime = null,
-    IOtherReleases? releases = null)
+    IPeerVersions? releases = null)
 {
     private readonly ILogger _audit = logs.CreateLogger(AuditLog.Category);
     private readonly TimeSpan _maxHold = options.Value.MaxHold;

@@ -30,7 +30,7 @@ internal static class LockRoutes
         MapCancel(routes, locks);
     }
 
-    private static QueryDoc IncludeStore(string description) =>
+    private static QueryParameterDoc IncludeStore(string description) =>
         new(Queries.IncludeStore, description, JsonSchemaType.Boolean) { Default = false };
 
     private static void MapMany(ServerRoutes routes, LockApi locks)
@@ -40,18 +40,20 @@ internal static class LockRoutes
             .Takes(
                 new("prefix", "Only keys that begin with this text."),
                 new("after", "Only keys after this one: next of the previous page."),
-                QueryDoc.Number("limit", "The maximum number of locks.", 1, LockQuery.MaxLimit, new LockQuery().Limit),
+                QueryParameterDoc.Number(
+                    "limit", "The maximum number of locks.", 1, LockQuery.MaxLimit, new LockQuery().Limit),
                 new("state", "Only locks in this state.") { Values = Queries.StateNames },
                 new("holder", "Only locks whose holder's name contains this text."),
                 new("owner", "The same as holder."),
                 new("waiter", "Only locks with a waiter whose name contains this text; the answer has those waiters."),
-                QueryDoc.Number("heldLongerThanMs", "Only locks held for at least this long.", 0, int.MaxValue),
+                QueryParameterDoc.Number(
+                    "heldLongerThanMs", "Only locks held for at least this long.", 0, int.MaxValue),
                 new("count", "Whether to count all matching locks.", JsonSchemaType.Boolean) { Default = false },
                 IncludeStore("Whether to also list the locks that other processes hold in the lease store."))
             .Answers<LockItemPage>(200, "A page.")
             .Refuses(400, 503)
             .RequireAuthorization(Access.Read)
-            .WithMetadata(new LockList());
+            .WithMetadata(new LockListEndpointMarker());
         routes.Api(HttpMethods.Post, "/v1/batch", locks.RunBatchAsync)
             .Describe("batch", Tag, "Runs several acquires and releases at the same time; each gets its own answer.")
             .Takes<BatchBody>()
@@ -81,7 +83,7 @@ internal static class LockRoutes
             .Takes<RevokeBody>()
             .WithMetadata(RequestLimit.Passes)
             .Takes(
-                QueryDoc.Number(
+                QueryParameterDoc.Number(
                     "token",
                     "The fencing token of the lease to end, so that no later one is revoked. Default: the current one.",
                     1,

@@ -55,7 +55,7 @@ internal static class MonitorRoutes
                 new("key", "Only this lock."),
                 new("kinds", "Only these kinds, separated by commas."),
                 new("after", "The id of the event to continue after; the header Last-Event-ID overrides it."),
-                QueryDoc.Number("tail", "How many past events to begin with.", 0, EventHub.MaxTail, 0))
+                QueryParameterDoc.Number("tail", "How many past events to begin with.", 0, EventHub.MaxTail, 0))
             .Answers<string>(200, "A stream that does not end.", "text/event-stream")
             .Refuses(400, 404, 503)
             .RequireAuthorization(Access.Read);

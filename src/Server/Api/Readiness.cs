@@ -57,7 +57,7 @@ internal sealed class Readiness(
         }
 
         return entry.Exception is OperationCanceledException
-            ? $"no answer in {Ranges.Show(options.Value.ReadyTimeout)}"
+            ? $"no answer in {OptionRanges.Show(options.Value.ReadyTimeout)}"
             : string.IsNullOrEmpty(entry.Description) || entry.Description == entry.Exception?.Message
             ? "the check fails; see the log for the cause"
             : entry.Description;

@@ -9,7 +9,7 @@ internal sealed class ServerEvents
     private const int MostFloors = 256;
 
     private readonly Lock _gate = new();
-    private readonly NumberedRing<EventFrame> _frames = new();
+    private readonly SequencedRingBuffer<EventFrame> _frames = new();
 
     /// <summary>For each process the number up to which its events are not here.</summary>
     private readonly Dictionary<string, long> _floors = new(StringComparer.Ordinal);

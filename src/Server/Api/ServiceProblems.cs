@@ -23,7 +23,7 @@ internal sealed class ServiceProblems(
             if (_last is null || (_last.IsCompleted && (now - _lookedAt >= Fresh || _last.IsFaulted)))
             {
                 _lookedAt = now;
-                _last = Background.Detach(() => Task.Run(LookAsync, CancellationToken.None));
+                _last = BackgroundWork.Detach(() => Task.Run(LookAsync, CancellationToken.None));
             }
 
             return _last.WaitAsync(cancellationToken);

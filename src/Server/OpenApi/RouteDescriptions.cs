@@ -30,7 +30,7 @@ internal static class RouteDescriptions
         route.WithMetadata(new AcceptsMetadata([], typeof(TBody), isOptional: true));
 
     public static IEndpointConventionBuilder Takes(
-        this IEndpointConventionBuilder route, params IReadOnlyList<QueryDoc> parameters) =>
+        this IEndpointConventionBuilder route, params IReadOnlyList<QueryParameterDoc> parameters) =>
         route.AddOpenApiOperationTransformer((operation, _, _) =>
         {
             operation.Parameters ??= [];

@@ -54,7 +54,7 @@ internal sealed class MappedServers(EndpointDataSource endpoints)
         if (_known.Of != now)
         {
             _known = (now, [.. now.OfType<RouteEndpoint>()
-                .Where(static endpoint => endpoint.Metadata.GetMetadata<LockList>() is not null)
+                .Where(static endpoint => endpoint.Metadata.GetMetadata<LockListEndpointMarker>() is not null)
                 .Select(static endpoint => endpoint.RoutePattern)]);
         }
 

@@ -88,7 +88,7 @@ internal sealed class RawKey
         var path = inPath.Value + verb;
         foreach (var possible in verb == ActivityVerb ? [verb, ""] : new[] { verb })
         {
-            if (TidiedPath.IsOf(path, sent.Key.Value + possible))
+            if (ProxyNormalizedPath.IsOf(path, sent.Key.Value + possible))
             {
                 verb = possible;
                 return sent;

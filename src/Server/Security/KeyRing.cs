@@ -36,7 +36,7 @@ internal sealed class KeyRing(IOptions<LockServerOptions> options, ILogger<KeyRi
 
     private static IEnumerable<ApiKeyEntry> TellApart(LockServerOptions options, ILogger log)
     {
-        var ambiguous = SameCaller.AmbiguousNames(options.Keys).ToList();
+        var ambiguous = CallerEquality.AmbiguousNames(options.Keys).ToList();
         ambiguous.ForEach(log.KeyNameAmbiguous);
         return options.Keys.Select(key => key with { HasAmbiguousName = ambiguous.Contains(key.Name) });
     }

@@ -97,6 +97,6 @@ internal static class RequestLimit
 
     private static string CallerOf(HttpContext context) =>
         KeyIdentity.Of(context.User) is { Entry: var entry } && entry != KeyIdentity.Anyone
-            ? $"key {SameCaller.NameOf(entry)}"
+            ? $"key {CallerEquality.NameOf(entry)}"
             : AddressOf(context);
 }

@@ -23,7 +23,7 @@ internal static class SecurityServices
 
         services.AddSingleton<KeyRing>();
         services.TryAddSingleton<Sessions>();
-        services.TryAddSingleton<SealedPositions>();
+        services.TryAddSingleton<EncryptedEventIds>();
         services.TryAddSingleton<TenantLimits>();
         services.TryAddSingleton<TenantOverviews>();
         services.TryAddSingleton<Origins>();

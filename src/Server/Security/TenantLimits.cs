@@ -11,12 +11,12 @@ internal sealed class TenantLimits(ILockService service, TimeProvider time)
     private readonly ConcurrentDictionary<string, TenantUsage> _usages = new(StringComparer.Ordinal);
 
     public static LimitViolation? CheckTtl(ApiKeyEntry caller, TimeSpan ttl) => ttl > caller.MaxTtl
-        ? new("ttlMs", $"The time to live (ttlMs) is {Ranges.Show(ttl)}; the API key allows at most "
-            + $"{Ranges.Show(caller.MaxTtl.Value)}.")
+        ? new("ttlMs", $"The time to live (ttlMs) is {OptionRanges.Show(ttl)}; the API key allows at most "
+            + $"{OptionRanges.Show(caller.MaxTtl.Value)}.")
         : null;
 
     /// <summary>Null for a key without such limits.</summary>
     public TenantUsage? UsageOf(ApiKeyEntry caller) => caller is { MaxLocks: null, MaxWaiters: null }
         ? null
-        : _usages.GetOrAdd(SameCaller.Of(caller), _ => new TenantUsage(caller, service, time));
+        : _usages.GetOrAdd(CallerEquality.Of(caller), _ => new TenantUsage(caller, service, time));
 }

@@ -14,7 +14,7 @@ internal sealed class TenantOverviews(ILockService service, TimeProvider time)
 
     public Task<OverviewAnswer> OfAsync(ApiKeyEntry caller, CancellationToken cancellationToken)
     {
-        var name = SameCaller.Of(caller);
+        var name = CallerEquality.Of(caller);
         lock (_turn)
         {
             var now = time.Monotonic();

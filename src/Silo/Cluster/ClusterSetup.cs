@@ -34,7 +34,7 @@ internal static class ClusterSetup
             silo.UseRedisClustering(redis =>
             {
                 redis.ConfigurationOptions = ConnectionStrings.Read(settings.Redis, watchesRole: true);
-                var search = new MasterSearch(redis.ConfigurationOptions, TimeProvider.System);
+                var search = new MasterRediscovery(redis.ConfigurationOptions, TimeProvider.System);
                 redis.CreateMultiplexer = async _ => (await search.ConnectAsync(), IsShared: false);
             });
         }
@@ -74,7 +74,7 @@ internal static class ClusterSetup
     public static void AddMembershipWatch(this IServiceCollection services)
     {
         services.AddSingleton<MembershipListing>();
-        services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, FutureStart>();
+        services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, SiloGenerationCheck>();
         services.AddSingleton(provider =>
         {
             var oracle = provider.GetRequiredService<ISiloStatusOracle>();

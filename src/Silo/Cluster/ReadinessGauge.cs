@@ -29,7 +29,7 @@ internal sealed class ReadinessGauge(Readiness readiness) : IHostedService, IDis
     {
         if (_looking.IsCompleted)
         {
-            _looking = Background.Detach(() => Task.Run(LookAsync));
+            _looking = BackgroundWork.Detach(() => Task.Run(LookAsync));
         }
 
         return Checks.Select(check => new Measurement<int>(

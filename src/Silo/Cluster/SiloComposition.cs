@@ -54,7 +54,7 @@ internal static class SiloComposition
         });
         builder.Services.AddOrleansLockService();
         builder.Services.AddSiloHealth();
-        builder.Services.AddHostedService<StartCheck>();
+        builder.Services.AddHostedService<StartupCheck>();
         builder.Services.AddHostedService<ReadinessGauge>();
         if (cluster.Clustering == ClusteringKind.Redis)
         {

@@ -13,7 +13,7 @@ internal static class HostLogging
     /// <summary>What is logged, and where to.</summary>
     public static void Add(ILoggingBuilder logging, LogFormat format)
     {
-        var mute = new LogMute();
+        var mute = new LogSuppressor();
         logging.Services.AddSingleton(mute);
         logging.Services.AddSingleton<IOptionsChangeTokenSource<LoggerFilterOptions>>(mute);
         logging.Services.AddSingleton<IPostConfigureOptions<LoggerFilterOptions>>(mute);

@@ -139,7 +139,7 @@ internal static class ServerHost
             }
             catch (Exception failure)
             {
-                app.Services.GetRequiredService<LogMute>().Mute();
+                app.Services.GetRequiredService<LogSuppressor>().Mute();
                 await app.DisposeAsync().ConfigureAwait(false);
                 if (starts == MaxStarts || !startsAgain(failure))
                 {

@@ -208,7 +208,7 @@ internal sealed class SettingsBinder
     }
 
     private static string Show(object bound) => Convert.ToString(bound, CultureInfo.InvariantCulture) is { } text
-        && Times.Parse(text) is { } time ? Ranges.Show(time) : $"{bound}";
+        && Times.Parse(text) is { } time ? OptionRanges.Show(time) : $"{bound}";
 
     private static string OneOf(string[] words) => $"{string.Join(", ", words[..^1])} or {words[^1]}";
 

@@ -10,7 +10,7 @@ internal sealed class Times : TypeConverter
 {
     public static TimeSpan? Parse(string text)
     {
-        foreach (var (name, span) in Ranges.Units)
+        foreach (var (name, span) in OptionRanges.Units)
         {
             if (text.EndsWith(name, StringComparison.Ordinal)
                 && double.TryParse(

@@ -103,7 +103,7 @@ internal sealed class FileLeaseStore : ILeaseStore, ILeaseStoreHealth, ISharedSt
 
     public IDisposable? WatchOutside(LockKey key, Action onFreed)
     {
-        var watch = _watches.Begin(key, onFreed, () => Background.Watch(
+        var watch = _watches.Begin(key, onFreed, () => BackgroundWork.Watch(
             _writer.ChangeAsync(key, flushes: false, (row, _) => row.Leave(_process)).AsTask(), static _ => { }));
         _writer.Wake();
         return watch;
@@ -140,7 +140,7 @@ internal sealed class FileLeaseStore : ILeaseStore, ILeaseStoreHealth, ISharedSt
 
     private void OnExit(object? sender, EventArgs e)
     {
-        Client.LeaseKeeper.CloseAll(null);
+        Client.LeaseCache.CloseAll(null);
         Task.WaitAny([FinishAsync()], 2 * UsualTimeout);
     }
 

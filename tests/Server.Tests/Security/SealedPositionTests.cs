@@ -20,7 +20,7 @@ public sealed class SealedPositionTests
         Assert.Equal(id, Of([_keys.Entries[0]]).Open(id));
         Assert.Equal(position, Of(_keys.Entries).Open(position));
 
-        static SealedPositions Of(IReadOnlyList<ApiKeyEntry> keys) =>
+        static EncryptedEventIds Of(IReadOnlyList<ApiKeyEntry> keys) =>
             new(Options.Create(new LockServerOptions { Keys = keys }));
     }
 }

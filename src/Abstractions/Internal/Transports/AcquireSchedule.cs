@@ -7,7 +7,7 @@ internal struct AcquireSchedule
     private static readonly TimeSpan Shortest = TimeSpan.FromMilliseconds(1);
 
     private readonly LockRequest _request;
-    private readonly RetryPauses _pauses;
+    private readonly RetryBackoff _pauses;
     private readonly TimeSpan _longestHold;
     private readonly TimeSpan _start;
     private readonly TimeSpan _waitUntil;
@@ -22,7 +22,7 @@ internal struct AcquireSchedule
     /// <param name="longestHold">How long one attempt may be held open by the service.</param>
     /// <param name="pauses">The pauses after failures.</param>
     /// <param name="start">The time of the first attempt.</param>
-    public AcquireSchedule(LockRequest request, TimeSpan longestHold, RetryPauses pauses, TimeSpan start)
+    public AcquireSchedule(LockRequest request, TimeSpan longestHold, RetryBackoff pauses, TimeSpan start)
     {
         _request = request;
         _pauses = pauses;
@@ -97,4 +97,4 @@ internal readonly record struct AttemptTimes(TimeSpan WaitedFor, TimeSpan Hold);
 /// <summary>The pauses before an attempt that failed is made again; each is twice the one before.</summary>
 /// <param name="Shortest">The first.</param>
 /// <param name="Longest">The longest.</param>
-internal readonly record struct RetryPauses(TimeSpan Shortest, TimeSpan Longest);
+internal readonly record struct RetryBackoff(TimeSpan Shortest, TimeSpan Longest);

@@ -32,7 +32,7 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
     protected virtual TimeSpan LongestHold => TimeSpan.MaxValue;
 
     /// <summary>The pauses after failures. Default: 100 ms to 2 s.</summary>
-    protected virtual RetryPauses Pauses => new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(2));
+    protected virtual RetryBackoff Pauses => new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(2));
 
     /// <summary>Whether a caller that cancels is told so only when the request is taken back, or that takes longer than
     /// 250 ms. Default: no, it is taken back in the background.</summary>
@@ -268,7 +268,7 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
             static _ => { }).ConfigureAwait(false);
         if (!isUndone)
         {
-            Background.Guard(OnNotUndone, static _ => { });
+            BackgroundWork.Guard(OnNotUndone, static _ => { });
         }
 
         return isUndone;

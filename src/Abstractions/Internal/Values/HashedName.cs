@@ -18,7 +18,7 @@ internal static class HashedName
         name.Length >= Mark.Length + HashLength
         && name.AsSpan(0, name.Length - HashLength).EndsWith(Mark, StringComparison.Ordinal);
 
-    public static string Of(string name) => $"{Texts.Readable(name, ReadableLength)}{Mark}{Hash(name)}";
+    public static string Of(string name) => $"{TextValidation.Readable(name, ReadableLength)}{Mark}{Hash(name)}";
 
     /// <summary>Not of UTF-8: there all lone surrogates would be one letter.</summary>
     private static string Hash(string name)

@@ -1,7 +1,7 @@
 namespace LockActors;
 
-/// <summary>A name in a log. A line for people shows it as <see cref="Shown.Name"/> does; what reads the value itself,
-/// as the audit file and structured logs do, gets it as it is.</summary>
+/// <summary>A name in a log. A line for people shows it as <see cref="DisplayText.Name"/> does; what reads the value
+/// itself, as the audit file and structured logs do, gets it as it is.</summary>
 internal readonly record struct LoggedName(string Value) : IFormattable
 {
     public static implicit operator LoggedName(LockKey key) => new(key.Value);
@@ -10,5 +10,5 @@ internal readonly record struct LoggedName(string Value) : IFormattable
 
     public override string ToString() => Value;
 
-    public string ToString(string? format, IFormatProvider? formatProvider) => Shown.Name(Value);
+    public string ToString(string? format, IFormatProvider? formatProvider) => DisplayText.Name(Value);
 }

@@ -6,7 +6,7 @@ internal static class ActivationOptions
 {
     /// <summary>The activation that calls a client now; null outside a grain.</summary>
     public static CallerActivation? CurrentActivation(this ILockClient client) =>
-        ((client as LockClient)?.Service as IKnowsActivation)?.CurrentActivation;
+        ((client as LockClient)?.Service as IActivationAware)?.CurrentActivation;
 
     /// <summary>These options, with the calling activation if they have none yet.</summary>
     public static AcquireOptions ForCallerOf(this AcquireOptions options, ILockClient client) =>

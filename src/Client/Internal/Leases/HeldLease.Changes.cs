@@ -10,7 +10,7 @@ internal sealed partial class HeldLease
     /// <summary>The code that has this turn waits for another lock: from now on the lease stands for it alone, and is
     /// not handed over. Null when the turn is over, and for a wait at another service, which must not know its
     /// id.</summary>
-    public HeldLock? Claim(int turn, DeadlockWatch watch)
+    public HeldLock? Claim(int turn, DeadlockDetector watch)
     {
         lock (_gate)
         {
@@ -79,12 +79,13 @@ internal sealed partial class HeldLease
         }
         else if (confirms)
         {
-            Background.Watch(LeaseRenewer.RunAsync(_runtime, this, confirm: true), _runtime.Log.BackgroundWorkFailed);
+            BackgroundWork.Watch(
+                LeaseRenewer.RunAsync(_runtime, this, confirm: true), _runtime.Log.BackgroundWorkFailed);
         }
         else if (abandoned)
         {
             _runtime.Log.HandleAbandoned(Key, TokenOf(turn));
-            Background.Run(
+            BackgroundWork.Run(
                 () => ReleaseAsync(turn, CancellationToken.None).AsTask(), _runtime.Log.BackgroundWorkFailed);
         }
     }
@@ -104,7 +105,8 @@ internal sealed partial class HeldLease
             SignalLost_NeedsLock();
         }
 
-        Background.Run(() => ReleaseAsync(turn, CancellationToken.None).AsTask(), _runtime.Log.BackgroundWorkFailed);
+        BackgroundWork.Run(
+            () => ReleaseAsync(turn, CancellationToken.None).AsTask(), _runtime.Log.BackgroundWorkFailed);
         _runtime.Log.ReleasedWithActivation(Key, grain.Value);
     }
 
@@ -130,7 +132,7 @@ internal sealed partial class HeldLease
         ApplyTimes(reply);
         if (reply.Outcome == RenewOutcome.Lost || (reply.Outcome == RenewOutcome.Renewed && !reply.MayKeep))
         {
-            Background.Watch(RecallAsync().AsTask(), _runtime.Log.BackgroundWorkFailed);
+            BackgroundWork.Watch(RecallAsync().AsTask(), _runtime.Log.BackgroundWorkFailed);
         }
     }
 
@@ -207,12 +209,12 @@ internal sealed partial class HeldLease
     {
         // The service takes these two in either order, so they share the time of one round trip.
         var extended = isHeld && (_schedule.NeedsConfirm || _hold is not null)
-            ? LateRelease.ExtendAsync(_runtime, _grant, Ttl)
+            ? MinHoldRelease.ExtendAsync(_runtime, _grant, Ttl)
             : Task.CompletedTask;
-        var announced = isHeld ? LateRelease.AnnounceAsync(_runtime, _grant, _hold) : Task.CompletedTask;
+        var announced = isHeld ? MinHoldRelease.AnnounceAsync(_runtime, _grant, _hold) : Task.CompletedTask;
         await extended.ConfigureAwait(false);
-        Background.Watch(
-            Background.Detach(() => LateRelease.SendAsync(_runtime, _grant, _hold, _keepUntil)),
+        BackgroundWork.Watch(
+            BackgroundWork.Detach(() => MinHoldRelease.SendAsync(_runtime, _grant, _hold, _keepUntil)),
             _runtime.Log.BackgroundWorkFailed);
         await announced.ConfigureAwait(false);
         return isHeld;

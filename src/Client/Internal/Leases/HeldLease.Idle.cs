@@ -55,7 +55,7 @@ internal sealed partial class HeldLease
         return GiveBackAsync();
     }
 
-    private void GiveBack() => Background.Watch(GiveBackAsync().AsTask(), _runtime.Log.BackgroundWorkFailed);
+    private void GiveBack() => BackgroundWork.Watch(GiveBackAsync().AsTask(), _runtime.Log.BackgroundWorkFailed);
 
     /// <summary>Gives the lease back if it is idle.</summary>
     private async ValueTask GiveBackAsync()

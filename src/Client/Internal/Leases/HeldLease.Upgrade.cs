@@ -4,7 +4,7 @@ namespace LockActors.Client;
 internal sealed partial class HeldLease
 {
     public async ValueTask<bool> TryUpgradeAsync(
-        int turn, TimeSpan? wait, FlowLocks flow, CancellationToken cancellationToken)
+        int turn, TimeSpan? wait, AmbientLocks flow, CancellationToken cancellationToken)
     {
         ThrowIfOver(turn);
         if (Mode != LockMode.Upgradeable)
@@ -53,8 +53,8 @@ internal sealed partial class HeldLease
 
     /// <summary>Waits as one that holds the lock already.</summary>
     private ValueTask<AcquireReply> AskUpgradeAsync(
-        TimeSpan wait, AcquireOptions how, FlowLocks flow, CancellationToken cancellationToken) =>
-        DeadlockWatch.AcquireAsync(
+        TimeSpan wait, AcquireOptions how, AmbientLocks flow, CancellationToken cancellationToken) =>
+        DeadlockDetector.AcquireAsync(
             _runtime,
             Key,
             new LockRequest

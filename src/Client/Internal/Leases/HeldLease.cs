@@ -24,7 +24,7 @@ internal sealed partial class HeldLease : IDeadlineOwner
 
     // Null once no turn can follow.
     private LocalQueue? _queue;
-    private LeaseStay _stay;
+    private LeaseReusePolicy _stay;
 
     // Of the turn that goes on, or comes next.
     private int _turn;
@@ -33,9 +33,9 @@ internal sealed partial class HeldLease : IDeadlineOwner
     private LostSignal _lost;
     private HandleReference _handle;
 
-    private LeaseWatch _watch;
+    private LeaseTimer _watch;
     private ReleaseInFlight _release;
-    private DeadlockWatch? _claimedBy;
+    private DeadlockDetector? _claimedBy;
     private bool _renewalFailed;
     private State _state;
     private EndReason _reason;
@@ -54,9 +54,9 @@ internal sealed partial class HeldLease : IDeadlineOwner
         _ttl = options.MinHold > options.Ttl || (queue is not null && options.KeepIdle > TimeSpan.Zero)
             ? options.Ttl
             : grant.Ttl;
-        _watch = LeaseWatch.None;
+        _watch = LeaseTimer.None;
         _queue = queue;
-        _stay = queue is null ? default : new LeaseStay(runtime, grant, options, _since);
+        _stay = queue is null ? default : new LeaseReusePolicy(runtime, grant, options, _since);
     }
 
     private enum State
@@ -210,7 +210,7 @@ internal sealed partial class HeldLease : IDeadlineOwner
         queue?.PassOn();
         if (!needsAnswer)
         {
-            Background.Watch(release.AsTask(), _runtime.Log.BackgroundWorkFailed);
+            BackgroundWork.Watch(release.AsTask(), _runtime.Log.BackgroundWorkFailed);
             return new(false);
         }
 

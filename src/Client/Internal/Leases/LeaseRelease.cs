@@ -82,8 +82,8 @@ internal static class LeaseRelease
         if (!answered)
         {
             runtime.Log.ReleaseGivenUp(grant.Key, grant.Ttl);
-            Background.Watch(
-                Background.Detach(() => RepeatUntilExpiryAsync(runtime, grant, hold, begun + grant.Ttl)),
+            BackgroundWork.Watch(
+                BackgroundWork.Detach(() => RepeatUntilExpiryAsync(runtime, grant, hold, begun + grant.Ttl)),
                 runtime.Log.BackgroundWorkFailed);
         }
 

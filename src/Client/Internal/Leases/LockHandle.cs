@@ -4,7 +4,7 @@ namespace LockActors.Client;
 
 /// <summary>One holder's turn on a lease. When the turn is over the handle can do nothing to the lease any
 /// more.</summary>
-[JsonConverter(typeof(HandleIsNoData))]
+[JsonConverter(typeof(HandleJsonGuard))]
 internal sealed class LockHandle(HeldLease lease, int turn) : ILockHandle
 {
     /// <summary>The lease, and which of its turns this is.</summary>
@@ -29,7 +29,7 @@ internal sealed class LockHandle(HeldLease lease, int turn) : ILockHandle
     public EndReason LostReason => lease.LostReason(turn);
 
     public ValueTask<bool> TryUpgradeAsync(TimeSpan? wait = null, CancellationToken cancellationToken = default) =>
-        lease.TryUpgradeAsync(turn, wait, FlowLocks.Of(this), cancellationToken);
+        lease.TryUpgradeAsync(turn, wait, AmbientLocks.Of(this), cancellationToken);
 
     public ValueTask RenewAsync(CancellationToken cancellationToken = default) =>
         lease.RenewAsync(turn, cancellationToken);

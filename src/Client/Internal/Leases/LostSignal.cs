@@ -23,7 +23,7 @@ internal struct LostSignal
     {
         if (_source is { } source)
         {
-            LossThreads.Cancel(source, onFailure);
+            LossCallbackDispatcher.Cancel(source, onFailure);
         }
     }
 }

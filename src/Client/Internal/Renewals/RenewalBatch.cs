@@ -30,7 +30,7 @@ internal sealed class RenewalBatch(ClientRuntime runtime)
 
         foreach (var leases in due.Chunk(Math.Max(1, runtime.Service.MaxRenewals)))
         {
-            Background.Watch(
+            BackgroundWork.Watch(
                 leases.Length == 1 ? LeaseRenewer.RunAsync(runtime, leases[0], confirm: false) : SendAsync(leases),
                 runtime.Log.BackgroundWorkFailed);
         }

@@ -14,7 +14,7 @@ internal sealed class LocalQueues
     /// caller does not want to wait.</summary>
     /// <param name="key">The lock.</param>
     /// <param name="options">How to take it.</param>
-    public LocalPlace Enter(LockKey key, AcquireOptions options)
+    public LocalQueueEntry Enter(LockKey key, AcquireOptions options)
     {
         var shelf = _shelves[(uint)key.GetHashCode() % ShelfCount];
         lock (shelf.Gate)
@@ -23,7 +23,7 @@ internal sealed class LocalQueues
             var lease = new WantedLease(key, options.Ttl, options.Holder);
             return shelf.Lines.TryGetValue(lease, out var line)
                 ? line.Enter_NeedsLock(options)
-                : new LocalPlace(shelf.Lines[lease] = new LocalQueue(shelf, lease));
+                : new LocalQueueEntry(shelf.Lines[lease] = new LocalQueue(shelf, lease));
         }
     }
 
@@ -60,7 +60,7 @@ internal sealed class LocalQueues
 /// turn.</param>
 /// <param name="Waiter">The place in the line; null for who has the turn.</param>
 /// <param name="Lease">The lease that the one with the turn has, or may take again.</param>
-internal readonly record struct LocalPlace(LocalQueue? Queue, LocalWaiter? Waiter = null, HeldLease? Lease = null);
+internal readonly record struct LocalQueueEntry(LocalQueue? Queue, LocalWaiter? Waiter = null, HeldLease? Lease = null);
 
 /// <summary>The line of one client before one key. Exactly one caller has the turn: it asks the service or
 /// holds the lease. All other callers wait in the order in which they came. Between two callers an idle lease may have
@@ -87,22 +87,22 @@ internal sealed class LocalQueue(LocalQueues.Shelf shelf, LocalQueues.WantedLeas
     }
 
     /// <summary>Takes the turn with the lease that is idle, or joins the line.</summary>
-    public LocalPlace Enter_NeedsLock(AcquireOptions options)
+    public LocalQueueEntry Enter_NeedsLock(AcquireOptions options)
     {
         if (_isIdle)
         {
             _isIdle = false;
-            return new LocalPlace(this, Lease: _lease);
+            return new LocalQueueEntry(this, Lease: _lease);
         }
 
         if (options.Wait == TimeSpan.Zero)
         {
-            return new LocalPlace(null, Lease: _lease);
+            return new LocalQueueEntry(null, Lease: _lease);
         }
 
         var waiter = new LocalWaiter(options);
         (_waiting ??= new()).AddLast(waiter.Node);
-        return new LocalPlace(this, waiter);
+        return new LocalQueueEntry(this, waiter);
     }
 
     /// <summary>The caller that has the turn holds a lease that may stay here.</summary>

@@ -57,7 +57,7 @@ internal static class LeaseBatch
         }
 
         var hasChanged = replies.Length < 0 && (RedisValue)replies == BatchScript.ServerChanged;
-        throw hasChanged ? new ServerChangedException() : new ForeignReplyException();
+        throw hasChanged ? new ServerChangedException() : new MismatchedReplyException();
     }
 
     /// <summary>Whether the calls reached another server than they were meant for. None of them was run.</summary>

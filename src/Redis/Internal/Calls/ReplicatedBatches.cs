@@ -125,7 +125,7 @@ internal sealed class ReplicatedBatches(
         }
         catch (Exception error)
         {
-            if (error is ForeignReplyException)
+            if (error is MismatchedReplyException)
             {
                 await connection.DisposeAsync().ConfigureAwait(false);
             }

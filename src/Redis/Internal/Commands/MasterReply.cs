@@ -16,7 +16,7 @@ internal readonly record struct MasterReply(
     public FencingToken LastToken => new(Detail);
 
     /// <summary>Of the lease for which a placing was refused.</summary>
-    public IdleTag Tag => Answer == MasterResultCode.HeldByOther ? new((uint)Detail) : default;
+    public CacheTag Tag => Answer == MasterResultCode.HeldByOther ? new((uint)Detail) : default;
 
     private long Detail { get; init; }
 

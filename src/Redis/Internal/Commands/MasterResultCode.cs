@@ -21,7 +21,7 @@ internal enum MasterResultCode
     /// <summary>The lease was missing and has been placed again.</summary>
     PlacedAgain = 5,
 
-    /// <summary>The master has no vote on this: <see cref="MasterStanding"/>.</summary>
+    /// <summary>The master has no vote on this: <see cref="VoterStatus"/>.</summary>
     NoVote = 6,
 
     /// <summary>The change is made, and other processes wait for the lock.</summary>

@@ -12,7 +12,7 @@ internal readonly record struct MasterState(string Held, TimeSpan Left, string F
 {
     /// <summary>How long a foreign client keeps the key; null when none has it.</summary>
     public TimeSpan? Outside =>
-        Held.Length == 0 || FenceText.LeaseOf(Fence, Held, Left) is not null ? null
+        Held.Length == 0 || FenceRecord.LeaseOf(Fence, Held, Left) is not null ? null
         : Left > TimeSpan.Zero ? Left
         : TimeSpan.MaxValue;
 
@@ -23,11 +23,11 @@ internal readonly record struct MasterState(string Held, TimeSpan Left, string F
     /// <summary>The leases of the lock, on a Redis that is not part of a quorum.</summary>
     public StoredState ToStoredState()
     {
-        var shares = FenceText.SharesIn(Held, Left);
-        var lease = FenceText.LeaseOf(Fence, Held, Left) is { } found
+        var shares = FenceRecord.SharesIn(Held, Left);
+        var lease = FenceRecord.LeaseOf(Fence, Held, Left) is { } found
             ? found with { MayHaveEnded = MayHaveEnded }
             : null;
-        return new StoredState(IsKnown: true, lease, FenceText.TokenOf(Fence))
+        return new StoredState(IsKnown: true, lease, FenceRecord.TokenOf(Fence))
         {
             Readers = [.. shares.Select(static share => share.Lease)],
             Shares = shares,

@@ -25,25 +25,25 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
     /// <param name="key">The lock.</param>
     /// <param name="effect">The lease.</param>
     /// <param name="ifMissing">What to do where the lease is missing.</param>
-    public LeaseCommand Extend(LockKey key, in StoreEffect effect, IfMissing ifMissing) => new(
+    public LeaseCommand Extend(LockKey key, in StoreEffect effect, MissingLeasePolicy ifMissing) => new(
         LeaseScripts.Extend,
         key,
         _keys.Of(key),
         [
             ValueOf(effect.Lease),
             Milliseconds(effect.Ttl),
-            FenceText.LastToken(effect),
-            FenceText.Of(effect),
+            FenceRecord.LastToken(effect),
+            FenceRecord.Of(effect),
             Retention(effect),
             (int)ifMissing,
             effect.MoreTokens,
             effect.Longest > TimeSpan.Zero ? Milliseconds(effect.Longest) : long.MaxValue,
-            ifMissing == IfMissing.PutBack ? ValueOf(effect.LastEnded) : RedisValue.EmptyString,
+            ifMissing == MissingLeasePolicy.PutBack ? ValueOf(effect.LastEnded) : RedisValue.EmptyString,
             ValueOf(effect.Old),
             LeftAtMost(effect.OldLeftAtMost),
         ])
     {
-        Lease = ifMissing == IfMissing.Refuse ? default : effect.Lease,
+        Lease = ifMissing == MissingLeasePolicy.Refuse ? default : effect.Lease,
     };
 
     /// <summary>Removes a lease. A master without a vote may be cleaned all the same.</summary>
@@ -62,7 +62,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
 
     /// <summary>Places a lease like <see cref="Place"/> if no process waits longer, and enters the line
     /// otherwise.</summary>
-    public LeaseCommand Queue(LockKey key, in StoreEffect effect, LeaseLine line)
+    public LeaseCommand Queue(LockKey key, in StoreEffect effect, SharedWaitQueue line)
     {
         var limit = effect.Lease.IsOfGroup || effect.Old.IsOfGroup ? effect.Limit : NotShared;
         var values = Concat(
@@ -71,9 +71,9 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
     }
 
     /// <summary>Looks whether a lease is there, and enters the line.</summary>
-    public LeaseCommand Await(LockKey key, in StoreEffect effect, LeaseLine line)
+    public LeaseCommand Await(LockKey key, in StoreEffect effect, SharedWaitQueue line)
     {
-        var look = Extend(key, effect, IfMissing.Refuse);
+        var look = Extend(key, effect, MissingLeasePolicy.Refuse);
         return look with
         {
             Verb = LineScripts.Await,
@@ -83,7 +83,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
     }
 
     /// <summary>Removes a lease, and leaves the lock to the first process in line.</summary>
-    public LeaseCommand PassOn(LockKey key, in StoreEffect effect, LeaseLine line) => new(
+    public LeaseCommand PassOn(LockKey key, in StoreEffect effect, SharedWaitQueue line) => new(
         LineScripts.PassOn,
         key,
         _keys.LineOf(key),
@@ -97,7 +97,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
     };
 
     /// <summary>Removes a released lease that has a <see cref="StoreEffect.UnsharedEpoch"/>.</summary>
-    public LeaseCommand Release(LockKey key, in StoreEffect effect, LeaseLine? line = null) => new(
+    public LeaseCommand Release(LockKey key, in StoreEffect effect, SharedWaitQueue? line = null) => new(
         ReleaseScript.Release,
         key,
         _keys.AllOf(key),
@@ -107,7 +107,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
     };
 
     /// <summary>Revokes a lease, and all that share its lock.</summary>
-    public LeaseCommand Revoke(LockKey key, in StoreEffect effect, LeaseLine? line = null) => new(
+    public LeaseCommand Revoke(LockKey key, in StoreEffect effect, SharedWaitQueue? line = null) => new(
         RevokeScript.Revoke,
         key,
         _keys.AllOf(key),
@@ -117,7 +117,8 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
     };
 
     /// <summary>Extends a lease of readers, or looks whether it is there.</summary>
-    public LeaseCommand ExtendShared(LockKey key, in StoreEffect effect, LeaseLine line, IfMissing ifMissing)
+    public LeaseCommand ExtendShared(
+        LockKey key, in StoreEffect effect, SharedWaitQueue line, MissingLeasePolicy ifMissing)
     {
         var extend = Extend(key, effect, ifMissing);
         return extend with
@@ -129,11 +130,11 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
     }
 
     /// <summary>Asks the process of a lease that may be idle to give it back.</summary>
-    public LeaseCommand Recall(LockKey key, IdleTag lease, LeaseLine line) =>
+    public LeaseCommand Recall(LockKey key, CacheTag lease, SharedWaitQueue line) =>
         new(LineScripts.Recall, key, _keys.LineOf(key), [line.Channel, (int)lease.Address, key.Value]);
 
     /// <summary>Leaves the line.</summary>
-    public LeaseCommand Leave(LockKey key, LeaseLine line) =>
+    public LeaseCommand Leave(LockKey key, SharedWaitQueue line) =>
         new(LineScripts.Leave, key, _keys.LineOf(key), [line.Ticket, line.Channel]);
 
     /// <summary>Removes what lasts longer than any lease can.</summary>
@@ -151,7 +152,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         new(verb, key, keys, values)
         {
             Lease = effect.Lease,
-            Token = new FencingToken(FenceText.LastToken(effect)),
+            Token = new FencingToken(FenceRecord.LastToken(effect)),
             Longest = effect.Longest,
         };
 
@@ -160,7 +161,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         ValueOf(effect.Lease),
         Milliseconds(effect.Ttl),
         effect.Token.Value,
-        FenceText.Of(effect),
+        FenceRecord.Of(effect),
         Retention(effect),
         _keys.MarkOf(key),
     ];
@@ -170,8 +171,8 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         ValueOf(effect.Lease),
         Milliseconds(effect.Ttl),
         effect.Token.Value,
-        FenceText.LastToken(effect),
-        FenceText.Of(effect),
+        FenceRecord.LastToken(effect),
+        FenceRecord.Of(effect),
         Retention(effect),
         ValueOf(effect.Old),
         LeftAtMost(effect.OldLeftAtMost),

@@ -18,7 +18,7 @@ internal sealed class RedisKeys(string prefix)
 
     /// <summary>A lock is placed, and removed soon after: its names are made once.</summary>
     private readonly Named?[] _recent = new Named?[RecentKeys];
-    private readonly SlotMarks _marks = new(prefix);
+    private readonly SlotHighWaterMarks _marks = new(prefix);
 
     /// <summary>The keys that identify a server: its marker, the failover that was seen last, and the last marker that
     /// was written for a known change of the server. No lock has keys with these names.</summary>

@@ -30,8 +30,8 @@ internal sealed class ConnectionSource : IAsyncDisposable
         _sentinel = configuration.Tunnel as SentinelTunnel;
         Name = NameOf(_sentinel?.EndPoints ?? configuration.EndPoints);
         ConnectTimeout = TimeSpan.FromMilliseconds(configuration.ConnectTimeout);
-        Search = new MasterSearch(configuration, time);
-        _connect = () => Background.Detach(Search.ConnectAsync);
+        Search = new MasterRediscovery(configuration, time);
+        _connect = () => BackgroundWork.Detach(Search.ConnectAsync);
     }
 
     /// <param name="connection">The application's connection, which stays open whatever happens here.</param>
@@ -40,7 +40,7 @@ internal sealed class ConnectionSource : IAsyncDisposable
     {
         IsShared = true;
         Name = NameOf(connection.GetEndPoints(configuredOnly: true));
-        Search = new MasterSearch(options: null, time);
+        Search = new MasterRediscovery(options: null, time);
         Search.Add(connection);
         _connect = () => Task.FromResult(connection);
     }
@@ -49,7 +49,7 @@ internal sealed class ConnectionSource : IAsyncDisposable
     public string Name { get; }
 
     /// <summary>What brings its connections back to the master.</summary>
-    public MasterSearch Search { get; }
+    public MasterRediscovery Search { get; }
 
     /// <summary>How long it may take to connect; for the application's, the client library's default.</summary>
     public TimeSpan ConnectTimeout { get; } = TimeSpan.FromSeconds(5);

@@ -185,7 +185,7 @@ internal sealed class SentinelTunnel : Tunnel, IAsyncDisposable
         lock (_gate)
         {
             return _connecting is null or { IsFaulted: true }
-                ? _connecting = Background.Detach(ConnectAsync)
+                ? _connecting = BackgroundWork.Detach(ConnectAsync)
                 : _connecting;
         }
     }

@@ -36,9 +36,10 @@ internal sealed class KeyScanner(string keyPrefix, TimeSpan timeout, TimeProvide
 
             // The client library leaves out a master that the cluster has declared failed.
             var slots = shards.SelectMany(static shard => shard.Slots).Sum(static range => range.To - range.From + 1);
-            if (slots < SlotMarks.Slots)
+            if (slots < SlotHighWaterMarks.Slots)
             {
-                problems.Add($"{SlotMarks.Slots - slots} of {SlotMarks.Slots} hash slots have no master");
+                problems.Add(
+                    $"{SlotHighWaterMarks.Slots - slots} of {SlotHighWaterMarks.Slots} hash slots have no master");
             }
 
             foreach (var shard in shards)

@@ -10,14 +10,14 @@ internal sealed partial class RedisMaster
     private static readonly TimeSpan SlotPause = TimeSpan.FromMilliseconds(20);
 
     private readonly LeaseBatches _batches = new();
-    private readonly Deadlines<LeaseCall> _deadlines;
+    private readonly DeadlineTimer<LeaseCall> _deadlines;
 
     /// <summary>For what counts only when replicas have it; null where they are not waited for.</summary>
     private readonly ReplicatedBatches? _replicated;
 
     /// <summary>The leases on their way to a master of a quorum; null for a Redis alone, whose answer is waited for
     /// before the next change is sent.</summary>
-    private readonly LeaseArrivals? _arrivals;
+    private readonly InFlightWrites? _arrivals;
 
     private volatile bool _hasEndedCall;
 
@@ -68,7 +68,7 @@ internal sealed partial class RedisMaster
         }
     }
 
-    private void Vote(LeaseCall call, LeaseArrivals arrivals)
+    private void Vote(LeaseCall call, InFlightWrites arrivals)
     {
         if (!call.Command.Lease.IsNone)
         {
@@ -76,7 +76,7 @@ internal sealed partial class RedisMaster
         }
 
         var standing = Standing();
-        if (standing == MasterStanding.Unknown)
+        if (standing == VoterStatus.Unknown)
         {
             Follow(call, AskAndVoteAsync(call));
         }
@@ -132,14 +132,14 @@ internal sealed partial class RedisMaster
         }
     }
 
-    private void Vote(LeaseCall call, MasterStanding standing, bool again = false)
+    private void Vote(LeaseCall call, VoterStatus standing, bool again = false)
     {
         call.Epoch = again ? null : Interlocked.Read(ref _epoch);
-        if (standing == MasterStanding.Voter)
+        if (standing == VoterStatus.Voter)
         {
             Send(call);
         }
-        else if (standing == MasterStanding.Young && call.Command.WithoutPlacing() is { } command)
+        else if (standing == VoterStatus.Young && call.Command.WithoutPlacing() is { } command)
         {
             call.Command = command;
             Send(call);
@@ -147,7 +147,7 @@ internal sealed partial class RedisMaster
         else
         {
             // One that has not said enough of itself has said nothing of the lease either.
-            var code = standing == MasterStanding.Unknown ? MasterResultCode.Unknown : MasterResultCode.NoVote;
+            var code = standing == VoterStatus.Unknown ? MasterResultCode.Unknown : MasterResultCode.NoVote;
             End(call, new MasterReply(code, Cause: WhyNoVote()));
         }
     }
@@ -167,7 +167,7 @@ internal sealed partial class RedisMaster
         }
     }
 
-    internal void Follow(LeaseCall call, Task work) => Background.Watch(work, error => Fail(call, error));
+    internal void Follow(LeaseCall call, Task work) => BackgroundWork.Watch(work, error => Fail(call, error));
 
     private async Task ConnectAndSendAsync(LeaseCall call)
     {
@@ -223,7 +223,7 @@ internal sealed partial class RedisMaster
     internal void Fail(LeaseCall call, Exception error)
     {
         // Also after the call's time: where calls come one by one, a reply that is one behind always comes late.
-        if (error is ForeignReplyException)
+        if (error is MismatchedReplyException)
         {
             Abandon(call.Connection!);
         }

@@ -70,7 +70,7 @@ internal sealed partial class RedisMaster
         RedisConnectionException when _source.Search.HasNoMaster => IsReplica,
         RedisServerException => ServerErrors.IsOfReplica(error) ? IsReplica : ServerErrors.TextOf(error),
         TimeoutException when _replicated?.Missing is { } missing => missing,
-        TimeoutException => $"no answer in {Ranges.Show(timeout)}",
+        TimeoutException => $"no answer in {OptionRanges.Show(timeout)}",
         RedisConnectionException => NameOf(error),
         _ => error.Message,
     };

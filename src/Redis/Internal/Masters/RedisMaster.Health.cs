@@ -49,7 +49,7 @@ internal sealed partial class RedisMaster
                 EndPoint = Name,
                 Up = true,
                 Latency = latency,
-                Votes = Standing() == MasterStanding.Voter,
+                Votes = Standing() == VoterStatus.Voter,
             };
         }
 

@@ -16,7 +16,7 @@ internal sealed partial class RedisMaster
     /// <summary>Null for a Redis that is no part of a quorum: there is nothing to vote on.</summary>
     private readonly QuorumMembers? _members;
 
-    private readonly MasterRun _run = new();
+    private readonly UptimeTracker _run = new();
 
     private TimeSpan _votesFrom = TimeSpan.MaxValue;
     private TimeSpan _askAt = TimeSpan.MinValue;
@@ -30,10 +30,10 @@ internal sealed partial class RedisMaster
 
     /// <summary>What part the master may take in a vote. It is asked once for each connection, however many wait for
     /// the answer.</summary>
-    public async ValueTask<MasterStanding> StandingAsync(TimeSpan timeout)
+    public async ValueTask<VoterStatus> StandingAsync(TimeSpan timeout)
     {
         var standing = Standing();
-        if (standing == MasterStanding.Unknown && AskOnce(_members!, timeout) is { } asking)
+        if (standing == VoterStatus.Unknown && AskOnce(_members!, timeout) is { } asking)
         {
             await asking.WaitAsync(timeout, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             standing = Standing();
@@ -63,11 +63,11 @@ internal sealed partial class RedisMaster
 
         switch (Standing())
         {
-            case MasterStanding.Young:
+            case VoterStatus.Young:
                 return StoreMaster.DescribeYoung(Name, _votesFrom - _time.Monotonic());
-            case MasterStanding.Duplicate:
+            case VoterStatus.Duplicate:
                 return $"{Name} is the same Redis as another master";
-            case MasterStanding.Unknown:
+            case VoterStatus.Unknown:
                 return $"{Name} has not reported its uptime";
             default:
                 return null;
@@ -75,19 +75,19 @@ internal sealed partial class RedisMaster
     }
 
     /// <summary>What part the master may take in a vote, as far as is known.</summary>
-    public MasterStanding Standing()
+    public VoterStatus Standing()
     {
         if (_members is null)
         {
-            return MasterStanding.Voter;
+            return VoterStatus.Voter;
         }
 
         lock (_gate)
         {
-            return _isDuplicate ? MasterStanding.Duplicate
-                : _votesFrom == TimeSpan.MaxValue ? MasterStanding.Unknown
-                : _time.Monotonic() < _votesFrom ? MasterStanding.Young
-                : MasterStanding.Voter;
+            return _isDuplicate ? VoterStatus.Duplicate
+                : _votesFrom == TimeSpan.MaxValue ? VoterStatus.Unknown
+                : _time.Monotonic() < _votesFrom ? VoterStatus.Young
+                : VoterStatus.Voter;
         }
     }
 
@@ -162,7 +162,7 @@ internal sealed partial class RedisMaster
     private Task CompareMaxTtlAsync(QuorumMembers members, IConnectionMultiplexer connection)
     {
         var comparing = members.MaxTtl.CompareAsync(this, connection);
-        Background.Watch(comparing, static _ => { });
+        BackgroundWork.Watch(comparing, static _ => { });
         return comparing;
     }
 

@@ -27,7 +27,7 @@ internal sealed partial class RedisMaster : IAsyncDisposable
         : this(source, time, log)
     {
         _members = members;
-        _arrivals = new LeaseArrivals();
+        _arrivals = new InFlightWrites();
     }
 
     /// <summary>A Redis alone.</summary>
@@ -51,14 +51,14 @@ internal sealed partial class RedisMaster : IAsyncDisposable
         _time = time;
         _log = log;
         source.Search.Found += ForgetServer;
-        _deadlines = new Deadlines<LeaseCall>(time, static (call, _) => call.Master.TimeOut(call), static _ => { });
+        _deadlines = new DeadlineTimer<LeaseCall>(time, static (call, _) => call.Master.TimeOut(call), static _ => { });
     }
 
     /// <summary>The address, for logs and pages.</summary>
     public string Name => _source.Name;
 
     /// <summary>The changes that are on their way, with what they wait for before they are sent.</summary>
-    public WorkUnderWay Changes { get; } = new();
+    public InFlightCounter Changes { get; } = new();
 
     /// <summary>Enforces grace periods. Null for a master of a quorum, and for one that loses no data.</summary>
     public GracePeriodGuard? Guard { get; }
@@ -123,7 +123,7 @@ internal sealed partial class RedisMaster : IAsyncDisposable
             return await script.RunAnewAsync(connection.GetDatabase(), keys ?? [], values, byAny)
                 .ConfigureAwait(false);
         }
-        catch (ForeignReplyException)
+        catch (MismatchedReplyException)
         {
             Abandon(connection);
             throw;
@@ -154,7 +154,7 @@ internal sealed partial class RedisMaster : IAsyncDisposable
 
         ForgetStanding();
         _log.ConnectionAbandoned(Name);
-        Background.Run(() => _source.CloseAsync(connection), _ => { });
+        BackgroundWork.Run(() => _source.CloseAsync(connection), _ => { });
     }
 
     /// <summary>StackExchange.Redis drops a connection by itself that does not give the reply it must, and makes a new

@@ -15,7 +15,7 @@ internal sealed class ClusterTopology(ShardGracePeriods periods, TimeProvider ti
     /// <summary>Whether a shard answers a probe within a moment. An error reply is an answer too.</summary>
     public async Task<bool> AnswersSoonAsync(Task probe)
     {
-        Background.Watch(probe, static _ => { });
+        BackgroundWork.Watch(probe, static _ => { });
         await probe.WaitAsync(RefreshEvery, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return probe.IsCompletedSuccessfully || probe.Exception?.InnerException is RedisServerException;
     }
@@ -55,7 +55,7 @@ internal sealed class ClusterTopology(ShardGracePeriods periods, TimeProvider ti
         if (servers.Length > 0)
         {
             var server = servers[Random.Shared.Next(servers.Length)];
-            Background.Run(() => AskAsync(connection, server), static _ => { });
+            BackgroundWork.Run(() => AskAsync(connection, server), static _ => { });
         }
     }
 
@@ -84,7 +84,7 @@ internal sealed class ClusterTopology(ShardGracePeriods periods, TimeProvider ti
     private async Task<ClusterConfiguration?> ReconfigureAsync(IConnectionMultiplexer connection, IServer server)
     {
         var (before, until) = (server.ClusterConfiguration, time.Monotonic() + RefreshEvery);
-        Background.Run(() => connection.ConfigureAsync(), static _ => { });
+        BackgroundWork.Run(() => connection.ConfigureAsync(), static _ => { });
         while (server.ClusterConfiguration == before && time.Monotonic() < until)
         {
             await Task.Delay(RefreshEvery / 10, time).ConfigureAwait(false);

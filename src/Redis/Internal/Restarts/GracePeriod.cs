@@ -42,7 +42,7 @@ internal sealed class GracePeriod(RedisKey[] keys, TimeSpan length, TimeProvider
     public static string Describe(string master, TimeSpan left) => string.Create(
         CultureInfo.InvariantCulture,
         $"{master} restarted or took over and may have forgotten leases, so it grants no lock for another "
-        + $"{Ranges.Show(TimeSpan.FromSeconds(Math.Ceiling(left.TotalSeconds)))} (GracePeriod)");
+        + $"{OptionRanges.Show(TimeSpan.FromSeconds(Math.Ceiling(left.TotalSeconds)))} (GracePeriod)");
 
     /// <summary>How long no lease may be written yet; null while the server is not known.</summary>
     public TimeSpan? Left()
@@ -76,7 +76,7 @@ internal sealed class GracePeriod(RedisKey[] keys, TimeSpan length, TimeProvider
         {
             return _probe is { IsCompleted: false }
                 ? _probe
-                : _probe = Background.Detach(() => Task.Run(() => probe(this)));
+                : _probe = BackgroundWork.Detach(() => Task.Run(() => probe(this)));
         }
     }
 

@@ -16,7 +16,7 @@ internal sealed class RestartMonitor : IDisposable
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(10);
 
     private readonly RedisMaster _master;
-    private readonly MasterSearch _search;
+    private readonly MasterRediscovery _search;
     private readonly TimeSpan _maxTtl;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
@@ -29,7 +29,7 @@ internal sealed class RestartMonitor : IDisposable
     private long _changedAt = long.MinValue;
 
     public RestartMonitor(
-        RedisMaster master, MasterSearch search, RedisLeaseOptions options, TimeProvider time, ILogger log)
+        RedisMaster master, MasterRediscovery search, RedisLeaseOptions options, TimeProvider time, ILogger log)
     {
         _master = master;
         _search = search;
@@ -40,7 +40,7 @@ internal sealed class RestartMonitor : IDisposable
         Topology = new ClusterTopology(Periods, time);
         if (options.EffectiveGracePeriod > TimeSpan.Zero)
         {
-            _poll = Background.Detach(() => time.CreateTimer(_ => Poll(), null, PollEvery, PollEvery));
+            _poll = BackgroundWork.Detach(() => time.CreateTimer(_ => Poll(), null, PollEvery, PollEvery));
         }
     }
 
@@ -114,7 +114,7 @@ internal sealed class RestartMonitor : IDisposable
         if (!_disposed && Periods.All.Any(static grace => !grace.IsKnown)
             && !Interlocked.Exchange(ref _isRetrying, true))
         {
-            _ = Background.Detach(RetryAsync);
+            _ = BackgroundWork.Detach(RetryAsync);
         }
         else
         {
@@ -134,7 +134,7 @@ internal sealed class RestartMonitor : IDisposable
     {
         foreach (var grace in _disposed ? [] : Periods.All.Where(isDue))
         {
-            Background.Watch(ProbeAsync(grace), OnProbeFailed);
+            BackgroundWork.Watch(ProbeAsync(grace), OnProbeFailed);
         }
     }
 
@@ -235,7 +235,7 @@ internal sealed class RestartMonitor : IDisposable
         {
             // Before the question and on the same connection: a server that lacks the script later is another one.
             var route = Periods.IsCluster ? grace.Keys[..1] : [];
-            Background.Watch(
+            BackgroundWork.Watch(
                 _master.EvaluateAsync(connection, LeaseScripts.Leases, ["", RedisValue.Null], route), static _ => { });
         }
 

@@ -19,7 +19,7 @@ internal sealed class ShardGracePeriods
 
     private volatile Layout? _layout;
     private ClusterConfiguration? _lastOfLibrary;
-    private SlotMarks? _tags;
+    private SlotHighWaterMarks? _tags;
 
     /// <param name="prefix">What the names of all keys begin with.</param>
     /// <param name="length">The length of a grace period.</param>
@@ -103,7 +103,7 @@ internal sealed class ShardGracePeriods
         }
 
         var all = Array.ConvertAll(shards, static shard => shard.Grace);
-        var bySlot = new GracePeriod[SlotMarks.Slots];
+        var bySlot = new GracePeriod[SlotHighWaterMarks.Slots];
 
         // Redis refuses the keys of a slot that has no master, whichever grace period admits them.
         Array.Fill(bySlot, all[0]);
@@ -136,7 +136,7 @@ internal sealed class ShardGracePeriods
         var known = before
             .Where(shard => Owns(master, shard.Slot) && (shard.Slot == highest || !_avoided.Contains(shard.Slot)))
             .MaxBy(shard => shard.Master.NodeId == master.NodeId);
-        _tags ??= new SlotMarks(_prefix);
+        _tags ??= new SlotHighWaterMarks(_prefix);
         return known is null ? new(master, highest, _create(_tags.TagOf(highest))) : known with { Master = master };
     }
 

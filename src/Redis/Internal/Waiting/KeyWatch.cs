@@ -34,11 +34,11 @@ internal sealed class KeyWatch : IDisposable
         // Of this kind, because the application's connection may put a prefix before the names of other channels.
         var channel = RedisChannel.KeySpaceSingleKey(name, connection.GetDatabase().Database);
         var watch = new KeyWatch(connection.GetSubscriber(), channel, onFreed);
-        Background.Run(() => watch._subscriber.SubscribeAsync(channel, watch._handler), Ignore);
+        BackgroundWork.Run(() => watch._subscriber.SubscribeAsync(channel, watch._handler), Ignore);
         return watch;
     }
 
-    public void Dispose() => Background.Run(() => _subscriber.UnsubscribeAsync(_channel, _handler), Ignore);
+    public void Dispose() => BackgroundWork.Run(() => _subscriber.UnsubscribeAsync(_channel, _handler), Ignore);
 
     /// <summary>A hint that cannot be had is done without: the actor looks now and then by itself.</summary>
     private static void Ignore(Exception error)

@@ -33,8 +33,8 @@ internal sealed class RecallChannel(string prefix, TimeProvider time)
             {
                 _retry = _connection != connection ? FirstRetry : _retry < LongestRetry ? 2 * _retry : _retry;
                 (_connection, _retryAt) = (connection, time.Monotonic() + _retry);
-                _listening = Background.Detach(() => Task.Run(() => SubscribeAsync(connection)));
-                Background.Watch(_listening, static _ => { });
+                _listening = BackgroundWork.Detach(() => Task.Run(() => SubscribeAsync(connection)));
+                BackgroundWork.Watch(_listening, static _ => { });
             }
 
             return _listening.IsCompletedSuccessfully;
@@ -46,7 +46,7 @@ internal sealed class RecallChannel(string prefix, TimeProvider time)
     {
         if (_connection is { } connection)
         {
-            Background.Run(
+            BackgroundWork.Run(
                 () => connection.GetSubscriber().UnsubscribeAsync(ChannelOf(connection), OnMessage), static _ => { });
         }
     }

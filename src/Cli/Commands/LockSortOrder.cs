@@ -1,0 +1,14 @@
+namespace LockActors.Cli.Commands;
+
+/// <summary>What comes first in a list of locks.</summary>
+internal enum LockSortOrder
+{
+    /// <summary>The lock that is held longest.</summary>
+    Held,
+
+    /// <summary>The lock that a request has waited for longest.</summary>
+    Wait,
+
+    /// <summary>The lock with the most waiters.</summary>
+    Waiters,
+}

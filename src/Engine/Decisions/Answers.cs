@@ -1,0 +1,97 @@
+using LockActors.Monitoring;
+
+namespace LockActors.Engine;
+
+/// <summary>How a decision words its answers and facts.</summary>
+internal static class Answers
+{
+    public static void Tell(
+        this Decision decision, CallId call, AnswerKind kind, RequestId request = default, EndReason reason = default,
+        int position = 0) =>
+        decision.Add(new() { Call = call, Kind = kind, Request = request, Reason = reason, Position = position });
+
+    public static void TellPlace(this Decision decision, Waiter waiter) =>
+        decision.Tell(waiter.Call, AnswerKind.Queued, waiter.Id, position: WaiterQueue.PositionOf(waiter));
+
+    public static void TellOver(this Decision decision, in RenewalRequest asked, EndReason reason) =>
+        decision.Tell(asked.Call, asked.Request.IsNone ? AnswerKind.Lost : AnswerKind.Ended, asked.Request, reason);
+
+    public static void TellHeld(
+        this Decision decision, in RenewalRequest asked, Holder holder, int block, bool mayKeep, LockLimits limits) =>
+        decision.Add(new()
+        {
+            Call = asked.Call,
+            Caller = asked.Caller,
+            Kind = asked.Request.IsNone ? AnswerKind.Renewed : AnswerKind.Granted,
+            Request = asked.Request,
+            Lease = holder.Lease,
+            Token = holder.Token,
+            TokenBlock = block,
+            Ttl = holder.Ttl,
+            CountedFrom = holder.CountedFrom,
+            ValidFor = holder.Confirmed ? holder.ValidFor : Earlier(limits.ConfirmWindow, holder.ValidFor),
+            Confirmed = holder.Confirmed,
+            MayKeep = mayKeep,
+        });
+
+    /// <summary>A request cannot be granted. One without an open call learns it when it asks again.</summary>
+    public static void Reject(
+        this Decision decision, CallId call, LockRequest request, LimitViolation why, FencingToken token = default)
+    {
+        decision.Note(LockEventKind.Rejected, request, default, token);
+        if (!call.IsNone)
+        {
+            decision.Add(new() { Call = call, Kind = AnswerKind.Rejected, Request = request.Id, Violation = why });
+        }
+    }
+
+    public static void Note(
+        this Decision decision, LockEventKind kind, LockRequest request, TimeSpan waited, FencingToken token = default,
+        int position = 0) => decision.Note(new()
+        {
+            Kind = kind,
+            Holder = request.Holder,
+            Request = request.Id,
+            Mode = ModeOf(request),
+            Token = token,
+            Lasted = waited,
+            Position = position,
+        });
+
+    public static void NoteRevoked(this Decision decision, RestoredLease lease, RevokeNote? note, Moment now) =>
+        decision.Note(new()
+        {
+            Kind = LockEventKind.Revoked,
+            Holder = lease.Holder,
+            Request = lease.Request,
+            Mode = lease.Mode,
+            Token = lease.Token,
+            Lasted = Tokens.AgeOf(lease.Token, now),
+            Note = note,
+        });
+
+    /// <summary>What a request would hold the lock in: one that raises a lease wants it exclusively.</summary>
+    public static LockMode ModeOf(LockRequest request) => request.Raises.IsNone ? request.Mode : LockMode.Exclusive;
+
+    /// <summary>A release that comes after the end of the holder's own time is that of a lock that it had
+    /// lost. A holder that is done loses nothing when its lease expires, here or a moment earlier in the store.
+    /// </summary>
+    public static LockEventKind KindOfEnd(EndReason reason, Holder holder, TimeSpan now) => reason switch
+    {
+        EndReason.Released or EndReason.Expired when holder.IsDone => LockEventKind.Released,
+        EndReason.Lost when holder.IsDone && now >= Drift.HolderDeadline(holder.CountedFrom, holder.ValidFor) =>
+            LockEventKind.Released,
+        EndReason.Released when holder.HasOverrun(now) => LockEventKind.Expired,
+        EndReason.Released or EndReason.Cancelled => LockEventKind.Released,
+        EndReason.Expired => LockEventKind.Expired,
+        EndReason.Revoked => LockEventKind.Revoked,
+        _ => LockEventKind.Lost,
+    };
+
+    public static LockEventKind KindOfLeaving(EndReason reason) => reason switch
+    {
+        EndReason.TimedOut => LockEventKind.TimedOut,
+        EndReason.Dropped => LockEventKind.Dropped,
+        _ => LockEventKind.Cancelled,
+    };
+}

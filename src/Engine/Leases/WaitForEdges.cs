@@ -1,0 +1,27 @@
+using LockActors.Deadlocks;
+
+namespace LockActors.Engine;
+
+/// <summary>What one holder of a lock waits for elsewhere, as its client told.</summary>
+internal sealed class WaitForEdges
+{
+    /// <summary>A holder may wait in many tasks at once, and may tell too much.</summary>
+    private const int Most = 64;
+
+    private readonly List<(AwaitedLock Awaited, TimeSpan Until)> _all = [];
+
+    public void Add(AwaitedLock awaited, TimeSpan memory, TimeSpan now)
+    {
+        _all.RemoveAll(known => known.Until <= now || known.Awaited == awaited);
+        if (_all.Count == Most)
+        {
+            _all.RemoveAt(0);
+        }
+
+        var most = DeadlockQuery.LongestMemory;
+        _all.Add((awaited, now + (memory < most ? memory : most)));
+    }
+
+    public List<AwaitedLock> At(TimeSpan now) =>
+        [.. _all.Where(known => known.Until > now).Select(static known => known.Awaited)];
+}

@@ -1,0 +1,111 @@
+namespace LockActors.Engine;
+
+/// <summary>What the machine before this one left, until the lease store has told what it knows. Only here it matters
+/// that one holder is written as <see cref="LeftKey.Holds"/>, and several as <see cref="LeftKey.Readers"/>.</summary>
+/// <param name="Left">What it told.</param>
+/// <param name="At">When that arrived.</param>
+internal sealed record MigrationState(LeftKey Left, TimeSpan At)
+{
+    /// <summary>Writes down a lease and its holders.</summary>
+    public static LeftKey Of(in Lease lease, in Holders holders, object? keeper, TimeSpan now) => new()
+    {
+        Lease = lease.Describe(now),
+        Holds = holders.Only is { MayHaveMoreRequests: false } only ? only.Requests : [],
+        DoneHolds = holders.Only?.DoneRequests,
+        ConfirmWithin = holders.Only is { Confirmed: false } silent ? silent.Deadline - now : null,
+        Readers = holders.AreSeveral ? [.. holders.Known.Select(holder => Of(holder, now))] : [],
+        OtherReadersFor = holders.Unknown?.Deadline - now ?? default,
+        Keeper = keeper,
+        HeldFor = now - lease.GrantedAt,
+    };
+
+    /// <summary>Whether the store may have a lease that was written for a waiter, without an answer. Only a load finds
+    /// it, so one is needed even if that waiter has given up since.</summary>
+    public bool MayHaveLeftALease(TimeSpan now) => Left.Waiting.Any(request => now < At + request.Ttl);
+
+    /// <summary>The lease that was held, for a store that does not know it.</summary>
+    public RestoredLease? LeaseAt(TimeSpan now) =>
+        Left.Lease is { } lease && lease.Left > now - At ? lease with { Left = lease.Left - (now - At) } : null;
+
+    /// <summary>Adds to that lease, which is held again, what the store does not know of it.</summary>
+    public void Complete(ref Lease lease, ref Holders holders)
+    {
+        var told = Left.Lease!;
+        lease.Origin = LeaseOrigin.Migrated;
+        lease.GrantedAt = At - Left.HeldFor;
+        if (holders.Only is { } only)
+        {
+            Complete(ref lease, only, told);
+            return;
+        }
+
+        // A lease that lasts longer than that machine knew was extended by another one, for holders of its own.
+        var isExtended = lease.Deadline > At + told.Left + Drift.Of(told.Left);
+        var unknownUntil = isExtended ? lease.Deadline : At + Left.OtherReadersFor;
+        holders.Begin(holders.Mode, holders.Permits.Reserved);
+        if (unknownUntil > At)
+        {
+            holders.ExpectUnknown(lease, Earlier(lease.Deadline, unknownUntil));
+        }
+
+        foreach (var each in Left.Readers)
+        {
+            var full = Earlier(lease.Deadline, At + each.Left);
+            var holder = new Holder
+            {
+                Lease = each.Lease,
+                Token = each.Token,
+                Name = each.Holder,
+                Scope = each.ReentrancyScope,
+                GrantedAt = At - each.HeldFor,
+                Confirmed = each.ConfirmWithin is null,
+                FullDeadline = full,
+                Deadline = each.ConfirmWithin is { } window ? Earlier(full, At + window) : full,
+            };
+            holder.Hold(each.Request);
+            if (each.IsDone)
+            {
+                holder.MarkDone(each.Request);
+            }
+
+            holders.Add(holder);
+        }
+    }
+
+    private static LeftReader Of(Holder holder, TimeSpan now) => new()
+    {
+        Lease = holder.Lease,
+        Token = holder.Token,
+        Request = holder.Request,
+        Holder = holder.Name,
+        ReentrancyScope = holder.Scope,
+        HeldFor = now - holder.GrantedAt,
+        Left = holder.FullDeadline - now,
+        ConfirmWithin = holder.Confirmed ? null : holder.Deadline - now,
+        IsDone = holder.IsDone,
+    };
+
+    private void Complete(ref Lease lease, Holder holder, RestoredLease told)
+    {
+        holder.GrantedAt = lease.GrantedAt;
+        if (Left.Holds.Count > 0)
+        {
+            holder.MayHaveMoreRequests = false;
+            holder.Hold([.. Left.Holds]);
+            lease.Request = holder.Request;
+        }
+
+        foreach (var done in Left.DoneHolds ?? [])
+        {
+            holder.MarkDone(done);
+        }
+
+        if (Left.ConfirmWithin is { } window)
+        {
+            // Had it been confirmed to a third machine on the way, the store would have more time and tokens.
+            (lease.Epoch, holder.Confirmed) = (told.TokenBlock, false);
+            holder.FullDeadline = lease.Deadline = Earlier(lease.Deadline, At + told.Left);
+            holder.Deadline = Earlier(lease.Deadline, At + window);
+        }
+    }
+}

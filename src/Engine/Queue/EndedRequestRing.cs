@@ -1,0 +1,61 @@
+namespace LockActors.Engine;
+
+/// <summary>The last <see cref="EndedRequests.Capacity"/> requests that ended. It grows on demand, because most keys
+/// are used once.</summary>
+internal struct EndedRequestRing()
+{
+    private EndedRequest[] _entries = [];
+    private int _next;
+
+    public readonly bool IsEmpty => _entries.Length == 0;
+
+    public void Add(in EndedRequest ended)
+    {
+        if (_next == _entries.Length && _entries.Length < EndedRequests.Capacity)
+        {
+            Array.Resize(ref _entries, Math.Max(4, _entries.Length * 2));
+        }
+
+        _next %= _entries.Length;
+        _entries[_next++] = ended;
+    }
+
+    public readonly EndedRequest? Find(RequestId request)
+    {
+        foreach (ref readonly var entry in _entries.AsSpan())
+        {
+            if (entry.Request == request)
+            {
+                return entry;
+            }
+        }
+
+        return null;
+    }
+
+    public readonly EndedRequest? Find(LeaseId lease)
+    {
+        foreach (ref readonly var entry in _entries.AsSpan())
+        {
+            if (entry.Lease == lease)
+            {
+                return entry;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Appends all entries, the oldest first.</summary>
+    public readonly void CopyTo(List<EndedRequest> all)
+    {
+        for (var i = 0; i < _entries.Length; i++)
+        {
+            var entry = _entries[(_next + i) % _entries.Length];
+            if (entry.Reason != EndReason.None)
+            {
+                all.Add(entry);
+            }
+        }
+    }
+}

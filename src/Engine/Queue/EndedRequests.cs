@@ -1,0 +1,98 @@
+namespace LockActors.Engine;
+
+/// <summary>Remembers how the last requests of a key ended, so that a late or repeated call gets the first answer
+/// again. Outlives the machine of a free key.</summary>
+/// <remarks>Requests that were granted and released by one call each are kept apart, so that a busy lock does not push
+/// out its cancellations. Of clients in this process, which repeat no call late, only the last one is kept.</remarks>
+internal sealed class EndedRequests
+{
+    public const int Capacity = 64;
+
+    private EndedRequestRing _ring = new();
+    private EndedRequestRing _releasedEarlier = new();
+    private EndedRequest _released;
+    private bool _wasOfThisProcess;
+
+    /// <summary>Whether no call can come late or again: only a client of this process was there, by one call for each
+    /// grant and release.</summary>
+    public bool IsSettled => _ring.IsEmpty && _releasedEarlier.IsEmpty && _wasOfThisProcess;
+
+    /// <summary>When the last one ended.</summary>
+    public TimeSpan At { get; private set; }
+
+    /// <summary>The last lease that ended. Should it still stand in the store with more time left than any lease can
+    /// have, and with its epoch, the store's clock went back. None for an adopted one that ran out here: the
+    /// process that granted it renews it without a sign.</summary>
+    public LeaseId LastLease { get; set; }
+
+    /// <summary>Its epoch; 0 when its holder gave it up.</summary>
+    public int LastEpoch { get; set; }
+
+    /// <summary>That lease, if it was given up.</summary>
+    public LeaseId LastGivenUp => ReasonOf(LastLease).IsGivenUp() ? LastLease : default;
+
+    /// <summary>A holder is done, and with it its requests.</summary>
+    public void Add(Holder holder, EndReason reason, TimeSpan now)
+    {
+        if (reason == EndReason.Released && holder is { Count: 1, HasAskedBefore: false })
+        {
+            if (_released.Reason != EndReason.None && !_wasOfThisProcess)
+            {
+                _releasedEarlier.Add(_released);
+            }
+
+            At = now;
+            _released = new EndedRequest(holder.Request, holder.Lease, reason);
+            _wasOfThisProcess = holder.IsOfThisProcess;
+            return;
+        }
+
+        foreach (var request in holder.Requests)
+        {
+            Add(new EndedRequest(request, holder.Lease, reason), now);
+        }
+    }
+
+    public void Add(in EndedRequest ended, TimeSpan now)
+    {
+        At = now;
+        _ring.Add(ended);
+    }
+
+    public EndedRequest? Find(RequestId request)
+    {
+        if (request.IsNone)
+        {
+            return null;
+        }
+
+        return _released.Request == request ? _released : _releasedEarlier.Find(request) ?? _ring.Find(request);
+    }
+
+    public EndReason ReasonOf(RequestId request) => Find(request)?.Reason ?? EndReason.None;
+
+    public EndReason ReasonOf(LeaseId lease)
+    {
+        if (lease.IsNone)
+        {
+            return EndReason.None;
+        }
+
+        var ended = _released.Lease == lease ? _released : _releasedEarlier.Find(lease) ?? _ring.Find(lease);
+        return ended?.Reason ?? EndReason.None;
+    }
+
+    /// <summary>All of them. What matters most comes last, because the next machine keeps only the last ones.</summary>
+    public List<EndedRequest> Save()
+    {
+        var all = new List<EndedRequest>();
+        _releasedEarlier.CopyTo(all);
+        _ring.CopyTo(all);
+        if (_released.Reason != EndReason.None)
+        {
+            all.Add(_released);
+        }
+
+        return all;
+    }
+}

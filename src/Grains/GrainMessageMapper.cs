@@ -1,0 +1,109 @@
+using System.Diagnostics.CodeAnalysis;
+using LockActors.Contracts;
+
+namespace LockActors.Grains;
+
+/// <summary>Reads what came over the wire, and writes the answers. Moments become durations, for clocks are not
+/// shared.</summary>
+internal static class GrainMessageMapper
+{
+    /// <summary>Calls of grains fail after 30 s by default.</summary>
+    private static readonly TimeSpan LongestHold = TimeSpan.FromSeconds(20);
+
+    /// <summary>Reads calls that another silo heard, with the time that each has waited since.</summary>
+    public static IEnumerable<LockRequest> Read(IEnumerable<AcquireCall> calls, IEnumerable<TimeSpan> waited)
+    {
+        foreach (var (call, time) in calls.Zip(waited))
+        {
+            if (TryRead(call, out var request, out _))
+            {
+                yield return request with { WaitedFor = time };
+            }
+        }
+    }
+
+    /// <summary>The holder name that a call carries. Clients of the first release sent it in another field.</summary>
+    public static string? HolderOf(AcquireCall call) =>
+        call.Holder ?? (call.Scope == Guid.Empty ? call.ReentrantOwner : null);
+
+    public static bool TryRead(
+        AcquireCall call,
+        [NotNullWhen(true)] out LockRequest? request,
+        [NotNullWhen(false)] out LimitViolation? violation)
+    {
+        request = null;
+        HolderName holder = default;
+        if (HolderOf(call) is { } name && !HolderName.TryParse(name, out holder, out var error))
+        {
+            violation = new LimitViolation("holder", error);
+            return false;
+        }
+
+        violation = null;
+        request = new LockRequest
+        {
+            Id = new RequestId(call.RequestId),
+            Holder = holder,
+            ReentrancyScope = ReentrancyScope.FromBits(call.Scope),
+            Mode = call.Mode,
+            Limit = call.Limit,
+            ApiKeyName = call.ApiKeyName,
+            Raises = LeaseId.FromBits(call.Raises),
+            Permits = call is { Permits: 0, Mode: not LockMode.Semaphore } ? 1 : call.Permits, // Of an earlier client.
+            Ttl = call.Ttl,
+            Wait = call.Wait,
+            WaitedFor = call.WaitedFor,
+            Hold = new TimeSpan(Math.Clamp(call.Hold.Ticks, 0, LongestHold.Ticks)),
+            TokenBlock = call.TokenBlock,
+            NeedsConfirm = true,
+            Caller = call,
+            MayKeep = call is { MayKeep: true, Observer: not null },
+        };
+        return true;
+    }
+
+    public static AcquireResult Of(in AcquireReply reply, RequestId request, TimeProvider time) => new()
+    {
+        Outcome = reply.Outcome,
+        Grant = reply.Grant is null ? null : NoticeOf(reply.Grant, request, time),
+        Position = reply.Position,
+        Reason = reply.Reason,
+        Field = reply.Violation?.Field,
+        Message = reply.Violation?.Message ?? reply.Cause,
+    };
+
+    public static RenewResult Of(in RenewReply reply, TimeProvider time) => new()
+    {
+        Outcome = reply.Outcome,
+        ValidFor = reply.Outcome == RenewOutcome.Renewed ? Left(reply.CountedFrom, reply.ValidFor, time) : default,
+        MayKeep = reply.MayKeep,
+        Reason = reply.Reason,
+        Field = reply.Violation?.Field,
+        Message = reply.Violation?.Message ?? reply.Cause,
+    };
+
+    public static AcquireResult Reject(LimitViolation violation) =>
+        new() { Outcome = LockOutcome.Rejected, Field = violation.Field, Message = violation.Message };
+
+    public static RenewResult RejectRenewal(LimitViolation violation) =>
+        new() { Outcome = RenewOutcome.Rejected, Field = violation.Field, Message = violation.Message };
+
+    public static GrantNotice NoticeOf(LockGrant grant, RequestId request, TimeProvider time) => new()
+    {
+        Key = grant.Key.Value,
+        RequestId = request.Value,
+        LeaseId = grant.LeaseId.ToBits(),
+        Token = grant.Token.Value,
+        TokenBlock = grant.TokenBlock,
+        Ttl = grant.Ttl,
+        ValidFor = Left(grant.CountedFrom, grant.ValidFor, time),
+        Confirmed = grant.Confirmed,
+        MayKeep = grant.MayKeep,
+    };
+
+    private static TimeSpan Left(TimeSpan countedFrom, TimeSpan validFor, TimeProvider time)
+    {
+        var left = countedFrom + validFor - time.Monotonic();
+        return left > TimeSpan.Zero ? left : TimeSpan.Zero;
+    }
+}

@@ -1,0 +1,38 @@
+using Orleans.Metadata;
+
+namespace LockActors.Grains;
+
+/// <summary>Tells releases apart by what their silos announce of their grains.</summary>
+internal sealed class PeerVersions(IClusterManifestProvider manifests) : IPeerVersions
+{
+    /// <summary>Only the first release has grains of this type.</summary>
+    private static readonly GrainType OfFirst = GrainType.Create("locksilo");
+    private static readonly GrainType Locks = GrainType.Create("lock");
+
+    private Answer? _last;
+
+    public bool HaveFirst => Ask().HasFirst;
+
+    /// <summary>Whether silos of earlier releases serve locks here, which look for a lock in one row of a grain storage
+    /// only.</summary>
+    public bool HaveOneRow => Ask().HasOneRow;
+
+    private Answer Ask()
+    {
+        var manifest = manifests.Current;
+        var last = _last;
+        if (last?.Manifest != manifest)
+        {
+            var silos = manifest.AllGrainManifests;
+            _last = last = new Answer(
+                manifest,
+                silos.Any(static silo => silo.Grains.ContainsKey(OfFirst)),
+                silos.Any(static silo => silo.Grains.TryGetValue(Locks, out var locks)
+                    && !locks.Properties.ContainsKey(SecondRowsAttribute.Property)));
+        }
+
+        return last;
+    }
+
+    private sealed record Answer(ClusterManifest Manifest, bool HasFirst, bool HasOneRow);
+}

@@ -1,0 +1,26 @@
+namespace LockActors.Jobs;
+
+/// <summary>Finds out how the last occurrence ends, for an instance that has started too late to run it. It only reads,
+/// so instances that start together do not mistake each other for a run.</summary>
+internal sealed class MissedOccurrenceObserver(Occurrence occurrence, JobLocks locks, TimeProvider time)
+{
+    /// <summary>An instance that only checks the occurrence holds its turn for less.</summary>
+    private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(1);
+
+    /// <returns>Null if no run is known.</returns>
+    public async Task<JobOutcome?> FollowAsync(CancellationToken stopping)
+    {
+        var sightings = 0;
+        while (await locks.IsMarkedAsync(occurrence.TurnKey).ConfigureAwait(false))
+        {
+            var pause = ++sightings == 1 ? FirstPause : locks.PollIntervalOf(occurrence);
+            await Task.Delay(pause, time, stopping).ConfigureAwait(false);
+        }
+
+        var hasBegun = sightings > 1 || await locks.IsMarkedAsync(occurrence.OpenKey).ConfigureAwait(false);
+        return !hasBegun ? null
+            : await locks.IsMarkedAsync(occurrence.DoneKey).ConfigureAwait(false) ? JobOutcome.Elsewhere
+            : await locks.IsMarkedAsync(occurrence.TurnKey).ConfigureAwait(false) ? null
+            : JobOutcome.Interrupted;
+    }
+}

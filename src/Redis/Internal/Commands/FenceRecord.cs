@@ -1,0 +1,103 @@
+using System.Globalization;
+using System.Text.Unicode;
+using LockActors.Engine;
+using StackExchange.Redis;
+
+namespace LockActors.Redis;
+
+/// <summary>What stands in a fence key: <c>LAST|FIRST|LEASE|REQUEST|SCOPE|HOLDER</c>, with a plus sign behind the
+/// request when the re-entrancy scope has held the lease more than once, and nothing for no scope. The holder's name
+/// comes last because it may contain anything. The first release wrote neither SCOPE nor its bar: a text whose fifth
+/// part is no scope is one of that release, with a name that contains a bar.</summary>
+internal static class FenceRecord
+{
+    private const int Parts = 6;
+    private const int PartsWithoutScope = 5;
+    private const char Reentered = '+';
+
+    /// <summary>Without the holder's name, of which each code unit takes three bytes at the most.</summary>
+    private const int LongestRest = 160;
+
+    /// <summary>The text as it is sent.</summary>
+    public static RedisValue Of(in StoreEffect effect)
+    {
+        Span<byte> text = stackalloc byte[LongestRest + (3 * HolderName.MaxLength)];
+        Invariant.Require(Utf8.TryWrite(
+            text,
+            CultureInfo.InvariantCulture,
+            $"{LastToken(effect)}|{effect.Token.Value}|{effect.Lease.ToBits():N}|"
+            + $"{effect.Request.Value:N}{(effect.IsReentered ? $"{Reentered}" : "")}|"
+            + $"{(effect.ReentrancyScope.IsNone ? "" : effect.ReentrancyScope.Reveal())}|{effect.Holder}",
+            out var length));
+        return text[..length].ToArray();
+    }
+
+    public static long LastToken(in StoreEffect effect) => effect.Fence.Value + effect.MoreTokens;
+
+    /// <summary>The highest token that a text names; none for a text that is not one of ours.</summary>
+    public static FencingToken TokenOf(string text)
+    {
+        var end = text.IndexOf('|', StringComparison.Ordinal);
+        return long.TryParse(
+            end < 0 ? text : text[..end], NumberStyles.None, CultureInfo.InvariantCulture, out var token)
+            && token <= FencingToken.Highest
+            ? new FencingToken(token)
+            : default;
+    }
+
+    /// <summary>The leases that share a lock by its value, and are not over; empty for another value.</summary>
+    /// <param name="held">The value.</param>
+    /// <param name="left">How long it lasts: as long as its last lease.</param>
+    public static (LeaseId Lease, TimeSpan Left, int Permits)[] SharesIn(string held, TimeSpan left)
+    {
+        var entries = held[(held.IndexOf(':', StringComparison.Ordinal) + 1)..].Split(';')
+            .Select(static entry => entry.Split(' '))
+            .Select(static words => (
+                Lease: LeaseId.TryParse(words[0], out var lease) ? lease : default,
+                Until: NumberAt(words, 1),
+                Permits: (int)NumberAt(words, 2)))
+            .Where(static entry => entry.Lease.IsOfGroup).ToArray();
+        var last = entries.Length == 0 ? 0 : entries.Max(static entry => entry.Until);
+        return
+        [
+            .. entries.Where(entry => last - entry.Until < left.TotalMilliseconds)
+                .Select(entry => (entry.Lease, left - TimeSpan.FromMilliseconds(last - entry.Until), entry.Permits)),
+        ];
+    }
+
+    /// <summary>The lease that a text describes, if that is the one which holds the lock. Of readers the text describes
+    /// the first.</summary>
+    public static RestoredLease? LeaseOf(string text, string held, TimeSpan left)
+    {
+        var parts = text.Split('|', Parts);
+        var readers = SharesIn(held, left);
+        if (parts.Length < PartsWithoutScope || (parts[2] != held && readers.Length == 0)
+            || !LeaseId.TryParse(readers.Length > 0 ? parts[2] : held, out var lease)
+            || !RequestId.TryParse(parts[3].TrimEnd(Reentered), out var request)
+            || !long.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out var last)
+            || !long.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out var first)
+            || last < first || first < 1 || last > FencingToken.Highest)
+        {
+            return null;
+        }
+
+        ReentrancyScope scope = default;
+        var hasScope = parts.Length == Parts
+            && (parts[4].Length == 0 || ReentrancyScope.TryParse(parts[4], out scope));
+        var name = hasScope ? parts[5] : string.Join('|', parts[4..]);
+        return new RestoredLease
+        {
+            Lease = lease,
+            Token = new FencingToken(first),
+            TokenBlock = (int)Math.Min(last - first + 1, int.MaxValue),
+            Holder = HolderName.TryParse(name, out var holder, out _) ? holder : default,
+            ReentrancyScope = scope,
+            Request = request,
+            IsReentered = parts[3].EndsWith(Reentered),
+            Left = left,
+        };
+    }
+
+    private static long NumberAt(string[] words, int at) => long.TryParse(
+        words.ElementAtOrDefault(at), NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 0;
+}

@@ -1,0 +1,42 @@
+using LockActors.Engine;
+
+namespace LockActors.Redis.Redlock;
+
+/// <summary>A placing that got no majority, and what the masters replied to it.</summary>
+/// <param name="key">The lock.</param>
+/// <param name="effect">The placing.</param>
+/// <param name="quorum">The replies, which are copied.</param>
+/// <param name="masters">The masters, in the order of the replies.</param>
+internal sealed class FailedRound(LockKey key, StoreEffect effect, RedlockQuorum quorum, RedisMaster[] masters)
+{
+    public LockKey Key => key;
+
+    public StoreEffect Effect => effect;
+
+    /// <summary>How long the round took until it was decided.</summary>
+    public required TimeSpan Duration { get; init; }
+
+    /// <summary>How long each master has to reply.</summary>
+    public required TimeSpan Timeout { get; init; }
+
+    /// <summary>The masters that replied and may vote.</summary>
+    public RedisMaster[] Voters { get; } = [.. masters.Where((_, index) => quorum.HasVoted(index))];
+
+    /// <inheritdoc cref="RedlockQuorum.Holder"/>
+    public TimeSpan? Holder { get; } = quorum.Holder;
+
+    /// <summary>How many masters have another client's value.</summary>
+    public int OtherVotes { get; } = quorum.Others;
+
+    /// <inheritdoc cref="RedlockQuorum.UnidentifiedOthers"/>
+    public int UnidentifiedVotes { get; } = quorum.UnidentifiedOthers;
+
+    /// <inheritdoc cref="RedlockQuorum.FreeIn"/>
+    public TimeSpan FreeIn { get; } = quorum.FreeIn();
+
+    /// <inheritdoc cref="RedlockQuorum.HighestFence"/>
+    public FencingToken Fence { get; } = quorum.HighestFence;
+
+    /// <inheritdoc cref="RedlockQuorum.Causes"/>
+    public IReadOnlyList<string> Causes { get; } = quorum.Causes;
+}

@@ -1,4 +1,0 @@
-namespace LockActors.Server.Requests;
-
-/// <summary>Marks the endpoint of a server below whose path the keys stand.</summary>
-internal sealed record LockList;

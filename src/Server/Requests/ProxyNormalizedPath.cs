@@ -1,0 +1,36 @@
+namespace LockActors.Server.Requests;
+
+/// <summary>What proxies such as nginx make of a path that they decode: slashes in a row become one, and the steps
+/// <c>.</c> and <c>..</c> are gone.</summary>
+internal static class ProxyNormalizedPath
+{
+    /// <summary>Whether a path arrived as it was sent, or tidied.</summary>
+    /// <param name="arrived">The end of the path, decoded.</param>
+    /// <param name="sent">The same end as it was sent, decoded.</param>
+    public static bool IsOf(string arrived, string sent) => arrived == sent || arrived == Tidy(sent);
+
+    private static string? Tidy(string path)
+    {
+        var steps = new List<string>();
+        var sent = path.Split('/');
+        foreach (var step in sent)
+        {
+            if (step is "..")
+            {
+                if (steps.Count == 0)
+                {
+                    // It leads out of the locks.
+                    return null;
+                }
+
+                steps.RemoveAt(steps.Count - 1);
+            }
+            else if (step is not ("" or "."))
+            {
+                steps.Add(step);
+            }
+        }
+
+        return string.Join('/', steps) + (sent[^1] is "" or "." or ".." ? "/" : "");
+    }
+}

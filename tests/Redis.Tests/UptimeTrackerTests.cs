@@ -1,0 +1,62 @@
+namespace LockActors.Redis.Tests;
+
+/// <summary>How old a master can be, by what it says and by what was seen of it.</summary>
+public sealed class UptimeTrackerTests
+{
+    private static readonly TimeSpan Start = TimeSpan.FromHours(10);
+    private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
+    private readonly UptimeTracker _run = new();
+
+    [Fact]
+    public void First_IsAsOldAsItSays_LessTheRounding() =>
+        Assert.Equal(Start - Minute + Second, _run.Tell("a", Minute, Start));
+
+    [Fact]
+    public void First_ThatHasJustStarted_IsNotYoungerThanNothing() =>
+        Assert.Equal(Start, _run.Tell("a", TimeSpan.Zero, Start));
+
+    [Fact]
+    public void Restarted_IsNoOlderThanTheLastSightOfItsPredecessor()
+    {
+        _run.Tell("a", Minute, Start);
+        _run.See(Start + Minute);
+
+        Assert.Equal(Start + Minute, _run.Tell("b", TimeSpan.FromHours(1), Start + Minute + Second));
+        Assert.Equal(Start + Minute, _run.Tell("b", TimeSpan.FromHours(1), Start + (2 * Minute)));
+    }
+
+    [Fact]
+    public void Restarted_LongAgo_IsAsOldAsItSays()
+    {
+        _run.Tell("a", Minute, Start);
+
+        Assert.Equal(Start + (4 * Minute) + Second, _run.Tell("b", Minute, Start + (5 * Minute)));
+    }
+
+    [Fact]
+    public void SameRun_WhoseClockWentBack_IsAsOldAsItWasSeen()
+    {
+        _run.Tell("a", Minute, Start);
+
+        Assert.Equal(Start, _run.Tell("a", -Minute, Start + Minute));
+    }
+
+    [Fact]
+    public void SameRun_WhoseClockWasAhead_GetsYounger()
+    {
+        _run.Tell("a", TimeSpan.FromHours(1), Start);
+
+        Assert.Equal(Start - Minute + Second, _run.Tell("a", 2 * Minute, Start + Minute));
+    }
+
+    [Fact]
+    public void OneThatTellsNoId_MayBeAnother()
+    {
+        _run.Tell("", Minute, Start);
+
+        Assert.False(_run.IsKnown(""));
+        Assert.Equal(Start + Second, _run.Tell("", Minute, Start + Minute));
+    }
+}
