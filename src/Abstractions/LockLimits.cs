@@ -90,7 +90,9 @@ public sealed partial record LockLimits
 
     private static LimitViolation? CheckMode(LockRequest request)
     {
-        var (mode, limit, permits) = (request.Mode, request.Limit, request.Permits);
+        var mode = request.Mode;
+        var limit = request.Limit;
+        var permits = request.Permits;
         var hasPermits = mode == LockMode.Semaphore;
         return !hasPermits && mode is not (LockMode.Exclusive or LockMode.Shared or LockMode.Upgradeable)
             ? new("mode", $"mode {(int)mode} is unknown; the modes are: {WireNames.Modes}.")

@@ -134,7 +134,8 @@ public sealed class ActorIndex
 
     private void TakeOut(LockActor actor)
     {
-        var (older, newer) = (actor.Place.Older, actor.Place.Newer);
+        var older = actor.Place.Older;
+        var newer = actor.Place.Newer;
         if (older is not null)
         {
             older.Place.Newer = newer;

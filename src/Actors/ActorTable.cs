@@ -24,7 +24,11 @@ internal sealed class ActorTable : IDisposable
     public ActorTable(
         LockLimits limits, ILeaseStore store, TimeSpan memory, TimeProvider time, ProcessMonitor monitor)
     {
-        (Limits, Store, Memory, Time, Monitor) = (limits, store, memory, time, monitor);
+        Limits = limits;
+        Store = store;
+        Memory = memory;
+        Time = time;
+        Monitor = monitor;
         store.MayHaveForgotten += Index.Reclaim;
         Recalls = store as IRecallingStore;
         Recalls?.Wanted += OnWanted;

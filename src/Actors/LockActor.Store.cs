@@ -137,7 +137,9 @@ public sealed partial class LockActor
             _follows = true;
             NoteOverlong_NeedsTurn(reply.Refusal.HeldFor);
             Run_NeedsTurn(static (_, it, now) => it.Actor.Feed_NeedsTurn(it.reply, now), (Actor: this, reply));
-            (answered, _answered, _follows) = (_answered, null, false);
+            answered = _answered;
+            _answered = null;
+            _follows = false;
         }
 
         answered?.Answer();

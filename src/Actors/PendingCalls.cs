@@ -16,7 +16,8 @@ internal struct PendingCalls
     {
         if (_only is null)
         {
-            (_onlyId, _only) = (id, open);
+            _onlyId = id;
+            _only = open;
         }
         else
         {
@@ -28,7 +29,8 @@ internal struct PendingCalls
     {
         if (_only is not null && _onlyId == id)
         {
-            (open, _only) = (_only, null);
+            open = _only;
+            _only = null;
             return true;
         }
 
@@ -45,6 +47,7 @@ internal struct PendingCalls
             open.AnswerLater(answer);
         }
 
-        (_only, _more) = (null, null);
+        _only = null;
+        _more = null;
     }
 }

@@ -40,7 +40,10 @@ internal sealed class EventReader : IDisposable
     /// <param name="kinds">The kinds of events; all of them when there is none.</param>
     public EventReader(Session session, string? server, string prefix, LockEventKind[] kinds)
     {
-        (_session, _time, _prefix, _kinds) = (session, session.Time, prefix, kinds);
+        _session = session;
+        _time = session.Time;
+        _prefix = prefix;
+        _kinds = kinds;
         _server = session.NameOf(server).TrimEnd('/');
         if (session.Key is { } key)
         {

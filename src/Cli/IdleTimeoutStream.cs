@@ -56,7 +56,8 @@ internal sealed class IdleTimeoutStream(Stream inner, TimeSpan silence, TimeProv
     {
         foreach (var letter in read.Length > 2 ? read[^2..] : read)
         {
-            (_before, _last) = (_last, letter);
+            _before = _last;
+            _last = letter;
         }
     }
 

@@ -141,7 +141,11 @@ internal sealed class Session
         new(Say, () => LastFailure?.Reason ?? StoreFailure, Time, wait);
 
     /// <summary>Notes what went wrong with a request that the service did not make.</summary>
-    public void Note(string server, HttpFailure failure) => (Opened, _failure) = (server, failure);
+    public void Note(string server, HttpFailure failure)
+    {
+        Opened = server;
+        _failure = failure;
+    }
 
     /// <summary>How a command is carried out.</summary>
     public InvocationConfiguration Configure()

@@ -15,7 +15,8 @@ internal sealed class OrleansTransport : IDisposable
 
     public OrleansTransport(IGrainFactory grains, OrleansLockOptions options, TimeProvider time)
     {
-        (_grains, _time) = (grains, time);
+        _grains = grains;
+        _time = time;
         _locks = new LockGrains(grains);
         Options = options;
         Polls = new DeadlineTimer<OrleansAcquire>(

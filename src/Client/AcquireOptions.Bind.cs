@@ -15,7 +15,8 @@ public sealed partial record AcquireOptions
     /// <summary>The value of a property that was not set.</summary>
     private T Usual<T>(T value, [CallerMemberName] string name = "")
     {
-        (_readFrom, _readName) = (this, name);
+        _readFrom = this;
+        _readName = name;
         return value;
     }
 

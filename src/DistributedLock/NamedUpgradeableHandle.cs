@@ -16,7 +16,8 @@ internal sealed class NamedUpgradeableHandle(ILockHandle handle)
     // Not asynchronous: a caller's mistake throws at the call.
     public ValueTask<bool> TryUpgradeToWriteLockAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var (wait, held) = (WaitTime.Require(timeout), Handle);
+        var wait = WaitTime.Require(timeout);
+        var held = Handle;
         if (held.Mode != LockMode.Upgradeable)
         {
             throw new InvalidOperationException($"'{held.Key}' is upgraded already.");

@@ -26,7 +26,8 @@ public sealed partial class LockMachine
 
     private Waiter TakePlacing()
     {
-        (var placing, _placing) = (_placing, null);
+        var placing = _placing;
+        _placing = null;
         Invariant.Require(placing is not null);
         return placing;
     }

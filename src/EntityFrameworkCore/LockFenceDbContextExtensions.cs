@@ -17,7 +17,8 @@ public static class LockFenceDbContextExtensions
         this DbContext context, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(context);
-        var (table, database) = (InterceptorOf(context).Table, context.Database);
+        var table = InterceptorOf(context).Table;
+        var database = context.Database;
 
         // By the context, whose interceptors may log in.
         await database.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);

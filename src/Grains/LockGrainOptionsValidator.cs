@@ -27,7 +27,8 @@ internal sealed class LockGrainOptionsValidator(IOptions<LockGrainOptions> optio
             throw new OrleansConfigurationException($"LockGrainOptions: {error.Message}", error);
         }
 
-        var (longest, most) = (options.Value.Limits.MaxTtl, options.Value.Store.LongestTtl);
+        var longest = options.Value.Limits.MaxTtl;
+        var most = options.Value.Store.LongestTtl;
         if (longest > most)
         {
             throw new OrleansConfigurationException(

@@ -78,7 +78,8 @@ internal sealed class JobStatus : IHealthCheck, IDisposable
 
             if (result.Run is var (begunAt, duration))
             {
-                (_data[LastRun], _data["duration"]) = (begunAt, duration);
+                _data[LastRun] = begunAt;
+                _data["duration"] = duration;
                 _duration.Record(duration.TotalSeconds, _name, tag);
             }
         }

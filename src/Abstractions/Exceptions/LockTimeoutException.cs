@@ -31,7 +31,8 @@ public class LockTimeoutException : LockException
             $"Lock '{key}' was not acquired within {waited.TotalSeconds:0.###} s{Says(holder, heldOutsideFor)}."
             + (advice is null ? "" : $" {advice}"))
     {
-        (Holder, HeldOutsideFor) = (holder, heldOutsideFor);
+        Holder = holder;
+        HeldOutsideFor = heldOutsideFor;
     }
 
     internal LockTimeoutException(LockKey key, TimeSpan waited, string message)

@@ -42,7 +42,8 @@ public readonly record struct LeaseId
     /// <summary>The id of a group that this one is the first of.</summary>
     internal LeaseId NewGroup(uint service, bool hasPermits)
     {
-        var (first, second) = (Halves.GetElement(0), Halves.GetElement(1));
+        var first = Halves.GetElement(0);
+        var second = Halves.GetElement(1);
         var group = FromHalves(Vector128.Create(
             (first & ~(ulong)uint.MaxValue) | service, hasPermits ? SemaphoreBit : 0UL));
         return group.OfProcess((ushort)second);

@@ -19,7 +19,11 @@ public readonly record struct LockKey : IComparable<LockKey>
     private readonly int _hash;
     private readonly string? _value;
 
-    private LockKey(string value) => (_hash, _value) = (value.GetHashCode(StringComparison.Ordinal), value);
+    private LockKey(string value)
+    {
+        _hash = value.GetHashCode(StringComparison.Ordinal);
+        _value = value;
+    }
 
     /// <summary>No client takes this lock; health checks look at it.</summary>
     internal static LockKey HealthProbe => new("lockactors/health");

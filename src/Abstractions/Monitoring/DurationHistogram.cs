@@ -79,7 +79,8 @@ internal sealed class DurationHistogram
     {
         if (_counts.Length == 0 && (Count == 0 || at == _only))
         {
-            (_only, Count) = (at, Count + times);
+            _only = at;
+            Count = Count + times;
             return;
         }
 

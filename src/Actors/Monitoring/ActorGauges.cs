@@ -29,7 +29,8 @@ internal sealed record ActorGauges(
     /// <summary>Looks at all locks.</summary>
     public static ActorGauges Now(IEnumerable<LockActor> actors)
     {
-        var (held, waiting) = (0, 0);
+        var held = 0;
+        var waiting = 0;
         TimeSpan wait = default, hold = default, contendedHold = default;
         foreach (var actor in actors)
         {

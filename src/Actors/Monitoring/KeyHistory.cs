@@ -109,7 +109,8 @@ internal sealed class KeyHistory(ActivityStripe stripe, HistoryBudget budget)
         var tail = _entries.Length - _next;
         Array.Copy(_entries, _next, grown, 0, tail);
         Array.Copy(_entries, 0, grown, tail, _next);
-        (_next, _entries) = (_count, grown);
+        _next = _count;
+        _entries = grown;
     }
 
     private sealed class Durations

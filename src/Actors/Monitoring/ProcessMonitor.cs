@@ -66,7 +66,9 @@ public sealed class ProcessMonitor
     public static (int Held, int Waiting, int Contended) Count(IEnumerable<LockActor> actors)
     {
         ArgumentNullException.ThrowIfNull(actors);
-        var (held, waiting, contended) = (0, 0, 0);
+        var held = 0;
+        var waiting = 0;
+        var contended = 0;
         foreach (var actor in actors)
         {
             var (isHeld, waiters) = actor.Tally();

@@ -124,7 +124,9 @@ internal static class BenchCommand
     private static void Report(TextWriter output, bool json, double[] times, int failed, TimeSpan length)
     {
         var rate = Math.Round(times.Length / length.TotalSeconds);
-        var (half, most, longest) = (At(0.5), At(0.99), times[^1]);
+        var half = At(0.5);
+        var most = At(0.99);
+        var longest = times[^1];
         output.WriteLine(json
             ? new JsonObject
             {

@@ -76,7 +76,8 @@ internal static class Native
     {
         var ends = new int[2];
         var isOpen = Pipe(ends, CloseOnExec) == 0;
-        (reader, writer) = (ends[0], ends[1]);
+        reader = ends[0];
+        writer = ends[1];
         return isOpen;
     }
 

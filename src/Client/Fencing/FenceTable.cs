@@ -26,7 +26,8 @@ public sealed partial class FenceTable
             throw new ArgumentException($"'{name}' is not a valid table name.", nameof(name));
         }
 
-        (Name, _dialect) = (name, dialect);
+        Name = name;
+        _dialect = dialect;
     }
 
     /// <summary>The table <c>lock_fences</c>.</summary>
@@ -140,7 +141,8 @@ public sealed partial class FenceTable
     private static void Add(DbCommand command, string name, object value)
     {
         var parameter = command.CreateParameter();
-        (parameter.ParameterName, parameter.Value) = (name, value);
+        parameter.ParameterName = name;
+        parameter.Value = value;
         command.Parameters.Add(parameter);
     }
 
@@ -151,7 +153,8 @@ public sealed partial class FenceTable
             ?? throw new InvalidOperationException("The transaction has ended; raise the fence before that.");
         var command = connection.CreateCommand();
         var sql = SqlFor(connection);
-        (command.Transaction, command.CommandText) = (transaction, sql.Raise);
+        command.Transaction = transaction;
+        command.CommandText = sql.Raise;
         Add(command, "@key", sql.PadsTexts ? FenceSql.WithoutLastBlank(key) : key.Value);
         Add(command, "@token", token.Value);
         if (sql.PadsTexts)

@@ -22,12 +22,14 @@ internal sealed record HttpFailure(int Status, string Reason)
     /// <summary>Why a request failed: what its exception says of the cause, which is often inside it.</summary>
     public static string Explain(Exception error)
     {
-        var (cause, isTls) = (error, false);
+        var cause = error;
+        var isTls = false;
 
         // What is in a socket's exception, the one around it says too, with the address.
         while (cause.InnerException is { } inner and not SocketException)
         {
-            (cause, isTls) = (inner, isTls || inner is AuthenticationException);
+            cause = inner;
+            isTls = isTls || inner is AuthenticationException;
         }
 
         return isTls ? Tls + cause.Message : cause.Message;

@@ -141,7 +141,8 @@ internal sealed class Holder
         Ttl = ttl;
         if (countedFrom + validFor >= CountedFrom + ValidFor)
         {
-            (CountedFrom, ValidFor) = (countedFrom, validFor);
+            CountedFrom = countedFrom;
+            ValidFor = validFor;
         }
 
         FullDeadline = Later(deadline, FullDeadline);
@@ -164,8 +165,14 @@ internal sealed class Holder
     /// <summary>Makes it as new, for another grant.</summary>
     public void Clear()
     {
-        (Name, Scope, Awaits, _more) = (default, default, null, null);
+        Name = default;
+        Scope = default;
+        Awaits = null;
+        _more = null;
         _done = null;
-        (MayHaveMoreRequests, CountedFrom, ValidFor, FullDeadline) = (false, default, default, default);
+        MayHaveMoreRequests = false;
+        CountedFrom = default;
+        ValidFor = default;
+        FullDeadline = default;
     }
 }

@@ -41,10 +41,14 @@ internal struct Holders()
     public void Begin(LockMode mode, int? reserved = null)
     {
         Clear();
-        (Mode, Permits.Limit, Permits.Reserved, Permits.TokensLeft) = (Sharing(mode), 0, reserved, 0);
+        Mode = Sharing(mode);
+        Permits.Limit = 0;
+        Permits.Reserved = reserved;
+        Permits.TokensLeft = 0;
         if (mode != LockMode.Exclusive)
         {
-            (_byLease, _byRequest) = ([], []);
+            _byLease = [];
+            _byRequest = [];
         }
     }
 
@@ -52,8 +56,13 @@ internal struct Holders()
     {
         _spare = Only ?? _spare;
         Permits.IsReturning = false;
-        (Only, Unknown, _byLease, _byRequest) = (null, null, null, null);
-        (Permits.Taken, IsClosed, _nextDue) = (0, false, TimeSpan.MaxValue);
+        Only = null;
+        Unknown = null;
+        _byLease = null;
+        _byRequest = null;
+        Permits.Taken = 0;
+        IsClosed = false;
+        _nextDue = TimeSpan.MaxValue;
     }
 
     /// <summary>How holders share a lock that is granted in a mode first.</summary>
@@ -67,16 +76,22 @@ internal struct Holders()
     /// is taken again and again has the same object each time.</summary>
     public Holder Admit(Waiter waiter, in Lease lease, FencingToken token, TimeSpan deadline)
     {
-        var (holder, request) = (_spare ?? new Holder(), waiter.Request);
+        var holder = _spare ?? new Holder();
+        var request = waiter.Request;
         _spare = null;
         holder.Clear();
 
         // An upgradeable reader counts as two.
         var permits = request.Mode == LockMode.Upgradeable ? 2 : request.Permits;
-        (holder.Lease, holder.Token) = (AreSeveral ? waiter.Own.In(lease.Id, permits) : lease.Id, token);
-        (holder.Name, holder.Scope, holder.GrantedTo) = (request.Holder, request.ReentrancyScope, waiter.Call);
+        holder.Lease = AreSeveral ? waiter.Own.In(lease.Id, permits) : lease.Id;
+        holder.Token = token;
+        holder.Name = request.Holder;
+        holder.Scope = request.ReentrancyScope;
+        holder.GrantedTo = waiter.Call;
         holder.ApiKeyName = request.ApiKeyName;
-        (holder.Ttl, holder.Deadline, Permits.Limit) = (request.Ttl, deadline, request.Limit);
+        holder.Ttl = request.Ttl;
+        holder.Deadline = deadline;
+        Permits.Limit = request.Limit;
         holder.IsOfThisProcess = request.IsInProcess;
         holder.Hold(waiter.Id);
         return Add(holder);
@@ -167,7 +182,8 @@ internal struct Holders()
         if (_byLease is null)
         {
             Invariant.Require(Only == holder);
-            (Only, _spare) = (null, holder);
+            Only = null;
+            _spare = holder;
             return;
         }
 

@@ -64,23 +64,39 @@ internal struct Lease
     /// <summary>The lease that the store has just taken.</summary>
     public Lease(in StoreEffect placed, TimeSpan askedAt, TimeSpan now)
     {
-        (Id, Holder, Request) = (placed.Lease, placed.Holder, placed.Request);
-        (Token, TokenBlock, Fence) = (placed.Token, placed.TokenBlock, placed.Fence.Value);
-        (Scope, Epoch) = Id.IsOfGroup ? default : (placed.ReentrancyScope, placed.TokenBlock);
-        (Ttl, GrantedAt, CountedFrom, Deadline) = (placed.Ttl, now, askedAt, Drift.GrantorDeadline(now, placed.Ttl));
+        Id = placed.Lease;
+        Holder = placed.Holder;
+        Request = placed.Request;
+        Token = placed.Token;
+        TokenBlock = placed.TokenBlock;
+        Fence = placed.Fence.Value;
+        Scope = Id.IsOfGroup ? default : placed.ReentrancyScope;
+        Epoch = Id.IsOfGroup ? 0 : placed.TokenBlock;
+        Ttl = placed.Ttl;
+        GrantedAt = now;
+        CountedFrom = askedAt;
+        Deadline = Drift.GrantorDeadline(now, placed.Ttl);
     }
 
     /// <summary>A lease that was found in the store. One with more left than this process ever grants is looked at
     /// again after that much.</summary>
     public Lease(RestoredLease found, FencingToken fence, LockLimits limits, TimeSpan askedAt, Moment now)
     {
-        (Id, Holder, Scope, Request) = (found.Lease, found.Holder, found.ReentrancyScope, found.Request);
-        (Token, IsReentered, MayHaveEnded) = (found.Token, found.IsReentered, found.MayHaveEnded);
+        Id = found.Lease;
+        Holder = found.Holder;
+        Scope = found.ReentrancyScope;
+        Request = found.Request;
+        Token = found.Token;
+        IsReentered = found.IsReentered;
+        MayHaveEnded = found.MayHaveEnded;
         Origin = LeaseOrigin.Recovered;
-        (TokenBlock, Epoch) = Id.IsOfGroup ? (1, 0) : (found.TokenBlock, found.TokenBlock);
+        TokenBlock = Id.IsOfGroup ? 1 : found.TokenBlock;
+        Epoch = Id.IsOfGroup ? 0 : found.TokenBlock;
         Fence = Math.Max(Id.IsOfGroup ? fence.Value : 0, Token.Value + found.TokenBlock - 1);
-        (Ttl, CountedFrom) = (limits.IsOverlong(found.Left) ? limits.MaxTtl : found.Left, askedAt);
-        (GrantedAt, Deadline) = (now.Monotonic - Tokens.AgeOf(Token, now), Drift.GrantorDeadline(now.Monotonic, Ttl));
+        Ttl = limits.IsOverlong(found.Left) ? limits.MaxTtl : found.Left;
+        CountedFrom = askedAt;
+        GrantedAt = now.Monotonic - Tokens.AgeOf(Token, now);
+        Deadline = Drift.GrantorDeadline(now.Monotonic, Ttl);
     }
 
     public readonly bool IsHeld => !Id.IsNone;

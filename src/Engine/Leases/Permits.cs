@@ -48,7 +48,8 @@ internal struct Permits()
         IsReturning = false;
         if (effect.Permits > 0 && Reserved is not null)
         {
-            (Reserved, TokensLeft) = (permits == 0 ? effect.Permits : permits, effect.MoreTokens);
+            Reserved = permits == 0 ? effect.Permits : permits;
+            TokensLeft = effect.MoreTokens;
             _refusedAt = Reserved < effect.Permits ? now : LongAgo;
         }
     }

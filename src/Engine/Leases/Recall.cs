@@ -82,8 +82,13 @@ internal sealed class Recall
     {
         _restedAt = IsCached ? now + CachedLease.Rest : _restedAt;
         _yieldUntil = _isWantedOutside ? now + TurnOfOthers : _yieldUntil;
-        (IsCached, Keeper, Since, _isWantedOutside) = (false, null, null, false);
-        (_againAt, _pause, _triesUntil) = (default, default, default);
+        IsCached = false;
+        Keeper = null;
+        Since = null;
+        _isWantedOutside = false;
+        _againAt = default;
+        _pause = default;
+        _triesUntil = default;
     }
 
     /// <summary>Whether to recall now: again and again while a waiter wants the lease, for messages get lost.</summary>

@@ -103,7 +103,8 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
         if (Left.ConfirmWithin is { } window)
         {
             // Had it been confirmed to a third machine on the way, the store would have more time and tokens.
-            (lease.Epoch, holder.Confirmed) = (told.TokenBlock, false);
+            lease.Epoch = told.TokenBlock;
+            holder.Confirmed = false;
             holder.FullDeadline = lease.Deadline = Earlier(lease.Deadline, At + told.Left);
             holder.Deadline = Earlier(lease.Deadline, At + window);
         }

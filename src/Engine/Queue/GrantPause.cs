@@ -26,7 +26,12 @@ internal struct GrantPause()
 
     public void Extend(TimeSpan until) => BarredUntil = Later(BarredUntil, until);
 
-    public void OnGranted() => (Outside, _looks, _lost) = (null, 0, null);
+    public void OnGranted()
+    {
+        Outside = null;
+        _looks = 0;
+        _lost = null;
+    }
 
     /// <summary>A foreign client holds the key: look again when the key ends, and now and then before.</summary>
     public void ForOutside(TimeSpan heldFor, LockLimits limits, TimeSpan now)

@@ -97,12 +97,18 @@ internal sealed class Waiter
     public static Waiter Rent(CallId call, LockRequest request, LeaseId newLease, uint service, TimeSpan now)
     {
         var waiter = _spares ?? new Waiter();
-        (_spares, waiter.Behind, _spareCount) = (waiter.Behind, null, Math.Max(0, _spareCount - 1));
-        (waiter.Request, waiter.Caller, waiter.Call, waiter.Own) = (request, request.Caller, call, newLease);
+        _spares = waiter.Behind;
+        waiter.Behind = null;
+        _spareCount = Math.Max(0, _spareCount - 1);
+        waiter.Request = request;
+        waiter.Caller = request.Caller;
+        waiter.Call = call;
+        waiter.Own = newLease;
         waiter.Lease = request.Mode == LockMode.Exclusive
             ? newLease
             : newLease.NewGroup(service, request.Mode == LockMode.Semaphore);
-        (waiter.Since, waiter.LiveUntil) = (now - WaitedOf(request), Never);
+        waiter.Since = now - WaitedOf(request);
+        waiter.LiveUntil = Never;
         (waiter.WaitUntil, waiter.HoldUntil) = request.Wait > TimeSpan.Zero
             ? (waiter.Since + WaitOf(request), now + HoldOf(request))
             : (Never, Never);
@@ -155,11 +161,16 @@ internal sealed class Waiter
     public void Return()
     {
         Invariant.Require(Before is null && Behind is null);
-        (Request, Caller, _name, _triesSince) = (null!, null, null, null);
+        Request = null!;
+        Caller = null;
+        _name = null;
+        _triesSince = null;
         IsGone = WasExtended = HasQueued = MayBePlaced = CancelledWhilePlacing = HasMetOtherLimit = false;
         if (_spareCount < MaxSpares)
         {
-            (Behind, _spares, _spareCount) = (_spares, this, _spareCount + 1);
+            Behind = _spares;
+            _spares = this;
+            _spareCount = _spareCount + 1;
         }
     }
 

@@ -71,7 +71,8 @@ internal struct WaiterQueue()
     {
         foreach (var waiter in All.Where(static waiter => waiter.Call.IsNone && !waiter.WasExtended))
         {
-            (waiter.WasExtended, waiter.LiveUntil) = (true, until);
+            waiter.WasExtended = true;
+            waiter.LiveUntil = until;
         }
     }
 

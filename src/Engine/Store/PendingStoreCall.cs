@@ -36,14 +36,17 @@ internal struct PendingStoreCall()
     {
         Invariant.Require(!IsBusy);
         _effect = effect;
-        (Purpose, Since, HasJustLoaded) = (purpose, now, purpose == Purpose.Load);
+        Purpose = purpose;
+        Since = now;
+        HasJustLoaded = purpose == Purpose.Load;
     }
 
     public Purpose End(out StoreEffect effect)
     {
         Invariant.Require(IsBusy);
         effect = _effect;
-        (var purpose, Purpose) = (Purpose, Purpose.None);
+        var purpose = Purpose;
+        Purpose = Purpose.None;
         return purpose;
     }
 

@@ -33,7 +33,8 @@ internal struct StaleLeases(TimeSpan linger)
     public void Add(in Lease lease, bool isGivenUp, bool mayLinger, TimeSpan now)
     {
         var lingers = Follows(lease.GrantedAt) && mayLinger && _lingered++ < MaxLingers;
-        (_releasedAt, RemoveAt) = (now, lingers ? now + linger : now);
+        _releasedAt = now;
+        RemoveAt = lingers ? now + linger : now;
         Add(isGivenUp
             ? new(lease.Id, Later(lease.Deadline, lease.MayLastUntil), Guarded: false)
             {

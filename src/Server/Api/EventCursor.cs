@@ -29,7 +29,8 @@ internal sealed class EventCursor
             return position;
         }
 
-        var (joined, isPast) = (position, true);
+        var joined = position;
+        var isPast = true;
         foreach (var (source, sequence) in After.Sources)
         {
             // A process that is gone is forgotten; one that this server has heard less of than the reader is not.

@@ -109,7 +109,9 @@ internal sealed class EventHub(
         // All streams end when the server begins to stop, and a silo that is leaving cannot poll the cluster.
         _stop = CancellationTokenSource.CreateLinkedTokenSource(_stopping);
         _begun = NewSignal();
-        var (before, begun, stop) = (_loop, _begun, _stop);
+        var before = _loop;
+        var begun = _begun;
+        var stop = _stop;
         _loop = BackgroundWork.Detach(() => Task.Run(() => RunAsync(before, begun, stop), CancellationToken.None));
     }
 

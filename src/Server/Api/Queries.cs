@@ -79,7 +79,8 @@ internal static class Queries
             kinds.Add(kind);
         }
 
-        var (prefix, key) = (given["prefix"].ToString(), given["key"].ToString());
+        var prefix = given["prefix"].ToString();
+        var key = given["key"].ToString();
         if (Math.Max(prefix.Length, key.Length) > LockKey.MaxLength)
         {
             return new(key.Length > prefix.Length ? "key" : "prefix", $"the limit is {LockKey.MaxLength} characters.");

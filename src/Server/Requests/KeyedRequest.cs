@@ -116,7 +116,9 @@ internal sealed class KeyedRequest : IHttpRequestFeature
 
     private void Read()
     {
-        (Key, Verb, _path) = (null, "", _sent.Path);
+        Key = null;
+        Verb = "";
+        _path = _sent.Path;
         if (IsRewritten())
         {
             return;
@@ -128,7 +130,9 @@ internal sealed class KeyedRequest : IHttpRequestFeature
             && RawKey.Find(path.AsSpan(at), _sent.Method, _sent.Headers[KeyHeader.Name], out var verb) is { } key)
         {
             _dashed = $"{Uri.UnescapeDataString(path.AsSpan(start..at))}-{verb}";
-            (Key, Verb, _path) = (key, verb, _dashed);
+            Key = key;
+            Verb = verb;
+            _path = _dashed;
         }
     }
 

@@ -29,7 +29,8 @@ internal sealed class ApiKeyHandler(ILogger<ApiKeyHandler> log, KeyRing ring, IO
 
     public Task InitializeAsync(AuthenticationScheme scheme, HttpContext context)
     {
-        (_context, _takesSessions) = (context, scheme.Name == Schemes.Any);
+        _context = context;
+        _takesSessions = scheme.Name == Schemes.Any;
         return Task.CompletedTask;
     }
 

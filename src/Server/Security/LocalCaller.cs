@@ -21,7 +21,8 @@ internal static class LocalCaller
     /// <summary>Why a request does not count as one from this machine; null when it does.</summary>
     public static string? WhyNot(HttpContext context)
     {
-        var (local, remote) = (context.Connection.LocalIpAddress, context.Connection.RemoteIpAddress);
+        var local = context.Connection.LocalIpAddress;
+        var remote = context.Connection.RemoteIpAddress;
         if (!IsThisMachine(local, remote))
         {
             return $"{NoKeys}This request came from another machine, or not over loopback. {Help}";

@@ -32,7 +32,9 @@ internal sealed class TenantOverviews(ILockService service, TimeProvider time)
 
     private async Task<OverviewAnswer> CountAsync(ApiKeyEntry caller)
     {
-        var (held, waiting, contended) = (0, 0, 0);
+        var held = 0;
+        var waiting = 0;
+        var contended = 0;
         var unreachable = new SortedSet<string>(StringComparer.Ordinal);
         await foreach (var page in service.PagesAsync(caller, CancellationToken.None).ConfigureAwait(false))
         {

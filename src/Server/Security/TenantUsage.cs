@@ -161,7 +161,10 @@ internal sealed class TenantUsage(ApiKeyEntry entry, ILockService service, TimeP
 
         lock (_turn)
         {
-            (_keys, _listed, _askedAt, _readAt) = (keys, waiters, asked, time.Monotonic());
+            _keys = keys;
+            _listed = waiters;
+            _askedAt = asked;
+            _readAt = time.Monotonic();
             foreach (var (request, seen) in _waiting.ToList())
             {
                 if (asked - seen.Last > Remembered)

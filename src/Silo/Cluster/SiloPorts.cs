@@ -37,7 +37,9 @@ internal sealed partial class SiloPorts : ILifecycleParticipant<ISiloLifecycle>,
     /// <exception cref="ServerHostException">The ports are in use.</exception>
     public static SiloPorts Reserve(SiloSettings settings)
     {
-        var (address, silo, gateway) = (settings.AdvertisedAddress, settings.SiloPort, settings.GatewayPort);
+        var address = settings.AdvertisedAddress;
+        var silo = settings.SiloPort;
+        var gateway = settings.GatewayPort;
         var pairs = settings.MayMovePorts ? Pairs : 1;
         for (var step = 0; step < pairs; step++)
         {
@@ -80,7 +82,8 @@ internal sealed partial class SiloPorts : ILifecycleParticipant<ISiloLifecycle>,
 
         Task GuardAsync(CancellationToken _)
         {
-            (_reserved[0], _reserved[1]) = (Guard(Silo), Guard(Gateway));
+            _reserved[0] = Guard(Silo);
+            _reserved[1] = Guard(Gateway);
             return Task.CompletedTask;
         }
     }

@@ -48,7 +48,8 @@ internal sealed class FileGuard : IDisposable
             $"the file cannot be opened ({System.Runtime.InteropServices.Marshal.GetLastPInvokeErrorMessage()}); "
             + "it and its folder must not be read-only for this user");
         RealPath = Linux.RealPath(path) ?? path;
-        (_logPath, _memoryPath) = ($"{RealPath}-wal", $"{RealPath}-shm");
+        _logPath = $"{RealPath}-wal";
+        _memoryPath = $"{RealPath}-shm";
         try
         {
             Polling.Until(() => _file.TryLock(ByteLock.Exclusive, Opening));

@@ -21,7 +21,9 @@ internal sealed class FileLeaseStore : ILeaseStore, ILeaseStoreHealth, ISharedSt
     /// <exception cref="IOException">The file cannot keep leases.</exception>
     public FileLeaseStore(string path, TimeProvider time, TimeSpan timeout)
     {
-        (_path, _time, _watches) = (Path.GetFullPath(path), time, new(_process));
+        _path = Path.GetFullPath(path);
+        _time = time;
+        _watches = new(_process);
         _file = new(_path, time);
         _writer = new(_file, _watches, time, timeout);
     }

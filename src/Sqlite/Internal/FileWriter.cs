@@ -30,7 +30,10 @@ internal sealed class FileWriter
 
     public FileWriter(LeaseFile file, FileWatches watches, TimeProvider time, TimeSpan timeout)
     {
-        (_file, _watches, _time, _timeout) = (file, watches, time, timeout);
+        _file = file;
+        _watches = watches;
+        _time = time;
+        _timeout = timeout;
         new Thread(Run) { IsBackground = true, Name = "LockActors file" }.UnsafeStart();
     }
 
@@ -124,7 +127,8 @@ internal sealed class FileWriter
 
             if ((_unswept += batch.Count) >= SweepEvery)
             {
-                (var rows, _unswept) = (2 * _unswept, 0);
+                var rows = 2 * _unswept;
+                _unswept = 0;
                 _file.Sweep(rows, _time.UnixMicroseconds() - TimeSpan.MicrosecondsPerMinute, now);
             }
 

@@ -17,7 +17,8 @@ internal sealed class LeaseFile : IDisposable
     /// <exception cref="IOException">The file cannot keep leases.</exception>
     public LeaseFile(string path, TimeProvider time)
     {
-        (Path, _time) = (path, time);
+        Path = path;
+        _time = time;
         try
         {
             Sqlite3.Require();
@@ -221,7 +222,8 @@ internal sealed class LeaseFile : IDisposable
     /// that.</summary>
     private void Rehearse()
     {
-        var (row, now) = (Read("", default), TimeSpan.FromSeconds(1));
+        var row = Read("", default);
+        var now = TimeSpan.FromSeconds(1);
         row.Leases.Add(new() { Id = Guid.AllBitsSet, Request = Guid.AllBitsSet, Term = new(now, now) });
         row.Enter(Guid.AllBitsSet, default, now);
         var json = RowJson.Default.LockRow;
@@ -253,7 +255,9 @@ internal sealed class LeaseFile : IDisposable
     private void AdoptLeasesOfOtherBoots()
     {
         Polling.Until(() => TryBegin(flushes: true));
-        var (recorded, now, wall) = (FileFormat.ReadBoot(_database), _time.Monotonic(), _time.UnixMicroseconds());
+        var recorded = FileFormat.ReadBoot(_database);
+        var now = _time.Monotonic();
+        var wall = _time.UnixMicroseconds();
         var keys = new List<string>();
         using (var held = Ask("SELECT key FROM locks WHERE state IS NOT NULL"))
         {

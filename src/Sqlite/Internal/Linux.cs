@@ -97,7 +97,8 @@ internal static class Linux
 
     private static bool KnowsOfdLocks()
     {
-        var (root, range) = (Open("/", ReadOnly), new LockRange { Length = 1 });
+        var root = Open("/", ReadOnly);
+        var range = new LockRange { Length = 1 };
         var knows = Control(root, GetLockCommand, ref range) == 0 || Marshal.GetLastPInvokeError() != InvalidArgument;
         _ = Close(root);
         return knows;

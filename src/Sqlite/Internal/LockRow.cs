@@ -64,7 +64,8 @@ internal sealed class LockRow
     /// <summary>Places a lease if it fits beside the other ones, and no process waits longer.</summary>
     public StoreReply Place(StoreEffect effect, Guid process, TimeSpan now)
     {
-        var (lease, isUpgrade) = (effect.Lease, effect.Old.IsOfGroup && effect.Lease.IsIn(effect.Old));
+        var lease = effect.Lease;
+        var isUpgrade = effect.Old.IsOfGroup && effect.Lease.IsIn(effect.Old);
         var old = FindAsLeft(effect.Old, effect, now);
         var again = lease.IsOfGroup || Epoch == effect.TokenBlock ? Find(lease) : null;
         var others = Leases.FindAll(each => each != old && each != again);
@@ -91,8 +92,10 @@ internal sealed class LockRow
         }
 
         Leave(process);
-        (Leases, IsChanged) = ([.. others, StoredLease.Of(effect, permits, now)], true);
-        (Token, Limit) = (joins ? Token : effect.Token.Value, effect.Limit);
+        Leases = [.. others, StoredLease.Of(effect, permits, now)];
+        IsChanged = true;
+        Token = joins ? Token : effect.Token.Value;
+        Limit = effect.Limit;
         Fence = joins && permits == 0 ? Fence : Math.Max(Fence + 1, effect.Fence.Value);
         return joins ? StoreReply.Done with { Joined = new(Token), Fence = new(Fence) } : StoreReply.Done;
     }
@@ -105,7 +108,8 @@ internal sealed class LockRow
             return own is null ? Missing(now) : StoreReply.Done;
         }
 
-        var (left, isRenamed) = (own.Term.Left(now), own.Lease != effect.Lease);
+        var left = own.Term.Left(now);
+        var isRenamed = own.Lease != effect.Lease;
         if (isRenamed && left > effect.OldLeftAtMost)
         {
             return Held(left);
@@ -118,10 +122,12 @@ internal sealed class LockRow
 
         var free = Limit - Leases.Sum(static each => each.Permits) + own.Permits;
         own.Permits = effect.Permits > 0 && effect.Permits <= free ? effect.Permits : own.Permits;
-        (own.Id, own.Term) = (effect.Lease.ToBits(), new(now, left > effect.Ttl ? left : effect.Ttl));
+        own.Id = effect.Lease.ToBits();
+        own.Term = new(now, left > effect.Ttl ? left : effect.Ttl);
         own.IsReentered |= effect.IsReentered;
         Token = isRenamed && Leases.Count == 1 ? effect.Token.Value : Token;
-        (Fence, IsChanged) = (Math.Max(Fence, effect.Fence.Value) + effect.MoreTokens, true);
+        Fence = Math.Max(Fence, effect.Fence.Value) + effect.MoreTokens;
+        IsChanged = true;
         return Done(process) with { Permits = own.Permits, Fence = new(Fence) };
     }
 
@@ -133,7 +139,8 @@ internal sealed class LockRow
         }
 
         Fence += effect.UnsharedEpoch != 0 && effect.UnsharedEpoch != Epoch ? 1 : 0;
-        (Leases, IsChanged) = (effect.WithOthers ? [] : Leases.FindAll(each => each != own), true);
+        Leases = effect.WithOthers ? [] : Leases.FindAll(each => each != own);
+        IsChanged = true;
         return Done(process);
     }
 

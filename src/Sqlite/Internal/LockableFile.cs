@@ -10,7 +10,11 @@ internal sealed class LockableFile : IDisposable
 
     private int _descriptor;
 
-    private LockableFile(int descriptor, FileId id) => (_descriptor, Id) = (descriptor, id);
+    private LockableFile(int descriptor, FileId id)
+    {
+        _descriptor = descriptor;
+        Id = id;
+    }
 
     public FileId Id { get; }
 

@@ -15,7 +15,8 @@ internal struct HandleReference
     {
         if (_handle is null)
         {
-            (_handle, _spare) = (_spare ?? new(handle), null);
+            _handle = _spare ?? new(handle);
+            _spare = null;
         }
 
         _handle.SetTarget(handle);
@@ -24,7 +25,11 @@ internal struct HandleReference
     }
 
     /// <summary>The last turn is over.</summary>
-    public void Clear() => (_spare, _handle) = (_handle, null);
+    public void Clear()
+    {
+        _spare = _handle;
+        _handle = null;
+    }
 
     /// <summary>Whether the handle is gone. Asked before each renewal; only from the second on it can be yes, for
     /// short work may go on under a handle that its code does not mention again.</summary>

@@ -68,9 +68,11 @@ internal sealed partial class HeldLease
                 return;
             }
 
-            (_state, _givenBack) = (State.Released, new(TaskCreationOptions.RunContinuationsAsynchronously));
+            _state = State.Released;
+            _givenBack = new(TaskCreationOptions.RunContinuationsAsynchronously);
             _watch.Stop(this, _runtime.Watch);
-            (queue, _queue) = (_queue, null);
+            queue = _queue;
+            _queue = null;
         }
 
         var release = LeaseRelease.SendAsync(_runtime, _grant, _hold);

@@ -193,7 +193,8 @@ internal sealed partial class HeldLease : IDeadlineOwner
             _claimedBy?.OnReleased();
             needsAnswer = _state == State.Held;
             var needsRelease = End_NeedsLock(now);
-            (queue, _queue) = (_queue, null);
+            queue = _queue;
+            _queue = null;
             if (!needsRelease)
             {
                 return new(false);

@@ -25,7 +25,8 @@ internal sealed class LeaseCache : ILeaseCache
 
     public LeaseCache(ILockService service, Action<Exception> onFailure)
     {
-        (_service, _onFailure) = (service, onFailure);
+        _service = service;
+        _onFailure = onFailure;
         Keepers.Add(this, null);
     }
 

@@ -25,7 +25,8 @@ internal sealed class RenewalBatch(ClientRuntime runtime)
                 return;
             }
 
-            (due, _due) = (_due, []);
+            due = _due;
+            _due = [];
         }
 
         foreach (var leases in due.Chunk(Math.Max(1, runtime.Service.MaxRenewals)))

@@ -28,7 +28,8 @@ internal sealed class RenewalSchedule
         // A first lease that lasts for long must not keep its holder from hearing of a loss.
         _longest = options.MinHold > options.Ttl ? options.Ttl : TimeSpan.MaxValue;
         _renewUntil = grant.CountedFrom.After(options.MaxHoldOrMaxValue);
-        (_countedFrom, _validFor) = (grant.CountedFrom, grant.ValidFor);
+        _countedFrom = grant.CountedFrom;
+        _validFor = grant.ValidFor;
         ValidUntil = grant.ValidUntil;
         NeedsConfirm = !grant.Confirmed;
         NextAttempt = NeedsConfirm ? grant.CountedFrom : RenewAt();
@@ -88,7 +89,8 @@ internal sealed class RenewalSchedule
 
         _attempting = false;
         NeedsConfirm = false;
-        (_countedFrom, _validFor) = (reply.CountedFrom, reply.ValidFor);
+        _countedFrom = reply.CountedFrom;
+        _validFor = reply.ValidFor;
         ValidUntil = reply.ValidUntil > ValidUntil ? reply.ValidUntil : ValidUntil;
         NextAttempt = RenewAt();
         if (NextAttempt <= now)

@@ -70,7 +70,9 @@ internal sealed class AmbientLocks
     {
         if (handle is LockHandle own)
         {
-            (_lease, _turn, _key) = (own.Lease, own.Turn, own.Key);
+            _lease = own.Lease;
+            _turn = own.Turn;
+            _key = own.Key;
         }
 
         _isEnded = true;
@@ -150,7 +152,8 @@ internal sealed class AmbientLocks
             first = first._before;
         }
 
-        var (one, left) = (first, Tidied);
+        var one = first;
+        var left = Tidied;
         while (one?._before is { } before && left-- > 0)
         {
             if (before.IsOver)

@@ -26,7 +26,11 @@ internal sealed class DeadlockDetector : IDisposable
     private DeadlockDetector(
         ClientRuntime runtime, LockKey key, RequestId request, AmbientLocks flow, CancellationTokenSource acquire)
     {
-        (_runtime, _key, _request, _flow, _acquire) = (runtime, key, request, flow, acquire);
+        _runtime = runtime;
+        _key = key;
+        _request = request;
+        _flow = flow;
+        _acquire = acquire;
         _begun = runtime.Time.Monotonic();
     }
 
@@ -93,7 +97,8 @@ internal sealed class DeadlockDetector : IDisposable
 
     private async Task RunAsync(TimeSpan patience)
     {
-        var (token, asked) = (_over.Token, _runtime.Time.GetUtcNow());
+        var token = _over.Token;
+        var asked = _runtime.Time.GetUtcNow();
         var pause = FirstLook;
 
         // A request may be in several cycles, of which each look finds one.
@@ -108,7 +113,8 @@ internal sealed class DeadlockDetector : IDisposable
                 continue;
             }
 
-            var (now, name) = (_runtime.Time.Monotonic(), LockDeadlockException.Describe(cycle));
+            var now = _runtime.Time.Monotonic();
+            var name = LockDeadlockException.Describe(cycle);
             firstSeen.TryAdd(name, now);
             patience = patience > _runtime.DeadlockPatience ? patience : _runtime.DeadlockPatience;
             var left = firstSeen[name] + patience - now;

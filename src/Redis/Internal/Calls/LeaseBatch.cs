@@ -14,7 +14,8 @@ internal static class LeaseBatch
     /// number of the script's call.</summary>
     public static (RedisKey[] Keys, RedisValue[] Values) Join(IReadOnlyList<LeaseCall> calls)
     {
-        var (keyCount, count) = (0, 4);
+        var keyCount = 0;
+        var count = 4;
         ServerMarker? marker = null;
         for (var i = 0; i < calls.Count; i++)
         {
@@ -34,7 +35,8 @@ internal static class LeaseBatch
         });
         values[1] = marker?.Key ?? RedisValue.EmptyString;
         values[2] = marker?.Value ?? RedisValue.EmptyString;
-        var (keyAt, at) = (0, 3);
+        var keyAt = 0;
+        var at = 3;
         for (var i = 0; i < calls.Count; i++)
         {
             var command = calls[i].Command;

@@ -28,7 +28,11 @@ internal sealed class SlotHighWaterMarks
         {
             sums.Add(Add(sums[number / 10], '0' + (number % 10)));
             ref var smallest = ref _numbers[sums[number] % Slots];
-            (smallest, missing) = smallest == 0 ? (number, missing - 1) : (smallest, missing);
+            if (smallest == 0)
+            {
+                smallest = number;
+                missing--;
+            }
         }
     }
 

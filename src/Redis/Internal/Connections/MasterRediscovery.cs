@@ -22,7 +22,8 @@ internal sealed class MasterRediscovery
     /// <param name="time">The clocks.</param>
     public MasterRediscovery(ConfigurationOptions? options, TimeProvider time)
     {
-        (_options, _time) = (options, time);
+        _options = options;
+        _time = time;
         options?.BeforeSocketConnect += (_, _, socket) => _sockets.Add(socket);
     }
 

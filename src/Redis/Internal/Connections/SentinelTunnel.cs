@@ -65,7 +65,8 @@ internal sealed class SentinelTunnel : Tunnel, IAsyncDisposable
 
         if (options.Ssl && string.IsNullOrWhiteSpace(options.SslHost))
         {
-            var (protocols, checks) = (options.SslProtocols, options.CheckCertificateRevocation);
+            var protocols = options.SslProtocols;
+            var checks = options.CheckCertificateRevocation;
             options.SslClientAuthenticationOptions = host => new SslClientAuthenticationOptions
             {
                 TargetHost = tunnel._master is { } master ? HostOf(master) : host,
@@ -106,7 +107,8 @@ internal sealed class SentinelTunnel : Tunnel, IAsyncDisposable
         Task<ConnectionMultiplexer>? connecting;
         lock (_gate)
         {
-            (connecting, _connecting) = (_connecting, null);
+            connecting = _connecting;
+            _connecting = null;
         }
 
         if (connecting is { IsCompletedSuccessfully: true })

@@ -35,7 +35,8 @@ internal sealed partial class RedisMaster
     /// <returns>What went wrong, with the address.</returns>
     private string NoteFailure(Exception error, LeaseCall call)
     {
-        var (command, timeout) = (call.Command, call.Timeout);
+        var command = call.Command;
+        var timeout = call.Timeout;
         var cause = CauseOf(error, timeout, command.Keys);
         var failure = $"{Name}: {cause}";
         _refusesWrites = error is RedisServerException || cause == IsReplica;

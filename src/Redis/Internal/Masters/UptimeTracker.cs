@@ -29,7 +29,9 @@ internal sealed class UptimeTracker
         _start = StartOf(id, uptime, now);
         if (!IsKnown(id))
         {
-            (_id, _firstSeen, _lastSeen) = (id, now, now);
+            _id = id;
+            _firstSeen = now;
+            _lastSeen = now;
         }
 
         return _start;

@@ -83,7 +83,8 @@ internal sealed class ClusterTopology(ShardGracePeriods periods, TimeProvider ti
     /// <returns>The new map of a server; null if there is none within a moment.</returns>
     private async Task<ClusterConfiguration?> ReconfigureAsync(IConnectionMultiplexer connection, IServer server)
     {
-        var (before, until) = (server.ClusterConfiguration, time.Monotonic() + RefreshEvery);
+        var before = server.ClusterConfiguration;
+        var until = time.Monotonic() + RefreshEvery;
         BackgroundWork.Run(() => connection.ConfigureAsync(), static _ => { });
         while (server.ClusterConfiguration == before && time.Monotonic() < until)
         {

@@ -32,7 +32,8 @@ internal sealed class RecallChannel(string prefix, TimeProvider time)
             if (_connection != connection || (_listening.IsFaulted && _retryAt <= time.Monotonic()))
             {
                 _retry = _connection != connection ? FirstRetry : _retry < LongestRetry ? 2 * _retry : _retry;
-                (_connection, _retryAt) = (connection, time.Monotonic() + _retry);
+                _connection = connection;
+                _retryAt = time.Monotonic() + _retry;
                 _listening = BackgroundWork.Detach(() => Task.Run(() => SubscribeAsync(connection)));
                 BackgroundWork.Watch(_listening, static _ => { });
             }
@@ -54,7 +55,8 @@ internal sealed class RecallChannel(string prefix, TimeProvider time)
     private async Task SubscribeAsync(IConnectionMultiplexer connection)
     {
         // The client library keeps the handler of a try that failed.
-        var (subscriber, channel) = (connection.GetSubscriber(), ChannelOf(connection));
+        var subscriber = connection.GetSubscriber();
+        var channel = ChannelOf(connection);
         await subscriber.UnsubscribeAsync(channel, OnMessage).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await subscriber.SubscribeAsync(channel, OnMessage).ConfigureAwait(false);
     }
