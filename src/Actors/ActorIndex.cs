@@ -1,23 +1,24 @@
 namespace LockActors.Actors;
 
-/// <summary>The actors of a process in ordinal order of their keys, so that a page of them costs no more than the page.
-/// Safe to use from any thread.</summary>
-/// <remarks>Readers put in order what came since the last one: most keys are used once, and are gone before a reader
-/// comes. An actor is in one index at the most, and knows its place there.</remarks>
+/// <summary>A thread-safe index of the lock actors of a process, sorted by key (ordinal), so that listing a page costs
+/// only that page.</summary>
+/// <remarks>New actors are sorted lazily, by the next reader: most keys are used once and are gone before any reader
+/// comes. An actor belongs to at most one index, and stores its own position in it.</remarks>
 public sealed class ActorIndex
 {
-    /// <summary>So many are put in order, or read, at once: writers must not wait for a reader of all.</summary>
+    /// <summary>How many actors are sorted or read while the lock is held, so that a long read does not block
+    /// writers.</summary>
     private const int AtOnce = 256;
 
     private readonly Lock _gate = new();
     private readonly SortedSet<Entry> _entries = new(Order.Instance);
     private long _lastNumber;
 
-    // The list of actors that are not in order yet.
+    // The linked list of actors that are not sorted yet.
     private LockActor? _newest;
     private int _newCount;
 
-    /// <summary>How many there are.</summary>
+    /// <summary>The number of actors in the index.</summary>
     public int Count
     {
         get
@@ -29,8 +30,9 @@ public sealed class ActorIndex
         }
     }
 
-    /// <summary>Puts an actor in; again does nothing.</summary>
-    /// <param name="actor">The actor. Another one of its key may be there: one comes while the other goes.</param>
+    /// <summary>Adds an actor. Adding it again has no effect.</summary>
+    /// <param name="actor">The actor. The index may hold another actor with the same key, while one replaces the
+    /// other.</param>
     public void Add(LockActor actor)
     {
         ArgumentNullException.ThrowIfNull(actor);
@@ -51,7 +53,7 @@ public sealed class ActorIndex
         }
     }
 
-    /// <summary>Takes an actor out, if it is there.</summary>
+    /// <summary>Removes an actor, if it is in the index.</summary>
     /// <param name="actor">The actor.</param>
     public void Remove(LockActor actor)
     {
@@ -71,7 +73,8 @@ public sealed class ActorIndex
         }
     }
 
-    /// <summary>Tells the lease store of all leases again, which it may have forgotten. Does not wait for it.</summary>
+    /// <summary>Makes every actor rewrite its lease, because the lease store may have lost data. Runs in the
+    /// background.</summary>
     public void Reclaim() => ThreadPool.UnsafeQueueUserWorkItem(
         static index =>
         {
@@ -83,11 +86,12 @@ public sealed class ActorIndex
         this,
         preferLocal: false);
 
-    /// <summary>All of them, in order. What comes or goes meanwhile may be missing.</summary>
+    /// <summary>Enumerates all actors in key order. Actors that are added or removed meanwhile may be
+    /// missing.</summary>
     public IEnumerable<LockActor> All() => From("", "");
 
-    /// <summary>Those whose key begins with a prefix and comes after another, in order.</summary>
-    /// <param name="prefix">What the keys begin with.</param>
+    /// <summary>Enumerates, in key order, the actors whose keys have a prefix and follow a given key.</summary>
+    /// <param name="prefix">The prefix that the keys must have.</param>
     /// <param name="after">Only keys after this one.</param>
     public IEnumerable<LockActor> From(string prefix, string after)
     {
@@ -116,7 +120,8 @@ public sealed class ActorIndex
         }
     }
 
-    /// <summary>Puts some of the new ones in order. False when none are left.</summary>
+    /// <summary>Sorts a batch of new actors into the index.</summary>
+    /// <returns>False if no unsorted actor is left.</returns>
     private bool PutInOrder()
     {
         lock (_gate)
@@ -153,7 +158,8 @@ public sealed class ActorIndex
         _newCount--;
     }
 
-    /// <summary>The next entries after one.</summary>
+    /// <summary>Copies the entries that follow <paramref name="after"/> into a page, and returns their
+    /// number.</summary>
     private int Read(in Entry after, Entry[] page)
     {
         lock (_gate)
@@ -193,13 +199,13 @@ public sealed class ActorIndex
     }
 }
 
-/// <summary>Where an actor stands in its <see cref="ActorIndex"/>, under whose lock this is.</summary>
+/// <summary>The position of an actor in its <see cref="ActorIndex"/>. The lock of that index protects it.</summary>
 internal struct ActorIndexEntry
 {
-    /// <summary>In the order of keys: tells actors of one key apart. Zero for an actor that is not in order.</summary>
+    /// <summary>Distinguishes sorted actors that have the same key. Zero for an actor that is not sorted.</summary>
     public long Number;
 
-    /// <summary>It came after the last reader, and stands between its neighbours in time.</summary>
+    /// <summary>Whether the actor was added after the last read, and is still in the list of unsorted actors.</summary>
     public bool IsNew;
     public LockActor? Older;
     public LockActor? Newer;

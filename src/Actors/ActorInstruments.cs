@@ -8,8 +8,8 @@ using LockActors.Wire;
 
 namespace LockActors.Actors;
 
-/// <summary>The metrics and traces of the process that grants locks; docs/OPERATIONS.md lists them. A key is never a
-/// metric's tag: there may be millions of them.</summary>
+/// <summary>The metrics and traces of a process that grants locks. Lock keys are never used as metric tags, because
+/// there may be millions of them.</summary>
 public static class ActorInstruments
 {
     private const string OutcomeTag = "lock.outcome";
@@ -45,7 +45,7 @@ public static class ActorInstruments
         "lockactors.grants", "{grant}", "Locks that were granted.");
 
     private static readonly Histogram<double> WaitDuration = Meter.CreateHistogram(
-        "lockactors.wait.duration", "s", "How long requests waited that were granted.", advice: Buckets);
+        "lockactors.wait.duration", "s", "How long granted requests waited.", advice: Buckets);
 
     private static readonly Histogram<double> LeaseDuration = Meter.CreateHistogram(
         "lockactors.lease.duration", "s", "How long leases were held.", advice: Buckets);
@@ -53,14 +53,14 @@ public static class ActorInstruments
     private static readonly Histogram<double> RecallDuration = Meter.CreateHistogram(
         "lockactors.recall.duration",
         "s",
-        "How long others waited for a lease that its client kept.",
+        "How long the recall of a cached lease took.",
         advice: Buckets);
 
     private static readonly Counter<long> Losses = Meter.CreateCounter<long>(
-        "lockactors.leases.lost", "{lease}", "Leases that ended against their holder's will.");
+        "lockactors.leases.lost", "{lease}", "Leases that expired, were revoked or were lost.");
 
     private static readonly Histogram<double> StoreDuration = Meter.CreateHistogram(
-        "lockactors.store.duration", "s", "How long the lease store took.", advice: Buckets);
+        "lockactors.store.duration", "s", "The duration of lease store calls.", advice: Buckets);
 
     private static readonly Counter<long> StoreErrors = Meter.CreateCounter<long>(
         "lockactors.store.errors", "{error}", "Changes in the lease store with an unknown outcome.");
@@ -78,26 +78,27 @@ public static class ActorInstruments
         "lockactors.wait.longest",
         static () => ActorGauges.Lately(Actors()).LongestWait.TotalSeconds,
         "s",
-        "How long the request that has waited longest waits already.");
+        "The age of the oldest waiting request.");
 
     private static readonly ObservableGauge<double> LongestHold = Meter.CreateObservableGauge(
         "lockactors.hold.longest",
         static () => MeasureHolds(),
         "s",
-        "How long the lock that has been held longest is held already.");
+        "The age of the oldest hold.");
 
-    /// <summary>Counts the actors of a place among those of this process, for as long as the place lives.</summary>
-    /// <param name="place">What the actors live in.</param>
-    /// <param name="actors">Its actors.</param>
+    /// <summary>Includes a set of actors in the gauges of this process, until their owner is garbage
+    /// collected.</summary>
+    /// <param name="place">The object that owns the actors.</param>
+    /// <param name="actors">Enumerates the actors.</param>
     public static void Watch(object place, Func<IEnumerable<LockActor>> actors) => Places.AddOrUpdate(place, actors);
 
-    /// <summary>Whether anybody wants to know about requests.</summary>
+    /// <summary>Whether a listener records traces of requests.</summary>
     internal static bool IsTraced => Source.HasListeners();
 
     internal static async ValueTask<AcquireReply> TraceAsync(
         LockKey key, LockMode mode, Func<ValueTask<AcquireReply>> acquire)
     {
-        // Asynchronous, so that the span is not the current activity when the caller goes on.
+        // This method is async so that the span is no longer the current activity when the caller continues.
         using var activity = Source.StartActivity("lockactors.actor.acquire")?.SetTag("lock.key", key.Value)
             .SetTag(ModeTag, WireNames.UnlessExclusive(mode));
         var outcome = "cancelled";
@@ -134,7 +135,7 @@ public static class ActorInstruments
 
             if (fact.IsLoss)
             {
-                // Without the mode: alerts look for an increase, which the first loss of a new series is not.
+                // No mode tag: alerts watch for an increase, and the first value of a new series is not an increase.
                 Losses.Add(1, reason);
             }
         }
@@ -144,12 +145,12 @@ public static class ActorInstruments
         }
     }
 
-    /// <summary>Exclusive leases have no tag, so that they stay in the series that they were in before there were other
-    /// modes.</summary>
+    /// <summary>Exclusive leases have no mode tag, so that they stay in the series that earlier releases
+    /// export.</summary>
     private static TagList TagsOf(LockMode mode) =>
         WireNames.UnlessExclusive(mode) is { } name ? new TagList { { ModeTag, name } } : default;
 
-    /// <summary>Whether anybody wants to know about the lease store.</summary>
+    /// <summary>Whether a listener records metrics or traces of lease store calls.</summary>
     internal static bool IsMeasured => Source.HasListeners() || StoreDuration.Enabled || StoreErrors.Enabled;
 
     internal static async ValueTask<StoreReply> MeasureAsync(
@@ -182,8 +183,8 @@ public static class ActorInstruments
         }
     }
 
-    /// <summary>Is called for each reader of the metrics, before it reads. Alerts look for an increase, and a counter
-    /// that first appears at 1 has none, so their counters are there from the first reading on.</summary>
+    /// <summary>Runs each time metrics are collected. It also publishes the failure counters at zero, because alerts
+    /// watch for an increase, and would miss a counter that first appears at 1.</summary>
     private static int CountHeld()
     {
         foreach (var reason in LossReasons)

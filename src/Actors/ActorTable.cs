@@ -5,9 +5,8 @@ using LockActors.Engine;
 
 namespace LockActors.Actors;
 
-/// <summary>The actors of one process by key: of each lock in use, and of the last that became free. Makes them, finds
-/// them, wakes them, lets free ones go and replaces broken ones, and remembers what outlives them. Safe to use from
-/// any thread.</summary>
+/// <summary>The lock actors of one process, by key: one for each lock in use, and some for recently freed locks. It
+/// creates, wakes, evicts and replaces actors, and keeps the state that must outlive them. Thread-safe.</summary>
 internal sealed class ActorTable : IDisposable
 {
     private readonly ConcurrentDictionary<LockKey, LockActor> _actors = new();
@@ -16,11 +15,8 @@ internal sealed class ActorTable : IDisposable
     private readonly IdleActorEvictor _free;
     private readonly FenceFloor _fence = new();
 
-    /// <param name="limits">The limits of the service.</param>
-    /// <param name="store">Where leases are kept.</param>
-    /// <param name="memory">How long it is remembered how requests ended.</param>
-    /// <param name="time">The clocks.</param>
-    /// <param name="monitor">What is told of events.</param>
+    /// <param name="memory">How long the outcomes of finished requests are remembered.</param>
+    /// <param name="monitor">Receives the events of all actors.</param>
     public ActorTable(
         LockLimits limits, ILeaseStore store, TimeSpan memory, TimeProvider time, ProcessMonitor monitor)
     {
@@ -58,23 +54,24 @@ internal sealed class ActorTable : IDisposable
 
     public ProcessMonitor Monitor { get; }
 
-    /// <summary>What tells this lock service from others that keep leases in the same store. Default: one that no other
-    /// process has.</summary>
+    /// <summary>Identifies this lock service among all that use the same lease store. Default: a random
+    /// number.</summary>
     public uint Service { get; init; } = BitConverter.ToUInt32(RandomNumberGenerator.GetBytes(sizeof(uint)));
 
-    /// <summary>What keys begin with whose locks are held for long on purpose, and are no news to operators.</summary>
+    /// <summary>The key prefixes of locks that are meant to be held for a long time. The gauges for the longest hold
+    /// and wait ignore them.</summary>
     public IReadOnlyList<string> LongHeld { get; init; } = [];
 
-    /// <summary>The actors in the order of their keys.</summary>
+    /// <summary>The actors, sorted by key.</summary>
     public ActorIndex Index { get; } = new();
 
-    /// <summary>How the last requests of keys without an actor ended.</summary>
+    /// <summary>The outcomes of recent requests for keys that have no actor now.</summary>
     public RecentOutcomes Former { get; }
 
-    /// <summary>New actors begin above it: no actor that went had a higher token.</summary>
+    /// <summary>The highest fencing token of any evicted actor. New actors start above it.</summary>
     public FencingToken Fence => _fence.Token;
 
-    /// <summary>Whether a lock is held for long on purpose.</summary>
+    /// <summary>Whether a key has one of the <see cref="LongHeld"/> prefixes.</summary>
     public bool IsHeldForLong(LockKey key)
     {
         foreach (var beginning in LongHeld)
@@ -88,12 +85,12 @@ internal sealed class ActorTable : IDisposable
         return false;
     }
 
-    /// <summary>How many actors wait to be woken.</summary>
+    /// <summary>The number of actors that have a pending deadline.</summary>
     public int DeadlineCount => _deadlines.Count;
 
-    /// <summary>The actor of a key, which is made if there is none.</summary>
-    /// <param name="key">The lock.</param>
-    /// <param name="address">Where calls for it arrive from now on. Default: null, where they arrived before.</param>
+    /// <summary>Gets or creates the actor of a key.</summary>
+    /// <param name="address">The grain activation that serves the key from now on, or null to keep the current
+    /// one.</param>
     public LockActor Get(LockKey key, IActorActivation? address = null)
     {
         while (true)
@@ -114,13 +111,12 @@ internal sealed class ActorTable : IDisposable
         }
     }
 
-    /// <summary>The actor of a key; null when there is none.</summary>
+    /// <summary>Gets the actor of a key, or null if it has none.</summary>
     public LockActor? Find(LockKey key) => _actors.GetValueOrDefault(key);
 
-    /// <summary>A key goes to another process, and its actor here is found no more.</summary>
-    /// <param name="actor">The actor.</param>
-    /// <param name="cancellationToken">Ends waiting for the lease store.</param>
-    /// <returns>What the next actor must know; null when it finds out all by itself.</returns>
+    /// <summary>Removes an actor whose key migrates to another process.</summary>
+    /// <param name="cancellationToken">Cancels the wait for the lease store.</param>
+    /// <returns>The migration state for the next actor, or null if the lease store has all that it needs.</returns>
     public async Task<LeftKey?> LeaveAsync(LockActor actor, CancellationToken cancellationToken)
     {
         _actors.TryRemove(KeyValuePair.Create(actor.Key, actor));
@@ -131,11 +127,11 @@ internal sealed class ActorTable : IDisposable
         return left;
     }
 
-    /// <summary>Has all actors ask the lease store for what is due to it, and grant nothing more.</summary>
-    /// <returns>Completes when it is done, within 2 s.</returns>
+    /// <summary>Makes all actors stop granting, and flush their pending removals to the lease store.</summary>
+    /// <returns>A task that completes when the store has made the changes, or after 2 s.</returns>
     public Task DrainAsync() => Task.WhenAll(_actors.Values.Select(static actor => actor.DrainAsync()));
 
-    /// <summary>Like <see cref="DrainAsync"/>, and does not wait.</summary>
+    /// <summary>Starts what <see cref="DrainAsync"/> does, without waiting for it.</summary>
     public void BeginDrain()
     {
         foreach (var actor in _actors.Values)
@@ -144,7 +140,7 @@ internal sealed class ActorTable : IDisposable
         }
     }
 
-    /// <summary>Nothing is due any more.</summary>
+    /// <summary>Stops all timers.</summary>
     public void Dispose()
     {
         Store.MayHaveForgotten -= Index.Reclaim;
@@ -153,25 +149,25 @@ internal sealed class ActorTable : IDisposable
         _deadlines.Dispose();
     }
 
-    /// <summary>Wakes an actor at a moment, or a little later. For actors, within their turn.</summary>
+    /// <summary>Schedules a wake-up for an actor, at or shortly after a time. An actor calls this within its
+    /// turn.</summary>
     public void WakeAt(LockActor actor, TimeSpan due) => _deadlines.Set(actor, due);
 
-    /// <summary>Takes back <see cref="WakeAt"/>. For actors, within their turn.</summary>
+    /// <summary>Cancels the wake-up that <see cref="WakeAt"/> scheduled. An actor calls this within its turn.</summary>
     public void LetSleep(LockActor actor) => _deadlines.Remove(actor);
 
-    /// <summary>A key became free, and its actor may go. For actors, within their turn.</summary>
-    /// <param name="actor">The actor.</param>
-    /// <param name="due">When it will have nothing left to remember.</param>
+    /// <summary>Makes the actor of a free key eligible for eviction. An actor calls this within its turn.</summary>
+    /// <param name="due">When the actor will have nothing left to remember.</param>
     public void BecameFree(LockActor actor, TimeSpan due) => _free.Add(actor, due);
 
-    /// <summary>An actor broke an invariant and serves no more calls: the next ones reach a fresh one. For actors,
-    /// within their turn, which no other actor's turn waits for.</summary>
+    /// <summary>Replaces an actor that violated an invariant with a new one. The broken actor calls this within its
+    /// turn, for which no other actor's turn waits.</summary>
     public void Replace(LockActor broken)
     {
         _fence.Raise(broken.Floor);
         var fresh = new LockActor(broken.Key, this) { Address = broken.Address };
 
-        // Without a store nothing tells which lease may still be valid.
+        // Without a durable store, the new actor cannot know whether a lease is still valid, so it waits.
         fresh.TakeOver(new LeftKey
         {
             NoGrantFor = Store.IsDurable ? default : Drift.GrantorDeadline(TimeSpan.Zero, Limits.MaxTtl),
@@ -190,7 +186,7 @@ internal sealed class ActorTable : IDisposable
         Index.Add(actor);
         if (actor.IsRetired)
         {
-            // It went before it had come.
+            // The actor was evicted before it was added to the index.
             Index.Remove(actor);
         }
     }
@@ -210,7 +206,7 @@ internal sealed class ActorTable : IDisposable
         Index.Remove(actor);
     }
 
-    /// <summary>The next actor of the key knows what this one knew of tokens and of requests that ended.</summary>
+    /// <summary>Saves an actor's fencing token and request outcomes for the next actor of its key.</summary>
     private void Forget(LockActor actor)
     {
         _fence.Raise(actor.Floor);
@@ -219,7 +215,7 @@ internal sealed class ActorTable : IDisposable
             Former.Add(actor.Key, ended, Time.Monotonic());
         }
 
-        // Of a lease that was released long before its time.
+        // A lease that was released early may have left its deadline behind.
         _deadlines.Remove(actor);
     }
 }

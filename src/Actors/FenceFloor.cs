@@ -1,16 +1,16 @@
 namespace LockActors.Actors;
 
-/// <summary>The highest fencing token of the actors that left a process. Later actors of any key begin above it, so
-/// tokens grow even if the wall clock steps back. Safe to use from any thread.</summary>
+/// <summary>The highest fencing token of all actors that a process has evicted. New actors of any key start above it,
+/// so tokens increase even if the wall clock steps back. Thread-safe.</summary>
 public sealed class FenceFloor
 {
     private long _token;
 
-    /// <summary>No actor that left had a higher token.</summary>
+    /// <summary>The highest fencing token that has been recorded.</summary>
     public FencingToken Token => new(Interlocked.Read(ref _token));
 
-    /// <summary>Takes note of an actor that leaves. A lower token changes nothing.</summary>
-    /// <param name="token">Its highest token.</param>
+    /// <summary>Records the highest token of an evicted actor. A token below the current floor has no effect.</summary>
+    /// <param name="token">The actor's highest fencing token.</param>
     public void Raise(FencingToken token)
     {
         var known = Interlocked.Read(ref _token);

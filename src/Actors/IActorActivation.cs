@@ -2,15 +2,15 @@ using LockActors.Engine;
 
 namespace LockActors.Actors;
 
-/// <summary>Where the calls for an actor arrive, if not at the actor itself: the grain of its key. Called within the
-/// actor's turn, so it must not block or call back.</summary>
+/// <summary>The grain activation that hosts a lock actor. The actor calls it within its turn, so it must neither block
+/// nor call the actor.</summary>
 internal interface IActorActivation
 {
-    /// <summary>Tells a waiter that holds no call open that it was granted the lock, or a client that a lease which it
-    /// keeps is recalled. One that is not told learns it when it asks again with its request id, or renews.</summary>
-    /// <param name="answer">The grant or the recall, with the caller who is to be told.</param>
+    /// <summary>Notifies a waiter without an open call of its grant, or a client of the recall of its cached lease. A
+    /// client that misses the notification finds out when it polls or renews.</summary>
+    /// <param name="answer">The grant or the recall, with the caller to notify.</param>
     void Push(in Answer answer);
 
-    /// <summary>The key became free and its actor went. The address may go as well.</summary>
+    /// <summary>Reports that the key is free and its actor was evicted, so the grain may deactivate.</summary>
     void OnRetired();
 }

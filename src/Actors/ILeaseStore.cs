@@ -2,95 +2,99 @@ using LockActors.Engine;
 
 namespace LockActors.Actors;
 
-/// <summary>Where leases are kept outside the actor. Every change is conditional and safe to repeat, and every call
-/// answers in bounded time, with <see cref="StoreReply.Failed"/> when the outcome is not known.</summary>
-/// <remarks>One call at a time is under way for a key. Methods do not throw for operating errors.</remarks>
+/// <summary>Stores leases outside the lock actor. Every change is conditional and idempotent. Every call completes in
+/// bounded time, with <see cref="StoreReply.Failed"/> if its outcome is unknown.</summary>
+/// <remarks>At most one call for each key is in flight. Methods report operational errors in their result, and do not
+/// throw them.</remarks>
 public interface ILeaseStore
 {
-    /// <summary>Whether an actor that starts must ask what is there. False where every actor's memory is the only
-    /// truth.</summary>
+    /// <summary>Whether leases outlive their actor, so that a new actor must load the key. False if leases exist only
+    /// in the actors' memory.</summary>
     bool IsDurable { get; }
 
-    /// <summary>Whether a lease may be placed before <see cref="LoadAsync"/> told what is there: where another one
-    /// stands, or the fence is higher, <see cref="PlaceAsync"/> refuses and changes nothing. Default: no.</summary>
+    /// <summary>Whether an actor may write a lease without calling <see cref="LoadAsync"/> first. This requires that
+    /// <see cref="PlaceAsync"/> refuses, and changes nothing, if another lease exists or the fencing counter is higher.
+    /// Default: false.</summary>
     bool PlacesUnseen => false;
 
-    /// <summary>Whether readers of several lock services hold a lock together in the store. Then writers of another one
-    /// may wait for a lock that this process keeps, and it asks now and then. Default: no.</summary>
+    /// <summary>Whether readers of several lock services can hold a lock together in this store. If so, actors poll the
+    /// store for writers of other services that are waiting. Default: false.</summary>
     bool SharesReaders => false;
 
-    /// <summary>Raised when the store may have forgotten leases, because it restarted or a replica took over. Actors
-    /// tell it of their leases again then, by <see cref="ExtendAsync"/>. Default: never.</summary>
+    /// <summary>Raised when the store may have lost leases, after a restart or a failover. Actors then rewrite their
+    /// leases with <see cref="ExtendAsync"/>. By default it is never raised.</summary>
     event Action? MayHaveForgotten
     {
         add { }
         remove { }
     }
 
-    /// <summary>The longest time to live that the store was made for; longer leases would not be safe in it. Default:
-    /// no limit.</summary>
+    /// <summary>The longest TTL that is safe in this store. Default: no limit.</summary>
     TimeSpan LongestTtl => TimeSpan.MaxValue;
 
-    /// <summary>How long a lease that was released without waiters stays in the store, so that the next acquire
-    /// replaces it in one step instead of a removal and a placing. Zero where changes cost nothing.</summary>
+    /// <summary>How long the removal of a released lease is deferred if there is no waiter, so that the next acquire
+    /// can replace the lease in one call instead of two. Zero for stores whose calls are cheap.</summary>
     TimeSpan Linger { get; }
 
-    /// <summary>Puts the lease where there is none and its tokens are higher than any before. The same lease again is
-    /// placed again, unless it has another number of tokens there.</summary>
+    /// <summary>Writes a lease if the lock is free and the lease's tokens are above the fencing counter. Writing the
+    /// same lease again succeeds, unless it is stored with a different number of tokens.</summary>
     /// <param name="key">The lock.</param>
-    /// <param name="effect">The lease, its tokens and its time to live.</param>
+    /// <param name="effect">The lease, its fencing tokens and its TTL.</param>
     ValueTask<StoreReply> PlaceAsync(LockKey key, StoreEffect effect);
 
-    /// <summary>Puts the new lease where the old one is, in one step, if the old one has at most
-    /// <see cref="StoreEffect.OldLeftAtMost"/> left, in <see cref="StoreEffect.OldEpoch"/>.</summary>
+    /// <summary>Atomically replaces an old lease with a new one, if the old lease has at most
+    /// <see cref="StoreEffect.OldLeftAtMost"/> left and its epoch is <see cref="StoreEffect.OldEpoch"/>.</summary>
     /// <param name="key">The lock.</param>
-    /// <param name="effect">Both leases, the tokens and the time to live.</param>
+    /// <param name="effect">Both leases, the fencing tokens and the TTL.</param>
     ValueTask<StoreReply> ReplaceAsync(LockKey key, StoreEffect effect);
 
-    /// <summary>Gives the lease this time to live, from now on, if the lease is there and has less left: an extension
-    /// that lands late must not shorten a later one. A time to live of zero only looks whether the lease is there;
-    /// where nothing is there, the refusal names the highest fencing token that the store still knows. A store that has
-    /// forgotten the lease, and knows of none as late, may take it back. The fence rises to
-    /// <see cref="StoreEffect.Fence"/>, and then by <see cref="StoreEffect.MoreTokens"/>.</summary>
+    /// <summary>Sets the remaining time of a stored lease to a TTL, unless it has more left: an extension that arrives
+    /// late must not shorten a later one.</summary>
     /// <param name="key">The lock.</param>
-    /// <param name="effect">The lease and its time to live.</param>
+    /// <param name="effect">The lease and its TTL.</param>
+    /// <remarks>A TTL of zero only checks that the lease exists. If the lock is free, the refusal carries the fencing
+    /// counter. A store that has lost the lease, and knows of no later one, may write it again. The fencing counter
+    /// rises to <see cref="StoreEffect.Fence"/>, and then by <see cref="StoreEffect.MoreTokens"/>.</remarks>
     ValueTask<StoreReply> ExtendAsync(LockKey key, StoreEffect effect);
 
-    /// <summary>Takes the lease away if it is there and has at most <see cref="StoreEffect.OldLeftAtMost"/>
-    /// left, in <see cref="StoreEffect.OldEpoch"/>.</summary>
+    /// <summary>Removes a lease if it has at most <see cref="StoreEffect.OldLeftAtMost"/> left and its epoch is
+    /// <see cref="StoreEffect.OldEpoch"/>.</summary>
     /// <param name="key">The lock.</param>
     /// <param name="effect">The lease.</param>
     ValueTask<StoreReply> RemoveAsync(LockKey key, StoreEffect effect);
 
-    /// <summary>Takes away what stands there with more than <see cref="StoreEffect.Longest"/> left, whatever it is, but
-    /// nothing without an end. Done when something was taken away. Default: there is never such a thing.</summary>
+    /// <summary>Removes the lock's entry, whichever client wrote it, if it has more than
+    /// <see cref="StoreEffect.Longest"/> left. An entry without an expiry stays. The outcome is
+    /// <see cref="StoreOutcome.Done"/> if an entry was removed. By default nothing is removed.</summary>
     /// <param name="key">The lock.</param>
-    /// <param name="effect">The longest that a lease can have left.</param>
+    /// <param name="effect">The longest time that a lease can have left.</param>
     ValueTask<StoreReply> RemoveOverlongAsync(LockKey key, StoreEffect effect) =>
         new(StoreReply.Refused(StoreRefusalKind.Absent));
 
-    /// <summary>What is there, when an actor starts.</summary>
+    /// <summary>Reads the leases and the fencing counter of a lock.</summary>
     /// <param name="key">The lock.</param>
     ValueTask<StoredState> LoadAsync(LockKey key);
 
-    /// <summary>Whether the store can do now what a grant needs, a write. Null when it can, or why not, for people.
-    /// Default: whether it answers a read.</summary>
+    /// <summary>Checks whether the store can write now, as a grant requires. By default it checks only that a read
+    /// succeeds.</summary>
     /// <param name="spare">A lock that no client uses.</param>
+    /// <returns>Null if the store is healthy, otherwise a description of the problem.</returns>
     async ValueTask<string?> CheckAsync(LockKey spare)
     {
         var state = await LoadAsync(spare).ConfigureAwait(false);
         return state.IsKnown ? null : state.Cause ?? "no answer from the store";
     }
 
-    /// <summary>For how much longer a foreign client holds the key, for people; <see cref="TimeSpan.MaxValue"/> without
-    /// an end, and null when none does, as far as is known. Default: there are no foreign clients.</summary>
+    /// <summary>Reads how much longer a third-party client holds the lock, for display.</summary>
     /// <param name="key">The lock.</param>
+    /// <returns>The remaining time; <see cref="TimeSpan.MaxValue"/> if the key has no expiry; null if no third-party
+    /// client is known to hold it, which is the default.</returns>
     ValueTask<TimeSpan?> LookOutsideAsync(LockKey key) => new((TimeSpan?)null);
 
-    /// <summary>Asks to be told when the key that a foreign client holds may have become free. A hint only: the actor
-    /// looks now and then by itself.</summary>
+    /// <summary>Subscribes to notifications that a lock which is held elsewhere may have become free. They are only
+    /// hints, because the actor also polls.</summary>
     /// <param name="key">The lock.</param>
     /// <param name="onFreed">Called from any thread, possibly more than once.</param>
-    /// <returns>Ends the watch when disposed.</returns>
+    /// <returns>The subscription, which ends when it is disposed; null if the store sends no notifications.</returns>
     IDisposable? WatchOutside(LockKey key, Action onFreed);
 }

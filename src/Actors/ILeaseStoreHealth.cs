@@ -2,13 +2,14 @@ using LockActors.Monitoring;
 
 namespace LockActors.Actors;
 
-/// <summary>How the servers of a lease store are; implemented by stores that have any.</summary>
+/// <summary>Reports the health of the servers behind a lease store. Stores without servers need not implement
+/// it.</summary>
 public interface ILeaseStoreHealth
 {
-    /// <summary>What kind of store it is: <c>redis</c>, <c>redlock</c>, <c>file</c> or <c>storage</c>.</summary>
+    /// <summary>The kind of store: <c>redis</c>, <c>redlock</c>, <c>file</c> or <c>storage</c>.</summary>
     string Kind { get; }
 
-    /// <summary>Asks every master. Answers in bounded time.</summary>
-    /// <param name="cancellationToken">Ends waiting for the answers.</param>
+    /// <summary>Queries the state of every master. Completes in bounded time.</summary>
+    /// <param name="cancellationToken">Cancels the wait for the replies.</param>
     ValueTask<IReadOnlyList<StoreMaster>> AskAsync(CancellationToken cancellationToken = default);
 }

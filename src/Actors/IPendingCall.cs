@@ -2,15 +2,16 @@ using LockActors.Engine;
 
 namespace LockActors.Actors;
 
-/// <summary>A call that waits for its answer. Its caller goes on outside the actor's turn.</summary>
+/// <summary>A call to a lock actor that has not been answered yet. Its caller resumes outside the actor's
+/// turn.</summary>
 internal interface IPendingCall
 {
-    /// <summary>Takes the answer, for <see cref="Answer"/>.</summary>
+    /// <summary>Stores the answer, which <see cref="Answer"/> delivers.</summary>
     void Take(in Answer answer);
 
-    /// <summary>Lets the caller go on, on this thread if that is one of the pool. Not within a turn.</summary>
+    /// <summary>Resumes the caller, inline if this is a thread pool thread. Must not be called within a turn.</summary>
     void Answer();
 
-    /// <summary>Lets the caller go on, on a thread of the pool.</summary>
+    /// <summary>Stores the answer, and resumes the caller on the thread pool.</summary>
     void AnswerLater(in Answer answer);
 }

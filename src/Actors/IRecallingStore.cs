@@ -3,12 +3,12 @@ namespace LockActors.Actors;
 /// <summary>A lease store through which other processes recall a cached lease, by its <see cref="CacheTag"/>.</summary>
 internal interface IRecallingStore
 {
-    /// <summary>Raised when another process wants a lock.</summary>
+    /// <summary>Raised when another process requests a lock whose lease this process caches.</summary>
     event Action<LockKey>? Wanted;
 
     /// <summary>The address at which this process receives recalls.</summary>
     ushort Address { get; }
 
-    /// <summary>Begins to listen, and returns whether recalls are received already.</summary>
+    /// <summary>Subscribes to recalls, and returns whether the subscription is active already.</summary>
     bool Listen();
 }

@@ -1,15 +1,13 @@
 namespace LockActors.Actors;
 
-/// <summary>Goes on with a request whose first attempt did not settle it. Asked by the actor, so that a request which
-/// waits for its turn and gets it costs nothing but the actor's own wait.</summary>
+/// <summary>Retries an acquire whose first attempt had no final outcome. The actor calls it only in that case, so that
+/// a request which simply waits and is granted needs no retry loop.</summary>
 internal interface IRequestOwner
 {
-    /// <summary>Goes on with a request.</summary>
-    /// <param name="key">The lock.</param>
-    /// <param name="request">The request.</param>
-    /// <param name="start">When it was made.</param>
-    /// <param name="first">How its first attempt ended.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <summary>Continues an acquire until its outcome is final.</summary>
+    /// <param name="start">When the request was made.</param>
+    /// <param name="first">The result of its first attempt.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     ValueTask<AcquireReply> ResumeAsync(
         LockKey key,
         LockRequest request,

@@ -1,16 +1,15 @@
 namespace LockActors.Actors;
 
-/// <summary>Lets the actors of free keys go: each when it has nothing left to remember, and the first of them for each
-/// new one when there are too many. What becomes due together goes in small batches, so that a hundred thousand keys
-/// that become free together hold nothing up.</summary>
-/// <remarks>Safe to use from any thread. Calls actors and their host outside its lock.</remarks>
+/// <summary>Evicts the actors of free keys once they have nothing left to remember, or earlier if there are too many.
+/// It works in small batches, so that 100,000 keys that become free together do not stall the process.</summary>
+/// <remarks>Thread-safe. It calls actors and their grains outside its lock.</remarks>
 internal sealed class IdleActorEvictor : IDisposable
 {
-    /// <summary>How many free keys keep their actors: 500. An actor that stays for long costs the collector many times
-    /// what making another one costs, and what it remembers can be left behind.</summary>
+    /// <summary>How many free keys keep their actors. A long-lived actor costs the garbage collector much more than
+    /// creating a new one, and its state can be saved without it.</summary>
     public const int Capacity = 500;
 
-    /// <summary>So many go at once, and the next ones after a pause.</summary>
+    /// <summary>How many actors are evicted in one batch.</summary>
     private const int AtOnce = 500;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
@@ -23,10 +22,8 @@ internal sealed class IdleActorEvictor : IDisposable
     private TimeSpan _notBefore;
     private bool _disposed;
 
-    /// <summary>Begins with none.</summary>
-    /// <param name="time">The clocks.</param>
-    /// <param name="retire">Lets an actor go if its key is still free and was not taken since it was added with a
-    /// moment. Must not block.</param>
+    /// <param name="retire">Evicts an actor if its key has stayed free since it was added with that time. Must not
+    /// block.</param>
     public IdleActorEvictor(TimeProvider time, Action<LockActor, TimeSpan> retire)
     {
         _time = time;
@@ -38,7 +35,7 @@ internal sealed class IdleActorEvictor : IDisposable
             Timeout.InfiniteTimeSpan));
     }
 
-    /// <summary>How many wait to go.</summary>
+    /// <summary>The number of actors that are waiting to be evicted.</summary>
     public int Count
     {
         get
@@ -50,9 +47,8 @@ internal sealed class IdleActorEvictor : IDisposable
         }
     }
 
-    /// <summary>An actor is free, and may go at a moment.</summary>
-    /// <param name="actor">The actor.</param>
-    /// <param name="due">The moment, on the monotonic clock.</param>
+    /// <summary>Schedules the eviction of a free actor.</summary>
+    /// <param name="due">When to evict it, on the monotonic clock.</param>
     public void Add(LockActor actor, TimeSpan due)
     {
         lock (_gate)
@@ -62,11 +58,11 @@ internal sealed class IdleActorEvictor : IDisposable
         }
     }
 
-    /// <summary>There is a new actor: where there are too many free ones, the least recently used of them go. Not
-    /// within an actor's turn.</summary>
+    /// <summary>Evicts the least recently used free actors if there are too many. Call it for each new actor, outside
+    /// any actor's turn.</summary>
     public void MakeRoom()
     {
-        // Two for one, so that what is beyond the capacity melts away.
+        // Two evictions for each new actor, so that an excess shrinks.
         for (var i = 0; i < 2; i++)
         {
             LockActor? first;
@@ -83,7 +79,7 @@ internal sealed class IdleActorEvictor : IDisposable
         }
     }
 
-    /// <summary>Lets no more go.</summary>
+    /// <summary>Stops evicting.</summary>
     public void Dispose()
     {
         lock (_gate)

@@ -2,18 +2,19 @@ using LockActors.Actors;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Finds the lease store that an application added to its services.</summary>
+/// <summary>Resolves the lease store that an application registered for dependency injection.</summary>
 public static class LeaseStoreServices
 {
-    /// <summary>The lease store of a lock service: the one that its options name, or else the application's, or none.
-    /// An application has one; of several it is not clear where its locks live.</summary>
-    /// <param name="services">The services of the application.</param>
-    /// <param name="named">The store that the options of the lock service name; <see cref="NoLeaseStore"/> names
+    /// <summary>Selects the lease store for a lock service: the store in its options, otherwise the registered one,
+    /// otherwise <see cref="NoLeaseStore"/>.</summary>
+    /// <param name="services">The application's service provider.</param>
+    /// <param name="named">The store in the options of the lock service; <see cref="NoLeaseStore"/> if they name
     /// none.</param>
-    /// <param name="lockService">What adds the lock service, for errors: <c>UseLocal()</c>.</param>
-    /// <param name="name">The name of the lock client; the keyed store of this name comes before the one without.
-    /// Default: null, a client without a name.</param>
-    /// <exception cref="InvalidOperationException">There are several stores; the message names them.</exception>
+    /// <param name="lockService">The method that registers the lock service, for error messages, such as
+    /// <c>UseLocal()</c>.</param>
+    /// <param name="name">The name of the lock client. A keyed store with this name takes precedence over an unkeyed
+    /// one. Default: null, the unnamed client.</param>
+    /// <exception cref="InvalidOperationException">Several stores are registered. The message names them.</exception>
     public static ILeaseStore ChooseLeaseStore(
         this IServiceProvider services, ILeaseStore named, string lockService, string? name = null)
     {
@@ -27,7 +28,7 @@ public static class LeaseStoreServices
         List<ILeaseStore> added = name is null ? [] : [.. services.GetKeyedServices<ILeaseStore>(name)];
         if (added.Count == 0)
         {
-            // A client with a name may have a store of its own beside the application's.
+            // A named client uses the application's store unless it has its own.
             added = [.. services.GetServices<ILeaseStore>().Where(static store => store is not NoLeaseStore)];
         }
 

@@ -2,32 +2,34 @@ using Microsoft.Extensions.Logging;
 
 namespace LockActors.Actors;
 
-/// <summary>How a <see cref="LocalLockService"/> works.</summary>
+/// <summary>Options for a <see cref="LocalLockService"/>.</summary>
 public sealed record LocalLockOptions
 {
-    /// <summary>The limits of the service. No lease exceeds the store's <see cref="ILeaseStore.LongestTtl"/> either.
+    /// <summary>The limits of the service. TTLs are also limited by the store's <see cref="ILeaseStore.LongestTtl"/>.
     /// Default: <see cref="LockLimits.Default"/>.</summary>
     public LockLimits Limits { get; init; } = LockLimits.Default;
 
-    /// <summary>What the keys begin with whose locks are held for long on purpose, such as <c>leader/</c>. The metrics
-    /// <c>lockactors.wait.longest</c> and <c>lockactors.hold.longest</c> leave them out. Default: none.</summary>
+    /// <summary>The key prefixes of locks that are meant to be held for a long time, such as <c>leader/</c>. The
+    /// metrics <c>lockactors.wait.longest</c> and <c>lockactors.hold.longest</c> ignore these locks. Default:
+    /// none.</summary>
     public IReadOnlyList<string> LongHeld { get; init; } = [];
 
-    /// <summary>Where leases are kept. Default: nowhere but in memory; with dependency injection, in the
-    /// <see cref="ILeaseStore"/> of the application (<c>AddRedisLeaseStore</c>), if there is one.</summary>
+    /// <summary>The store for leases. Default: the <see cref="ILeaseStore"/> that the application registered (for
+    /// example with <c>AddRedisLeaseStore</c>), or memory if there is none.</summary>
     public ILeaseStore Store { get; init; } = NoLeaseStore.Instance;
 
-    /// <summary>How long it is remembered how the last requests of a free lock ended, for requests that come late or
-    /// twice. Default: 30 s; range: 1 s to 1 hour. Of more than 100,000 locks that became free within that time, the
-    /// first ones are forgotten early.</summary>
+    /// <summary>How long a free lock remembers the outcomes of its last requests, so that late or repeated calls get
+    /// the same answer. If more than 100,000 locks become free within this time, the oldest are forgotten early.
+    /// Default: 30 s; range: 1 s to 1 hour.</summary>
     public TimeSpan IdleAfter { get; init; } = LockActor.Memory;
 
-    /// <summary>Where losses of leases are logged. Default: nowhere, or with dependency injection the application's log
-    /// under <see cref="LockAudit.Category"/>.</summary>
+    /// <summary>The logger for lost leases. Default: the application's logger for <see cref="LockAudit.Category"/> with
+    /// dependency injection, otherwise none.</summary>
     public ILogger? Audit { get; init; }
 
-    /// <summary>Checks these options against their ranges.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">An option is out of its range; the message names both.</exception>
+    /// <summary>Validates these options.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">An option is out of range. The message names the option and its
+    /// range.</exception>
     public void Validate()
     {
         ArgumentNullException.ThrowIfNull(Limits);

@@ -17,7 +17,7 @@ public sealed partial class LocalLockService
         CancellationToken cancellationToken) =>
         new LocalAcquire(this, key, request, start, first).RunAsync(cancellationToken);
 
-    /// <summary>A request to an actor, whose first attempt has ended already.</summary>
+    /// <summary>The retry loop of a local acquire whose first attempt has already completed.</summary>
     private sealed class LocalAcquire(
         LocalLockService service, LockKey key, LockRequest request, TimeSpan start, Task<AcquireReply> first)
         : PendingAcquire(service, key, request, service._table.Time)
@@ -26,7 +26,7 @@ public sealed partial class LocalLockService
 
         protected override TimeSpan Start => start;
 
-        /// <summary>A caller that comes back by itself is told at once that the lease store does not answer.</summary>
+        /// <summary>A caller that retries by itself learns at once that the lease store is unavailable.</summary>
         protected override bool MayTryAgain => !Request.OutlivesCall && !Volatile.Read(ref service._disposed);
 
         protected override bool MayHaveLeftSomething => false;

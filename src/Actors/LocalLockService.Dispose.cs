@@ -4,9 +4,9 @@ public sealed partial class LocalLockService
 {
     private bool _disposed;
 
-    /// <summary>Ends the service: acquires are answered <see cref="LockOutcome.Unavailable"/>. What the lease store has
-    /// yet to remove is sent at once, but not waited for; <see cref="DisposeAsync"/> does. Leases that are held stay in
-    /// the store until their time ends.</summary>
+    /// <summary>Shuts the service down, after which acquires return <see cref="LockOutcome.Unavailable"/>. Pending
+    /// removals are sent to the lease store, but only <see cref="DisposeAsync"/> waits for them. Held leases stay in
+    /// the store until they expire.</summary>
     public void Dispose()
     {
         Volatile.Write(ref _disposed, true);
@@ -14,9 +14,9 @@ public sealed partial class LocalLockService
         _table.Dispose();
     }
 
-    /// <summary>Ends the service: acquires are answered <see cref="LockOutcome.Unavailable"/>, and the lease store has
-    /// 2 s to remove the leases that were released; a key that it did not free by then is logged. Leases that are held
-    /// stay in the store until their time ends.</summary>
+    /// <summary>Shuts the service down, after which acquires return <see cref="LockOutcome.Unavailable"/>. Waits up to
+    /// 2 s for the lease store to remove released leases, and logs each key that it did not free. Held leases stay in
+    /// the store until they expire.</summary>
     public async ValueTask DisposeAsync()
     {
         Volatile.Write(ref _disposed, true);

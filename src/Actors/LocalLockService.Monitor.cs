@@ -34,7 +34,7 @@ public sealed partial class LocalLockService
         var source = _table.Monitor.Source;
         var seen = after?.Of(source);
 
-        // A position of an earlier process: what it missed is not known.
+        // The position belongs to an earlier process, so the number of missed events is unknown.
         var unknown = after is { Sources.Count: > 0 } && !after.Sources.ContainsKey(source) ? 1 : 0;
         for (var first = true; ; first = false)
         {

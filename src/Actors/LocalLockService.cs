@@ -5,19 +5,19 @@ using LockActors.Wire;
 
 namespace LockActors.Actors;
 
-/// <summary>The in-process host: the actors of one process by key. Everything but the way over the network is the
-/// same as in a cluster.</summary>
+/// <summary>A lock service that runs its lock actors in the calling process, without Orleans. It applies the same rules
+/// as a cluster.</summary>
 public sealed partial class LocalLockService
     : ILockService, ILockMonitor, IRequestOwner, ISharesLeaseStore, IDurabilityInfo, IHasStoreReader, IDisposable,
         IAsyncDisposable
 {
     private readonly ActorTable _table;
 
-    /// <summary>Starts a service.</summary>
-    /// <param name="options">The limits, the lease store and the rest. Default: <see cref="LocalLockOptions"/> as it
-    /// comes.</param>
-    /// <param name="time">The clocks. Default: the system's.</param>
-    /// <exception cref="ArgumentOutOfRangeException">An option is out of its range.</exception>
+    /// <summary>Creates a local lock service.</summary>
+    /// <param name="options">The limits, the lease store and other options. Default: those of
+    /// <see cref="LocalLockOptions"/>.</param>
+    /// <param name="time">The time provider. Default: <see cref="TimeProvider.System"/>.</param>
+    /// <exception cref="ArgumentOutOfRangeException">An option is out of range.</exception>
     public LocalLockService(LocalLockOptions? options = null, TimeProvider? time = null)
     {
         options ??= new LocalLockOptions();
@@ -33,7 +33,7 @@ public sealed partial class LocalLockService
         };
     }
 
-    /// <summary>How many keys have an actor now.</summary>
+    /// <summary>The number of keys that currently have an actor.</summary>
     public int ActorCount => _table.Index.Count;
 
     internal ActorTable Table => _table;
@@ -58,7 +58,7 @@ public sealed partial class LocalLockService
 
         if (request.MayKeep && _table.Recalls?.Listen() != true)
         {
-            // Other processes could not ask for the lease; and in memory, keeping it saves nothing.
+            // Other processes could not recall the lease. With leases in memory, caching saves nothing.
             request = request with { MayKeep = false };
         }
 
@@ -68,20 +68,20 @@ public sealed partial class LocalLockService
             return first;
         }
 
-        // Most locks are free, and without a lease store their grant is there at once.
+        // Fast path: most locks are free, and without a lease store they are granted synchronously.
         var reply = first.Result;
         return reply.Outcome == LockOutcome.Unavailable
             ? ResumeAsync(key, request, _table.Time.Monotonic(), Task.FromResult(reply), cancellationToken)
             : new(reply);
     }
 
-    /// <summary>Processes that have only the lease store in common know nothing of each other's holders.</summary>
+    /// <summary>Rejects the modes that need a common actor, where processes share only a lease store.</summary>
     private LimitViolation? CheckMode(LockRequest request) =>
         request.Mode == LockMode.Exclusive || !_table.Store.IsDurable
             || (request.Mode != LockMode.Upgradeable && _table.Store.SharesReaders) ? null : new(
             "mode",
-            $"mode is {WireNames.Of(request.Mode)}, which processes that share only {_table.Store} do not have; "
-            + "it takes a lock server or lock grains.");
+            $"mode is {WireNames.Of(request.Mode)}, which is not supported where processes share only "
+            + $"{_table.Store}. Use a lock server or lock grains.");
 
     /// <inheritdoc/>
     public ValueTask<RenewReply> ConfirmAsync(

@@ -6,19 +6,19 @@ using Microsoft.Extensions.Logging;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Keeps locks in the process that uses them.</summary>
+/// <summary>Registers a lock service that runs in the application's own process.</summary>
 public static class LocalLockServiceExtensions
 {
     private const string Add = "AddLocalLockService()";
     private const string Choose = "UseLocal()";
 
-    /// <summary>Adds <see cref="LocalLockService"/> as the <see cref="ILockService"/> of the process. Leases are kept
-    /// in the application's <see cref="ILeaseStore"/> (<c>AddRedisLeaseStore</c>); without one, in memory.</summary>
-    /// <param name="services">The services of the application.</param>
-    /// <param name="options">The limits, the lease store and the rest. Default: <see cref="LocalLockOptions"/> as it
-    /// comes.</param>
-    /// <exception cref="InvalidOperationException">There is another <see cref="ILockService"/> already; the message
-    /// names both.</exception>
+    /// <summary>Registers <see cref="LocalLockService"/> as the application's <see cref="ILockService"/>. It stores
+    /// leases in the registered <see cref="ILeaseStore"/> (see <c>AddRedisLeaseStore</c>), or in memory if there is
+    /// none.</summary>
+    /// <param name="services">The service collection.</param>
+    /// <param name="options">Creates the options. Default: those of <see cref="LocalLockOptions"/>.</param>
+    /// <exception cref="InvalidOperationException">Another <see cref="ILockService"/> is already registered. The
+    /// message names both.</exception>
     public static IServiceCollection AddLocalLockService(
         this IServiceCollection services, Func<IServiceProvider, LocalLockOptions>? options = null)
     {
@@ -26,13 +26,13 @@ public static class LocalLockServiceExtensions
         return Use(new LockClientBuilder(services), Add, options).Services;
     }
 
-    /// <summary>Lets the lock client use locks that live in its own process. Leases are kept in the application's
-    /// <see cref="ILeaseStore"/> (<c>AddRedisLeaseStore</c>), or for a client with a name in the keyed one of that
-    /// name, if there is one; without either, in memory.</summary>
-    /// <param name="builder">What <c>AddLockClient()</c> returned.</param>
-    /// <param name="options">The limits, the lease store and the rest. Default: <see cref="LocalLockOptions"/> as it
-    /// comes.</param>
-    /// <exception cref="InvalidOperationException">The client has a transport already; the message names
+    /// <summary>Makes the lock client use a lock service in its own process. Leases are stored in the registered
+    /// <see cref="ILeaseStore"/> (see <c>AddRedisLeaseStore</c>), or in memory if there is none. A named client prefers
+    /// the keyed store with its name.</summary>
+    /// <param name="builder">The builder that <c>AddLockClient()</c> returned.</param>
+    /// <param name="options">The limits, the lease store and other options. Default: those of
+    /// <see cref="LocalLockOptions"/>.</param>
+    /// <exception cref="InvalidOperationException">The client already has a transport. The message names
     /// both.</exception>
     public static LockClientBuilder UseLocal(this LockClientBuilder builder, LocalLockOptions? options = null)
     {

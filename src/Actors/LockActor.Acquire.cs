@@ -5,18 +5,16 @@ namespace LockActors.Actors;
 
 public sealed partial class LockActor
 {
-    /// <summary>Asks for the lock and waits as long as the request allows.</summary>
-    /// <param name="request">The request, within the limits.</param>
-    /// <param name="cancellationToken">Ends the call, as a broken connection does: the request keeps its place for a
-    /// while. A caller that gives up cancels the request.</param>
+    /// <summary>Acquires the lock, waiting as long as the request allows.</summary>
+    /// <param name="request">The request, which must be within the limits.</param>
+    /// <param name="cancellationToken">Abandons this call, as a broken connection would. The request keeps its queue
+    /// position for a while; use <see cref="CancelAsync"/> to withdraw it.</param>
     public ValueTask<AcquireReply> AcquireAsync(LockRequest request, CancellationToken cancellationToken = default) =>
         AcquireAsync(request, null, cancellationToken);
 
     /// <inheritdoc cref="AcquireAsync(LockRequest, CancellationToken)"/>
-    /// <param name="request">The request, within the limits.</param>
-    /// <param name="owner">Goes on with a request that waited and is not settled by that. Null: the caller
-    /// does.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
+    /// <param name="owner">Retries a request that has no final outcome after this attempt. If it is null, the caller
+    /// retries.</param>
     internal ValueTask<AcquireReply> AcquireAsync(
         LockRequest request, IRequestOwner? owner, CancellationToken cancellationToken)
     {
@@ -100,8 +98,8 @@ public sealed partial class LockActor
             reply = Explain(reply);
             if (reply.Outcome == LockOutcome.Queued && request.Wait <= TimeSpan.Zero)
             {
-                // Another call of the request has taken its place. A caller that does not wait, and hears that it is
-                // queued, takes the request back, and with it what the other call is granted.
+                // A later call of the same request has replaced this one. A caller that does not wait would cancel a
+                // queued request, and with it the grant of the other call.
                 reply = reply with { Outcome = LockOutcome.Busy };
             }
 
@@ -114,7 +112,7 @@ public sealed partial class LockActor
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            // The grant may have come first, or the token a moment after it: either way no caller may rely on it.
+            // The grant may have raced with the cancellation. Either way, no caller may rely on it.
             DetachCall(call, request.Id);
             var error = new OperationCanceledException(cancellationToken);
             if (owner is null)
@@ -128,7 +126,7 @@ public sealed partial class LockActor
         return await owner.ResumeAsync(Key, request, start, first, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>The newest caller of a request that waits; null when there is none.</summary>
+    /// <summary>Gets the latest caller of a waiting request, or null.</summary>
     internal object? CallerOf(RequestId request)
     {
         lock (_turn)
@@ -137,8 +135,8 @@ public sealed partial class LockActor
         }
     }
 
-    /// <summary>Tells that the client of a waiting request is gone, for a request that asks now and then instead of
-    /// keeping a call open.</summary>
+    /// <summary>Reports that the client of a waiting request has disconnected. It applies to requests that poll instead
+    /// of keeping a call open.</summary>
     /// <param name="request">The request.</param>
     public void Detach(RequestId request)
     {
@@ -151,8 +149,8 @@ public sealed partial class LockActor
         }
     }
 
-    /// <summary>The caller of a call is gone. An actor with open calls does not retire, and one that retired
-    /// since knows nothing of the call.</summary>
+    /// <summary>Reports that the caller of an open call has disconnected. An actor with open calls is never evicted, so
+    /// an evicted actor can ignore this.</summary>
     private void DetachCall(CallId call, RequestId request)
     {
         lock (_turn)

@@ -4,7 +4,7 @@ namespace LockActors.Actors;
 
 public sealed partial class LockActor
 {
-    /// <summary>The holder of a lease waits for another lock.</summary>
+    /// <summary>Records that the holder of a lease is waiting for another lock.</summary>
     internal void NoteAwaited(LeaseId lease, AwaitedLock awaited, TimeSpan memory)
     {
         lock (_turn)
@@ -13,9 +13,9 @@ public sealed partial class LockActor
         }
     }
 
-    /// <summary>The holders that keep a request waiting and wait themselves.</summary>
-    /// <param name="request">The request; none when only its name is known.</param>
-    /// <param name="name">What <see cref="RequestId.ToString"/> says of it.</param>
+    /// <summary>Finds the holders that block a request and are themselves waiting for other locks.</summary>
+    /// <param name="request">The request id; none if only its name is known.</param>
+    /// <param name="name">The result of <see cref="RequestId.ToString"/> for the request.</param>
     internal IReadOnlyList<Blocker> BlockersOf(RequestId request, string name)
     {
         lock (_turn)

@@ -7,11 +7,11 @@ public sealed partial class LockActor
     private bool _isOver;
     private bool _hasRun;
 
-    /// <summary>Whether the actor broke an invariant or left its key. It answers every call with <c>Unavailable</c> or
-    /// hands it to its successor, and changes nothing any more.</summary>
+    /// <summary>Whether the actor has stopped, because it violated an invariant or its key migrated. It then changes
+    /// nothing, and forwards each call to its successor or answers <c>Unavailable</c>.</summary>
     public bool IsOver => Volatile.Read(ref _isOver);
 
-    /// <summary>Runs a command of the machine within the turn.</summary>
+    /// <summary>Runs a command of the state machine within the current turn.</summary>
     private void Run_NeedsTurn<TState>(Func<LockMachine, TState, Moment, Decision> command, TState state)
     {
         if (_isOver)
@@ -23,7 +23,7 @@ public sealed partial class LockActor
         {
             if (!_hasRun)
             {
-                // Not earlier: another actor of the key may have come and gone since this one was made.
+                // Not in the constructor: another actor of the key may have come and gone since then.
                 _hasRun = true;
                 _machine.Ended = _table.Former.Take(Key, _table.Time.Monotonic());
             }
@@ -36,9 +36,8 @@ public sealed partial class LockActor
         }
     }
 
-    /// <summary>A broken invariant costs this actor, not its process, and not its key for good: open calls are answered
-    /// with an unknown outcome, and the next call starts a fresh actor, which learns from the lease store what is
-    /// held.</summary>
+    /// <summary>Confines a violated invariant to this actor. Its open calls get an unknown outcome, and the next call
+    /// reaches a new actor, which loads the key from the lease store.</summary>
     private void Fault_NeedsTurn(Exception error)
     {
         if (_isOver)

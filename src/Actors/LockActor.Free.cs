@@ -4,16 +4,16 @@ namespace LockActors.Actors;
 
 public sealed partial class LockActor
 {
-    /// <summary>A free key that remembers nothing stays for so long, for a reader who looks again and again.</summary>
+    /// <summary>The minimum time for which the actor of a free key stays, so that repeated reads reuse it.</summary>
     private static readonly TimeSpan Linger = TimeSpan.FromSeconds(1);
 
     private bool _isAmongFreeKeys;
 
-    /// <summary>Whether it was called, or took the place of an actor that was. Until then it is there for a call that
-    /// is on its way, and must not be the first to go.</summary>
+    /// <summary>Whether the actor has been called, or has replaced one that was. Until then a call is on its way to it,
+    /// so it must not be evicted.</summary>
     private bool _hasServed;
 
-    /// <summary>Whether the lock is held, waited for or may be held, as far as is known.</summary>
+    /// <summary>Whether the lock is held, may be held or has waiters, as far as this actor knows.</summary>
     public bool IsInUse()
     {
         lock (_turn)
@@ -22,7 +22,8 @@ public sealed partial class LockActor
         }
     }
 
-    /// <summary>Tells the table if the key is free; for after a call that was no command.</summary>
+    /// <summary>Makes the actor eligible for eviction if its key is free. Call it after a read, which does not do so by
+    /// itself.</summary>
     public void ReportIdle()
     {
         lock (_turn)
@@ -32,11 +33,11 @@ public sealed partial class LockActor
         }
     }
 
-    /// <summary>Retires the actor if its key is free, and was not taken since the table was told so. A retired actor
-    /// hands its calls to the next one of its key.</summary>
-    /// <param name="due">When the actor was to have nothing left to remember.</param>
+    /// <summary>Retires the actor if its key has stayed free since it became eligible for eviction. A retired actor
+    /// forwards calls to the next actor of its key.</summary>
+    /// <param name="due">When the actor expected to have nothing left to remember.</param>
     /// <param name="onRetired">Runs within the turn in which the actor retires.</param>
-    /// <returns>False when it stays; the table is told again when the key is free.</returns>
+    /// <returns>False if the actor stays. It becomes eligible again when its key is free.</returns>
     internal bool TryRetire(TimeSpan due, Action<LockActor> onRetired)
     {
         lock (_turn)

@@ -2,17 +2,16 @@ using LockActors.Engine;
 
 namespace LockActors.Actors;
 
-/// <summary>Its process is about to end, or its key goes to another one.</summary>
+/// <summary>Graceful shutdown, and migration of the key to another process.</summary>
 public sealed partial class LockActor
 {
-    /// <summary>How long the lease store has to remove released leases before their actor leaves: 2 s.</summary>
+    /// <summary>How long a stopping actor waits for the lease store to remove released leases.</summary>
     private static readonly TimeSpan LongestDrain = TimeSpan.FromSeconds(2);
 
     private TaskCompletionSource? _drained;
     private bool _leaves;
 
-    /// <summary>Takes the place of an actor that left. Before any other call.</summary>
-    /// <param name="left">What that actor told.</param>
+    /// <summary>Restores the migration state of the key's previous actor. It must precede every other call.</summary>
     internal void TakeOver(LeftKey left)
     {
         lock (_turn)
@@ -27,10 +26,10 @@ public sealed partial class LockActor
         }
     }
 
-    /// <summary>Leaves the key and its waiters to an actor elsewhere. Like <see cref="DrainAsync"/>; then
-    /// every call is answered Unavailable.</summary>
-    /// <param name="cancellationToken">Ends waiting for the lease store.</param>
-    /// <returns>What the next actor must know; null when it finds out all by itself.</returns>
+    /// <summary>Drains the actor and exports its state for an actor in another process. Afterwards every call is
+    /// answered with <c>Unavailable</c>.</summary>
+    /// <param name="cancellationToken">Cancels the wait for the lease store.</param>
+    /// <returns>The migration state, or null if the lease store has all that the next actor needs.</returns>
     internal async Task<LeftKey?> LeaveAsync(CancellationToken cancellationToken)
     {
         await DrainAsync(movesOn: true, cancellationToken).ConfigureAwait(false);
@@ -46,14 +45,13 @@ public sealed partial class LockActor
         }
     }
 
-    /// <summary>Grants nothing any more, and has the lease store remove at once what is left of leases that are over:
-    /// what stayed would block the key until its time to live ends. Leases that are held stay. Takes 2 s at most; what
-    /// the store has not removed by then is logged.</summary>
-    /// <param name="movesOn">Whether another actor serves the waiters.</param>
-    /// <param name="cancellationToken">Ends waiting for the lease store.</param>
+    /// <summary>Stops granting, and removes released leases from the store at once, because they would block the key
+    /// until they expire. Held leases stay. After 2 s it gives up and logs a warning.</summary>
+    /// <param name="movesOn">Whether another actor will serve the waiters.</param>
+    /// <param name="cancellationToken">Cancels the wait for the lease store.</param>
     internal async Task DrainAsync(bool movesOn = false, CancellationToken cancellationToken = default)
     {
-        // It does not fail, so all that can be caught here is the end of the wait.
+        // The drain never fails, so this suppresses only the timeout and the cancellation.
         var drained = BeginDrain(movesOn);
         await drained.WaitAsync(LongestDrain, _table.Time, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -63,8 +61,8 @@ public sealed partial class LockActor
         }
     }
 
-    /// <summary>Asks the store for all that is due to it, and does not wait.</summary>
-    /// <returns>Completes when the store has made the changes, however long that takes.</returns>
+    /// <summary>Stops granting and starts all pending store changes.</summary>
+    /// <returns>A task that completes when the store has made the changes. It has no timeout.</returns>
     internal Task BeginDrain(bool movesOn = false)
     {
         (object? Keeper, LeaseId Lease) kept;
@@ -73,7 +71,7 @@ public sealed partial class LockActor
             kept = _machine.Kept;
         }
 
-        // A client of this process gives an idle lease back within the call, so that it is removed with the rest.
+        // A client in this process returns an idle cached lease synchronously, so the drain removes it too.
         (kept.Keeper as ILeaseCache)?.Recall(kept.Lease);
         lock (_turn)
         {

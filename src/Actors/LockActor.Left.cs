@@ -2,10 +2,10 @@ using LockActors.Engine;
 
 namespace LockActors.Actors;
 
-/// <summary>What outlives an actor.</summary>
+/// <summary>The state that outlives an actor.</summary>
 public sealed partial class LockActor
 {
-    /// <summary>The highest fencing token of the key so far.</summary>
+    /// <summary>The highest fencing token that the key has had.</summary>
     public FencingToken Fence
     {
         get
@@ -17,8 +17,9 @@ public sealed partial class LockActor
         }
     }
 
-    /// <summary>The token that later actors of the process begin above. A lease store keeps the fence of each key; one
-    /// that another program set ahead of the clock concerns no other key.</summary>
+    /// <summary>The token that later actors of this process must start above. With a durable store it ignores tokens
+    /// that are ahead of the clock: the store keeps each key's counter, and a counter that another program has raised
+    /// must not affect other keys.</summary>
     internal FencingToken Floor
     {
         get
@@ -30,8 +31,8 @@ public sealed partial class LockActor
         }
     }
 
-    /// <summary>Gives how the last requests ended to the next actor of the key. The last thing before this one goes.
-    /// </summary>
+    /// <summary>Hands over the outcomes of recent requests, for the next actor of the key. Call it just before
+    /// eviction.</summary>
     internal EndedRequests? TakeEnded()
     {
         lock (_turn)

@@ -2,7 +2,7 @@ using LockActors.Engine;
 
 namespace LockActors.Actors;
 
-/// <summary>Watches for the end of a foreign client's hold, while requests wait for it.</summary>
+/// <summary>Watches the store while requests wait for a lock that is held elsewhere.</summary>
 public sealed partial class LockActor
 {
     private IDisposable? _outsideWatch;
@@ -10,15 +10,16 @@ public sealed partial class LockActor
     /// <summary>The verb of the store call under way if it puts a waiter into the store's wait queue.</summary>
     private StoreVerb _queueingVerb;
 
-    /// <summary>Whether such a call has ended while there was no watch, whose end would leave that queue.</summary>
+    /// <summary>Whether such a call completed while there was no watch. Only the end of a watch leaves that
+    /// queue.</summary>
     private bool _isQueuedUnwatched;
 
-    /// <summary>A watch lasts from one holder outside to the next: the place in the store's line ends with it.
-    /// </summary>
+    /// <summary>A watch continues from one external holder to the next, because ending it gives up the position in the
+    /// store's wait queue.</summary>
     private bool NeedsOutsideWatch =>
         _machine.WaitsForOutside || (_outsideWatch is not null && _machine.MayWaitForOutside);
 
-    /// <summary>Another process wants the lock, whose lease may be idle here.</summary>
+    /// <summary>Reports that another process requests the lock, whose lease may be cached here.</summary>
     internal void OnWantedOutside()
     {
         lock (_turn)
@@ -52,7 +53,7 @@ public sealed partial class LockActor
     {
         _isQueuedUnwatched = false;
 
-        // Before the store is asked, so that one which calls back at once does not begin a second watch.
+        // Set first, so that a store which calls back synchronously does not start a second watch.
         _outsideWatch = NullKeyWatch.Instance;
         try
         {
@@ -60,7 +61,7 @@ public sealed partial class LockActor
         }
         catch (Exception error) when (error is not InvariantViolationException)
         {
-            // The watch is a hint; the actor looks now and then without it.
+            // The watch is only a hint. The actor polls without it.
         }
     }
 
@@ -74,7 +75,7 @@ public sealed partial class LockActor
         }
         catch (Exception)
         {
-            // As with its beginning: a hint that is done without.
+            // The watch is only a hint, so a failure to end it is harmless.
         }
     }
 

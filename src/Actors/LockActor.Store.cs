@@ -7,18 +7,18 @@ public sealed partial class LockActor
 {
     private bool _toldOverlong;
 
-    /// <summary>What a load found, on its way to the machine.</summary>
+    /// <summary>The result of a load, until it is passed to the state machine.</summary>
     private StrongBox<StoredState>? _found;
 
-    /// <summary>Why the store's last answer was none.</summary>
+    /// <summary>Why the last store call failed, or null if it succeeded.</summary>
     private string? _cause;
 
-    /// <summary>The change that the store is making; there is never more than one.</summary>
+    /// <summary>The store call in flight. There is never more than one.</summary>
     private ConfiguredValueTaskAwaitable<StoreReply>.ConfiguredValueTaskAwaiter _change;
     private Action? _onReply;
 
-    /// <summary>Whether the turn under way is that of a store's answer, and the first call that it answered: that one
-    /// goes on right after the turn, on the thread that brought the answer.</summary>
+    /// <summary>Whether the current turn handles a store reply. The first call that such a turn answers resumes right
+    /// after it, on the same thread.</summary>
     private bool _follows;
     private IPendingCall? _answered;
 
@@ -60,7 +60,7 @@ public sealed partial class LockActor
     {
         if (_found?.Value is { } found)
         {
-            // The reason of the change before it stays: it may be on its way to a caller.
+            // The cause of an earlier failure is kept, because a caller may be about to read it.
             _found = null;
             NoteOverlong_NeedsTurn(found.Lease?.Left ?? TimeSpan.Zero);
             return _machine.StoreLoaded(found.Leases, found.Fence, now);
@@ -76,8 +76,8 @@ public sealed partial class LockActor
         };
     }
 
-    /// <summary>An acquire that the store left without an answer tells why. One whose wait ended while the store
-    /// failed, and no client held the lock, did not lose it to another one.</summary>
+    /// <summary>Adds the store's error to the reply to an acquire. A wait that timed out while the store was failing
+    /// and the lock had no holder is reported as unavailable, because no other client won the lock.</summary>
     private AcquireReply Explain(in AcquireReply reply)
     {
         if (Volatile.Read(ref _cause) is not { } cause
@@ -100,7 +100,7 @@ public sealed partial class LockActor
         }
     }
 
-    /// <summary>The store may have forgotten the key's lease, and is told of it again.</summary>
+    /// <summary>Rewrites the key's lease, because the store may have lost it.</summary>
     internal void Reclaim()
     {
         lock (_turn)
@@ -109,8 +109,8 @@ public sealed partial class LockActor
         }
     }
 
-    /// <summary>Goes on when the store answers. The actor keeps the place itself: a task for each change was a tenth of
-    /// what a lock allocates.</summary>
+    /// <summary>Continues when the store replies. The actor stores the awaiter itself, because a task for each store
+    /// call would be a tenth of what an acquire allocates.</summary>
     private void Follow_NeedsTurn(ValueTask<StoreReply> change)
     {
         _change = change.ConfigureAwait(false).GetAwaiter();
@@ -121,7 +121,7 @@ public sealed partial class LockActor
     {
         if (_turn.IsHeldByCurrentThread)
         {
-            // A store that answers while it is still being asked: that turn is not over.
+            // The store completed the call synchronously, and the turn that made it is still running.
             ThreadPool.QueueUserWorkItem(static actor => actor.OnReply(), this, preferLocal: true);
             return;
         }
@@ -145,7 +145,8 @@ public sealed partial class LockActor
         answered?.Answer();
     }
 
-    /// <summary>False when the store broke an invariant.</summary>
+    /// <summary>Reads the result of the completed store call.</summary>
+    /// <returns>False if the store violated an invariant.</returns>
     private bool TryTakeReply_NeedsTurn(out StoreReply reply)
     {
         reply = StoreReply.Failed;
@@ -162,13 +163,13 @@ public sealed partial class LockActor
         }
         catch (Exception)
         {
-            // A store that breaks its word not to throw has an unknown outcome like one that does not answer.
+            // Stores must not throw. If one does, the outcome is unknown, as after a timeout.
         }
 
         return true;
     }
 
-    /// <summary>Tells once that the store holds the key for longer than any lease lasts.</summary>
+    /// <summary>Logs once that the key's remaining time in the store exceeds the longest possible lease.</summary>
     private void NoteOverlong_NeedsTurn(TimeSpan left)
     {
         var longest = Drift.GrantorDeadline(TimeSpan.Zero, _table.Limits.MaxTtl);

@@ -9,7 +9,7 @@ public sealed partial class LockActor
     private KeyHistory? _history;
     private bool _toldTokensUsedUp;
 
-    /// <summary>Whether the lock is held, and how many wait.</summary>
+    /// <summary>Gets whether the lock is held, and the number of its waiters.</summary>
     public (bool Held, int Waiting) Tally()
     {
         lock (_turn)
@@ -18,8 +18,8 @@ public sealed partial class LockActor
         }
     }
 
-    /// <summary>For how long the lock has been held, and its oldest waiter has waited; zero where there is none, and
-    /// for locks that are held for long on purpose.</summary>
+    /// <summary>Gets how long the lock has been held and how long its oldest waiter has waited. Both are zero for locks
+    /// with a long-held prefix.</summary>
     internal (TimeSpan Held, TimeSpan Waited) Ages()
     {
         if (_table.IsHeldForLong(Key))
@@ -33,7 +33,7 @@ public sealed partial class LockActor
         }
     }
 
-    /// <summary>What happened to the lock lately; null when this actor has seen nothing.</summary>
+    /// <summary>Gets the recent events and statistics of the lock, or null if this actor has recorded none.</summary>
     public LockActivity? Activity()
     {
         lock (_turn)
@@ -42,7 +42,7 @@ public sealed partial class LockActor
         }
     }
 
-    /// <summary>Puts the history aside for the next actor of the key. The last thing before this one goes.</summary>
+    /// <summary>Saves the key's event history for its next actor. Call it just before eviction.</summary>
     public void KeepHistory()
     {
         lock (_turn)

@@ -3,17 +3,18 @@ using LockActors.Engine;
 
 namespace LockActors.Actors;
 
-/// <summary>One lock key: a shell around its <see cref="LockMachine"/> that runs commands one turn at a time, carries
-/// changes to the lease store and answers to their callers, and asks to be woken when something is due.</summary>
-/// <remarks>Safe to call from any thread. A turn never waits: a store that does not answer at once is waited for
-/// outside, and its outcome is a turn of its own.</remarks>
+/// <summary>The actor of one lock key. It runs the commands of a <see cref="LockMachine"/> one turn at a time, and
+/// performs the machine's I/O: it calls the lease store, answers callers and schedules timers.</summary>
+/// <remarks>Thread-safe. A turn never blocks. An asynchronous store call is awaited outside the turn, and its reply
+/// starts a new turn.</remarks>
 public sealed partial class LockActor : IDeadlineOwner
 {
-    /// <summary>How long it is remembered how a key's last requests ended: 30 s. Longer than clients go on with a
-    /// request that was not answered: HTTP clients 10 s, Orleans clients the 30 s of a call.</summary>
+    /// <summary>How long the outcomes of a key's recent requests are remembered: 30 s. This covers the time for which
+    /// clients retry an unanswered request: 10 s over HTTP, and the 30 s of an Orleans call.</summary>
     public static readonly TimeSpan Memory = TimeSpan.FromSeconds(30);
 
-    /// <summary>Room for the answer of a turn, which as a field would be a fourth of every actor.</summary>
+    /// <summary>A reusable buffer for the answer of a turn. As a field it would make every actor a third
+    /// larger.</summary>
     [ThreadStatic]
     private static StrongBox<Answer>? _spareAnswer;
 
@@ -21,7 +22,7 @@ public sealed partial class LockActor : IDeadlineOwner
     private readonly LockMachine _machine;
     private readonly ActorTable _table;
 
-    /// <summary>Belongs to the index that the actor is in.</summary>
+    /// <summary>The actor's position in its index, which owns this field.</summary>
     internal ActorIndexEntry Place;
 
     private PendingCalls _open;
@@ -29,13 +30,10 @@ public sealed partial class LockActor : IDeadlineOwner
     private TimeSpan _wakeAt = Decision.NoDeadline;
     private bool _retired;
 
-    // The call of the turn under way, and its answer if that came within the turn.
+    // The call that the current turn serves, and its answer if the turn produced one.
     private CallId _call;
     private StrongBox<Answer>? _answer;
 
-    /// <summary>Makes the actor of a key.</summary>
-    /// <param name="key">The lock.</param>
-    /// <param name="table">The actors of the process.</param>
     internal LockActor(LockKey key, ActorTable table)
     {
         Key = key;
@@ -50,19 +48,20 @@ public sealed partial class LockActor : IDeadlineOwner
         };
     }
 
-    /// <summary>The lock.</summary>
+    /// <summary>The key of the lock.</summary>
     public LockKey Key { get; }
 
     int IDeadlineOwner.DeadlinePlace { get; set; }
 
-    /// <summary>Where calls for the actor arrive; null for its own process.</summary>
+    /// <summary>The grain activation that hosts the actor, or null in a local lock service.</summary>
     internal IActorActivation? Address { get; set; }
 
-    /// <summary>Whether it has retired, so that nothing is due any more. Needs no turn.</summary>
+    /// <summary>Whether the actor has been evicted. It can be read outside a turn.</summary>
     internal bool IsRetired => Volatile.Read(ref _retired);
 
-    /// <summary>Does what is due; called by the table at or after a moment that was asked for.</summary>
-    /// <param name="due">That moment. One that was replaced by an earlier one does nothing.</param>
+    /// <summary>Handles expired deadlines. The actor's timer calls it at or after the scheduled time.</summary>
+    /// <param name="due">The time that was scheduled. The call has no effect if an earlier time has replaced
+    /// it.</param>
     public void Wake(TimeSpan due)
     {
         lock (_turn)
@@ -77,8 +76,8 @@ public sealed partial class LockActor : IDeadlineOwner
         }
     }
 
-    /// <summary>What operators see of the lock.</summary>
-    /// <param name="withWaiters">Whether to name the waiters, or only to count them.</param>
+    /// <summary>Takes a snapshot of the lock for operators.</summary>
+    /// <param name="withWaiters">Whether to list the waiters, or only to count them.</param>
     public LockSnapshot Snapshot(bool withWaiters)
     {
         lock (_turn)
@@ -89,12 +88,14 @@ public sealed partial class LockActor : IDeadlineOwner
 
     private Moment Now() => new(_table.Time.Monotonic(), _table.Time.UnixMicroseconds());
 
-    /// <summary>The actor to ask instead of this one, when this one has retired meanwhile. Never this one again: others
-    /// may have come and gone since, and it does not know their tokens. One that left its key has none here. Within a
-    /// turn.</summary>
+    /// <summary>Gets the actor that serves the key if this one has been evicted. An evicted actor is never reused,
+    /// because it does not know the tokens of the actors after it. After a migration there is no successor in this
+    /// process.</summary>
     private LockActor? Successor_NeedsTurn() => _retired && !_leaves ? _table.Get(Key, Address) : null;
 
-    /// <summary>Runs the command of a call within its turn: to its answer, or to the promise of one.</summary>
+    /// <summary>Runs the command of a call within the current turn.</summary>
+    /// <returns>Null if <paramref name="answer"/> is set, otherwise the pending call that will be answered
+    /// later.</returns>
     private PendingCall<T>? Call_NeedsTurn<TState, T>(
         Func<LockMachine, CallId, TState, Moment, Decision> command, TState state, Reading<T> read, out Answer answer)
     {
@@ -122,7 +123,7 @@ public sealed partial class LockActor : IDeadlineOwner
         return open;
     }
 
-    /// <summary>Carries out what the machine decided, until it waits for the store or has nothing more to do.</summary>
+    /// <summary>Carries out the machine's decisions until it waits for the store or has nothing more to do.</summary>
     private void Run_NeedsTurn(Decision decision)
     {
         while (true)
@@ -150,7 +151,7 @@ public sealed partial class LockActor : IDeadlineOwner
                 break;
             }
 
-            // Answered within the turn, as memory does: it is still the same moment, and clocks cost a third of a lock.
+            // The store replied synchronously, so the time is reused. Reading clocks is a third of a lock's cost.
             decision.Return();
             decision = Feed_NeedsTurn(change.Result, _found is null ? _machine.At : Now());
         }
@@ -172,7 +173,7 @@ public sealed partial class LockActor : IDeadlineOwner
         }
         else if (decision.Deadline == Decision.NoDeadline && _wakeAt != Decision.NoDeadline && !_isAmongFreeKeys)
         {
-            // Most keys are used once. One that is used again keeps its place among the deadlines.
+            // Most keys are used once, so their timers are removed. A key that is reused keeps its timer entry.
             _wakeAt = Decision.NoDeadline;
             _table.LetSleep(this);
         }
@@ -187,7 +188,7 @@ public sealed partial class LockActor : IDeadlineOwner
         {
             if (answer is { Kind: AnswerKind.Recalled, Caller: ILeaseCache keeper })
             {
-                // Its release is a turn of its own.
+                // The client's release needs a turn of its own.
                 ThreadPool.UnsafeQueueUserWorkItem(
                     static it => it.keeper.Recall(it.Lease), (keeper, answer.Lease), preferLocal: false);
             }

@@ -4,27 +4,27 @@ using Microsoft.Extensions.Logging;
 
 namespace LockActors.Actors;
 
-/// <summary>The audit log: leases that ended against their holder's will, and faults.</summary>
+/// <summary>The audit log, which records expired, revoked and lost leases, and faults of lock actors.</summary>
 public static partial class LockAudit
 {
     /// <summary>The log category: <c>LockActors.Audit</c>.</summary>
     public const string Category = "LockActors.Audit";
 
-    /// <summary>Writes on another thread, because a logger may take its time and an actor must not.</summary>
+    /// <summary>Logs a loss on the thread pool, because a logger may block and an actor must not.</summary>
     internal static void Write(ILogger log, LockKey key, Fact fact) => ThreadPool.UnsafeQueueUserWorkItem(
         static entry => WriteNow(entry.log, entry.key, entry.fact), (log, key, fact), preferLocal: false);
 
-    /// <summary>Tells that an actor broke an invariant.</summary>
+    /// <summary>Logs that an actor violated an invariant.</summary>
     internal static void WriteFault(ILogger log, LockKey key, Exception error) => ThreadPool.UnsafeQueueUserWorkItem(
         static entry => BackgroundWork.Guard(() => entry.log.ActorFaulted(entry.error, entry.key), static _ => { }),
         (log, key, error),
         preferLocal: false);
 
-    /// <summary>Tells that the process ends while the lease store has yet to remove a lease that is over.</summary>
+    /// <summary>Logs that the process is stopping before the lease store has removed a released lease.</summary>
     internal static void WriteUndrained(ILogger log, LockKey key) =>
         BackgroundWork.Guard(() => log.LeaseLeftBehind(key), static _ => { });
 
-    /// <summary>Tells that a lock's key lasts longer in the lease store than this service ever sets it.</summary>
+    /// <summary>Logs that a key's remaining time in the lease store exceeds the longest TTL of this service.</summary>
     internal static void WriteOverlong(ILogger log, LockKey key, TimeSpan left, TimeSpan longest) =>
         ThreadPool.UnsafeQueueUserWorkItem(
             static entry => BackgroundWork.Guard(
@@ -32,7 +32,7 @@ public static partial class LockAudit
             (log, key, left, longest),
             preferLocal: false);
 
-    /// <summary>Tells that a lock cannot be granted any more, because its fencing tokens are used up.</summary>
+    /// <summary>Logs that a lock can no longer be granted, because its fencing tokens are exhausted.</summary>
     internal static void WriteTokensUsedUp(ILogger log, LockKey key, FencingToken last) =>
         ThreadPool.UnsafeQueueUserWorkItem(
             static entry => BackgroundWork.Guard(
@@ -40,7 +40,7 @@ public static partial class LockAudit
             (log, key, last),
             preferLocal: false);
 
-    // On a thread of the pool a logger's fault would end the process, and there is nowhere to tell of it.
+    // An exception from a logger would crash the process on the thread pool, and it cannot be logged.
     private static void WriteNow(ILogger log, LockKey key, Fact fact) =>
         BackgroundWork.Guard(() => Log(log, key, fact), static _ => { });
 

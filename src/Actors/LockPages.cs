@@ -1,12 +1,12 @@
 namespace LockActors.Actors;
 
-/// <summary>Makes a page of a list of locks.</summary>
+/// <summary>Builds the pages of a lock listing.</summary>
 public static class LockPages
 {
-    /// <summary>The page that a query asks for.</summary>
+    /// <summary>Builds the page of locks that matches a query.</summary>
     /// <param name="actors">The actors of a process.</param>
-    /// <param name="query">The query.</param>
-    /// <exception cref="ArgumentException">The query breaks a limit.</exception>
+    /// <param name="query">The filter and the page size.</param>
+    /// <exception cref="ArgumentException">The query exceeds a limit.</exception>
     public static LockPage Of(ActorIndex actors, LockQuery query)
     {
         ArgumentNullException.ThrowIfNull(actors);
@@ -28,7 +28,7 @@ public static class LockPages
             : Find(all, query).Count();
     }
 
-    /// <summary>A key whose actor goes while the next one comes is found once.</summary>
+    /// <summary>Finds the matching locks. A key that has two actors during a replacement is listed once.</summary>
     private static IEnumerable<LockSnapshot> Find(IEnumerable<LockActor> actors, LockQuery query)
     {
         LockKey last = default;

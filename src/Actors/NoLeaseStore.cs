@@ -2,10 +2,11 @@ using LockActors.Engine;
 
 namespace LockActors.Actors;
 
-/// <summary>Keeps nothing: the actor's memory is the only truth. Leases end with the process.</summary>
+/// <summary>A lease store that stores nothing. Leases exist only in the actors' memory, and end with the
+/// process.</summary>
 public sealed class NoLeaseStore : ILeaseStore
 {
-    /// <summary>The only one there need be.</summary>
+    /// <summary>The shared instance.</summary>
     public static readonly NoLeaseStore Instance = new();
 
     private NoLeaseStore()

@@ -1,6 +1,6 @@
 namespace LockActors.Actors;
 
-/// <summary>The watch of a store that cannot tell when a key becomes free.</summary>
+/// <summary>A placeholder subscription for a store that sends no notification when a key becomes free.</summary>
 internal sealed class NullKeyWatch : IDisposable
 {
     public static readonly NullKeyWatch Instance = new();

@@ -5,10 +5,9 @@ namespace LockActors.Actors;
 /// <summary>Converts an answer of the machine to the reply that a caller gets.</summary>
 internal delegate T Reading<T>(in Answer answer, LockActor actor);
 
-/// <summary>An open call whose task is its caller's. It keeps the reply, which is much smaller than the answer.
-/// </summary>
-/// <typeparam name="T">The reply.</typeparam>
-/// <param name="actor">The actor that was called.</param>
+/// <summary>A call to a lock actor that has not been answered yet, and the task that its caller awaits. It stores the
+/// reply, which is much smaller than the machine's answer.</summary>
+/// <typeparam name="T">The type of the reply.</typeparam>
 /// <param name="read">Converts the answer, within the actor's turn.</param>
 internal sealed class PendingCall<T>(LockActor actor, Reading<T> read)
     : TaskCompletionSource<T>, IPendingCall, IThreadPoolWorkItem
@@ -16,8 +15,8 @@ internal sealed class PendingCall<T>(LockActor actor, Reading<T> read)
     private T _reply = default!;
     private InvariantViolationException? _error;
 
-    /// <summary>Cancels the call when its caller gives up; the answer may come all the same. Until the result is
-    /// disposed.</summary>
+    /// <summary>Cancels the task when the token fires, until the result is disposed. The actor may still answer the
+    /// call.</summary>
     public CancellationTokenRegistration CancelWith(CancellationToken cancellationToken) =>
         cancellationToken.UnsafeRegister(static (call, token) => ((PendingCall<T>)call!).TrySetCanceled(token), this);
 
@@ -29,7 +28,7 @@ internal sealed class PendingCall<T>(LockActor actor, Reading<T> read)
         }
         catch (InvariantViolationException error)
         {
-            // The actor has forgotten the call by now, and could not answer it after a fault.
+            // The actor has already removed this call, so its fault handling would not answer it.
             _error = error;
         }
     }

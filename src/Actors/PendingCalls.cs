@@ -3,7 +3,7 @@ using LockActors.Engine;
 
 namespace LockActors.Actors;
 
-/// <summary>The open calls of an actor. Most actors have one at a time, so that one needs no dictionary.</summary>
+/// <summary>The unanswered calls of an actor. Most actors have at most one, which needs no dictionary.</summary>
 internal struct PendingCalls
 {
     private CallId _onlyId;
@@ -38,7 +38,7 @@ internal struct PendingCalls
         return _more is not null && _more.Remove(id, out open);
     }
 
-    /// <summary>Answers them all.</summary>
+    /// <summary>Gives every call the same answer.</summary>
     public void Answer(in Answer answer)
     {
         _only?.AnswerLater(answer);

@@ -2,19 +2,19 @@ using LockActors.Engine;
 
 namespace LockActors.Actors;
 
-/// <summary>How the last requests of keys without an actor ended, for their next actors: for a time, and of so many
-/// keys; the oldest goes first. Safe to use from any thread.</summary>
-/// <param name="memory">How long they are remembered.</param>
+/// <summary>Keeps the outcomes of recent requests for keys whose actors were evicted, until their next actors take them
+/// over. It is bounded by age and by size, and drops the oldest first. Thread-safe.</summary>
+/// <param name="memory">How long outcomes are remembered.</param>
 internal sealed class RecentOutcomes(TimeSpan memory)
 {
-    /// <summary>100,000 keys, of about 200 bytes each.</summary>
+    /// <summary>The maximum number of keys. Each takes about 200 bytes.</summary>
     private const int Capacity = 100_000;
 
     private readonly Lock _gate = new();
     private readonly Dictionary<LockKey, EndedRequests> _ended = [];
     private readonly Queue<(LockKey Key, TimeSpan At)> _oldest = new();
 
-    /// <summary>Keeps what the last actor of a key remembered, if that still counts.</summary>
+    /// <summary>Saves the outcomes of an evicted actor, unless they are too old already.</summary>
     public void Add(LockKey key, EndedRequests ended, TimeSpan now)
     {
         if (now - ended.At >= memory)
@@ -37,7 +37,7 @@ internal sealed class RecentOutcomes(TimeSpan memory)
         }
     }
 
-    /// <summary>Gives back what the last actor of a key remembered; null when that is forgotten.</summary>
+    /// <summary>Removes and returns the saved outcomes of a key, or null if there are none.</summary>
     public EndedRequests? Take(LockKey key, TimeSpan now)
     {
         lock (_gate)

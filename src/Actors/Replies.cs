@@ -2,10 +2,11 @@ using LockActors.Engine;
 
 namespace LockActors.Actors;
 
-/// <summary>Turns the machine's answers into the replies of the service.</summary>
+/// <summary>Converts the answers of a <see cref="LockMachine"/> to the replies of an
+/// <see cref="ILockService"/>.</summary>
 public static class Replies
 {
-    /// <summary>The reply to an acquire.</summary>
+    /// <summary>Converts the answer to an acquire.</summary>
     /// <param name="answer">The machine's answer.</param>
     /// <param name="key">The lock.</param>
     public static AcquireReply ToAcquire(in Answer answer, LockKey key) => answer.Kind switch
@@ -20,7 +21,7 @@ public static class Replies
         _ => throw Unexpected(answer),
     };
 
-    /// <summary>The grant that an answer carries.</summary>
+    /// <summary>Extracts the grant from an answer.</summary>
     /// <param name="answer">An answer of the kind <see cref="AnswerKind.Granted"/>.</param>
     /// <param name="key">The lock.</param>
     public static LockGrant ToGrant(in Answer answer, LockKey key) => new()

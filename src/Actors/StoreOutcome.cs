@@ -1,14 +1,14 @@
 namespace LockActors.Actors;
 
-/// <summary>What came of a change that a lease store was asked for.</summary>
+/// <summary>The outcome of a change that was requested of a lease store.</summary>
 public enum StoreOutcome
 {
-    /// <summary>Unknown: the store did not answer, or not in time.</summary>
+    /// <summary>The outcome is unknown, because the store failed or did not answer in time.</summary>
     Failed = 0,
 
-    /// <summary>The change is made.</summary>
+    /// <summary>The store made the change.</summary>
     Done = 1,
 
-    /// <summary>Certain: the change is not made.</summary>
+    /// <summary>The store definitely did not make the change.</summary>
     Refused = 2,
 }

@@ -2,21 +2,23 @@ using LockActors.Engine;
 
 namespace LockActors.Actors;
 
-/// <summary>What a lease store knows of a key.</summary>
-/// <param name="IsKnown">Whether the store answered; otherwise nothing else counts.</param>
-/// <param name="Lease">The lease of this service that is there, if any.</param>
-/// <param name="Fence">The highest fencing token that the store has seen.</param>
-/// <param name="Cause">Why the store did not answer, for people; null when that is not known.</param>
+/// <summary>The result of reading a key from a lease store.</summary>
+/// <param name="IsKnown">Whether the store answered. If not, only <paramref name="Cause"/> is meaningful.</param>
+/// <param name="Lease">The stored lease, or null if there is none. Keys of third-party clients are not
+/// included.</param>
+/// <param name="Fence">The store's fencing counter for the key.</param>
+/// <param name="Cause">A description of the failure if the store did not answer, or null.</param>
 public readonly record struct StoredState(
     bool IsKnown, RestoredLease? Lease = null, FencingToken Fence = default, string? Cause = null)
 {
-    /// <summary>The leases by which several lock services read together. Default: there are none.</summary>
+    /// <summary>The leases of all lock services that share the lock as readers. Default: none.</summary>
     public IReadOnlyList<LeaseId> Readers { get => field ?? []; init; }
 
-    /// <summary>The time and the permits that each of <see cref="Readers"/> has. Default: not told.</summary>
+    /// <summary>The remaining time and the permits of each of <see cref="Readers"/>, or null if the store does not
+    /// report them.</summary>
     internal (LeaseId Lease, TimeSpan Left, int Permits)[]? Shares { get; init; }
 
-    /// <summary>All leases that are there. Of several, the store knows the holder of the first.</summary>
+    /// <summary>All stored leases. If there are several, the store knows only the first one's holder.</summary>
     internal RestoredLease[] Leases => Lease is not { } first ? [] : Readers.Count == 0 ? [first] :
     [
         .. (Shares ?? Readers.Select(lease => (Lease: lease, first.Left, Permits: 0))).Select(share => first with
@@ -28,10 +30,10 @@ public readonly record struct StoredState(
         }),
     ];
 
-    /// <summary>The store did not answer.</summary>
+    /// <summary>The result of a read that the store did not answer.</summary>
     public static StoredState Unknown => default;
 
-    /// <summary>The store did not answer.</summary>
-    /// <param name="cause">Why, for people.</param>
+    /// <summary>Creates the result of a read that the store did not answer.</summary>
+    /// <param name="cause">A description of the failure.</param>
     public static StoredState Unanswered(string? cause) => new(IsKnown: false, Cause: cause);
 }

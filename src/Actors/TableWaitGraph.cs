@@ -2,7 +2,7 @@ using LockActors.Deadlocks;
 
 namespace LockActors.Actors;
 
-/// <summary>Who waits for whom in this process.</summary>
+/// <summary>The wait-for graph of the locks in this process, for deadlock detection.</summary>
 internal sealed class TableWaitGraph(ActorTable table) : IWaitGraph
 {
     public Task NoteAsync(

@@ -2,7 +2,7 @@ using LockActors.Engine;
 
 namespace LockActors.Actors;
 
-/// <summary>The store calls of one key that this process waits for, which pass a <see cref="PollThrottle"/>.</summary>
+/// <summary>Runs the store calls for one contended key through a <see cref="PollThrottle"/>.</summary>
 /// <param name="throttle">Shared by all keys of the store.</param>
 internal sealed class WaiterPolls(PollThrottle throttle)
 {

@@ -2,7 +2,8 @@ using LockActors.Monitoring;
 
 namespace LockActors.Engine;
 
-/// <summary>How requests become holders: by a lease that the store takes for them, or by the one that it has.</summary>
+/// <summary>Granting. A request becomes a holder when the store accepts its lease, or when it joins the current
+/// lease.</summary>
 public sealed partial class LockMachine
 {
     private void StartPlacing(Waiter placing)
@@ -18,7 +19,7 @@ public sealed partial class LockMachine
         _placing = placing;
         PlanKeeping(placing);
 
-        // No try passes a waiter that the store refuses.
+        // If the store refuses a waiter, it refuses every try-acquire behind it as well.
         _refusable = new(_queue.LastNumber, placing.NoWait ? placing.Request : null);
         var token = _tokens.NextBlock(placing, At);
         Start(Purpose.Grant, placing.Placing(token, _staleLeases.First, Ended?.LastGivenUp ?? default, _limits, Now));
@@ -69,7 +70,7 @@ public sealed partial class LockMachine
                 placing.Return();
                 break;
             case var _ when AwaitsRestore:
-                // Something stands there: the request waits until it is known what.
+                // The store has an entry. The request waits for the load that identifies it.
                 ReturnToQueue(placing);
                 break;
             case StoreRefusalKind.FenceTooLow:
@@ -77,7 +78,7 @@ public sealed partial class LockMachine
                 PlaceAgain(placing);
                 break;
             case StoreRefusalKind.OtherLimit when !placing.HasMetOtherLimit:
-                // Its call stays open for the second answer.
+                // The other limit may belong to a released lease. The call stays open for a second attempt.
                 _pause.InDoubtUntil = Now + _staleLeases.Linger + Backoff.First;
                 placing.HasMetOtherLimit = true;
                 placing.HoldUntil = placing.NoWait ? Never : _pause.InDoubtUntil + Backoff.Last;
@@ -93,7 +94,7 @@ public sealed partial class LockMachine
                 break;
             case var _ when _limits.IsOverlong(refusal.HeldFor) && Ended is { LastLease: { IsNone: false } last }
                 && (effect.Old != last || effect.OldLeftAtMost != Never):
-                // It may be the last lease that ended here, in a store whose clock went back.
+                // The entry may be the last lease that ended here, if the store's clock went back.
                 _staleLeases.Clear(effect.Old);
                 _staleLeases.Add(new(last, Now + _limits.MaxTtl, Guarded: false, Ended.LastEpoch));
                 PlaceAgain(placing);
@@ -111,7 +112,7 @@ public sealed partial class LockMachine
         }
     }
 
-    /// <summary>Places the request in another way, unless something must be removed first.</summary>
+    /// <summary>Writes the request's lease again, unless a stale lease must be removed first.</summary>
     private void PlaceAgain(Waiter placing)
     {
         if (_staleLeases.Count <= 1)
@@ -124,8 +125,8 @@ public sealed partial class LockMachine
         }
     }
 
-    /// <summary>The request was not placed: it goes back to its place in the queue, or is told so if it does not
-    /// wait.</summary>
+    /// <summary>Handles a request whose lease was not written. It returns to its queue position, or gets
+    /// <paramref name="toNoWait"/> if it is a try-acquire.</summary>
     private void PutBack(Waiter placing, AnswerKind toNoWait)
     {
         if (placing.CancelledWhilePlacing)
@@ -154,8 +155,8 @@ public sealed partial class LockMachine
         }
     }
 
-    /// <summary>Whether a request may hold the lock beside its holders: no other one waits, or its scope holds the lock
-    /// already, and would wait for itself.</summary>
+    /// <summary>Whether a request may join the current holders. It must not pass a waiter, unless its scope already
+    /// holds the lock and would deadlock with itself.</summary>
     private bool CanJoin(LockRequest request) => _lease.MayBeJoined && _holders.Fits(request)
         && ((NextWaiter is null && !_holders.IsClosed) || _holders.HasScope(request.ReentrancyScope));
 
@@ -188,14 +189,14 @@ public sealed partial class LockMachine
         holder.GrantedAt = Now;
         holder.HasAskedBefore = waiter.HasQueued || servedAt - waiter.Since > LongestSettling;
 
-        // A grant whose caller does not listen may have no holder. Nor may one that asked before: a call of it that a
-        // leaving silo held up comes after its client was granted the lock and released it.
+        // A grant needs a confirmation if no call is open. It also needs one if the request was sent before: a call
+        // that a stopping silo delayed may arrive after its client has acquired and released the lock.
         holder.Confirmed = !waiter.Call.IsNone && !(waiter.Request.NeedsConfirm && holder.HasAskedBefore);
         _decision.Note(LockEventKind.Granted, waiter.Request, Now - waiter.Since, token);
         return holder;
     }
 
-    /// <summary>The waiters of the scope that now holds the lock hold it too.</summary>
+    /// <summary>Grants the lock to the waiters that share the new holder's re-entrancy scope.</summary>
     private void AdmitSameScope()
     {
         if (_holders.Only is not { Scope.IsNone: false } holder)
@@ -222,8 +223,8 @@ public sealed partial class LockMachine
         GrantHeld(asked, holder);
     }
 
-    /// <summary>The second request is granted after the store knows of it, or a restart would let the first one's
-    /// release free the lock under it.</summary>
+    /// <summary>Grants a hold on the current lease. The first re-entry is granted only after the store has recorded it.
+    /// Otherwise, after a restart, the first release would free the lock under the second hold.</summary>
     private void GrantHeld(in RenewalRequest asked, Holder holder)
     {
         if (holder.Count > 1 && !_lease.IsReentered)

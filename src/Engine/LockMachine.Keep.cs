@@ -1,18 +1,18 @@
 namespace LockActors.Engine;
 
-/// <summary>Leases that their client caches between holders (<c>KeepIdle</c>).</summary>
+/// <summary>Lease caching: leases that their client keeps between holders (<c>KeepIdle</c>).</summary>
 public sealed partial class LockMachine
 {
-    /// <summary>Where other processes recall such leases; null where there are none, or ids tell them
-    /// nothing.</summary>
+    /// <summary>The address at which other processes recall cached leases, or null if the store has no
+    /// recalls.</summary>
     internal ushort? Address { get; init; }
 
-    /// <summary>Who keeps which lease.</summary>
+    /// <summary>The client that caches the current lease, and the lease's id.</summary>
     internal (object? Keeper, LeaseId Lease) Kept => (_recall?.Keeper, _lease.Id);
 
     private bool IsKeptUntilRecalled => _recall?.IsCached == true;
 
-    /// <summary>Another process wants the lock.</summary>
+    /// <summary>Reports that another process requests the lock.</summary>
     internal Decision WantedOutside(Moment now)
     {
         Begin(now);
@@ -21,8 +21,8 @@ public sealed partial class LockMachine
         return Finish();
     }
 
-    /// <summary>Decides before a lease is written whether its client may cache it. If so, its id tells other processes
-    /// where to recall it.</summary>
+    /// <summary>Decides, before a lease is written, whether its client may cache it. If so, the lease id carries the
+    /// address for recalls.</summary>
     private void PlanKeeping(Waiter placing)
     {
         placing.MayKeep = Recall.IsAskedBy(placing.Request) && NextWaiter is null

@@ -1,15 +1,13 @@
 namespace LockActors.Engine;
 
-/// <summary>A holder that is done, and keeps the lock taken until its lease expires (<c>MinHold</c>). This changes how
-/// the end is reported, and that no lock delay follows it. The lease and the store stay as they are.</summary>
+/// <summary>Holds whose work is done, and which keep the lock taken until the lease expires (<c>MinHold</c>). The
+/// expiry is then reported as a release, and no lock delay follows it. The lease and the store do not change.</summary>
 public sealed partial class LockMachine
 {
-    /// <summary>Marks one hold as done. The mark belongs to the hold, so a renewal that was still on its way does not
-    /// undo it, and a scope that re-enters has a hold without it.</summary>
+    /// <summary>Marks one hold as done. The mark belongs to the hold, so a renewal in flight does not clear it, and a
+    /// later re-entry starts without it.</summary>
     /// <param name="call">The call to answer.</param>
-    /// <param name="lease">The lease.</param>
-    /// <param name="hold">The request whose work is over; null for the newest.</param>
-    /// <param name="now">The time.</param>
+    /// <param name="hold">The request whose work is done, or null for the latest hold.</param>
     internal Decision LetExpire(CallId call, LeaseId lease, RequestId? hold, Moment now)
     {
         Begin(now);
@@ -21,7 +19,7 @@ public sealed partial class LockMachine
     {
         if (_holders.Find(lease) is not { } holder)
         {
-            // The expiry of holders that are not known here is not reported anyway.
+            // The expiry of unknown holders is not reported in any case.
             _decision.Tell(call, IsUnknownHolder(lease) ? AnswerKind.Noted : AnswerKind.NotHeld);
             return;
         }

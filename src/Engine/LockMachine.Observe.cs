@@ -2,61 +2,62 @@ using LockActors.Deadlocks;
 
 namespace LockActors.Engine;
 
-/// <summary>What the machine tells between two commands. None of it changes a decision.</summary>
+/// <summary>Queries of the machine's state. None of them affects a decision.</summary>
 public sealed partial class LockMachine
 {
-    /// <summary>The highest fencing token that this machine granted, proposed or was told of.</summary>
+    /// <summary>The highest fencing token that this machine has granted, proposed or read.</summary>
     public FencingToken Fence => _tokens.Last;
 
-    /// <summary>Like <see cref="Fence"/>, and never above the latest time that the wall clock showed here.</summary>
+    /// <summary><see cref="Fence"/>, limited to the latest wall clock time that this machine has seen.</summary>
     public FencingToken FenceWithinTime => _tokens.LastWithinTime;
 
-    /// <summary>Whether a change of the lease store is under way.</summary>
+    /// <summary>Whether a call to the lease store is in flight.</summary>
     public bool IsChanging => _store.IsBusy;
 
-    /// <summary>Whether the lease store has yet to make a change, or to remove a lease that is over.</summary>
+    /// <summary>Whether a change is in flight, or an ended lease has yet to be removed from the store.</summary>
     public bool OwesStore => _store.Purpose is not (Purpose.None or Purpose.Load) || _staleLeases.Count > 0;
 
-    /// <summary>Whether a waiter wants the key, and it was held by a foreign client, or by a lease of another process,
-    /// when it was last looked at.</summary>
+    /// <summary>Whether a request waits for the lock, and a third-party client or another process held it at the last
+    /// check.</summary>
     public bool WaitsForOutside => (MustVerify || _pause.Outside is not null) && IsAwaited;
 
-    /// <summary>Whether a waiter wants the key, and only the lease store can tell if another process has it.</summary>
+    /// <summary>Whether a request waits for the lock, and only the lease store knows whether another process holds
+    /// it.</summary>
     internal bool MayWaitForOutside => !_lease.IsHeld && IsAwaited;
 
-    /// <summary>Whether a request waits for the key.</summary>
+    /// <summary>Whether a request waits for the lock.</summary>
     internal bool IsAwaited =>
         _queue.FirstThatWaits is not null || _placing is { NoWait: false, CancelledWhilePlacing: false };
 
-    /// <summary>When the lock is free if no holder gets more time.</summary>
+    /// <summary>When the lock becomes free if no holder renews.</summary>
     private TimeSpan HeldUntil => _holders.Only?.Deadline ?? _lease.Deadline;
 
     private IEnumerable<Waiter> Waiters => _placing is { HasQueued: true } ? _queue.All.Prepend(_placing) : _queue.All;
 
-    /// <summary>Whether the machine knows nothing that a new one would not know, so that its actor may go.</summary>
+    /// <summary>Whether the machine has no state that a new one would lack, so that its actor may be evicted.</summary>
     /// <param name="now">The time.</param>
-    /// <param name="memory">How long requests that ended must be remembered.</param>
+    /// <param name="memory">How long the outcomes of finished requests must be remembered.</param>
     public bool IsIdle(Moment now, TimeSpan memory) => ForgetsAt(memory) <= now.Monotonic;
 
-    /// <summary>When the machine will know nothing that a new one would not know, if no command comes before;
+    /// <summary>Gets the time at which the machine becomes idle if no command arrives, or
     /// <see cref="Decision.NoDeadline"/> while the key is in use.</summary>
-    /// <param name="memory">How long requests that ended must be remembered.</param>
+    /// <param name="memory">How long the outcomes of finished requests must be remembered.</param>
     public TimeSpan ForgetsAt(TimeSpan memory) =>
         _lease.IsHeld || _queue.Count > 0 || _store.IsBusy || _staleLeases.Count > 0 ? Never
             : Later(Ended?.At + memory ?? LongAgo, _pause.Until);
 
-    /// <summary>Whether a request stands in the queue.</summary>
+    /// <summary>Whether a request is in the wait queue.</summary>
     /// <param name="request">The request.</param>
     public bool IsQueued(RequestId request) => _queue.Find(request) is not null;
 
-    /// <summary>The newest caller of a request that waits; null when there is none.</summary>
+    /// <summary>Gets the latest caller of a waiting request, or null.</summary>
     /// <param name="request">The request.</param>
     public object? CallerOf(RequestId request) => (_placing?.Id == request ? _placing : _queue.Find(request))?.Caller;
 
-    /// <summary>What operators see of the lock. Changes nothing.</summary>
+    /// <summary>Takes a snapshot of the lock for operators.</summary>
     /// <param name="key">The lock.</param>
     /// <param name="now">The time.</param>
-    /// <param name="withWaiters">Whether to name all holders and waiters, or only to count them.</param>
+    /// <param name="withWaiters">Whether to list all holders and waiters, or only to count them.</param>
     public LockSnapshot Snapshot(LockKey key, TimeSpan now, bool withWaiters)
     {
         var holders = HoldersAt(now).Take(withWaiters ? int.MaxValue : 1)
@@ -75,26 +76,26 @@ public sealed partial class LockMachine
         };
     }
 
-    /// <summary>Whether the lock is held, and how many wait. Changes nothing.</summary>
+    /// <summary>Gets whether the lock is held, and the number of its waiters.</summary>
     /// <param name="now">The time.</param>
     public (bool Held, int Waiting) Tally(TimeSpan now) =>
         (IsHeldAt(now), _queue.Count + (_placing is { HasQueued: true } ? 1 : 0));
 
-    /// <summary>For how long the lock has been held, and its oldest waiter has waited; zero where there is none.
-    /// Changes nothing.</summary>
+    /// <summary>Gets how long the lock has been held and how long its oldest waiter has waited. Each is zero if there
+    /// is no holder or no waiter.</summary>
     /// <param name="now">The time.</param>
     public (TimeSpan Held, TimeSpan Waited) Ages(TimeSpan now) =>
         (now - HoldersAt(now).FirstOrDefault()?.GrantedAt ?? TimeSpan.Zero, LongestWaitAt(now) ?? TimeSpan.Zero);
 
-    /// <summary>Whether the lock is anything but free, or waited for. Changes nothing.</summary>
+    /// <summary>Whether the lock has waiters, or is in any state other than free.</summary>
     /// <param name="now">The time.</param>
     public bool IsInUse(TimeSpan now) => _queue.Count > 0 || StateAt(now) != LockState.Free;
 
-    /// <summary>What operators see, with the leases that other processes granted.</summary>
+    /// <summary>Takes a snapshot that includes the leases of other processes.</summary>
     internal LockSnapshot Snapshot(LockKey key, TimeSpan now, RestoredLease[] others) =>
         Snapshots.WithOthers(Snapshot(key, now, withWaiters: true), others, _lease, At);
 
-    /// <summary>Remembers for a time that the holder of a lease waits for another lock.</summary>
+    /// <summary>Records, for a limited time, that the holder of a lease is waiting for another lock.</summary>
     internal void NoteAwaited(LeaseId lease, AwaitedLock awaited, TimeSpan memory, TimeSpan now)
     {
         if (_holders.Find(lease) is { } holder)
@@ -103,8 +104,8 @@ public sealed partial class LockMachine
         }
     }
 
-    /// <summary>The holders that wait themselves and keep a request from this lock, which may be known by its name
-    /// alone.</summary>
+    /// <summary>Finds the holders that block a request and are themselves waiting. The request may be identified by its
+    /// name alone.</summary>
     internal List<Blocker> BlockersOf(RequestId request, string name, TimeSpan now) =>
         IsHeldAt(now) && (request.IsNone ? _queue.Find(each => each.Name == name) : _queue.Find(request)) is { } waiter
             ? Blockers.Of(waiter, name, _holders, now)
@@ -119,11 +120,11 @@ public sealed partial class LockMachine
         : _pause.Until > now || (_queue.Count > 0 && (AwaitsRestore || _store.Retry.At > now)) ? LockState.Paused
         : LockState.Free;
 
-    /// <summary>The first of the queue need not be the one: a request that waited at another server stands where it
-    /// came to this one.</summary>
+    /// <summary>The oldest waiter need not be first: a request that waited at another server is queued by its arrival
+    /// here.</summary>
     private TimeSpan? LongestWaitAt(TimeSpan now) => now - Waiters.MinBy(static waiter => waiter.Since)?.Since;
 
-    /// <summary>The holders as operators see them, the longest hold first: the unknown ones only where none is
+    /// <summary>The holders to show, oldest first. The placeholder for unknown holders is shown only if none is
     /// known.</summary>
     private IEnumerable<Holder> HoldersAt(TimeSpan now) => !IsHeldAt(now) ? []
         : _holders.Known.Count > 0 ? _holders.Known.OrderBy(static holder => holder.GrantedAt)

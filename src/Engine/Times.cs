@@ -1,6 +1,6 @@
 namespace LockActors.Engine;
 
-/// <summary>Reckoning with moments of the monotonic clock.</summary>
+/// <summary>Helpers for comparing monotonic times.</summary>
 internal static class Times
 {
     public static TimeSpan Never => TimeSpan.MaxValue;
@@ -11,9 +11,10 @@ internal static class Times
 
     public static TimeSpan Later(TimeSpan a, TimeSpan b) => a > b ? a : b;
 
-    /// <summary>The longest that a lease can have left.</summary>
+    /// <summary>The most time that a lease can have left: the longest TTL plus drift.</summary>
     public static TimeSpan Longest(this LockLimits limits) => Drift.GrantorDeadline(TimeSpan.Zero, limits.MaxTtl);
 
-    /// <summary>Whether a time left is longer than that. A key without an end is none of a clock's.</summary>
+    /// <summary>Whether a remaining time is longer than any lease can last. A key without an expiry does not count,
+    /// because no clock error causes that.</summary>
     public static bool IsOverlong(this LockLimits limits, TimeSpan left) => left > limits.Longest() && left < Never;
 }

@@ -2,14 +2,14 @@ using LockActors.Engine;
 
 namespace LockActors.Grains;
 
-/// <summary>A lease row as this silo last knew it.</summary>
-/// <param name="Row">What it says.</param>
-/// <param name="ETag">Its version; null when there is no row.</param>
-/// <param name="SeenAt">Since when this silo knows that version. The lease is over when its whole time to live has
-/// passed since: until then its holder may have it, and a renewal changes the version.</param>
+/// <summary>A lease row as this silo last read or wrote it.</summary>
+/// <param name="Row">The content of the row.</param>
+/// <param name="ETag">Its version, or null if the row does not exist.</param>
+/// <param name="SeenAt">When this silo first saw that version. The lease counts as held until its whole TTL has passed
+/// since then, because a renewal would have changed the version.</param>
 internal sealed record CachedRow(LeaseRow Row, string? ETag, TimeSpan SeenAt)
 {
-    /// <summary>Whether it is the lock's second row, since the storage keeps another lock in the first.</summary>
+    /// <summary>Whether this is the lock's second row, because another lock owns the first.</summary>
     public bool IsApart { get; init; }
 
     public LeaseId Lease => LeaseId.FromBits(Row.Lease);
@@ -18,15 +18,16 @@ internal sealed record CachedRow(LeaseRow Row, string? ETag, TimeSpan SeenAt)
 
     public bool IsOf(LockKey key) => Row.Key is null || Row.Key == key.Value;
 
-    /// <summary>How much of its time to live has not passed here.</summary>
+    /// <summary>The part of the lease's TTL that has not passed since <see cref="SeenAt"/>.</summary>
     public TimeSpan TtlLeft(TimeSpan now) => SeenAt + TimeSpan.FromMilliseconds(Row.TtlMs) - now;
 
-    /// <summary>How long the lease must still count as held, with drift. Not above zero: it is over.</summary>
+    /// <summary>How much longer the lease must count as held, including clock drift. Zero or less if it has
+    /// expired.</summary>
     public TimeSpan HeldFor(TimeSpan now) => Lease.IsNone
         ? TimeSpan.Zero
         : Drift.GrantorDeadline(SeenAt, TimeSpan.FromMilliseconds(Row.TtlMs)) - now;
 
-    /// <summary>The lease of a lock; null when there is none, or when it is that of another lock in the same
+    /// <summary>Converts the row to a lease. Null if there is none, or if it belongs to another lock that shares the
     /// row.</summary>
     public RestoredLease? ToLease(LockKey key, TimeSpan now) =>
         HeldFor(now) is var left && (left <= TimeSpan.Zero || !IsOf(key))

@@ -4,8 +4,8 @@ using Orleans.Configuration;
 
 namespace LockActors.Grains;
 
-/// <summary>Says at the start of a silo that its cluster is slow to notice a crash: until then the locks of the silo
-/// that crashed are unavailable. It warns only if leases with the default TTL can expire in that time.</summary>
+/// <summary>Logs at startup if the cluster is slow to detect a crashed silo, whose locks are unavailable until then. It
+/// is a warning only if leases with the default TTL can expire in that time.</summary>
 internal sealed class CrashDetectionWarning(
     IOptions<LockGrainOptions> options,
     IOptions<ClusterMembershipOptions> membership,
@@ -13,7 +13,7 @@ internal sealed class CrashDetectionWarning(
 {
     private static readonly TimeSpan Slow = TimeSpan.FromSeconds(2);
 
-    /// <summary>What is left of a lease with the default TTL when its renewal is due, after a third.</summary>
+    /// <summary>The remaining time of a lease with the default TTL when its renewal is due.</summary>
     private static readonly TimeSpan LeftAtRenewal = LockRequest.DefaultTtl * 2 / 3;
 
     public void ValidateConfiguration()

@@ -3,14 +3,14 @@ using LockActors.Contracts;
 
 namespace LockActors.Grains;
 
-/// <summary>Reads what came over the wire, and writes the answers. Moments become durations, for clocks are not
-/// shared.</summary>
+/// <summary>Converts between grain messages and the requests and replies of a lock actor. Times are sent as durations,
+/// because processes do not share a clock.</summary>
 internal static class GrainMessageMapper
 {
-    /// <summary>Calls of grains fail after 30 s by default.</summary>
+    /// <summary>The longest long poll. Grain calls time out after 30 s by default.</summary>
     private static readonly TimeSpan LongestHold = TimeSpan.FromSeconds(20);
 
-    /// <summary>Reads calls that another silo heard, with the time that each has waited since.</summary>
+    /// <summary>Converts the waiting calls of a migrated grain, each with the time that it has waited.</summary>
     public static IEnumerable<LockRequest> Read(IEnumerable<AcquireCall> calls, IEnumerable<TimeSpan> waited)
     {
         foreach (var (call, time) in calls.Zip(waited))

@@ -1,9 +1,9 @@
 namespace LockActors.Grains;
 
-/// <summary>How leases are kept in a grain storage of the application.</summary>
+/// <summary>Options for storing leases in an Orleans grain storage.</summary>
 public sealed record GrainStorageOptions
 {
-    /// <summary>How long the storage has for one call before its outcome counts as unknown. Default: 3 s; range: 50 ms
+    /// <summary>The timeout of one storage call, after which its outcome counts as unknown. Default: 3 s; range: 50 ms
     /// to 30 s.</summary>
     public TimeSpan CallTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
@@ -12,13 +12,13 @@ public sealed record GrainStorageOptions
     /// so a silo that is killed meanwhile blocks the key for the lease's TTL. Default: zero; range: 0 to 1 s.</summary>
     public TimeSpan Linger { get; init; }
 
-    /// <summary>Whether the storage refuses every insert of a row but the first, also when two silos insert at the same
-    /// time. Default: false, for Orleans' own script for PostgreSQL does not (its table has no unique index): where
-    /// versions are numbers a row that is new is written twice, and the second write decides.</summary>
+    /// <summary>Whether the storage accepts only the first of several concurrent inserts of a row. If it is false and
+    /// versions are numbers, a new row is written twice, and the second write decides. Default: false, because the
+    /// PostgreSQL table of Orleans has no unique index.</summary>
     public bool InsertsAreExclusive { get; init; }
 
-    /// <summary>Checks these options against their ranges.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">One is out of its range; the message names it and the
+    /// <summary>Validates these options.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">An option is out of range. The message names the option and its
     /// range.</exception>
     public void Validate()
     {

@@ -1,24 +1,25 @@
 namespace LockActors.Grains;
 
-/// <summary>What grain storage keeps of a lock: its lease, if any, and its highest fencing token. Made of plain
-/// members, so that every serializer of a storage provider can write it.</summary>
-/// <remarks>The names of this type, its assembly and its members are in the rows.</remarks>
+/// <summary>The row of a lock in a grain storage: its lease, if any, and its fencing counter. It has only plain
+/// members, so that every storage serializer can write it.</summary>
+/// <remarks>Stored rows contain the names of this type, its assembly and its members, so they must not
+/// change.</remarks>
 [GenerateSerializer]
 [Alias("LockActors.LeaseRow")]
 internal sealed class LeaseRow
 {
-    /// <summary>The lease; empty when the lock was released.</summary>
+    /// <summary>The lease id; empty after a release.</summary>
     [Id(0)]
     public Guid Lease { get; set; }
 
-    /// <summary>Its first fencing token.</summary>
+    /// <summary>The lease's first fencing token.</summary>
     [Id(1)]
     public long Token { get; set; }
 
     [Id(2)]
     public int TokenBlock { get; set; }
 
-    /// <summary>Its time to live from the write of this row on, in milliseconds.</summary>
+    /// <summary>The lease's TTL in milliseconds, counted from the write of this row.</summary>
     [Id(3)]
     public long TtlMs { get; set; }
 
@@ -34,11 +35,11 @@ internal sealed class LeaseRow
     [Id(7)]
     public bool IsReentered { get; set; }
 
-    /// <summary>The highest fencing token of the lock.</summary>
+    /// <summary>The fencing counter: the highest token of the lock.</summary>
     [Id(8)]
     public long Fence { get; set; }
 
-    /// <summary>The lock whose row it is; null in rows of earlier releases.</summary>
+    /// <summary>The key of the lock that owns the row; null in rows of earlier releases.</summary>
     [Id(9)]
     public string? Key { get; set; }
 

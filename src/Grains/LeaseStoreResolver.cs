@@ -3,7 +3,7 @@ using Microsoft.Extensions.Options;
 
 namespace LockActors.Grains;
 
-/// <summary>Takes the application's lease store where the options name none.</summary>
+/// <summary>Fills in the lease store that the application registered, if the options name none.</summary>
 internal sealed class LeaseStoreResolver(IServiceProvider services) : IPostConfigureOptions<LockGrainOptions>
 {
     public void PostConfigure(string? name, LockGrainOptions options)

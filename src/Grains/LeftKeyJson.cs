@@ -5,8 +5,8 @@ using LockActors.Engine;
 
 namespace LockActors.Grains;
 
-/// <summary>How <see cref="LeftKey"/> travels from silo to silo: as JSON, so that silos of two versions understand each
-/// other during a rolling upgrade.</summary>
+/// <summary>Serializes the migration state (<see cref="LeftKey"/>) as JSON, so that silos of different versions
+/// understand each other during a rolling upgrade.</summary>
 [JsonSourceGenerationOptions(
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault,
     Converters = [typeof(LeaseIds), typeof(HolderNames), typeof(Scopes), typeof(Tokens)])]
@@ -31,7 +31,7 @@ internal sealed partial class LeftKeyJson : JsonSerializerContext
             writer.WriteStringValue(value.ToBits());
     }
 
-    /// <summary>In an object, as the first versions wrote it.</summary>
+    /// <summary>Writes a token as an object with one property, as the first releases did.</summary>
     internal sealed class Tokens : JsonConverter<FencingToken>
     {
         private const string Name = "Value";

@@ -2,7 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace LockActors.Grains;
 
-/// <summary>What a silo does for the lock clients of its own process.</summary>
+/// <summary>The services that a silo offers to the lock clients in its own process.</summary>
 internal sealed class LocalSilo(IServiceProvider services, ISiloStatusOracle status)
     : ILocalSilo, ILifecycleParticipant<ISiloLifecycle>
 {
@@ -15,7 +15,7 @@ internal sealed class LocalSilo(IServiceProvider services, ISiloStatusOracle sta
 
     public IStoreReader? StoreReader => Silo.Table.StoreReader;
 
-    /// <summary>Not before it is needed, because the options must be validated first.</summary>
+    /// <summary>Resolved lazily, because the options must be validated first.</summary>
     private LockGrainServices Silo => field ??= services.GetRequiredService<LockGrainServices>();
 
     public void Participate(ISiloLifecycle lifecycle)
@@ -40,10 +40,11 @@ internal sealed class LocalSilo(IServiceProvider services, ISiloStatusOracle sta
         }
     }
 
-    /// <summary>A release may begin after the container is disposed of, and can resolve nothing then.</summary>
+    /// <summary>Resolves the services early, because a release may begin after the service provider is
+    /// disposed.</summary>
     private Task ResolveAsync(CancellationToken cancellationToken) => Task.FromResult(Silo);
 
-    /// <summary>Waits for the releases of the grains that were deactivated, for 2 s at most.</summary>
+    /// <summary>Waits up to 2 s for the releases of the grains that were deactivated.</summary>
     private async Task FinishReleasesAsync(CancellationToken cancellationToken)
     {
         Task releases;
@@ -63,7 +64,7 @@ internal sealed class LocalSilo(IServiceProvider services, ISiloStatusOracle sta
     {
         var reply = await Silo.Table.Get(key).ReleaseAsync(lease, hold).ConfigureAwait(false);
 
-        // The actor may have left with its grain meanwhile. A new one finds the lease in the store.
+        // The actor may have stopped with its grain meanwhile. A new one loads the lease from the store.
         return reply.Outcome == ReleaseOutcome.Unavailable
             ? await Silo.Table.Get(key).ReleaseAsync(lease, hold).ConfigureAwait(false)
             : reply;

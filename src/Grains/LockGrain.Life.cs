@@ -12,11 +12,13 @@ internal sealed partial class LockGrain : IActorActivation
     private const string WaitedEntry = "lockactors.waited";
     private const string KeeperEntry = "lockactors.keeper";
 
-    /// <summary>What an actor that served a call keeps its grain for, unless it retires: no end that any lease sees.
-    /// Renewals come without a message, and the runtime would take the grain for idle.</summary>
+    /// <summary>How long the activation is kept from idle collection. Batched renewals reach the actor without a grain
+    /// call, so Orleans would consider the grain idle. The grain deactivates itself when its actor is
+    /// evicted.</summary>
     private static readonly TimeSpan Forever = TimeSpan.FromDays(365);
 
-    /// <summary>What came along from another silo, and later what goes along to the next.</summary>
+    /// <summary>The migration state: the one that was received until activation, and the one to send after
+    /// deactivation.</summary>
     private LeftKey? _left;
 
     public async Task OnActivateAsync(CancellationToken cancellationToken)
@@ -25,7 +27,7 @@ internal sealed partial class LockGrain : IActorActivation
         {
             if (_silo.Table.Find(_key) is { } stayed)
             {
-                // Another silo has served the key since.
+                // This actor is stale, because another silo has served the key since.
                 await _silo.Table.LeaveAsync(stayed, cancellationToken);
             }
 
@@ -34,14 +36,14 @@ internal sealed partial class LockGrain : IActorActivation
         }
         else if (_silo.Table.Store is { IsDurable: true, PlacesUnseen: false })
         {
-            // A store that does not answer now is asked again by the first call; until then calls are answered
-            // Unavailable.
+            // If the store does not answer now, the first call loads again. Until a load succeeds, calls are answered
+            // with Unavailable.
             await _silo.Table.Get(_key, this).LoadAsync();
         }
 
         if (cancellationToken.IsCancellationRequested)
         {
-            // An activation that the runtime gave up meanwhile is never told to go.
+            // Orleans does not deactivate an activation that it has abandoned, so the actor is removed here.
             if (_silo.Table.Store.IsDurable && Find() is { } unused)
             {
                 await _silo.Table.LeaveAsync(unused, cancellationToken);
@@ -51,12 +53,11 @@ internal sealed partial class LockGrain : IActorActivation
         }
     }
 
-    /// <summary>The actor goes on at another silo, which is told at once: waiters notice a pause of some
-    /// milliseconds. It stays where no other silo can take the key: the next activation finds it, or it is served no
-    /// more.</summary>
+    /// <summary>Migrates the grain to another silo at once, so that waiters see a pause of only milliseconds. If no
+    /// other silo can take the key, the actor stays in this process for the next activation.</summary>
     public async Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
     {
-        // A key that is free has none any more.
+        // The actor of a free key has been evicted already.
         if (Find() is not { } actor)
         {
             return;
@@ -116,8 +117,8 @@ internal sealed partial class LockGrain : IActorActivation
         };
     }
 
-    /// <summary>One way: it does not wait for the client, and a client that is gone is found out by the missing
-    /// confirmation, or by the end of its lease.</summary>
+    /// <summary>Sends a one-way notification to the client. A dead client is detected by its missing confirmation, or
+    /// by the expiry of its lease.</summary>
     public void Push(in Answer answer)
     {
         var call = (AcquireCall)answer.Caller!;
@@ -138,7 +139,8 @@ internal sealed partial class LockGrain : IActorActivation
             () => observer.OnGrantedAsync(notice with { WaitedFor = call.WaitedFor }).AsTask(), static _ => { });
     }
 
-    /// <summary>Calls that are on their way are answered; the next ones reach a new activation.</summary>
+    /// <summary>Deactivates the grain. Calls in flight are still answered, and later ones reach a new
+    /// activation.</summary>
     public void OnRetired() => BackgroundWork.Guard(() => this.DeactivateOnIdle(), _silo.Log.GrainWorkFailed);
 
     private LockActor Meet()
@@ -147,7 +149,7 @@ internal sealed partial class LockGrain : IActorActivation
         return _actor = _silo.Table.Get(_key, this);
     }
 
-    /// <summary>The actor of the key, if there is one and no later activation has it.</summary>
+    /// <summary>The actor of the key, unless there is none or it belongs to a later activation.</summary>
     private LockActor? Find() =>
         _silo.Table.Find(_key) is { } actor && actor.Address == this ? actor : null;
 

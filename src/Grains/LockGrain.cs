@@ -7,10 +7,10 @@ using Orleans.Placement;
 
 namespace LockActors.Grains;
 
-/// <summary>One lock key. Its activation owns the lease, the fencing tokens, the queue of waiters and the timers, in
-/// its <see cref="LockActor"/>; this class turns grain calls into the actor's commands.</summary>
-/// <remarks>Reentrant, because the actor orders its own turns: a call that waits for the lease store does not hold up
-/// other calls.</remarks>
+/// <summary>The grain of one lock key. Its activation owns the lease, the fencing tokens, the wait queue and the
+/// timers, in a <see cref="LockActor"/>. This class converts grain calls to the actor's commands.</summary>
+/// <remarks>The grain is reentrant, because the actor serializes its own turns. A call that waits for the lease store
+/// does not block other calls.</remarks>
 [Reentrant]
 [Immovable]
 [SecondRows]
@@ -31,11 +31,11 @@ internal sealed partial class LockGrain
 
     public IGrainContext GrainContext { get; }
 
-    /// <summary>The actor of the key, for a call. It may have retired while the grain lives on for a moment, and then
-    /// there is another one.</summary>
+    /// <summary>The actor of the key. If it was evicted while the grain is still active, a new one is
+    /// created.</summary>
     private LockActor Actor => _actor is { IsRetired: false } here ? here : Meet();
 
-    /// <summary>Names an acquire without a holder after the grain that sent it.</summary>
+    /// <summary>Gives an acquire without a holder name the name of the calling grain.</summary>
     public Task Invoke(IIncomingGrainCallContext context)
     {
         if (context is { MethodName: nameof(AcquireAsync), SourceId: { } source }
@@ -65,14 +65,14 @@ internal sealed partial class LockGrain
 
         if (call.Observer is null && Actor.CallerOf(request.Id) is AcquireCall { Observer: { } observer })
         {
-            // A first call may come late. Its request is still told of its grant.
+            // The first call, which has no observer, may arrive late. The grant must still be pushed.
             request = request with { Caller = call with { Observer = observer } };
         }
 
         var reply = await Actor.AcquireAsync(request);
         if (request.Hold > TimeSpan.Zero && reply is { IsGranted: true, Grant.Confirmed: false })
         {
-            // The caller is there and waits for nothing but this.
+            // The caller is long-polling for this grant, so the grain confirms it on its behalf.
             reply = PendingAcquire.Confirmed(reply.Grant, await Actor.ConfirmAsync(reply.Grant.LeaseId));
         }
 
@@ -122,7 +122,7 @@ internal sealed partial class LockGrain
 
     public ValueTask DetachAsync(Guid requestId, long ask)
     {
-        // Unless the client has come back by another call since.
+        // Ignored if the client has made another call since.
         var request = new RequestId(requestId);
         if (ask != 0 && Actor.CallerOf(request) is AcquireCall last && last.Ask == ask)
         {

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Options;
 
 namespace LockActors.Grains;
 
-/// <summary>Stops a silo from starting with limits that make no sense.</summary>
+/// <summary>Fails the startup of a silo whose lock options are invalid.</summary>
 internal sealed class LockGrainOptionsValidator(IOptions<LockGrainOptions> options) : IConfigurationValidator
 {
     public void ValidateConfiguration()

@@ -11,7 +11,7 @@ using Orleans.Configuration;
 
 namespace LockActors.Grains;
 
-/// <summary>What the lock grains of one silo share.</summary>
+/// <summary>The services that all lock grains of a silo share.</summary>
 internal sealed class LockGrainServices : IDisposable
 {
     private readonly IClusterMembershipService _membership;
@@ -41,7 +41,7 @@ internal sealed class LockGrainServices : IDisposable
         };
     }
 
-    /// <summary>The lock actors that live on this silo now.</summary>
+    /// <summary>The lock actors of this silo.</summary>
     public ActorTable Table { get; }
 
     public TimeProvider Time => Table.Time;
@@ -52,8 +52,7 @@ internal sealed class LockGrainServices : IDisposable
 
     public LockGrains Locks => field ??= new LockGrains(Runtime.GrainFactory);
 
-    /// <summary>The other silos that take grains, as this one knows. One that keeps leases in memory has none.
-    /// </summary>
+    /// <summary>The other active silos, to which a grain can migrate. There are none if leases are in memory.</summary>
     public IReadOnlyList<SiloAddress> OtherSilos() => Table.Store is NoLeaseStore ? [] :
         [.. _membership.CurrentSnapshot.Members.Values
             .Where(member => member.Status == SiloStatus.Active && !member.SiloAddress.Equals(_silo.SiloAddress))

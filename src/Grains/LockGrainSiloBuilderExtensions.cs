@@ -9,12 +9,13 @@ namespace Orleans.Hosting;
 /// <summary>Adds lock grains to a silo.</summary>
 public static class LockGrainSiloBuilderExtensions
 {
-    /// <summary>Lets the silo host <see cref="LockActors.Contracts.ILockGrain"/>. Every silo of a cluster should, and
-    /// a cluster of several needs an <see cref="LockActors.Actors.ILeaseStore"/>: without one, a silo that finds
-    /// another member fails to start with an <see cref="OrleansConfigurationException"/>.</summary>
-    /// <param name="builder">The silo.</param>
-    /// <param name="configure">Changes the options. Default: as they come.</param>
-    /// <returns>The silo, which may say where leases are kept: <see cref="LockGrainsBuilder.StoreIn"/>.</returns>
+    /// <summary>Adds lock grains (<see cref="LockActors.Contracts.ILockGrain"/>) to a silo. Call it on every silo of
+    /// the cluster. A cluster of several silos needs an <see cref="LockActors.Actors.ILeaseStore"/>: without one, a
+    /// silo that finds another member fails to start with an <see cref="OrleansConfigurationException"/>.</summary>
+    /// <param name="builder">The silo builder.</param>
+    /// <param name="configure">Configures the options. Default: null.</param>
+    /// <returns>A silo builder that can also select a grain storage for leases, with
+    /// <see cref="LockGrainsBuilder.StoreIn"/>.</returns>
     public static LockGrainsBuilder AddLockGrains(this ISiloBuilder builder, Action<LockGrainOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(builder);

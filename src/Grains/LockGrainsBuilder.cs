@@ -8,7 +8,8 @@ using Orleans.Storage;
 
 namespace Orleans.Hosting;
 
-/// <summary>A silo that hosts lock grains: goes on as the silo's builder, and says where leases are kept.</summary>
+/// <summary>The silo builder that <c>AddLockGrains</c> returns. It adds <see cref="StoreIn"/> to the methods of
+/// <see cref="ISiloBuilder"/>.</summary>
 public sealed class LockGrainsBuilder : ISiloBuilder
 {
     private readonly ISiloBuilder _silo;
@@ -21,14 +22,15 @@ public sealed class LockGrainsBuilder : ISiloBuilder
     /// <summary>The configuration of the silo.</summary>
     public IConfiguration Configuration => _silo.Configuration;
 
-    /// <summary>Keeps leases in a grain storage that the silo has, with its versions (ETags): Redis, PostgreSQL or SQL
-    /// Server by ADO.NET, Azure, DynamoDB and others. Every silo of a cluster must name the same. Its rows hold the
-    /// highest fencing token of each lock and are never deleted here; docs/OPERATIONS.md says how they end.</summary>
+    /// <summary>Stores leases in one of the silo's grain storage providers that supports ETags, such as Redis, ADO.NET
+    /// (PostgreSQL or SQL Server), Azure or DynamoDB. Every silo of a cluster must use the same one. Its rows hold the
+    /// fencing counter of each lock, and LockActors never deletes them; the manual describes how to clean them
+    /// up.</summary>
     /// <param name="name">The name of the grain storage, as in <c>AddRedisGrainStorage(name, ...)</c>.</param>
-    /// <param name="options">How; checked here. Default: as they come.</param>
-    /// <exception cref="ArgumentException">The name is empty, or an option is out of its range; the message names it
-    /// and the range. A silo that has no grain storage of that name fails to start with an
-    /// <see cref="OrleansConfigurationException"/>.</exception>
+    /// <param name="options">The timeout and other options. Default: those of
+    /// <see cref="GrainStorageOptions"/>.</param>
+    /// <exception cref="ArgumentException">The name is empty, or an option is out of range. If the silo has no grain
+    /// storage of that name, it fails to start with an <see cref="OrleansConfigurationException"/>.</exception>
     public LockGrainsBuilder StoreIn(string name, GrainStorageOptions? options = null)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);

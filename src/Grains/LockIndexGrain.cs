@@ -5,7 +5,7 @@ using Orleans.Placement;
 
 namespace LockActors.Grains;
 
-/// <summary>Lists the locks of the silo it lives on.</summary>
+/// <summary>Lists the locks of one silo.</summary>
 [Reentrant]
 [Immovable]
 [RandomPlacement]

@@ -7,7 +7,7 @@ using Orleans.Placement;
 
 namespace LockActors.Grains;
 
-/// <summary>Tells operators what the silo it lives on knows.</summary>
+/// <summary>Serves the statistics, health and events of one silo to operators.</summary>
 [Reentrant]
 [Immovable]
 [RandomPlacement]
@@ -56,7 +56,7 @@ internal sealed class LockMonitorGrain(IGrainContext context, ILocalSiloDetails 
         });
     }
 
-    /// <summary>A reader that asks for events listens for a while; readers do not say that they stop.</summary>
+    /// <summary>Records events for a minute after each read, because readers do not say when they stop.</summary>
     private void Listen()
     {
         _listening ??= services.Table.Monitor.Listen();

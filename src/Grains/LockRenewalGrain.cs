@@ -3,14 +3,14 @@ using Orleans.Concurrency;
 
 namespace LockActors.Grains;
 
-/// <summary>Spares clients a message for each lease that they keep: most of what a renewal takes is its way to the
-/// silo.</summary>
+/// <summary>Renews many leases in one grain call, because the round trip to the silo dominates the cost of a
+/// renewal.</summary>
 [StatelessWorker]
 [Reentrant]
 internal sealed class LockRenewalGrain(IGrainContext context, LockGrainServices services)
     : IGrainBase, ILockRenewalGrain
 {
-    /// <summary>Of the shortest time to live: so long the answers may wait for a lock that does not answer.</summary>
+    /// <summary>The batch waits for a slow lock for at most this fraction (1/12) of its shortest TTL.</summary>
     private const int PatiencePart = 12;
 
     private static readonly RenewResult NoAnswer = new()
@@ -37,12 +37,12 @@ internal sealed class LockRenewalGrain(IGrainContext context, LockGrainServices 
             answers, static answer => answer.IsCompletedSuccessfully ? answer.Result : NoAnswer);
     }
 
-    /// <summary>What goes wrong with one lock does not take other answers with it.</summary>
+    /// <summary>Renews one lease. A failure affects only its own result.</summary>
     private async Task<RenewResult> RenewAsync(RenewCall call)
     {
         try
         {
-            // An actor of this silo needs no message to its grain.
+            // An actor on this silo is called directly, without a message to its grain.
             return LockKey.TryParse(call.Key, out var key, out _) && services.Table.Find(key) is { } actor
                 && services.Table.Limits.CheckTtl(call.Ttl) is null
                     ? GrainMessageMapper.Of(

@@ -2,7 +2,7 @@ using Orleans.Metadata;
 
 namespace LockActors.Grains;
 
-/// <summary>Tells releases apart by what their silos announce of their grains.</summary>
+/// <summary>Detects silos of earlier releases in the cluster, by their grain manifests.</summary>
 internal sealed class PeerVersions(IClusterManifestProvider manifests) : IPeerVersions
 {
     /// <summary>Only the first release has grains of this type.</summary>
@@ -13,8 +13,8 @@ internal sealed class PeerVersions(IClusterManifestProvider manifests) : IPeerVe
 
     public bool HaveFirst => Ask().HasFirst;
 
-    /// <summary>Whether silos of earlier releases serve locks here, which look for a lock in one row of a grain storage
-    /// only.</summary>
+    /// <summary>Whether the cluster has silos of earlier releases, which read only a lock's first row in a grain
+    /// storage.</summary>
     public bool HaveOneRow => Ask().HasOneRow;
 
     private Answer Ask()

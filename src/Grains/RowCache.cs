@@ -2,26 +2,25 @@ using System.Collections.Concurrent;
 
 namespace LockActors.Grains;
 
-/// <summary>The rows that this silo has seen, and since when it knows each version. Safe to use from any
-/// thread.</summary>
-/// <param name="time">The clocks.</param>
+/// <summary>A thread-safe cache of the lease rows that this silo has read or written, with the time at which it first
+/// saw each version.</summary>
 internal sealed class RowCache(TimeProvider time)
 {
     private const int PruneFrom = 1_024;
 
-    /// <summary>What was not used for so long is read again before it is written.</summary>
+    /// <summary>A row that has not been used for this long is read again before it is written.</summary>
     private static readonly TimeSpan TrustedFor = TimeSpan.FromMinutes(1);
 
     private readonly ConcurrentDictionary<LockKey, Entry> _rows = new();
     private int _pruneAt = PruneFrom;
 
-    /// <summary>What was last seen; null when that is not known, in doubt or too old.</summary>
+    /// <summary>Gets the cached row, or null if it is missing, in doubt or too old.</summary>
     public CachedRow? Find(LockKey key) =>
         _rows.TryGetValue(key, out var entry) && !entry.InDoubt && time.Monotonic() - entry.NotedAt < TrustedFor
             ? entry.Seen
             : null;
 
-    /// <summary>A write of the row may or may not have been made.</summary>
+    /// <summary>Marks a row as in doubt, after a write with an unknown outcome.</summary>
     public void Doubt(LockKey key)
     {
         if (_rows.TryGetValue(key, out var entry))
@@ -30,8 +29,8 @@ internal sealed class RowCache(TimeProvider time)
         }
     }
 
-    /// <summary>Takes note of a row that was just read or written. A version that is known is known since
-    /// then.</summary>
+    /// <summary>Caches a row that was just read or written. A version that is already known keeps its first
+    /// time.</summary>
     public CachedRow Note(LockKey key, CachedRow seen)
     {
         var now = time.Monotonic();

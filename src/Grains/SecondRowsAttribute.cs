@@ -2,7 +2,8 @@ using Orleans.Metadata;
 
 namespace LockActors.Grains;
 
-/// <summary>Announces to other silos that this one finds locks that have a second row in a grain storage.</summary>
+/// <summary>Announces in the grain manifest that this silo supports second rows, which locks use when their names
+/// collide in a grain storage.</summary>
 [AttributeUsage(AttributeTargets.Class)]
 internal sealed class SecondRowsAttribute : Attribute, IGrainPropertiesProviderAttribute
 {

@@ -1,13 +1,14 @@
 namespace LockActors.Grains;
 
-/// <summary>A grain that speaks for the silo that it lives on, and is named after it.</summary>
+/// <summary>The base class of grains that represent one silo. The grain's key is the silo's address.</summary>
 internal abstract class SiloBoundGrain(IGrainContext context, ILocalSiloDetails silo) : IGrainBase
 {
     public IGrainContext GrainContext { get; } = context;
 
     protected ILocalSiloDetails Silo => silo;
 
-    /// <summary>False when the silo it is named after was gone when it was placed; then it goes as well.</summary>
+    /// <summary>Whether the grain is on the silo that it represents. If that silo was gone at placement, the grain
+    /// deactivates.</summary>
     protected bool IsAtHome()
     {
         var isAtHome = GrainContext.GrainId.Key.ToString() == silo.SiloAddress.ToParsableString();

@@ -5,14 +5,12 @@ using Orleans.Configuration;
 
 namespace LockActors.Grains;
 
-/// <summary>Keeps a silo whose leases are nowhere but in its memory or its file from becoming active beside another:
-/// each would grant what the other one has granted.</summary>
-/// <remarks>
-/// The silo looks after the membership table shows it as joining and before it can become active. So of two silos that
-/// start at the same time at least one sees the other: whichever wrote its row last read the table after both rows were
-/// there. When both see each other, both stop. A member that has been silent for long is declared dead in the table, as
-/// the runtime does it, before this silo goes on: one that only stood still ends when it wakes.
-/// </remarks>
+/// <summary>Prevents a silo whose leases are only in its memory or its file from joining another silo, because both
+/// would grant the same locks.</summary>
+/// <remarks>The silo reads the membership table after it shows as joining, and before it becomes active. Of two silos
+/// that start together, the one that wrote its row last therefore sees the other. If both see each other, both stop. A
+/// member that has been silent for long is first declared dead in the table, as Orleans would do, so that it terminates
+/// if it was only paused.</remarks>
 internal sealed class SingleSiloGuard(
     IOptions<LockGrainOptions> options,
     IOptions<ClusterMembershipOptions> membership,
@@ -21,11 +19,12 @@ internal sealed class SingleSiloGuard(
     ILocalSiloDetails silo,
     [FromKeyedServices(TimeProviderNames.Grains)] TimeProvider time) : ILifecycleParticipant<ISiloLifecycle>
 {
-    /// <summary>The runtime has the membership table, and writes that the silo joins at a later stage.</summary>
+    /// <summary>At this stage the membership table is available, and the silo has not yet written that it is
+    /// joining.</summary>
     private const int BeforeJoining = ServiceLifecycleStage.RuntimeGrainServices + 1;
     private const int AfterJoining = ServiceLifecycleStage.AfterRuntimeGrainServices + 1;
 
-    /// <summary>A member that is declared dead must be so within 10 s.</summary>
+    /// <summary>How often the table is polled for a member's death: 10 s in all.</summary>
     private const int Looks = 100;
     private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(100);
 
@@ -33,15 +32,15 @@ internal sealed class SingleSiloGuard(
     {
         if (options.Value.Store is NoLeaseStore or ILeaseStoreHealth { Kind: "file" })
         {
-            // The first look spares the other silo one that joins and is gone at once; the second decides.
+            // The first check spares the other silo a member that joins and leaves at once. The second is decisive.
             lifecycle.Subscribe(nameof(SingleSiloGuard) + ".First", BeforeJoining, RequireAsync);
             lifecycle.Subscribe(nameof(SingleSiloGuard), AfterJoining, RequireSureAsync);
         }
     }
 
-    /// <summary>Requires, once the table shows this silo, that no other one is, or is about to become, a member, and
-    /// declares dead silos that have been silent for long.</summary>
-    /// <exception cref="OrleansConfigurationException">There is one.</exception>
+    /// <summary>Checks, once the table shows this silo as joining, that no other silo is active or joining. It declares
+    /// long-silent silos dead.</summary>
+    /// <exception cref="OrleansConfigurationException">There is another live silo.</exception>
     public async Task RequireSureAsync(CancellationToken cancellationToken)
     {
         var row = (await table.ReadRowAsync(silo.SiloAddress, cancellationToken)).TryGet(silo.SiloAddress);
@@ -53,7 +52,7 @@ internal sealed class SingleSiloGuard(
         }
     }
 
-    /// <summary>Waits until the table shows a member as dead; the runtime writes that behind the scenes.</summary>
+    /// <summary>Waits until the table shows a member as dead, which Orleans writes asynchronously.</summary>
     private async Task RequireDeadAsync(MembershipEntry member, CancellationToken cancellationToken)
     {
         for (var look = 0; look < Looks; look++)
@@ -70,9 +69,9 @@ internal sealed class SingleSiloGuard(
         throw Refusal(member);
     }
 
-    /// <summary>Requires that no other silo is, or is about to become, a member.</summary>
-    /// <returns>Silos that seem to be dead, by their silence.</returns>
-    /// <exception cref="OrleansConfigurationException">There is one.</exception>
+    /// <summary>Checks that no other silo is active or joining.</summary>
+    /// <returns>The silos that seem to be dead, because they are silent.</returns>
+    /// <exception cref="OrleansConfigurationException">There is another live silo.</exception>
     public async Task<IReadOnlyCollection<MembershipEntry>> RequireAsync(CancellationToken cancellationToken)
     {
         var others = await ReadOthersAsync(cancellationToken);
@@ -83,7 +82,7 @@ internal sealed class SingleSiloGuard(
             return [];
         }
 
-        // They crashed, or could not reach the table for a while: then the next sign of life shows it.
+        // They have crashed, or could not reach the table for a while. In that case the next heartbeat shows it.
         await Task.Delay(1.5 * membership.Value.IAmAliveTablePublishTimeout, time, cancellationToken);
         var later = await ReadOthersAsync(cancellationToken);
         Refuse(
@@ -120,7 +119,7 @@ internal sealed class SingleSiloGuard(
         + "silo its own cluster id. In a test cluster, call AddLockGrains() on the cluster's builder (package "
         + "LockActors.TestingHost).");
 
-    /// <summary>A silo that joins has written no sign of life yet.</summary>
+    /// <summary>The time of a member's last heartbeat. A joining silo has not written one yet.</summary>
     private static DateTime LastSignOf(MembershipEntry member) =>
         member.IAmAliveTime > member.StartTime ? member.IAmAliveTime : member.StartTime;
 }

@@ -7,7 +7,7 @@ using Orleans.Storage;
 
 namespace LockActors.Grains;
 
-/// <summary>Calls a grain storage, each in bounded time, and remembers why the last one failed.</summary>
+/// <summary>Reads and writes lease rows in a grain storage, with a timeout, and remembers the last failure.</summary>
 internal sealed class StorageCalls(
     IGrainStorage storage,
     string name,
@@ -16,13 +16,13 @@ internal sealed class StorageCalls(
     ILogger log,
     Func<bool> hasEarlierReleases)
 {
-    /// <summary>What the rows are called in the storage: Orleans takes it for the name of a grain's state.</summary>
+    /// <summary>The state name under which Orleans stores the rows.</summary>
     public const string StateName = "lockactors";
 
     private const int LongestFailure = 300;
 
-    /// <summary>Not a number in any base: storages keep grain keys that look like numbers or Guids in a form in which
-    /// two locks would be one (<c>2a</c> and <c>2A</c>).</summary>
+    /// <summary>Keeps grain keys from looking like numbers or GUIDs. Storages normalize those, which would merge two
+    /// locks such as <c>2a</c> and <c>2A</c>.</summary>
     private const string KeyPrefix = "lock/";
 
     private static readonly SearchValues<char> Escaped = SearchValues.Create("%{}");
@@ -31,15 +31,16 @@ internal sealed class StorageCalls(
     private volatile string? _failure;
     private volatile string? _writeFailure;
 
-    /// <summary>Why the last call failed; null when it did not.</summary>
+    /// <summary>Why the last call failed, or null if it succeeded.</summary>
     public string? Failure => _failure;
 
-    /// <summary>Why the last write failed; null when it did not.</summary>
+    /// <summary>Why the last write failed, or null if it succeeded.</summary>
     public string? WriteFailure => _writeFailure;
 
-    /// <summary>Reads the row of a lock. Null when the storage did not answer.</summary>
-    /// <remarks>Some storages do not tell all names apart: Azure tables keep <c>orders/42</c> and <c>orders_42</c> in
-    /// one row. It belongs to the lock that wrote it first, and the other one has a row of another name.</remarks>
+    /// <summary>Reads the row of a lock, or returns null if the storage did not answer.</summary>
+    /// <remarks>Names can collide in some storages: Azure tables keep <c>orders/42</c> and <c>orders_42</c> in one row.
+    /// That row belongs to the lock that wrote it first, and the other lock uses a second row with a different
+    /// name.</remarks>
     public async Task<CachedRow?> ReadAsync(LockKey key)
     {
         var first = await ReadAsync(key, isApart: false).ConfigureAwait(false);
@@ -54,7 +55,7 @@ internal sealed class StorageCalls(
             return apart;
         }
 
-        // Earlier releases do not say whose a row is, and know no second one.
+        // Earlier releases neither record the owner of a row nor read a second row.
         return first.Row.Key is null || hasEarlierReleases()
             ? first
             : apart with { Row = new LeaseRow { Fence = first.Row.Fence } };
@@ -78,7 +79,7 @@ internal sealed class StorageCalls(
         }
     }
 
-    /// <summary>Writes a row if it still has the version that was seen. Refused: it has another one.</summary>
+    /// <summary>Writes a row if it still has the version that was seen. A different version is a refusal.</summary>
     public async ValueTask<(StoreOutcome Outcome, CachedRow? Written)> WriteAsync(
         LockKey key, string verb, LeaseRow row, CachedRow seen)
     {
@@ -111,7 +112,8 @@ internal sealed class StorageCalls(
     private Task WriteAsync(string name, LockKey key, GrainState<LeaseRow> state) =>
         BoundAsync(() => storage.WriteStateAsync(name, IdOf(key), state));
 
-    /// <summary>A call that takes too long goes on; what it does then is refused, or found by the next read.</summary>
+    /// <summary>Applies the call timeout. A call that times out keeps running; a late write then fails on its version,
+    /// or the next read finds it.</summary>
     private async Task BoundAsync(Func<Task> call)
     {
         var work = call();
@@ -126,13 +128,13 @@ internal sealed class StorageCalls(
         }
     }
 
-    /// <summary>The name of a lock's second row is its own.</summary>
+    /// <summary>The state name of a row. That of a second row contains a hash of the lock key.</summary>
     private static string NameOf(LockKey key, bool isApart) => isApart
         ? $"{StateName}.{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key.Value)).AsSpan(0, 8))}"
         : StateName;
 
-    /// <summary>Without braces: the storage for ADO.NET takes a grain's key for a format (Orleans 10.4.2), and fails
-    /// where it is none.</summary>
+    /// <summary>The grain id of a lock's row. Braces are escaped, because the ADO.NET storage of Orleans 10.4.2 uses
+    /// the grain key as a format string.</summary>
     private static GrainId IdOf(LockKey key)
     {
         var text = key.Value.AsSpan().IndexOfAny(Escaped) < 0

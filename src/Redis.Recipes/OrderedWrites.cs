@@ -2,7 +2,8 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis.Recipes;
 
-/// <summary>What fenced and timestamped writes have in common: a value that bears an order.</summary>
+/// <summary>The common implementation of fenced and timestamped writes: a value that is stored with a sequence
+/// number.</summary>
 internal static class OrderedWrites
 {
     public static async Task<OrderedWriteResult> WriteAsync(

@@ -3,7 +3,7 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis.Recipes;
 
-/// <summary>The scripts of the recipes. Each keeps everything in the keys that it is given, so it works on a Redis
+/// <summary>The Lua scripts of the recipes. Each uses only the keys that it is given, so it works on a Redis
 /// Cluster.</summary>
 internal static class RecipeScripts
 {
@@ -66,15 +66,15 @@ internal static class RecipeScripts
         """);
 
     /// <summary>Runs a script.</summary>
-    /// <exception cref="RedisException">Redis refused or did not answer, or answered another call: whether the write
-    /// was made is not known.</exception>
+    /// <exception cref="RedisException">Redis returned an error, no reply or a mismatched reply. The outcome of the
+    /// write is unknown.</exception>
     public static Task<RedisResult> RunAsync(
         this IDatabase database, RedisScript script, RedisKey[] keys, params RedisValue[] values) =>
         script.RunAsync(database, keys, [.. values, RedisValue.Null]);
 
-    /// <summary>A time to live for a script; 0 for none.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">It is not more than zero: Redis would drop the value, with the
-    /// order that protects it, or keep it for ever.</exception>
+    /// <summary>Converts a TTL to a script argument, where 0 means no expiry.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The TTL is not positive. Redis would delete the value and its
+    /// sequence number, or keep them for ever.</exception>
     public static long Milliseconds(TimeSpan? ttl) => ttl switch
     {
         null => 0,

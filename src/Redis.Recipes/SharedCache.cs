@@ -2,21 +2,23 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis.Recipes;
 
-/// <summary>A cache that many processes fill: a lock keeps them from computing the same value at once, and the first
-/// write makes sure that all see the same value even where the lock is lost or cannot be had.</summary>
+/// <summary>A Redis cache that protects against stampedes (singleflight). A lock keeps processes from computing the
+/// same value concurrently, and a first-wins write gives all of them the same value even if the lock is lost or
+/// unavailable.</summary>
 /// <param name="locks">The lock service.</param>
-/// <param name="database">The Redis that holds the values.</param>
+/// <param name="database">The Redis database for the values.</param>
 public sealed class SharedCache(ILockService locks, IDatabase database)
 {
     private readonly FirstWrite _values = new(database);
 
-    /// <summary>The value, computed by one of the callers that ask for it at once.</summary>
-    /// <param name="key">The value's key; the lock has the same.</param>
-    /// <param name="create">Computes the value. Its token is cancelled with the caller's.</param>
-    /// <param name="ttl">How long the value is kept.</param>
-    /// <param name="patience">How long to wait for another client that computes it, before computing it here too.
-    /// Default: 10 s.</param>
-    /// <param name="cancellationToken">Ends waiting and computing.</param>
+    /// <summary>Gets a cached value, or computes it. Of several concurrent callers, normally only one
+    /// computes.</summary>
+    /// <param name="key">The key of the value and of its lock.</param>
+    /// <param name="create">Computes the value. It receives <paramref name="cancellationToken"/>.</param>
+    /// <param name="ttl">How long the value is cached.</param>
+    /// <param name="patience">How long to wait for another client that is computing the value, before computing it here
+    /// too. Default: 10 s.</param>
+    /// <param name="cancellationToken">Cancels the wait and the computation.</param>
     public async Task<string> GetOrCreateAsync(
         LockKey key,
         Func<CancellationToken, Task<string>> create,
@@ -38,8 +40,8 @@ public sealed class SharedCache(ILockService locks, IDatabase database)
         var reply = await locks.AcquireAsync(key, request, cancellationToken).ConfigureAwait(true);
         try
         {
-            // The holder before has most likely written it. A lock that could not be had costs work, not
-            // consistency.
+            // The previous holder has probably written the value. Without the lock, work may be duplicated, but the
+            // result is still consistent.
             if (await _values.ReadAsync(name).ConfigureAwait(true) is { } written)
             {
                 return written;

@@ -2,13 +2,13 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis.Recipes;
 
-/// <summary>Writes to one thing are queued and applied one by one, in the order in which they came, by the holder
-/// of the queue's lock. A client that only writes waits for no lock.</summary>
-/// <remarks>An entry is applied at least once: it leaves the queue after it was applied. The fencing token of the lock
-/// keeps an applier that lost its lock from taking entries.</remarks>
-/// <param name="database">The Redis that holds the queue.</param>
-/// <param name="name">The queue.</param>
-/// <param name="maxLength">The most entries. Default: 100,000; range: 1 to 10,000,000.</param>
+/// <summary>A FIFO queue of writes in Redis, which the holder of a lock applies one at a time. Clients that only
+/// enqueue never wait for the lock.</summary>
+/// <remarks>Delivery is at least once, because an entry is removed after it has been applied. The lock's fencing token
+/// keeps a stale holder from removing entries.</remarks>
+/// <param name="database">The Redis database for the queue.</param>
+/// <param name="name">The name of the queue.</param>
+/// <param name="maxLength">The maximum number of entries. Default: 100,000; range: 1 to 10,000,000.</param>
 public sealed class WriteQueue(IDatabase database, string name, int maxLength = 100_000)
 {
     private const int HighestMaxLength = 10_000_000;
@@ -19,9 +19,9 @@ public sealed class WriteQueue(IDatabase database, string name, int maxLength = 
         : throw new ArgumentOutOfRangeException(
             nameof(maxLength), $"maxLength is {maxLength}; it must be 1 to {HighestMaxLength}.");
 
-    /// <summary>Adds a write at the end.</summary>
-    /// <param name="write">The write, in a form that the applier understands.</param>
-    /// <returns>The write's number, counting from 1; null when the queue is full.</returns>
+    /// <summary>Appends a write to the queue.</summary>
+    /// <param name="write">The write, in a format that the applying code understands.</param>
+    /// <returns>The write's sequence number, starting at 1, or null if the queue is full.</returns>
     public async Task<long?> EnqueueAsync(string write)
     {
         var number = (
@@ -29,11 +29,12 @@ public sealed class WriteQueue(IDatabase database, string name, int maxLength = 
         return number > 0 ? number : null;
     }
 
-    /// <summary>Applies what is queued, one by one, until the queue is empty or a later applier has begun.</summary>
-    /// <param name="token">The fencing token of the lock under which this applies.</param>
-    /// <param name="apply">Applies one write. If it throws, the write stays the first of the queue.</param>
-    /// <param name="cancellationToken">Ends between two writes; pass the handle's <c>LostToken</c>.</param>
-    /// <returns>How many writes were applied and taken out.</returns>
+    /// <summary>Applies the queued writes in order, until the queue is empty or a holder with a higher token has
+    /// started.</summary>
+    /// <param name="token">The fencing token of the held lock.</param>
+    /// <param name="apply">Applies one write. If it throws, the write stays at the head of the queue.</param>
+    /// <param name="cancellationToken">Stops between two writes. Pass the handle's <c>LostToken</c>.</param>
+    /// <returns>The number of writes that were applied and removed.</returns>
     public async Task<int> DrainAsync(
         FencingToken token,
         Func<long, string, CancellationToken, Task> apply,

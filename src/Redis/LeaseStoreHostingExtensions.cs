@@ -7,14 +7,14 @@ using StackExchange.Redis;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Adds lease stores in Redis to an application.</summary>
+/// <summary>Registers Redis lease stores for dependency injection.</summary>
 public static class LeaseStoreHostingExtensions
 {
-    /// <summary>Adds an <see cref="ILeaseStore"/> on the Redis masters that are named. The lock services of the
-    /// application (<c>AddLockGrains</c>, <c>UseLocal</c>) keep their leases in it.</summary>
-    /// <param name="services">The services of the application.</param>
-    /// <param name="options">Where and how; checked here.</param>
-    /// <exception cref="ArgumentException">An option is out of its range; the message names it and the
+    /// <summary>Registers an <see cref="ILeaseStore"/> on one Redis or a Redlock quorum. The application's lock
+    /// services (<c>AddLockGrains</c>, <c>UseLocal</c>) store their leases in it.</summary>
+    /// <param name="services">The service collection.</param>
+    /// <param name="options">The masters and other options.</param>
+    /// <exception cref="ArgumentException">An option is invalid. The message names the option and its
     /// range.</exception>
     public static IServiceCollection AddRedisLeaseStore(this IServiceCollection services, RedisLeaseOptions options)
     {
@@ -24,12 +24,12 @@ public static class LeaseStoreHostingExtensions
         return services.AddSingleton(provider => Create(provider, options));
     }
 
-    /// <summary>Adds an <see cref="ILeaseStore"/> for the lock client of this name alone, as a keyed
-    /// service.</summary>
-    /// <param name="services">The services of the application.</param>
-    /// <param name="name">The name of the lock client: <c>AddLockClient(name).UseLocal()</c>.</param>
-    /// <param name="options">Where and how; checked here.</param>
-    /// <exception cref="ArgumentException">An option is out of its range; the message names it and the
+    /// <summary>Registers a keyed <see cref="ILeaseStore"/> that only the lock client with the given name
+    /// uses.</summary>
+    /// <param name="services">The service collection.</param>
+    /// <param name="name">The name of the lock client, as in <c>AddLockClient(name).UseLocal()</c>.</param>
+    /// <param name="options">The masters and other options.</param>
+    /// <exception cref="ArgumentException">An option is invalid. The message names the option and its
     /// range.</exception>
     public static IServiceCollection AddRedisLeaseStore(
         this IServiceCollection services, string name, RedisLeaseOptions options)
@@ -41,12 +41,12 @@ public static class LeaseStoreHostingExtensions
         return services.AddKeyedSingleton(name, (provider, _) => Create(provider, options));
     }
 
-    /// <summary>Adds an <see cref="ILeaseStore"/> over a connection that the application has. It stays the
-    /// application's and is not closed here.</summary>
-    /// <param name="services">The services of the application.</param>
-    /// <param name="connection">Finds the connection, for example
-    /// <c>provider => provider.GetRequiredService&lt;IConnectionMultiplexer&gt;()</c>.</param>
-    /// <param name="configure">Changes the options. Default: as they come.</param>
+    /// <summary>Registers an <see cref="ILeaseStore"/> that uses the application's own Redis connection, and never
+    /// closes it.</summary>
+    /// <param name="services">The service collection.</param>
+    /// <param name="connection">Resolves the connection, for example <c>provider =&gt;
+    /// provider.GetRequiredService&lt;IConnectionMultiplexer&gt;()</c>.</param>
+    /// <param name="configure">Configures the options. Default: null.</param>
     public static IServiceCollection AddRedisLeaseStore(
         this IServiceCollection services,
         Func<IServiceProvider, IConnectionMultiplexer> connection,
@@ -58,7 +58,7 @@ public static class LeaseStoreHostingExtensions
         return services;
     }
 
-    /// <summary>Adds a lease store with the options of a name, which are checked when the application starts.</summary>
+    /// <summary>Registers a lease store with named options, which are validated when the application starts.</summary>
     internal static OptionsBuilder<RedisLeaseOptions> AddConfiguredStore(
         this IServiceCollection services, string? name, Action<RedisLeaseOptions>? configure)
     {

@@ -2,49 +2,52 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>How leases are kept in Redis.</summary>
+/// <summary>Options for storing leases in one Redis or a Redlock quorum.</summary>
 public sealed record RedisLeaseOptions
 {
-    /// <summary>The most masters of a Redlock quorum: 15.</summary>
+    /// <summary>The maximum number of masters in a Redlock quorum: 15.</summary>
     public const int MaxMasters = 15;
 
-    /// <summary>The most replicas that can be waited for: 15.</summary>
+    /// <summary>The maximum value of <see cref="Replicas"/>: 15.</summary>
     public const int MaxReplicas = 15;
 
     private const int DefaultPort = 6379;
 
-    /// <summary>One connection string of StackExchange.Redis for each master:
-    /// <c>host[:port][,user=...,password=...,ssl=true]</c>, where the port is 6379 by default, and 6380 with TLS. One
-    /// makes a store on one Redis; several make a Redlock quorum, of independent masters, preferably 3 or 5. Default:
-    /// none; then <see cref="Connections"/> must name some.</summary>
+    /// <summary>One StackExchange.Redis connection string for each master:
+    /// <c>host[:port][,user=...,password=...,ssl=true]</c>. The port defaults to 6379, or 6380 with TLS. Several
+    /// independent masters, preferably 3 or 5, form a Redlock quorum. Default: none, in which case
+    /// <see cref="Connections"/> must be set.</summary>
     public IReadOnlyList<string> Masters { get; set; } = [];
 
-    /// <summary>Masters to which the application has a connection, beside those of <see cref="Masters"/>: one for each.
-    /// They are asked for once, when the store is made, and stay open when it ends. Default: none.</summary>
-    /// <remarks>Leases are in its default database, where every instance of the application must look. How soon a lost
-    /// connection is back is up to its own settings. What it carries besides, such as large values, delays
-    /// locks.</remarks>
+    /// <summary>The application's own connections to masters, one for each, in addition to <see cref="Masters"/>. Each
+    /// function is called once, when the store is created, and the store never closes the connection. Default:
+    /// none.</summary>
+    /// <remarks>Leases are stored in the connection's default database, which must be the same in every instance of the
+    /// application. The connection's own settings determine how fast it reconnects, and its other traffic, such as
+    /// large values, delays locks.</remarks>
     public IReadOnlyList<Func<IConnectionMultiplexer>> Connections { get; set; } = [];
 
-    /// <summary>What the names of all keys begin with. Default: <c>lock:</c>; at most 128 characters, without
-    /// braces.</summary>
+    /// <summary>The prefix of all Redis keys. It has at most 128 characters and no braces. Default:
+    /// <c>lock:</c>.</summary>
     public string KeyPrefix { get; set; } = "lock:";
 
-    /// <summary>How long one Redis has for one command before its outcome counts as unknown. Default: 1 s; range: 10
-    /// ms to 30 s. The first command has at least the time of a connection (<c>connectTimeout</c>, 5 s).</summary>
+    /// <summary>The timeout of a command on a single Redis, after which its outcome counts as unknown. The first
+    /// command gets at least the connect timeout (<c>connectTimeout</c>, 5 s). Default: 1 s; range: 10 ms to 30
+    /// s.</summary>
     public TimeSpan CommandTimeout { get; set; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long one master of a quorum has for its vote; never more than 5% of the time to live, but at least
-    /// 5 ms. Default: 50 ms; range: 5 ms to 5 s.</summary>
+    /// <summary>The timeout of each master's vote in a Redlock quorum. It is capped at 5% of the lease's TTL, but is at
+    /// least 5 ms. Default: 50 ms; range: 5 ms to 5 s.</summary>
     public TimeSpan NodeTimeout { get; set; } = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>How long a lock's highest fencing token is kept in Redis after its last grant or renewal; later tokens
-    /// rely on the clocks of the silos. Default: 1 hour; range: <see cref="MaxTtl"/> to 30 days.</summary>
+    /// <summary>How long a lock's fencing counter stays in Redis after its last grant or renewal. After that, tokens
+    /// keep increasing only because they follow the wall clock. Default: 1 hour; range: <see cref="MaxTtl"/> to 30
+    /// days.</summary>
     public TimeSpan FenceRetention { get; set; } = TimeSpan.FromHours(1);
 
-    /// <summary>Whether the fence of a lock that is used once ends a minute after its lease. One mark for each hash
-    /// slot keeps tokens rising instead. Only when no release up to c5a0f79 uses this Redis: those know no marks.
-    /// Default: false.</summary>
+    /// <summary>Whether the fencing counter of a lock that is used once expires a minute after its lease, to save
+    /// memory. A high-water mark for each hash slot keeps tokens increasing instead. Enable it only if no release up to
+    /// 0.3 (c5a0f79) uses this Redis, because those ignore the marks. Default: false.</summary>
     public bool ShortFences { get; set; }
 
     /// <summary>How long the removal of a released lease is deferred, so that the next acquire replaces it in one round
@@ -53,29 +56,28 @@ public sealed record RedisLeaseOptions
     /// range: 0 to 1 s.</summary>
     public TimeSpan Linger { get; set; }
 
-    /// <summary>Whether a master that started recently has a vote in a quorum. Default:
+    /// <summary>Whether a recently restarted master votes in a quorum. Default:
     /// <see cref="YoungMasters.Exclude"/>.</summary>
     public YoungMasters YoungMasters { get; set; }
 
-    /// <summary>The longest time to live of a lease. A restarted master of a quorum has no vote for this long, so all
-    /// instances need the same value. <c>UseRedis</c> and <see cref="RedisLocks"/> grant no longer leases; a silo needs
-    /// the same <see cref="LockLimits.MaxTtl"/>. Default: 10 minutes.</summary>
+    /// <summary>The longest TTL of a lease. A restarted master of a quorum has no vote for this long, so all instances
+    /// need the same value. <c>UseRedis</c> and <see cref="RedisLocks"/> grant no longer leases, and a silo needs the
+    /// same <see cref="LockLimits.MaxTtl"/>. Default: 10 minutes.</summary>
     public TimeSpan MaxTtl { get; set; } = LockLimits.Default.MaxTtl;
 
-    /// <summary>How many replicas must have a grant, a hand-off or a renewal before it counts. All that the master has:
-    /// then a failover loses none, and a replica that is away stops grants and renewals. Fewer make losses rare.
-    /// Default: 0, replicas are not waited for; range: 0 to <see cref="MaxReplicas"/>. For one Redis that
-    /// <see cref="Masters"/> names, not for a quorum, nor for a Redis Cluster.</summary>
+    /// <summary>How many replicas must acknowledge a grant, a hand-off or a renewal (<c>WAIT</c>). With all of the
+    /// master's replicas, a failover loses no lease, but an unreachable replica stops grants and renewals. With fewer,
+    /// losses are rare. It requires a single Redis in <see cref="Masters"/>, and does not support a quorum or a Redis
+    /// Cluster. Default: 0, replicas are not awaited; range: 0 to <see cref="MaxReplicas"/>.</summary>
     public int Replicas { get; set; }
 
-    /// <summary>How long one Redis that restarted, or a replica that took over, places no new lease, while holders put
-    /// theirs back. With <see cref="MaxTtl"/>, the longest that counts, no holder can be missed. Default: 3 s; range: 0
-    /// to 1 day. Each shard of a Redis Cluster has its own. There is none with <see cref="YoungMasters.Allow"/>.
-    /// </summary>
+    /// <summary>How long a restarted Redis or a promoted replica grants no new lease, while holders restore theirs. It
+    /// is capped at <see cref="MaxTtl"/>, with which no holder can be missed. Each shard of a Redis Cluster has its own
+    /// grace period, and <see cref="YoungMasters.Allow"/> turns it off. Default: 3 s; range: 0 to 1 day.</summary>
     public TimeSpan GracePeriod { get; set; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>Checks these options against their ranges.</summary>
-    /// <exception cref="ArgumentException">An option is out of its range; the message names it and the
+    /// <summary>Validates these options.</summary>
+    /// <exception cref="ArgumentException">An option is invalid. The message names the option and its
     /// range.</exception>
     public void Validate()
     {
@@ -96,7 +98,7 @@ public sealed record RedisLeaseOptions
 
         if (Masters.SelectMany(EndPoints).GroupBy(point => point).FirstOrDefault(same => same.Count() > 1) is { } same)
         {
-            // One master with two votes would be a majority that excludes no client.
+            // With two votes, one master could form a majority that does not overlap another.
             throw new ArgumentException($"Masters names {same.Key} twice; each master must be a separate Redis.");
         }
 
@@ -124,17 +126,16 @@ public sealed record RedisLeaseOptions
         }
     }
 
-    /// <summary>The limits of a service that has no other settings than these.</summary>
+    /// <summary>The limits of a lock service that is configured only by these options.</summary>
     internal LockLimits Limits => LockLimits.Default.WithMaxTtl(MaxTtl);
 
-    /// <summary>How long a server that may have forgotten leases places none.</summary>
+    /// <summary>The grace period that applies, after <see cref="YoungMasters"/> and <see cref="MaxTtl"/>.</summary>
     internal TimeSpan EffectiveGracePeriod => YoungMasters == YoungMasters.Allow ? TimeSpan.Zero
         : GracePeriod < MaxTtl ? GracePeriod
         : MaxTtl;
 
-    /// <summary>Where the connections to all masters come from.</summary>
-    /// <param name="time">The clocks.</param>
-    /// <param name="watchesRole">Whether a takeover must be noticed also while nothing is written. Default: no.</param>
+    /// <summary>Creates the connection source of each master.</summary>
+    /// <param name="watchesRole">Whether a failover must be detected even while nothing is written.</param>
     internal IReadOnlyList<ConnectionSource> Sources(TimeProvider time, bool watchesRole = false) =>
     [
         .. Masters.Select(master => new ConnectionSource(
@@ -143,7 +144,7 @@ public sealed record RedisLeaseOptions
         .. Connections.Select(connection => new ConnectionSource(connection(), time)),
     ];
 
-    /// <summary>Where a connection string leads, with the port that is meant where none is named.</summary>
+    /// <summary>The addresses of a connection string, with the default port where none is given.</summary>
     private static IEnumerable<string> EndPoints(string master) => ConnectionStrings.AddressesOf(master)
         .Select(part => part.ToLowerInvariant())
         .Select(part => part.Contains(':') ? part : $"{part}:{DefaultPort}")

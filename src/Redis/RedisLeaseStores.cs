@@ -5,16 +5,16 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace LockActors.Redis;
 
-/// <summary>Makes lease stores in Redis.</summary>
+/// <summary>Creates Redis lease stores.</summary>
 public static class RedisLeaseStores
 {
-    /// <summary>A lease store on one Redis, or on a Redlock quorum when several masters are named. It connects when
-    /// it is first used.</summary>
-    /// <param name="options">Where and how; checked here.</param>
-    /// <param name="time">The clocks. Default: the system's.</param>
-    /// <param name="log">Where failures are logged. Default: nowhere.</param>
-    /// <returns>A store, which is also <see cref="IAsyncDisposable"/>.</returns>
-    /// <exception cref="ArgumentException">An option is out of its range; the message names it and the
+    /// <summary>Creates a lease store on one Redis, or on a Redlock quorum if the options name several masters. It
+    /// connects on first use.</summary>
+    /// <param name="options">The masters and other options.</param>
+    /// <param name="time">The time provider. Default: <see cref="TimeProvider.System"/>.</param>
+    /// <param name="log">The logger factory. Default: none.</param>
+    /// <returns>The store, which implements <see cref="IAsyncDisposable"/>.</returns>
+    /// <exception cref="ArgumentException">An option is invalid. The message names the option and its
     /// range.</exception>
     public static ILeaseStore Create(RedisLeaseOptions options, TimeProvider? time = null, ILoggerFactory? log = null)
     {

@@ -4,20 +4,20 @@ using StackExchange.Redis;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Lets the lock client keep its leases in Redis, without a lock server.</summary>
+/// <summary>Configures a lock client to store its leases directly in Redis, without a lock server.</summary>
 public static class RedisLockClientExtensions
 {
     private const string Choose = "UseRedis()";
 
-    /// <summary>Lets the lock client use locks that live in its own process, with their leases in Redis:
-    /// <c>AddRedisLeaseStore</c> and <c>UseLocal</c> in one.</summary>
-    /// <param name="builder">What <c>AddLockClient()</c> returned.</param>
-    /// <param name="master">The connection string of the one Redis. It replaces
-    /// <see cref="RedisLeaseOptions.Masters"/>, so leave it out for a quorum. Default: null, the options name the
+    /// <summary>Makes the lock client use a lock service in its own process, with leases in Redis. It combines
+    /// <c>AddRedisLeaseStore</c> and <c>UseLocal</c>.</summary>
+    /// <param name="builder">The builder that <c>AddLockClient()</c> returned.</param>
+    /// <param name="master">The connection string of a single Redis. It replaces
+    /// <see cref="RedisLeaseOptions.Masters"/>, so omit it for a quorum. Default: null, the options name the
     /// masters.</param>
-    /// <param name="configure">Changes the options, which have the name of the client. Default: as they come from
-    /// <c>services.Configure&lt;RedisLeaseOptions&gt;(...)</c>.</param>
-    /// <exception cref="InvalidOperationException">The client has a transport already; the message names
+    /// <param name="configure">Configures the options that have the client's name, after
+    /// <c>services.Configure&lt;RedisLeaseOptions&gt;(...)</c>. Default: null.</param>
+    /// <exception cref="InvalidOperationException">The client already has a transport. The message names
     /// both.</exception>
     public static LockClientBuilder UseRedis(
         this LockClientBuilder builder, string? master = null, Action<RedisLeaseOptions>? configure = null)
@@ -33,13 +33,13 @@ public static class RedisLockClientExtensions
         return builder;
     }
 
-    /// <summary>The same over a connection that the application has. It stays the application's and is not closed
-    /// here.</summary>
-    /// <param name="builder">What <c>AddLockClient()</c> returned.</param>
-    /// <param name="connection">Finds the connection, for example
-    /// <c>provider => provider.GetRequiredService&lt;IConnectionMultiplexer&gt;()</c>.</param>
-    /// <param name="configure">Changes the options. Default: as they come.</param>
-    /// <exception cref="InvalidOperationException">The client has a transport already; the message names
+    /// <summary>Makes the lock client store its leases in Redis over the application's own connection, which it never
+    /// closes.</summary>
+    /// <param name="builder">The builder that <c>AddLockClient()</c> returned.</param>
+    /// <param name="connection">Resolves the connection, for example <c>provider =&gt;
+    /// provider.GetRequiredService&lt;IConnectionMultiplexer&gt;()</c>.</param>
+    /// <param name="configure">Configures the options. Default: null.</param>
+    /// <exception cref="InvalidOperationException">The client already has a transport. The message names
     /// both.</exception>
     public static LockClientBuilder UseRedis(
         this LockClientBuilder builder,

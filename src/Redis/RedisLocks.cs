@@ -5,28 +5,30 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>Makes lock clients over a Redis, without a container and without a lock server.</summary>
+/// <summary>Creates lock clients that use Redis directly, without dependency injection or a lock server.</summary>
 public static class RedisLocks
 {
-    /// <summary>A lock client over one Redis.</summary>
-    /// <param name="master">Its connection string, such as <c>localhost:6379</c>.</param>
-    /// <param name="options">How the client works. Default: <see cref="LockClientOptions"/> as it comes.</param>
-    /// <returns>A client, one for the whole application; dispose it at the end.</returns>
-    /// <exception cref="ArgumentException">An option is out of its range; the message names both.</exception>
+    /// <summary>Creates a lock client that stores its leases in one Redis.</summary>
+    /// <param name="master">The connection string, such as <c>localhost:6379</c>.</param>
+    /// <param name="options">The client's options. Default: those of <see cref="LockClientOptions"/>.</param>
+    /// <returns>A client. Use one for the whole application, and dispose of it at shutdown.</returns>
+    /// <exception cref="ArgumentException">An option is invalid. The message names the option and its
+    /// range.</exception>
     public static LockClient Create(string master, LockClientOptions? options = null) =>
         Create(new RedisLeaseOptions { Masters = [master] }, options);
 
-    /// <summary>A lock client over a connection that the application has and keeps.</summary>
+    /// <summary>Creates a lock client that uses the application's own Redis connection, and never closes it.</summary>
     /// <param name="connection">The connection.</param>
-    /// <param name="options">How the client works. Default: <see cref="LockClientOptions"/> as it comes.</param>
+    /// <param name="options">The client's options. Default: those of <see cref="LockClientOptions"/>.</param>
     /// <inheritdoc cref="Create(string, LockClientOptions?)"/>
     public static LockClient Create(IConnectionMultiplexer connection, LockClientOptions? options = null) =>
         Create(new RedisLeaseOptions { Connections = [() => connection] }, options);
 
-    /// <summary>A lock client over one Redis, or over a Redlock quorum when several masters are named.</summary>
-    /// <param name="leases">Where and how leases are kept.</param>
-    /// <param name="options">How the client works. Default: <see cref="LockClientOptions"/> as it comes.</param>
-    /// <param name="log">Where lost locks and failures are logged. Default: nowhere.</param>
+    /// <summary>Creates a lock client on one Redis, or on a Redlock quorum if the options name several
+    /// masters.</summary>
+    /// <param name="leases">The masters and other options of the lease store.</param>
+    /// <param name="options">The client's options. Default: those of <see cref="LockClientOptions"/>.</param>
+    /// <param name="log">The logger factory, for lost locks and failures. Default: none.</param>
     /// <inheritdoc cref="Create(string, LockClientOptions?)"/>
     public static LockClient Create(
         RedisLeaseOptions leases, LockClientOptions? options = null, ILoggerFactory? log = null)

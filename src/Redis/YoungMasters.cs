@@ -1,14 +1,14 @@
 namespace LockActors.Redis;
 
-/// <summary>Whether a Redlock master that started recently has a vote. One Redis alone always grants; with
-/// <see cref="Exclude"/> the log warns while it is that young.</summary>
+/// <summary>Whether a recently restarted Redlock master votes. For a single Redis, <see cref="Allow"/> turns the grace
+/// period off.</summary>
 public enum YoungMasters
 {
-    /// <summary>No vote until it has run for the longest time to live: it may have forgotten leases that are still
-    /// valid. The default.</summary>
+    /// <summary>A master does not vote until its uptime reaches the longest TTL, because it may have lost valid leases.
+    /// This is the default.</summary>
     Exclude = 0,
 
-    /// <summary>A vote at once: only for masters that write every change to disk before they answer (<c>appendfsync
-    /// always</c>), or that were started empty together with the service.</summary>
+    /// <summary>A master votes at once. That is safe only if it writes every change to disk before it replies
+    /// (<c>appendfsync always</c>), or if it was started empty together with the service.</summary>
     Allow = 1,
 }

@@ -5,16 +5,17 @@ using Microsoft.Extensions.Logging;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Lets the lock client keep its leases in a file, without a lock server.</summary>
+/// <summary>Configures a lock client to store its leases in a local file, without a lock server.</summary>
 public static class FileLockClientExtensions
 {
-    /// <summary>Lets the lock client use locks that exclude all processes of this machine that name the same file. It
-    /// is opened when the client is first asked for, with an <see cref="IOException"/> if it cannot keep
-    /// leases.</summary>
-    /// <param name="builder">What <c>AddLockClient()</c> returned.</param>
-    /// <param name="path">The file, on a local disk. It is made if it is not there, with its folder.</param>
+    /// <summary>Makes the lock client store its leases in a file, which excludes all processes on this machine that use
+    /// the same file. The file is opened when the client is first resolved, which throws an <see cref="IOException"/>
+    /// if the file is unusable.</summary>
+    /// <param name="builder">The builder that <c>AddLockClient()</c> returned.</param>
+    /// <param name="path">The path of the file, on a local disk. The file and its folder are created if they are
+    /// missing.</param>
     /// <exception cref="ArgumentException">The path is empty.</exception>
-    /// <exception cref="InvalidOperationException">The client has a transport already; the message names
+    /// <exception cref="InvalidOperationException">The client already has a transport. The message names
     /// both.</exception>
     public static LockClientBuilder UseFile(this LockClientBuilder builder, string path)
     {
@@ -24,8 +25,8 @@ public static class FileLockClientExtensions
     }
 
     /// <inheritdoc cref="UseFile(LockClientBuilder, string)"/>
-    /// <param name="builder">What <c>AddLockClient()</c> returned.</param>
-    /// <param name="file">The file, and where it may be.</param>
+    /// <param name="builder">The builder that <c>AddLockClient()</c> returned.</param>
+    /// <param name="file">The path of the file, and other options.</param>
     public static LockClientBuilder UseFile(this LockClientBuilder builder, FileLeaseOptions file)
     {
         ArgumentNullException.ThrowIfNull(builder);

@@ -4,16 +4,19 @@ using Microsoft.Extensions.Logging;
 
 namespace LockActors.Sqlite;
 
-/// <summary>Makes lock clients over a file, without a container and without a lock server.</summary>
+/// <summary>Creates lock clients that store their leases in a local file, without dependency injection or a lock
+/// server.</summary>
 public static class FileLocks
 {
-    /// <summary>A lock client whose locks exclude all processes of this machine that name the same file.</summary>
-    /// <param name="path">The file, on a local disk. It is made if it is not there, with its folder.</param>
-    /// <param name="options">How the client works. Default: <see cref="LockClientOptions"/> as it comes.</param>
-    /// <param name="log">Where lost locks and failures are logged. Default: nowhere.</param>
-    /// <returns>A client, one for the whole application; dispose it at the end.</returns>
-    /// <exception cref="ArgumentException">The path is empty, or an option is out of its range.</exception>
-    /// <exception cref="IOException">The file cannot keep leases; the message says why.</exception>
+    /// <summary>Creates a lock client whose locks exclude all processes on this machine that use the same
+    /// file.</summary>
+    /// <param name="path">The path of the file, on a local disk. The file and its folder are created if they are
+    /// missing.</param>
+    /// <param name="options">The client's options. Default: those of <see cref="LockClientOptions"/>.</param>
+    /// <param name="log">The logger factory, for lost locks and failures. Default: none.</param>
+    /// <returns>A client. Use one for the whole application, and dispose of it at shutdown.</returns>
+    /// <exception cref="ArgumentException">The path is empty, or an option is out of range.</exception>
+    /// <exception cref="IOException">The file cannot be used for leases. The message says why.</exception>
     public static LockClient Create(string path, LockClientOptions? options = null, ILoggerFactory? log = null)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(path);
@@ -21,9 +24,9 @@ public static class FileLocks
     }
 
     /// <inheritdoc cref="Create(string, LockClientOptions?, ILoggerFactory?)"/>
-    /// <param name="file">The file, and where it may be.</param>
-    /// <param name="options">How the client works. Default: <see cref="LockClientOptions"/> as it comes.</param>
-    /// <param name="log">Where lost locks and failures are logged. Default: nowhere.</param>
+    /// <param name="file">The path of the file, and other options.</param>
+    /// <param name="options">The client's options. Default: those of <see cref="LockClientOptions"/>.</param>
+    /// <param name="log">The logger factory, for lost locks and failures. Default: none.</param>
     public static LockClient Create(
         FileLeaseOptions file, LockClientOptions? options = null, ILoggerFactory? log = null)
     {

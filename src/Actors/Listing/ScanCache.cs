@@ -15,7 +15,6 @@ internal sealed class ScanCache(IStoreListing store, TimeProvider time)
     private Task _running = Task.CompletedTask;
 
     /// <summary>A scan that covers a prefix, and its age if it was made for an earlier caller.</summary>
-    /// <param name="prefix">The prefix.</param>
     /// <param name="cancellationToken">Ends the wait. The scan goes on, and serves the next caller.</param>
     public async Task<(Scan Scan, TimeSpan? Age)> GetAsync(string prefix, CancellationToken cancellationToken)
     {

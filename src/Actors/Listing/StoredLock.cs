@@ -2,8 +2,7 @@ using LockActors.Engine;
 
 namespace LockActors.Actors;
 
-/// <summary>What a lease store has of one lock.</summary>
-/// <param name="Key">The lock.</param>
+/// <summary>The state of one lock in a lease store.</summary>
 /// <param name="State">Its leases.</param>
 internal sealed record StoredLock(LockKey Key, StoredState State)
 {

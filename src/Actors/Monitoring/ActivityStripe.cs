@@ -3,7 +3,8 @@ using LockActors.Monitoring;
 
 namespace LockActors.Actors.Monitoring;
 
-/// <summary>The counts of a part of all keys, so that actors seldom meet at one lock.</summary>
+/// <summary>The activity counters for a subset of all keys. Striping keeps actors from contending for one
+/// lock.</summary>
 internal sealed class ActivityStripe
 {
     private const int Seconds = 512;
@@ -57,7 +58,7 @@ internal sealed class ActivityStripe
         }
     }
 
-    /// <summary>Counts a request that ended without the lock; other facts are not counted.</summary>
+    /// <summary>Counts a request that ended without a grant. Other kinds of event are ignored.</summary>
     public void NoteFailure(LockEventKind kind)
     {
         lock (_gate)

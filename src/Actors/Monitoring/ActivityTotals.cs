@@ -2,7 +2,7 @@ using LockActors.Monitoring;
 
 namespace LockActors.Actors.Monitoring;
 
-/// <summary>Adds up stripes into an overview.</summary>
+/// <summary>Sums the counters of all stripes into an overview.</summary>
 internal sealed class ActivityTotals(TimeSpan now, TimeSpan runTime)
 {
     private const int RateSeconds = 10;
@@ -33,7 +33,7 @@ internal sealed class ActivityTotals(TimeSpan now, TimeSpan runTime)
 
     public void Add(long second, int grants, int losses)
     {
-        // The second under way is not over, so it belongs to no rate.
+        // The current second is incomplete, so no rate includes it.
         var ago = _second - 1 - second;
         if (ago < 0 || (grants | losses) == 0)
         {

@@ -1,13 +1,12 @@
 namespace LockActors.Actors.Monitoring;
 
-/// <summary>The locks of this process in numbers. One look at all of them serves all gauges of a reading.</summary>
-/// <param name="At">The timestamp of the look.</param>
-/// <param name="Held">The locks that are held.</param>
-/// <param name="Waiting">The requests that wait.</param>
-/// <param name="LongestWait">How long the request that has waited longest waits already.</param>
-/// <param name="LongestHold">How long the lock that has been held longest is held already, of those without
-/// waiters.</param>
-/// <param name="LongestContendedHold">The same, of those with waiters.</param>
+/// <summary>The gauge values of this process. One pass over all actors serves all gauges of a collection.</summary>
+/// <param name="At">The timestamp of the pass.</param>
+/// <param name="Held">The number of held locks.</param>
+/// <param name="Waiting">The number of waiting requests.</param>
+/// <param name="LongestWait">The age of the oldest waiting request.</param>
+/// <param name="LongestHold">The age of the oldest hold among locks without waiters.</param>
+/// <param name="LongestContendedHold">The age of the oldest hold among locks with waiters.</param>
 internal sealed record ActorGauges(
     long At,
     int Held = 0,
@@ -20,13 +19,13 @@ internal sealed record ActorGauges(
 
     private static ActorGauges? _last;
 
-    /// <summary>What the last look found if that was a moment ago, otherwise what a new one finds.</summary>
+    /// <summary>Returns the result of the last pass if it is recent, and otherwise makes a new one.</summary>
     public static ActorGauges Lately(IEnumerable<LockActor> actors) =>
         Volatile.Read(ref _last) is { } last && TimeProvider.System.GetElapsedTime(last.At) < ServesFor
             ? last
             : Now(actors);
 
-    /// <summary>Looks at all locks.</summary>
+    /// <summary>Makes a pass over all actors.</summary>
     public static ActorGauges Now(IEnumerable<LockActor> actors)
     {
         var held = 0;

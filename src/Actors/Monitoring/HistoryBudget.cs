@@ -1,7 +1,7 @@
 namespace LockActors.Actors.Monitoring;
 
-/// <summary>How much the histories of all keys may take together, beside the few entries that each may have. When it
-/// is used up, histories stay as short as they are.</summary>
+/// <summary>Limits the total size of all key histories, beyond the few entries that each key always gets. When the
+/// budget is used up, histories stop growing.</summary>
 internal sealed class HistoryBudget(int entries)
 {
     private int _left = entries;

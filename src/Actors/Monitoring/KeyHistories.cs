@@ -2,7 +2,7 @@ using LockActors.Monitoring;
 
 namespace LockActors.Actors.Monitoring;
 
-/// <summary>The histories of keys that have no actor now, the least recently used dropped first.</summary>
+/// <summary>An LRU cache of the histories of keys that have no actor.</summary>
 internal sealed class KeyHistories
 {
     public const int Capacity = 1_000;
@@ -23,7 +23,7 @@ internal sealed class KeyHistories
         }
     }
 
-    /// <summary>Takes a history back, if it is still there.</summary>
+    /// <summary>Removes and returns the history of a key, or null if it is not cached.</summary>
     public KeyHistory? Take(LockKey key)
     {
         lock (_gate)
@@ -40,7 +40,8 @@ internal sealed class KeyHistories
         }
     }
 
-    /// <returns>Its node, for the next history.</returns>
+    /// <summary>Evicts the least recently used history.</summary>
+    /// <returns>Its list node, for reuse.</returns>
     private LinkedListNode<(LockKey Key, KeyHistory History)> DropOldest()
     {
         var oldest = _byUse.First!;

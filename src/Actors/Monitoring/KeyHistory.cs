@@ -4,17 +4,17 @@ using LockActors.Wire;
 
 namespace LockActors.Actors.Monitoring;
 
-/// <summary>The last events of a key, and how long it was held and waited for. Belongs to the key's actor, which writes
-/// within its turn; kept aside while the key has none.</summary>
+/// <summary>The recent events of a key, with its hold and wait times. The key's actor owns it and writes within its
+/// turn. <see cref="KeyHistories"/> keeps it while the key has no actor.</summary>
 internal sealed class KeyHistory(ActivityStripe stripe, HistoryBudget budget)
 {
-    /// <summary>So many entries every key may have.</summary>
+    /// <summary>The number of entries that do not count against the budget.</summary>
     private const int Free = 4;
 
-    /// <summary>A key that is used once has a grant and a release.</summary>
+    /// <summary>The initial capacity. A key that is used once has a grant and a release.</summary>
     private const int First = 2;
 
-    /// <summary>Null as long as the first entries have all durations.</summary>
+    /// <summary>Null while the durations can still be computed from the first entries.</summary>
     private Durations? _durations;
     private HistoryEntry[] _entries = new HistoryEntry[First];
     private int _count;
@@ -58,7 +58,7 @@ internal sealed class KeyHistory(ActivityStripe stripe, HistoryBudget budget)
         };
     }
 
-    /// <summary>The history is forgotten.</summary>
+    /// <summary>Returns the history's entries to the budget.</summary>
     public void Drop() => budget.GiveBack(Paid(_entries.Length));
 
     private void Count(in Fact fact, TimeSpan now)
@@ -104,7 +104,7 @@ internal sealed class KeyHistory(ActivityStripe stripe, HistoryBudget budget)
             return;
         }
 
-        // It is full, so the oldest stands at the next place.
+        // The ring is full, so the oldest entry is at the next write position.
         var grown = new HistoryEntry[length];
         var tail = _entries.Length - _next;
         Array.Copy(_entries, _next, grown, 0, tail);
@@ -133,7 +133,7 @@ internal sealed class KeyHistory(ActivityStripe stripe, HistoryBudget budget)
     }
 }
 
-/// <summary>A fact, when it became true, and the trace of the call in which it did.</summary>
+/// <summary>An event of a lock, with its time and the trace of the call that caused it.</summary>
 internal readonly record struct HistoryEntry(Fact Fact, long UnixMicroseconds, string? TraceId)
 {
     public LockEvent ToEvent(LockKey key, string source = "", long sequence = 0) => new()

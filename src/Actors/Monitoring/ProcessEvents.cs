@@ -2,23 +2,23 @@ using LockActors.Monitoring;
 
 namespace LockActors.Actors.Monitoring;
 
-/// <summary>The last events of a process by number. Written only while a reader listens, and for a while after, so that
-/// one who comes back finds what happened meanwhile.</summary>
+/// <summary>A ring buffer of the numbered events of a process. It records only while a reader listens, and for a while
+/// afterwards, so that a reader that reconnects misses nothing.</summary>
 internal sealed class ProcessEvents(string source, TimeProvider time)
 {
-    /// <summary>How long events are written on after the last listener left.</summary>
+    /// <summary>How long recording continues after the last listener has left.</summary>
     public static readonly TimeSpan Afterwards = TimeSpan.FromMinutes(1);
 
     private readonly Lock _gate = new();
     private readonly SequencedRingBuffer<(LockKey Key, HistoryEntry Entry)> _ring = new();
 
-    /// <summary>Before this number events are missing.</summary>
+    /// <summary>The first sequence number after the last gap in the recording.</summary>
     private long _from = 1;
     private int _listeners;
     private TimeSpan _until;
     private volatile bool _isOn;
 
-    /// <summary>Whether events are written now.</summary>
+    /// <summary>Whether events are being recorded.</summary>
     public bool IsOn => _isOn;
 
     public string Source => source;
@@ -37,7 +37,7 @@ internal sealed class ProcessEvents(string source, TimeProvider time)
         }
     }
 
-    /// <summary>From now on events are written.</summary>
+    /// <summary>Adds a listener, and starts recording.</summary>
     public void Begin()
     {
         lock (_gate)
@@ -48,7 +48,7 @@ internal sealed class ProcessEvents(string source, TimeProvider time)
                 return;
             }
 
-            // A number for all that happened while no reader listened.
+            // Skip one number, so that readers see a gap for the time without recording.
             _ring.Skip();
             _from = _ring.Last + 1;
             _isOn = true;
@@ -64,10 +64,10 @@ internal sealed class ProcessEvents(string source, TimeProvider time)
         }
     }
 
-    /// <summary>The events after a number.</summary>
-    /// <param name="after">The number; null for the newest.</param>
-    /// <param name="max">At most so many events.</param>
-    /// <returns>The events, the number of the last, and how many are gone at least.</returns>
+    /// <summary>Reads the events after a sequence number.</summary>
+    /// <param name="after">The last number that the reader has seen, or null to start at the newest event.</param>
+    /// <param name="max">The maximum number of events.</param>
+    /// <returns>The events, the number of the last one, and a lower bound of the number of missed events.</returns>
     public (List<LockEvent> Events, long Last, long Missed) Read(long? after, int max)
     {
         (LockKey Key, HistoryEntry Entry)[] found;

@@ -5,17 +5,17 @@ using Microsoft.Extensions.Logging;
 
 namespace LockActors.Actors.Monitoring;
 
-/// <summary>What one process knows of the locks that live in it: counts, the histories of keys, and events for those
-/// who listen. Its memory is bounded, whatever the number of keys.</summary>
-/// <remarks>Actors write within their turns and never wait for a reader.</remarks>
+/// <summary>Collects the statistics, key histories and events of the locks in one process. Its memory is bounded,
+/// however many keys there are.</summary>
+/// <remarks>Actors write to it within their turns, and never wait for a reader.</remarks>
 public sealed class ProcessMonitor
 {
-    /// <summary>The most events of one read: 1,000.</summary>
+    /// <summary>The maximum number of events that one read returns: 1,000.</summary>
     public const int MaxEventsAtOnce = 1_000;
 
     private const int Stripes = 16;
 
-    /// <summary>About 25 MB.</summary>
+    /// <summary>The budget of all key histories, which is about 25 MB.</summary>
     private const int HistoryEntries = 400_000;
 
     private readonly ActivityStripe[] _stripes = [.. Enumerable.Range(0, Stripes).Select(_ => new ActivityStripe())];
@@ -26,11 +26,11 @@ public sealed class ProcessMonitor
     private readonly TimeSpan _started;
     private readonly ILogger? _audit;
 
-    /// <summary>Begins to watch.</summary>
-    /// <param name="time">The clocks. Default: the system's.</param>
-    /// <param name="source">The name of the process in event positions; never that of an earlier one. Default: one
-    /// made of the time.</param>
-    /// <param name="audit">Where losses are logged. Default: nowhere.</param>
+    /// <summary>Creates a monitor.</summary>
+    /// <param name="time">The time provider. Default: <see cref="TimeProvider.System"/>.</param>
+    /// <param name="source">The name of this process in event positions, which must differ from that of any earlier
+    /// process. Default: a name derived from the current time.</param>
+    /// <param name="audit">The logger for lost leases. Default: none.</param>
     public ProcessMonitor(TimeProvider? time = null, string? source = null, ILogger? audit = null)
     {
         _audit = audit;
@@ -40,13 +40,13 @@ public sealed class ProcessMonitor
         _events = new ProcessEvents(source, _time);
     }
 
-    /// <summary>The name of the process in event positions.</summary>
+    /// <summary>The name of this process in event positions.</summary>
     public string Source => _events.Source;
 
-    /// <summary>When this monitor began.</summary>
+    /// <summary>When this monitor was created.</summary>
     public DateTimeOffset Since => _time.GetUtcNow() - (_time.Monotonic() - _started);
 
-    /// <summary>The process in numbers.</summary>
+    /// <summary>Summarizes the locks and the recent activity of the process.</summary>
     /// <param name="actors">The actors of the process.</param>
     public LockOverview Overview(IEnumerable<LockActor> actors)
     {
@@ -61,7 +61,7 @@ public sealed class ProcessMonitor
         return totals.Summarize(_time.GetUtcNow(), held, waiting, contended);
     }
 
-    /// <summary>How many locks are held, requests wait, and locks have waiters.</summary>
+    /// <summary>Counts the held locks, the waiting requests and the locks that have waiters.</summary>
     /// <param name="actors">The actors of the process.</param>
     public static (int Held, int Waiting, int Contended) Count(IEnumerable<LockActor> actors)
     {
@@ -80,13 +80,13 @@ public sealed class ProcessMonitor
         return (held, waiting, contended);
     }
 
-    /// <summary>The process as the only member of a cluster.</summary>
-    /// <param name="address">Its address.</param>
-    /// <param name="name">Its name.</param>
+    /// <summary>Describes the process as a cluster with one member.</summary>
+    /// <param name="address">The member's address.</param>
+    /// <param name="name">The member's name.</param>
     /// <param name="actors">The actors of the process.</param>
-    /// <param name="store">Where it keeps leases.</param>
-    /// <param name="withMasters">Whether to ask the store's masters how they are.</param>
-    /// <param name="cancellationToken">Ends waiting for the masters.</param>
+    /// <param name="store">The lease store.</param>
+    /// <param name="withMasters">Whether to query the health of the store's masters.</param>
+    /// <param name="cancellationToken">Cancels the wait for the masters.</param>
     public async ValueTask<LockCluster> DescribeAsync(
         string address,
         string name,
@@ -119,19 +119,22 @@ public sealed class ProcessMonitor
         };
     }
 
-    /// <summary>What is known of a key.</summary>
+    /// <summary>Gets the recent events and statistics of a key.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="actor">Its actor, if it has one.</param>
+    /// <param name="actor">The key's actor, or null if it has none.</param>
     public LockActivity Activity(LockKey key, LockActor? actor) =>
         actor?.Activity() ?? _aside.Describe(key) ?? new LockActivity { Key = key.Value };
 
-    /// <summary>Events are written from now on, until the answer is disposed and a minute longer.</summary>
+    /// <summary>Starts recording events. Recording stops one minute after the result is disposed.</summary>
     public IDisposable Listen() => new Listening(_events);
 
-    /// <summary>Events after a number. A reader must listen, or none are written.</summary>
-    /// <param name="after">The number of the last event that was seen; null for the newest.</param>
-    /// <param name="max">At most so many events. Default and range: <see cref="MaxEventsAtOnce"/>.</param>
-    /// <returns>The events in order; the number to go on from; how many are gone at least.</returns>
+    /// <summary>Reads the events after a sequence number. Events are recorded only after
+    /// <see cref="Listen"/>.</summary>
+    /// <param name="after">The number of the last event that the reader has seen, or null to start at the newest
+    /// event.</param>
+    /// <param name="max">The maximum number of events. Default and upper limit: <see cref="MaxEventsAtOnce"/>.</param>
+    /// <returns>The events in order, the number to continue from, and a lower bound of the number of missed
+    /// events.</returns>
     public (IReadOnlyList<LockEvent> Events, long Last, long Missed) Read(
         long? after, int max = MaxEventsAtOnce) => _events.Read(after, Math.Min(max, MaxEventsAtOnce));
 
@@ -148,8 +151,8 @@ public sealed class ProcessMonitor
         }
     }
 
-    /// <summary>An actor leaves before the lease store removed what is left of its lock. Written at once: the process
-    /// may be about to end.</summary>
+    /// <summary>Logs that an actor stopped before the lease store removed its released lease. It logs synchronously,
+    /// because the process may be about to exit.</summary>
     internal void RecordUndrained(LockKey key)
     {
         if (_audit is not null)

@@ -16,11 +16,11 @@ public sealed partial class LockMachine
     [EditorBrowsable(EditorBrowsableState.Never)]
     public void ExpectRestore() => _placesUnseen = false;
 
-    /// <summary>Takes over what the lease store knows of the key. Call it once, before any command other than
-    /// <see cref="Acquire"/>.</summary>
-    /// <param name="lease">The lease that was found; null when the key is free.</param>
-    /// <param name="fence">The highest fencing token that the store has seen.</param>
-    /// <param name="askedAt">A moment before the store was asked, from which the lease's remaining time counts.</param>
+    /// <summary>Restores the key's state from what the caller read in the lease store. Call it once, before any command
+    /// other than <see cref="Acquire"/>.</summary>
+    /// <param name="lease">The stored lease, or null if the key is free.</param>
+    /// <param name="fence">The store's fencing counter for the key.</param>
+    /// <param name="askedAt">A time before the store was read, from which the lease's remaining time counts.</param>
     /// <param name="now">The time.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Decision Restore(RestoredLease? lease, FencingToken fence, TimeSpan askedAt, Moment now)

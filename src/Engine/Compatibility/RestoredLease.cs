@@ -4,7 +4,7 @@ namespace LockActors.Engine;
 
 public sealed partial record RestoredLease
 {
-    /// <summary>The former name of <see cref="Holder"/>.</summary>
+    /// <summary>Obsolete. Equivalent to <see cref="Holder"/>.</summary>
     [JsonIgnore]
     [Obsolete("Use Holder, and keep ReentrancyScope beside it.")]
     public OwnerId Owner

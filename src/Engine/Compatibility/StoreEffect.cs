@@ -2,7 +2,7 @@ namespace LockActors.Engine;
 
 public readonly partial record struct StoreEffect
 {
-    /// <summary>The former name of <see cref="Holder"/>.</summary>
+    /// <summary>Obsolete. Equivalent to <see cref="Holder"/>.</summary>
     [Obsolete("Use Holder, and keep ReentrancyScope beside it.")]
     public OwnerId Owner
     {

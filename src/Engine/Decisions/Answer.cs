@@ -1,58 +1,58 @@
 namespace LockActors.Engine;
 
-/// <summary>One answer of the machine. Which fields mean something depends on <see cref="Kind"/>.</summary>
+/// <summary>An answer of a <see cref="LockMachine"/> to a call, or a notification to a client. <see cref="Kind"/>
+/// determines which properties are set.</summary>
 public readonly record struct Answer
 {
-    /// <summary>The call to answer; none when a grant is pushed to a waiter that holds no call open, or a lease is
-    /// recalled.</summary>
+    /// <summary>The call that is answered. It is none for a grant that is pushed to a waiter without an open call, and
+    /// for a recall.</summary>
     public CallId Call { get; init; }
 
-    /// <summary>Who made the request, in the words of the transport, when a grant is pushed or a lease is
-    /// recalled.</summary>
+    /// <summary>The transport's reference to the client that a pushed grant or a recall must reach.</summary>
     public object? Caller { get; init; }
 
-    /// <summary>What the answer says.</summary>
+    /// <summary>The kind of answer.</summary>
     public AnswerKind Kind { get; init; }
 
-    /// <summary>The request that is answered, for answers to acquires.</summary>
+    /// <summary>The id of the request, in an answer to an acquire.</summary>
     public RequestId Request { get; init; }
 
-    /// <summary>The lease, when granted.</summary>
+    /// <summary>The id of the granted lease.</summary>
     public LeaseId Lease { get; init; }
 
-    /// <summary>The first fencing token, when granted.</summary>
+    /// <summary>The first fencing token of the granted lease.</summary>
     public FencingToken Token { get; init; }
 
-    /// <summary>The number of fencing tokens, when granted.</summary>
+    /// <summary>The number of fencing tokens that are reserved for the granted lease.</summary>
     public int TokenBlock { get; init; }
 
-    /// <summary>The time to live that was asked for, when granted.</summary>
+    /// <summary>The TTL that was requested for the granted lease.</summary>
     public TimeSpan Ttl { get; init; }
 
-    /// <summary>The moment from which <see cref="ValidFor"/> counts, when granted or renewed.</summary>
+    /// <summary>The monotonic time from which <see cref="ValidFor"/> counts, in a grant or a renewal.</summary>
     public TimeSpan CountedFrom { get; init; }
 
-    /// <summary>How long the lease lasts before drift, when granted or renewed.</summary>
+    /// <summary>How long the granted or renewed lease lasts, before clock drift is deducted.</summary>
     public TimeSpan ValidFor { get; init; }
 
-    /// <summary>Whether the grant lasts without being confirmed.</summary>
+    /// <summary>Whether the grant needs no confirmation from its client.</summary>
     public bool Confirmed { get; init; }
 
-    /// <summary>Whether the client may keep the lease when its holder is done, when granted or renewed.</summary>
+    /// <summary>Whether the client may cache the granted or renewed lease after its holder releases it.</summary>
     public bool MayKeep { get; init; }
 
-    /// <summary>The place in the queue, when queued or busy.</summary>
+    /// <summary>The position in the wait queue, if the request is queued or the lock is busy.</summary>
     public int Position { get; init; }
 
-    /// <summary>The holds that remain, when released.</summary>
+    /// <summary>The number of re-entrant holds that remain after a release.</summary>
     public int HoldsLeft { get; init; }
 
-    /// <summary>Whether the lease store failed to follow a release. The machine goes on trying.</summary>
+    /// <summary>Whether the lease store failed to apply a release. The machine keeps retrying.</summary>
     internal bool AwaitsStore { get; init; }
 
-    /// <summary>How the lease or the request ended.</summary>
+    /// <summary>Why the lease or the request ended.</summary>
     public EndReason Reason { get; init; }
 
-    /// <summary>The limit, when rejected.</summary>
+    /// <summary>The limit that a rejected request exceeded.</summary>
     public LimitViolation? Violation { get; init; }
 }

@@ -1,57 +1,57 @@
 namespace LockActors.Engine;
 
-/// <summary>What an answer says.</summary>
+/// <summary>The kinds of <see cref="Answer"/>.</summary>
 public enum AnswerKind
 {
-    /// <summary>To an acquire: the lock is held.</summary>
+    /// <summary>The acquire succeeded.</summary>
     Granted = 1,
 
-    /// <summary>To an acquire: the request stands in the queue.</summary>
+    /// <summary>The acquire is waiting in the queue.</summary>
     Queued,
 
-    /// <summary>To an acquire that did not want to wait: another client holds the lock.</summary>
+    /// <summary>A try-acquire failed, because another client holds the lock.</summary>
     Busy,
 
-    /// <summary>To an acquire: the wait ended first.</summary>
+    /// <summary>The acquire timed out.</summary>
     TimedOut,
 
-    /// <summary>To an acquire: a limit of the key is reached.</summary>
+    /// <summary>The acquire was rejected, because it exceeds a limit.</summary>
     Rejected,
 
-    /// <summary>To an acquire or a renewal: the lease store did not answer.</summary>
+    /// <summary>The outcome is unknown, because the lease store did not answer.</summary>
     Unavailable,
 
-    /// <summary>To an acquire: the request had its turn and is over.</summary>
+    /// <summary>The acquire repeats a request that has already ended.</summary>
     Ended,
 
-    /// <summary>To a renewal or a confirmation: the lease is held.</summary>
+    /// <summary>The renewal or confirmation succeeded.</summary>
     Renewed,
 
-    /// <summary>To a renewal or a confirmation: the lease is over.</summary>
+    /// <summary>The renewal or confirmation failed, because the lease has ended.</summary>
     Lost,
 
-    /// <summary>To a release: one hold is gone.</summary>
+    /// <summary>The release ended one hold.</summary>
     Released,
 
-    /// <summary>To a release or a revocation: there was nothing to end.</summary>
+    /// <summary>The release or revocation found nothing to end.</summary>
     NotHeld,
 
-    /// <summary>To a cancellation: the request is undone.</summary>
+    /// <summary>The request was cancelled.</summary>
     Cancelled,
 
-    /// <summary>To a cancellation: the request was not known and will be refused should it arrive.</summary>
+    /// <summary>The request to cancel is unknown. It will be refused if it arrives later.</summary>
     Unknown,
 
-    /// <summary>To a revocation: the lease is over.</summary>
+    /// <summary>The lease was revoked.</summary>
     Revoked,
 
-    /// <summary>To no call: others want a lease that its client keeps, who gives it back as soon as its holder is
-    /// done.</summary>
+    /// <summary>A notification that another request needs a cached lease. Its client must return the lease as soon as
+    /// its holder is done.</summary>
     Recalled,
 
-    /// <summary>To a lock actor that had the lease store asked: it told what it has.</summary>
+    /// <summary>The load that the lock actor requested has completed.</summary>
     Loaded,
 
-    /// <summary>To a holder that lets its lease expire: that will count as a release.</summary>
+    /// <summary>The hold is marked as done, so the expiry of its lease will count as a release.</summary>
     Noted,
 }

@@ -2,7 +2,7 @@ using LockActors.Monitoring;
 
 namespace LockActors.Engine;
 
-/// <summary>How a decision words its answers and facts.</summary>
+/// <summary>Helpers that add answers and events to a <see cref="Decision"/>.</summary>
 internal static class Answers
 {
     public static void Tell(
@@ -34,7 +34,7 @@ internal static class Answers
             MayKeep = mayKeep,
         });
 
-    /// <summary>A request cannot be granted. One without an open call learns it when it asks again.</summary>
+    /// <summary>Rejects a request. A request without an open call learns of it when it polls.</summary>
     public static void Reject(
         this Decision decision, CallId call, LockRequest request, LimitViolation why, FencingToken token = default)
     {
@@ -70,12 +70,12 @@ internal static class Answers
             Note = note,
         });
 
-    /// <summary>What a request would hold the lock in: one that raises a lease wants it exclusively.</summary>
+    /// <summary>The mode in which a request would hold the lock. An upgrade asks for it exclusively.</summary>
     public static LockMode ModeOf(LockRequest request) => request.Raises.IsNone ? request.Mode : LockMode.Exclusive;
 
-    /// <summary>A release that comes after the end of the holder's own time is that of a lock that it had
-    /// lost. A holder that is done loses nothing when its lease expires, here or a moment earlier in the store.
-    /// </summary>
+    /// <summary>Classifies the end of a hold. A release after the holder's validity has run out counts as an expiry. A
+    /// hold that is marked as done counts as released when its lease expires, here or slightly earlier in the
+    /// store.</summary>
     public static LockEventKind KindOfEnd(EndReason reason, Holder holder, TimeSpan now) => reason switch
     {
         EndReason.Released or EndReason.Expired when holder.IsDone => LockEventKind.Released,

@@ -1,9 +1,9 @@
 namespace LockActors.Engine;
 
-/// <summary>Names one open call, so that an answer finds its caller.</summary>
-/// <param name="Value">A number unique among the open calls of a key; 0 when no call is open.</param>
+/// <summary>Identifies an open call, so that its answer can be routed to the caller.</summary>
+/// <param name="Value">A number that is unique among the open calls of a key, or 0 for no call.</param>
 public readonly record struct CallId(long Value)
 {
-    /// <summary>Whether no call is open: then the answer is pushed to the waiter by its request id.</summary>
+    /// <summary>Whether this id stands for no call. An answer without a call is pushed to the waiter.</summary>
     public bool IsNone => Value == 0;
 }

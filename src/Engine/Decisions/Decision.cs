@@ -2,13 +2,14 @@ using System.Runtime.InteropServices;
 
 namespace LockActors.Engine;
 
-/// <summary>What the machine decided. It is valid until it is returned, or until the next command.</summary>
+/// <summary>The output of one command of a <see cref="LockMachine"/>: answers, events, a store call and the next
+/// deadline. It is valid until <see cref="Return"/> or the next command.</summary>
 public sealed class Decision
 {
-    /// <summary>The value of <see cref="Deadline"/> when nothing is due: <see cref="TimeSpan.MaxValue"/>.</summary>
+    /// <summary>The value of <see cref="Deadline"/> when no timer is needed: <see cref="TimeSpan.MaxValue"/>.</summary>
     public static readonly TimeSpan NoDeadline = TimeSpan.MaxValue;
 
-    // Most keys are used once, so machines share it: a process has many of them, and few threads.
+    // Pooled by thread, not by machine: a process has many machines and few threads.
     [ThreadStatic]
     private static Decision? _spare;
 
@@ -21,27 +22,28 @@ public sealed class Decision
     {
     }
 
-    /// <summary>The answers, in the order in which they came true.</summary>
+    /// <summary>The answers to deliver, in order.</summary>
     public ReadOnlySpan<Answer> Answers => CollectionsMarshal.AsSpan(_answers);
 
-    /// <summary>What became true, in order, for monitors of the lock.</summary>
+    /// <summary>The events to record for monitoring, in order.</summary>
     public ReadOnlySpan<Fact> Facts => CollectionsMarshal.AsSpan(_facts);
 
-    /// <summary>What the lease store must do now; its outcome is the next command that concerns the store.</summary>
+    /// <summary>The call to make to the lease store. Its outcome must be reported to the machine before it requests
+    /// another.</summary>
     public ref readonly StoreEffect Effect => ref _effect;
 
-    /// <summary>The moment on the monotonic clock at which <see cref="LockMachine.Expire"/> is due.</summary>
+    /// <summary>The monotonic time at which to call <see cref="LockMachine.Expire"/>.</summary>
     public TimeSpan Deadline { get; internal set; } = NoDeadline;
 
-    /// <summary>Gives the decision back, to be used for another command on this thread. The caller must not look at it
-    /// any more. A decision that is not returned costs a little memory, no more.</summary>
+    /// <summary>Returns the decision to this thread's pool, after which the caller must not use it. Omitting the call
+    /// only costs an allocation.</summary>
     public void Return()
     {
         Clear();
         _spare = this;
     }
 
-    /// <summary>An empty one.</summary>
+    /// <summary>Takes an empty decision from this thread's pool.</summary>
     internal static Decision Rent()
     {
         var decision = _spare ?? new Decision();

@@ -2,50 +2,50 @@ using LockActors.Monitoring;
 
 namespace LockActors.Engine;
 
-/// <summary>Something that became true of the lock, for its monitors. Which fields mean something depends on
-/// <see cref="Kind"/>.</summary>
+/// <summary>An event of a lock, such as a grant or an expiry, for monitoring. <see cref="Kind"/> determines which
+/// properties are set.</summary>
 public readonly record struct Fact
 {
-    /// <summary>What happened.</summary>
+    /// <summary>The kind of event.</summary>
     public LockEventKind Kind { get; init; }
 
-    /// <summary>The name of who it happened to; the default value for none.</summary>
+    /// <summary>The name of the holder or waiter, or the default value if it has none.</summary>
     public HolderName Holder { get; init; }
 
-    /// <summary>The request that it happened to; of a lease, its first hold.</summary>
+    /// <summary>The request that the event concerns. For a lease it is that of the first hold.</summary>
     public RequestId Request { get; init; }
 
-    /// <summary>How the lease shares the lock, or the one that was asked for.</summary>
+    /// <summary>The mode of the lease or the request.</summary>
     public LockMode Mode { get; init; }
 
-    /// <summary>The fencing token of the lease, if there is one; of a request that was rejected because no token is
-    /// left, the last one.</summary>
+    /// <summary>The fencing token of the lease, if any. If a request was rejected because the tokens are exhausted, it
+    /// is the last token.</summary>
     public FencingToken Token { get; init; }
 
-    /// <summary>How long the request waited or the lease was held.</summary>
+    /// <summary>How long the request waited, or the lease was held.</summary>
     public TimeSpan Lasted { get; init; }
 
-    /// <summary>Of a lease that ended: how long ago it was recalled, if its client kept it and others wanted it.
-    /// Default: null, it was not.</summary>
+    /// <summary>For the end of a cached lease, the time since it was first recalled. Null if it was not
+    /// recalled.</summary>
     public TimeSpan? SinceRecall { get; init; }
 
-    /// <summary>The place in the queue, or the number of holds.</summary>
+    /// <summary>The position in the wait queue, or the number of holds after a re-entrant acquire.</summary>
     public int Position { get; init; }
 
-    /// <summary>Who revoked the lease and why, if that was told.</summary>
+    /// <summary>The operator and the reason of a revocation, if they were given.</summary>
     public RevokeNote? Note { get; init; }
 
-    /// <summary>Who it happened to, as operators see it.</summary>
+    /// <summary>The holder's name for display, or its request id if it has no name.</summary>
     public string HolderText => Holder.IsNone ? $"{Request}" : Holder.Value;
 
-    /// <summary>Whether a lease ended.</summary>
+    /// <summary>Whether the event is the end of a lease.</summary>
     public bool IsEnd => Kind is
         LockEventKind.Released or LockEventKind.Expired or LockEventKind.Revoked or LockEventKind.Lost;
 
-    /// <summary>Whether a lease ended against its holder's will.</summary>
+    /// <summary>Whether the event is the end of a lease without a release.</summary>
     public bool IsLoss => IsEnd && Kind != LockEventKind.Released;
 
-    /// <summary>Whether a request ended without the lock.</summary>
+    /// <summary>Whether the event is the end of a request without a grant.</summary>
     public bool IsFailure => Kind is
         LockEventKind.TimedOut or LockEventKind.Cancelled or LockEventKind.Dropped or LockEventKind.Rejected;
 }

@@ -1,6 +1,6 @@
 namespace LockActors.Engine;
 
-/// <summary>Holders and waiters as operators see them.</summary>
+/// <summary>Builds the snapshots of holders and waiters that operators see.</summary>
 internal static class Snapshots
 {
     public static HolderSnapshot Of(Holder holder, LockMode mode, bool isKept, TimeSpan now) => new()
@@ -30,7 +30,8 @@ internal static class Snapshots
         Connected = !waiter.IsGone,
     };
 
-    /// <summary>Adds the leases that other processes granted. Each stands for all holders there.</summary>
+    /// <summary>Adds the leases that other processes granted to a snapshot. Each stands for all holders in its
+    /// process.</summary>
     public static LockSnapshot WithOthers(LockSnapshot here, RestoredLease[] others, in Lease own, Moment now)
     {
         if (others.Length == 0 || own is { Epoch: > 0, IsUnclaimed: false })

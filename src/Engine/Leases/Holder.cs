@@ -1,7 +1,7 @@
 namespace LockActors.Engine;
 
-/// <summary>One holder of the lock: the only one of an exclusive lock, or one of several that share it. A re-entrancy
-/// scope that takes an exclusive lock again is one holder with several requests.</summary>
+/// <summary>One holder of the lock: the only holder of an exclusive lock, a reader, or a holder of permits. A
+/// re-entrancy scope that acquires an exclusive lock repeatedly is one holder with several requests.</summary>
 internal sealed class Holder
 {
     public LeaseId Lease;
@@ -11,15 +11,15 @@ internal sealed class Holder
     public FencingToken Token;
     public TimeSpan GrantedAt;
 
-    /// <summary>The call that was answered with the grant; none once the client has shown that the answer arrived, or
-    /// when no call was open.</summary>
+    /// <summary>The call that was answered with the grant. None if no call was open, or once the client has shown that
+    /// it received the grant.</summary>
     public CallId GrantedTo;
 
-    /// <summary>Whether another call of its request may still be on its way, after a wait or a retry.</summary>
+    /// <summary>Whether another call of its request may still be in flight, after a wait or a retry.</summary>
     public bool HasAskedBefore = true;
 
-    /// <summary>Whether it may have more requests than are known, after a restart. Then it ends by its time and not by
-    /// a release, which might not be the last.</summary>
+    /// <summary>Whether it may have more holds than are known, after a restart. It then ends only by expiry, because a
+    /// release might not be its last.</summary>
     public bool MayHaveMoreRequests;
 
     /// <summary>Whether its client calls the actor directly.</summary>
@@ -27,50 +27,51 @@ internal sealed class Holder
 
     public bool Confirmed = true;
 
-    /// <summary>The time to live that it was given last.</summary>
+    /// <summary>The TTL that it was last granted.</summary>
     public TimeSpan Ttl;
 
-    /// <summary>What it was told last: its time counts from here.</summary>
+    /// <summary>The start of the validity that it was last told.</summary>
     public TimeSpan CountedFrom;
     public TimeSpan ValidFor;
 
-    /// <summary>Another request may be granted the lock from here on.</summary>
+    /// <summary>When its hold expires, so that the lock may be granted to another request.</summary>
     public TimeSpan Deadline;
 
     /// <summary>What <see cref="Deadline"/> becomes when the grant is confirmed.</summary>
     public TimeSpan FullDeadline;
 
-    /// <summary>What it waits for elsewhere; null until it says so.</summary>
+    /// <summary>The other locks that it waits for. Null until its client reports any.</summary>
     public WaitForEdges? Awaits;
 
     private List<RequestId>? _more;
 
-    /// <summary>The requests whose work is over, and which only keep the lock taken.</summary>
+    /// <summary>The requests whose work is done, and which only keep the lock taken until it expires.</summary>
     private List<RequestId>? _done;
 
-    /// <summary>The first of its requests; none when a machine before this one granted it.</summary>
+    /// <summary>Its first request. None if an earlier activation granted the hold and the id is unknown.</summary>
     public RequestId Request { get; private set; }
 
-    /// <summary>How many requests it has.</summary>
+    /// <summary>The number of its holds.</summary>
     public int Count => 1 + (_more?.Count ?? 0);
 
     public RequestId[] Requests => [Request, .. _more ?? []];
 
     public RequestId Newest => _more is [.., var last] ? last : Request;
 
-    /// <summary>Null when no request is done.</summary>
+    /// <summary>The requests that are marked as done, or null if there are none.</summary>
     public RequestId[]? DoneRequests => _done is { Count: > 0 } ? [.. _done] : null;
 
     /// <summary>Whether no code works under the lock any more, so that the end of the lease is no loss.</summary>
     public bool IsDone => _done?.Count == Count && !MayHaveMoreRequests;
 
-    /// <summary>Whether it may become the writer. It counts as two, so that its id tells.</summary>
+    /// <summary>Whether it may upgrade to the writer. An upgradeable reader counts as two permits, so its lease id
+    /// shows this.</summary>
     public bool IsUpgradeable => Lease.Permits > 1;
 
-    /// <summary>Whether it was given any time, here or by a machine before this one.</summary>
+    /// <summary>Whether it has been told a validity, by this activation or an earlier one.</summary>
     public bool WasTold => FullDeadline > TimeSpan.Zero;
 
-    /// <summary>The holder whom the store names for a lease.</summary>
+    /// <summary>Creates the holder that the store has recorded for a lease.</summary>
     public static Holder NamedBy(in Lease lease, TimeSpan until) => new()
     {
         Lease = lease.Id,
@@ -94,7 +95,7 @@ internal sealed class Holder
         _done = null;
     }
 
-    /// <summary>Notes that the work of one of its requests is over. Any other request is ignored.</summary>
+    /// <summary>Marks one of its requests as done. Any other request is ignored.</summary>
     public void MarkDone(RequestId request)
     {
         if ((request == Request || Has(request)) && _done?.Contains(request) != true)
@@ -103,8 +104,8 @@ internal sealed class Holder
         }
     }
 
-    /// <summary>Whether the validity that it was told is over. That of a reader whom another machine granted the lock
-    /// is not known until it renews.</summary>
+    /// <summary>Whether the validity that it was told has run out. The validity of a reader that another activation
+    /// admitted is unknown until it renews.</summary>
     public bool HasOverrun(TimeSpan now) =>
         ValidFor > TimeSpan.Zero && now >= Drift.HolderDeadline(CountedFrom, ValidFor);
 
@@ -114,8 +115,8 @@ internal sealed class Holder
         (_more ??= []).Add(request);
     }
 
-    /// <summary>Takes away the named one of several requests, or the newest one. None when the named one is not
-    /// there.</summary>
+    /// <summary>Removes one of several holds: the named one, or the latest.</summary>
+    /// <returns>The removed request, or none if the named one is not a hold.</returns>
     public RequestId Drop(RequestId? request)
     {
         var at = request is { } named ? _more!.IndexOf(named) : _more!.Count - 1;
@@ -131,11 +132,9 @@ internal sealed class Holder
         return found;
     }
 
-    /// <summary>Is told of more time; never of less than before.</summary>
-    /// <param name="ttl">The time to live that was asked for.</param>
-    /// <param name="countedFrom">From when the time counts.</param>
-    /// <param name="validFor">The time.</param>
-    /// <param name="deadline">When it is surely over.</param>
+    /// <summary>Extends the holder's validity. It never shortens it.</summary>
+    /// <param name="ttl">The TTL that was requested.</param>
+    /// <param name="deadline">When the new validity has certainly ended, with clock drift.</param>
     public void GiveTime(TimeSpan ttl, TimeSpan countedFrom, TimeSpan validFor, TimeSpan deadline)
     {
         Ttl = ttl;
@@ -148,7 +147,7 @@ internal sealed class Holder
         FullDeadline = Later(deadline, FullDeadline);
     }
 
-    /// <summary>The client has shown that it knows of the grant.</summary>
+    /// <summary>Records that the client has received the grant.</summary>
     public void Confirm()
     {
         GrantedTo = default;
@@ -159,10 +158,10 @@ internal sealed class Holder
         }
     }
 
-    /// <summary>One that outlives the next grant, which uses this one again.</summary>
+    /// <summary>Makes a copy that is safe to keep. The original is reused for the next grant.</summary>
     public Holder Copy() => (Holder)MemberwiseClone();
 
-    /// <summary>Makes it as new, for another grant.</summary>
+    /// <summary>Resets the holder for reuse.</summary>
     public void Clear()
     {
         Name = default;

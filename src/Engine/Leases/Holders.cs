@@ -1,11 +1,11 @@
 namespace LockActors.Engine;
 
-/// <summary>Who holds the lock: one, or several who share it by one lease in the store.</summary>
+/// <summary>The holders of the lock: one exclusive holder, or several that share one lease in the store.</summary>
 internal struct Holders()
 {
     public Permits Permits = new();
 
-    /// <summary>Made for a lock that is shared.</summary>
+    /// <summary>Exists only while the lock is shared.</summary>
     private Dictionary<LeaseId, Holder>? _byLease;
     private Dictionary<RequestId, Holder>? _byRequest;
     private Holder? _spare;
@@ -16,28 +16,30 @@ internal struct Holders()
 
     public LockMode Mode { get; private set; }
 
-    /// <summary>Stands for those whom only a machine before this one knew; null when there can be none.</summary>
+    /// <summary>A placeholder for the holders that only an earlier activation knew. Null if there can be
+    /// none.</summary>
     public Holder? Unknown { get; set; }
 
-    /// <summary>Whether none joins any more, for another service has waiters.</summary>
+    /// <summary>Whether new holders are kept from joining, because another lock service has waiters.</summary>
     public bool IsClosed { get; set; }
 
     public readonly bool AreSeveral => _byLease is not null;
 
-    /// <summary>Whether it is a semaphore whose taken permits are all known.</summary>
+    /// <summary>Whether the lock is a semaphore whose holders are all known.</summary>
     public readonly bool CountsPermits => AreSeveral && Mode == LockMode.Semaphore && Unknown is null;
 
-    /// <summary>How many there are; all that are not known count as one.</summary>
+    /// <summary>The number of holders. All unknown holders together count as one.</summary>
     public readonly int Count => (_byLease?.Count ?? (Only is null ? 0 : 1)) + (Unknown is null ? 0 : 1);
 
-    /// <summary>The ones that are known.</summary>
+    /// <summary>The known holders.</summary>
     public readonly IReadOnlyCollection<Holder> Known =>
         _byLease is not null ? _byLease.Values : Only is null ? [] : [Only];
 
-    /// <summary>Nothing ends before this; of several it may be early, never late.</summary>
+    /// <summary>A lower bound of the next expiry. With several holders it may be too early, but never too
+    /// late.</summary>
     public readonly TimeSpan NextDue => Only?.Deadline ?? _nextDue;
 
-    /// <summary>The lock is granted in a mode, and has no holder yet.</summary>
+    /// <summary>Starts an empty set of holders for a new lease.</summary>
     public void Begin(LockMode mode, int? reserved = null)
     {
         Clear();
@@ -65,15 +67,15 @@ internal struct Holders()
         _nextDue = TimeSpan.MaxValue;
     }
 
-    /// <summary>How holders share a lock that is granted in a mode first.</summary>
+    /// <summary>The mode of a lock whose first holder has the given mode.</summary>
     public static LockMode Sharing(LockMode mode) => mode == LockMode.Upgradeable ? LockMode.Shared : mode;
 
-    /// <summary>How a holder shares the lock: one reader among them may be upgradeable.</summary>
+    /// <summary>The mode of one holder. One of the readers may be upgradeable.</summary>
     public readonly LockMode ModeOf(Holder holder) =>
         Mode == LockMode.Shared && holder.IsUpgradeable ? LockMode.Upgradeable : Mode;
 
-    /// <summary>A request holds the lock from now on, until a deadline that stands until its time is known. A lock that
-    /// is taken again and again has the same object each time.</summary>
+    /// <summary>Makes a waiter a holder, with a provisional deadline until its validity is known. The holder object of
+    /// the previous grant is reused.</summary>
     public Holder Admit(Waiter waiter, in Lease lease, FencingToken token, TimeSpan deadline)
     {
         var holder = _spare ?? new Holder();
@@ -97,22 +99,23 @@ internal struct Holders()
         return Add(holder);
     }
 
-    /// <summary>The token of the next holder. Each holder of permits has its own, which tells it apart.</summary>
+    /// <summary>The fencing token for the next holder. Readers share one, and each holder of permits gets its
+    /// own.</summary>
     public FencingToken NextToken(ref Lease lease, ref Tokens tokens, Moment now) =>
         Mode != LockMode.Semaphore ? lease.Token
         : Count == 0 ? new(lease.Fence)
         : Permits.Reserved is null ? new(lease.Fence = tokens.Next(now).Value)
         : new(lease.Fence - --Permits.TokensLeft);
 
-    /// <summary>There may be holders whom only a machine before this one knew. For people they are the one whom the
-    /// store names.</summary>
+    /// <summary>Adds the placeholder for holders that only an earlier activation knew. Operators see it as the holder
+    /// that the store has recorded.</summary>
     public Holder ExpectUnknown(in Lease lease, TimeSpan until)
     {
         NoteDue(until);
         return Unknown = Holder.NamedBy(lease, until);
     }
 
-    /// <summary>One of those has shown up.</summary>
+    /// <summary>Adds a previously unknown holder that has just called.</summary>
     public Holder Meet(LeaseId id, in Lease lease) => Add(new()
     {
         Lease = id,
@@ -134,7 +137,7 @@ internal struct Holders()
     public readonly bool HasScope(ReentrancyScope scope) =>
         !scope.IsNone && (Only?.Scope == scope || (_byLease?.Values.Any(holder => holder.Scope == scope) ?? false));
 
-    /// <summary>Whether a request can hold the lock beside these.</summary>
+    /// <summary>Whether a request is compatible with all current holders.</summary>
     public readonly bool Fits(LockRequest request) => request.Mode switch
     {
         LockMode.Shared => Mode == LockMode.Shared,
@@ -144,10 +147,8 @@ internal struct Holders()
         _ => false,
     };
 
-    /// <summary>Whether a request can hold the lock beside one of these, if there were no other.</summary>
-    /// <param name="holder">The one.</param>
-    /// <param name="request">The request.</param>
-    /// <param name="own">How many permits the caller of the request has already.</param>
+    /// <summary>Whether a request is compatible with one holder, ignoring all other holders.</summary>
+    /// <param name="own">How many permits the request's caller already holds.</param>
     public readonly bool FitsBeside(Holder holder, LockRequest request, int own) => request.Mode switch
     {
         LockMode.Shared => Mode == LockMode.Shared,
@@ -194,7 +195,7 @@ internal struct Holders()
 
     public void NoteDue(TimeSpan due) => _nextDue = Earlier(due, _nextDue);
 
-    /// <summary>The ones whose time is over, and from now on the moment at which the next one's is.</summary>
+    /// <summary>Returns the holders that have expired, and recomputes <see cref="NextDue"/>.</summary>
     public List<Holder> Due(TimeSpan now)
     {
         var due = new List<Holder>();

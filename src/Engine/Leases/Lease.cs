@@ -1,50 +1,50 @@
 namespace LockActors.Engine;
 
-/// <summary>The lease that the store has: one for all who hold the lock. A value, so that granting allocates
-/// nothing.</summary>
+/// <summary>The lease as it is in the store: one lease for all holders of the lock. It is a struct, so that a grant
+/// allocates nothing.</summary>
 internal struct Lease
 {
-    /// <summary>How long the store's answer to a grant usually takes at the most.</summary>
+    /// <summary>An upper bound of the usual latency of a grant in the store.</summary>
     private static readonly TimeSpan SlowestGrant = TimeSpan.FromMilliseconds(500);
 
     public LeaseId Id;
     public LeaseOrigin Origin;
 
-    /// <summary>The id that the store may still know it by, until this process has spoken for it. Another one that does
-    /// so is refused from then on: neither knows all who hold the lock together.</summary>
+    /// <summary>The lease's previous id, which the store uses until this process first extends the lease. Another
+    /// process that uses the old id is refused after that, because neither knows all holders.</summary>
     public LeaseId Former;
 
     public FencingToken Token;
     public int TokenBlock;
 
-    /// <summary>How many tokens the store has for it, unless another activation went on with it. 0 for a lease that is
-    /// shared, which gets a new id then.</summary>
+    /// <summary>The lease's number of tokens in the store, which changes when another activation claims it. It is 0 for
+    /// a shared lease, which gets a new id instead.</summary>
     public int Epoch;
 
-    /// <summary>The highest token that was used under it.</summary>
+    /// <summary>The highest fencing token that has been issued under the lease.</summary>
     public long Fence;
 
     public TimeSpan Ttl;
     public TimeSpan GrantedAt;
 
-    /// <summary>Before the store was asked: the time to live counts from here.</summary>
+    /// <summary>A time before the store was called, from which the TTL counts.</summary>
     public TimeSpan CountedFrom;
 
-    /// <summary>The store has surely let it go from here on.</summary>
+    /// <summary>When the lease has certainly expired in the store.</summary>
     public TimeSpan Deadline;
 
-    /// <summary>Unless an extension without an answer was made: that one is over from here on.</summary>
+    /// <summary>When it has certainly expired even if an extension with an unknown outcome was applied.</summary>
     public TimeSpan MayLastUntil;
 
-    /// <summary>Whom the store names, for a later restore: of several the first.</summary>
+    /// <summary>The holder that the store records for recovery. Of several holders it is the first.</summary>
     public HolderName Holder;
     public ReentrancyScope Scope;
     public RequestId Request;
 
-    /// <summary>Whether the store knows that its scope has held it more than once.</summary>
+    /// <summary>Whether the store knows that the lease has been re-entered.</summary>
     public bool IsReentered;
 
-    /// <summary>Whether it may have ended, or have passed to another activation: none joins it until it has been
+    /// <summary>Whether the lease may have ended, or passed to another activation. No holder joins it until it has been
     /// extended.</summary>
     public bool MayHaveEnded;
 
@@ -52,16 +52,16 @@ internal struct Lease
     /// it is shared, as the processes on one store would find its permits taken.</summary>
     public bool MayLinger;
 
-    /// <summary>Whether the store has reported, since the last extension, that it may have lost data.</summary>
+    /// <summary>Whether the store has reported possible data loss since the last extension.</summary>
     public bool MayBeForgotten;
 
-    /// <summary>Whether it turned out to have been ended through another instance, which reported that.</summary>
+    /// <summary>Whether another instance has ended the lease, and has reported that.</summary>
     public bool HasEndedElsewhere;
 
-    /// <summary>When the store was last asked whether it is still there.</summary>
+    /// <summary>When the store was last asked whether it still has the lease.</summary>
     public TimeSpan VerifiedAt;
 
-    /// <summary>The lease that the store has just taken.</summary>
+    /// <summary>Creates the lease that the store has just accepted.</summary>
     public Lease(in StoreEffect placed, TimeSpan askedAt, TimeSpan now)
     {
         Id = placed.Lease;
@@ -78,8 +78,8 @@ internal struct Lease
         Deadline = Drift.GrantorDeadline(now, placed.Ttl);
     }
 
-    /// <summary>A lease that was found in the store. One with more left than this process ever grants is looked at
-    /// again after that much.</summary>
+    /// <summary>Creates a lease that was found in the store. If it has more time left than this process ever grants, it
+    /// is checked again after the longest TTL.</summary>
     public Lease(RestoredLease found, FencingToken fence, LockLimits limits, TimeSpan askedAt, Moment now)
     {
         Id = found.Lease;
@@ -119,16 +119,15 @@ internal struct Lease
         _ => Epoch,
     };
 
-    /// <summary>Whether the store may know it by an id.</summary>
+    /// <summary>Whether the store may have the lease under the given id.</summary>
     public readonly bool IsStoredAs(LeaseId id) => IsHeld && (id == Id || id == Former);
 
-    /// <summary>Whether a token is its own, or one that its client gives to the next holder in a local hand-off.
-    /// </summary>
+    /// <summary>Whether a token is the lease's own, or one that its client issues in a local hand-off.</summary>
     public readonly bool HasToken(FencingToken token) => token >= Token && token.Value - Token.Value < TokenBlock;
 
     public readonly TimeSpan Left(TimeSpan now) => CountedFrom + Ttl - now;
 
-    /// <summary>An extension by nothing: the store says whether the lease is there, and changes nothing.</summary>
+    /// <summary>Creates an extension by zero, which checks that the lease exists and changes nothing.</summary>
     public readonly StoreEffect Verification() => new()
     {
         Verb = StoreVerb.Extend,
@@ -142,7 +141,7 @@ internal struct Lease
         IsReentered = IsReentered,
     };
 
-    /// <summary>One extension for all who want time, and never by less than was promised before.</summary>
+    /// <summary>Creates one extension that serves all pending renewals, and never shortens the lease.</summary>
     public readonly StoreEffect Extension(
         ReadOnlySpan<RenewalRequest> wanted, bool takesTokens, LockLimits limits, Moment now)
     {
@@ -158,16 +157,16 @@ internal struct Lease
             Fence = new(takesTokens ? Math.Max(Fence, now.UnixMicroseconds) : Fence),
             MoreTokens = takesTokens ? Permits.TokensAtOnce : IsUnclaimed && Epoch > 0 ? 1 : 0,
 
-            // An activation of an earlier release knows no epochs. It takes back a grant of which it heard no
-            // confirmation, unless the store has more time than the grant and its drift can have left.
+            // Activations of earlier releases know no epochs. They withdraw an unconfirmed grant unless the store has
+            // more time left than the grant and its drift can explain.
             Ttl = IsUnclaimed ? Later(ttl, Earlier(ttl + (2 * Drift.Of(ttl)) + SlowestGrant, limits.MaxTtl)) : ttl,
 
-            // A store cuts short what lasts longer. A shared lease has this process's own id by then.
+            // The store shortens a lease that lasts longer. By then a shared lease has this process's id.
             Longest = IsGrantedHere || Id.IsOfGroup ? limits.Longest() : default,
         };
     }
 
-    /// <summary>The store has extended it; it never takes time away.</summary>
+    /// <summary>Applies a successful extension. The deadline never moves back.</summary>
     public void OnExtended(in StoreEffect effect, FencingToken fence, TimeSpan askedAt, TimeSpan now)
     {
         Origin = IsUnclaimed ? LeaseOrigin.Claimed : Origin;
@@ -182,7 +181,8 @@ internal struct Lease
         Deadline = Later(Deadline, Drift.GrantorDeadline(now, effect.Ttl));
     }
 
-    /// <summary>Replaces it by the exclusive lease of its only reader.</summary>
+    /// <summary>Creates the change that replaces this shared lease with the exclusive lease of its only
+    /// reader.</summary>
     public readonly StoreEffect Upgrade(Holder reader, Waiter waiter, FencingToken token, TimeSpan now) => new()
     {
         Verb = StoreVerb.Replace,
@@ -195,7 +195,7 @@ internal struct Lease
         Holder = reader.Name,
         ReentrancyScope = reader.Scope,
 
-        // Not the request of the upgrade: undoing that must not take the lock away.
+        // Not the upgrade's request id, because cancelling the upgrade must not release the lock.
         Request = reader.Request.IsNone ? Request : reader.Request,
         WaitedFor = now - waiter.Since,
     };

@@ -1,17 +1,17 @@
 namespace LockActors.Engine;
 
-/// <summary>The permits of a semaphore. Where several services take them, the store counts, and gives each service a
-/// part, with tokens for its holders.</summary>
+/// <summary>The permit count of a semaphore. If several lock services share the semaphore, the store counts the
+/// permits, and reserves a quota for each service, with fencing tokens for its holders.</summary>
 internal struct Permits()
 {
-    /// <summary>How many tokens for further holders an extension takes from such a store.</summary>
+    /// <summary>How many fencing tokens for future holders an extension reserves in such a store.</summary>
     public const int TokensAtOnce = 16;
 
-    /// <summary>How many there are; 0 for readers, and while that is not known.</summary>
+    /// <summary>The total number of permits. It is 0 for readers, and while the limit is unknown.</summary>
     public int Limit;
     public int Taken;
 
-    /// <summary>The part of this service; null where it has all.</summary>
+    /// <summary>The quota of this service, or null if it has all permits.</summary>
     public int? Reserved;
     public int TokensLeft;
 
@@ -20,7 +20,7 @@ internal struct Permits()
 
     private TimeSpan _refusedAt = LongAgo;
 
-    /// <summary>Whether other services cannot have some permits that no holder here has.</summary>
+    /// <summary>Whether this service has unused permits that other services cannot take yet.</summary>
     public readonly bool HasUnreturned => Reserved > Taken || IsReturning;
 
     public readonly bool HasRoomFor(LockRequest request) => Taken + request.Permits <= request.Limit;
@@ -28,13 +28,13 @@ internal struct Permits()
     public readonly bool Fits(LockRequest request) =>
         HasRoomFor(request) && (Reserved is null || (Taken + request.Permits <= Reserved && TokensLeft > 0));
 
-    /// <summary>Since when the store should be told: that the next waiter needs more, or that some are spare. Null when
-    /// the part is right.</summary>
+    /// <summary>Since when the quota needs an update, because the next waiter needs more permits or some are unused.
+    /// Null if the quota is right.</summary>
     public readonly TimeSpan? UntoldSince(Waiter? next, in Lease lease) =>
         LacksFor(next) ? _refusedAt : HasUnreturned ? lease.CountedFrom : null;
 
-    /// <summary>How many an extension asks for. The ones that it gives back are given to no holder from now on: another
-    /// service may have them before the store answers here.</summary>
+    /// <summary>The quota that an extension requests. Permits that it returns are no longer granted here, because
+    /// another service may take them before the reply arrives.</summary>
     public int Ask(Waiter? next)
     {
         var permits = LacksFor(next) ? Taken + next!.Request.Permits : Taken;

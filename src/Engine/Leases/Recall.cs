@@ -1,13 +1,14 @@
 namespace LockActors.Engine;
 
-/// <summary>A lease that its client keeps when the last holder is done, for the next one of the same client. Whether it
-/// is in use is not known here: it counts as held, and is recalled when others want it.</summary>
+/// <summary>The state of lease caching. A client may keep a released lease for its next holder. The machine does not
+/// know whether such a lease is in use, so it counts it as held, and recalls it when another request needs
+/// it.</summary>
 internal sealed class Recall
 {
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
 
-    /// <summary>So long another process has to take a lock that it wanted.</summary>
+    /// <summary>How long another process has to acquire a lock that it has recalled.</summary>
     private static readonly TimeSpan TurnOfOthers = TimeSpan.FromMilliseconds(20);
 
     private TimeSpan _yieldUntil = LongAgo;
@@ -15,23 +16,24 @@ internal sealed class Recall
     private TimeSpan _againAt;
     private TimeSpan _pause;
 
-    /// <summary>How long requests that do not want to wait do so, for a lease that may be idle.</summary>
+    /// <summary>Until when try-acquires wait for the recall of a lease that may be idle.</summary>
     private TimeSpan _triesUntil;
 
-    /// <summary>Until when leases may be kept one after another, and when the rest after the last is over.</summary>
+    /// <summary>Until when leases may be cached in succession, and when the pause after the last one ends.</summary>
     private TimeSpan _keepUntil = LongAgo;
     private TimeSpan _restedAt = LongAgo;
 
-    /// <summary>Whether the client may cache the lease that is held.</summary>
+    /// <summary>Whether the client may cache the current lease.</summary>
     public bool IsCached { get; private set; }
 
-    /// <summary>Who is told of its recall. A client that cannot hear it gives the lease back by itself.</summary>
+    /// <summary>The client to notify of a recall. A client that cannot receive recalls returns the lease by
+    /// itself.</summary>
     public object? Keeper { get; private set; }
 
-    /// <summary>When it was first recalled.</summary>
+    /// <summary>When the lease was first recalled.</summary>
     public TimeSpan? Since { get; private set; }
 
-    /// <summary>Whether a request asks to keep its lease, and is of a kind that can.</summary>
+    /// <summary>Whether a request asks to cache its lease, and is eligible.</summary>
     public static bool IsAskedBy(LockRequest request) =>
         request is { MayKeep: true, Mode: LockMode.Exclusive, ReentrancyScope.IsNone: true };
 
@@ -41,14 +43,14 @@ internal sealed class Recall
         && limits.MinTtl <= CachedLease.Ttl
         && (_keepUntil > now || _restedAt <= now);
 
-    /// <summary>Whether leases leave the store with their holders for now, for other processes.</summary>
+    /// <summary>Whether caching and deferred removal are suspended, so that another process can acquire the
+    /// lock.</summary>
     public bool Yields(TimeSpan now) => _yieldUntil > now;
 
-    /// <summary>Whether the client is told that it may go on caching the lease.</summary>
+    /// <summary>Whether the client may go on caching the lease.</summary>
     public bool MayKeep(TimeSpan now) => IsCached && !_isWantedOutside && _keepUntil > now;
 
-    /// <summary>Whether the lease may have no holder. One that was just recalled, and is still there, has one.
-    /// </summary>
+    /// <summary>Whether the lease may have no holder. A lease that outlasts a recent recall has one.</summary>
     public bool MayBeIdle(TimeSpan now) => IsCached && _againAt <= now;
 
     public bool IsAwaited(TimeSpan now) => _triesUntil > now;
@@ -91,7 +93,8 @@ internal sealed class Recall
         _triesUntil = default;
     }
 
-    /// <summary>Whether to recall now: again and again while a waiter wants the lease, for messages get lost.</summary>
+    /// <summary>Whether to send a recall now. It is repeated while a waiter needs the lease, because messages can be
+    /// lost.</summary>
     public bool Try(Waiter? next, in Lease lease, TimeSpan now)
     {
         if (!MayBeIdle(now) || !(next is null ? RestDue <= now : !next.NoWait || lease.IsUnclaimed || IsAwaited(now)))
@@ -115,7 +118,7 @@ internal sealed class Recall
         : next.NoWait && !lease.IsUnclaimed ? Earlier(_againAt, _triesUntil)
         : _againAt;
 
-    /// <summary>One recall is enough where no request waits here: each renewal says it again.</summary>
+    /// <summary>Without a local waiter one recall is enough, because each renewal reply repeats it.</summary>
     private TimeSpan RestDue => Since is not null ? Never
         : _isWantedOutside ? LongAgo
         : _keepUntil;

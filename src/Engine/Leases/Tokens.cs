@@ -1,17 +1,18 @@
 namespace LockActors.Engine;
 
-/// <summary>The fencing tokens of a key: each is above the last one, and not behind the wall clock.</summary>
+/// <summary>Issues the fencing tokens of a key. Each token is above the previous one, and not behind the wall clock in
+/// microseconds.</summary>
 internal struct Tokens
 {
-    /// <summary>How far blocks of tokens may run ahead of the clock, in microseconds: after a loss of all memory the
-    /// next token must be higher, and no process starts within a millisecond.</summary>
+    /// <summary>How far blocks of tokens may run ahead of the clock, in microseconds. The first token after a loss of
+    /// all state must be higher, and no process restarts within a millisecond.</summary>
     private const int MostAhead = 1000;
 
-    /// <summary>The same for kept leases: the next lease begins above the whole block, for no message tells how much of
-    /// it was used.</summary>
+    /// <summary>The same limit for cached leases. The next lease starts above the whole block, because the client does
+    /// not report how much of it was used.</summary>
     private const int MostAheadWhenKept = 65_536;
 
-    /// <summary>A lease that seems older, in microseconds, has a token of another kind: a year.</summary>
+    /// <summary>One year in microseconds. A token that seems older than this was not derived from the clock.</summary>
     private const long LongestTold = 365 * TimeSpan.MicrosecondsPerDay;
 
     private long _last;
@@ -21,10 +22,12 @@ internal struct Tokens
 
     public readonly FencingToken LastWithinTime => new(Math.Min(_last, _latestTime));
 
-    /// <summary>A higher token would not count as one in the store, and the next could be lower.</summary>
+    /// <summary>Whether the tokens are exhausted. The store would not recognize a higher value as a token, and could
+    /// then accept a lower one.</summary>
     public readonly bool AreUsedUp => _last >= FencingToken.Highest;
 
-    /// <summary>How long ago a token was granted, or a little less. For people only: clocks may be wrong.</summary>
+    /// <summary>Estimates how long ago a token was issued. It is for display only, because clocks may be
+    /// wrong.</summary>
     public static TimeSpan AgeOf(FencingToken token, Moment now) =>
         now.UnixMicroseconds - token.Value is > 0 and < LongestTold and var age ? TimeSpan.FromMicroseconds(age)
             : TimeSpan.Zero;
@@ -35,13 +38,14 @@ internal struct Tokens
 
     public FencingToken Next(Moment now) => new(_last = Math.Max(_last + 1, now.UnixMicroseconds));
 
-    /// <summary>The first token of a lease, which gets as many as it may need, and as stay near the clock.</summary>
+    /// <summary>Reserves a block of tokens for a lease, and returns the first. The block is as large as requested, as
+    /// long as it stays near the clock.</summary>
     public FencingToken NextBlock(Waiter placing, Moment now)
     {
         var first = Next(now);
         if (!placing.MayBePlaced)
         {
-            // A kept lease leaves the next one little room.
+            // After a cached lease the counter is far ahead of the clock, so the larger limit applies.
             var ahead = _last - now.UnixMicroseconds;
             var wanted = placing.Request.Mode == LockMode.Exclusive ? placing.Request.TokenBlock : 1;
             var room = placing.MayKeep || ahead > MostAhead ? MostAheadWhenKept : MostAhead;

@@ -2,10 +2,11 @@ using LockActors.Deadlocks;
 
 namespace LockActors.Engine;
 
-/// <summary>What one holder of a lock waits for elsewhere, as its client told.</summary>
+/// <summary>The other locks that a holder waits for, as reported by its client. They are the edges of the wait-for
+/// graph.</summary>
 internal sealed class WaitForEdges
 {
-    /// <summary>A holder may wait in many tasks at once, and may tell too much.</summary>
+    /// <summary>Bounds the list, because a holder may wait in many tasks at once.</summary>
     private const int Most = 64;
 
     private readonly List<(AwaitedLock Awaited, TimeSpan Until)> _all = [];

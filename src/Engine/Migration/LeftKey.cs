@@ -2,52 +2,52 @@ using System.Text.Json.Serialization;
 
 namespace LockActors.Engine;
 
-/// <summary>What a machine knows of its key and the lease store does not, for the next machine, in another process.
-/// Moments are given as durations, for clocks are not shared.</summary>
+/// <summary>The migration state of a lock key: what its activation knows and the lease store does not. Times are
+/// durations, because the next process has a different clock.</summary>
 public sealed record LeftKey
 {
-    /// <summary>The highest fencing token so far.</summary>
+    /// <summary>The highest fencing token that the key has had.</summary>
     public FencingToken Fence { get; init; }
 
-    /// <summary>The lease that is held: a store that forgot it is told of it again. Default: none.</summary>
+    /// <summary>The held lease, which the next activation rewrites if the store has lost it. Default: none.</summary>
     public RestoredLease? Lease { get; init; }
 
-    /// <summary>The requests that hold that lease. Default: none, they are not all known.</summary>
+    /// <summary>The requests that hold the exclusive lease. Default: empty, which means that they are not all
+    /// known.</summary>
     public IReadOnlyList<RequestId> Holds { get; init => field = value ?? []; } = [];
 
-    /// <summary>The requests among <see cref="Holds"/> that are done, and let the lease expire. Default: null, none
-    /// is.</summary>
+    /// <summary>The requests in <see cref="Holds"/> that are done and let the lease expire. Default: null, for
+    /// none.</summary>
     public IReadOnlyList<RequestId>? DoneHolds { get; init; }
 
-    /// <summary>The holders that share the lock by that lease. Default: none, it is exclusive.</summary>
+    /// <summary>The holders of a shared lease. Default: empty, for an exclusive lease.</summary>
     public IReadOnlyList<LeftReader> Readers { get; init => field = value ?? []; } = [];
 
-    /// <summary>How much longer there may be other readers, whom an earlier process granted the lock. Default: not at
-    /// all.</summary>
+    /// <summary>How much longer there may be unknown readers that an earlier process admitted. Default: zero.</summary>
     public TimeSpan OtherReadersFor { get; init; }
 
-    /// <summary>Who keeps that lease when its holder is done, and hears when it is recalled. Travels as the call that
-    /// asked for the lease. Default: null, it goes back at once.</summary>
+    /// <summary>The client that caches the lease and receives its recall. It is serialized as the call that acquired
+    /// the lease. Default: null, the lease is not cached.</summary>
     [JsonIgnore]
     public object? Keeper { get; init; }
 
-    /// <summary>How long that lease has been held.</summary>
+    /// <summary>How long the lease has been held.</summary>
     public TimeSpan HeldFor { get; init; }
 
-    /// <summary>What is left of the time in which its holder must confirm it. Default: null, it did.</summary>
+    /// <summary>The time that the holder has left to confirm its grant. Default: null, it is confirmed.</summary>
     public TimeSpan? ConfirmWithin { get; init; }
 
-    /// <summary>How much longer nothing is granted. Default: not at all.</summary>
+    /// <summary>How much longer grants are paused. Default: zero.</summary>
     public TimeSpan NoGrantFor { get; init; }
 
-    /// <summary>How the last requests ended, the oldest first. Default: none.</summary>
+    /// <summary>The outcomes of recent requests, oldest first. Default: empty.</summary>
     public IReadOnlyList<EndedRequest> Ended { get; init => field = value ?? []; } = [];
 
-    /// <summary>The last lease that ended. Default: none.</summary>
+    /// <summary>The id of the last lease that ended. Default: none.</summary>
     public LeaseId LastEnded { get; init; }
 
-    /// <summary>The requests that wait, the next one first, with the time that each has waited. They travel as the
-    /// calls that made them. Default: none.</summary>
+    /// <summary>The waiting requests in queue order, each with the time that it has waited. They are serialized as the
+    /// calls that made them. Default: empty.</summary>
     [JsonIgnore]
     public IReadOnlyList<LockRequest> Waiting { get; init; } = [];
 }

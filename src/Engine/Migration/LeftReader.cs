@@ -1,32 +1,32 @@
 namespace LockActors.Engine;
 
-/// <summary>One holder of a lock that several hold together, when its key goes to another process.</summary>
+/// <summary>The migration state of one holder of a shared lock or a semaphore.</summary>
 public sealed record LeftReader
 {
-    /// <summary>Its lease.</summary>
+    /// <summary>The holder's lease id.</summary>
     public LeaseId Lease { get; init; }
 
-    /// <summary>Its fencing token.</summary>
+    /// <summary>The holder's fencing token.</summary>
     public FencingToken Token { get; init; }
 
-    /// <summary>The request that it was granted. Default: none, an earlier process granted it.</summary>
+    /// <summary>The request that was granted. Default: none, for a holder that an earlier process admitted.</summary>
     public RequestId Request { get; init; }
 
-    /// <summary>Its name. Default: none.</summary>
+    /// <summary>The holder's name. Default: none.</summary>
     public HolderName Holder { get; init; }
 
-    /// <summary>Its re-entrancy scope. Default: none.</summary>
+    /// <summary>The holder's re-entrancy scope. Default: none.</summary>
     public ReentrancyScope ReentrancyScope { get; init; }
 
-    /// <summary>How long it has held the lock.</summary>
+    /// <summary>How long the holder has held the lock.</summary>
     public TimeSpan HeldFor { get; init; }
 
-    /// <summary>How much longer its lease lasts.</summary>
+    /// <summary>The remaining time of the holder's lease.</summary>
     public TimeSpan Left { get; init; }
 
-    /// <summary>What is left of the time in which it must confirm its grant. Default: null, it did.</summary>
+    /// <summary>The time that the holder has left to confirm its grant. Default: null, it is confirmed.</summary>
     public TimeSpan? ConfirmWithin { get; init; }
 
-    /// <summary>Whether it is done, and lets its lease expire. Default: false.</summary>
+    /// <summary>Whether the holder is done and lets its lease expire. Default: false.</summary>
     public bool IsDone { get; init; }
 }

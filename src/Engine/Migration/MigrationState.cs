@@ -1,12 +1,12 @@
 namespace LockActors.Engine;
 
-/// <summary>What the machine before this one left, until the lease store has told what it knows. Only here it matters
-/// that one holder is written as <see cref="LeftKey.Holds"/>, and several as <see cref="LeftKey.Readers"/>.</summary>
-/// <param name="Left">What it told.</param>
-/// <param name="At">When that arrived.</param>
+/// <summary>Holds the state that the previous activation exported until the key has been loaded, and converts between
+/// holders and <see cref="LeftKey"/>. An exclusive holder is in <see cref="LeftKey.Holds"/>, and shared holders are in
+/// <see cref="LeftKey.Readers"/>.</summary>
+/// <param name="At">When it arrived.</param>
 internal sealed record MigrationState(LeftKey Left, TimeSpan At)
 {
-    /// <summary>Writes down a lease and its holders.</summary>
+    /// <summary>Exports a lease and its holders.</summary>
     public static LeftKey Of(in Lease lease, in Holders holders, object? keeper, TimeSpan now) => new()
     {
         Lease = lease.Describe(now),
@@ -23,11 +23,11 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
     /// it, so one is needed even if that waiter has given up since.</summary>
     public bool MayHaveLeftALease(TimeSpan now) => Left.Waiting.Any(request => now < At + request.Ttl);
 
-    /// <summary>The lease that was held, for a store that does not know it.</summary>
+    /// <summary>The exported lease with its remaining time, for a store that has lost it.</summary>
     public RestoredLease? LeaseAt(TimeSpan now) =>
         Left.Lease is { } lease && lease.Left > now - At ? lease with { Left = lease.Left - (now - At) } : null;
 
-    /// <summary>Adds to that lease, which is held again, what the store does not know of it.</summary>
+    /// <summary>Adds the exported holders to the adopted lease.</summary>
     public void Complete(ref Lease lease, ref Holders holders)
     {
         var told = Left.Lease!;
@@ -39,7 +39,7 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
             return;
         }
 
-        // A lease that lasts longer than that machine knew was extended by another one, for holders of its own.
+        // If the lease lasts longer than the exporter knew, a third activation extended it for its own holders.
         var isExtended = lease.Deadline > At + told.Left + Drift.Of(told.Left);
         var unknownUntil = isExtended ? lease.Deadline : At + Left.OtherReadersFor;
         holders.Begin(holders.Mode, holders.Permits.Reserved);
@@ -102,7 +102,7 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
 
         if (Left.ConfirmWithin is { } window)
         {
-            // Had it been confirmed to a third machine on the way, the store would have more time and tokens.
+            // If a third activation had received the confirmation, the store would have more time and a later epoch.
             lease.Epoch = told.TokenBlock;
             holder.Confirmed = false;
             holder.FullDeadline = lease.Deadline = Earlier(lease.Deadline, At + told.Left);

@@ -2,7 +2,8 @@ using LockActors.Deadlocks;
 
 namespace LockActors.Engine;
 
-/// <summary>What one lock knows of deadlocks: the holders that wait elsewhere, and keep a waiter from it.</summary>
+/// <summary>One lock's part of deadlock detection: finds the holders that block a waiter and are themselves
+/// waiting.</summary>
 internal static class Blockers
 {
     public static List<Blocker> Of(Waiter waiter, string name, Holders holders, TimeSpan now)
@@ -10,13 +11,13 @@ internal static class Blockers
         var waiting = holders.Known.Select(holder => (Holder: holder, Awaits: holder.Awaits?.At(now) ?? []))
             .Where(static each => each.Awaits.Count > 0).ToList();
 
-        // The permits that the waiter's own caller has and keeps.
+        // The permits that the waiter's own caller holds while it waits.
         var own = waiting.Where(each => each.Awaits.Exists(awaited => awaited.Request == name))
             .Sum(static each => each.Holder.Lease.Permits);
         return [.. waiting.Where(each => Blocks(each.Holder)).Select(static each => new Blocker(
             Snapshots.NameOf(each.Holder.Name, each.Holder.Request), each.Holder.Token.Value, each.Awaits))];
 
-        // The waiter does not fit beside the holder, or one that is before it in the queue does not.
+        // A holder blocks the waiter if it conflicts with it, or with a request ahead of it in the queue.
         bool Blocks(Holder holder)
         {
             var one = waiter;

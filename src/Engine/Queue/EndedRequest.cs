@@ -1,9 +1,10 @@
 namespace LockActors.Engine;
 
-/// <summary>How a request ended, for one that comes late or is sent again.</summary>
-/// <param name="Request">The request.</param>
-/// <param name="Lease">Its lease; none if it had none.</param>
-/// <param name="Reason">How it ended.</param>
+/// <summary>The outcome of a finished request, which is remembered so that a late or repeated call gets the same
+/// answer.</summary>
+/// <param name="Request">The id of the request.</param>
+/// <param name="Lease">Its lease id, or none if it had no lease.</param>
+/// <param name="Reason">Why it ended.</param>
 public readonly record struct EndedRequest(RequestId Request, LeaseId Lease, EndReason Reason)
 {
     /// <summary>How many holds of its re-entrancy scope were left. It does not migrate with the key.</summary>

@@ -1,7 +1,7 @@
 namespace LockActors.Engine;
 
-/// <summary>The last <see cref="EndedRequests.Capacity"/> requests that ended. It grows on demand, because most keys
-/// are used once.</summary>
+/// <summary>A ring buffer of the last <see cref="EndedRequests.Capacity"/> finished requests. It grows on demand,
+/// because most keys are used once.</summary>
 internal struct EndedRequestRing()
 {
     private EndedRequest[] _entries = [];

@@ -13,25 +13,25 @@ internal sealed class EndedRequests
     private EndedRequest _released;
     private bool _wasOfThisProcess;
 
-    /// <summary>Whether no call can come late or again: only a client of this process was there, by one call for each
-    /// grant and release.</summary>
+    /// <summary>Whether no late or repeated call is possible, because only a client in this process used the key, with
+    /// one call for each grant and release.</summary>
     public bool IsSettled => _ring.IsEmpty && _releasedEarlier.IsEmpty && _wasOfThisProcess;
 
-    /// <summary>When the last one ended.</summary>
+    /// <summary>When the last request ended.</summary>
     public TimeSpan At { get; private set; }
 
-    /// <summary>The last lease that ended. Should it still stand in the store with more time left than any lease can
-    /// have, and with its epoch, the store's clock went back. None for an adopted one that ran out here: the
-    /// process that granted it renews it without a sign.</summary>
+    /// <summary>The last lease that ended. If the store still has it, with its epoch and more time than any lease can
+    /// have, the store's clock went back. It is none for an adopted lease that expired here, because the process that
+    /// granted it may have renewed it.</summary>
     public LeaseId LastLease { get; set; }
 
-    /// <summary>Its epoch; 0 when its holder gave it up.</summary>
+    /// <summary>The epoch of <see cref="LastLease"/>, or 0 if it was released or revoked.</summary>
     public int LastEpoch { get; set; }
 
-    /// <summary>That lease, if it was given up.</summary>
+    /// <summary><see cref="LastLease"/> if it was released or revoked, otherwise none.</summary>
     public LeaseId LastGivenUp => ReasonOf(LastLease).IsGivenUp() ? LastLease : default;
 
-    /// <summary>A holder is done, and with it its requests.</summary>
+    /// <summary>Records the end of all holds of a holder.</summary>
     public void Add(Holder holder, EndReason reason, TimeSpan now)
     {
         if (reason == EndReason.Released && holder is { Count: 1, HasAskedBefore: false })
@@ -82,7 +82,8 @@ internal sealed class EndedRequests
         return ended?.Reason ?? EndReason.None;
     }
 
-    /// <summary>All of them. What matters most comes last, because the next machine keeps only the last ones.</summary>
+    /// <summary>Exports all entries. The most important come last, because the next machine keeps only the last
+    /// ones.</summary>
     public List<EndedRequest> Save()
     {
         var all = new List<EndedRequest>();

@@ -1,27 +1,27 @@
 namespace LockActors.Engine;
 
-/// <summary>Why a lock without a holder is not granted, and until when: a lock delay, a foreign client, or a lease that
-/// the store lost.</summary>
+/// <summary>Why a lock without a holder is not granted, and until when: a lock delay, an external holder, or a lease
+/// that the store lost.</summary>
 internal struct GrantPause()
 {
-    /// <summary>Until then the store may refuse for a lease that was released, and lingers. Requests wait for
-    /// this even if they wait for nothing else.</summary>
+    /// <summary>Until this time a refusal may be caused by a released lease whose removal is deferred. Even
+    /// try-acquires wait for it.</summary>
     public TimeSpan InDoubtUntil = LongAgo;
 
     private int _looks;
 
-    /// <summary>The holders who may still count on a lease that the store lost.</summary>
+    /// <summary>The holders that may still rely on a lease that the store lost.</summary>
     private List<Holder>? _lost;
 
-    /// <summary>When the store is asked again for a key that it refused.</summary>
+    /// <summary>When to poll the store again after a refusal.</summary>
     private TimeSpan _lookAt = LongAgo;
 
-    /// <summary>Until then nothing is granted, whatever the store says.</summary>
+    /// <summary>Until this time nothing is granted, whatever the store says.</summary>
     public TimeSpan BarredUntil { get; private set; } = LongAgo;
 
     public readonly TimeSpan Until => Later(BarredUntil, _lookAt);
 
-    /// <summary>How the key was held when it was refused last; null after a grant.</summary>
+    /// <summary>The state of the key at the last refusal, or null after a grant.</summary>
     public LockState? Outside { get; private set; }
 
     public void Extend(TimeSpan until) => BarredUntil = Later(BarredUntil, until);
@@ -33,14 +33,15 @@ internal struct GrantPause()
         _lost = null;
     }
 
-    /// <summary>A foreign client holds the key: look again when the key ends, and now and then before.</summary>
+    /// <summary>Pauses for an external holder. The store is polled with backoff, and when the holder's key
+    /// expires.</summary>
     public void ForOutside(TimeSpan heldFor, LockLimits limits, TimeSpan now)
     {
         Outside = limits.IsOverlong(heldFor) ? LockState.HeldOverlong : LockState.HeldOutside;
         _lookAt = now + Earlier(Backoff.Delay(++_looks) / 2, heldFor) + TimeSpan.FromMilliseconds(1);
     }
 
-    /// <summary>A new request asks the store at once: the last refusal says nothing about now.</summary>
+    /// <summary>Lets a new request poll the store at once, because the last refusal may be out of date.</summary>
     public void LookNow() => _lookAt = LongAgo;
 
     public void OnOutsideEnded()
@@ -49,7 +50,7 @@ internal struct GrantPause()
         _looks = 0;
     }
 
-    /// <summary>The store no longer has a lease whose holders may not know it yet.</summary>
+    /// <summary>Pauses for a lease that the store lost, because its holders may not know that yet.</summary>
     public void ForLoss(in Holders holders, TimeSpan until, TimeSpan now)
     {
         var told = holders.Known.Where(static holder => holder.WasTold).Append(holders.Unknown).OfType<Holder>();
@@ -57,7 +58,8 @@ internal struct GrantPause()
         Extend(_lost.Count > 0 ? until : default);
     }
 
-    /// <summary>One of them counts on it no more. Only its request tells which one of a scope speaks.</summary>
+    /// <summary>Ends the pause when the last holder of the lost lease has released it. Within a scope, the request id
+    /// identifies the hold.</summary>
     public void OnReleased(LeaseId lease, RequestId? hold, TimeSpan now)
     {
         if (_lost?.Find(each => each.Lease == lease) is not { MayHaveMoreRequests: false } holder

@@ -1,11 +1,12 @@
 namespace LockActors.Engine;
 
-/// <summary>One request that waits, or whose lease is on its way into the store.</summary>
+/// <summary>A request that is waiting in the queue, or whose lease is being written to the store.</summary>
 internal sealed class Waiter
 {
     private const int MaxSpares = 16;
 
-    /// <summary>Waiters to be used again, by any machine on this thread: a lock that is held needs none.</summary>
+    /// <summary>This thread's pool of waiters, shared by all machines. An uncontended lock needs a waiter only
+    /// briefly.</summary>
     [ThreadStatic]
     private static Waiter? _spares;
 
@@ -14,57 +15,59 @@ internal sealed class Waiter
 
     public LockRequest Request = null!;
 
-    /// <summary>The lease as the store will know it.</summary>
+    /// <summary>The lease id for the store.</summary>
     public LeaseId Lease;
 
-    /// <summary>The lease as its holder will know it, unless it joins others.</summary>
+    /// <summary>The lease id for the holder, unless it joins a shared lease.</summary>
     public LeaseId Own;
 
-    /// <summary>How many tokens its lease has. The same at each try, for that is its epoch.</summary>
+    /// <summary>The number of tokens of its lease. It is the same in every attempt, because it is the lease's
+    /// epoch.</summary>
     public int Block;
 
-    /// <summary>Who is told of a grant that answers no open call: the newest caller of the request.</summary>
+    /// <summary>The latest caller of the request, which is notified of a grant if no call is open.</summary>
     public object? Caller;
 
     /// <summary>The open call; none while the waiter polls.</summary>
     public CallId Call;
 
-    /// <summary>Its place in the queue: when it asked, and its number where two asked at one moment.</summary>
+    /// <summary>Its sort key in the queue: the time of its request, with <see cref="Number"/> to break ties.</summary>
     public TimeSpan Order;
     public long Number;
 
     public TimeSpan Since;
     public TimeSpan WaitUntil;
 
-    /// <summary>When an open call is answered with the position.</summary>
+    /// <summary>When the long poll ends, and the open call is answered with the queue position.</summary>
     public TimeSpan HoldUntil;
 
-    /// <summary>When a waiter without an open call loses its place.</summary>
+    /// <summary>When a waiter without an open call is dropped.</summary>
     public TimeSpan LiveUntil;
 
-    /// <summary>Its client is known to be gone, or was silent while a grant waited to be confirmed: it is passed over
-    /// until it asks again, and keeps its place.</summary>
+    /// <summary>Whether its client has disconnected, or was silent while an unconfirmed grant expired. It keeps its
+    /// position, but is skipped until it calls again.</summary>
     public bool IsGone;
 
-    /// <summary>It was given more time after a pause of the process, and has not asked again since.</summary>
+    /// <summary>Whether its liveness window was extended after a pause of the process, and it has not polled
+    /// since.</summary>
     public bool WasExtended;
 
-    /// <summary>It stood in the queue, so its grant comes later than its call.</summary>
+    /// <summary>Whether it has waited in the queue, so that its grant comes later than its first call.</summary>
     public bool HasQueued;
 
-    /// <summary>The store was asked and did not answer, so its lease id may be in the store.</summary>
+    /// <summary>Whether its lease may be in the store, because a write had an unknown outcome.</summary>
     public bool MayBePlaced;
 
-    /// <summary>It was cancelled while its lease was on the way into the store.</summary>
+    /// <summary>Whether it was cancelled while its lease was being written.</summary>
     public bool CancelledWhilePlacing;
 
     /// <summary>Whether its client may cache the lease that is written for it.</summary>
     public bool MayKeep;
 
-    /// <summary>Since when it has looked, without a wait, at a lease of another process that may be idle.</summary>
+    /// <summary>Since when a try-acquire has polled a cached lease of another process.</summary>
     private TimeSpan? _triesSince;
 
-    /// <summary>The store had another limit when it was asked.</summary>
+    /// <summary>Whether the store refused it for a different semaphore limit.</summary>
     public bool HasMetOtherLimit;
 
     private string? _name;
@@ -74,24 +77,24 @@ internal sealed class Waiter
 
     public RequestId Id => Request.Id;
 
-    /// <summary>It does not wait: it takes its turn at once or is told that the lock is busy.</summary>
+    /// <summary>Whether it is a try-acquire, which is granted at once or refused.</summary>
     public bool NoWait => WaitUntil == Never;
 
     public bool IsUpgrade => !Request.Raises.IsNone;
 
-    /// <summary>The limit that later requests must have; 0 for any.</summary>
+    /// <summary>The semaphore limit that later requests must match, or 0 for any.</summary>
     public int Limit => HasMetOtherLimit ? 0 : Request.Limit;
 
-    /// <summary>The text by which others know the request; it costs a hash.</summary>
+    /// <summary>The request's name in deadlock queries. It is cached, because it costs a hash.</summary>
     public string Name => _name ??= Id.ToString();
 
-    /// <summary>The moment at which something about this waiter is due.</summary>
+    /// <summary>The waiter's next deadline.</summary>
     public TimeSpan Due => Earlier(Call.IsNone ? LiveUntil : HoldUntil, WaitUntil);
 
-    /// <summary>How much of the wait is over already, at a machine before this one.</summary>
+    /// <summary>How long the request has already waited, at an earlier activation or server.</summary>
     public static TimeSpan WaitedOf(LockRequest request) => Earlier(request.WaitedFor, WaitOf(request));
 
-    /// <summary>How long the call may stay open while the request is queued.</summary>
+    /// <summary>The long-poll timeout: how long the call may stay open while the request is queued.</summary>
     public static TimeSpan HoldOf(LockRequest request) => Earlier(request.Hold ?? Never, WaitOf(request));
 
     public static Waiter Rent(CallId call, LockRequest request, LeaseId newLease, uint service, TimeSpan now)
@@ -115,7 +118,7 @@ internal sealed class Waiter
         return waiter;
     }
 
-    /// <summary>Places its lease, in the place of one that is over if there is one.</summary>
+    /// <summary>Creates the change that writes its lease, replacing a stale lease if there is one.</summary>
     public StoreEffect Placing(
         FencingToken token, in StaleLeases.Entry old, LeaseId lastGivenUp, LockLimits limits, TimeSpan now) => new()
         {
@@ -137,8 +140,7 @@ internal sealed class Waiter
             WaitedFor = NoWait ? null : now - Since,
         };
 
-    /// <summary>When a request without a wait looks again at a lease that may be idle; null when it is told now that
-    /// the lock is busy.</summary>
+    /// <summary>When a try-acquire should poll a cached lease again, or null if it is refused now.</summary>
     public TimeSpan? NextTry(CacheTag lease, TimeSpan now)
     {
         var since = _triesSince ??= now;
@@ -157,7 +159,7 @@ internal sealed class Waiter
     public bool AskedBefore(Waiter other) =>
         Order < other.Order || (Order == other.Order && Number < other.Number);
 
-    /// <summary>Gives it back, for another request.</summary>
+    /// <summary>Returns the waiter to the pool.</summary>
     public void Return()
     {
         Invariant.Require(Before is null && Behind is null);

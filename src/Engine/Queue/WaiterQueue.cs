@@ -1,13 +1,12 @@
 namespace LockActors.Engine;
 
-/// <summary>The waiters in the order in which they asked, found by request id.</summary>
+/// <summary>The FIFO wait queue of a lock, with a lookup by request id.</summary>
 internal struct WaiterQueue()
 {
-    /// <summary>Until then new waiters are put in the order in which they first asked, at a machine before this
-    /// one.</summary>
+    /// <summary>Until this time, new waiters are ordered by when they first asked an earlier activation.</summary>
     public TimeSpan OrderUntil;
 
-    /// <summary>Made for the first waiter: most keys never have one.</summary>
+    /// <summary>Created for the first waiter, because most keys never have one.</summary>
     private Dictionary<RequestId, Waiter>? _byRequest;
     private Waiter? _last;
     private int _tryCount;
@@ -19,21 +18,21 @@ internal struct WaiterQueue()
 
     public readonly int Count => _byRequest?.Count ?? 0;
 
-    /// <summary>Nothing is due before this; it may be early, never late, so that a poll need not search the
-    /// queue.</summary>
+    /// <summary>A lower bound of the next deadline of any waiter, so that a poll need not search the queue.</summary>
     public TimeSpan NextDue { get; private set; } = TimeSpan.MaxValue;
 
-    /// <summary>The first one that shows life. Where none does, the lock stays free for the first that does.</summary>
+    /// <summary>The first waiter that is connected. If there is none, the lock stays free for the first that calls
+    /// again.</summary>
     public readonly Waiter? FirstAlive => Find(static waiter => !waiter.IsGone);
 
-    /// <summary>Null where all ask without a wait.</summary>
+    /// <summary>The first request that is not a try-acquire, or null.</summary>
     public readonly Waiter? FirstThatWaits => Find(static waiter => !waiter.NoWait);
 
-    /// <summary>All of them in their order. The current one may leave meanwhile.</summary>
+    /// <summary>Enumerates the waiters in order. The current one may be removed during the enumeration.</summary>
     public readonly IEnumerable<Waiter> All => First is null ? [] : From(First);
 
-    /// <summary>The requests that wait only for an answer of the lease store. The current one may leave meanwhile.
-    /// </summary>
+    /// <summary>Enumerates the try-acquires, which wait only for the lease store. The current one may be removed during
+    /// the enumeration.</summary>
     public readonly IEnumerable<Waiter> Tries => _tryCount == 0 ? [] : All.Where(static waiter => waiter.NoWait);
 
     public readonly Waiter? Find(RequestId request) => _byRequest?.GetValueOrDefault(request);
@@ -44,7 +43,7 @@ internal struct WaiterQueue()
     public readonly bool Precludes(LockRequest later) =>
         Find(later, static (waiter, request) => waiter.Precludes(request)) is not null;
 
-    /// <summary>Gives a new request its place, should it have to wait. Upgrades come first.</summary>
+    /// <summary>Assigns a new request its sort key. Upgrades come first.</summary>
     public Waiter Number(Waiter waiter, TimeSpan now)
     {
         var arrival = OrderUntil > now ? waiter.Since : now;
@@ -53,7 +52,7 @@ internal struct WaiterQueue()
         return waiter;
     }
 
-    /// <summary>A request that was long on its way says later how long it has waited in truth.</summary>
+    /// <summary>Moves a waiter forward if a later call shows that it has waited longer than was known.</summary>
     public void Reorder(Waiter waiter, LockRequest request, TimeSpan now)
     {
         var since = now - Waiter.WaitedOf(request);
@@ -65,8 +64,9 @@ internal struct WaiterQueue()
         }
     }
 
-    /// <summary>While this process stood still, polls could not be heard: that silence is not the waiters' fault. Once
-    /// for each poll, or a process that is always late would keep the dead for ever.</summary>
+    /// <summary>Extends the liveness windows after a pause of this process, during which it could not receive polls.
+    /// Each waiter gets one extension for each poll, or an overloaded process would keep dead waiters for
+    /// ever.</summary>
     public readonly void ExtendLiveness(TimeSpan until)
     {
         foreach (var waiter in All.Where(static waiter => waiter.Call.IsNone && !waiter.WasExtended))
@@ -76,8 +76,8 @@ internal struct WaiterQueue()
         }
     }
 
-    /// <summary>A grant lapsed that no client confirmed. Waiters that were as silent as its client meanwhile would cost
-    /// the next ones as much again.</summary>
+    /// <summary>After an unconfirmed grant has expired, skips the waiters that were silent for just as long. Each of
+    /// them would delay the queue by another confirm window.</summary>
     public readonly void SkipSilent(TimeSpan liveUntil)
     {
         foreach (var waiter in All)
@@ -86,13 +86,13 @@ internal struct WaiterQueue()
         }
     }
 
-    /// <summary>Puts a waiter where it belongs, whether it is new or comes back.</summary>
+    /// <summary>Inserts a new or returning waiter at its position.</summary>
     public void Add(Waiter waiter)
     {
         (_byRequest ??= []).Add(waiter.Id, waiter);
         _tryCount += waiter.NoWait ? 1 : 0;
 
-        // New ones belong at the end, and one whose lease was not placed at the beginning.
+        // Usually a new waiter belongs at the end, and one whose write failed at the head.
         var before = First is not null && waiter.AskedBefore(First) ? null : _last;
         while (before is not null && waiter.AskedBefore(before))
         {
@@ -119,7 +119,7 @@ internal struct WaiterQueue()
 
     public void NoteDue(Waiter waiter) => NextDue = Earlier(NextDue, waiter.Due);
 
-    /// <summary>Finds out when something is really due next.</summary>
+    /// <summary>Recomputes <see cref="NextDue"/>.</summary>
     public void RefreshDue()
     {
         NextDue = TimeSpan.MaxValue;
@@ -129,7 +129,7 @@ internal struct WaiterQueue()
         }
     }
 
-    /// <summary>The place of a waiter, 1 for the next.</summary>
+    /// <summary>The position of a waiter in the queue, starting at 1.</summary>
     public static int PositionOf(Waiter waiter)
     {
         var position = 1;
@@ -162,7 +162,7 @@ internal struct WaiterQueue()
         return waiter;
     }
 
-    /// <summary>Makes two waiters neighbours; null is the end of the queue.</summary>
+    /// <summary>Links two waiters as neighbours. Null stands for an end of the queue.</summary>
     private void Link(Waiter? before, Waiter? behind)
     {
         if (before is null)

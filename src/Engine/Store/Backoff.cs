@@ -1,6 +1,6 @@
 namespace LockActors.Engine;
 
-/// <summary>When to ask again: after 50 ms, then twice as late each time, up to 2 s.</summary>
+/// <summary>Exponential backoff for store calls, from 50 ms to 2 s.</summary>
 internal struct Backoff()
 {
     public static readonly TimeSpan First = TimeSpan.FromMilliseconds(50);

@@ -1,7 +1,7 @@
 namespace LockActors.Engine;
 
-/// <summary>Empty lists to be used again, by any machine on this thread. Most keys need one only while the store
-/// answers a single call.</summary>
+/// <summary>A pool of empty lists for all machines on this thread. Most keys need a list only for the duration of one
+/// store call.</summary>
 internal static class ListPool<T>
 {
     private const int MaxSpares = 64;
@@ -11,8 +11,8 @@ internal static class ListPool<T>
 
     public static List<T> Rent() => _spares?.Count > 0 ? _spares.Pop() : new(1);
 
-    /// <summary>Takes a list from its owner if it is empty. One that has grown stays, because its key is busy.
-    /// </summary>
+    /// <summary>Returns a list to the pool if it is empty. A list that has grown stays with its owner, because that key
+    /// is busy.</summary>
     public static void ReturnIfEmpty(ref List<T>? list)
     {
         if (list is { Count: 0, Capacity: 1 } && (_spares ??= new()).Count < MaxSpares)

@@ -2,18 +2,18 @@ using LockActors.Monitoring;
 
 namespace LockActors.Engine;
 
-/// <summary>A call that needs to know what the lease store has now, since other processes change that too.</summary>
+/// <summary>A call that needs the current state of the lease store, which other processes change too.</summary>
 internal sealed class LoadRequest
 {
     public CallId Call { get; set; }
 
-    /// <summary>A holder that is not known here: its lease is taken over if the store has it.</summary>
+    /// <summary>The lease id of an unknown holder. The machine adopts its lease if the store has it.</summary>
     public LeaseId Holder { get; init; }
 
     /// <summary>The command to run once the store has answered; null when the caller only wants the result.</summary>
     public Action? Command { get; init; }
 
-    /// <summary>Whether to revoke what is found.</summary>
+    /// <summary>Whether to revoke the lease that is found.</summary>
     public bool Revokes { get; init; }
 
     /// <summary>The token to revoke; null for any.</summary>
@@ -21,20 +21,21 @@ internal sealed class LoadRequest
 
     public RevokeNote? Note { get; init; }
 
-    /// <summary>Whether the store lacked the lease that is held here, and was told of it again.</summary>
+    /// <summary>Whether the load is repeated, because the store lacked the local lease and it was rewritten.</summary>
     public bool IsRepeated { get; set; }
 
-    /// <summary>The leases that were found, and that other processes granted.</summary>
+    /// <summary>The stored leases that other processes granted.</summary>
     public RestoredLease[] Others { get; set; } = [];
 
     /// <summary>Whether the revoke has ended holders here.</summary>
     public bool HasRevokedHere { get; set; }
 
-    /// <summary>The lease of <see cref="Holder"/> among them.</summary>
+    /// <summary>Finds the lease of <see cref="Holder"/> in <see cref="Others"/>.</summary>
     public RestoredLease? OfHolder() =>
         Array.Find(Others, lease => lease.Lease.IsOfGroup ? Holder.IsIn(lease.Lease) : Holder == lease.Lease);
 
-    /// <summary>The one of them that lasts longest, if <see cref="Token"/> is one of theirs.</summary>
+    /// <summary>Finds the longest lease in <see cref="Others"/>, if <see cref="Token"/> is null or belongs to
+    /// it.</summary>
     public RestoredLease? ToRevoke(FencingToken fence) =>
         Others.MaxBy(static lease => lease.Left) is not { } found || Token < found.Token
         || Token > (found.Lease.IsOfGroup ? fence : new(found.Token.Value + found.TokenBlock - 1)) ? null : found;

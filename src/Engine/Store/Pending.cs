@@ -2,10 +2,10 @@ using System.Runtime.InteropServices;
 
 namespace LockActors.Engine;
 
-/// <summary>Calls that wait for the lease store. One answer of it serves all that had come when it was asked.</summary>
+/// <summary>Calls that wait for the lease store. One store call serves all that had arrived when it began.</summary>
 internal struct Pending<T>
 {
-    /// <summary>Made for the first one: most keys never have any.</summary>
+    /// <summary>Created for the first call, because most keys never have one.</summary>
     private List<T>? _all;
     private int _asked;
 
@@ -28,7 +28,7 @@ internal struct Pending<T>
 
     public readonly void RemoveAll(Predicate<T> isServed) => _all?.RemoveAll(isServed);
 
-    /// <summary>Removes the ones that were asked for, or all.</summary>
+    /// <summary>Removes and returns the calls that the last store call served, or all calls.</summary>
     public T[] Take(bool all)
     {
         _asked = all ? All.Length : _asked;

@@ -1,9 +1,9 @@
 namespace LockActors.Engine;
 
-/// <summary>The one call to the lease store that is under way, what it is for, and when to ask again.</summary>
+/// <summary>The one store call that may be in flight, its purpose, and when to retry.</summary>
 internal struct PendingStoreCall()
 {
-    /// <summary>Counts the calls without an answer since the last one that had one.</summary>
+    /// <summary>The backoff for consecutive failures.</summary>
     public Backoff Retry = new();
     public Backoff Verify = new();
     public TimeSpan UpgradeAt = LongAgo;
@@ -13,23 +13,24 @@ internal struct PendingStoreCall()
 
     public Purpose Purpose { get; private set; }
 
-    /// <summary>Before the store was asked last.</summary>
+    /// <summary>When the last call began.</summary>
     public TimeSpan Since { get; private set; }
 
-    /// <summary>Loads and changes alternate where both wait.</summary>
+    /// <summary>Whether the last call was a load. Loads and changes alternate if both are waiting.</summary>
     public bool HasJustLoaded { get; private set; }
 
     public readonly bool IsBusy => Purpose != Purpose.None;
 
     public readonly bool IsFailing => Retry.Tries > 0;
 
-    /// <summary>No holder expires meanwhile; the store always answers in bounded time.</summary>
+    /// <summary>Whether an extension is in flight. No holder expires meanwhile, which is safe because store calls end
+    /// in bounded time.</summary>
     public readonly bool IsExtending => Purpose is Purpose.Renew or Purpose.Verify;
 
-    /// <summary>Whether the store has failed and may not be asked again yet, or is being asked again.</summary>
+    /// <summary>Whether the store has failed, and the retry is not due yet or is in flight.</summary>
     public readonly bool IsBackingOff(TimeSpan now) => IsFailing && (IsBusy || Retry.At > now);
 
-    /// <summary>A moment, or the next one at which a store that fails is asked again.</summary>
+    /// <summary>Delays a time until the next retry, if the store is failing.</summary>
     public readonly TimeSpan NotBefore(TimeSpan due) => Later(due, Retry.At);
 
     public void Start(Purpose purpose, in StoreEffect effect, TimeSpan now)
@@ -50,7 +51,7 @@ internal struct PendingStoreCall()
         return purpose;
     }
 
-    /// <summary>Whether a refusal can be the answer to the call under way.</summary>
+    /// <summary>Whether a refusal is a possible reply to the call in flight.</summary>
     public readonly bool CanBe(in StoreRefusal refusal) => refusal.Kind switch
     {
         StoreRefusalKind.Absent => _effect.Verb != StoreVerb.Place,

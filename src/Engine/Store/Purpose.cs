@@ -1,13 +1,13 @@
 namespace LockActors.Engine;
 
-/// <summary>What the lease store is asked for.</summary>
+/// <summary>The purpose of a call to the lease store.</summary>
 internal enum Purpose
 {
     None,
     Grant,
     Renew,
 
-    /// <summary>Whether a lease that was found there is there still.</summary>
+    /// <summary>Checks that the store still has the lease.</summary>
     Verify,
     Upgrade,
     Remove,

@@ -1,17 +1,18 @@
 namespace LockActors.Engine;
 
-/// <summary>The leases that are over but may still stand in the lease store. The next grant replaces one; others are
-/// removed first.</summary>
-/// <param name="linger">How long one may wait for that grant.</param>
+/// <summary>The leases that have ended but may still be in the lease store. The next grant replaces one, and any others
+/// are removed first.</summary>
+/// <param name="linger">How long a removal may be deferred for that grant.</param>
 internal struct StaleLeases(TimeSpan linger)
 {
-    /// <summary>After so many leases that each replaced the one before, the key is freed for foreign clients.</summary>
+    /// <summary>After this many consecutive replacements the key is really removed, so that third-party clients get a
+    /// chance.</summary>
     private const int MaxLingers = 16;
 
-    /// <summary>When the last one is removed, if no grant has replaced it.</summary>
+    /// <summary>When the last stale lease is removed, unless a grant replaces it first.</summary>
     public TimeSpan RemoveAt = LongAgo;
 
-    /// <summary>Made for the first one, with room for it alone: most keys never have two.</summary>
+    /// <summary>Created for the first entry, with a capacity of one, because most keys never have two.</summary>
     private List<Entry>? _entries;
     private TimeSpan _releasedAt = LongAgo;
     private int _lingered;
@@ -28,8 +29,9 @@ internal struct StaleLeases(TimeSpan linger)
         (_entries ??= ListPool<Entry>.Rent()).Add(entry);
     }
 
-    /// <summary>A lease ended before the store lets it go. It lingers only if its key is taken again at once, as it was
-    /// this time: should the silo be killed meanwhile, it blocks the key until it expires.</summary>
+    /// <summary>Adds a lease that ended before it expired in the store. Its removal is deferred only if the key is
+    /// being reacquired in quick succession, because after a crash a deferred lease blocks the key until it
+    /// expires.</summary>
     public void Add(in Lease lease, bool isGivenUp, bool mayLinger, TimeSpan now)
     {
         var lingers = Follows(lease.GrantedAt) && mayLinger && _lingered++ < MaxLingers;
@@ -47,15 +49,15 @@ internal struct StaleLeases(TimeSpan linger)
         }
     }
 
-    /// <summary>The lease of a request may be there, and was not granted.</summary>
+    /// <summary>Adds a lease that may have been written for a request, but was not granted.</summary>
     public void Add(Waiter waiter, TimeSpan now) => Add(new(
         waiter.Lease,
         Drift.GrantorDeadline(now, waiter.Request.Ttl),
         Guarded: false,
         waiter.Lease.IsOfGroup ? 0 : waiter.Block));
 
-    /// <summary>A lease may have been extended after it was given up. The time of one that is guarded stays: it tells
-    /// whether another activation extended it.</summary>
+    /// <summary>Records that a released lease may have been extended by a call in flight. A guarded entry keeps its
+    /// time, which is used to detect an extension by another activation.</summary>
     public readonly void Extend(LeaseId lease, TimeSpan until)
     {
         if (_entries?.FindIndex(entry => entry.Lease == lease && !entry.Guarded) is >= 0 and var at)
@@ -64,7 +66,7 @@ internal struct StaleLeases(TimeSpan linger)
         }
     }
 
-    /// <summary>The key is free in the store.</summary>
+    /// <summary>Records that the store has removed a lease, so that the key is free.</summary>
     public void Removed(LeaseId lease)
     {
         Clear(lease);
@@ -72,7 +74,7 @@ internal struct StaleLeases(TimeSpan linger)
         ListPool<Entry>.ReturnIfEmpty(ref _entries);
     }
 
-    /// <summary>Whether a grant comes so soon after a release that its lease may linger.</summary>
+    /// <summary>Whether a grant followed the previous release closely enough for a deferred removal.</summary>
     private readonly bool Follows(TimeSpan grantedAt) => grantedAt <= _releasedAt + linger;
 
     public readonly bool Contains(LeaseId lease) => _entries?.Exists(entry => entry.Lease == lease) ?? false;
@@ -94,10 +96,9 @@ internal struct StaleLeases(TimeSpan linger)
     public readonly void ClearIfClaimed(RestoredLease found) => _entries?.RemoveAll(entry =>
         entry is { Guarded: true, Epoch: > 0 } && entry.Lease == found.Lease && entry.Epoch != found.TokenBlock);
 
-    /// <summary>Forgets what the store has let expire by itself.</summary>
-    /// <param name="now">The time.</param>
-    /// <param name="mayBeExtended">Whether an extension is in flight. A lease that was given up may then outlast its
-    /// deadline, so it is kept for <see cref="Extend"/>.</param>
+    /// <summary>Forgets the leases that have expired in the store.</summary>
+    /// <param name="mayBeExtended">Whether an extension is in flight. A released lease may then outlast its deadline,
+    /// so it is kept for <see cref="Extend"/>.</param>
     public readonly void Forget(TimeSpan now, bool mayBeExtended)
     {
         for (var i = Count - 1; i >= 0; i--)
@@ -109,10 +110,10 @@ internal struct StaleLeases(TimeSpan linger)
         }
     }
 
-    /// <param name="Lease">The lease.</param>
-    /// <param name="Until">When the store has surely let it expire, unless another activation extended it.</param>
-    /// <param name="Guarded">Whether its holder may have extended it elsewhere, so that it must only be replaced if
-    /// it was not extended.</param>
+    /// <param name="Until">When the lease has certainly expired in the store, unless another activation extended
+    /// it.</param>
+    /// <param name="Guarded">Whether its holder may have extended it elsewhere. It may then be replaced only if it was
+    /// not extended.</param>
     /// <param name="Epoch">See <see cref="StoreEffect.OldEpoch"/>.</param>
     public readonly record struct Entry(LeaseId Lease, TimeSpan Until, bool Guarded, int Epoch = 0)
     {

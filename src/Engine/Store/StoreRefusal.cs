@@ -1,13 +1,13 @@
 namespace LockActors.Engine;
 
-/// <summary>Why a lease store certainly did not make a change.</summary>
-/// <param name="Kind">What was found.</param>
-/// <param name="HeldFor">How much longer the other holder's key lasts; <see cref="TimeSpan.MaxValue"/> when it has no
-/// end.</param>
-/// <param name="Fence">The highest fencing token in the store.</param>
+/// <summary>Why a lease store definitely did not make a change.</summary>
+/// <param name="Kind">What the store found.</param>
+/// <param name="HeldFor">The remaining time of the other holder's key, or <see cref="TimeSpan.MaxValue"/> if it has no
+/// expiry.</param>
+/// <param name="Fence">The store's fencing counter for the key.</param>
 public readonly record struct StoreRefusal(
     StoreRefusalKind Kind, TimeSpan HeldFor = default, FencingToken Fence = default)
 {
-    /// <summary>Of the lease that was found.</summary>
+    /// <summary>The cache tag of the lease that was found.</summary>
     internal CacheTag Tag { get; init; }
 }

@@ -1,17 +1,18 @@
 namespace LockActors.Engine;
 
-/// <summary>What a lease store found instead of what the change needs.</summary>
+/// <summary>The reasons for which a lease store refuses a change.</summary>
 public enum StoreRefusalKind
 {
-    /// <summary>The lease is not there, and nothing else is.</summary>
+    /// <summary>The expected lease is missing, and the lock is free.</summary>
     Absent = 1,
 
-    /// <summary>Another value is there.</summary>
+    /// <summary>Another lease or a third-party client holds the lock.</summary>
     HeldByOther,
 
-    /// <summary>The store has seen a fencing token as high as the proposed one.</summary>
+    /// <summary>The store's fencing counter is at least as high as the proposed token.</summary>
     FenceTooLow,
 
-    /// <summary>A semaphore has another limit, which stands in the place of the fence.</summary>
+    /// <summary>The semaphore is in use with a different limit, which <see cref="StoreRefusal.Fence"/>
+    /// carries.</summary>
     OtherLimit,
 }

@@ -1,26 +1,26 @@
 namespace LockActors.Engine;
 
-/// <summary>What a lease store is asked; each change is conditional and safe to repeat.</summary>
+/// <summary>The operations of a lease store. Each change is conditional and idempotent.</summary>
 public enum StoreVerb
 {
-    /// <summary>Nothing to do.</summary>
+    /// <summary>No operation.</summary>
     None = 0,
 
-    /// <summary>Put a lease where there is none.</summary>
+    /// <summary>Writes a lease if the lock is free.</summary>
     Place,
 
-    /// <summary>Hand a lock over: put the new lease where the old one is.</summary>
+    /// <summary>Atomically replaces an old lease with a new one, in a hand-off.</summary>
     Replace,
 
-    /// <summary>Give the lease a new time to live where it is.</summary>
+    /// <summary>Extends a stored lease.</summary>
     Extend,
 
-    /// <summary>Take the lease away where it is.</summary>
+    /// <summary>Removes a stored lease.</summary>
     Remove,
 
-    /// <summary>Take away whatever lasts longer than any lease can (<see cref="StoreEffect.Longest"/>).</summary>
+    /// <summary>Removes an entry that lasts longer than any lease can (<see cref="StoreEffect.Longest"/>).</summary>
     RemoveOverlong,
 
-    /// <summary>Tell what is there. Only the machine of a lock actor asks for this.</summary>
+    /// <summary>Reads the leases and the fencing counter. Only the machine of a lock actor requests this.</summary>
     Load,
 }

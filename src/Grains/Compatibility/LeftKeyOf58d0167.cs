@@ -5,8 +5,7 @@ using LockActors.Engine;
 
 namespace LockActors.Grains;
 
-/// <summary>Reads what a silo of the release 58d0167 leaves of a key that moves to this one, in the middle of an
-/// upgrade.</summary>
+/// <summary>Reads the migration state that a silo of release 58d0167 sends during a rolling upgrade.</summary>
 internal static class LeftKeyOf58d0167
 {
     public static LeftKey? Read(IRehydrationContext context)

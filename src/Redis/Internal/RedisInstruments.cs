@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace LockActors.Redis;
 
-/// <summary>The traces of calls to Redis, named as OpenTelemetry names those of databases.</summary>
+/// <summary>Creates spans for Redis calls, with the OpenTelemetry conventions for databases.</summary>
 internal static class RedisInstruments
 {
     private static readonly ActivitySource Source = new(LockActorsTelemetry.ActivitySourceName);
@@ -23,7 +23,7 @@ internal static class RedisInstruments
         return activity;
     }
 
-    /// <summary>Of several addresses of one master the first is told.</summary>
+    /// <summary>Sets the server tags, from the first address if the master has several.</summary>
     private static void SetServer(Activity activity, string master)
     {
         var first = master.Split(',')[0];

@@ -16,7 +16,7 @@ internal sealed partial class RedisLeaseStore
             ? place.Polls.RunAsync(effect, _time, poll => VerifyAsync(key, poll))
             : VerifyAsync(key, effect);
 
-    /// <summary>Looks whether a lease of another process is still there, since a request here wants the lock.</summary>
+    /// <summary>Checks whether another process's lease still exists, for a local request that wants the lock.</summary>
     private ValueTask<StoreReply> VerifyAsync(LockKey key, in StoreEffect effect)
     {
         Recall(key, effect.Lease.Tag);
@@ -31,7 +31,7 @@ internal sealed partial class RedisLeaseStore
         var renewal = Extension(key, effect, MissingLeasePolicy.PutBack);
         if (_master.Guard?.IsInGracePeriod(renewal.Keys[0]) != true)
         {
-            // A renewal may reach a new master before this process knows that it is one.
+            // A renewal may reach a new master before this process has detected the failover.
             var reply = await ChangeAsync(renewal).ConfigureAwait(false);
             var isTooEarly = reply.Outcome == StoreOutcome.Refused
                 ? await IsInGracePeriodAsync(key, Timeout).ConfigureAwait(false)
@@ -48,8 +48,9 @@ internal sealed partial class RedisLeaseStore
             : reclaimed;
     }
 
-    /// <summary>More permits are a grant, and there is none in a grace period: they may be those of a lease that has
-    /// yet to be put back. That another server answers may be known only after its reply.</summary>
+    /// <summary>Extends a semaphore lease and asks for more permits. That is a grant, so it is not allowed in a grace
+    /// period: the permits may belong to a lease that has yet to be restored. A failover may become known only after
+    /// the reply.</summary>
     private async ValueTask<StoreReply> TakePermitsAsync(LockKey key, StoreEffect effect)
     {
         var inUse = effect.PermitsInUse;
@@ -61,7 +62,7 @@ internal sealed partial class RedisLeaseStore
             : reply with { Permits = reply.Permits > 0 ? Math.Min(reply.Permits, inUse) : inUse };
     }
 
-    /// <summary>Puts a lease back while no new one is placed.</summary>
+    /// <summary>Restores a lease during a grace period, while no new leases are written.</summary>
     private async ValueTask<StoreReply> ReclaimAsync(LockKey key, StoreEffect effect)
     {
         var reply = await PutAsync(effect, MissingLeasePolicy.PutBack).ConfigureAwait(false);
@@ -70,14 +71,14 @@ internal sealed partial class RedisLeaseStore
             return reply;
         }
 
-        // It ran out early, unless Redis knows of a later one: the replica's clock is ahead, or it missed renewals.
+        // The lease expired early, unless Redis has a later one: the replica's clock is ahead, or it missed renewals.
         if (reply.Refusal.Kind == StoreRefusalKind.Absent)
         {
             var placed = await PutAsync(effect, MissingLeasePolicy.Place).ConfigureAwait(false);
             return placed.Refusal.Kind == StoreRefusalKind.FenceTooLow ? reply : placed;
         }
 
-        // A replica that lagged may still have a lease of another process. With a lower token it ended before this one.
+        // A lagging replica may still have another process's lease. If its token is lower, it ended before this one.
         return reply.Refusal.Kind == StoreRefusalKind.HeldByOther
             && await AskAsync(key).ConfigureAwait(false) is { } state
             && FenceRecord.LeaseOf(state.Fence, state.Held, state.Left) is { } older
@@ -90,7 +91,7 @@ internal sealed partial class RedisLeaseStore
             ChangeAsync(Extension(key, lease, ifMissing) with { IsReclaim = true });
     }
 
-    /// <summary>Null if the lock's server does not say in time.</summary>
+    /// <summary>Whether the lock's server is in a grace period, or null if it does not answer in time.</summary>
     private ValueTask<bool?> IsInGracePeriodAsync(LockKey key, TimeSpan timeout) =>
         _master.Guard?.IsInGracePeriodAsync(_commands.NameOf(key), timeout) ?? new(false);
 

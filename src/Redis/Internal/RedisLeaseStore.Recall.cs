@@ -16,8 +16,8 @@ internal sealed partial class RedisLeaseStore : IRecallingStore
 
     public bool Listen() => _master.Connection is { } connection && _recalls.Listen(connection);
 
-    /// <summary>Asks for a lease that may be idle in its process. A message that gets lost is sent again at the next
-    /// look.</summary>
+    /// <summary>Asks the process that caches a lease to return it. A lost message is sent again at the next
+    /// poll.</summary>
     private void Recall(LockKey key, CacheTag lease)
     {
         if (lease.MayBeIdle && Line is { } line)

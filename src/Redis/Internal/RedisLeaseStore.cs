@@ -5,10 +5,9 @@ using Microsoft.Extensions.Logging;
 
 namespace LockActors.Redis;
 
-/// <summary>Keeps leases in one Redis: each change is one atomic script, and a lease is a plain key set with <c>SET NX
-/// PX</c>, so that clients which know only Redis are excluded, and exclude this service.</summary>
-/// <remarks>Docs: SAFETY.md tells what one Redis promises. A failover to a replica may forget the newest
-/// leases.</remarks>
+/// <summary>Stores leases in one Redis. Each change is one atomic script, and a lease is a plain key that is set with
+/// <c>SET NX PX</c>, so this store and third-party Redis clients exclude each other.</summary>
+/// <remarks>A failover to a replica may lose the newest leases. docs/SAFETY.md states the guarantees.</remarks>
 internal sealed partial class RedisLeaseStore
     : ILeaseStore, ILeaseStoreHealth, IHasKeyPrefix, ISharedStore, IHasThirdPartyKeys, IAsyncDisposable, IDisposable
 {
@@ -22,7 +21,7 @@ internal sealed partial class RedisLeaseStore
     private readonly Func<LeaseCall, MasterReply, StoreReply> _readChange;
     private readonly Func<LeaseCall, MasterReply, StoreReply> _readRemoval;
 
-    // Made with the first connection, which knows the database.
+    // Created with the first connection, which determines the database.
     private SharedWaitQueue? _line;
 
     public RedisLeaseStore(RedisLeaseOptions options, TimeProvider time, ILogger log)
@@ -60,8 +59,8 @@ internal sealed partial class RedisLeaseStore
 
     public TimeSpan Linger => _options.Linger;
 
-    /// <summary>A free lock is placed without a look at its line: a process that has its turn keeps others
-    /// out.</summary>
+    /// <summary>Writes a lease. A free lock is written without reading its wait queue, because a reservation for a
+    /// waiting process occupies the key.</summary>
     public ValueTask<StoreReply> PlaceAsync(LockKey key, StoreEffect effect)
     {
         if (effect.Old.IsNone && _master.Guard is { Monitor.MayHaveEndedLeases: true })
@@ -69,7 +68,7 @@ internal sealed partial class RedisLeaseStore
             effect = effect with { Old = effect.LastEnded, OldLeftAtMost = TimeSpan.MaxValue };
         }
 
-        // An upgrade does not queue: the line would pass the lock on from under its reader.
+        // An upgrade does not queue, because the queue would hand the lock over while its reader holds it.
         var isUpgrade = effect.Old.IsOfGroup && effect.Lease.IsIn(effect.Old);
         if (isUpgrade || Line is not { } line)
         {
@@ -131,8 +130,8 @@ internal sealed partial class RedisLeaseStore
     public async ValueTask<TimeSpan?> LookOutsideAsync(LockKey key) =>
         (await AskAsync(key).ConfigureAwait(false))?.Outside;
 
-    /// <summary>By a renewal, which puts back what is missing: in a grace period holders still need this service. So it
-    /// must be missing: a Redis whose memory is full still gives a key that is there more time.</summary>
+    /// <summary>Checks with a renewal that restores a missing lease, because holders need this service during a grace
+    /// period too. The lease must be missing, since a full Redis still extends existing keys.</summary>
     public ValueTask<string?> CheckAsync(LockKey spare) => _probe.RunAsync(
         async (key, effect) =>
         {
@@ -168,13 +167,15 @@ internal sealed partial class RedisLeaseStore
         return _master.DisposeAsync();
     }
 
-    /// <summary>For a container that is not disposed asynchronously: does the same, and does not wait for it.</summary>
+    /// <summary>Starts <see cref="DisposeAsync"/> without waiting, for a service provider that is disposed
+    /// synchronously.</summary>
     public void Dispose() => BackgroundWork.Run(() => DisposeAsync().AsTask(), static _ => { });
 
-    /// <summary>Names the store in errors.</summary>
+    /// <summary>Describes the store for error messages.</summary>
     public override string ToString() => $"Redis {_master.Name}";
 
-    /// <summary>Before there is a connection a shared lease would be placed as an exclusive one is.</summary>
+    /// <summary>Connects first, because a shared lease needs the wait queue, which exists only with a
+    /// connection.</summary>
     private async ValueTask<StoreReply> PlaceOnceConnectedAsync(LockKey key, StoreEffect effect) =>
         await AskAsync(key).ConfigureAwait(false) is null ? StoreReply.Unanswered(_master.Failure)
             : await PlaceAsync(key, effect).ConfigureAwait(false);
@@ -185,7 +186,7 @@ internal sealed partial class RedisLeaseStore
         ? new SharedWaitQueue(_options.KeyPrefix, connection.GetDatabase().Database)
         : null;
 
-    /// <summary>A method of its own, so that only polls allocate the closure.</summary>
+    /// <summary>A separate method, so that only polls allocate the closure.</summary>
     private ValueTask<StoreReply> PollToPlaceAsync(
         LockKey key, StoreEffect effect, SharedWaitQueue line, WaitQueueEntry place) =>
         place.Polls.RunAsync(effect, _time, poll => QueueAsync(place, _commands.Queue(key, poll, line)));
@@ -214,8 +215,8 @@ internal sealed partial class RedisLeaseStore
             place.WatchKey();
         }
 
-        // A message that came meanwhile may be later than the reply. What lasts longer than a lease can is told as it
-        // is.
+        // Poll at once if a notification arrived meanwhile, since it may be newer than the reply. An overlong time is
+        // passed on unchanged.
         var refusal = reply.Refusal;
         var nextLook = place.Heard == heard ? SharedWaitQueue.LongestLook : TimeSpan.Zero;
         return refusal.HeldFor > nextLook && refusal.HeldFor <= command.Longest

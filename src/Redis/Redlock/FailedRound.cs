@@ -2,10 +2,7 @@ using LockActors.Engine;
 
 namespace LockActors.Redis.Redlock;
 
-/// <summary>A placing that got no majority, and what the masters replied to it.</summary>
-/// <param name="key">The lock.</param>
-/// <param name="effect">The placing.</param>
-/// <param name="quorum">The replies, which are copied.</param>
+/// <summary>A Redlock round that won no majority for a new lease, with a summary of the masters' replies.</summary>
 /// <param name="masters">The masters, in the order of the replies.</param>
 internal sealed class FailedRound(LockKey key, StoreEffect effect, RedlockQuorum quorum, RedisMaster[] masters)
 {
@@ -16,7 +13,7 @@ internal sealed class FailedRound(LockKey key, StoreEffect effect, RedlockQuorum
     /// <summary>How long the round took until it was decided.</summary>
     public required TimeSpan Duration { get; init; }
 
-    /// <summary>How long each master has to reply.</summary>
+    /// <summary>The timeout of each master's reply.</summary>
     public required TimeSpan Timeout { get; init; }
 
     /// <summary>The masters that replied and may vote.</summary>

@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 
 namespace LockActors.Redis.Redlock;
 
-/// <summary>Removes the votes that a lost round may have left, on every master not known to have refused. What a master
-/// does not answer is asked again in the background until the votes have expired by themselves.</summary>
+/// <summary>Removes the votes of a failed round from every master that may have accepted the lease. Masters that do not
+/// answer are retried in the background until the votes expire.</summary>
 internal sealed class RedlockCleanup(RedisCommands commands, TimeProvider time, ILogger log)
 {
     private static readonly TimeSpan FirstRetry = TimeSpan.FromMilliseconds(50);
@@ -14,7 +14,7 @@ internal sealed class RedlockCleanup(RedisCommands commands, TimeProvider time, 
     private readonly ConcurrentDictionary<LeaseId, CancellationTokenSource> _running = new();
     private readonly InFlightCounter _work = new();
 
-    /// <summary>Leaves the votes of a lease alone: it is about to be placed again.</summary>
+    /// <summary>Stops the cleanup of a lease that is about to be written again.</summary>
     public void Stop(LeaseId lease)
     {
         if (_running.TryRemove(lease, out var running))
@@ -23,7 +23,7 @@ internal sealed class RedlockCleanup(RedisCommands commands, TimeProvider time, 
         }
     }
 
-    /// <summary>Waits for what is being cleaned up, and ends it when the time is over.</summary>
+    /// <summary>Waits for the cleanups in flight, and cancels them after the timeout.</summary>
     public async Task DrainAsync(TimeSpan atMost)
     {
         await _work.IdleAsync(atMost, time).ConfigureAwait(false);
@@ -33,8 +33,7 @@ internal sealed class RedlockCleanup(RedisCommands commands, TimeProvider time, 
         }
     }
 
-    /// <summary>Cleans up. Ends after one try; masters that did not answer it are tried again in the
-    /// background.</summary>
+    /// <summary>Makes one attempt on every master, and retries those without a reply in the background.</summary>
     /// <returns>How many masters may still have a vote.</returns>
     public async Task<int> RunAsync(
         IEnumerable<RedisMaster> masters, LockKey key, StoreEffect lost, TimeSpan timeout)
@@ -76,7 +75,7 @@ internal sealed class RedlockCleanup(RedisCommands commands, TimeProvider time, 
         }
         catch (OperationCanceledException)
         {
-            // The lease is being placed again, or the store ends.
+            // The lease is being written again, or the store is being disposed.
         }
         finally
         {
@@ -88,7 +87,7 @@ internal sealed class RedlockCleanup(RedisCommands commands, TimeProvider time, 
     private async Task<List<RedisMaster>> TryAsync(
         IReadOnlyList<RedisMaster> masters, LockKey key, StoreEffect lost, TimeSpan timeout)
     {
-        // By its token, because the request may be placed again before this arrives, over another connection.
+        // Matched by token, because a later write of the same lease may arrive first, over another connection.
         var removal = commands.Remove(key, lost.Lease, TimeSpan.MaxValue, FenceRecord.LastToken(lost));
         var replies = await Task.WhenAll(masters.Select(master => master.RunAsync(removal, timeout).AsTask()))
             .ConfigureAwait(false);

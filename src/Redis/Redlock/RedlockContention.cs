@@ -4,15 +4,13 @@ using LockActors.Engine;
 
 namespace LockActors.Redis.Redlock;
 
-/// <summary>Decides what follows a round that was lost to other clients. Either one of them holds the lock, or the vote
-/// is split and every contender withdraws its votes. Contenders then back off for a random time, so that one of them
-/// retries first and wins.</summary>
-/// <remarks>A lost round has raised the fencing counter where it got a vote, so a retry needs a new token. Only the
-/// actor can choose one: it is told <see cref="StoreRefusalKind.FenceTooLow"/>, and places the same request again at
+/// <summary>Decides what follows a round that other clients won in part or in full. Either one of them holds the lock,
+/// or the vote is split and every contender withdraws its votes. Contenders then back off for a random time, so that
+/// one of them retries first and wins.</summary>
+/// <remarks>A failed round has raised the fencing counter where it got a vote, so a retry needs a new token. Only the
+/// actor can choose one: it gets <see cref="StoreRefusalKind.FenceTooLow"/>, and writes the same request again at
 /// once.</remarks>
-/// <param name="commands">Builds the commands.</param>
 /// <param name="masterCount">The size of the quorum, including masters that are down.</param>
-/// <param name="time">The clocks.</param>
 internal sealed class RedlockContention(RedisCommands commands, int masterCount, TimeProvider time)
 {
     private const int MaxBackoffs = 6;
@@ -23,7 +21,7 @@ internal sealed class RedlockContention(RedisCommands commands, int masterCount,
     /// <summary>Slow masters make every step take a timeout, and the caller's transport has a time limit too.</summary>
     private static readonly TimeSpan Budget = TimeSpan.FromSeconds(2);
 
-    /// <summary>Carries the limits of a request from one placing to its retry.</summary>
+    /// <summary>Carries a request's retry budget from one round to the next.</summary>
     private readonly ConcurrentDictionary<(LockKey Key, RequestId Request), Attempts> _retrying = new();
 
     private int Majority => (masterCount / 2) + 1;
@@ -32,7 +30,7 @@ internal sealed class RedlockContention(RedisCommands commands, int masterCount,
     public Attempts? Resume(LockKey key, in StoreEffect effect) =>
         _retrying.TryRemove((key, effect.Request), out var attempts) ? attempts : null;
 
-    /// <summary>Answers a placing whose round was lost, and whose votes are withdrawn.</summary>
+    /// <summary>Computes the reply to a write whose round failed, after its votes have been withdrawn.</summary>
     public async ValueTask<StoreReply> ResolveAsync(FailedRound lost, Attempts? earlier)
     {
         var attempts = earlier ?? new Attempts(Backoffs: 0, time.Monotonic() + Budget);
@@ -76,8 +74,8 @@ internal sealed class RedlockContention(RedisCommands commands, int masterCount,
         return TimeSpan.FromTicks(Random.Shared.NextInt64(longest / 4, longest));
     }
 
-    /// <summary>Values that outlast every lease are no votes of a lost round. The actor reports them to the operator,
-    /// or replaces its own after a clock step.</summary>
+    /// <summary>Whether the values outlast every lease, and so are not votes of a failed round. The actor reports them
+    /// to the operator, or replaces its own after a clock step.</summary>
     private static bool IsOverlong(FailedRound lost) =>
         lost.Effect.Longest > TimeSpan.Zero && lost.FreeIn > lost.Effect.Longest;
 
@@ -106,7 +104,8 @@ internal sealed class RedlockContention(RedisCommands commands, int masterCount,
         return new([.. states.OfType<MasterState>()], masterCount);
     }
 
+    /// <summary>The retry budget of a request.</summary>
     /// <param name="Backoffs">How often the request has backed off.</param>
-    /// <param name="Deadline">After this moment it backs off no more.</param>
+    /// <param name="Deadline">The time after which it no longer backs off.</param>
     internal readonly record struct Attempts(int Backoffs, TimeSpan Deadline);
 }

@@ -5,11 +5,11 @@ internal sealed partial class RedlockLeaseStore
     private readonly Lazy<Task> _connecting;
     private volatile bool _hasVoted;
 
-    /// <summary>How long each master has for a vote. The first one waits until a majority can vote, and has the time
-    /// that one Redis has: what is usual is too short to connect, and for a program that has just started. One that
-    /// tries once and ends has no second vote.</summary>
-    /// <param name="usual">How long a later vote may take.</param>
-    /// <param name="most">How long it is of any use.</param>
+    /// <summary>Gets the timeout of a vote. The first vote waits until a majority can vote, and gets the timeout of a
+    /// single Redis. The usual one is too short for connecting and for cold code, and a program that tries once has no
+    /// second vote.</summary>
+    /// <param name="usual">The timeout of later votes.</param>
+    /// <param name="most">The longest timeout that is of any use.</param>
     private async ValueTask<TimeSpan> TimeForVoteAsync(TimeSpan usual, TimeSpan most)
     {
         if (_hasVoted)

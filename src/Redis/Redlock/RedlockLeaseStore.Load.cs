@@ -5,14 +5,14 @@ namespace LockActors.Redis.Redlock;
 
 internal sealed partial class RedlockLeaseStore
 {
-    /// <summary>How often the masters are asked when fewer than a majority have a lease, and no master that did not
-    /// answer can be ruled out.</summary>
+    /// <summary>How often the masters are read while a lease has a majority only if silent masters have it
+    /// too.</summary>
     private const int MostLooks = 6;
 
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>The votes of a lost round are gone within moments, but a lease stays: so what may be either is looked
-    /// at again, for a third of a second.</summary>
+    /// <summary>Reads the lock from the masters. The votes of a failed round disappear quickly and a lease does not, so
+    /// an ambiguous result is read again for a third of a second.</summary>
     public async ValueTask<StoredState> LoadAsync(LockKey key)
     {
         var load = _commands.Load(key);
@@ -34,8 +34,8 @@ internal sealed partial class RedlockLeaseStore
         }
     }
 
-    /// <summary>What the masters know. The first time this also connects, so it takes what time it needs; but a slow
-    /// minority is not waited for.</summary>
+    /// <summary>Reads the masters, and waits for a majority but not for a slow minority. The first call also connects,
+    /// so it has the longer command timeout.</summary>
     private async Task<MasterState[]> AskAllAsync(LeaseCommand load)
     {
         var asked = _masters.Select(master => master.LoadAsync(load, TimeForCommand(master)).AsTask()).ToList();
@@ -43,7 +43,7 @@ internal sealed partial class RedlockLeaseStore
         await Task.WhenAny(all, Task.Delay(_options.NodeTimeout, _time)).ConfigureAwait(false);
         while (!all.IsCompleted && Answers().Length < Majority)
         {
-            // With the last answer none may be left for a moment before all of them count as completed.
+            // Every task may be complete a moment before their combined task is.
             await Task.WhenAny(asked.Where(static task => !task.IsCompleted).Append<Task>(all)).ConfigureAwait(false);
         }
 
@@ -56,7 +56,7 @@ internal sealed partial class RedlockLeaseStore
     private static int VotesFor(LeaseId lease, MasterState[] states) =>
         states.Count(state => state.Held == lease.Reveal());
 
-    /// <summary>A majority holds what is none of ours, for as long as its majority-th longest vote.</summary>
+    /// <summary>How much longer a third-party client holds the key on a majority of the masters.</summary>
     public async ValueTask<TimeSpan?> LookOutsideAsync(LockKey key)
     {
         var load = _commands.Load(key);
@@ -65,9 +65,9 @@ internal sealed partial class RedlockLeaseStore
         return MasterState.OutsideOn(states.OfType<MasterState>(), Majority);
     }
 
-    /// <summary>What a majority of the masters knows. A lease that a majority cannot have was never granted, or is on
-    /// its way out; one that it may have, counting masters that did not answer, is restored, and its next extension
-    /// tells.</summary>
+    /// <summary>Combines the masters' states. A lease that cannot have a majority was never granted, or is being
+    /// removed. One that may have a majority, counting silent masters, is restored, and its next extension
+    /// decides.</summary>
     internal static StoredState Judge(IReadOnlyList<MasterState> states, int masters)
     {
         var majority = (masters / 2) + 1;
@@ -88,7 +88,7 @@ internal sealed partial class RedlockLeaseStore
 
     private static RestoredLease? Restore(MasterState[] votes, int majority)
     {
-        // The lease has a majority for as long as its majority-th longest vote.
+        // The lease has a majority until the shortest of its longest votes expires.
         var left = votes.Select(vote => vote.Left).OrderDescending().Take(majority).Last();
         var leases = votes
             .Select(vote => FenceRecord.LeaseOf(vote.Fence, vote.Held, left))

@@ -5,7 +5,7 @@ namespace LockActors.Redis.Redlock;
 
 internal sealed partial class RedlockLeaseStore
 {
-    /// <summary>Removes on every master what lasts too long there: each has a clock of its own.</summary>
+    /// <summary>Removes overlong keys on every master separately, because each has its own clock.</summary>
     public async ValueTask<StoreReply> RemoveOverlongAsync(LockKey key, StoreEffect effect)
     {
         var removal = _commands.RemoveOverlong(key, effect.Longest, "");
@@ -21,8 +21,9 @@ internal sealed partial class RedlockLeaseStore
         return refused > _masters.Length / 2 ? StoreReply.Refused(StoreRefusalKind.Absent) : StoreReply.Failed;
     }
 
-    /// <summary>A minority that holds something for too long would deny its votes for as long, unnoticed
-    /// before another master fails. Under a lease that a majority placed no other value there is a holder's.</summary>
+    /// <summary>Removes an overlong key from a minority master, which would otherwise withhold its vote unnoticed until
+    /// another master fails. That is safe once a majority has granted this lease, because no other value can have a
+    /// holder.</summary>
     private void Heal(RedlockRound round, int master, MasterReply reply)
     {
         var longest = round.Command.Longest;

@@ -24,8 +24,8 @@ internal sealed partial class RedlockLeaseStore
 
         if (effect.Old.IsOfGroup && effect.Lease.IsIn(effect.Old))
         {
-            // An upgrade: its votes stand where those of a reader stood who still holds the lock, so they stay. After
-            // an unknown outcome the next extension gives them their old id.
+            // The votes of a failed upgrade stay, because they replaced those of a reader that still holds the lock.
+            // After an unknown outcome the next extension restores their old id.
             return round.Read(Refusal) is { Refusal.Kind: StoreRefusalKind.FenceTooLow } tooLow
                 ? tooLow
                 : Unanswered(round);
@@ -44,7 +44,7 @@ internal sealed partial class RedlockLeaseStore
 
     public ValueTask<StoreReply> ReplaceAsync(LockKey key, StoreEffect effect) => PlaceAsync(key, effect);
 
-    /// <summary>The refusal of a round that a higher token may win; otherwise an unknown outcome.</summary>
+    /// <summary>Reports a refusal if a higher token may win the round, and otherwise an unknown outcome.</summary>
     private static StoreReply Refusal(RedlockQuorum quorum) => quorum.IsCertainlyRefused && quorum.IsFenceTooLow
         ? StoreReply.Refused(StoreRefusalKind.FenceTooLow, fence: quorum.HighestFence)
         : StoreReply.Failed;

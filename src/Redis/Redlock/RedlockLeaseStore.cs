@@ -4,21 +4,20 @@ using Microsoft.Extensions.Logging;
 
 namespace LockActors.Redis.Redlock;
 
-/// <summary>Keeps leases on a majority of several independent Redis masters (Redlock), with fencing tokens.</summary>
-/// <remarks>
-/// A change counts when a majority made it within the lease's time. A token is proposed by the actor and refused by
-/// every master that has seen one as high, so a grant needs a majority that stored it, and tokens never go back. Docs:
-/// SAFETY.md tells what this promises, and what only the fencing token saves.
-/// </remarks>
+/// <summary>Stores leases on a majority of independent Redis masters (Redlock), with fencing tokens.</summary>
+/// <remarks>A change counts if a majority makes it within the lease's TTL. The actor proposes a token, and every master
+/// with an equal or higher counter refuses it. A grant therefore needs a majority that stored the token, and tokens
+/// never decrease. docs/SAFETY.md states the guarantees, and when only fencing protects a resource.</remarks>
 internal sealed partial class RedlockLeaseStore
     : ILeaseStore, ILeaseStoreHealth, IHasKeyPrefix, ISharedStore, IHasThirdPartyKeys, IAsyncDisposable, IDisposable
 {
-    /// <summary>A new service on new masters would wait for no reason.</summary>
+    /// <summary>The advice in the error for recently started masters, which a new installation need not wait
+    /// for.</summary>
     private const string WayOut =
         ". Masters that were started empty together with this service have forgotten nothing: let them "
         + "vote with YoungMasters = Allow (--redis-young allow)";
 
-    /// <summary>How long votes of lost rounds may take to be removed before the connections are closed.</summary>
+    /// <summary>How long disposal waits for the cleanup of failed rounds.</summary>
     private static readonly TimeSpan LongestDrain = TimeSpan.FromSeconds(1);
 
     private readonly RedisLeaseOptions _options;
@@ -63,7 +62,7 @@ internal sealed partial class RedlockLeaseStore
 
     public TimeSpan Linger => _options.Linger;
 
-    /// <summary>A young master votes again when no lease that it may have forgotten can be valid.</summary>
+    /// <summary>A restarted master votes again after <c>MaxTtl</c>, so no lease may last longer.</summary>
     public TimeSpan LongestTtl =>
         _options.YoungMasters == YoungMasters.Exclude ? _options.MaxTtl : TimeSpan.MaxValue;
 
@@ -87,13 +86,14 @@ internal sealed partial class RedlockLeaseStore
         await Task.WhenAll(_masters.Select(static master => master.DisposeAsync().AsTask())).ConfigureAwait(false);
     }
 
-    /// <summary>For a container that is not disposed asynchronously: does the same, and does not wait for it.</summary>
+    /// <summary>Starts <see cref="DisposeAsync"/> without waiting, for a service provider that is disposed
+    /// synchronously.</summary>
     public void Dispose() => BackgroundWork.Run(() => DisposeAsync().AsTask(), static _ => { });
 
-    /// <summary>Names the store in errors.</summary>
+    /// <summary>Describes the store for error messages.</summary>
     public override string ToString() => $"Redlock {string.Join(", ", _masters.Select(master => master.Name))}";
 
-    /// <summary>No majority: how many may vote, and why the other ones do not.</summary>
+    /// <summary>Reports an unknown outcome, with the number of masters that can vote and why the rest cannot.</summary>
     private StoreReply Unanswered(RedlockRound round) =>
         StoreReply.Unanswered(Why(round.Read(static quorum => quorum.Causes)));
 

@@ -1,8 +1,9 @@
 namespace LockActors.Redis.Redlock;
 
-/// <summary>The arithmetic of a vote among masters: counting, and what is left of a lease's time. Pure.</summary>
-/// <remarks>Source: the Redlock algorithm of the Redis documentation, with a proposed fencing token: a master that has
-/// seen a token as high refuses, any two majorities share a master, so tokens never go back.</remarks>
+/// <summary>Counts the votes of one Redlock round, and computes the lease's remaining validity. It does no
+/// I/O.</summary>
+/// <remarks>It follows the Redlock algorithm in the Redis documentation, and adds a proposed fencing token. A master
+/// with an equal or higher counter refuses, and any two majorities share a master, so tokens never decrease.</remarks>
 internal sealed class RedlockQuorum
 {
     private readonly MasterReply?[] _replies;
@@ -17,23 +18,23 @@ internal sealed class RedlockQuorum
 
     public int Majority => (_replies.Length / 2) + 1;
 
-    /// <summary>Enough said yes.</summary>
+    /// <summary>Whether a majority has made the change.</summary>
     public bool IsWon => _done >= Majority;
 
-    /// <summary>So many said no or nothing that enough cannot say yes any more.</summary>
+    /// <summary>Whether too many masters have refused or failed for a majority to be possible.</summary>
     public bool IsLost => _against > _replies.Length - Majority;
 
     public bool IsDecided => IsWon || IsLost;
 
-    /// <summary>So many certainly said no that the change is certainly not made by a majority.</summary>
+    /// <summary>Whether so many masters have refused that a majority definitely did not make the change.</summary>
     public bool IsCertainlyRefused =>
         _replies.Count(reply => reply is { IsRefusal: true } or { Answer: MasterResultCode.PlacedAgain })
         > _replies.Length - Majority;
 
-    /// <summary>Why masters have no vote or gave no answer.</summary>
+    /// <summary>Why masters did not vote or answer.</summary>
     public IReadOnlyList<string> Causes => [.. _replies.Select(static reply => reply?.Cause).OfType<string>()];
 
-    /// <summary>The highest token that a master named.</summary>
+    /// <summary>The highest fencing counter that any master reported.</summary>
     public FencingToken HighestFence => _replies.Max(reply => reply?.Fence ?? default);
 
     /// <summary>The highest token that a majority has reached; none when the masters have lost their data.</summary>
@@ -76,8 +77,7 @@ internal sealed class RedlockQuorum
         }
     }
 
-    /// <summary>Whether a master certainly did not take the lease, so that there is nothing to clean up on
-    /// it.</summary>
+    /// <summary>Whether a master definitely did not accept the lease, so that it needs no cleanup.</summary>
     public bool HasRefused(int master) => _replies[master] is { IsRefusal: true };
 
     /// <summary>How long until enough masters are free of other holders for a majority.</summary>
@@ -91,10 +91,10 @@ internal sealed class RedlockQuorum
         return needed <= 0 || held.Length == 0 ? TimeSpan.Zero : held[needed - 1];
     }
 
-    /// <summary>The validity that is left for the holder, after a vote that took a while.</summary>
+    /// <summary>The validity that is left for the holder after the time that the round took.</summary>
     public static TimeSpan Validity(TimeSpan ttl, TimeSpan elapsed) => ttl - elapsed - Drift.Of(ttl);
 
-    /// <summary>How long one master has for its vote: the configured time, at most 5% of the time to live, at least 5
+    /// <summary>The timeout of one master's vote: the configured time, capped at 5% of the TTL, but at least 5
     /// ms.</summary>
     public static TimeSpan NodeTimeout(TimeSpan configured, TimeSpan ttl)
     {

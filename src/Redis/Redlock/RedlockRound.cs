@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace LockActors.Redis.Redlock;
 
-/// <summary>One vote: every master is asked at once, and the outcome is known as soon as enough have
+/// <summary>One Redlock round. It sends a command to all masters in parallel, and is decided as soon as enough have
 /// answered.</summary>
 internal sealed class RedlockRound
 {
@@ -22,17 +22,14 @@ internal sealed class RedlockRound
         _refusalIsDone = refusalIsDone;
     }
 
-    /// <summary>What the masters were asked to do.</summary>
+    /// <summary>The command that the masters received.</summary>
     public LeaseCommand Command { get; }
 
-    /// <summary>Asks all masters. Each answers in bounded time.</summary>
-    /// <param name="masters">The masters.</param>
-    /// <param name="command">What they are to do.</param>
-    /// <param name="timeout">How long each has.</param>
-    /// <param name="onReply">Told of each reply, also after the vote is decided; must not throw. Default:
-    /// null.</param>
-    /// <param name="refusalIsDone">Whether a master that refuses has nothing left to do. Default: no, it votes
-    /// against.</param>
+    /// <summary>Sends a command to all masters.</summary>
+    /// <param name="timeout">The timeout of each master.</param>
+    /// <param name="onReply">Called for each reply, even after the round is decided. It must not throw.</param>
+    /// <param name="refusalIsDone">Whether a refusal counts as a vote in favour, because that master has nothing left
+    /// to do.</param>
     public static RedlockRound Start(
         IReadOnlyList<RedisMaster> masters,
         LeaseCommand command,
@@ -49,7 +46,7 @@ internal sealed class RedlockRound
         return round;
     }
 
-    /// <summary>Waits until the vote is won or lost, and reads it.</summary>
+    /// <summary>Waits until the round is won or lost, and reads its votes.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<T> DecideAsync<T>(Func<RedlockQuorum, T> read)
     {
@@ -57,7 +54,7 @@ internal sealed class RedlockRound
         return Read(read);
     }
 
-    /// <summary>Reads the vote as it stands.</summary>
+    /// <summary>Reads the votes that have arrived so far.</summary>
     public T Read<T>(Func<RedlockQuorum, T> read)
     {
         lock (_gate)
@@ -80,7 +77,7 @@ internal sealed class RedlockRound
         _onReply?.Invoke(this, master, reply);
     }
 
-    /// <summary>The call to the master with a number.</summary>
+    /// <summary>The call to one master of the round.</summary>
     private sealed class Vote(RedlockRound round, int number, RedisMaster master, TimeSpan timeout)
         : LeaseCall(master, round.Command, timeout)
     {

@@ -1,7 +1,7 @@
 namespace LockActors.Redis.Redlock;
 
 /// <summary>The values that the masters of a quorum have for one lock at one moment.</summary>
-/// <param name="states">What the masters that replied have.</param>
+/// <param name="states">The states of the masters that replied.</param>
 /// <param name="masterCount">The size of the quorum.</param>
 internal sealed class RedlockVotes(MasterState[] states, int masterCount)
 {
@@ -18,8 +18,8 @@ internal sealed class RedlockVotes(MasterState[] states, int masterCount)
 
     private int Majority => (masterCount / 2) + 1;
 
-    /// <summary>The same for a value that has a majority if the masters that did not reply have it too. It must have
-    /// been there at the earlier read, because a contender's vote looks alike until it is withdrawn.</summary>
+    /// <summary>The remaining time of a value that has a majority if the silent masters have it too. It must have been
+    /// there at the earlier read, because a contender's vote looks the same until it is withdrawn.</summary>
     public TimeSpan? PossibleHolderSince(RedlockVotes? earlier) => TimeLeft(_byValue.FirstOrDefault(votes =>
         votes.Count() + masterCount - states.Length >= Majority && earlier?._byValue.Contains(votes.Key) == true));
 

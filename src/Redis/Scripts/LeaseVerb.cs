@@ -1,8 +1,8 @@
 namespace LockActors.Redis.Scripts;
 
-/// <summary>One thing that <see cref="LeaseScripts.Leases"/> can do with a lock.</summary>
+/// <summary>One operation of the lease script (<see cref="LeaseScripts.Leases"/>).</summary>
 /// <param name="Name">Its name, for traces and logs.</param>
-/// <param name="Letter">What the script calls it.</param>
-/// <param name="IsVote">Whether a master of a quorum does it only if it may vote.</param>
-/// <param name="Answers">The answers that it can give. Another one comes from elsewhere, whatever it says.</param>
+/// <param name="Letter">The letter that selects it in the script.</param>
+/// <param name="IsVote">Whether a master of a quorum runs it only if it may vote.</param>
+/// <param name="Answers">The result codes that it can return. Any other reply counts as an unknown outcome.</param>
 internal sealed record LeaseVerb(string Name, char Letter, bool IsVote, params MasterResultCode[] Answers);

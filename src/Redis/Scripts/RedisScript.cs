@@ -4,19 +4,18 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis.Scripts;
 
-/// <summary>A Lua script, the hash by which Redis knows it, and the check that a reply belongs to its call.</summary>
+/// <summary>A Lua script with its SHA-1 hash, and a check that each reply belongs to its call.</summary>
 /// <remarks>A reply can reach the wrong command while a connection is torn down (StackExchange.Redis before 3.4.31), or
-/// behind a faulty proxy. So each call carries a number of its own as its last argument, the script returns
-/// <c>{reply, number}</c>, or the number alone for <see cref="Done"/>, and a reply with another number is
-/// refused.</remarks>
-/// <param name="body">The script; what it returns is the reply. Its own arguments come before the call's
-/// number.</param>
+/// behind a faulty proxy. Each call therefore carries a unique number as its last argument. The script returns
+/// <c>{reply, number}</c>, or only the number for <see cref="Done"/>, and a reply with another number is
+/// rejected.</remarks>
+/// <param name="body">The Lua code, whose return value is the reply.</param>
 internal sealed class RedisScript(string body)
 {
-    /// <summary>Starts anywhere, so that processes which share a proxy do not count alike.</summary>
+    /// <summary>Starts at a random value, so that processes behind one proxy use different numbers.</summary>
     private static long _lastCall = Random.Shared.NextInt64(long.MaxValue / 2);
 
-    /// <summary>What a script answers by <c>true</c>: a reply of one element costs the least.</summary>
+    /// <summary>The result of a script that returns <c>true</c>, which is the cheapest reply.</summary>
     public static RedisResult Done { get; } = RedisResult.Create(true);
 
     public string Text { get; } =
@@ -25,15 +24,14 @@ internal sealed class RedisScript(string body)
 
     public byte[] Hash => field ??= SHA1.HashData(Encoding.UTF8.GetBytes(Text));
 
-    /// <summary>Runs the script.</summary>
-    /// <param name="database">The Redis. A replica that lags would tell what is over.</param>
-    /// <param name="keys">Its keys.</param>
-    /// <param name="values">Its arguments, and one more element at the end for the call's number.</param>
-    /// <param name="mustBeKnown">Whether to fail with <see cref="IsUnknown"/> where Redis does not know the script, and
-    /// not to make it known. Default: no.</param>
-    /// <exception cref="MismatchedReplyException">The reply answers another call; what became of this one is not
-    /// known.</exception>
-    /// <exception cref="RedisException">Redis refused, or did not answer.</exception>
+    /// <summary>Runs the script by its hash.</summary>
+    /// <param name="database">The master. A lagging replica would report stale state.</param>
+    /// <param name="values">The arguments, with one spare element at the end for the call number.</param>
+    /// <param name="mustBeKnown">Whether to fail (see <see cref="IsUnknown"/>) if Redis does not know the script,
+    /// instead of sending its text.</param>
+    /// <exception cref="MismatchedReplyException">The reply belongs to another call, so the outcome is
+    /// unknown.</exception>
+    /// <exception cref="RedisException">Redis returned an error, or did not answer.</exception>
     public async Task<RedisResult> RunAsync(
         IDatabaseAsync database, RedisKey[] keys, RedisValue[] values, bool mustBeKnown = false)
     {
@@ -47,32 +45,30 @@ internal sealed class RedisScript(string body)
         }
         catch (RedisServerException error) when (!mustBeKnown && IsUnknown(error))
         {
-            // After a restart or SCRIPT FLUSH. Nothing was run, and the text makes the script known.
+            // After a restart or SCRIPT FLUSH. Nothing was run, and sending the text loads the script.
             return await RunAnewAsync(database, keys, values).ConfigureAwait(false);
         }
     }
 
-    /// <summary>Runs the script by its text, whether Redis knows it or not. It does after that.</summary>
-    /// <param name="database">The Redis.</param>
-    /// <param name="keys">Its keys.</param>
-    /// <param name="values">Its arguments, and one more element at the end for the call's number.</param>
-    /// <param name="byAny">Whether a replica may answer. Default: no.</param>
+    /// <summary>Runs the script by its text, which also loads it into Redis.</summary>
+    /// <param name="values">The arguments, with one spare element at the end for the call number.</param>
+    /// <param name="byAny">Whether a replica may run it.</param>
     /// <inheritdoc cref="RunAsync"/>
     public async Task<RedisResult> RunAnewAsync(
         IDatabaseAsync database, RedisKey[] keys, RedisValue[] values, bool byAny = false)
     {
-        // The client library remembers which scripts it made known, also where Redis restarted since.
+        // The client library caches which scripts it has loaded, even across a restart of Redis.
         var flags = CommandFlags.NoScriptCache | (byAny ? CommandFlags.PreferMaster : CommandFlags.DemandMaster);
         values[^1] = Interlocked.Increment(ref _lastCall);
         return Read(await database.ScriptEvaluateAsync(Text, keys, values, flags).ConfigureAwait(false), values);
     }
 
-    /// <summary>Whether Redis refused because it does not know the script. Nothing was run.</summary>
+    /// <summary>Whether Redis refused because it does not know the script (<c>NOSCRIPT</c>). Nothing was run.</summary>
     public static bool IsUnknown(Exception error) =>
         error is RedisServerException && error.Message.StartsWith("NOSCRIPT", StringComparison.Ordinal);
 
-    /// <summary>Whether a Redis Cluster refused because the slot of the keys is being moved: not all of them are on one
-    /// master, or they have gone on from where the client library was sent. Nothing was run.</summary>
+    /// <summary>Whether a Redis Cluster refused because the slot of the keys is being moved, or has moved again since a
+    /// redirection. Nothing was run.</summary>
     public static bool IsToTryAgain(Exception error) => error is RedisServerException
     {
         Kind: RedisErrorKind.TryAgain or RedisErrorKind.Moved or RedisErrorKind.Ask,

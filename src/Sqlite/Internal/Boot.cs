@@ -1,6 +1,6 @@
 namespace LockActors.Sqlite;
 
-/// <summary>Identifies the monotonic clock of this process, which begins anew at each boot of each machine.</summary>
+/// <summary>Identifies the current boot of the machine, because the monotonic clock restarts with each boot.</summary>
 internal static class Boot
 {
     /// <summary>The seconds and nanoseconds by which a time namespace shifts the clock.</summary>

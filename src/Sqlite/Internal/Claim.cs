@@ -2,10 +2,10 @@ using System.Text;
 
 namespace LockActors.Sqlite;
 
-/// <summary>A statement of a live process, "for me this subject has this value", kept in the kernel's table of locks.
-/// The subject selects a range of offsets in a file or folder, and the value selects the byte in it that the process
-/// locks. A lock on any other byte of the range reveals a live process that disagrees. Nothing is written, so nothing
-/// is left after a crash.</summary>
+/// <summary>Lets live processes detect that they disagree about a value, through byte-range locks in the kernel. The
+/// subject selects a range of offsets in a file or folder, and the value selects the byte that a process locks. A lock
+/// on any other byte of the range reveals a process with a different value. Nothing is written, so a crash leaves
+/// nothing behind.</summary>
 /// <remarks>Processes of different releases must compute the same offsets. Never change the hash, the layout, or the
 /// text of a subject or value.</remarks>
 internal readonly struct Claim(string subject, string value)

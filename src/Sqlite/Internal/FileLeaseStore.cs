@@ -5,8 +5,8 @@ using Microsoft.Extensions.Logging;
 
 namespace LockActors.Sqlite;
 
-/// <summary>Keeps leases in a SQLite file that processes of one machine share. A grant or a renewal is answered once it
-/// is on disk.</summary>
+/// <summary>Stores leases in a SQLite file that the processes of one machine share. A grant or a renewal is answered
+/// once it is on disk.</summary>
 internal sealed class FileLeaseStore : ILeaseStore, ILeaseStoreHealth, ISharedStore, IAsyncDisposable, IDisposable
 {
     public static readonly TimeSpan UsualTimeout = TimeSpan.FromSeconds(5);
@@ -18,7 +18,7 @@ internal sealed class FileLeaseStore : ILeaseStore, ILeaseStoreHealth, ISharedSt
     private readonly LeaseFile _file;
     private readonly FileWriter _writer;
 
-    /// <exception cref="IOException">The file cannot keep leases.</exception>
+    /// <exception cref="IOException">The file cannot be used for leases.</exception>
     public FileLeaseStore(string path, TimeProvider time, TimeSpan timeout)
     {
         _path = Path.GetFullPath(path);
@@ -28,7 +28,7 @@ internal sealed class FileLeaseStore : ILeaseStore, ILeaseStoreHealth, ISharedSt
         _writer = new(_file, _watches, time, timeout);
     }
 
-    /// <summary>The open file, for tests that inspect it while no call is under way.</summary>
+    /// <summary>The open file, for tests that inspect it while no call is in flight.</summary>
     public LeaseFile File => _file;
 
     public IStoreListing Listing => new FileListing(_writer);
@@ -43,10 +43,11 @@ internal sealed class FileLeaseStore : ILeaseStore, ILeaseStoreHealth, ISharedSt
 
     public string Kind => "file";
 
-    /// <summary>The service over this store, which may have releases left when the process ends.</summary>
+    /// <summary>Resolves the service that uses this store, which may have pending releases when the process
+    /// exits.</summary>
     public Func<LocalLockService?>? Service { get; set; }
 
-    /// <summary>For a process that expects other ones beside it.</summary>
+    /// <summary>Opens a file that other processes may use too, and flushes pending releases at process exit.</summary>
     public static FileLeaseStore OpenShared(FileLeaseOptions file, TimeProvider time)
     {
         if (!file.AllowNetworkFileSystem && FileSystems.SharedNameOf(file.Path) is { } name)
@@ -86,8 +87,8 @@ internal sealed class FileLeaseStore : ILeaseStore, ILeaseStoreHealth, ISharedSt
             ? watch.Polls.RunAsync(effect, _time, poll => ExtendNowAsync(key, poll))
             : ExtendNowAsync(key, effect);
 
-    /// <summary>A removal that a power failure undoes leaves a lease without a holder, until its time is over.
-    /// </summary>
+    /// <summary>Removes a lease without a flush. If a power failure undoes that, the lease only stays until it
+    /// expires.</summary>
     public ValueTask<StoreReply> RemoveAsync(LockKey key, StoreEffect effect) =>
         ChangeAsync(key, flushes: false, (row, now) => row.Remove(effect, _process, now));
 
@@ -99,7 +100,7 @@ internal sealed class FileLeaseStore : ILeaseStore, ILeaseStoreHealth, ISharedSt
         return failure is null ? state : StoredState.Unanswered(failure);
     }
 
-    /// <summary>Writes, as a grant does: a disk that is full may still be read.</summary>
+    /// <summary>Checks with a write, as a grant needs one. A full disk still serves reads.</summary>
     public ValueTask<string?> CheckAsync(LockKey spare) => _writer.ChangeAsync(
         spare, flushes: false, static (row, _) => (row.Fence, row.IsChanged) = (row.Fence + 1, true));
 
@@ -126,10 +127,10 @@ internal sealed class FileLeaseStore : ILeaseStore, ILeaseStoreHealth, ISharedSt
 
     public void Dispose() => DisposeAsync().AsTask().Wait(UsualTimeout);
 
-    /// <summary>Names the store in errors.</summary>
+    /// <summary>Describes the store for error messages.</summary>
     public override string ToString() => $"the file {_path}";
 
-    /// <summary>A short program may end without awaiting its last release.</summary>
+    /// <summary>Completes pending releases, because a short program may exit without awaiting its last one.</summary>
     public async Task FinishAsync()
     {
         if (Service?.Invoke() is { } service)
@@ -146,7 +147,8 @@ internal sealed class FileLeaseStore : ILeaseStore, ILeaseStoreHealth, ISharedSt
         Task.WaitAny([FinishAsync()], 2 * UsualTimeout);
     }
 
-    /// <summary>Enters the line if the actor watches the lock, for then it will say when it waits no more.</summary>
+    /// <summary>Enters the wait queue, but only if the actor watches the lock, because the end of the watch leaves the
+    /// queue.</summary>
     private StoreReply Wait(LockKey key, in StoreEffect effect, LockRow row, TimeSpan now, in StoreReply reply)
     {
         if (effect.WaitedFor is { } waited && _watches.Find(key) is not null)

@@ -4,7 +4,7 @@ namespace LockActors.Sqlite;
 
 /// <summary>One lock that this process waits for.</summary>
 /// <param name="polls">Throttles the polls of all locks that this process waits for.</param>
-/// <param name="onFreed">Has the actor poll the lock.</param>
+/// <param name="onFreed">Makes the actor poll the lock.</param>
 /// <param name="onEnd">Ends the watch.</param>
 internal sealed class FileWatch(PollThrottle polls, Action onFreed, Action<FileWatch> onEnd) : IDisposable
 {
@@ -24,7 +24,7 @@ internal sealed class FileWatch(PollThrottle polls, Action onFreed, Action<FileW
     /// wait queue.</summary>
     public int? Signature { get; private set; }
 
-    /// <summary>Has the actor poll if the signature changed, or its entry in the wait queue must be renewed. A change
+    /// <summary>Makes the actor poll if the signature changed, or its entry in the wait queue must be renewed. A change
     /// is reported twice, because the first report may cross the reply to an earlier poll.</summary>
     public void Update(int? signature, TimeSpan now)
     {

@@ -3,11 +3,11 @@ using System.Text.Json;
 
 namespace LockActors.Sqlite;
 
-/// <summary>The locks that this process waits for. SQLite tells no process of another's commit, so its counter of
-/// commits is read: every millisecond, and every ten once it has been the same for a while.</summary>
-/// <remarks>The counter does not tell which rows changed, so all watched rows are read again. That happens in slices,
+/// <summary>Watches the locks that this process waits for. SQLite does not notify a process of another's commit, so its
+/// commit counter is polled: every millisecond, or every ten once it has been unchanged for a while.</summary>
+/// <remarks>The counter does not show which rows changed, so all watched rows are read again. That happens in slices,
 /// because the same thread writes the changes of all locks.</remarks>
-/// <param name="process">The name of this process in lines.</param>
+/// <param name="process">The id of this process in wait queues.</param>
 internal sealed class FileWatches(Guid process)
 {
     private const int SliceSize = 128;
@@ -38,9 +38,9 @@ internal sealed class FileWatches(Guid process)
         }
     }
 
-    /// <summary>Has each actor of the next slice look again whose turn may have come, or whose place in line is
-    /// due.</summary>
-    /// <returns>How long until the next look.</returns>
+    /// <summary>Checks the next slice of watches, and wakes the actors whose lock may be free or whose queue entry must
+    /// be renewed.</summary>
+    /// <returns>The time until the next check.</returns>
     public TimeSpan Look(LeaseFile file, TimeSpan now, TimeSpan realTime)
     {
         if (_all.IsEmpty || realTime - _lookedAt < Often / 2)
@@ -58,7 +58,7 @@ internal sealed class FileWatches(Guid process)
         }
         catch (Exception error) when (error is DatabaseException or JsonException)
         {
-            // A hint: actors look now and then by themselves, and are told of the error then.
+            // Watches are only hints. Actors also poll, and get the error then.
         }
 
         return _pass is not null || realTime - _changedAt < Quiet ? Often : Seldom;
@@ -83,7 +83,8 @@ internal sealed class FileWatches(Guid process)
         }
     }
 
-    /// <summary>Changes when the lock may have room for this process; null while another one is first.</summary>
+    /// <summary>Computes a value that changes when the lock may have room for this process; null while another process
+    /// is first in the queue.</summary>
     private int? Sign(LockRow row) => row.Line is [var first, ..] && first.Process != process ? null
         : row.Leases.Aggregate(FileWatch.Free, static (sign, lease) => HashCode.Combine(sign, lease.Id, lease.Permits));
 }

@@ -2,16 +2,17 @@ using System.Collections.Concurrent;
 
 namespace LockActors.Sqlite;
 
-/// <summary>The one thread of a process that uses the file. Changes that come together are one transaction, and share
-/// its flush to disk.</summary>
+/// <summary>The single thread through which a process uses the lease file. Concurrent changes share one transaction and
+/// one flush to disk (group commit).</summary>
 internal sealed class FileWriter
 {
     private const int MostTogether = 1024;
 
-    /// <summary>After so many changes, twice as many rows are swept.</summary>
+    /// <summary>After this many changes, twice as many rows are checked for deletion.</summary>
     private const int SweepEvery = 256;
 
-    /// <summary>SQLite has no queue of writers: one that is busy for so long leaves a gap for the other ones.</summary>
+    /// <summary>After writing for this long, the process pauses to let others write, because SQLite has no queue of
+    /// writers.</summary>
     private static readonly TimeSpan LongestRun = TimeSpan.FromMilliseconds(25);
 
     private readonly ConcurrentQueue<Change> _changes = new();
@@ -25,7 +26,7 @@ internal sealed class FileWriter
     private TimeSpan _runsSince;
     private TimeSpan _wroteAt;
 
-    /// <summary>Processes that live for one lock sweep too.</summary>
+    /// <summary>Starts at the threshold, so that short-lived processes sweep too.</summary>
     private int _unswept = SweepEvery;
 
     public FileWriter(LeaseFile file, FileWatches watches, TimeProvider time, TimeSpan timeout)
@@ -37,14 +38,12 @@ internal sealed class FileWriter
         new Thread(Run) { IsBackground = true, Name = "LockActors file" }.UnsafeStart();
     }
 
-    /// <summary>The time of threads and disks, whichever clock leases have.</summary>
+    /// <summary>The real monotonic time, which is independent of the clock that leases use.</summary>
     private static TimeSpan RealTime => TimeProvider.System.Monotonic();
 
-    /// <summary>Reads the row of a lock, and writes it if it was changed.</summary>
-    /// <param name="key">The lock.</param>
-    /// <param name="flushes">Whether a holder will count on the change.</param>
-    /// <param name="edit">Gets the row and the time.</param>
-    /// <returns>Null once it is committed; otherwise why that is not known.</returns>
+    /// <summary>Reads the row of a lock, edits it, and writes it if it changed.</summary>
+    /// <param name="flushes">Whether the change must be durable, because a holder will rely on it.</param>
+    /// <returns>Null after the commit; otherwise the cause of the unknown outcome.</returns>
     public ValueTask<string?> ChangeAsync(LockKey key, bool flushes, Action<LockRow, TimeSpan> edit) => RunAsync(
         flushes,
         (file, now) =>
@@ -58,13 +57,12 @@ internal sealed class FileWriter
         });
 
     /// <summary>Reads the file within a transaction.</summary>
-    /// <param name="read">Gets the file and the time.</param>
-    /// <returns>Null once it is done; otherwise why it failed.</returns>
+    /// <returns>Null on success; otherwise the cause of the failure.</returns>
     public ValueTask<string?> ReadAsync(Action<LeaseFile, TimeSpan> read) => RunAsync(flushes: false, read);
 
     public void Wake() => _signal.Set();
 
-    /// <summary>Makes the changes that have come, and closes the file.</summary>
+    /// <summary>Commits the queued changes, and closes the file.</summary>
     public Task CloseAsync()
     {
         _isClosing = true;
@@ -118,7 +116,7 @@ internal sealed class FileWriter
         {
             Begin(batch);
 
-            // Only now, so that no other process has written a later time.
+            // Read within the transaction, so that no other process has written a later time.
             var now = _time.Monotonic();
             foreach (var change in batch)
             {

@@ -14,7 +14,7 @@ internal sealed class LeaseFile : IDisposable
     private bool _wasDeleted;
     private string _sweptTo = "";
 
-    /// <exception cref="IOException">The file cannot keep leases.</exception>
+    /// <exception cref="IOException">The file cannot be used for leases.</exception>
     public LeaseFile(string path, TimeProvider time)
     {
         Path = path;
@@ -84,9 +84,9 @@ internal sealed class LeaseFile : IDisposable
     /// <returns>False if another server has claimed it.</returns>
     public bool TryBecomeServer() => _guard?.TryBecomeServer() != false;
 
-    /// <summary>Begins to write, unless another process does. After an exception, call <see cref="RollBack"/>.
-    /// </summary>
-    /// <param name="flushes">Whether the commit must outlast a power failure.</param>
+    /// <summary>Begins a write transaction, unless another process is writing. After an exception, call
+    /// <see cref="RollBack"/>.</summary>
+    /// <param name="flushes">Whether the commit must survive a power failure.</param>
     public bool TryBegin(bool flushes)
     {
         // Without file identities, a new file under the same name would pass for the old one.
@@ -128,7 +128,8 @@ internal sealed class LeaseFile : IDisposable
         _guard?.EndWrite();
     }
 
-    /// <summary>A lock without a row has the highest fence of all rows that were swept.</summary>
+    /// <summary>Reads the row of a lock. A lock without a row starts at the highest fencing counter of all deleted
+    /// rows.</summary>
     public LockRow Read(string key, TimeSpan now)
     {
         RowsRead++;
@@ -165,7 +166,8 @@ internal sealed class LeaseFile : IDisposable
             .Run();
     }
 
-    /// <summary>Looks at the next rows, and deletes those of free locks whose tokens are below one.</summary>
+    /// <summary>Checks the next rows, and deletes those of free locks whose fencing counters are below
+    /// <paramref name="below"/>.</summary>
     public void Sweep(int rows, long below, TimeSpan now)
     {
         var old = new List<string>();
@@ -198,7 +200,8 @@ internal sealed class LeaseFile : IDisposable
         _guard?.Dispose();
     }
 
-    /// <summary>SQLite would let only the owner write, whatever the umask or the folder's access list allows.</summary>
+    /// <summary>Creates the file. SQLite would make it writable only for its owner, whatever the umask or the folder's
+    /// ACL allows.</summary>
     private static void Create(string path)
     {
         if (System.IO.Path.EndsInDirectorySeparator(path) || Directory.Exists(path))
@@ -208,7 +211,7 @@ internal sealed class LeaseFile : IDisposable
 
         Directory.CreateDirectory(System.IO.Path.GetDirectoryName(path)!);
 
-        // Closing a file ends all locks that this process has on it, so no connection may have it yet.
+        // Closing a file drops all POSIX locks that this process has on it, so no connection may have opened it yet.
         lock (Creating)
         {
             if (!File.Exists(path))
@@ -218,8 +221,8 @@ internal sealed class LeaseFile : IDisposable
         }
     }
 
-    /// <summary>Has the code of a change compiled before its first transaction, in which all processes would wait for
-    /// that.</summary>
+    /// <summary>Warms up the code of a change, so that it is not compiled within a transaction that blocks all
+    /// processes.</summary>
     private void Rehearse()
     {
         var row = Read("", default);
@@ -251,7 +254,7 @@ internal sealed class LeaseFile : IDisposable
     }
 
     /// <summary>Moves the leases to this boot's clock, before this process reads any. The rows keep their meaning, so
-    /// release 3357a895 reads them rightly too.</summary>
+    /// release 3357a895 still reads them correctly.</summary>
     private void AdoptLeasesOfOtherBoots()
     {
         Polling.Until(() => TryBegin(flushes: true));

@@ -4,33 +4,33 @@ using LockActors.Engine;
 
 namespace LockActors.Sqlite;
 
-/// <summary>What the file has of one lock, and the rules by which it changes. Pure.</summary>
-/// <remarks>The names of its properties, and of those of its parts, are in the file.</remarks>
+/// <summary>The row of one lock in the lease file, and the rules by which it changes. It does no I/O.</summary>
+/// <remarks>The file contains the names of its properties and of those of its parts, so they must not change.</remarks>
 internal sealed class LockRow
 {
-    /// <summary>So often a process that waits looks at least.</summary>
+    /// <summary>The longest interval between polls of a waiting process.</summary>
     public static readonly TimeSpan LongestLook = TimeSpan.FromMilliseconds(500);
 
     private const int LongestLine = 1024;
 
-    /// <summary>The highest fencing token; a column of its own.</summary>
+    /// <summary>The fencing counter, which has its own column.</summary>
     [JsonIgnore]
     public long Fence { get; set; }
 
-    /// <summary>Whether it must be written.</summary>
+    /// <summary>Whether the row must be written.</summary>
     [JsonIgnore]
     public bool IsChanged { get; set; }
 
     /// <summary>The first token of the leases.</summary>
     public long Token { get; set; }
 
-    /// <summary>Of a semaphore; otherwise 0.</summary>
+    /// <summary>The limit of a semaphore; otherwise 0.</summary>
     public int Limit { get; set; }
 
     /// <summary>One lease, or one for each lock service that shares the lock.</summary>
     public List<StoredLease> Leases { get; set; } = [];
 
-    /// <summary>The processes that wait, in the order of their first waiters.</summary>
+    /// <summary>The wait queue: the waiting processes, in the order of their oldest waiters.</summary>
     public List<Waiting> Line { get; set; } = [];
 
     [JsonIgnore]
@@ -44,7 +44,6 @@ internal sealed class LockRow
 
     /// <summary>Moves the terms of another boot to this one's clock, and drops its waiters.</summary>
     /// <param name="isOtherBoot">Whether all terms are of another boot. Otherwise only those in the future are.</param>
-    /// <param name="now">The monotonic clock.</param>
     /// <param name="wall">The wall clock, in microseconds since 1970.</param>
     /// <returns>Whether the row changed.</returns>
     public bool CarryOver(bool isOtherBoot, TimeSpan now, long wall)
@@ -61,7 +60,8 @@ internal sealed class LockRow
             Shares = [.. Leases.Select(each => (each.Lease, each.Term.Left(now), each.Permits))],
         };
 
-    /// <summary>Places a lease if it fits beside the other ones, and no process waits longer.</summary>
+    /// <summary>Writes a lease if it is compatible with the other leases, and no other process has waited
+    /// longer.</summary>
     public StoreReply Place(StoreEffect effect, Guid process, TimeSpan now)
     {
         var lease = effect.Lease;
@@ -144,7 +144,7 @@ internal sealed class LockRow
         return Done(process);
     }
 
-    /// <summary>A process keeps its place for three looks.</summary>
+    /// <summary>Enters the wait queue, or renews the entry, which lasts for three poll intervals.</summary>
     public void Enter(Guid process, TimeSpan waited, TimeSpan now)
     {
         Leave(process);
@@ -160,7 +160,7 @@ internal sealed class LockRow
 
     private StoredLease? Find(LeaseId lease) => Leases.Find(each => each.Lease == lease);
 
-    /// <summary>A lease, unless another activation went on with it.</summary>
+    /// <summary>Finds a lease, unless another activation has extended or claimed it.</summary>
     private StoredLease? FindAsLeft(LeaseId lease, in StoreEffect effect, TimeSpan now) =>
         Find(lease) is { } found && found.Term.Left(now) <= effect.OldLeftAtMost
         && (effect.OldEpoch == 0 || effect.OldEpoch == Epoch) ? found : null;
@@ -174,9 +174,10 @@ internal sealed class LockRow
 
     private StoreReply Held(TimeSpan left) => StoreReply.Refused(StoreRefusalKind.HeldByOther, left, new(Fence));
 
-    /// <param name="Process">Who waits.</param>
-    /// <param name="Since">When its first waiter asked.</param>
-    /// <param name="Term">How long it has its place.</param>
+    /// <summary>An entry of the wait queue.</summary>
+    /// <param name="Process">The id of the waiting process.</param>
+    /// <param name="Since">When its oldest waiter asked.</param>
+    /// <param name="Term">How long the entry lasts.</param>
     internal readonly record struct Waiting(Guid Process, TimeSpan Since, Term Term);
 }
 

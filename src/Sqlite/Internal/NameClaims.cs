@@ -1,7 +1,8 @@
 namespace LockActors.Sqlite;
 
-/// <summary>Claims in the folders above a lease file which file its name means. They outlast the deletion of the file
-/// or its folder, so a later process learns that the file it has found is not the one in use.</summary>
+/// <summary>Publishes, as a <see cref="Claim"/> on each parent folder, which file the name of a lease file refers to.
+/// These claims survive the deletion of the file or its folder, so a later process can detect that it has found a
+/// different file than the one in use.</summary>
 internal sealed class NameClaims : IDisposable
 {
     private readonly List<LockableFile> _folders = [];

@@ -18,7 +18,7 @@ internal sealed class StoredLease
 
     public bool IsReentered { get; set; }
 
-    /// <summary>Of a semaphore; otherwise 0.</summary>
+    /// <summary>The number of permits of a semaphore lease; otherwise 0.</summary>
     public int Permits { get; set; }
 
     [JsonIgnore]

@@ -1,8 +1,8 @@
 namespace LockActors.Sqlite;
 
-/// <summary>A stretch of the machine's monotonic clock, which all its processes read alike.</summary>
-/// <remarks>That clock begins anew at each boot, so the first process of a boot carries the terms over. Where a boot
-/// is not recognized, a term that seems to begin in the future counts from the start of this boot.</remarks>
+/// <summary>An interval on the machine's monotonic clock, which all its processes share.</summary>
+/// <remarks>That clock restarts with each boot, so the first process of a boot carries the intervals over. If a boot is
+/// not recognized, an interval that seems to begin in the future counts from the start of this boot.</remarks>
 /// <param name="From">When it began.</param>
 /// <param name="For">Its length.</param>
 internal readonly record struct Term(TimeSpan From, TimeSpan For)

@@ -2,11 +2,8 @@ using System.Threading.Tasks.Sources;
 
 namespace LockActors.Redis;
 
-/// <summary>A call whose caller awaits the reply.</summary>
-/// <typeparam name="T">What the caller gets.</typeparam>
-/// <param name="master">The master.</param>
-/// <param name="command">The command.</param>
-/// <param name="timeout">How long the master has.</param>
+/// <summary>A call to a master whose caller awaits the reply.</summary>
+/// <typeparam name="T">The type of the result.</typeparam>
 /// <param name="read">Converts the reply, once, when the caller takes it.</param>
 internal sealed class AwaitedCall<T>(
     RedisMaster master, LeaseCommand command, TimeSpan timeout, Func<LeaseCall, MasterReply, T> read)
@@ -15,7 +12,7 @@ internal sealed class AwaitedCall<T>(
     private ManualResetValueTaskSourceCore<bool> _source;
     private MasterReply _reply;
 
-    /// <summary>To be awaited once.</summary>
+    /// <summary>The result, which may be awaited only once.</summary>
     public ValueTask<T> Task => new(this, _source.Version);
 
     /// <summary>Resumes the caller from the thread pool's global queue, where the next batch also waits to be sent. So

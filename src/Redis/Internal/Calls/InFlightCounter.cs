@@ -1,6 +1,6 @@
 namespace LockActors.Redis;
 
-/// <summary>Counts work that is under way, so that what ends can wait for it.</summary>
+/// <summary>Counts operations in flight, so that a shutdown can wait for them.</summary>
 internal sealed class InFlightCounter
 {
     private int _count;
@@ -18,10 +18,11 @@ internal sealed class InFlightCounter
         }
     }
 
-    /// <summary>Waits until nothing is under way, within a time limit. False when it passed.</summary>
+    /// <summary>Waits until nothing is in flight.</summary>
+    /// <returns>False after the timeout.</returns>
     public async Task<bool> IdleAsync(TimeSpan atMost, TimeProvider time)
     {
-        // First the one and then the other, as the end of the last work does it the other way round.
+        // Publish the task before reading the count. End does it in the opposite order, so one sees the other.
         var idle = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Interlocked.Exchange(ref _idle, idle);
         if (Count == 0)

@@ -3,15 +3,15 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>Calls that go to a master together, in one script.</summary>
+/// <summary>Encodes several calls as one run of the lease script, and decodes its reply.</summary>
 internal static class LeaseBatch
 {
-    /// <summary>Redis does nothing else while it runs a script; so many take it less than half a
+    /// <summary>The largest batch. A script blocks Redis, and this many calls take less than half a
     /// millisecond.</summary>
     public const int MostTogether = 64;
 
-    /// <summary>The arguments of all, after the letters of their verbs and the expected marker, and before the
-    /// number of the script's call.</summary>
+    /// <summary>Builds the script's keys and arguments: the verb letters, the expected marker, each call's arguments,
+    /// and a slot for the call number.</summary>
     public static (RedisKey[] Keys, RedisValue[] Values) Join(IReadOnlyList<LeaseCall> calls)
     {
         var keyCount = 0;
@@ -49,7 +49,7 @@ internal static class LeaseBatch
         return (keys, values);
     }
 
-    /// <summary>What the script answered, if that can be its answer to so many calls.</summary>
+    /// <summary>Validates the script's reply to a batch of <paramref name="count"/> calls.</summary>
     /// <exception cref="ServerChangedException">The script found another marker, and ran no call.</exception>
     public static RedisResult Check(RedisResult replies, int count)
     {
@@ -62,11 +62,12 @@ internal static class LeaseBatch
         throw hasChanged ? new ServerChangedException() : new MismatchedReplyException();
     }
 
-    /// <summary>Whether the calls reached another server than they were meant for. None of them was run.</summary>
+    /// <summary>Whether an error shows that the server has restarted or been replaced. No call of the batch was
+    /// run.</summary>
     public static bool MetAnotherServer(Exception error) =>
         error is ServerChangedException || RedisScript.IsUnknown(error);
 
-    /// <summary>What the script answered to one of the calls.</summary>
+    /// <summary>Extracts the reply to one call of a batch.</summary>
     public static RedisResult ReplyTo(int call, RedisResult replies) =>
         replies == RedisScript.Done || IsDone(replies[call]) ? RedisScript.Done : replies[call];
 

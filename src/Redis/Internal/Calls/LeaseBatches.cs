@@ -3,19 +3,19 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>Sends the calls of one master. What costs most of a call is its way, so calls that come while one is under
-/// way go together in one script, as soon as a thread is free to send them: a batch is as large as the process is busy,
-/// and no call waits for the reply to another one.</summary>
+/// <summary>Batches the calls to one master. The round trip dominates the cost of a call, so calls that arrive while
+/// another is in flight share one script run. A batch is sent as soon as a thread is free, so batches grow with the
+/// load, and no call waits for another's reply.</summary>
 internal sealed class LeaseBatches
 {
     private readonly Lock _gate = new();
     private List<LeaseCall>? _waiting;
     private int _underWay;
 
-    /// <summary>The keys of a Redis Cluster are in different places.</summary>
+    /// <summary>A Redis Cluster cannot run batches, because their keys are in different hash slots.</summary>
     private volatile bool _isCluster;
 
-    /// <summary>Sends a call whose connection is there. Ends it in any case.</summary>
+    /// <summary>Sends a call that has a connection. The call always ends, with a reply or a failure.</summary>
     public void Send(LeaseCall call)
     {
         var isAlone = Interlocked.Increment(ref _underWay) == 1;
@@ -29,7 +29,7 @@ internal sealed class LeaseBatches
         }
     }
 
-    /// <summary>Whether the call is the first of its batch.</summary>
+    /// <summary>Adds a call to the next batch, and returns whether it is the first.</summary>
     private bool Gather(LeaseCall call)
     {
         lock (_gate)
@@ -66,7 +66,7 @@ internal sealed class LeaseBatches
         }
     }
 
-    /// <summary>Whatever comes of it, each call has ended then.</summary>
+    /// <summary>Sends a batch, and ends or resends each of its calls.</summary>
     private async Task SendAsync(IReadOnlyList<LeaseCall> calls)
     {
         RedisResult replies;
@@ -96,7 +96,7 @@ internal sealed class LeaseBatches
         }
         catch (Exception error) when (calls.Count > 1 && error is RedisCommandException or RedisServerException)
         {
-            // An access rule may forbid one of the locks, and a cluster keeps them in different places.
+            // Retry the calls one by one: an ACL may forbid one key, or the keys are in different hash slots.
             _isCluster |= error is RedisCommandException;
             foreach (var call in calls)
             {

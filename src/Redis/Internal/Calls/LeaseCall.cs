@@ -3,10 +3,7 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>A command on its way to a master, until it is answered, fails or takes too long.</summary>
-/// <param name="master">The master.</param>
-/// <param name="command">The command.</param>
-/// <param name="timeout">How long the master has.</param>
+/// <summary>A command in flight to a master, until it is answered, fails or times out.</summary>
 internal abstract class LeaseCall(RedisMaster master, LeaseCommand command, TimeSpan timeout) : IDeadlineOwner
 {
     private bool _isOver;
@@ -14,32 +11,32 @@ internal abstract class LeaseCall(RedisMaster master, LeaseCommand command, Time
 
     public RedisMaster Master => master;
 
-    /// <summary>The command. A master that may not place leases has one of its own.</summary>
+    /// <summary>The command. It is replaced with a weaker one for a master that may not write new leases.</summary>
     public LeaseCommand Command { get; set; } = command;
 
     public TimeSpan Timeout => timeout;
 
-    /// <summary>The connection that it went by, once there is one.</summary>
+    /// <summary>The connection that carries the call, once it has one.</summary>
     public IConnectionMultiplexer? Connection { get; set; }
 
-    /// <summary>For a vote: in which epoch of the master it was found to have one. Null where that does not
-    /// matter.</summary>
+    /// <summary>The generation of the master in which its guard admitted the call, or null if the call needs no
+    /// admission.</summary>
     public long? Epoch { get; set; }
 
-    /// <summary>For a new lease: the marker of the server that admitted it. Null where none is compared.</summary>
+    /// <summary>For a new lease, the marker of the server that admitted it. Null if no marker is compared.</summary>
     public ServerMarker? Marker { get; set; }
 
     public Activity? Trace { get; set; }
 
-    /// <summary>What the master said, as it said it; null when it did not.</summary>
+    /// <summary>The master's raw reply, or null if there was none.</summary>
     public RedisResult? Result { get; private set; }
 
     public bool IsOver => Volatile.Read(ref _isOver);
 
     int IDeadlineOwner.DeadlinePlace { get; set; }
 
-    /// <summary>Ends the call, the first time.</summary>
-    /// <param name="followers">Calls that waited for the end of this one; null for none.</param>
+    /// <summary>Ends the call, unless it has ended already.</summary>
+    /// <param name="followers">The calls that were waiting for this one, or null.</param>
     public bool TryEnd(out List<LeaseCall>? followers)
     {
         lock (this)
@@ -50,7 +47,8 @@ internal abstract class LeaseCall(RedisMaster master, LeaseCommand command, Time
         }
     }
 
-    /// <summary>Has another call wait for the end of this one. False when it has ended.</summary>
+    /// <summary>Makes another call wait for the end of this one.</summary>
+    /// <returns>False if this call has ended already.</returns>
     public bool TryLead(LeaseCall follower)
     {
         lock (this)
@@ -65,15 +63,14 @@ internal abstract class LeaseCall(RedisMaster master, LeaseCommand command, Time
         }
     }
 
-    /// <summary>Tells the reply to whom it is for.</summary>
+    /// <summary>Delivers the reply.</summary>
     public void Tell(in MasterReply reply, RedisResult? result, bool isAlone)
     {
         Result = result;
         OnReply(reply, isAlone);
     }
 
-    /// <summary>The master has replied, or failed to. Called once, on the thread that brought the reply.</summary>
-    /// <param name="reply">What it said.</param>
+    /// <summary>Handles the reply or the failure. It is called once, on the thread that received the reply.</summary>
     /// <param name="isAlone">Whether no other call needs this thread. Otherwise this method must not block.</param>
     protected abstract void OnReply(in MasterReply reply, bool isAlone);
 }

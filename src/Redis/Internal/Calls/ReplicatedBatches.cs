@@ -5,13 +5,11 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>Sends the changes that count only when replicas have them: each batch is a script and a <c>WAIT</c>.
-/// </summary>
-/// <remarks><c>WAIT</c> answers for its own connection alone, and holds up what comes behind it there. So a batch has a
-/// connection for itself, and calls gather until one is free.</remarks>
-/// <param name="options">How leases are kept.</param>
-/// <param name="connect">Makes a connection to the master.</param>
-/// <param name="log">The log.</param>
+/// <summary>Sends the changes that count only once replicas have them. Each batch is a script followed by
+/// <c>WAIT</c>.</summary>
+/// <remarks><c>WAIT</c> covers only its own connection, and blocks the commands behind it. Each batch therefore has a
+/// connection to itself, and calls queue until one is free.</remarks>
+/// <param name="connect">Opens a connection to the master.</param>
 internal sealed class ReplicatedBatches(
     RedisLeaseOptions options, Func<Task<IConnectionMultiplexer>> connect, ILogger log) : IAsyncDisposable
 {
@@ -25,13 +23,15 @@ internal sealed class ReplicatedBatches(
     private int _busy;
     private volatile string? _missing;
 
-    /// <summary>How many replicas had the last change, when they were too few; otherwise null.</summary>
+    /// <summary>Describes the missing replicas if too few acknowledged the last change; otherwise null.</summary>
     public string? Missing => _missing;
 
-    /// <summary>Half of the time that a call has: the next batch waits for this one.</summary>
+    /// <summary>The timeout of <c>WAIT</c> in milliseconds. It is half of a call's timeout, because the next batch
+    /// waits for this one.</summary>
     private int Patience => (int)(options.CommandTimeout / 2).TotalMilliseconds;
 
-    /// <summary>Sends a call as soon as a connection is free. Ends it in any case.</summary>
+    /// <summary>Sends a call as soon as a connection is free. The call always ends, with a reply or a
+    /// failure.</summary>
     public void Send(LeaseCall call)
     {
         ReplicatedConnection connection;
@@ -68,7 +68,8 @@ internal sealed class ReplicatedBatches(
         }
     }
 
-    /// <summary>The calls of the next batch; null when there are none, and the connection is free.</summary>
+    /// <summary>Takes the calls of the next batch. If there are none, it frees the connection and returns
+    /// null.</summary>
     private List<LeaseCall>? Next(ReplicatedConnection connection)
     {
         lock (_gate)
@@ -92,7 +93,7 @@ internal sealed class ReplicatedBatches(
         }
     }
 
-    /// <summary>Whatever comes of it, each call has ended then, or is sent again.</summary>
+    /// <summary>Sends a batch, and ends or resends each of its calls.</summary>
     private async Task SendAsync(ReplicatedConnection connection, List<LeaseCall> calls)
     {
         try
@@ -117,7 +118,7 @@ internal sealed class ReplicatedBatches(
         }
         catch (RedisServerException) when (calls.Count > 1)
         {
-            // An access rule may forbid one of the locks.
+            // Retry the calls one by one, because an ACL may forbid one key.
             foreach (var call in calls)
             {
                 await SendAsync(connection, [call]).ConfigureAwait(false);
@@ -150,8 +151,8 @@ internal sealed class ReplicatedBatches(
         }
     }
 
-    /// <summary>Both go out on one connection, or fail: behind a reconnect a <c>WAIT</c> would say at once that all
-    /// replicas have all.</summary>
+    /// <summary>Sends the script and <c>WAIT</c> together on one connection. After a reconnect, <c>WAIT</c> alone would
+    /// report success at once.</summary>
     private async Task<(RedisResult Replies, long Acknowledged)> RunAsync(
         IDatabase database, int count, Func<IBatch, Task<RedisResult>> run)
     {
@@ -163,7 +164,7 @@ internal sealed class ReplicatedBatches(
         return (LeaseBatch.Check(replies, count), (long)await wait.ConfigureAwait(false));
     }
 
-    /// <summary>Tells when replicas begin to be missing, and when they are back.</summary>
+    /// <summary>Logs when replicas go missing, and when they return.</summary>
     private void Judge(string master, long acknowledged)
     {
         var missing = acknowledged >= options.Replicas ? null : string.Create(

@@ -2,15 +2,14 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>A connection that carries one batch at a time, and the <c>WAIT</c> behind it.</summary>
-/// <param name="connect">Makes it.</param>
+/// <summary>A connection that carries one batch at a time, with its <c>WAIT</c>.</summary>
 internal sealed class ReplicatedConnection(Func<Task<IConnectionMultiplexer>> connect) : IAsyncDisposable
 {
     private Task<IConnectionMultiplexer>? _connecting;
 
-    /// <summary>The connection; StackExchange.Redis goes on trying by itself.</summary>
-    /// <exception cref="IOException">It leads to a cluster: a <c>WAIT</c> has no key, and would ask any of its
-    /// masters.</exception>
+    /// <summary>Opens the connection. StackExchange.Redis reconnects by itself.</summary>
+    /// <exception cref="IOException">The server is part of a cluster, where <c>WAIT</c> would go to an arbitrary
+    /// master, because it has no key.</exception>
     public async Task<IConnectionMultiplexer> OpenAsync()
     {
         if (_connecting is null or { IsFaulted: true })
@@ -24,7 +23,7 @@ internal sealed class ReplicatedConnection(Func<Task<IConnectionMultiplexer>> co
             : connection;
     }
 
-    /// <summary>Drops the connection: the next batch makes a new one.</summary>
+    /// <summary>Closes the connection. The next batch opens a new one.</summary>
     public async ValueTask DisposeAsync()
     {
         var connecting = _connecting;

@@ -2,7 +2,7 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>A key whose value changes when a server restarts, takes over or loses its data. A script that writes a new
+/// <summary>A key whose value changes when a server restarts, is promoted or loses its data. A script that writes a new
 /// lease compares it first, so that no lease reaches a server that its client has not admitted.</summary>
 /// <param name="Key">The name of the key. It is an argument, not a key of the script: it is in another hash
 /// slot.</param>

@@ -5,20 +5,22 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>What stands in a fence key: <c>LAST|FIRST|LEASE|REQUEST|SCOPE|HOLDER</c>, with a plus sign behind the
-/// request when the re-entrancy scope has held the lease more than once, and nothing for no scope. The holder's name
-/// comes last because it may contain anything. The first release wrote neither SCOPE nor its bar: a text whose fifth
-/// part is no scope is one of that release, with a name that contains a bar.</summary>
+/// <summary>Formats and parses the value of a fencing counter key:
+/// <c>LAST|FIRST|LEASE|REQUEST|SCOPE|HOLDER</c>.</summary>
+/// <remarks>A plus sign follows the request if the lease has been re-entered, and the scope may be empty. The holder's
+/// name is last because it may contain anything. The first release wrote neither SCOPE nor its bar, so a fifth part
+/// that is not a scope belongs to a name that contains a bar.</remarks>
 internal static class FenceRecord
 {
     private const int Parts = 6;
     private const int PartsWithoutScope = 5;
     private const char Reentered = '+';
 
-    /// <summary>Without the holder's name, of which each code unit takes three bytes at the most.</summary>
+    /// <summary>The longest record without the holder's name, which takes at most three bytes for each UTF-16 code
+    /// unit.</summary>
     private const int LongestRest = 160;
 
-    /// <summary>The text as it is sent.</summary>
+    /// <summary>Formats the record of a lease.</summary>
     public static RedisValue Of(in StoreEffect effect)
     {
         Span<byte> text = stackalloc byte[LongestRest + (3 * HolderName.MaxLength)];
@@ -34,7 +36,7 @@ internal static class FenceRecord
 
     public static long LastToken(in StoreEffect effect) => effect.Fence.Value + effect.MoreTokens;
 
-    /// <summary>The highest token that a text names; none for a text that is not one of ours.</summary>
+    /// <summary>Reads the highest token from a record. It is none if LockActors did not write the text.</summary>
     public static FencingToken TokenOf(string text)
     {
         var end = text.IndexOf('|', StringComparison.Ordinal);
@@ -45,9 +47,10 @@ internal static class FenceRecord
             : default;
     }
 
-    /// <summary>The leases that share a lock by its value, and are not over; empty for another value.</summary>
-    /// <param name="held">The value.</param>
-    /// <param name="left">How long it lasts: as long as its last lease.</param>
+    /// <summary>Parses the unexpired leases from the value of a shared lock. The result is empty for any other
+    /// value.</summary>
+    /// <param name="held">The value of the lock's key.</param>
+    /// <param name="left">The key's remaining time, which is that of its longest lease.</param>
     public static (LeaseId Lease, TimeSpan Left, int Permits)[] SharesIn(string held, TimeSpan left)
     {
         var entries = held[(held.IndexOf(':', StringComparison.Ordinal) + 1)..].Split(';')
@@ -65,8 +68,8 @@ internal static class FenceRecord
         ];
     }
 
-    /// <summary>The lease that a text describes, if that is the one which holds the lock. Of readers the text describes
-    /// the first.</summary>
+    /// <summary>Parses the lease from a record, if that lease holds the lock. For a shared lock the record describes
+    /// the first lease.</summary>
     public static RestoredLease? LeaseOf(string text, string held, TimeSpan left)
     {
         var parts = text.Split('|', Parts);

@@ -3,38 +3,37 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>What to do with a lock on a master, ready to be sent to as many as there are.</summary>
-/// <param name="Verb">What to do.</param>
-/// <param name="Key">The lock.</param>
-/// <param name="Keys">Its keys in Redis.</param>
-/// <param name="Values">The verb's arguments.</param>
+/// <summary>An encoded operation on one lock, which can be sent to any number of masters.</summary>
+/// <param name="Keys">The lock's keys in Redis.</param>
 internal sealed record LeaseCommand(LeaseVerb Verb, LockKey Key, RedisKey[] Keys, RedisValue[] Values)
 {
-    /// <summary>Which argument of <see cref="LeaseScripts.Extend"/> says whether to place the lease again.</summary>
+    /// <summary>The index of the argument of <see cref="LeaseScripts.Extend"/> that carries the
+    /// <see cref="MissingLeasePolicy"/>.</summary>
     private const int Again = 5;
 
-    /// <summary>The lease that this may put on a master, or that it removes; none where it does neither.</summary>
+    /// <summary>The lease that the command may write or remove; none if it does neither.</summary>
     public LeaseId Lease { get; init; }
 
-    /// <summary>The highest token of the lease to place; none where none is placed.</summary>
+    /// <summary>The highest token of the lease to write; none if no lease is written.</summary>
     public FencingToken Token { get; init; }
 
-    /// <summary>Whether this may give the lock to another holder.</summary>
+    /// <summary>Whether the command may grant the lock to a new holder.</summary>
     public bool Places => Verb == LeaseScripts.PlaceNew || Verb == LeaseScripts.Place || Verb == LineScripts.Queue;
 
-    /// <summary>Whether a holder or an operator counts on this. A released lease has no holder, and may come back.
-    /// </summary>
+    /// <summary>Whether a holder or an operator relies on the change surviving a failover. A release need not, because
+    /// a released lease that reappears has no holder.</summary>
     public bool MustOutlastFailover => (Places || Extends || Verb == RevokeScript.Revoke) && !IsReclaim;
 
-    /// <summary>Whether this puts a lease back in a grace period, which is too short to wait for replicas.</summary>
+    /// <summary>Whether the command restores a lease during a grace period, which is too short to wait for
+    /// replicas.</summary>
     public bool IsReclaim { get; init; }
 
     private bool Extends => Verb == LeaseScripts.Extend || Verb == ReaderScripts.ExtendShared;
 
-    /// <summary>The longest that a lease can have left; zero if that does not matter.</summary>
+    /// <summary>The most time that a lease can have left, or zero if the command does not check that.</summary>
     public TimeSpan Longest { get; init; }
 
-    /// <summary>The same for a master that may not place leases; null where nothing is left of it.</summary>
+    /// <summary>The variant for a master that may not write missing leases, or null if the command has none.</summary>
     public LeaseCommand? WithoutPlacing()
     {
         if (!Extends)

@@ -4,35 +4,34 @@ using StackExchange.Redis;
 namespace LockActors.Redis;
 
 /// <summary>One master's reply to a change.</summary>
-/// <param name="Answer">What it says.</param>
-/// <param name="HeldFor">How much longer another value lasts; <see cref="TimeSpan.MaxValue"/> when it has no
-/// end.</param>
-/// <param name="Fence">The highest token it has seen.</param>
-/// <param name="Cause">Why it has no vote or gave no answer, for people.</param>
+/// <param name="HeldFor">The remaining time of another holder's key, or <see cref="TimeSpan.MaxValue"/> if it has no
+/// expiry.</param>
+/// <param name="Fence">The master's fencing counter for the lock.</param>
+/// <param name="Cause">Why the master did not vote or answer, for error messages.</param>
 internal readonly record struct MasterReply(
     MasterResultCode Answer, TimeSpan HeldFor = default, FencingToken Fence = default, string? Cause = null)
 {
-    /// <summary>The last token that a lease which shares the lock got.</summary>
+    /// <summary>The last token that was allocated to a shared lease.</summary>
     public FencingToken LastToken => new(Detail);
 
-    /// <summary>Of the lease for which a placing was refused.</summary>
+    /// <summary>The cache tag of the lease that caused a refusal.</summary>
     public CacheTag Tag => Answer == MasterResultCode.HeldByOther ? new((uint)Detail) : default;
 
     private long Detail { get; init; }
 
     public static MasterReply Unknown => default;
 
-    /// <summary>Whether it made the change is not known.</summary>
+    /// <summary>Creates a reply whose outcome is unknown.</summary>
     public static MasterReply Unanswered(string? cause) => new(MasterResultCode.Unknown, Cause: cause);
 
-    /// <summary>Whether the change is certainly not made.</summary>
+    /// <summary>Whether the change was definitely not made.</summary>
     public bool IsRefusal =>
         Answer is not (MasterResultCode.Unknown or MasterResultCode.Done or MasterResultCode.PlacedAgain
             or MasterResultCode.OthersWait or MasterResultCode.Joined
             or MasterResultCode.HasPermits);
 
-    /// <summary>Reads <see cref="RedisScript.Done"/> or <c>{code, milliseconds, fence[, more]}</c>. Unknown where that
-    /// is no answer which the script can give.</summary>
+    /// <summary>Parses <see cref="RedisScript.Done"/> or <c>{code, milliseconds, fence[, more]}</c>. A reply that the
+    /// verb cannot give is an unknown outcome.</summary>
     public static MasterReply Of(RedisResult reply, ReadOnlySpan<MasterResultCode> possible)
     {
         if (reply == RedisScript.Done)

@@ -1,39 +1,40 @@
 namespace LockActors.Redis;
 
-/// <summary>What one master says to a change.</summary>
+/// <summary>The result of a change on one master. The Lua scripts use these names in upper case, as in
+/// <c>HELD_BY_OTHER</c>.</summary>
 internal enum MasterResultCode
 {
-    /// <summary>It did not answer in time, or with an error: whether the change is made is not known.</summary>
+    /// <summary>The outcome is unknown, because the master timed out or returned an error.</summary>
     Unknown = 0,
 
-    /// <summary>The change is made.</summary>
+    /// <summary>The change was made.</summary>
     Done = 1,
 
-    /// <summary>Another value is there.</summary>
+    /// <summary>Another lease or a third-party client holds the lock.</summary>
     HeldByOther = 2,
 
-    /// <summary>The fence has seen a token as high as the proposed one.</summary>
+    /// <summary>The fencing counter is at least as high as the proposed token.</summary>
     FenceTooLow = 3,
 
-    /// <summary>The lease is not there, and nothing else is.</summary>
+    /// <summary>The expected lease is missing, and the lock is free.</summary>
     Absent = 4,
 
-    /// <summary>The lease was missing and has been placed again.</summary>
+    /// <summary>The lease was missing, and has been written again.</summary>
     PlacedAgain = 5,
 
-    /// <summary>The master has no vote on this: <see cref="VoterStatus"/>.</summary>
+    /// <summary>The master may not vote. See <see cref="VoterStatus"/>.</summary>
     NoVote = 6,
 
-    /// <summary>The change is made, and other processes wait for the lock.</summary>
+    /// <summary>The change was made, and other processes are waiting for the lock.</summary>
     OthersWait = 7,
 
-    /// <summary>The lease reads beside others, which have had a token since before.</summary>
+    /// <summary>The lease joined other shared leases, and has their token.</summary>
     Joined = 8,
 
-    /// <summary>A lease of a semaphore has its time, and as many permits as are told; a millisecond says that other
-    /// processes wait.</summary>
+    /// <summary>A semaphore lease was extended. The reply carries its permits, and a time of 1 ms if other processes
+    /// are waiting.</summary>
     HasPermits = 9,
 
-    /// <summary>The semaphore has another limit, which is told.</summary>
+    /// <summary>The semaphore is in use with a different limit, which the reply carries.</summary>
     OtherLimit = 10,
 }

@@ -3,20 +3,21 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>What one master knows of a key.</summary>
-/// <param name="Held">The lock's value; empty when it is free.</param>
-/// <param name="Left">How much longer it lasts.</param>
-/// <param name="Fence">The text of the fence; empty when there is none.</param>
-/// <param name="MayHaveEnded">Whether it is shared, and only an earlier master has heard from its holders.</param>
+/// <summary>The state of one lock on one master.</summary>
+/// <param name="Held">The value of the lock's key; empty if the lock is free.</param>
+/// <param name="Left">The key's remaining time.</param>
+/// <param name="Fence">The value of the fencing counter key; empty if there is none.</param>
+/// <param name="MayHaveEnded">Whether the lock is shared, and its holders have not renewed since a failover.</param>
 internal readonly record struct MasterState(string Held, TimeSpan Left, string Fence, bool MayHaveEnded = false)
 {
-    /// <summary>How long a foreign client keeps the key; null when none has it.</summary>
+    /// <summary>How much longer a third-party client holds the key, or null if none does.</summary>
     public TimeSpan? Outside =>
         Held.Length == 0 || FenceRecord.LeaseOf(Fence, Held, Left) is not null ? null
         : Left > TimeSpan.Zero ? Left
         : TimeSpan.MaxValue;
 
-    /// <summary>How long a third-party client keeps the key on a majority of the masters; null if none does.</summary>
+    /// <summary>How much longer a third-party client holds the key on a majority of the masters, or null if none
+    /// does.</summary>
     public static TimeSpan? OutsideOn(IEnumerable<MasterState> states, int majority) =>
         states.Select(static state => state.Outside).OrderDescending().ElementAtOrDefault(majority - 1);
 
@@ -34,7 +35,7 @@ internal readonly record struct MasterState(string Held, TimeSpan Left, string F
         };
     }
 
-    /// <summary>Reads <c>{value, milliseconds, fence[, 1]}</c>; null where it is something else.</summary>
+    /// <summary>Parses <c>{value, milliseconds, fence[, 1]}</c>, or returns null for any other reply.</summary>
     public static MasterState? Of(RedisResult reply)
     {
         if (reply.Length is not (3 or 4) || reply[0].Length >= 0 || reply[1].Length >= 0 || reply[2].Length >= 0

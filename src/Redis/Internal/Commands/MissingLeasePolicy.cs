@@ -1,15 +1,17 @@
 namespace LockActors.Redis;
 
-/// <summary>What a renewal does on a Redis that does not have the lease, in the words of the script.</summary>
+/// <summary>What a renewal does on a master that does not have the lease. The values are arguments of the
+/// script.</summary>
 internal enum MissingLeasePolicy
 {
-    /// <summary>Nothing: the lease is lost.</summary>
+    /// <summary>Refuses, because the lease is lost.</summary>
     Refuse = 0,
 
-    /// <summary>Places it again: a majority of other masters has it, or it ran out early on a replica.</summary>
+    /// <summary>Writes the lease again, because a majority of other masters has it, or it expired early on a
+    /// replica.</summary>
     Place = 1,
 
-    /// <summary>Puts it back where Redis knows of no lease as late: then it forgot this one. A lease that was removed
-    /// has left its fencing token there.</summary>
+    /// <summary>Restores the lease if the fencing counter is below its token, which shows that Redis lost it. A lease
+    /// that was removed leaves its token in the counter.</summary>
     PutBack = 2,
 }

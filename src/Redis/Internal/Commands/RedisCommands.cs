@@ -4,7 +4,7 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>The verbs of a lease store as commands for masters.</summary>
+/// <summary>Encodes the operations of a lease store as commands for the lease script.</summary>
 internal sealed class RedisCommands(RedisLeaseOptions options)
 {
     private const long AnyToken = -1;
@@ -15,16 +15,13 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
 
     public string NameOf(LockKey key) => _keys.NameOf(key);
 
-    /// <summary>Places a lease, or replaces the one that the effect names. A lease to replace that is gone need not be
-    /// there: the actor that released it knows that it is not held.</summary>
+    /// <summary>Writes a lease, or replaces the one that the effect names. The old lease may be missing, because the
+    /// actor that released it knows that it is not held.</summary>
     public LeaseCommand Place(LockKey key, in StoreEffect effect) => effect.Old.IsNone && !options.ShortFences
         ? Placing(LeaseScripts.PlaceNew, key, _keys.Of(key), effect, ValuesOfPlaceNew(key, effect))
         : Placing(LeaseScripts.Place, key, _keys.Of(key), effect, ValuesOfPlace(key, effect));
 
-    /// <summary>Extends a lease, or looks whether it is there.</summary>
-    /// <param name="key">The lock.</param>
-    /// <param name="effect">The lease.</param>
-    /// <param name="ifMissing">What to do where the lease is missing.</param>
+    /// <summary>Extends a lease, or checks that it exists.</summary>
     public LeaseCommand Extend(LockKey key, in StoreEffect effect, MissingLeasePolicy ifMissing) => new(
         LeaseScripts.Extend,
         key,
@@ -46,13 +43,11 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         Lease = ifMissing == MissingLeasePolicy.Refuse ? default : effect.Lease,
     };
 
-    /// <summary>Removes a lease. A master without a vote may be cleaned all the same.</summary>
-    /// <param name="key">The lock.</param>
-    /// <param name="lease">The lease.</param>
-    /// <param name="leftAtMost">The most time it may have left.</param>
-    /// <param name="lastToken">The last token of the placing that is undone; the same lease placed again stays.
-    /// Default: whichever.</param>
-    /// <param name="epoch">How many tokens it must have. Default: 0, any.</param>
+    /// <summary>Removes a lease. A master without a vote runs this too.</summary>
+    /// <param name="leftAtMost">The most time that the lease may have left.</param>
+    /// <param name="lastToken">The last token of the write to undo, so that a later write of the same lease stays.
+    /// Default: any.</param>
+    /// <param name="epoch">The epoch that the lease must have. Default: 0, for any.</param>
     public LeaseCommand Remove(
         LockKey key, LeaseId lease, TimeSpan leftAtMost, long lastToken = AnyToken, int epoch = 0) =>
         new(LeaseScripts.Remove, key, _keys.Of(key), [ValueOf(lease), LeftAtMost(leftAtMost), lastToken, epoch])
@@ -60,8 +55,8 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
             Lease = lease,
         };
 
-    /// <summary>Places a lease like <see cref="Place"/> if no process waits longer, and enters the line
-    /// otherwise.</summary>
+    /// <summary>Writes a lease like <see cref="Place"/> if no other process has waited longer, and otherwise enters the
+    /// wait queue.</summary>
     public LeaseCommand Queue(LockKey key, in StoreEffect effect, SharedWaitQueue line)
     {
         var limit = effect.Lease.IsOfGroup || effect.Old.IsOfGroup ? effect.Limit : NotShared;
@@ -70,7 +65,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         return Placing(LineScripts.Queue, key, _keys.AllOf(key), effect, values);
     }
 
-    /// <summary>Looks whether a lease is there, and enters the line.</summary>
+    /// <summary>Checks that a lease exists, and enters the wait queue.</summary>
     public LeaseCommand Await(LockKey key, in StoreEffect effect, SharedWaitQueue line)
     {
         var look = Extend(key, effect, MissingLeasePolicy.Refuse);
@@ -82,7 +77,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         };
     }
 
-    /// <summary>Removes a lease, and leaves the lock to the first process in line.</summary>
+    /// <summary>Removes a lease, and reserves the lock for the first process in the wait queue.</summary>
     public LeaseCommand PassOn(LockKey key, in StoreEffect effect, SharedWaitQueue line) => new(
         LineScripts.PassOn,
         key,
@@ -116,7 +111,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         Lease = effect.Lease,
     };
 
-    /// <summary>Extends a lease of readers, or looks whether it is there.</summary>
+    /// <summary>Extends a shared lease, or checks that it exists.</summary>
     public LeaseCommand ExtendShared(
         LockKey key, in StoreEffect effect, SharedWaitQueue line, MissingLeasePolicy ifMissing)
     {
@@ -129,22 +124,21 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         };
     }
 
-    /// <summary>Asks the process of a lease that may be idle to give it back.</summary>
+    /// <summary>Asks the process that caches a lease to return it.</summary>
     public LeaseCommand Recall(LockKey key, CacheTag lease, SharedWaitQueue line) =>
         new(LineScripts.Recall, key, _keys.LineOf(key), [line.Channel, (int)lease.Address, key.Value]);
 
-    /// <summary>Leaves the line.</summary>
+    /// <summary>Leaves the wait queue.</summary>
     public LeaseCommand Leave(LockKey key, SharedWaitQueue line) =>
         new(LineScripts.Leave, key, _keys.LineOf(key), [line.Ticket, line.Channel]);
 
-    /// <summary>Removes what lasts longer than any lease can.</summary>
-    /// <param name="key">The lock.</param>
-    /// <param name="longest">The longest that a lease can have left.</param>
-    /// <param name="seen">The only value to remove; empty for any.</param>
+    /// <summary>Removes a key that lasts longer than any lease can.</summary>
+    /// <param name="longest">The most time that a lease can have left.</param>
+    /// <param name="seen">The only value to remove, or empty for any.</param>
     public LeaseCommand RemoveOverlong(LockKey key, TimeSpan longest, string seen) =>
         new(LeaseScripts.RemoveOverlong, key, _keys.Of(key), [Milliseconds(longest), seen]);
 
-    /// <summary>Asks what a master knows of a lock.</summary>
+    /// <summary>Reads the state of a lock.</summary>
     public LeaseCommand Load(LockKey key) => new(LeaseScripts.Load, key, _keys.Of(key), []);
 
     private static LeaseCommand Placing(
@@ -181,7 +175,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         options.ShortFences ? 1 : 0,
     ];
 
-    /// <summary>A lease as it is sent and stands in Redis; empty for none.</summary>
+    /// <summary>Formats a lease id as it is stored in Redis; empty for none.</summary>
     private static RedisValue ValueOf(LeaseId lease)
     {
         if (lease.IsNone)
@@ -194,7 +188,8 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         return digits;
     }
 
-    /// <summary>In one array. What names single values before another array is gathered in a list first.</summary>
+    /// <summary>Concatenates with one allocation. A collection expression with single values before a spread would
+    /// build a list first.</summary>
     private static RedisValue[] Concat(ReadOnlySpan<RedisValue> first, ReadOnlySpan<RedisValue> second) =>
         [.. first, .. second];
 
@@ -205,6 +200,6 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
 
     private static long LeftAtMost(TimeSpan span) => span == TimeSpan.MaxValue ? -1 : Milliseconds(span);
 
-    /// <summary>The fence outlives the lease that it stands for.</summary>
+    /// <summary>The TTL of the fencing counter, which outlives its lease.</summary>
     private long Retention(in StoreEffect effect) => Milliseconds(options.FenceRetention + effect.Ttl);
 }

@@ -3,12 +3,11 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>The names of a lock's keys. Both hash to one slot of a Redis Cluster, because the fence's hash tag is the
-/// lock's whole name.</summary>
-/// <remarks>The lock's key is the prefix and the lock key as it is, so that clients which know only Redis lock the same
-/// thing with <c>SET prefix+key value NX PX ttl</c>; only <c>{</c>, <c>}</c> and <c>%</c> are written as <c>%7B</c>,
-/// <c>%7D</c> and <c>%25</c>, because braces in a name would change its slot.</remarks>
-/// <param name="prefix">What every name begins with.</param>
+/// <summary>Builds the names of a lock's Redis keys. They are all in one hash slot, because the hash tag of the other
+/// keys is the whole name of the lock's key.</summary>
+/// <remarks>The lock's key is the prefix followed by the lock key, so third-party clients exclude it with <c>SET
+/// prefix+key value NX PX ttl</c>. Only <c>{</c>, <c>}</c> and <c>%</c> are escaped, as <c>%7B</c>, <c>%7D</c> and
+/// <c>%25</c>, because braces would change the slot.</remarks>
 internal sealed class RedisKeys(string prefix)
 {
     private const int RecentKeys = 1024;
@@ -16,7 +15,7 @@ internal sealed class RedisKeys(string prefix)
     private static readonly RedisKey Fence = "}:fence";
     private static readonly RedisKey Line = "}:line";
 
-    /// <summary>A lock is placed, and removed soon after: its names are made once.</summary>
+    /// <summary>Caches recent names, because a lease is usually removed soon after it is written.</summary>
     private readonly Named?[] _recent = new Named?[RecentKeys];
     private readonly SlotHighWaterMarks _marks = new(prefix);
 
@@ -28,7 +27,7 @@ internal sealed class RedisKeys(string prefix)
     /// <summary>The key with the <c>MaxTtl</c> of the instance that connected to a Redlock master last.</summary>
     public static RedisKey MaxTtl(string prefix) => $"{{{prefix}}}:maxttl";
 
-    /// <summary>The lock, its fence and its line, without caching the names.</summary>
+    /// <summary>The keys of the lock, its fencing counter and its wait queue, without caching the names.</summary>
     public static RedisKey[] AllOf(LockKey key, string prefix)
     {
         var name = prefix + Escape(key.Value);
@@ -42,7 +41,7 @@ internal sealed class RedisKeys(string prefix)
             .Replace("{", "%7B", StringComparison.Ordinal)
             .Replace("}", "%7D", StringComparison.Ordinal);
 
-    /// <summary>The lock key that has this name in Redis; null if none has.</summary>
+    /// <summary>Converts a Redis key name back to its lock key, or returns null if it is not one.</summary>
     public static string? KeyOf(string name, string prefix)
     {
         if (!name.StartsWith(prefix, StringComparison.Ordinal))
@@ -59,16 +58,17 @@ internal sealed class RedisKeys(string prefix)
 
     public string NameOf(LockKey key) => Find(key).Name;
 
-    /// <summary>An argument, not a key of the script: an access rule for single locks may forbid it.</summary>
+    /// <summary>The name of the lock's high-water mark. It is passed as an argument, not as a key, because an ACL for
+    /// single locks may forbid it.</summary>
     public RedisValue MarkOf(LockKey key) => Find(key).Mark;
 
-    /// <summary>The lock and its fence. Not to be changed.</summary>
+    /// <summary>The keys of the lock and its fencing counter. The array is shared, and must not be changed.</summary>
     public RedisKey[] Of(LockKey key) => Find(key).Keys;
 
-    /// <summary>The lock and its line. Not to be changed.</summary>
+    /// <summary>The keys of the lock and its wait queue. The array is shared, and must not be changed.</summary>
     public RedisKey[] LineOf(LockKey key) => Find(key).Line;
 
-    /// <summary>The lock, its fence and its line.</summary>
+    /// <summary>The keys of the lock, its fencing counter and its wait queue.</summary>
     public RedisKey[] AllOf(LockKey key)
     {
         var named = Find(key);

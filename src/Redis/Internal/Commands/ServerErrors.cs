@@ -3,14 +3,15 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>Reads the errors that Redis answers.</summary>
+/// <summary>Interprets the error replies of Redis.</summary>
 internal static partial class ServerErrors
 {
-    /// <summary>An error that a script caught and answered.</summary>
+    /// <summary>Converts an error that a script caught and returned.</summary>
     public static RedisServerException Of(RedisResult text) =>
         new(RedisErrorKind.Unknown, CommandFlags.None, text.ToString());
 
-    /// <summary>In one line that begins with its code. Redis 6 puts the place in the script before it.</summary>
+    /// <summary>The error as one line that begins with its code, without the script position that Redis 6 puts
+    /// first.</summary>
     public static string TextOf(Exception error) =>
         PlaceInScript().Replace(error.Message.ReplaceLineEndings(" ").Trim(), "");
 

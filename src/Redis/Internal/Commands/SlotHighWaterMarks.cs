@@ -4,11 +4,11 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>The names of the marks: <c>{PREFIX N}:top</c> has the highest token of the locks in a hash slot whose
-/// fences end early. N is the smallest number that puts the name into that slot, so one Redis, each master of a quorum
-/// and a Redis Cluster have the same names.</summary>
-/// <remarks>Source of the slots: the specification of Redis Cluster (CRC-16/XMODEM, modulo 16,384). The client library
-/// tells them only for a cluster.</remarks>
+/// <summary>Builds the names of the high-water marks. <c>{PREFIX N}:top</c> holds the highest token of the locks in one
+/// hash slot whose fencing counters expire early. N is the smallest number that puts the name into that slot, so the
+/// names are the same on one Redis, a quorum and a Redis Cluster.</summary>
+/// <remarks>Slots follow the Redis Cluster specification (CRC-16/XMODEM, modulo 16,384). The client library computes
+/// them only for a cluster.</remarks>
 internal sealed class SlotHighWaterMarks
 {
     public const int Slots = 16_384;
@@ -17,12 +17,11 @@ internal sealed class SlotHighWaterMarks
     private readonly int[] _numbers = new int[Slots];
     private readonly byte[]?[] _names = new byte[Slots][];
 
-    /// <param name="prefix">What the names of all locks begin with.</param>
     public SlotHighWaterMarks(string prefix)
     {
         _prefix = prefix;
 
-        // The sum of a number goes on from that of its digits before the last.
+        // The checksum of a number continues from that of the number without its last digit.
         List<ushort> sums = [SumOf(prefix)];
         for (var (number, missing) = (1, Slots); missing > 0; number++)
         {
@@ -36,7 +35,7 @@ internal sealed class SlotHighWaterMarks
         }
     }
 
-    /// <summary>The mark beside a lock's key, whose name has no braces.</summary>
+    /// <summary>The name of the mark in the slot of a lock's key, which has no braces.</summary>
     public RedisValue Beside(string name)
     {
         var slot = SumOf(name) % Slots;
@@ -58,7 +57,7 @@ internal sealed class SlotHighWaterMarks
         return sum;
     }
 
-    /// <summary>Eight steps of the division by x^16 + x^12 + x^5 + 1 at once.</summary>
+    /// <summary>Adds one byte to the checksum: eight steps of the division by x^16 + x^12 + x^5 + 1.</summary>
     private static ushort Add(ushort sum, int next)
     {
         var top = (sum >> 8) ^ next;

@@ -3,13 +3,13 @@ using Microsoft.Extensions.Logging;
 
 namespace LockActors.Redis;
 
-/// <summary>Keeps why the last attempt at a connection failed. StackExchange.Redis tells that to its log alone: until
-/// there is a connection again, its exceptions name the first failure, which may be over long since.</summary>
+/// <summary>Captures why the last connection attempt failed, by acting as the logger of StackExchange.Redis. The
+/// library's exceptions name only the first failure of an outage, which may be out of date.</summary>
 internal sealed class ConnectionFailures : ILoggerFactory, ILogger
 {
     private volatile Exception? _last;
 
-    /// <summary>The last failure; null when there was none.</summary>
+    /// <summary>The last failure, or null if there was none.</summary>
     public Exception? Last => _last;
 
     public ILogger CreateLogger(string categoryName) => this;

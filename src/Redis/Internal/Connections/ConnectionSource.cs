@@ -2,15 +2,14 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>Where the connection to a master comes from: it is made here, or it is one of the application's.</summary>
+/// <summary>Provides the connection to one master: either its own, or one that the application shares.</summary>
 internal sealed class ConnectionSource : IAsyncDisposable
 {
     private readonly Func<Task<IConnectionMultiplexer>> _connect;
     private readonly ConnectionFailures? _failures;
     private readonly SentinelTunnel? _sentinel;
 
-    /// <param name="configuration">Where the master is.</param>
-    /// <param name="time">The clocks.</param>
+    /// <summary>Creates a source that opens its own connections.</summary>
     public ConnectionSource(ConfigurationOptions configuration, TimeProvider time)
     {
         configuration.SetDefaultPorts();
@@ -19,7 +18,8 @@ internal sealed class ConnectionSource : IAsyncDisposable
         configuration.BacklogPolicy = BacklogPolicy.FailFast;
         configuration.AbortOnConnectFail = false;
 
-        // Each master stands alone: it is not told by another which one is the master, and needs no rights for that.
+        // Masters are independent, so they need neither a configuration channel nor a tie-breaker, nor the rights for
+        // them.
         configuration.ConfigurationChannel = "";
         configuration.TieBreaker = "";
 
@@ -34,8 +34,7 @@ internal sealed class ConnectionSource : IAsyncDisposable
         _connect = () => BackgroundWork.Detach(Search.ConnectAsync);
     }
 
-    /// <param name="connection">The application's connection, which stays open whatever happens here.</param>
-    /// <param name="time">The clocks.</param>
+    /// <summary>Creates a source for the application's connection, which is never closed here.</summary>
     public ConnectionSource(IConnectionMultiplexer connection, TimeProvider time)
     {
         IsShared = true;
@@ -45,35 +44,34 @@ internal sealed class ConnectionSource : IAsyncDisposable
         _connect = () => Task.FromResult(connection);
     }
 
-    /// <summary>The address, for logs and pages.</summary>
+    /// <summary>The master's address, for logs and the dashboard.</summary>
     public string Name { get; }
 
-    /// <summary>What brings its connections back to the master.</summary>
+    /// <summary>Finds the master again after a failover.</summary>
     public MasterRediscovery Search { get; }
 
-    /// <summary>How long it may take to connect; for the application's, the client library's default.</summary>
+    /// <summary>The connect timeout. For the application's connection it is the client library's default.</summary>
     public TimeSpan ConnectTimeout { get; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Whether the connection is the application's.</summary>
+    /// <summary>Whether the connection belongs to the application.</summary>
     public bool IsShared { get; }
 
-    /// <summary>Why the last attempt at a connection failed; null when there was none, and for the application's.
-    /// </summary>
+    /// <summary>Why the last connection attempt failed. Null if none has, and for the application's
+    /// connection.</summary>
     public Exception? LastFailure => _failures?.Last;
 
-    /// <summary>Makes a connection, or hands out the application's. StackExchange.Redis goes on trying by
-    /// itself.</summary>
+    /// <summary>Opens a connection, or returns the application's. StackExchange.Redis reconnects by itself.</summary>
     public Task<IConnectionMultiplexer> ConnectAsync() => _connect();
 
-    /// <summary>Whether a command may be given to a connection. While the application's is lost, it may keep commands
-    /// for later; one that was made here refuses them by itself.</summary>
+    /// <summary>Whether a command may be sent now. The application's connection may buffer commands while it is down,
+    /// whereas an owned connection fails them at once.</summary>
     public bool MaySend(IConnectionMultiplexer connection) => !IsShared || connection.IsConnected;
 
-    /// <summary>Closes a connection that was made here.</summary>
+    /// <summary>Closes a connection, unless it belongs to the application.</summary>
     public Task CloseAsync(IConnectionMultiplexer connection) =>
         IsShared ? Task.CompletedTask : connection.CloseAsync(allowCommandsToComplete: false);
 
-    /// <summary>Closes what finds the master.</summary>
+    /// <summary>Stops the search for the master, and closes the connection to Sentinel.</summary>
     public ValueTask DisposeAsync()
     {
         Search.Clear();

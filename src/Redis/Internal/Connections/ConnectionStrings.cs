@@ -3,8 +3,8 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>Reads connection strings of StackExchange.Redis, also URLs. What is wrong with one is
-/// said without any of its text: any part of it may be a piece of a password.</summary>
+/// <summary>Parses and validates Redis connection strings and URLs. Error messages never quote the text, because any
+/// part of it may belong to a password.</summary>
 internal static class ConnectionStrings
 {
     private const int MostTypos = 2;
@@ -13,7 +13,7 @@ internal static class ConnectionStrings
     private static readonly TimeSpan ShortestLimit = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestLimit = TimeSpan.FromSeconds(5);
 
-    /// <summary>Suggestions for a misspelt option. Which options exist, StackExchange.Redis decides.</summary>
+    /// <summary>The names to suggest for a misspelt option. StackExchange.Redis decides which options exist.</summary>
     private static readonly string[] Options =
     [
         "abortConnect", "allowAdmin", "asyncTimeout", "channelPrefix", "checkCertificateRevocation", "configChannel",
@@ -21,19 +21,18 @@ internal static class ConnectionStrings
         "ssl", "sslHost", "sslProtocols", "syncTimeout", "tiebreaker", "user",
     ];
 
-    /// <summary>Reads one for locks, which cannot wait long for a connection. One that has fallen silent
-    /// StackExchange.Redis replaces after four times its time limit for a command, which is 5 s by default.</summary>
-    /// <param name="text">The connection string. What it says of time limits counts.</param>
-    /// <param name="longestCommand">How long a command may take. Default: a second.</param>
-    /// <param name="watchesRole">Whether servers are asked each second if they are the master, not each minute: one
-    /// that becomes a replica says nothing by itself. Default: no.</param>
+    /// <summary>Parses a connection string, and shortens the timeouts that it does not set, because locks cannot wait
+    /// long. StackExchange.Redis replaces a silent connection only after four command timeouts, which are 5 s by
+    /// default.</summary>
+    /// <param name="longestCommand">The longest command timeout of the store. Default: one second.</param>
+    /// <param name="watchesRole">Whether to check each server's role every second instead of every minute, because a
+    /// demoted master does not announce it.</param>
     public static ConfigurationOptions Read(string text, TimeSpan longestCommand = default, bool watchesRole = false)
     {
         var options = Parse(text);
 
-        // A lock server has nothing else to do than to be back as soon as Redis is. The library looks at a lost
-        // connection once in each heartbeat, and waits longer each time, by default. An attempt under way has the
-        // connection string's connectTimeout all the same.
+        // Reconnect as soon as Redis is back. By default the library checks a lost connection once in each heartbeat,
+        // and backs off. Each attempt still has the connectTimeout of the connection string.
         options.HeartbeatInterval = ReconnectEvery;
         options.ReconnectRetryPolicy = new LinearRetry((int)ReconnectEvery.TotalMilliseconds);
         if (!Names(text, "asyncTimeout") && !Names(text, "syncTimeout"))
@@ -42,7 +41,7 @@ internal static class ConnectionStrings
                 : longestCommand > LongestLimit ? LongestLimit
                 : longestCommand;
 
-            // It counts the silence in whole seconds, and four limits must be over.
+            // The library counts silence in whole seconds, and waits until four timeouts are exceeded.
             options.AsyncTimeout = (int)limit.TotalMilliseconds - 1;
         }
 
@@ -55,7 +54,8 @@ internal static class ConnectionStrings
         return options;
     }
 
-    /// <summary>What is wrong, as the end of a sentence; null when StackExchange.Redis understands it.</summary>
+    /// <summary>Validates a connection string.</summary>
+    /// <returns>The problem as the end of a sentence, or null if there is none.</returns>
     public static string? ProblemOf(string text)
     {
         if (ConnectionUrl.IsUrl(text))
@@ -98,8 +98,8 @@ internal static class ConnectionStrings
             .Where(static part => !part.Contains('='));
     }
 
-    /// <summary>Splits a list of connection strings: an option belongs to the address before it, and the name of a
-    /// service to all addresses before it that have no options. They are its Sentinels.</summary>
+    /// <summary>Splits a comma-separated list of connection strings. An option belongs to the address before it. A
+    /// service name also takes the preceding addresses without options, which are its Sentinels.</summary>
     public static IReadOnlyList<string> Split(string list)
     {
         var all = new List<string>();
@@ -129,16 +129,16 @@ internal static class ConnectionStrings
         return colon > 0 && IsAddress(text) && IsPort(text.AsSpan(colon + 1));
     }
 
-    /// <summary>Whether a text may be shown: it cannot hold a password, nor a piece of one.</summary>
+    /// <summary>Whether a text is safe to display, because it cannot contain any part of a password.</summary>
     public static bool IsShowable(string text) =>
         text.AsSpan().IndexOfAny(",;@=") < 0 && !text.Contains("//", StringComparison.Ordinal);
 
-    /// <summary>Whether a text is <c>HOST</c> or <c>HOST:PORT</c>. StackExchange.Redis reads a URL as a host name,
-    /// which logs show; it may hold a password.</summary>
+    /// <summary>Whether a text is <c>HOST</c> or <c>HOST:PORT</c>. A URL is not: StackExchange.Redis would use it as a
+    /// host name and log it, with its password.</summary>
     public static bool IsAddress(string text) =>
         !text.Contains('@') && !text.Contains(' ') && !text.Contains("//", StringComparison.Ordinal) && HasPort(text);
 
-    /// <summary>Whether what stands behind the only colon, if there is one, is a port.</summary>
+    /// <summary>Whether the text after a single colon, if there is one, is a valid port.</summary>
     private static bool HasPort(string text)
     {
         var colon = text.IndexOf(':', StringComparison.Ordinal);
@@ -164,7 +164,7 @@ internal static class ConnectionStrings
                 : $"has an option that StackExchange.Redis does not know ({place})";
     }
 
-    /// <summary>Whether a connection string has an option.</summary>
+    /// <summary>Whether a connection string sets an option.</summary>
     public static bool Names(string text, string option) => text.Split(',', StringSplitOptions.TrimEntries).Any(
         part => part.Split('=')[0].TrimEnd().Equals(option, StringComparison.OrdinalIgnoreCase));
 
@@ -181,7 +181,8 @@ internal static class ConnectionStrings
         return options;
     }
 
-    /// <summary>A known option takes a value, or refuses it even where unknown options are ignored.</summary>
+    /// <summary>Whether StackExchange.Redis knows an option: it either accepts a value, or rejects it even when it
+    /// ignores unknown options.</summary>
     private static bool IsOption(string name) => name.Length > 0 && name.All(char.IsAsciiLetter)
         && (Parses($"host:1,{name}=?") || !Parses($"host:1,{name}=?", ignoreUnknown: true));
 
@@ -198,7 +199,7 @@ internal static class ConnectionStrings
         }
     }
 
-    /// <summary>In any case; an option that is much longer or shorter is not looked at.</summary>
+    /// <summary>The case-insensitive edit distance, which is not computed if the lengths differ too much.</summary>
     private static int Typos(string option, string name) => Math.Abs(option.Length - name.Length) > MostTypos
         ? int.MaxValue
         : Spelling.Distance(option.ToUpperInvariant(), name.ToUpperInvariant());

@@ -3,9 +3,9 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>A connection string that begins with a URL, as hosters give them out:
-/// <c>redis://USER:PASSWORD@HOST:PORT/DATABASE</c>, or <c>rediss://</c> for TLS, and then what may follow
-/// <c>HOST:PORT</c>. What is wrong with one is said without any of its text.</summary>
+/// <summary>Parses a connection string that begins with a URL, as hosting providers issue them:
+/// <c>redis://USER:PASSWORD@HOST:PORT/DATABASE</c>, or <c>rediss://</c> for TLS, optionally followed by options. Error
+/// messages never quote the text.</summary>
 internal sealed class ConnectionUrl
 {
     private const string Plain = "redis://";
@@ -21,19 +21,18 @@ internal sealed class ConnectionUrl
     {
     }
 
-    /// <summary>The same connection string with <c>HOST:PORT</c> in place of the URL, so without its user, password,
+    /// <summary>The connection string with <c>HOST:PORT</c> instead of the URL, and so without its user, password,
     /// database and TLS.</summary>
     public string Rest { get; private set; } = "";
 
-    /// <summary>Whether a text begins as such a URL does.</summary>
+    /// <summary>Whether a text begins with a Redis URL scheme.</summary>
     public static bool IsUrl(string text) =>
         text.StartsWith(Plain, StringComparison.OrdinalIgnoreCase)
         || text.StartsWith(Tls, StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Reads a connection string that begins with a URL.</summary>
-    /// <param name="text">The connection string.</param>
-    /// <param name="url">What it says; of use when nothing is wrong.</param>
-    /// <returns>What is wrong, as the end of a sentence; null when nothing is.</returns>
+    /// <summary>Parses a connection string that begins with a URL.</summary>
+    /// <param name="url">The result, which is valid only if there is no problem.</param>
+    /// <returns>The problem as the end of a sentence, or null if there is none.</returns>
     public static string? Read(string text, out ConnectionUrl url)
     {
         var comma = text.IndexOf(',', StringComparison.Ordinal);
@@ -45,7 +44,7 @@ internal sealed class ConnectionUrl
         var database = slash < 0 ? "" : first[(slash + 1)..];
         var host = slash < 0 ? first[(at + 1)..] : first[(at + 1)..slash];
 
-        // With a service of Sentinel another port is meant.
+        // Sentinel has a different default port.
         var hasPort = host.LastIndexOf(':') > host.LastIndexOf(']')
             || ConnectionStrings.Names(options, "serviceName");
         url.Rest = (hasPort ? host : $"{host}:{DefaultPort}") + options;
@@ -56,7 +55,8 @@ internal sealed class ConnectionUrl
                 : url.ReadDatabase(database));
     }
 
-    /// <summary>Adds what <see cref="Rest"/> leaves out. An option that follows the URL overrides it.</summary>
+    /// <summary>Applies the parts that <see cref="Rest"/> leaves out. An option after the URL takes
+    /// precedence.</summary>
     public void ApplyTo(ConfigurationOptions options)
     {
         options.User ??= _user;

@@ -4,8 +4,9 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>Brings the connections to one Redis back to its master. A master that became a replica keeps its
-/// connections, while another server that they name, or another one behind the same address, has taken over.</summary>
+/// <summary>Moves the connections of one Redis to its new master after a failover. A demoted master keeps its
+/// connections open, while the new master is another server in the connection string, or another one behind the same
+/// address.</summary>
 internal sealed class MasterRediscovery
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
@@ -14,12 +15,12 @@ internal sealed class MasterRediscovery
     private readonly TimeProvider _time;
     private readonly OpenSockets _sockets = new();
 
-    /// <summary>Closed ones go by themselves.</summary>
+    /// <summary>Weak references, so that closed connections are collected.</summary>
     private readonly ConditionalWeakTable<IConnectionMultiplexer, MasterRediscovery> _connections = [];
     private bool _isUnderWay;
 
-    /// <param name="options">How connections are made; null for the application's, which is never ended here.</param>
-    /// <param name="time">The clocks.</param>
+    /// <param name="options">The options for new connections; null for the application's connection, which is never
+    /// closed here.</param>
     public MasterRediscovery(ConfigurationOptions? options, TimeProvider time)
     {
         _options = options;
@@ -27,20 +28,20 @@ internal sealed class MasterRediscovery
         options?.BeforeSocketConnect += (_, _, socket) => _sockets.Add(socket);
     }
 
-    /// <summary>Another of the servers that the connections name is the master now.</summary>
+    /// <summary>Raised when another server of the connection string has become the master.</summary>
     public event Action? Found;
 
-    /// <summary>Whether only replicas are left behind one of the connections.</summary>
+    /// <summary>Whether one of the connections reaches only replicas.</summary>
     public bool HasNoMaster => Connected.Any(static connection => !MastersOf(connection).Any());
 
     private IEnumerable<IConnectionMultiplexer> Connected =>
         _connections.Select(static entry => entry.Key).Where(static connection => connection.IsConnected);
 
-    /// <summary>The one master that all connections lead to; otherwise null.</summary>
+    /// <summary>The one master that all connections lead to, or null.</summary>
     private EndPoint? Master =>
         !HasNoMaster && Connected.SelectMany(MastersOf).Distinct().ToArray() is [var master] ? master : null;
 
-    /// <summary>Makes a connection. StackExchange.Redis goes on trying by itself.</summary>
+    /// <summary>Opens a connection. StackExchange.Redis reconnects by itself.</summary>
     public async Task<IConnectionMultiplexer> ConnectAsync()
     {
         var connection = await ConnectionMultiplexer.ConnectAsync(_options!).ConfigureAwait(false);
@@ -52,10 +53,10 @@ internal sealed class MasterRediscovery
 
     public void Add(IConnectionMultiplexer connection) => _connections.TryAdd(connection, this);
 
-    /// <summary>Lets go of all connections, which ends the search.</summary>
+    /// <summary>Forgets all connections, which ends the search.</summary>
     public void Clear() => _connections.Clear();
 
-    /// <summary>Searches if the client library knows that there is no master.</summary>
+    /// <summary>Starts a search if the client library knows of no master.</summary>
     public void BeginIfLost()
     {
         if (HasNoMaster)
@@ -64,7 +65,7 @@ internal sealed class MasterRediscovery
         }
     }
 
-    /// <summary>Searches in the background, once a second until there is a master.</summary>
+    /// <summary>Searches in the background, once a second, until there is a master.</summary>
     public void Begin()
     {
         if (!Interlocked.Exchange(ref _isUnderWay, true))
@@ -95,7 +96,7 @@ internal sealed class MasterRediscovery
         var before = Master;
         await Task.WhenAll(Connected.Select(static connection => connection.ConfigureAsync())).ConfigureAwait(false);
 
-        // While the address leads to no master either, the connections stay: they tell operators why.
+        // While the address leads to no master either, the connections stay open, so that errors name the cause.
         var isElsewhere = !IsFound() && await LeadsToMasterAsync().ConfigureAwait(false);
         if (IsFound())
         {

@@ -4,16 +4,17 @@ using System.Runtime.CompilerServices;
 
 namespace LockActors.Redis;
 
-/// <summary>The sockets of some connections to Redis. The client library has no call that makes them anew.</summary>
+/// <summary>Tracks the sockets of Redis connections, in order to force a reconnect. The client library has no call for
+/// that.</summary>
 internal sealed class OpenSockets
 {
-    /// <summary>Ended ones go by themselves.</summary>
+    /// <summary>Weak references, so that closed sockets are collected.</summary>
     private readonly ConditionalWeakTable<Socket, OpenSockets> _open = [];
 
     public void Add(Socket socket) => _open.TryAdd(socket, this);
 
-    /// <summary>Ends all: the client library connects again, and keeps its subscriptions.</summary>
-    /// <param name="master">Where a socket may lead and stay. Default: nowhere.</param>
+    /// <summary>Shuts the sockets down. The client library then reconnects, and restores its subscriptions.</summary>
+    /// <param name="master">An address whose sockets stay open. Default: none.</param>
     public void Reconnect(IPEndPoint? master = null)
     {
         foreach (var (socket, _) in _open)
@@ -28,7 +29,7 @@ internal sealed class OpenSockets
             }
             catch (Exception error) when (error is SocketException or ObjectDisposedException)
             {
-                // It has ended, or is not made yet.
+                // The socket is already closed, or not yet connected.
             }
         }
     }

@@ -8,10 +8,10 @@ using StackExchange.Redis.Configuration;
 
 namespace LockActors.Redis;
 
-/// <summary>Leads each connection to the master that Sentinel names at that moment, and ends the open ones when
-/// it names another one.</summary>
-/// <remarks>StackExchange.Redis itself connects to the replicas as well. An old master that comes back it takes for the
-/// master until Sentinel has made it a replica, some 10 s later: held locks were granted again there.</remarks>
+/// <summary>Routes each connection to the master that Sentinel currently names, and closes open connections after a
+/// failover.</summary>
+/// <remarks>StackExchange.Redis by itself also connects to the replicas. It treats an old master that returns as the
+/// master until Sentinel demotes it, about 10 s later, and held locks could be granted again there.</remarks>
 internal sealed class SentinelTunnel : Tunnel, IAsyncDisposable
 {
     private const int DefaultPort = 26379;
@@ -33,14 +33,14 @@ internal sealed class SentinelTunnel : Tunnel, IAsyncDisposable
         _sentinels.AbortOnConnectFail = false;
         _sentinels.BacklogPolicy = BacklogPolicy.FailFast;
 
-        // All are asked, and one that hangs must leave time to connect to the master.
+        // Every Sentinel is asked, and one that hangs must leave time to connect to the master.
         _sentinels.AsyncTimeout = Math.Min(options.AsyncTimeout, options.ConnectTimeout / 2);
     }
 
-    /// <summary>Where the Sentinels are.</summary>
+    /// <summary>The addresses of the Sentinels.</summary>
     public EndPointCollection EndPoints => _sentinels.EndPoints;
 
-    /// <summary>Has a connection with these options go through a tunnel, if they name a service of Sentinel.</summary>
+    /// <summary>Installs a tunnel in the options, if they name a Sentinel service.</summary>
     public static void Dig(ConfigurationOptions options)
     {
         if (string.IsNullOrEmpty(options.ServiceName) || options.Tunnel is not null)
@@ -57,7 +57,7 @@ internal sealed class SentinelTunnel : Tunnel, IAsyncDisposable
         options.Tunnel = tunnel;
         options.ServiceName = null;
 
-        // One server as far as the client library knows, wherever it is.
+        // The client library sees a single server, wherever the master is.
         for (var at = options.EndPoints.Count - 1; at > 0; at--)
         {
             options.EndPoints.RemoveAt(at);
@@ -131,9 +131,9 @@ internal sealed class SentinelTunnel : Tunnel, IAsyncDisposable
         _ => "",
     };
 
-    /// <summary>The master's address; null when no Sentinel tells one. One that started from an old file names a master
-    /// of the past, so the latest failover counts, and then the number of Sentinels.</summary>
-    /// <remarks>StackExchange.Redis loses what is thrown here.</remarks>
+    /// <summary>Finds the master's address, or null if no Sentinel names one. A Sentinel that started from an old file
+    /// may name a former master, so the latest failover decides, and then the majority.</summary>
+    /// <remarks>StackExchange.Redis swallows exceptions from this method.</remarks>
     private async Task<EndPoint?> FindAsync()
     {
         try
@@ -148,7 +148,7 @@ internal sealed class SentinelTunnel : Tunnel, IAsyncDisposable
         }
         catch (Exception error) when (error is RedisException or TimeoutException or IOException)
         {
-            // The attempt that follows says why: it goes to the Sentinel.
+            // The connection attempt then goes to the Sentinel itself, and reports the cause.
             return null;
         }
     }
@@ -157,7 +157,7 @@ internal sealed class SentinelTunnel : Tunnel, IAsyncDisposable
     {
         try
         {
-            // In this order, so that no old address gets a new epoch.
+            // The epoch is read first, so that an old address never gets a new epoch.
             var epoch = await EpochAsync(sentinel).ConfigureAwait(false);
             return (await sentinel.SentinelGetMasterAddressByNameAsync(_service).ConfigureAwait(false), epoch);
         }
@@ -167,7 +167,7 @@ internal sealed class SentinelTunnel : Tunnel, IAsyncDisposable
         }
     }
 
-    /// <summary>The number of the last failover that a Sentinel knows; 0 where an access rule hides it.</summary>
+    /// <summary>The number of the last failover that a Sentinel knows, or 0 if an ACL hides it.</summary>
     private async Task<long> EpochAsync(IServer sentinel)
     {
         try
@@ -199,8 +199,8 @@ internal sealed class SentinelTunnel : Tunnel, IAsyncDisposable
         return sentinels;
     }
 
-    /// <summary>A master that hangs, or does not know yet that it is none, keeps its connections. Sentinel names
-    /// the new one before it sends this, so some may lead there already.</summary>
+    /// <summary>Closes the connections to the old master, which keeps them open if it hangs or has not learned of its
+    /// demotion. Connections that already lead to the new master stay.</summary>
     private void OnSwitched(RedisChannel channel, RedisValue message)
     {
         if ($"{message}".Split(' ') is [var service, .., var host, var port] && service == _service)

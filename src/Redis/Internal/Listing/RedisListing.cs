@@ -7,8 +7,6 @@ namespace LockActors.Redis;
 /// every lease is on a majority too.</summary>
 /// <param name="masters">The one Redis, or the masters of the quorum.</param>
 /// <param name="judge">Decides from the masters' states which leases a lock has.</param>
-/// <param name="options">The options of the store.</param>
-/// <param name="time">The clocks.</param>
 internal sealed class RedisListing(
     IReadOnlyList<RedisMaster> masters,
     Func<MasterState[], StoredState> judge,

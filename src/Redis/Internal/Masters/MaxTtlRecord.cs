@@ -4,9 +4,9 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>Records this instance's <c>MaxTtl</c> on the masters of a quorum, and warns once if the instance before it
-/// had another. The instance with the smaller value lets a restarted master vote while longer leases are still valid.
-/// </summary>
+/// <summary>Records this instance's <c>MaxTtl</c> on the masters of a quorum, and warns once if the previous instance
+/// had a different one. The instance with the smaller value would let a restarted master vote while longer leases are
+/// still valid.</summary>
 internal sealed class MaxTtlRecord(RedisLeaseOptions options, ILogger log)
 {
     private bool _hasWarned;

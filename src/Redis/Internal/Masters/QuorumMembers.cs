@@ -2,9 +2,9 @@ using System.Collections.Concurrent;
 
 namespace LockActors.Redis;
 
-/// <summary>The masters of a quorum, by what they say of themselves. A Redis that is named twice, under whatever names,
-/// has one vote: with two it could be a majority that excludes no client.</summary>
-/// <param name="minimumAge">How long a master must have run before it votes; zero where all do.</param>
+/// <summary>The masters of a quorum, by their run ids. A Redis that is configured twice, under any names, gets one
+/// vote, because with two it could form a majority that does not overlap another.</summary>
+/// <param name="minimumAge">The uptime that a master needs before it votes; zero if all vote at once.</param>
 /// <param name="maxTtl">Compares <c>MaxTtl</c> with that of other instances.</param>
 internal sealed class QuorumMembers(TimeSpan minimumAge, MaxTtlRecord maxTtl)
 {
@@ -14,10 +14,11 @@ internal sealed class QuorumMembers(TimeSpan minimumAge, MaxTtlRecord maxTtl)
 
     public MaxTtlRecord MaxTtl => maxTtl;
 
-    /// <summary>Enrols a master. Answers it, or the one that is the same Redis and was there first.</summary>
+    /// <summary>Registers a master under its run id.</summary>
+    /// <returns>The master that registered this run id first.</returns>
     public RedisMaster Register(RedisMaster master, string runId) => _byRunId.GetOrAdd(runId, master);
 
-    /// <summary>Forgets what a master said of itself: its next connection may lead to another Redis.</summary>
+    /// <summary>Unregisters a master, because its next connection may lead to another Redis.</summary>
     public void Forget(RedisMaster master)
     {
         foreach (var entry in _byRunId)

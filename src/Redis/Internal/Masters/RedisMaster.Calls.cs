@@ -4,7 +4,7 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>How commands get to the master, and its replies back.</summary>
+/// <summary>Sending commands to the master, and handling its replies.</summary>
 internal sealed partial class RedisMaster
 {
     private static readonly TimeSpan SlotPause = TimeSpan.FromMilliseconds(20);
@@ -12,7 +12,7 @@ internal sealed partial class RedisMaster
     private readonly LeaseBatches _batches = new();
     private readonly DeadlineTimer<LeaseCall> _deadlines;
 
-    /// <summary>For what counts only when replicas have it; null where they are not waited for.</summary>
+    /// <summary>Sends the changes that must reach replicas; null if replicas are not awaited.</summary>
     private readonly ReplicatedBatches? _replicated;
 
     /// <summary>The leases on their way to a master of a quorum; null for a Redis alone, whose answer is waited for
@@ -21,18 +21,17 @@ internal sealed partial class RedisMaster
 
     private volatile bool _hasEndedCall;
 
-    /// <summary>How long a call has. The first ones connect, in a program whose code is still being compiled.</summary>
-    /// <param name="usual">How long later ones have.</param>
+    /// <summary>Gets the timeout for a call. Until the first call has ended, it is at least the connect timeout,
+    /// because that call must connect, and its code has yet to be compiled.</summary>
+    /// <param name="usual">The timeout of later calls.</param>
     public TimeSpan TimeFor(TimeSpan usual) =>
         _hasEndedCall || usual > _source.ConnectTimeout ? usual : _source.ConnectTimeout;
 
-    /// <summary>Has the master carry out a command, and tells what it said.</summary>
-    /// <param name="command">The command.</param>
-    /// <param name="timeout">How long it may take.</param>
+    /// <summary>Runs a command on the master, and returns its reply.</summary>
     public ValueTask<MasterReply> RunAsync(LeaseCommand command, TimeSpan timeout) =>
         RunAsync(command, timeout, static (_, reply) => reply);
 
-    /// <summary>The same with a conversion of the reply, which saves the caller an asynchronous method.</summary>
+    /// <summary>Runs a command and converts its reply, which saves the caller an async method.</summary>
     public ValueTask<T> RunAsync<T>(LeaseCommand command, TimeSpan timeout, Func<LeaseCall, MasterReply, T> read)
     {
         var call = new AwaitedCall<T>(this, command, timeout, read);
@@ -40,11 +39,11 @@ internal sealed partial class RedisMaster
         return call.Task;
     }
 
-    /// <summary>Asks what the master knows of a lock; null when it did not answer.</summary>
+    /// <summary>Reads the state of a lock, or returns null if the master did not answer.</summary>
     public ValueTask<MasterState?> LoadAsync(LeaseCommand command, TimeSpan timeout) =>
         RunAsync(command, timeout, static (call, _) => call.Result is { } result ? MasterState.Of(result) : null);
 
-    /// <summary>Has the master carry out a command. The call ends in bounded time.</summary>
+    /// <summary>Starts a call, which ends in bounded time.</summary>
     public void Begin(LeaseCall call)
     {
         Changes.Begin();
@@ -89,8 +88,8 @@ internal sealed partial class RedisMaster
     private async Task AskAndVoteAsync(LeaseCall call) =>
         Vote(call, await StandingAsync(call.Timeout).ConfigureAwait(false));
 
-    /// <summary>Redis did not know the script, which it was taught before, or has another marker. So it restarted, and
-    /// may have lost leases, though its connection's end is not noticed yet.</summary>
+    /// <summary>Resends a call that Redis did not run, because it no longer knew the script or had another marker. The
+    /// server has restarted and may have lost leases, although no connection failure has been seen yet.</summary>
     internal void SendAgain(LeaseCall call, Exception reason)
     {
         if (Guard is not null && call.Command.Places)
@@ -110,7 +109,8 @@ internal sealed partial class RedisMaster
         Follow(call, VoteAgainAsync(call));
     }
 
-    /// <summary>A slot of a cluster is moved within a moment, key by key. The call keeps its time limit.</summary>
+    /// <summary>Resends a call after a pause, while a cluster moves the keys of its slot. The call keeps its
+    /// timeout.</summary>
     internal void SendLater(LeaseCall call) => Follow(call, SendLaterAsync(call));
 
     private async Task SendLaterAsync(LeaseCall call)
@@ -171,7 +171,7 @@ internal sealed partial class RedisMaster
 
     private async Task ConnectAndSendAsync(LeaseCall call)
     {
-        // Without a connection it fails at once, and says why there is none.
+        // If Redis is unreachable, the call fails at once with the cause.
         var connection = await ConnectAsync().ConfigureAwait(false);
         if (!call.IsOver)
         {
@@ -196,12 +196,10 @@ internal sealed partial class RedisMaster
         }
     }
 
-    /// <summary>Takes what Redis answered.</summary>
-    /// <param name="call">The call.</param>
-    /// <param name="result"><see cref="RedisScript.Done"/>, what the verb says, or <c>{error}</c>.</param>
-    /// <param name="missing">Which replicas do not have a change that counts only when they do. Default: null, none.
-    /// </param>
-    /// <param name="isAlone">Whether no other call is under way, so that its caller may go on on this thread.</param>
+    /// <summary>Handles the reply to a call.</summary>
+    /// <param name="result"><see cref="RedisScript.Done"/>, the verb's result, or <c>{error}</c>.</param>
+    /// <param name="missing">Describes the replicas that did not acknowledge the change, or null.</param>
+    /// <param name="isAlone">Whether no other call is in flight, so that the caller may resume on this thread.</param>
     internal void Take(LeaseCall call, RedisResult result, string? missing = null, bool isAlone = false)
     {
         if (result.Length == 1)
@@ -219,10 +217,10 @@ internal sealed partial class RedisMaster
         }
     }
 
-    /// <summary>Whatever went wrong, the outcome is not known.</summary>
+    /// <summary>Ends a call with an unknown outcome.</summary>
     internal void Fail(LeaseCall call, Exception error)
     {
-        // Also after the call's time: where calls come one by one, a reply that is one behind always comes late.
+        // Even after the call has timed out: if replies are off by one, each of them arrives late.
         if (error is MismatchedReplyException)
         {
             Abandon(call.Connection!);
@@ -244,7 +242,7 @@ internal sealed partial class RedisMaster
         }
     }
 
-    /// <summary>On the thread of all timers, which must not wait for a log.</summary>
+    /// <summary>Fails a call on the thread pool, because the shared timer thread must not wait for a logger.</summary>
     private void TimeOut(LeaseCall call) => ThreadPool.UnsafeQueueUserWorkItem(
         static call => call.Master.Fail(call, new TimeoutException()), call, preferLocal: false);
 
@@ -264,7 +262,7 @@ internal sealed partial class RedisMaster
         followers?.ForEach(Send);
     }
 
-    /// <summary>The call's caller goes on with a trace of its own.</summary>
+    /// <summary>Starts the call's span, and keeps the caller's activity current.</summary>
     private void BeginTrace(LeaseCall call)
     {
         var caller = Activity.Current;

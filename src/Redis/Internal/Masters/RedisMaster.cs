@@ -20,8 +20,6 @@ internal sealed partial class RedisMaster : IAsyncDisposable
     private bool _hasWarnedOfGarnet;
 
     /// <param name="source">Where its connection comes from.</param>
-    /// <param name="time">The clocks.</param>
-    /// <param name="log">The log.</param>
     /// <param name="members">The quorum that it is a part of.</param>
     public RedisMaster(ConnectionSource source, TimeProvider time, ILogger log, QuorumMembers members)
         : this(source, time, log)
@@ -32,8 +30,6 @@ internal sealed partial class RedisMaster : IAsyncDisposable
 
     /// <summary>A Redis alone.</summary>
     /// <param name="options">How leases are kept there.</param>
-    /// <param name="time">The clocks.</param>
-    /// <param name="log">The log.</param>
     public RedisMaster(RedisLeaseOptions options, TimeProvider time, ILogger log)
         : this(options.Sources(time, watchesRole: options.EffectiveGracePeriod > TimeSpan.Zero)[0], time, log)
     {

@@ -1,12 +1,11 @@
 namespace LockActors.Redis;
 
-/// <summary>Since when the Redis at an address runs, as far as this process can tell. Redis counts its uptime on its
-/// host's wall clock, which may step; what was seen of it is timed on the monotonic clock here, and bounds that.
-/// </summary>
-/// <remarks>Moments are those of the monotonic clock. The caller takes care that calls come one by one.</remarks>
+/// <summary>Estimates when the Redis at an address started. Redis computes its uptime from its host's wall clock, which
+/// may step, so this process bounds it with what it has observed on its own monotonic clock.</summary>
+/// <remarks>All times are monotonic. This class is not thread-safe.</remarks>
 internal sealed class UptimeTracker
 {
-    /// <summary>Redis takes the difference of two moments in whole seconds.</summary>
+    /// <summary>Redis reports its uptime in whole seconds.</summary>
     private static readonly TimeSpan Rounding = TimeSpan.FromSeconds(1);
 
     private string _id = "";
@@ -14,16 +13,17 @@ internal sealed class UptimeTracker
     private TimeSpan _firstSeen;
     private TimeSpan _lastSeen;
 
-    /// <summary>Whether this is the run that was told of last. One that does not tell its id may be another.</summary>
+    /// <summary>Whether a run id is that of the last report. A server that reports no id may be a different
+    /// one.</summary>
     public bool IsKnown(string id) => id.Length > 0 && id == _id;
 
-    /// <summary>The run that was told of was still there.</summary>
+    /// <summary>Records that the server of the last report was still running.</summary>
     public void See(TimeSpan now) => _lastSeen = now;
 
-    /// <summary>Notes what Redis says of itself. Answers when it started, at the latest.</summary>
-    /// <param name="id">Its <c>run_id</c>, another one after each start; empty if it tells none.</param>
+    /// <summary>Records a report of Redis, and returns the latest time at which it can have started.</summary>
+    /// <param name="id">Its <c>run_id</c>, which changes with each start; empty if it reports none.</param>
     /// <param name="uptime">Its <c>uptime_in_seconds</c>.</param>
-    /// <param name="now">When its answer came.</param>
+    /// <param name="now">When the reply arrived.</param>
     public TimeSpan Tell(string id, TimeSpan uptime, TimeSpan now)
     {
         _start = StartOf(id, uptime, now);
@@ -37,11 +37,11 @@ internal sealed class UptimeTracker
         return _start;
     }
 
-    /// <summary>The same without noting it.</summary>
+    /// <summary>Computes the latest possible start time without recording the report.</summary>
     /// <inheritdoc cref="Tell"/>
     public TimeSpan StartOf(string id, TimeSpan uptime, TimeSpan now)
     {
-        // The uptime can only make it younger than what was seen, and not younger than that either.
+        // The reported uptime may move the start later, but not beyond the time when this run was first seen.
         var told = now - uptime + Rounding;
         return IsKnown(id) ? Earlier(Later(told, _start), _firstSeen)
             : Earlier(_id.Length > 0 ? Later(told, _lastSeen) : told, now);

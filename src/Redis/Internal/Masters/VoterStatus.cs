@@ -1,16 +1,16 @@
 namespace LockActors.Redis;
 
-/// <summary>What part a master may take in the votes of its quorum.</summary>
+/// <summary>Whether a master may vote in its quorum.</summary>
 internal enum VoterStatus
 {
-    /// <summary>It has not said enough of itself.</summary>
+    /// <summary>It has not reported its uptime and run id yet.</summary>
     Unknown = 0,
 
-    /// <summary>It started too recently: it may have forgotten leases that are still valid, so it places none.
-    /// One that it still has it keeps, for no other client can have been given it there meanwhile.</summary>
+    /// <summary>It restarted recently and may have lost valid leases, so it writes no new ones. It still extends the
+    /// leases that it has, because it cannot have granted them to another client.</summary>
     Young = 1,
 
-    /// <summary>It is another master under a second name: no vote.</summary>
+    /// <summary>It is another master under a second name, and has no vote.</summary>
     Duplicate = 2,
 
     /// <summary>It votes.</summary>

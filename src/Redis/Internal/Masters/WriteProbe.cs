@@ -3,22 +3,22 @@ using LockActors.Engine;
 
 namespace LockActors.Redis;
 
-/// <summary>Tries what a grant needs: a Redis that is full, a replica by now or cannot save answers reads and refuses
-/// writes.</summary>
-/// <param name="time">The clocks.</param>
+/// <summary>Checks that a store accepts writes. A Redis that is full, cannot save or has become a replica still serves
+/// reads.</summary>
 internal sealed class WriteProbe(TimeProvider time)
 {
-    /// <summary>A master of a quorum has the whole <see cref="RedisLeaseOptions.NodeTimeout"/> for it, as for usual
-    /// leases; for a short one it would have less.</summary>
+    /// <summary>A TTL that gives a master of a quorum the whole <see cref="RedisLeaseOptions.NodeTimeout"/>. A short
+    /// lease would give it less.</summary>
     private static readonly TimeSpan Ttl = LockRequest.DefaultTtl;
 
-    /// <summary>Servers that share a Redis do not try the same key.</summary>
+    /// <summary>A unique key suffix, so that servers which share a Redis do not collide.</summary>
     private readonly string _name = Guid.NewGuid().ToString("N");
     private readonly LeaseId _lease = LeaseId.New();
 
-    /// <summary>Null when the store writes, or why not.</summary>
-    /// <param name="write">What sets a key that is not there.</param>
-    /// <param name="spare">The beginning of a key that is no lock.</param>
+    /// <summary>Writes a test lease.</summary>
+    /// <param name="write">Writes a lease to a key that does not exist.</param>
+    /// <param name="spare">A key prefix that no lock uses.</param>
+    /// <returns>Null if the store accepts writes, otherwise the cause.</returns>
     public async ValueTask<string?> RunAsync(Func<LockKey, StoreEffect, ValueTask<StoreReply>> write, LockKey spare)
     {
         var effect = new StoreEffect
@@ -32,7 +32,7 @@ internal sealed class WriteProbe(TimeProvider time)
             Request = RequestId.New(),
         };
 
-        // A refusal is an answer, too.
+        // A refusal also shows that the store works.
         var reply = await write($"{spare}/{_name}", effect).ConfigureAwait(false);
         return reply.Outcome == StoreOutcome.Failed ? reply.Cause ?? "no answer from the store" : null;
     }

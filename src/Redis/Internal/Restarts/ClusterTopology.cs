@@ -6,13 +6,11 @@ namespace LockActors.Redis;
 /// <summary>Keeps the map of a Redis Cluster current, the client library's and that of the grace periods. By itself the
 /// library can take longer to find a promoted replica than holders have to restore their leases, and it learns of a
 /// moved slot only by using it.</summary>
-/// <param name="periods">The grace periods.</param>
-/// <param name="time">The clocks.</param>
 internal sealed class ClusterTopology(ShardGracePeriods periods, TimeProvider time)
 {
     private static readonly TimeSpan RefreshEvery = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Whether a shard answers a probe within a moment. An error reply is an answer too.</summary>
+    /// <summary>Whether a shard answers a probe promptly. An error reply counts as an answer.</summary>
     public async Task<bool> AnswersSoonAsync(Task probe)
     {
         BackgroundWork.Watch(probe, static _ => { });
@@ -38,9 +36,9 @@ internal sealed class ClusterTopology(ShardGracePeriods periods, TimeProvider ti
         }
     }
 
-    /// <summary>Asks the master of a shard for the map, because it is the first to know that a slot has left it.
-    /// </summary>
-    /// <returns>Whether it answered within a moment.</returns>
+    /// <summary>Asks the master of a shard for the map, because it is the first to know that a slot has left
+    /// it.</summary>
+    /// <returns>Whether it answered promptly.</returns>
     public async Task<bool> RefreshFromMasterAsync(IConnectionMultiplexer connection, GracePeriod grace)
     {
         var master = periods.MasterOf(grace);
@@ -62,7 +60,7 @@ internal sealed class ClusterTopology(ShardGracePeriods periods, TimeProvider ti
     private static HashSet<EndPoint> MastersOf(IConnectionMultiplexer connection) =>
         [.. connection.GetServers().Where(static server => !server.IsReplica).Select(static server => server.EndPoint)];
 
-    /// <summary>The library takes the reply over too.</summary>
+    /// <summary>Reads the map from one node. The client library also applies the reply.</summary>
     private async Task AskAsync(IConnectionMultiplexer connection, IServer server)
     {
         ClusterConfiguration? cluster;
@@ -80,7 +78,7 @@ internal sealed class ClusterTopology(ShardGracePeriods periods, TimeProvider ti
 
     /// <summary>An application's connection without <c>allowAdmin</c> reads the map only when it configures itself. It
     /// ignores that request while an earlier one is under way.</summary>
-    /// <returns>The new map of a server; null if there is none within a moment.</returns>
+    /// <returns>The server's new map, or null if none arrives promptly.</returns>
     private async Task<ClusterConfiguration?> ReconfigureAsync(IConnectionMultiplexer connection, IServer server)
     {
         var before = server.ClusterConfiguration;

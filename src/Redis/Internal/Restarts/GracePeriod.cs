@@ -3,13 +3,11 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>When one Redis, or one shard of a cluster, may get new leases. A server that restarted, or a replica that
-/// took over, may have lost some, and their holders restore them first.</summary>
-/// <remarks>Also where replicas are waited for: <c>WAIT</c> does not say which of them have a lease, and on one whose
-/// clock is ahead it has expired.</remarks>
+/// <summary>The grace period of one Redis, or of one shard of a cluster, during which it accepts no new leases. A
+/// restarted server or a promoted replica may have lost leases, and their holders restore them first.</summary>
+/// <remarks>It applies even if replicas are awaited: <c>WAIT</c> does not say which of them have a lease, and it may
+/// have expired on one whose clock is ahead.</remarks>
 /// <param name="keys">The keys that identify the server: <see cref="RedisKeys.Serving"/>.</param>
-/// <param name="length">How long the holders have.</param>
-/// <param name="time">The clocks.</param>
 internal sealed class GracePeriod(RedisKey[] keys, TimeSpan length, TimeProvider time)
 {
     private readonly Lock _gate = new();
@@ -23,7 +21,7 @@ internal sealed class GracePeriod(RedisKey[] keys, TimeSpan length, TimeProvider
 
     public RedisKey[] Keys => keys;
 
-    /// <summary>Whether a lease may be written now. While the server is not known it may not.</summary>
+    /// <summary>Whether a new lease may be written now. It is false while the server is unknown.</summary>
     public bool IsOver { get; private set => Volatile.Write(ref field, value); }
 
     /// <summary>Whether the server has reported when its grace period began.</summary>
@@ -38,13 +36,13 @@ internal sealed class GracePeriod(RedisKey[] keys, TimeSpan length, TimeProvider
     /// <summary>What a script must find before it writes a new lease; null where scripts cannot read it.</summary>
     public ServerMarker? Expected => _expected;
 
-    /// <summary>Says why no lock is granted.</summary>
+    /// <summary>Explains why no lock is granted, for error messages.</summary>
     public static string Describe(string master, TimeSpan left) => string.Create(
         CultureInfo.InvariantCulture,
         $"{master} restarted or took over and may have forgotten leases, so it grants no lock for another "
         + $"{OptionRanges.Show(TimeSpan.FromSeconds(Math.Ceiling(left.TotalSeconds)))} (GracePeriod)");
 
-    /// <summary>How long no lease may be written yet; null while the server is not known.</summary>
+    /// <summary>The remaining time of the grace period, or null while the server is unknown.</summary>
     public TimeSpan? Left()
     {
         lock (_gate)
@@ -55,7 +53,7 @@ internal sealed class GracePeriod(RedisKey[] keys, TimeSpan length, TimeProvider
         }
     }
 
-    /// <summary>The next reply may be another server's.</summary>
+    /// <summary>Forgets the server, because the next reply may come from another one.</summary>
     public void Invalidate()
     {
         lock (_gate)
@@ -64,12 +62,12 @@ internal sealed class GracePeriod(RedisKey[] keys, TimeSpan length, TimeProvider
             IsOver = false;
             _generation++;
 
-            // A probe that is under way may wait for a server that is gone.
+            // A probe in flight may be waiting for a server that is gone.
             _probe = null;
         }
     }
 
-    /// <summary>Returns the probe that is under way, or starts one.</summary>
+    /// <summary>Returns the probe in flight, or starts one.</summary>
     public Task ProbeOnce(Func<GracePeriod, Task> probe)
     {
         lock (_gate)
@@ -80,15 +78,14 @@ internal sealed class GracePeriod(RedisKey[] keys, TimeSpan length, TimeProvider
         }
     }
 
-    /// <summary>Takes what the server reported.</summary>
-    /// <param name="report">The report.</param>
-    /// <param name="generation">The generation in which it was asked.</param>
-    /// <returns>Whether another server answered before, or this one has lost its data since.</returns>
+    /// <summary>Applies a server's report.</summary>
+    /// <param name="generation">The generation in which the probe began.</param>
+    /// <returns>Whether the server has changed or lost its data since the previous report.</returns>
     public bool Update(ServerReport report, long generation)
     {
         lock (_gate)
         {
-            // It stays so: the server that is asked next may be the replica, which has none of its own yet.
+            // This is never reset: the next server may be the promoted replica, which has no replica yet.
             if (!_isReplicated && report is { IsReplicated: true, ShowsFailovers: true })
             {
                 _isReplicated = true;
@@ -119,8 +116,8 @@ internal sealed class GracePeriod(RedisKey[] keys, TimeSpan length, TimeProvider
         }
     }
 
-    /// <summary>Takes <see cref="DropIfUnchanged"/> back. In a cluster a script also misses the marker while the slot
-    /// of its lock is being moved.</summary>
+    /// <summary>Undoes <see cref="DropIfUnchanged"/>. In a cluster a script also misses the marker while the slot of
+    /// its lock is being moved.</summary>
     public void ExpectAgain()
     {
         lock (_gate)

@@ -4,12 +4,10 @@ namespace LockActors.Redis;
 
 /// <summary>Holds new leases back until the grace period of their server is over. A Redis outside a quorum has no other
 /// master that knows what it lost; only the holders do.</summary>
-/// <param name="master">The Redis.</param>
 /// <param name="monitor">Knows the grace periods.</param>
-/// <param name="time">The clocks.</param>
 internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monitor, TimeProvider time)
 {
-    /// <summary>A request is held for so long at most. If more of a grace period is left, it is refused with the
+    /// <summary>The longest time for which a request waits. If more of the grace period is left, it fails with the
     /// reason.</summary>
     private static readonly TimeSpan LongestHold = TimeSpan.FromSeconds(3);
 
@@ -22,7 +20,8 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
     public bool IsInGracePeriod(RedisKey key) =>
         monitor.Periods.Of(key) is { IsOver: false } grace && grace.Left() > TimeSpan.Zero;
 
-    /// <summary>The same, after a probe of a server that is not known yet; null if that does not end in time.</summary>
+    /// <summary>Probes the key's server if necessary, and returns whether it is in its grace period; null after the
+    /// timeout.</summary>
     public async ValueTask<bool?> IsInGracePeriodAsync(RedisKey key, TimeSpan timeout)
     {
         var until = time.Monotonic() + timeout;
@@ -59,7 +58,7 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
         }
     }
 
-    /// <summary>Takes back a call that waited for its connection, if another server may answer by now.</summary>
+    /// <summary>Withdraws a call that waited for its connection, if the server may have changed meanwhile.</summary>
     public bool TakesBack(LeaseCall call)
     {
         if (!call.Command.Places || PeriodOf(call).IsOver)
@@ -82,7 +81,7 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
             monitor.Invalidate(grace);
         }
 
-        // A server that forgets its scripts all the time gets them with each call.
+        // A server that keeps losing its scripts gets the script's text with the call.
         call.Epoch = null;
         master.Follow(call, SendInTimeAsync(call, missedMarker ? call.Marker : null));
     }
@@ -91,7 +90,7 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
 
     private bool TrySend(LeaseCall call, GracePeriod grace)
     {
-        // In this order: a marker that is newer than the decision would let the call into a new grace period.
+        // The marker is read first. A marker that is newer than the check would let the call into a new grace period.
         call.Marker = grace.Expected;
         if (!grace.IsOver)
         {
@@ -125,7 +124,7 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
             }
             else if (left > TimeSpan.Zero)
             {
-                // The lease's time counts from before it was asked for, so it is asked for anew, with another token.
+                // The lease's TTL counts from before the request, so the actor is made to ask again, with a new token.
                 master.SetTimeout(call, left + call.Timeout);
                 await Task.Delay(left, time).ConfigureAwait(false);
                 master.End(call, new MasterReply(MasterResultCode.FenceTooLow, Fence: call.Command.Token));

@@ -2,8 +2,6 @@ namespace LockActors.Redis;
 
 /// <summary>The revokes of this process whose leases could still be valid. A server that loses data may lose a revoke
 /// too, so they are repeated.</summary>
-/// <param name="maxTtl">The longest time to live.</param>
-/// <param name="time">The clocks.</param>
 internal sealed class RecentRevokes(TimeSpan maxTtl, TimeProvider time)
 {
     private const int Capacity = 1024;
@@ -11,8 +9,8 @@ internal sealed class RecentRevokes(TimeSpan maxTtl, TimeProvider time)
     private readonly Lock _gate = new();
     private readonly List<(LeaseCommand Command, TimeSpan Until)> _revokes = [];
 
-    /// <param name="command">The revoke.</param>
-    /// <param name="left">How long its lease had left.</param>
+    /// <summary>Remembers a revoke.</summary>
+    /// <param name="left">The remaining time of the revoked lease.</param>
     public void Add(LeaseCommand command, TimeSpan left)
     {
         lock (_gate)

@@ -55,7 +55,7 @@ internal sealed class RestartMonitor : IDisposable
     public bool MayHaveEndedLeases =>
         Volatile.Read(ref _changedAt) is > long.MinValue and var at && _time.Monotonic().Ticks - at < _maxTtl.Ticks;
 
-    /// <summary>Any server may be another one from now on. Probes each until it answers.</summary>
+    /// <summary>Forgets all servers, because any of them may have changed, and probes each until it answers.</summary>
     public void Invalidate()
     {
         foreach (var grace in Periods.All)
@@ -66,7 +66,7 @@ internal sealed class RestartMonitor : IDisposable
         RetryUntilKnown();
     }
 
-    /// <summary>The same for the server of one grace period.</summary>
+    /// <summary>Forgets the server of one grace period, and probes it until it answers.</summary>
     public void Invalidate(GracePeriod grace)
     {
         grace.Invalidate();
@@ -138,7 +138,7 @@ internal sealed class RestartMonitor : IDisposable
         }
     }
 
-    /// <summary>Of several servers, one may be a replica by now.</summary>
+    /// <summary>Searches for the master, because the probed server may have become a replica.</summary>
     private void OnProbeFailed(Exception error)
     {
         if (!Periods.IsCluster && (error is IOException || ServerErrors.IsOfReplica(error) || _search.HasNoMaster))
@@ -172,7 +172,7 @@ internal sealed class RestartMonitor : IDisposable
         {
             if (wasKnown)
             {
-                // A replica may take over at any moment, and no connection need end for that.
+                // A replica may be promoted at any moment, without any connection closing.
                 Invalidate(grace);
                 return;
             }
@@ -233,7 +233,7 @@ internal sealed class RestartMonitor : IDisposable
             [grace.Marker, Guid.NewGuid().ToString("N"), _time.GetUtcNow().ToUnixTimeMilliseconds(), RedisValue.Null];
         if (teaches)
         {
-            // Before the question and on the same connection: a server that lacks the script later is another one.
+            // Load the script first, on the same connection: a server that lacks it later has restarted.
             var route = Periods.IsCluster ? grace.Keys[..1] : [];
             BackgroundWork.Watch(
                 _master.EvaluateAsync(connection, LeaseScripts.Leases, ["", RedisValue.Null], route), static _ => { });

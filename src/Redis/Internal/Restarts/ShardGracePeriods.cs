@@ -21,9 +21,6 @@ internal sealed class ShardGracePeriods
     private ClusterConfiguration? _lastOfLibrary;
     private SlotHighWaterMarks? _tags;
 
-    /// <param name="prefix">What the names of all keys begin with.</param>
-    /// <param name="length">The length of a grace period.</param>
-    /// <param name="time">The clocks.</param>
     public ShardGracePeriods(string prefix, TimeSpan length, TimeProvider time)
     {
         _prefix = prefix;
@@ -42,8 +39,8 @@ internal sealed class ShardGracePeriods
     /// <summary>The master of a grace period's shard, as far as is known; null outside a cluster.</summary>
     public EndPoint? MasterOf(GracePeriod grace) => ShardOf(grace)?.Master.EndPoint;
 
-    /// <summary>Takes over what the client library has learned of a cluster's shards since the last call. Does nothing
-    /// for a single Redis.</summary>
+    /// <summary>Applies what the client library has learned about a cluster's shards since the last call. It does
+    /// nothing for a single Redis.</summary>
     public void Update(IConnectionMultiplexer connection)
     {
         var cluster = connection.GetServers()
@@ -59,7 +56,7 @@ internal sealed class ShardGracePeriods
         }
     }
 
-    /// <summary>Takes over what a node has just reported of the shards.</summary>
+    /// <summary>Applies the shard map that a node has just reported.</summary>
     public void Update(IConnectionMultiplexer connection, ClusterConfiguration cluster)
     {
         lock (_gate)

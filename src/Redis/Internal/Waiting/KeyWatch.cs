@@ -2,9 +2,8 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>Listens for the end of a key that a foreign client holds. Redis tells of it only where
-/// <c>notify-keyspace-events</c> includes <c>K</c> with <c>g</c> and <c>x</c> (or <c>A</c>); elsewhere this stays
-/// silent.</summary>
+/// <summary>Subscribes to the deletion or expiry of a key that a third-party client holds. Redis sends these events
+/// only if <c>notify-keyspace-events</c> includes <c>K</c> with <c>g</c> and <c>x</c> (or <c>A</c>).</summary>
 internal sealed class KeyWatch : IDisposable
 {
     private readonly ISubscriber _subscriber;
@@ -31,7 +30,7 @@ internal sealed class KeyWatch : IDisposable
             return null;
         }
 
-        // Of this kind, because the application's connection may put a prefix before the names of other channels.
+        // A keyspace channel, because the application's connection may add a prefix to other channel names.
         var channel = RedisChannel.KeySpaceSingleKey(name, connection.GetDatabase().Database);
         var watch = new KeyWatch(connection.GetSubscriber(), channel, onFreed);
         BackgroundWork.Run(() => watch._subscriber.SubscribeAsync(channel, watch._handler), Ignore);
@@ -40,7 +39,7 @@ internal sealed class KeyWatch : IDisposable
 
     public void Dispose() => BackgroundWork.Run(() => _subscriber.UnsubscribeAsync(_channel, _handler), Ignore);
 
-    /// <summary>A hint that cannot be had is done without: the actor looks now and then by itself.</summary>
+    /// <summary>Notifications are only hints, because the actor also polls.</summary>
     private static void Ignore(Exception error)
     {
     }

@@ -3,14 +3,12 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>Where other processes tell this one that they want a lock whose lease may be idle here. Processes that have
-/// the same address hear each other's recalls, which does no harm.</summary>
-/// <param name="prefix">What the names of all locks begin with.</param>
-/// <param name="time">The clocks.</param>
+/// <summary>The pub/sub channel on which other processes recall the leases that this process caches. Processes with the
+/// same address receive each other's recalls, which is harmless.</summary>
 internal sealed class RecallChannel(string prefix, TimeProvider time)
 {
-    /// <summary>The first try fails while the connection for messages is being made. An access rule may forbid every
-    /// one.</summary>
+    /// <summary>The first retry is quick, because subscribing fails while its connection is being opened. Later ones
+    /// back off, because an ACL may forbid it.</summary>
     private static readonly TimeSpan FirstRetry = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan LongestRetry = TimeSpan.FromSeconds(10);
 
@@ -24,7 +22,7 @@ internal sealed class RecallChannel(string prefix, TimeProvider time)
 
     public ushort Address { get; } = (ushort)RandomNumberGenerator.GetInt32(1 << 16);
 
-    /// <summary>Subscribes, unless that was done. True once Redis has confirmed it.</summary>
+    /// <summary>Subscribes if necessary, and returns whether Redis has confirmed the subscription.</summary>
     public bool Listen(IConnectionMultiplexer connection)
     {
         lock (_gate)
@@ -42,7 +40,7 @@ internal sealed class RecallChannel(string prefix, TimeProvider time)
         }
     }
 
-    /// <summary>The connection may be the application's, and outlive this.</summary>
+    /// <summary>Unsubscribes, because the connection may belong to the application and stay open.</summary>
     public void Close()
     {
         if (_connection is { } connection)
@@ -54,7 +52,7 @@ internal sealed class RecallChannel(string prefix, TimeProvider time)
 
     private async Task SubscribeAsync(IConnectionMultiplexer connection)
     {
-        // The client library keeps the handler of a try that failed.
+        // The client library keeps the handler of a failed attempt.
         var subscriber = connection.GetSubscriber();
         var channel = ChannelOf(connection);
         await subscriber.UnsubscribeAsync(channel, OnMessage).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

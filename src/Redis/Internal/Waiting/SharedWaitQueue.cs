@@ -6,24 +6,25 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>The places of this process in the lines of locks (see <see cref="Scripts.LineScripts"/>): one for each lock
-/// that it waits for. All are told of their turns on one channel, so none is missed between a look and the beginning of
-/// its watch.</summary>
+/// <summary>This process's entries in the wait queues that are stored in Redis (see <see cref="Scripts.LineScripts"/>),
+/// one for each lock that it waits for. All notifications arrive on one channel, so none is missed between a poll and
+/// the start of a watch.</summary>
 internal sealed class SharedWaitQueue
 {
-    /// <summary>So often a process that waits looks at least: its place is kept for three times as long.</summary>
+    /// <summary>The longest interval between polls of a waiting process. Its entry in Redis lasts three times as
+    /// long.</summary>
     public static readonly TimeSpan LongestLook = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>So many that locks in use seldom share a place.</summary>
+    /// <summary>The size of the caches below, which makes collisions between active locks rare.</summary>
     private const int RecentLocks = 2048;
 
-    /// <summary>A process that takes a lock again at once looks only so often whether others wait: a look costs as much
-    /// as a fourth of a placing.</summary>
+    /// <summary>How often a process that reacquires a lock in a loop checks for other waiters. A check adds a quarter
+    /// to the cost of a write.</summary>
     private static readonly TimeSpan Unseen = TimeSpan.FromMilliseconds(10);
 
     private readonly ConcurrentDictionary<string, WaitQueueEntry> _places = new(StringComparer.Ordinal);
 
-    // Each lock has its own place here, and one that comes later takes it over.
+    // Direct-mapped caches: each lock has one slot, and a later lock overwrites it.
     private readonly string?[] _passedOn = new string?[RecentLocks];
     private readonly string?[] _queued = new string?[RecentLocks];
     private readonly (string? Name, TimeSpan At)[] _looks = new (string?, TimeSpan)[RecentLocks];
@@ -32,31 +33,29 @@ internal sealed class SharedWaitQueue
     private volatile Task? _listening;
     private IConnectionMultiplexer? _connection;
 
-    /// <param name="prefix">What the names of all locks begin with.</param>
-    /// <param name="database">The database of the locks.</param>
     public SharedWaitQueue(string prefix, int database)
     {
         var ticket = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8));
         Ticket = Encoding.ASCII.GetBytes(ticket);
 
-        // Of this kind, because the application's connection may put a prefix before the names of other channels.
+        // A keyspace channel, because the application's connection may add a prefix to other channel names.
         Channel = Encoding.UTF8.GetBytes(
             string.Create(CultureInfo.InvariantCulture, $"__keyspace@{database}__:{prefix}~"));
         _channel = RedisChannel.KeySpaceSingleKey($"{prefix}~{ticket}", database);
     }
 
-    /// <summary>The name of this process in lines, as it is sent.</summary>
+    /// <summary>The id of this process in wait queues.</summary>
     public RedisValue Ticket { get; }
 
-    /// <summary>What the channels of all tickets begin with, as it is sent.</summary>
+    /// <summary>The prefix of every process's notification channel.</summary>
     public RedisValue Channel { get; }
 
-    /// <summary>Whether this process waits for a lock.</summary>
+    /// <summary>Gets this process's entry for a lock, or null if it does not wait for it.</summary>
     /// <param name="name">The name of the lock's key.</param>
     public WaitQueueEntry? Find(string name) => _places.GetValueOrDefault(name);
 
-    /// <summary>Remembers whether others waited for a lock when this process released it: then it asks for its own
-    /// place, also where no turn keeps it out.</summary>
+    /// <summary>Records whether other processes were waiting when this one released a lock. If so, its next acquire
+    /// goes through the queue, even if no reservation blocks it.</summary>
     public void NotePassedOn(string name, bool othersWait)
     {
         ref var recent = ref _passedOn[PlaceOf(name)];
@@ -70,10 +69,10 @@ internal sealed class SharedWaitQueue
         }
     }
 
-    /// <summary>Whether others waited for a lock when this process released it last.</summary>
+    /// <summary>Whether other processes were waiting when this one last released a lock.</summary>
     public bool HasPassedOn(string name) => _passedOn[PlaceOf(name)] == name;
 
-    /// <summary>Whether a lock that this process takes again at once may go to others first.</summary>
+    /// <summary>Whether a reacquire should go through the queue now, so that other processes get the lock.</summary>
     public bool IsToLook(string name, TimeSpan now)
     {
         ref var last = ref _looks[PlaceOf(name)];
@@ -86,8 +85,8 @@ internal sealed class SharedWaitQueue
         return true;
     }
 
-    /// <summary>A call that enters the wait queue of a lock is about to be sent, before the lock has a place here.
-    /// Unless a message for the lock arrives first, that place needs no poll to begin with.</summary>
+    /// <summary>Records that a call is about to enter a lock's wait queue, before the lock has an entry here. That
+    /// entry then needs no initial poll, unless a notification arrives first.</summary>
     public void NoteQueueing(string name, IConnectionMultiplexer? connection)
     {
         if (_connection == connection && _listening is { IsCompletedSuccessfully: true })
@@ -96,7 +95,8 @@ internal sealed class SharedWaitQueue
         }
     }
 
-    /// <summary>Takes back <see cref="NoteQueueing"/>. False if it was taken back already, or never noted.</summary>
+    /// <summary>Undoes <see cref="NoteQueueing"/>.</summary>
+    /// <returns>False if there was nothing to undo.</returns>
     public bool ForgetQueueing(string name)
     {
         ref var queued = ref _queued[PlaceOf(name)];
@@ -104,10 +104,10 @@ internal sealed class SharedWaitQueue
         return noted == name && ReferenceEquals(Interlocked.CompareExchange(ref queued, null, noted), noted);
     }
 
-    /// <summary>Begins to wait for a lock.</summary>
+    /// <summary>Starts waiting for a lock.</summary>
     public void Enter(WaitQueueEntry place, IConnectionMultiplexer connection)
     {
-        // In the opposite order to OnTurn, so a concurrent message finds the place or causes the first poll.
+        // In the opposite order to OnTurn, so a concurrent notification finds the entry or causes the initial poll.
         _places[place.Name] = place;
         Interlocked.MemoryBarrier();
         if (!ForgetQueueing(place.Name))
@@ -121,7 +121,7 @@ internal sealed class SharedWaitQueue
 
     private static int PlaceOf(string name) => (int)((uint)name.GetHashCode(StringComparison.Ordinal) % RecentLocks);
 
-    /// <summary>The first look enters the line, once a message can be heard.</summary>
+    /// <summary>Requests the initial poll, which enters the wait queue, once notifications can be received.</summary>
     private async Task LookAsync(WaitQueueEntry place, IConnectionMultiplexer connection)
     {
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
@@ -150,7 +150,7 @@ internal sealed class SharedWaitQueue
         Find(name)?.OnFreed();
     }
 
-    /// <summary>A hint that cannot be had is done without: the actor looks now and then by itself.</summary>
+    /// <summary>Notifications are only hints, because the actor also polls.</summary>
     private static void Ignore(Exception error)
     {
     }

@@ -2,12 +2,11 @@ using LockActors.Actors;
 
 namespace LockActors.Redis;
 
-/// <summary>One lock that this process waits for.</summary>
+/// <summary>This process's entry in the wait queue of one lock.</summary>
 /// <param name="name">The name of the lock's key.</param>
-/// <param name="master">The Redis that has the key.</param>
 /// <param name="polls">Throttles the polls of all locks that this process waits for.</param>
-/// <param name="onFreed">Has the actor look again.</param>
-/// <param name="onEnd">Ends the place.</param>
+/// <param name="onFreed">Makes the actor poll the lock.</param>
+/// <param name="onEnd">Removes the entry.</param>
 internal sealed class WaitQueueEntry(
     string name, RedisMaster master, PollThrottle polls, Action onFreed, Action<WaitQueueEntry> onEnd) : IDisposable
 {
@@ -20,14 +19,14 @@ internal sealed class WaitQueueEntry(
 
     public WaiterPolls Polls { get; } = new(polls);
 
-    /// <summary>Whether Redis may have this process in the line.</summary>
+    /// <summary>Whether this process may be in the wait queue in Redis.</summary>
     public bool IsInLine { get; set; } = true;
 
-    /// <summary>How often it was told that the lock may be free.</summary>
+    /// <summary>The number of notifications that the lock may be free.</summary>
     public int Heard => Volatile.Read(ref _heard);
 
-    /// <summary>Subscribes to the end of the key, once. Only a holder that ignores the wait queue makes this
-    /// necessary, so processes that take turns put it off until a poll is refused.</summary>
+    /// <summary>Subscribes once to the deletion of the key. That is needed only for a holder that ignores the wait
+    /// queue, so it is put off until a poll is refused.</summary>
     public void WatchKey()
     {
         lock (_gate)
