@@ -26,7 +26,7 @@ public sealed class MasterReplyTests
             ? RedisResult.Create(list)
             : RedisResult.Create(RedisValue.Unbox(element))).ToArray();
 
-        var read = MasterReply.Of(RedisResult.Create(elements), LeaseScripts.Place.Answers);
+        var read = MasterReply.Of(RedisResult.Create(elements), LeaseVerbs.Place.Answers);
 
         Assert.Equal(MasterReply.Unknown, read);
     }
@@ -34,14 +34,14 @@ public sealed class MasterReplyTests
     [Fact]
     public void Of_AnAnswerThatIsNoList_IsUnknown() => Assert.Equal(
         MasterReply.Unknown,
-        MasterReply.Of(RedisResult.Create((RedisValue)1), LeaseScripts.Place.Answers));
+        MasterReply.Of(RedisResult.Create((RedisValue)1), LeaseVerbs.Place.Answers));
 
     [Fact]
     public void Of_ARefusal_SaysWhoHoldsItAndForHowLong()
     {
         var reply = RedisResult.Create(new RedisValue[] { 2, 1_500, 7 });
 
-        var read = MasterReply.Of(reply, LeaseScripts.Place.Answers);
+        var read = MasterReply.Of(reply, LeaseVerbs.Place.Answers);
 
         Assert.Equal(
             new MasterReply(MasterResultCode.HeldByOther, TimeSpan.FromSeconds(1.5), new FencingToken(7)), read);

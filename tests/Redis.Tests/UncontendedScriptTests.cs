@@ -52,7 +52,7 @@ public sealed partial class UncontendedScriptTests
         await using var rig = await RedisRig.StartAsync();
         var plain = await rig.PlainAsync();
         var verbsAlone = LeaseScripts.Leases.Text.Replace(
-            UncontendedScript.Serve, "local served = {}\n", StringComparison.Ordinal);
+            LeaseScripts.FastPath, "local served = {}\n", StringComparison.Ordinal);
         Assert.NotEqual(LeaseScripts.Leases.Text, verbsAlone);
 
         for (var seed = 1; seed <= 400; seed++)

@@ -58,7 +58,7 @@ internal static class LeaseBatch
             return replies;
         }
 
-        var hasChanged = replies.Length < 0 && (RedisValue)replies == BatchScript.ServerChanged;
+        var hasChanged = replies.Length < 0 && (RedisValue)replies == LeaseScripts.ServerChanged;
         throw hasChanged ? new ServerChangedException() : new MismatchedReplyException();
     }
 

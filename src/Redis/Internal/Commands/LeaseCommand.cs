@@ -7,7 +7,7 @@ namespace LockActors.Redis;
 /// <param name="Keys">The lock's keys in Redis.</param>
 internal sealed record LeaseCommand(LeaseVerb Verb, LockKey Key, RedisKey[] Keys, RedisValue[] Values)
 {
-    /// <summary>The index of the argument of <see cref="LeaseScripts.Extend"/> that carries the
+    /// <summary>The index of the argument of <see cref="LeaseVerbs.Extend"/> that carries the
     /// <see cref="MissingLeasePolicy"/>.</summary>
     private const int Again = 5;
 
@@ -18,17 +18,17 @@ internal sealed record LeaseCommand(LeaseVerb Verb, LockKey Key, RedisKey[] Keys
     public FencingToken Token { get; init; }
 
     /// <summary>Whether the command may grant the lock to a new holder.</summary>
-    public bool Places => Verb == LeaseScripts.PlaceNew || Verb == LeaseScripts.Place || Verb == LineScripts.Queue;
+    public bool Places => Verb == LeaseVerbs.PlaceNew || Verb == LeaseVerbs.Place || Verb == LeaseVerbs.Queue;
 
     /// <summary>Whether a holder or an operator relies on the change surviving a failover. A release need not, because
     /// a released lease that reappears has no holder.</summary>
-    public bool MustOutlastFailover => (Places || Extends || Verb == RevokeScript.Revoke) && !IsReclaim;
+    public bool MustOutlastFailover => (Places || Extends || Verb == LeaseVerbs.Revoke) && !IsReclaim;
 
     /// <summary>Whether the command restores a lease during a grace period, which is too short to wait for
     /// replicas.</summary>
     public bool IsReclaim { get; init; }
 
-    private bool Extends => Verb == LeaseScripts.Extend || Verb == ReaderScripts.ExtendShared;
+    private bool Extends => Verb == LeaseVerbs.Extend || Verb == LeaseVerbs.ExtendShared;
 
     /// <summary>The most time that a lease can have left, or zero if the command does not check that.</summary>
     public TimeSpan Longest { get; init; }

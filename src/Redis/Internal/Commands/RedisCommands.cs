@@ -18,12 +18,12 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
     /// <summary>Writes a lease, or replaces the one that the effect names. The old lease may be missing, because the
     /// actor that released it knows that it is not held.</summary>
     public LeaseCommand Place(LockKey key, in StoreEffect effect) => effect.Old.IsNone && !options.ShortFences
-        ? Placing(LeaseScripts.PlaceNew, key, _keys.Of(key), effect, ValuesOfPlaceNew(key, effect))
-        : Placing(LeaseScripts.Place, key, _keys.Of(key), effect, ValuesOfPlace(key, effect));
+        ? Placing(LeaseVerbs.PlaceNew, key, _keys.Of(key), effect, ValuesOfPlaceNew(key, effect))
+        : Placing(LeaseVerbs.Place, key, _keys.Of(key), effect, ValuesOfPlace(key, effect));
 
     /// <summary>Extends a lease, or checks that it exists.</summary>
     public LeaseCommand Extend(LockKey key, in StoreEffect effect, MissingLeasePolicy ifMissing) => new(
-        LeaseScripts.Extend,
+        LeaseVerbs.Extend,
         key,
         _keys.Of(key),
         [
@@ -50,7 +50,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
     /// <param name="epoch">The epoch that the lease must have. Default: 0, for any.</param>
     public LeaseCommand Remove(
         LockKey key, LeaseId lease, TimeSpan leftAtMost, long lastToken = AnyToken, int epoch = 0) =>
-        new(LeaseScripts.Remove, key, _keys.Of(key), [ValueOf(lease), LeftAtMost(leftAtMost), lastToken, epoch])
+        new(LeaseVerbs.Remove, key, _keys.Of(key), [ValueOf(lease), LeftAtMost(leftAtMost), lastToken, epoch])
         {
             Lease = lease,
         };
@@ -62,7 +62,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         var limit = effect.Lease.IsOfGroup || effect.Old.IsOfGroup ? effect.Limit : NotShared;
         var values = Concat(
             [limit, effect.Permits, line.Ticket, Waited(effect), line.Channel], ValuesOfPlace(key, effect));
-        return Placing(LineScripts.Queue, key, _keys.AllOf(key), effect, values);
+        return Placing(LeaseVerbs.Queue, key, _keys.AllOf(key), effect, values);
     }
 
     /// <summary>Checks that a lease exists, and enters the wait queue.</summary>
@@ -71,7 +71,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         var look = Extend(key, effect, MissingLeasePolicy.Refuse);
         return look with
         {
-            Verb = LineScripts.Await,
+            Verb = LeaseVerbs.Await,
             Keys = _keys.AllOf(key),
             Values = [.. look.Values, line.Ticket, Waited(effect)],
         };
@@ -79,7 +79,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
 
     /// <summary>Removes a lease, and reserves the lock for the first process in the wait queue.</summary>
     public LeaseCommand PassOn(LockKey key, in StoreEffect effect, SharedWaitQueue line) => new(
-        LineScripts.PassOn,
+        LeaseVerbs.PassOn,
         key,
         _keys.LineOf(key),
         [
@@ -93,7 +93,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
 
     /// <summary>Removes a released lease that has a <see cref="StoreEffect.UnsharedEpoch"/>.</summary>
     public LeaseCommand Release(LockKey key, in StoreEffect effect, SharedWaitQueue? line = null) => new(
-        ReleaseScript.Release,
+        LeaseVerbs.Release,
         key,
         _keys.AllOf(key),
         [ValueOf(effect.Lease), effect.UnsharedEpoch, line?.Channel ?? RedisValue.EmptyString])
@@ -103,7 +103,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
 
     /// <summary>Revokes a lease, and all that share its lock.</summary>
     public LeaseCommand Revoke(LockKey key, in StoreEffect effect, SharedWaitQueue? line = null) => new(
-        RevokeScript.Revoke,
+        LeaseVerbs.Revoke,
         key,
         _keys.AllOf(key),
         [ValueOf(effect.Lease), effect.Token.Value, Retention(effect), line?.Channel ?? RedisValue.EmptyString])
@@ -118,7 +118,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         var extend = Extend(key, effect, ifMissing);
         return extend with
         {
-            Verb = ReaderScripts.ExtendShared,
+            Verb = LeaseVerbs.ExtendShared,
             Keys = _keys.AllOf(key),
             Values = [.. extend.Values, line.Ticket, line.Channel, effect.Limit, effect.Permits],
         };
@@ -126,20 +126,20 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
 
     /// <summary>Asks the process that caches a lease to return it.</summary>
     public LeaseCommand Recall(LockKey key, CacheTag lease, SharedWaitQueue line) =>
-        new(LineScripts.Recall, key, _keys.LineOf(key), [line.Channel, (int)lease.Address, key.Value]);
+        new(LeaseVerbs.Recall, key, _keys.LineOf(key), [line.Channel, (int)lease.Address, key.Value]);
 
     /// <summary>Leaves the wait queue.</summary>
     public LeaseCommand Leave(LockKey key, SharedWaitQueue line) =>
-        new(LineScripts.Leave, key, _keys.LineOf(key), [line.Ticket, line.Channel]);
+        new(LeaseVerbs.Leave, key, _keys.LineOf(key), [line.Ticket, line.Channel]);
 
     /// <summary>Removes a key that lasts longer than any lease can.</summary>
     /// <param name="longest">The most time that a lease can have left.</param>
     /// <param name="seen">The only value to remove, or empty for any.</param>
     public LeaseCommand RemoveOverlong(LockKey key, TimeSpan longest, string seen) =>
-        new(LeaseScripts.RemoveOverlong, key, _keys.Of(key), [Milliseconds(longest), seen]);
+        new(LeaseVerbs.RemoveOverlong, key, _keys.Of(key), [Milliseconds(longest), seen]);
 
     /// <summary>Reads the state of a lock.</summary>
-    public LeaseCommand Load(LockKey key) => new(LeaseScripts.Load, key, _keys.Of(key), []);
+    public LeaseCommand Load(LockKey key) => new(LeaseVerbs.Load, key, _keys.Of(key), []);
 
     private static LeaseCommand Placing(
         LeaseVerb verb, LockKey key, RedisKey[] keys, in StoreEffect effect, RedisValue[] values) =>

@@ -6,7 +6,7 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>This process's entries in the wait queues that are stored in Redis (see <see cref="Scripts.LineScripts"/>),
+/// <summary>This process's entries in the wait queues that are stored in Redis (see <c>wait-queue.lua</c>),
 /// one for each lock that it waits for. All notifications arrive on one channel, so none is missed between a poll and
 /// the start of a watch.</summary>
 internal sealed class SharedWaitQueue

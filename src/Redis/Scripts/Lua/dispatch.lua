@@ -1,0 +1,45 @@
+-- The last part of the lease script: runs the verbs of a batch in order, each on its own lock. ARGV[1] has one letter
+-- for each call (see LeaseVerbs.cs), which selects the verb and the number of its keys and arguments.
+--
+-- It returns true if every verb did, and otherwise the list of their replies. A Redis error in one verb becomes the
+-- reply {error}, and does not stop the other calls.
+
+local replies
+local key, first = 1, 4
+for i = 1, #ARGV[1] do
+  local letter = string.sub(ARGV[1], i, i)
+  local verb, keys, values
+  if letter == 'F' then verb, keys, values = place_new, 2, 6
+  elseif letter == 'N' then
+    local is_shared = string.sub(ARGV[first], 21) == '000000000000'
+    verb, keys, values = is_shared and shared_verbs().pass_on or pass_on, 2, 3
+  elseif letter == 'M' then verb, keys, values = release, 3, 3
+  elseif letter == 'P' then verb, keys, values = place, 2, 11
+  elseif letter == 'R' then verb, keys, values = remove, 2, 4
+  elseif letter == 'E' then verb, keys, values = lease_verbs().extend, 2, 11
+  elseif letter == 'O' then verb, keys, values = lease_verbs().remove_overlong, 2, 2
+  elseif letter == 'L' then verb, keys, values = lease_verbs().load, 2, 0
+  elseif letter == 'Q' then verb, keys, values = ARGV[first] == '-1' and queue or shared_verbs().queue, 3, 16
+  elseif letter == 'V' then verb, keys, values = queue_verbs().await, 3, 13
+  elseif letter == 'K' then verb, keys, values = shared_verbs().extend, 3, 15
+  elseif letter == 'W' then verb, keys, values = queue_verbs().recall, 2, 3
+  elseif letter == 'X' then verb, keys, values = queue_verbs().leave, 2, 2
+  elseif letter == 'Z' then verb, keys, values = revoke, 3, 4
+  end
+  local last, ran, reply = first + values - 1
+  if served[i] then
+    ran, reply = true, true
+  elseif keys == 2 then
+    ran, reply = pcall(verb, KEYS[key], KEYS[key + 1], unpack(ARGV, first, last))
+  else
+    ran, reply = pcall(verb, KEYS[key], KEYS[key + 1], KEYS[key + 2], unpack(ARGV, first, last))
+  end
+  if not ran then reply = {type(reply) == 'table' and reply.err or reply} end
+  if reply ~= true and not replies then
+    replies = {}
+    for done = 1, i - 1 do replies[done] = true end
+  end
+  if replies then replies[i] = reply end
+  key, first = key + keys, last + 1
+end
+return replies or true

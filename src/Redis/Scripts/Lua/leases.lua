@@ -1,0 +1,125 @@
+-- Writes and removes exclusive leases. A lock has two keys:
+--
+-- lock: its value is the lease id, and its expiry is the end of the lease.
+-- fence: a record that begins with the fencing counter and describes the last lease (see FenceRecord.cs).
+--
+-- A verb returns true on success, or {CODE, milliseconds, counter}. Names in upper case are replaced with their values
+-- when the script is loaded (see LeaseScripts.cs). All arguments are strings, and all verbs are idempotent. The
+-- compare-and-change form follows the Redis documentation on distributed locks.
+
+-- Parses the fencing counter from a record or a high-water mark. A value above 2^53 counts as 0: LockActors never
+-- writes one, and neither Lua nor JSON could count on from it.
+local function counter_of(text)
+  local counter = type(text) == 'string' and tonumber(string.match(text, '^%d+')) or 0
+  return counter > 9007199254740991 and 0 or counter
+end
+
+-- Whether the result of a GET is a key of another type, or an empty value. Neither may be mistaken for a lease, because
+-- an empty argument means no lease.
+local function is_third_party(held) return type(held) == 'table' or held == '' end
+
+-- Returns the record of a fence key, and its fencing counter.
+local function read_fence(fence)
+  local text = redis.call('GET', fence)
+  return text, counter_of(text)
+end
+
+-- The TTL to give a fence, which is never shortened. Without its fence, a revoked lease of an instance with a longer
+-- retention would look like one that Redis has lost, and would be restored.
+local function fence_ttl(fence, retention) return math.max(tonumber(retention), redis.call('PTTL', fence)) end
+
+-- Whether another process has claimed the lease in a record, which adds a token to it.
+-- epoch: the number of tokens that the caller knows, or 0 for any.
+local function is_claimed(text, epoch)
+  if epoch == '0' then return false end
+  local last, first = string.match(text or '', '^(%d+)|(%d+)|')
+  return last and last - first + 1 ~= tonumber(epoch)
+end
+
+-- Writes a lease. Guarantees: it succeeds only if the lock is free, or holds this lease or an unclaimed old one; and a
+-- new lease's tokens are above the fencing counter, or above the high-water mark if the lock has no fence. A refusal
+-- leaves both keys as they were.
+-- first, last: the lease's block of tokens.
+-- text, retention: the new fence record and its TTL.
+-- old: the lease to replace, or empty.
+-- old_left, old_epoch: the most time that it may have left (-1 for any), and its epoch (0 for any).
+-- mark: the name of the high-water mark, which stands in for expired fences.
+-- short: 1 to raise the mark and let this fence expire early.
+local function place(
+    lock, fence, lease, ttl, first, last, text, retention, old, old_left, old_epoch, mark, short)
+  -- The fast path for a free lock: write first, and undo it if the token is too low.
+  if old == '' and short == '0' and redis.call('SET', lock, lease, 'NX', 'PX', ttl) then
+    retention = fence_ttl(fence, retention)
+    local before = redis.pcall('SET', fence, text, 'PX', retention, 'GET')
+    if type(before) ~= 'table' then
+      if counter_of(before or redis.pcall('GET', mark)) < tonumber(first) then return true end
+      if before then redis.call('SET', fence, before, 'PX', retention) else redis.call('DEL', fence) end
+    end
+    -- The token is too low, or this Redis is older than 6.2.
+    redis.call('DEL', lock)
+  end
+  local known, counter = read_fence(fence)
+  local held = redis.pcall('GET', lock)
+  if is_third_party(held) then return {HELD_BY_OTHER, redis.call('PTTL', lock), 0} end
+  if held and held ~= lease and (held ~= old or old_left ~= '-1') then
+    local left = redis.call('PTTL', lock)
+    if held ~= old or left > tonumber(old_left) then
+      -- The fourth element is the cache tag of the other lease.
+      return {HELD_BY_OTHER, left, counter, #held == 32 and tonumber(string.sub(held, 1, 8), 16) or 0}
+    end
+  end
+  if held and is_claimed(known, held == lease and last - first + 1 or old_epoch) then
+    return {HELD_BY_OTHER, redis.call('PTTL', lock), counter}
+  end
+  if counter >= tonumber(first) and not (held == lease and counter == tonumber(last)) then
+    return {FENCE_TOO_LOW, 0, counter}
+  end
+  -- A lock that was acquired within the last second keeps a long fence, which saves writing the mark.
+  local shortens = short == '1' and first - counter > 1000000
+  local marked = (shortens or not known) and counter_of(redis.pcall('GET', mark))
+  if not known and marked >= tonumber(first) then return {FENCE_TOO_LOW, 0, marked} end
+  -- A token that is ahead of the clock must not raise the mark. Other locks would inherit it, and their tokens would go
+  -- back if Redis lost its data.
+  local time = shortens and redis.pcall('TIME')
+  if time and not time.err and tonumber(last) < time[1] * 1000000 + time[2] + 100000
+      and (marked >= tonumber(last) or not redis.pcall('SET', mark, last).err) then
+    retention = math.min(tonumber(retention), ttl + 60000)
+  end
+  if held then
+    redis.call('SET', lock, lease, 'PX', ttl)
+  -- NX can fail only on a server whose scripts are not atomic.
+  elseif not redis.call('SET', lock, lease, 'NX', 'PX', ttl) then
+    return {HELD_BY_OTHER, redis.call('PTTL', lock), counter}
+  end
+  redis.call('SET', fence, text, 'PX', fence_ttl(fence, retention))
+  return true
+end
+
+-- The same as place, with fewer arguments: it replaces no lease, and the fence is a long one.
+local function place_new(lock, fence, lease, ttl, first, text, retention, mark)
+  local last = string.match(text, '^%d+')
+  return place(lock, fence, lease, ttl, first, last, text, retention, '', '-1', '0', mark, '0')
+end
+
+-- Removes a lease. Guarantees: it never removes another lease, nor this one after another process has extended or
+-- claimed it.
+-- most_left: the most time that the lease may have left, or -1 for any.
+-- last: the last token with which it was written, or -1 for any. A lease that was written again has a higher token, so
+--   a removal that arrives late leaves it alone.
+-- epoch: its number of tokens, or 0 for any.
+local function remove(lock, fence, lease, most_left, last, epoch)
+  local held = redis.pcall('GET', lock)
+  if held == lease and most_left == '-1' and last == '-1' and epoch == '0' then
+    redis.call('DEL', lock)
+    return true
+  end
+  if not held then return {ABSENT, 0, 0} end
+  local left = redis.call('PTTL', lock)
+  if held ~= lease or (most_left ~= '-1' and left > tonumber(most_left)) then return {HELD_BY_OTHER, left, 0} end
+  if last ~= '-1' or epoch ~= '0' then
+    local known, counter = read_fence(fence)
+    if (last ~= '-1' and counter > tonumber(last)) or is_claimed(known, epoch) then return {HELD_BY_OTHER, left, 0} end
+  end
+  redis.call('DEL', lock)
+  return true
+end

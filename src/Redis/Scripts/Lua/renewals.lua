@@ -1,0 +1,98 @@
+-- Extends and reads leases. Creating a function is a large part of a script's run time, so these less frequent verbs
+-- are created on first use. The same holds for the modules in wait-queue.lua and shared-leases.lua.
+
+local lease_module, shared_verbs
+
+local function lease_verbs()
+  if lease_module then return lease_module end
+  local verbs = {}
+  lease_module = verbs
+
+  -- Parses the lease's first token from a fence record.
+  function verbs.first_token(text)
+    return tonumber(string.match(text or '', '^%d+|(%d+)'))
+  end
+
+  -- Adds tokens to the fencing counter, raises it to at least last, and returns it. It never lowers the counter.
+  -- text: the record that describes the lease from now on.
+  function verbs.raise(fence, counter, more, last, text, retention)
+    counter = math.max(counter + more, tonumber(last))
+    text = string.format('%.0f', counter) .. (string.match(text, '|.*') or '')
+    redis.call('SET', fence, text, 'PX', fence_ttl(fence, retention))
+    return counter
+  end
+
+  -- Extends a lease. Guarantees: it never overwrites a live lease of another holder, and it shortens a lease only if
+  -- the clock went back. With PUT_BACK it never restores a lease that was released, revoked or succeeded by another.
+  -- ttl: the new TTL, or 1 to check only that the lease exists.
+  -- if_missing: a MissingLeasePolicy, for a lease that Redis does not have.
+  -- more: how many tokens to add. last includes them.
+  -- longest: the longest possible TTL. With more time left the clock went back, and the TTL is reset unless another
+  --   process has claimed the lease.
+  -- old: a lease that ended before this one and may be replaced, or empty.
+  -- former, most_left: the lease's previous id, which is replaced (or empty), and the most time that it may have left.
+  function verbs.extend(
+      lock, fence, lease, ttl, last, text, retention, if_missing, more, longest, old, former, most_left)
+    local held = redis.pcall('GET', lock)
+    if is_third_party(held) then return {HELD_BY_OTHER, redis.call('PTTL', lock), 0} end
+    local known, counter = read_fence(fence)
+    if former ~= '' and held == former then
+      if tonumber(ttl) > 1 then
+        local left = redis.call('PTTL', lock)
+        if left > tonumber(most_left) then return {HELD_BY_OTHER, left, counter} end
+        if counter > tonumber(last) then return {FENCE_TOO_LOW, 0, counter} end
+        redis.call('SET', lock, lease, 'PX', math.max(left, tonumber(ttl)))
+        known = nil
+      end
+      held = lease
+    end
+    if held == lease then
+      local left = redis.call('PTTL', lock)
+      local is_overlong = left > tonumber(longest) and counter <= tonumber(last)
+      if tonumber(ttl) > 1 and (left < tonumber(ttl) or is_overlong) then redis.call('PEXPIRE', lock, ttl) end
+      local is_reentered = string.find(text, '^%d+|%d+|%x+|%x+%+')
+      if not known or is_reentered or more ~= '0' or counter < tonumber(last) then
+        verbs.raise(fence, counter, more, last, not is_reentered and known or text, retention)
+      else
+        redis.call('PEXPIRE', fence, fence_ttl(fence, retention))
+      end
+      return true
+    end
+    if held and if_missing == PUT_BACK and shared_verbs().drop_ended(lock, fence, text) then held = false end
+    if held and (if_missing ~= PUT_BACK or held ~= old) then
+      return {HELD_BY_OTHER, redis.call('PTTL', lock), counter}
+    end
+    if if_missing == REFUSE then return {ABSENT, 0, counter} end
+    local first = verbs.first_token(text)
+    if if_missing == PUT_BACK and counter >= first then return {ABSENT, 0, counter} end
+    if counter > first and verbs.first_token(known) ~= first then return {FENCE_TOO_LOW, 0, counter} end
+    redis.call('SET', lock, lease, 'PX', ttl)
+    verbs.raise(fence, counter, more, last, text, retention)
+    return {PLACED_AGAIN, 0, counter}
+  end
+
+  -- Removes a key that has more time left than the longest lease can. A key without an expiry stays, because no clock
+  -- error causes that.
+  -- seen: the only value to remove, or empty for any.
+  function verbs.remove_overlong(lock, _, longest, seen)
+    local held = redis.pcall('GET', lock)
+    if not held then return {ABSENT, 0, 0} end
+    local left = redis.call('PTTL', lock)
+    if type(held) == 'table' or left <= tonumber(longest) or (seen ~= '' and held ~= seen) then
+      return {HELD_BY_OTHER, left, 0}
+    end
+    redis.call('DEL', lock)
+    return true
+  end
+
+  -- Returns the lock's value, its remaining time, the fence record, and 1 if its shared leases may have ended. It
+  -- changes nothing.
+  function verbs.load(lock, fence)
+    local held = redis.pcall('GET', lock)
+    if is_third_party(held) then held = '?' end
+    local doubt = held and shared_verbs().may_have_ended(lock) and 1 or nil
+    return {held or '', redis.call('PTTL', lock), redis.call('GET', fence) or '', doubt}
+  end
+
+  return verbs
+end

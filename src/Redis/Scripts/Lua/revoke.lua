@@ -1,0 +1,27 @@
+-- Revokes a lease on an operator's request.
+
+-- Removes a lease and all that share its lock. Guarantees: it leaves a fencing counter that is above the lease's first
+-- token and describes no lease, so its holder cannot restore it. It may be repeated on a server that has lost the
+-- revoke, and leaves later leases alone.
+-- first: the lease's first token, which all leases that share the lock have.
+-- channel: empty if there is no wait queue.
+local function revoke(lock, fence, wait_queue, lease, first, retention, channel)
+  local known, counter = read_fence(fence)
+  local held, reply = redis.pcall('GET', lock)
+  local is_described = lease_verbs().first_token(known) == tonumber(first)
+  local is_shared = string.sub(lease, 21) == '000000000000'
+  if channel == '' then
+    reply = remove(lock, nil, lease, '-1', '-1', '0')
+  elseif not is_shared then
+    reply = pass_on(lock, wait_queue, lease, '-1', channel)
+  else
+    -- The shared leases may be different ones by now.
+    local any = is_described and type(held) == 'string' and string.match(held, '%x+000000000000')
+    reply = shared_verbs().pass_on(lock, wait_queue, any or lease, 'all', channel)
+  end
+  if reply == true or reply[1] == OTHERS_WAIT or is_described or (not held and counter <= tonumber(first)) then
+    counter = math.max(counter, tonumber(first)) + 1
+    redis.call('SET', fence, string.format('%.0f', counter), 'PX', fence_ttl(fence, retention))
+  end
+  return reply
+end

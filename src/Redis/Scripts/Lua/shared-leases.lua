@@ -1,0 +1,232 @@
+-- Shared leases, by which the readers of several lock services hold a lock together, or share the permits of a
+-- semaphore. Each service has one lease for all of its holders. The id of a shared lease ends in twelve zeros.
+--
+-- The lock's value is the id of a single read lease, 'readers:LEASE UNTIL;...' or 'permitsLIMIT:LEASE UNTIL
+-- PERMITS;...', in milliseconds on this Redis's clock. The key expires with its last lease. Earlier releases treat the
+-- last two forms as a third-party client's key.
+--
+-- The first token in the fence record is the token of all readers, and identifies the leases that belong together.
+-- Holders of permits take further tokens from the counter. Without the right to run TIME no lease joins another.
+
+local shared_module
+
+function shared_verbs()
+  if shared_module then return shared_module end
+  local verbs, queues, first_token = {}, queue_verbs(), lease_verbs().first_token
+  shared_module = verbs
+
+  -- Whether an id is that of a read lease, and not of an exclusive or a semaphore lease.
+  local function is_of_readers(id)
+    return #id == 32 and string.sub(id, 21) == '000000000000' and string.sub(id, 19, 19) < '8'
+  end
+
+  -- The permits of all leases, except the one at an index.
+  local function permits_taken(all, except)
+    local sum = 0
+    for i, each in ipairs(all) do if i ~= except then sum = sum + each[3] end end
+    return sum
+  end
+
+  -- The index of a lease, or nil.
+  local function find(all, id)
+    for i, each in ipairs(all or {}) do if each[1] == id then return i end end
+  end
+
+  -- Stores the leases, or deletes the lock if there are none.
+  local function write(lock, all, now, limit)
+    if not all[1] then redis.call('DEL', lock) return end
+    local latest, parts = 0, {}
+    for i, each in ipairs(all) do
+      latest = math.max(latest, each[2])
+      parts[i] = string.format(limit > 0 and '%s %.0f %.0f' or '%s %.0f', unpack(each))
+    end
+    local text = limit > 0 and string.format('permits%.0f:', limit) .. table.concat(parts, ';')
+      or all[2] and 'readers:' .. table.concat(parts, ';')
+      or all[1][1]
+    redis.call('SET', lock, text, 'PX', string.format('%.0f', math.max(1, latest - now)))
+  end
+
+  -- Returns the time, the unexpired leases as {id, expiry, permits}, and the limit, which is 0 for readers. It returns
+  -- no leases for any other kind of value. A reader that has outlasted all other readers becomes the whole value, as if
+  -- they had released.
+  local function read_shares(lock)
+    local held, now, all = redis.pcall('GET', lock), queues.now_ms(), {}
+    if not now or type(held) ~= 'string' then return now end
+    if is_of_readers(held) then return now, {{held, now + redis.call('PTTL', lock), 0}}, 0 end
+    local limit = string.match(held, '^permits(%d+):') or string.match(held, '^readers:') and 0
+    if not limit then return now end
+    for id, expiry, permits in string.gmatch(held, '(%x+) (%d+) ?(%d*)') do
+      if #id == 32 and tonumber(expiry) > now then
+        all[#all + 1] = {id, tonumber(expiry), tonumber(permits) or 0}
+      end
+    end
+    if limit == 0 and #all == 1 then write(lock, all, now, 0) end
+    return now, all, tonumber(limit)
+  end
+
+  -- The key with the replication id of the master that last heard from a holder. If an ACL forbids this key or INFO,
+  -- shared leases are assumed to have holders.
+  local function master_key(lock) return '{' .. lock .. '}:master' end
+
+  local replid
+  local function this_master()
+    replid = replid or string.match(tostring(redis.pcall('INFO', 'replication')), 'master_replid:(%x+)')
+    return replid
+  end
+
+  -- Records that this master has heard from a holder.
+  local function note_alive(lock)
+    if this_master() then redis.pcall('SET', master_key(lock), replid, 'PX', redis.call('PTTL', lock)) end
+  end
+
+  -- Whether no holder has renewed the shared leases since a failover. A promoted replica may have missed their end, and
+  -- the grants that followed.
+  function verbs.may_have_ended(lock)
+    if not string.find(tostring(redis.pcall('GET', lock)), '000000000000') then return false end
+    local master = redis.pcall('GET', master_key(lock))
+    return type(master) == 'string' and master ~= (this_master() or master)
+  end
+
+  -- Deletes such leases if a lease with a later token is being restored, which proves that they ended.
+  -- text: the fence record of that lease.
+  function verbs.drop_ended(lock, fence, text)
+    return verbs.may_have_ended(lock) and select(2, read_fence(fence)) < first_token(text)
+      and redis.call('DEL', lock)
+  end
+
+  -- Notifies the first waiting process, which may be able to share the lock.
+  local function notify_next(lock, wait_queue, now, ticket, channel)
+    local next = queues.live_entries(wait_queue, now, ticket)[1]
+    if next then redis.pcall('PUBLISH', channel .. next[2], lock) end
+  end
+
+  -- Writes a shared lease, or replaces one. Guarantees: a lease joins only leases of its own kind and limit, never
+  -- exceeds the limit, and never passes a process that has waited longer, so that writers do not starve. An exclusive
+  -- lease replaces this service's shared lease only if there is no other.
+  function verbs.queue(
+      lock, fence, wait_queue, limit, permits, ticket, waited, channel, lease, ttl, first, last, text, retention, old,
+      old_left, old_epoch, ...)
+    local now, all, stored_limit = read_shares(lock)
+    limit, permits = tonumber(limit), tonumber(permits)
+    local shares = limit > 0 or is_of_readers(lease)
+    local own = find(all, old)
+    -- An upgrade is refused while there are other readers, and keeps its read lease.
+    if own and all[2] and old_left ~= '-1' then
+      return {HELD_BY_OTHER, redis.call('PTTL', lock), 0}
+    elseif own and all[2] then
+      table.remove(all, own)
+      write(lock, all, now, stored_limit)
+      old, old_left, old_epoch = '', '-1', '0'
+    elseif own then
+      -- Only its own lease is there. Store it as a plain id, which place() can replace.
+      redis.call('SET', lock, old, 'PX', math.max(1, redis.call('PTTL', lock)))
+      all = nil
+    end
+    if all and all[1] and limit > 0 and stored_limit > 0 and limit ~= stored_limit then
+      return {OTHER_LIMIT, 0, stored_limit}
+    end
+    if all and all[1] and shares and limit == stored_limit and not verbs.may_have_ended(lock) then
+      local others, known = queues.live_entries(wait_queue, now, ticket)
+      local again = find(all, lease)
+      local fits = limit == 0 or permits_taken(all, again) + permits <= limit
+      if fits and (again or not others[1] or now - tonumber(waited) <= others[1][1]) then
+        local record, counter = read_fence(fence)
+        all[again or #all + 1] = {lease, now + ttl, permits}
+        write(lock, all, now, limit)
+        note_alive(lock)
+        if known then queues.write(wait_queue, others) end
+        local takes = limit > 0 or not record
+        counter = lease_verbs().raise(fence, counter, takes and 1 or 0, takes and last or 0, record or text, retention)
+        notify_next(lock, wait_queue, now, ticket, channel)
+        return {JOINED, 0, first_token(record) or counter, counter}
+      end
+    end
+    local reply = queue(
+      lock, fence, wait_queue, limit, permits, ticket, waited, channel, lease, ttl, first, last, text, retention, old,
+      old_left, old_epoch, ...)
+    if reply == true and shares and now then
+      write(lock, {{lease, now + ttl, permits}}, now, limit)
+      note_alive(lock)
+      notify_next(lock, wait_queue, now, ticket, channel)
+    end
+    return reply
+  end
+
+  -- Extends a shared lease like extend() in renewals.lua, and reports whether other processes are waiting. Guarantees:
+  -- it changes no other service's lease, and the permits of all leases stay within the limit. A lost lease is restored
+  -- only beside leases with the same first token.
+  -- permits: the quota that this service wants, or 0 to keep its current one.
+  function verbs.extend(
+      lock, fence, wait_queue, lease, ttl, last, text, retention, if_missing, more, longest, old, former, most_left,
+      ticket, channel, limit, permits)
+    local now, all, stored_limit = read_shares(lock)
+    limit, permits = tonumber(limit), tonumber(permits)
+    local own = find(all, lease)
+    if not own and former ~= '' then
+      own = find(all, former)
+      if own and all[2] and tonumber(ttl) > 1 and all[own][2] - now > tonumber(most_left) then
+        return {HELD_BY_OTHER, all[own][2] - now, 0}
+      end
+    end
+    if not own and if_missing == PUT_BACK and verbs.drop_ended(lock, fence, text) then all = nil end
+    local reply
+    if all and all[1] and (all[2] or not own or stored_limit > 0) then
+      local record, counter = read_fence(fence)
+      local fits = stored_limit == 0 or (permits > 0 and permits_taken(all) + permits <= stored_limit)
+      if not own and (if_missing == REFUSE or first_token(record) ~= first_token(text) or not fits) then
+        return {HELD_BY_OTHER, redis.call('PTTL', lock), counter}
+      end
+      counter = lease_verbs().raise(fence, counter, more, last, record or text, retention)
+      if tonumber(ttl) > 1 then
+        -- Without an entry, Redis has lost this lease, and other services have restored theirs already.
+        own = own or #all + 1
+        local before = all[own] or {lease, 0, 0}
+        local free = stored_limit - permits_taken(all, own)
+        local has = permits == 0 and before[3] or permits <= free and permits or math.min(before[3], permits)
+        local promised = before[2] - now > tonumber(longest) and 0 or before[2]
+        all[own] = {lease, math.max(promised, now + ttl), has}
+        write(lock, all, now, stored_limit)
+        note_alive(lock)
+        if has < before[3] then notify_next(lock, wait_queue, now, ticket, channel) end
+      end
+      if stored_limit > 0 then
+        return {HAS_PERMITS, queues.live_entries(wait_queue, now, ticket)[1] and 1 or 0,
+        all[own] and all[own][3] or 0, counter}
+      end
+      reply = true
+    else
+      reply = lease_verbs().extend(
+        lock, fence, lease, ttl, last, text, retention, if_missing, more, longest, old, former, most_left)
+      if tonumber(ttl) > 1 and (reply == true or reply[1] == PLACED_AGAIN) then note_alive(lock) end
+      -- A semaphore lease that Redis had lost is back as a plain id, and needs its permits.
+      if limit > 0 and now and type(reply) == 'table' and reply[1] == PLACED_AGAIN then
+        write(lock, {{lease, now + ttl, permits}}, now, limit)
+        return {HAS_PERMITS, 0, permits, (select(2, read_fence(fence)))}
+      end
+    end
+    if reply == true and now and queues.live_entries(wait_queue, now, ticket)[1] then return {OTHERS_WAIT, 0, 0} end
+    return reply
+  end
+
+  -- Removes a shared lease. The lock passes to the wait queue only with the last one.
+  -- most_left: as in remove(), or 'all' to remove the other leases too.
+  function verbs.pass_on(lock, wait_queue, lease, most_left, channel)
+    local now, all, stored_limit = read_shares(lock)
+    local own = find(all, lease)
+    if not own or not all[2] or most_left == 'all' then
+      local value = own and redis.call('GET', lock) or lease
+      local reply = pass_on(lock, wait_queue, value, most_left == 'all' and '-1' or most_left, channel)
+      if reply == true or reply[1] == OTHERS_WAIT then redis.pcall('DEL', master_key(lock)) end
+      return reply
+    end
+    if most_left ~= '-1' and all[own][2] - now > tonumber(most_left) then
+      return {HELD_BY_OTHER, all[own][2] - now, 0}
+    end
+    table.remove(all, own)
+    write(lock, all, now, stored_limit)
+    notify_next(lock, wait_queue, now, '', channel)
+    return true
+  end
+
+  return verbs
+end
