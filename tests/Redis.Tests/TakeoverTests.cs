@@ -127,7 +127,7 @@ public sealed class TakeoverTests : TakeoverTestBase
         await using var store = (RedisLeaseStore)RedisLeaseStores.Create(
             Over(new RedisLeaseOptions { CommandTimeout = TimeSpan.FromSeconds(20) }, replicas: 1));
         await store.LoadAsync(Key);
-        Assert.False(await store.Master.Guard!.IsInGracePeriodAsync(Lock, LockRequests.Patience));
+        Assert.False(await store.Grace!.IsInGracePeriodAsync(Lock, LockRequests.Patience));
         await SwitchOverAsync();
         await Rig.Store(options => Over(options, replicas: 0)).LoadAsync("teaches the script");
 

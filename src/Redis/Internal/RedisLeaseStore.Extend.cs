@@ -29,7 +29,7 @@ internal sealed partial class RedisLeaseStore
     private async ValueTask<StoreReply> RenewAsync(LockKey key, StoreEffect effect)
     {
         var renewal = Extension(key, effect, MissingLeasePolicy.PutBack);
-        if (_master.Guard?.IsInGracePeriod(renewal.Keys[0]) != true)
+        if (Grace?.IsInGracePeriod(renewal.Keys[0]) != true)
         {
             // A renewal may reach a new master before this process has detected the failover.
             var reply = await ChangeAsync(renewal).ConfigureAwait(false);
@@ -93,7 +93,7 @@ internal sealed partial class RedisLeaseStore
 
     /// <summary>Whether the lock's server is in a grace period, or null if it does not answer in time.</summary>
     private ValueTask<bool?> IsInGracePeriodAsync(LockKey key, TimeSpan timeout) =>
-        _master.Guard?.IsInGracePeriodAsync(_commands.NameOf(key), timeout) ?? new(false);
+        Grace?.IsInGracePeriodAsync(_commands.NameOf(key), timeout) ?? new(false);
 
     private LeaseCommand Extension(LockKey key, in StoreEffect effect, MissingLeasePolicy ifMissing) =>
         Line is { } line && effect.Lease.IsOfGroup

@@ -14,7 +14,7 @@ internal sealed partial class RedisLeaseStore : IRecallingStore
 
     public ushort Address => _recalls.Address;
 
-    public bool Listen() => _master.Connection is { } connection && _recalls.Listen(connection);
+    public bool Listen() => _master.Link.Connection is { } connection && _recalls.Listen(connection);
 
     /// <summary>Asks the process that caches a lease to return it. A lost message is sent again at the next
     /// poll.</summary>

@@ -41,11 +41,14 @@ internal sealed partial class RedisLeaseStore
 
     public event Action? MayHaveForgotten
     {
-        add => _master.Guard?.Monitor.MayHaveForgotten += value;
-        remove => _master.Guard?.Monitor.MayHaveForgotten -= value;
+        add => Grace?.Monitor.MayHaveForgotten += value;
+        remove => Grace?.Monitor.MayHaveForgotten -= value;
     }
 
     public RedisMaster Master => _master;
+
+    /// <summary>Null if the Redis is configured never to lose data.</summary>
+    public GracePeriodGuard? Grace => _master.Guard as GracePeriodGuard;
 
     public IStoreListing Listing { get; }
 
@@ -63,7 +66,7 @@ internal sealed partial class RedisLeaseStore
     /// waiting process occupies the key.</summary>
     public ValueTask<StoreReply> PlaceAsync(LockKey key, StoreEffect effect)
     {
-        if (effect.Old.IsNone && _master.Guard is { Monitor.MayHaveEndedLeases: true })
+        if (effect.Old.IsNone && Grace is { Monitor.MayHaveEndedLeases: true })
         {
             effect = effect with { Old = effect.LastEnded, OldLeftAtMost = TimeSpan.MaxValue };
         }
@@ -143,7 +146,7 @@ internal sealed partial class RedisLeaseStore
 
     public IDisposable? WatchOutside(LockKey key, Action onFreed)
     {
-        if (Line is not { } line || _master.Connection is not { } connection)
+        if (Line is not { } line || _master.Link.Connection is not { } connection)
         {
             return null;
         }
@@ -159,7 +162,10 @@ internal sealed partial class RedisLeaseStore
     public string KeyPrefix => _options.KeyPrefix;
 
     public async ValueTask<IReadOnlyList<StoreMaster>> AskAsync(CancellationToken cancellationToken = default) =>
-        [await _master.AskHealthAsync(_options.CommandTimeout).WaitAsync(cancellationToken).ConfigureAwait(false)];
+        [
+            await MasterHealth.ReadAsync(_master, _options.CommandTimeout, _time).WaitAsync(cancellationToken)
+                .ConfigureAwait(false),
+        ];
 
     public ValueTask DisposeAsync()
     {
@@ -182,7 +188,7 @@ internal sealed partial class RedisLeaseStore
 
     private TimeSpan Timeout => _master.TimeFor(_options.CommandTimeout);
 
-    private SharedWaitQueue? Line => _line ??= _master.Connection is { } connection
+    private SharedWaitQueue? Line => _line ??= _master.Link.Connection is { } connection
         ? new SharedWaitQueue(_options.KeyPrefix, connection.GetDatabase().Database)
         : null;
 
@@ -195,7 +201,7 @@ internal sealed partial class RedisLeaseStore
     /// </summary>
     private async ValueTask<StoreReply> EnterQueueAsync(SharedWaitQueue line, string name, LeaseCommand command)
     {
-        line.NoteQueueing(name, _master.Connection);
+        line.NoteQueueing(name, _master.Link.Connection);
         var reply = await ChangeAsync(command).ConfigureAwait(false);
         if (!IsHeldByOther(reply))
         {

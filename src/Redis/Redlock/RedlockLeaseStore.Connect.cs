@@ -26,8 +26,9 @@ internal sealed partial class RedlockLeaseStore
 
     private async Task ConnectAsync()
     {
-        var asked = _masters.Select(master => master.StandingAsync(TimeForCommand(master)).AsTask()).ToList();
-        while (asked.Count > 0 && _masters.Count(static master => master.Standing() == VoterStatus.Voter) < Majority)
+        var asked = _masters.Zip(_voters, (master, voter) => voter.GetStatusAsync(TimeForCommand(master)).AsTask())
+            .ToList();
+        while (asked.Count > 0 && _voters.Count(static voter => voter.Status == VoterStatus.Voter) < Majority)
         {
             asked.Remove(await Task.WhenAny(asked).ConfigureAwait(false));
         }

@@ -26,7 +26,7 @@ internal sealed partial class RedlockLeaseStore
                 return state.IsKnown
                     ? state
                     : StoredState.Unanswered(
-                        Why([.. _masters.Select(static master => master.WhyNoVote()).OfType<string>()]));
+                        Why([.. _voters.Select(static voter => voter.WhyNoVote()).OfType<string>()]));
             }
 
             await Task.Delay(pause, _time).ConfigureAwait(false);

@@ -23,6 +23,7 @@ internal sealed partial class RedlockLeaseStore
     private readonly RedisLeaseOptions _options;
     private readonly RedisCommands _commands;
     private readonly RedisMaster[] _masters;
+    private readonly QuorumGuard[] _voters;
     private readonly RedlockCleanup _cleanup;
     private readonly RedlockContention _contention;
     private readonly TimeProvider _time;
@@ -43,7 +44,8 @@ internal sealed partial class RedlockLeaseStore
         var members = new QuorumMembers(
             options.YoungMasters == YoungMasters.Exclude ? options.MaxTtl : TimeSpan.Zero,
             new MaxTtlRecord(options, log));
-        _masters = [.. options.Sources(time).Select(source => new RedisMaster(source, time, log, members))];
+        _masters = [.. options.Sources(time).Select(source => new RedisMaster(source, options, time, log, members))];
+        _voters = [.. _masters.Select(static master => (QuorumGuard)master.Guard!)];
         _contention = new RedlockContention(_commands, _masters.Length, time);
         Listing = new RedisListing(_masters, states => Judge(states, _masters.Length), options, time);
         if (_masters.Length % 2 == 0)
@@ -77,7 +79,7 @@ internal sealed partial class RedlockLeaseStore
     private int Majority => (_masters.Length / 2) + 1;
 
     public async ValueTask<IReadOnlyList<StoreMaster>> AskAsync(CancellationToken cancellationToken = default) =>
-        await Task.WhenAll(_masters.Select(master => master.AskHealthAsync(_options.CommandTimeout)))
+        await Task.WhenAll(_masters.Select(master => MasterHealth.ReadAsync(master, _options.CommandTimeout, _time)))
             .WaitAsync(cancellationToken).ConfigureAwait(false);
 
     public async ValueTask DisposeAsync()
@@ -100,7 +102,7 @@ internal sealed partial class RedlockLeaseStore
     private string Why(IReadOnlyList<string> causes) =>
         $"{_masters.Length - causes.Count} of {_masters.Length} masters may vote, and {Majority} must"
         + string.Concat(causes.Select(static cause => $"; {cause}"))
-        + (Array.Exists(_masters, static master => master.Standing() == VoterStatus.Young) ? WayOut : "");
+        + (Array.Exists(_voters, static voter => voter.Status == VoterStatus.Young) ? WayOut : "");
 
     private TimeSpan TimeoutFor(TimeSpan ttl) => RedlockQuorum.NodeTimeout(_options.NodeTimeout, ttl);
 }

@@ -99,7 +99,7 @@ internal sealed class ReplicatedBatches(
         try
         {
             var database = (await connection.OpenAsync().ConfigureAwait(false)).GetDatabase();
-            calls.RemoveAll(static call => call.Master.Guard?.TakesBack(call) == true);
+            calls.RemoveAll(static call => call.Master.Guard is GracePeriodGuard guard && guard.TakesBack(call));
             if (calls.Count == 0)
             {
                 return;

@@ -18,7 +18,7 @@ internal sealed class ReplicatedConnection(Func<Task<IConnectionMultiplexer>> co
         }
 
         var connection = await _connecting.ConfigureAwait(false);
-        return RedisMaster.IsCluster(connection)
+        return MasterLink.IsCluster(connection)
             ? throw new IOException("Replicas is not supported on a Redis Cluster; set it to 0")
             : connection;
     }

@@ -25,7 +25,7 @@ internal sealed class KeyScanner(string keyPrefix, TimeSpan timeout, TimeProvide
         try
         {
             // Connecting has a time limit of its own, which it uses up if a node of a cluster is down.
-            var connection = await master.ConnectAsync().ConfigureAwait(false);
+            var connection = await master.Link.ConnectAsync().ConfigureAwait(false);
             var database = connection.GetDatabase().Database;
             var limit = master.TimeFor(timeout);
             if (await ShardsOfAsync(connection, limit).ConfigureAwait(false) is not { } shards)
@@ -85,7 +85,7 @@ internal sealed class KeyScanner(string keyPrefix, TimeSpan timeout, TimeProvide
     /// <summary>The masters that have hash slots; null if this is no cluster.</summary>
     private async Task<ClusterNode[]?> ShardsOfAsync(IConnectionMultiplexer connection, TimeSpan limit)
     {
-        if (!RedisMaster.IsCluster(connection))
+        if (!MasterLink.IsCluster(connection))
         {
             return null;
         }
@@ -146,5 +146,5 @@ internal sealed class KeyScanner(string keyPrefix, TimeSpan timeout, TimeProvide
     private string CauseOf(RedisMaster master, Exception error) =>
         error is RedisServerException && ServerErrors.TextOf(error).StartsWith("NOPERM", StringComparison.Ordinal)
             ? "the Redis user may not run SCAN; add +scan to its access rule"
-            : master.CauseOf(error, master.TimeFor(timeout));
+            : master.Outages.CauseOf(error, master.TimeFor(timeout));
 }

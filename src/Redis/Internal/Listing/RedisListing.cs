@@ -89,12 +89,12 @@ internal sealed class RedisListing(
         {
             try
             {
-                var reading = master.EvaluateAsync(OperatorScripts.Inspect, key, options.KeyPrefix);
+                var reading = master.Link.EvaluateAsync(OperatorScripts.Inspect, key, options.KeyPrefix);
                 locks[at] = InspectedLock.Of(await reading.WaitAsync(timeout, time).ConfigureAwait(false));
             }
             catch (Exception error) when (RedisMaster.IsFailure(error))
             {
-                problem = $"{master.Name}: {master.CauseOf(error, timeout)}";
+                problem = $"{master.Name}: {master.Outages.CauseOf(error, timeout)}";
             }
         }
     }

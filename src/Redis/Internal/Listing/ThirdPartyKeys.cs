@@ -22,13 +22,13 @@ internal sealed class ThirdPartyKeys(IReadOnlyList<RedisMaster> masters, RedisLe
         var timeout = master.TimeFor(options.CommandTimeout);
         try
         {
-            var reply = await master.EvaluateAsync(OperatorScripts.DeleteThirdParty, key, options.KeyPrefix)
+            var reply = await master.Link.EvaluateAsync(OperatorScripts.DeleteThirdParty, key, options.KeyPrefix)
                 .WaitAsync(timeout, time).ConfigureAwait(false);
             return (reply == RedisScript.Done, null);
         }
         catch (Exception error) when (RedisMaster.IsFailure(error))
         {
-            return (false, $"{master.Name}: {master.CauseOf(error, timeout)}");
+            return (false, $"{master.Name}: {master.Outages.CauseOf(error, timeout)}");
         }
     }
 }

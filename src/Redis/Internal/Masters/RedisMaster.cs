@@ -1,80 +1,114 @@
+using System.Diagnostics;
 using LockActors.Redis.Scripts;
 using Microsoft.Extensions.Logging;
 using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>One Redis: its connection, what it is asked to do, and whether it may vote.</summary>
-internal sealed partial class RedisMaster : IAsyncDisposable
+/// <summary>Runs lease commands on one Redis master. Each call passes the master's <see cref="IRestartGuard"/>, is sent
+/// in a batch, and ends in bounded time with a reply or an unknown outcome.</summary>
+internal sealed class RedisMaster : IAsyncDisposable
 {
-    /// <summary>How long changes that are under way may take before the connection is closed.</summary>
+    /// <summary>How long disposal waits for the calls in flight.</summary>
     private static readonly TimeSpan LongestDrain = TimeSpan.FromSeconds(1);
 
-    private readonly ConnectionSource _source;
+    private static readonly TimeSpan SlotPause = TimeSpan.FromMilliseconds(20);
+
     private readonly TimeProvider _time;
     private readonly ILogger _log;
-    private readonly Lock _gate = new();
-    private Task<IConnectionMultiplexer>? _connecting;
-    private volatile bool _disposed;
-    private bool _isLost;
-    private bool _hasWarnedOfGarnet;
+    private readonly LeaseBatches _batches = new();
+    private readonly DeadlineTimer<LeaseCall> _deadlines;
 
-    /// <param name="source">Where its connection comes from.</param>
-    /// <param name="members">The quorum that it is a part of.</param>
-    public RedisMaster(ConnectionSource source, TimeProvider time, ILogger log, QuorumMembers members)
-        : this(source, time, log)
-    {
-        _members = members;
-        _arrivals = new InFlightWrites();
-    }
+    /// <summary>Sends the changes that must reach replicas; null if replicas are not awaited.</summary>
+    private readonly ReplicatedBatches? _replicated;
 
-    /// <summary>A Redis alone.</summary>
-    /// <param name="options">How leases are kept there.</param>
+    private volatile bool _hasEndedCall;
+
+    /// <summary>Creates a master of a Redlock quorum.</summary>
+    public RedisMaster(
+        ConnectionSource source, RedisLeaseOptions options, TimeProvider time, ILogger log, QuorumMembers members)
+        : this(source, options, time, log) => Guard = new QuorumGuard(this, members, time, log);
+
+    /// <summary>Creates a single Redis.</summary>
     public RedisMaster(RedisLeaseOptions options, TimeProvider time, ILogger log)
-        : this(options.Sources(time, watchesRole: options.EffectiveGracePeriod > TimeSpan.Zero)[0], time, log)
+        : this(options.Sources(time, watchesRole: options.EffectiveGracePeriod > TimeSpan.Zero)[0], options, time, log)
     {
         if (options.YoungMasters != YoungMasters.Allow)
         {
-            Guard = new GracePeriodGuard(this, new RestartMonitor(this, _source.Search, options, time, log), time);
+            Guard = new GracePeriodGuard(this, new RestartMonitor(this, Link.Search, options, time, log), time);
         }
-
-        _replicated = options.Replicas > 0 ? new ReplicatedBatches(options, ConnectOnceAsync, log) : null;
     }
 
-    private RedisMaster(ConnectionSource source, TimeProvider time, ILogger log)
+    private RedisMaster(ConnectionSource source, RedisLeaseOptions options, TimeProvider time, ILogger log)
     {
-        _source = source;
         _time = time;
         _log = log;
-        source.Search.Found += ForgetServer;
-        _deadlines = new DeadlineTimer<LeaseCall>(time, static (call, _) => call.Master.TimeOut(call), static _ => { });
+        Link = new MasterLink(source, log);
+        Link.Opened += isUp => Guard?.OnConnected(isUp);
+        Link.Changed += change => Guard?.Invalidate(change);
+        _replicated = options.Replicas > 0 ? new ReplicatedBatches(options, Link.OpenAsync, log) : null;
+        Outages = new OutageLog(Link, _replicated, log);
+        _deadlines = new DeadlineTimer<LeaseCall>(time, static (call, _) => TimeOut(call), static _ => { });
     }
 
-    /// <summary>The address, for logs and pages.</summary>
-    public string Name => _source.Name;
+    /// <summary>The master's address, for logs and the dashboard.</summary>
+    public string Name => Link.Source.Name;
 
-    /// <summary>The changes that are on their way, with what they wait for before they are sent.</summary>
+    public MasterLink Link { get; }
+
+    public OutageLog Outages { get; }
+
+    /// <summary>Null for a single Redis that is configured never to lose data.</summary>
+    public IRestartGuard? Guard { get; }
+
+    /// <summary>The calls in flight, including those that the guard is holding back.</summary>
     public InFlightCounter Changes { get; } = new();
 
-    /// <summary>Enforces grace periods. Null for a master of a quorum, and for one that loses no data.</summary>
-    public GracePeriodGuard? Guard { get; }
+    /// <inheritdoc cref="OutageLog.Failure"/>
+    public string? Failure => Outages.Failure;
 
-    /// <summary>The connection, once there is one.</summary>
-    public IConnectionMultiplexer? Connection =>
-        _connecting is { IsCompletedSuccessfully: true } connecting ? connecting.Result : null;
+    /// <summary>Whether an exception is a failure of Redis or the network, and not a bug in this process.</summary>
+    public static bool IsFailure(Exception error) => error is not (InvariantViolationException or OutOfMemoryException);
 
-    /// <summary>Connects in the background; StackExchange.Redis goes on trying by itself.</summary>
-    public Task<IConnectionMultiplexer> ConnectAsync()
+    /// <summary>Gets the timeout for a call. Until the first call has ended, it is at least the connect timeout,
+    /// because that call must connect, and its code has yet to be compiled.</summary>
+    /// <param name="usual">The timeout of later calls.</param>
+    public TimeSpan TimeFor(TimeSpan usual) =>
+        _hasEndedCall || usual > Link.Source.ConnectTimeout ? usual : Link.Source.ConnectTimeout;
+
+    /// <summary>Runs a command on the master, and returns its reply.</summary>
+    public ValueTask<MasterReply> RunAsync(LeaseCommand command, TimeSpan timeout) =>
+        RunAsync(command, timeout, static (_, reply) => reply);
+
+    /// <summary>Runs a command and converts its reply, which saves the caller an async method.</summary>
+    public ValueTask<T> RunAsync<T>(LeaseCommand command, TimeSpan timeout, Func<LeaseCall, MasterReply, T> read)
     {
-        lock (_gate)
+        var call = new AwaitedCall<T>(this, command, timeout, read);
+        Begin(call);
+        return call.Task;
+    }
+
+    /// <summary>Reads the state of a lock, or returns null if the master did not answer.</summary>
+    public ValueTask<MasterState?> LoadAsync(LeaseCommand command, TimeSpan timeout) =>
+        RunAsync(command, timeout, static (call, _) => call.Result is { } result ? MasterState.Of(result) : null);
+
+    /// <summary>Starts a call, which ends in bounded time.</summary>
+    public void Begin(LeaseCall call)
+    {
+        Changes.Begin();
+        BeginTrace(call);
+        if (Guard is null)
         {
-            ObjectDisposedException.ThrowIf(_disposed, this);
-            return _connecting is null or { IsFaulted: true } ? _connecting = ConnectOnceAsync() : _connecting;
+            Send(call);
+        }
+        else
+        {
+            Guard.Admit(call);
         }
     }
 
-    /// <summary>Closes the connection once the changes that are under way are answered, after 1 s at the latest: a
-    /// removal that was cut off would leave a lease behind.</summary>
+    /// <summary>Closes the connection once the calls in flight have ended, or after 1 s. A removal that was cut off
+    /// would leave a lease behind.</summary>
     public async ValueTask DisposeAsync()
     {
         if (!await Changes.IdleAsync(LongestDrain, _time).ConfigureAwait(false))
@@ -82,168 +116,176 @@ internal sealed partial class RedisMaster : IAsyncDisposable
             _log.CommandsCutOff(Name, Changes.Count);
         }
 
-        Guard?.Monitor.Dispose();
-        Task<IConnectionMultiplexer>? connecting;
-        lock (_gate)
-        {
-            _disposed = true;
-            connecting = _connecting;
-        }
-
-        if (connecting is { IsCompletedSuccessfully: true })
-        {
-            Leave(connecting.Result);
-            await _source.CloseAsync(connecting.Result).ConfigureAwait(false);
-        }
-
+        Guard?.Dispose();
+        await Link.DisposeAsync().ConfigureAwait(false);
         if (_replicated is not null)
         {
             await _replicated.DisposeAsync().ConfigureAwait(false);
         }
 
-        await _source.DisposeAsync().ConfigureAwait(false);
+        await Link.Source.DisposeAsync().ConfigureAwait(false);
         _deadlines.Dispose();
     }
 
-    /// <summary>Runs a script, which Redis need not know. A caller that waits no longer leaves it behind: a wrong reply
-    /// tells also when it comes late.</summary>
-    internal async Task<RedisResult> EvaluateAsync(
-        IConnectionMultiplexer connection,
-        RedisScript script,
-        RedisValue[] values,
-        RedisKey[]? keys = null,
-        bool byAny = false)
+    /// <summary>Resends a call that Redis did not run, because it no longer knew the script or had another marker. The
+    /// server has restarted and may have lost leases, although no connection failure has been seen yet.</summary>
+    internal void SendAgain(LeaseCall call, Exception reason)
     {
-        try
+        if (Guard is null)
         {
-            return await script.RunAnewAsync(connection.GetDatabase(), keys ?? [], values, byAny)
-                .ConfigureAwait(false);
+            Send(call);
         }
-        catch (MismatchedReplyException)
+        else
         {
-            Abandon(connection);
-            throw;
+            Guard.Readmit(call, missedMarker: reason is ServerChangedException);
         }
     }
 
-    /// <summary>Connects, and runs a script without arguments on the keys of a lock.</summary>
-    internal async Task<RedisResult> EvaluateAsync(RedisScript script, LockKey key, string keyPrefix)
-    {
-        var connection = await ConnectAsync().ConfigureAwait(false);
-        return await EvaluateAsync(connection, script, [RedisValue.Null], RedisKeys.AllOf(key, keyPrefix))
-            .ConfigureAwait(false);
-    }
+    /// <summary>Resends a call after a pause, while a cluster moves the keys of its slot. The call keeps its
+    /// timeout.</summary>
+    internal void SendLater(LeaseCall call) => Follow(call, SendLaterAsync(call));
 
-    /// <summary>Drops a connection that mixes up replies: every later one would be wrong as well. The next call makes a
-    /// new one, or waits until the application's was tested.</summary>
-    private void Abandon(IConnectionMultiplexer connection)
+    private async Task SendLaterAsync(LeaseCall call)
     {
-        lock (_gate)
+        await Task.Delay(SlotPause, _time).ConfigureAwait(false);
+        if (!call.IsOver)
         {
-            if (Connection != connection)
-            {
-                return;
-            }
-
-            _connecting = _source.IsShared ? Task.Run(() => TestAsync(connection)) : null;
-        }
-
-        ForgetStanding();
-        _log.ConnectionAbandoned(Name);
-        BackgroundWork.Run(() => _source.CloseAsync(connection), _ => { });
-    }
-
-    /// <summary>StackExchange.Redis drops a connection by itself that does not give the reply it must, and makes a new
-    /// one.</summary>
-    private static async Task<IConnectionMultiplexer> TestAsync(IConnectionMultiplexer connection)
-    {
-        await ((Task)connection.ConfigureAsync()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        RequireOneMaster(connection);
-        return connection;
-    }
-
-    /// <summary>A connection string may name a master's replicas, or some servers of a cluster. Of several masters that
-    /// do not know each other two clients may use different ones, and hold one lock.</summary>
-    /// <exception cref="IOException">There are several.</exception>
-    internal static void RequireOneMaster(IConnectionMultiplexer connection)
-    {
-        var masters = connection.GetServers().Count(
-            static server => server is { IsConnected: true, IsReplica: false, ServerType: ServerType.Standalone });
-        if (masters > 1)
-        {
-            throw new IOException(
-                "the connection string names several masters; give each one of its own, for a Redlock quorum");
+            Send(call, call.Connection!);
         }
     }
 
-    internal static bool IsCluster(IConnectionMultiplexer connection) =>
-        connection.GetServers().Any(static server => server.ServerType == ServerType.Cluster);
+    internal void SetTimeout(LeaseCall call, TimeSpan timeout) => _deadlines.Set(call, _time.Monotonic() + timeout);
 
-    private async Task<IConnectionMultiplexer> ConnectOnceAsync()
+    internal void ClearTimeout(LeaseCall call) => _deadlines.Remove(call);
+
+    /// <summary>Sends a call that has been admitted, and starts its timeout.</summary>
+    internal void Send(LeaseCall call)
     {
-        var connection = await _source.ConnectAsync().ConfigureAwait(false);
-        try
+        SetTimeout(call, call.Timeout);
+        if (Link.Connection is { } connection)
         {
-            RequireOneMaster(connection);
+            Send(call, connection);
         }
-        catch (IOException)
+        else
         {
-            await _source.CloseAsync(connection).ConfigureAwait(false);
-            throw;
-        }
-
-        connection.ConnectionFailed += OnLost;
-        connection.ConnectionRestored += OnRestored;
-        connection.ConfigurationChanged += OnConfigurationChanged;
-        _wasUp = connection.IsConnected;
-        WarnOnceOfGarnet(connection);
-        Guard?.Monitor.Invalidate();
-        return connection;
-    }
-
-    /// <summary>Neither <c>INFO</c> nor <c>CONFIG GET</c> shows the mode in which Garnet runs scripts. The client
-    /// library learns the product when it connects, so this costs no round trip.</summary>
-    private void WarnOnceOfGarnet(IConnectionMultiplexer? connection)
-    {
-        if (connection?.GetServers().Any(static server => server.GetProductVariant(out _) == ProductVariant.Garnet)
-            == true && !Interlocked.Exchange(ref _hasWarnedOfGarnet, true))
-        {
-            _log.ScriptsMayNotBeAtomic(Name);
+            Follow(call, ConnectAndSendAsync(call));
         }
     }
 
-    private void Leave(IConnectionMultiplexer connection)
+    /// <summary>Fails a call if the background work that is to send it throws.</summary>
+    internal void Follow(LeaseCall call, Task work) => BackgroundWork.Watch(work, error => Fail(call, error));
+
+    private async Task ConnectAndSendAsync(LeaseCall call)
     {
-        connection.ConnectionFailed -= OnLost;
-        connection.ConnectionRestored -= OnRestored;
-        connection.ConfigurationChanged -= OnConfigurationChanged;
-    }
-
-    private void OnLost(object? sender, ConnectionFailedEventArgs change) => Changed(isLost: true);
-
-    private void OnRestored(object? sender, ConnectionFailedEventArgs change)
-    {
-        Changed(isLost: false);
-        WarnOnceOfGarnet(Connection);
-    }
-
-    /// <summary>A replica may be the master now, whose connection was there before.</summary>
-    private void OnConfigurationChanged(object? sender, EndPointEventArgs change) => Guard?.Monitor.Invalidate();
-
-    private void Changed(bool isLost)
-    {
-        ForgetServer();
-
-        // The client library also calls a first connection restored.
-        if (Interlocked.Exchange(ref _isLost, isLost) != isLost)
+        // If Redis is unreachable, the call fails at once with the cause.
+        var connection = await Link.ConnectAsync().ConfigureAwait(false);
+        if (!call.IsOver)
         {
-            _log.ConnectionChanged(Name, isLost ? "lost" : "restored");
+            Send(call, connection);
         }
     }
 
-    private void ForgetServer()
+    private void Send(LeaseCall call, IConnectionMultiplexer connection)
     {
-        ForgetStanding();
-        Guard?.Monitor.Invalidate();
+        call.Connection = connection;
+        if (_replicated is not null && call.Command.MustOutlastFailover)
+        {
+            _replicated.Send(call);
+        }
+        else if (Link.Source.MaySend(connection))
+        {
+            _batches.Send(call);
+        }
+        else
+        {
+            Fail(call, new IOException("the application's connection is lost"));
+        }
+    }
+
+    /// <summary>Handles the reply to a call.</summary>
+    /// <param name="result"><see cref="RedisScript.Done"/>, the verb's result, or <c>{error}</c>.</param>
+    /// <param name="missing">Describes the replicas that did not acknowledge the change, or null.</param>
+    /// <param name="isAlone">Whether no other call is in flight, so that the caller may resume on this thread.</param>
+    internal void Take(LeaseCall call, RedisResult result, string? missing = null, bool isAlone = false)
+    {
+        if (result.Length == 1)
+        {
+            Fail(call, ServerErrors.Of(result[0]));
+            return;
+        }
+
+        if (!call.IsOver)
+        {
+            var reply = MasterReply.Of(result, call.Command.Verb.Answers);
+            Outages.OnAnswer(hasWritten: !reply.IsRefusal && !call.Command.Lease.IsNone);
+            reply = missing is null || reply.IsRefusal ? reply : MasterReply.Unanswered($"{Name}: {missing}");
+            End(call, reply, result, isAlone);
+        }
+    }
+
+    /// <summary>Ends a call with an unknown outcome.</summary>
+    internal void Fail(LeaseCall call, Exception error)
+    {
+        // Even after the call has timed out: if replies are off by one, each of them arrives late.
+        if (error is MismatchedReplyException)
+        {
+            Link.Abandon(call.Connection!);
+        }
+        else if (ServerErrors.IsOfReplica(error))
+        {
+            Guard?.Invalidate(ServerChange.RoleChanged);
+            Link.Search.Begin();
+        }
+        else if (error is RedisConnectionException)
+        {
+            Link.Search.BeginIfLost();
+        }
+
+        if (!call.IsOver)
+        {
+            call.Trace?.SetStatus(ActivityStatusCode.Error, error.GetType().Name);
+            End(call, MasterReply.Unanswered(Outages.OnFailure(error, call)));
+        }
+    }
+
+    /// <summary>Fails a call on the thread pool, because the shared timer thread must not wait for a logger.</summary>
+    private static void TimeOut(LeaseCall call) => ThreadPool.UnsafeQueueUserWorkItem(
+        static call => call.Master.Fail(call, new TimeoutException()), call, preferLocal: false);
+
+    internal void End(LeaseCall call, in MasterReply reply, RedisResult? result = null, bool isAlone = false)
+    {
+        if (!call.TryEnd(out var followers))
+        {
+            return;
+        }
+
+        _hasEndedCall = true;
+        _deadlines.Remove(call);
+        Guard?.OnEnded(call);
+        Changes.End();
+        EndTrace(call);
+        call.Tell(reply, result, isAlone && followers is null);
+        followers?.ForEach(Send);
+    }
+
+    /// <summary>Starts the call's span, and keeps the caller's activity current.</summary>
+    private void BeginTrace(LeaseCall call)
+    {
+        var caller = Activity.Current;
+        call.Trace = RedisInstruments.Start(call.Command.Verb.Name, Name, call.Command.Key);
+        if (call.Trace is not null)
+        {
+            Activity.Current = caller;
+        }
+    }
+
+    private static void EndTrace(LeaseCall call)
+    {
+        if (call.Trace is { } trace)
+        {
+            var current = Activity.Current;
+            trace.Dispose();
+            Activity.Current = current;
+        }
     }
 }

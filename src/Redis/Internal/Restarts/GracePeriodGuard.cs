@@ -5,7 +5,7 @@ namespace LockActors.Redis;
 /// <summary>Holds new leases back until the grace period of their server is over. A Redis outside a quorum has no other
 /// master that knows what it lost; only the holders do.</summary>
 /// <param name="monitor">Knows the grace periods.</param>
-internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monitor, TimeProvider time)
+internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monitor, TimeProvider time) : IRestartGuard
 {
     /// <summary>The longest time for which a request waits. If more of the grace period is left, it fails with the
     /// reason.</summary>
@@ -13,8 +13,25 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
 
     public RestartMonitor Monitor => monitor;
 
-    /// <summary>How long until all servers accept new leases, as far as is known.</summary>
-    public TimeSpan AdmitsIn => monitor.Periods.All.Max(static grace => grace.Left() ?? TimeSpan.Zero);
+    /// <summary>The longest remaining grace period of any shard, as far as is known.</summary>
+    public TimeSpan AdmitsIn(ServerInfo info) => monitor.Periods.All.Max(static grace => grace.Left() ?? TimeSpan.Zero);
+
+    public void OnConnected(bool isUp) => monitor.Invalidate();
+
+    /// <summary>An abandoned connection is ignored, because the server behind it has not changed.</summary>
+    public void Invalidate(ServerChange change)
+    {
+        if (change != ServerChange.Abandoned)
+        {
+            monitor.Invalidate();
+        }
+    }
+
+    public void OnEnded(LeaseCall call)
+    {
+    }
+
+    public void Dispose() => monitor.Dispose();
 
     /// <summary>Whether the server of a key is known to be in its grace period.</summary>
     public bool IsInGracePeriod(RedisKey key) =>
@@ -47,9 +64,15 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
         }
     }
 
-    /// <summary>Sends a call that writes a new lease, now or when its server accepts it.</summary>
+    /// <summary>Holds back a call that writes a new lease until its server accepts it. Other calls pass.</summary>
     public void Admit(LeaseCall call)
     {
+        if (!call.Command.Places)
+        {
+            master.Send(call);
+            return;
+        }
+
         var grace = PeriodOf(call);
         call.Epoch = grace.Generation;
         if (!TrySend(call, grace))
@@ -70,11 +93,14 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
         return true;
     }
 
-    /// <summary>Admits a call again that reached a server without the script, or with another marker.</summary>
-    /// <param name="call">The call, which was not run.</param>
-    /// <param name="missedMarker">Whether the marker was the reason.</param>
     public void Readmit(LeaseCall call, bool missedMarker)
     {
+        if (!call.Command.Places)
+        {
+            master.Send(call);
+            return;
+        }
+
         var grace = PeriodOf(call);
         if (call.Epoch == grace.Generation || (missedMarker && call.Marker == grace.Expected && grace.IsKnown))
         {

@@ -89,7 +89,7 @@ internal sealed class RestartMonitor : IDisposable
 
     private void Poll()
     {
-        if (_master.Connection is not { IsConnected: true } connection)
+        if (_master.Link.Connection is not { IsConnected: true } connection)
         {
             return;
         }
@@ -150,8 +150,8 @@ internal sealed class RestartMonitor : IDisposable
     private async Task ProbeServerAsync(GracePeriod grace)
     {
         var generation = grace.Generation;
-        var connection = await _master.ConnectAsync().ConfigureAwait(false);
-        RedisMaster.RequireOneMaster(connection);
+        var connection = await _master.Link.ConnectAsync().ConfigureAwait(false);
+        MasterLink.RequireOneMaster(connection);
 
         // The client library computes no hash slots for a lone cluster node that does not know its own address. That
         // node has all keys, so it is monitored as a single Redis.
@@ -236,13 +236,14 @@ internal sealed class RestartMonitor : IDisposable
             // Load the script first, on the same connection: a server that lacks it later has restarted.
             var route = Periods.IsCluster ? grace.Keys[..1] : [];
             BackgroundWork.Watch(
-                _master.EvaluateAsync(connection, LeaseScripts.Leases, ["", RedisValue.Null], route), static _ => { });
+                _master.Link.EvaluateAsync(connection, LeaseScripts.Leases, ["", RedisValue.Null], route),
+                static _ => { });
         }
 
         try
         {
-            return ServerReport.Of(await _master.EvaluateAsync(connection, ServerScripts.Serving, values, grace.Keys)
-                .WaitAsync(ProbeTimeout, _time).ConfigureAwait(false));
+            var probe = _master.Link.EvaluateAsync(connection, ServerScripts.Serving, values, grace.Keys);
+            return ServerReport.Of(await probe.WaitAsync(ProbeTimeout, _time).ConfigureAwait(false));
         }
         catch (RedisServerException error) when (IsForbidden(error) && !ServerErrors.IsOfReplica(error))
         {

@@ -48,7 +48,7 @@ internal sealed class ShardGracePeriods
             ?.ClusterConfiguration;
         lock (_gate)
         {
-            if (cluster is not null && cluster != _lastOfLibrary && RedisMaster.IsCluster(connection))
+            if (cluster is not null && cluster != _lastOfLibrary && MasterLink.IsCluster(connection))
             {
                 _lastOfLibrary = cluster;
                 Arrange(connection, cluster);

@@ -25,7 +25,7 @@ internal sealed class KeyWatch : IDisposable
 
     public static KeyWatch? Begin(RedisMaster master, string name, Action onFreed)
     {
-        if (master.Connection is not { IsConnected: true } connection)
+        if (master.Link.Connection is not { IsConnected: true } connection)
         {
             return null;
         }

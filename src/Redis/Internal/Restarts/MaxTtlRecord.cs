@@ -14,7 +14,7 @@ internal sealed class MaxTtlRecord(RedisLeaseOptions options, ILogger log)
     public async Task CompareAsync(RedisMaster master, IConnectionMultiplexer connection)
     {
         var own = (long)options.MaxTtl.TotalMilliseconds;
-        var reply = await master.EvaluateAsync(
+        var reply = await master.Link.EvaluateAsync(
                 connection, ServerScripts.Exchange, [own, RedisValue.Null], [RedisKeys.MaxTtl(options.KeyPrefix)])
             .ConfigureAwait(false);
         if (((RedisValue)reply).TryParse(out long other) && other != own && options.YoungMasters == YoungMasters.Exclude

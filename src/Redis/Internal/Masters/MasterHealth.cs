@@ -1,0 +1,64 @@
+using LockActors.Monitoring;
+using StackExchange.Redis;
+
+namespace LockActors.Redis;
+
+/// <summary>Reads the state of a master for health checks and the dashboard.</summary>
+internal static class MasterHealth
+{
+    /// <summary>A master that takes longer counts as down, even if locks may wait longer for it.</summary>
+    private static readonly TimeSpan MaxTimeout = TimeSpan.FromSeconds(1);
+
+    public static async Task<StoreMaster> ReadAsync(RedisMaster master, TimeSpan timeout, TimeProvider time)
+    {
+        try
+        {
+            return await ProbeAsync(master, time).WaitAsync(timeout < MaxTimeout ? timeout : MaxTimeout, time)
+                .ConfigureAwait(false);
+        }
+        catch (Exception error) when (RedisMaster.IsFailure(error))
+        {
+            // Being down is a valid result here. It is logged when a lock needs the master.
+            return new StoreMaster { EndPoint = master.Name };
+        }
+    }
+
+    private static async Task<StoreMaster> ProbeAsync(RedisMaster master, TimeProvider time)
+    {
+        var connection = await master.Link.ConnectAsync().ConfigureAwait(false);
+        if (!connection.IsConnected)
+        {
+            return new StoreMaster { EndPoint = master.Name };
+        }
+
+        var database = connection.GetDatabase();
+        var startedAt = time.GetTimestamp();
+        await database.PingAsync().ConfigureAwait(false);
+        var latency = time.GetElapsedTime(startedAt);
+        ServerInfo info;
+        try
+        {
+            info = await master.Link.InfoAsync(connection, "default", byAny: true).WaitAsync(MaxTimeout, time)
+                .ConfigureAwait(false);
+        }
+        catch (RedisServerException)
+        {
+            // An ACL forbids INFO. The master is up, and reports no more than that.
+            var votes = master.Guard is not QuorumGuard { Status: not VoterStatus.Voter };
+            return new StoreMaster { EndPoint = master.Name, Up = true, Latency = latency, Votes = votes };
+        }
+
+        var votesIn = master.Guard?.AdmitsIn(info) ?? TimeSpan.Zero;
+        var isDuplicate = master.Guard is QuorumGuard { Status: VoterStatus.Duplicate };
+        return new StoreMaster
+        {
+            EndPoint = master.Name,
+            Up = true,
+            Latency = latency,
+            RunTime = info.Uptime,
+            ReadOnly = info.IsReadOnly,
+            Votes = votesIn == TimeSpan.Zero && !info.IsReadOnly && !isDuplicate,
+            VotesIn = votesIn > TimeSpan.Zero ? votesIn : null,
+        };
+    }
+}

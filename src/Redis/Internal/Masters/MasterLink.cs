@@ -1,0 +1,215 @@
+using LockActors.Redis.Scripts;
+using Microsoft.Extensions.Logging;
+using StackExchange.Redis;
+
+namespace LockActors.Redis;
+
+/// <summary>The connection to one master. It connects on first use, replaces a connection that mixes up replies, and
+/// reports every sign that the server behind it has changed.</summary>
+internal sealed class MasterLink : IAsyncDisposable
+{
+    private readonly ILogger _log;
+    private readonly Lock _gate = new();
+    private Task<IConnectionMultiplexer>? _connecting;
+    private volatile bool _disposed;
+    private bool _isLost;
+    private bool _hasWarnedOfGarnet;
+
+    public MasterLink(ConnectionSource source, ILogger log)
+    {
+        Source = source;
+        _log = log;
+        source.Search.Found += () => Changed?.Invoke(ServerChange.Reconnected);
+    }
+
+    /// <summary>Raised for each new connection, with whether it has reached the server.</summary>
+    public event Action<bool>? Opened;
+
+    /// <summary>Raised when another server may answer from now on.</summary>
+    public event Action<ServerChange>? Changed;
+
+    public ConnectionSource Source { get; }
+
+    public MasterRediscovery Search => Source.Search;
+
+    /// <summary>The connection, or null until there is one.</summary>
+    public IConnectionMultiplexer? Connection =>
+        _connecting is { IsCompletedSuccessfully: true } connecting ? connecting.Result : null;
+
+    public bool IsConnected => Connection is { IsConnected: true };
+
+    public bool IsDisposed => _disposed;
+
+    public static bool IsCluster(IConnectionMultiplexer connection) =>
+        connection.GetServers().Any(static server => server.ServerType == ServerType.Cluster);
+
+    /// <summary>Rejects a connection to several independent masters, because two clients might use different ones and
+    /// both get the lock. A master with its replicas, or the nodes of a cluster, are fine.</summary>
+    /// <exception cref="IOException">There are several masters.</exception>
+    public static void RequireOneMaster(IConnectionMultiplexer connection)
+    {
+        var masters = connection.GetServers().Count(
+            static server => server is { IsConnected: true, IsReplica: false, ServerType: ServerType.Standalone });
+        if (masters > 1)
+        {
+            throw new IOException(
+                "the connection string names several masters; give each one of its own, for a Redlock quorum");
+        }
+    }
+
+    /// <summary>Gets the shared connection, and opens it if necessary. StackExchange.Redis reconnects by
+    /// itself.</summary>
+    public Task<IConnectionMultiplexer> ConnectAsync()
+    {
+        lock (_gate)
+        {
+            ObjectDisposedException.ThrowIf(_disposed, this);
+            if (_connecting is null or { IsFaulted: true })
+            {
+                _connecting = OpenAsync();
+            }
+
+            return _connecting;
+        }
+    }
+
+    /// <summary>Opens a further connection, whose events are reported too.</summary>
+    public async Task<IConnectionMultiplexer> OpenAsync()
+    {
+        var connection = await Source.ConnectAsync().ConfigureAwait(false);
+        try
+        {
+            RequireOneMaster(connection);
+        }
+        catch (IOException)
+        {
+            await Source.CloseAsync(connection).ConfigureAwait(false);
+            throw;
+        }
+
+        connection.ConnectionFailed += OnLost;
+        connection.ConnectionRestored += OnRestored;
+        connection.ConfigurationChanged += OnConfigurationChanged;
+        WarnOnceOfGarnet(connection);
+        Opened?.Invoke(connection.IsConnected);
+        return connection;
+    }
+
+    /// <summary>Runs a script by its text. A mismatched reply is detected even after the caller has stopped
+    /// waiting.</summary>
+    public async Task<RedisResult> EvaluateAsync(
+        IConnectionMultiplexer connection,
+        RedisScript script,
+        RedisValue[] values,
+        RedisKey[]? keys = null,
+        bool byAny = false)
+    {
+        try
+        {
+            return await script.RunAnewAsync(connection.GetDatabase(), keys ?? [], values, byAny)
+                .ConfigureAwait(false);
+        }
+        catch (MismatchedReplyException)
+        {
+            Abandon(connection);
+            throw;
+        }
+    }
+
+    /// <summary>Connects, and runs a script without arguments on the keys of a lock.</summary>
+    public async Task<RedisResult> EvaluateAsync(RedisScript script, LockKey key, string keyPrefix)
+    {
+        var connection = await ConnectAsync().ConfigureAwait(false);
+        return await EvaluateAsync(connection, script, [RedisValue.Null], RedisKeys.AllOf(key, keyPrefix))
+            .ConfigureAwait(false);
+    }
+
+    /// <summary>Reads a section of <c>INFO</c> with a script, because the client library treats it as an admin
+    /// command.</summary>
+    public async Task<ServerInfo> InfoAsync(IConnectionMultiplexer connection, string section, bool byAny = false)
+    {
+        var reply = await EvaluateAsync(connection, ServerScripts.Info, [section, RedisValue.Null], byAny: byAny)
+            .ConfigureAwait(false);
+        return new ServerInfo((string?)reply ?? "");
+    }
+
+    /// <summary>Gives up a connection that has mixed up replies, because every later reply would be wrong too. The next
+    /// call opens a new one, or waits until the application's connection has been tested.</summary>
+    public void Abandon(IConnectionMultiplexer connection)
+    {
+        lock (_gate)
+        {
+            if (Connection != connection)
+            {
+                return;
+            }
+
+            _connecting = Source.IsShared ? Task.Run(() => TestAsync(connection)) : null;
+        }
+
+        Changed?.Invoke(ServerChange.Abandoned);
+        _log.ConnectionAbandoned(Source.Name);
+        BackgroundWork.Run(() => Source.CloseAsync(connection), static _ => { });
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        IConnectionMultiplexer? connection;
+        lock (_gate)
+        {
+            _disposed = true;
+            connection = Connection;
+        }
+
+        if (connection is not null)
+        {
+            connection.ConnectionFailed -= OnLost;
+            connection.ConnectionRestored -= OnRestored;
+            connection.ConfigurationChanged -= OnConfigurationChanged;
+            await Source.CloseAsync(connection).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Makes StackExchange.Redis run its handshake, in which it replaces a socket that gives a wrong
+    /// reply.</summary>
+    private static async Task<IConnectionMultiplexer> TestAsync(IConnectionMultiplexer connection)
+    {
+        await ((Task)connection.ConfigureAsync()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        RequireOneMaster(connection);
+        return connection;
+    }
+
+    /// <summary>Neither <c>INFO</c> nor <c>CONFIG GET</c> shows the mode in which Garnet runs scripts. The client
+    /// library learns the product when it connects, so this costs no round trip.</summary>
+    private void WarnOnceOfGarnet(IConnectionMultiplexer? connection)
+    {
+        if (connection?.GetServers().Any(static server => server.GetProductVariant(out _) == ProductVariant.Garnet)
+            == true && !Interlocked.Exchange(ref _hasWarnedOfGarnet, true))
+        {
+            _log.ScriptsMayNotBeAtomic(Source.Name);
+        }
+    }
+
+    private void OnLost(object? sender, ConnectionFailedEventArgs change) => OnStateChanged(isLost: true);
+
+    private void OnRestored(object? sender, ConnectionFailedEventArgs change)
+    {
+        OnStateChanged(isLost: false);
+        WarnOnceOfGarnet(Connection);
+    }
+
+    /// <summary>A replica that was already connected may have become the master.</summary>
+    private void OnConfigurationChanged(object? sender, EndPointEventArgs change) =>
+        Changed?.Invoke(ServerChange.RoleChanged);
+
+    private void OnStateChanged(bool isLost)
+    {
+        Changed?.Invoke(ServerChange.Reconnected);
+
+        // The client library also reports a first connection as restored.
+        if (Interlocked.Exchange(ref _isLost, isLost) != isLost)
+        {
+            _log.ConnectionChanged(Source.Name, isLost ? "lost" : "restored");
+        }
+    }
+}

@@ -1,0 +1,32 @@
+using System.Globalization;
+
+namespace LockActors.Redis;
+
+/// <summary>Reads fields from the reply to <c>INFO</c>.</summary>
+internal readonly struct ServerInfo(string text)
+{
+    /// <exception cref="FormatException">The reply has no uptime.</exception>
+    public TimeSpan Uptime => TimeSpan.FromSeconds(long.Parse(
+        Field("uptime_in_seconds:") ?? throw new FormatException("INFO does not name uptime_in_seconds"),
+        CultureInfo.InvariantCulture));
+
+    /// <summary>An id that changes with each start; empty if Redis reports none. All nodes of a cluster count as one
+    /// server, because whichever is asked, only one of them has a given lock.</summary>
+    public string RunId => Field("redis_mode:") == "cluster" ? "cluster" : Field("run_id:") ?? "";
+
+    /// <summary>Every Redis version calls this field <c>slave_read_only</c>, and has it only on a replica.</summary>
+    public bool IsReadOnly => text.Contains("slave_read_only:1", StringComparison.Ordinal);
+
+    private string? Field(string name)
+    {
+        foreach (var line in text.Split('\n'))
+        {
+            if (line.StartsWith(name, StringComparison.Ordinal))
+            {
+                return line[name.Length..].Trim();
+            }
+        }
+
+        return null;
+    }
+}

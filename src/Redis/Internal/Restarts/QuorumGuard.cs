@@ -1,0 +1,311 @@
+using LockActors.Monitoring;
+using LockActors.Redis.Scripts;
+using Microsoft.Extensions.Logging;
+using StackExchange.Redis;
+
+namespace LockActors.Redis;
+
+/// <summary>Decides whether one master of a Redlock quorum may vote. It has no vote while it may have lost valid
+/// leases in a restart, or if it is another master under a second name.</summary>
+internal sealed class QuorumGuard(RedisMaster master, QuorumMembers members, TimeProvider time, ILogger log)
+    : IRestartGuard
+{
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
+
+    /// <summary>A probe serves all waiting calls, so it may take longer than one with a short TTL.</summary>
+    private static readonly TimeSpan MinProbeTimeout = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _gate = new();
+    private readonly UptimeTracker _uptime = new();
+    private readonly InFlightWrites _writes = new();
+
+    /// <summary>Changes whenever another server may answer.</summary>
+    private long _generation;
+
+    /// <summary><see cref="TimeSpan.MaxValue"/> until the server of this generation has been probed.</summary>
+    private TimeSpan _votesFrom = TimeSpan.MaxValue;
+
+    private Task? _probe;
+    private TimeSpan _nextProbeAt = TimeSpan.MinValue;
+    private bool _isDuplicate;
+    private bool _hasLoggedUnknownAge;
+
+    /// <summary>Whether the master has been connected since the last invalidation.</summary>
+    private volatile bool _wasUp;
+
+    /// <summary>Whether the master may vote, as far as is known without a probe.</summary>
+    public VoterStatus Status
+    {
+        get
+        {
+            lock (_gate)
+            {
+                if (_isDuplicate)
+                {
+                    return VoterStatus.Duplicate;
+                }
+
+                if (_votesFrom == TimeSpan.MaxValue)
+                {
+                    return VoterStatus.Unknown;
+                }
+
+                return time.Monotonic() < _votesFrom ? VoterStatus.Young : VoterStatus.Voter;
+            }
+        }
+    }
+
+    /// <summary>Gets the status, after a probe if it is unknown. Concurrent callers share one probe.</summary>
+    public async ValueTask<VoterStatus> GetStatusAsync(TimeSpan timeout)
+    {
+        if (Status == VoterStatus.Unknown && ProbeOnce(timeout) is { } probe)
+        {
+            await probe.WaitAsync(timeout, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return Status;
+    }
+
+    /// <summary>Explains why the master has no vote, or returns null if it has one.</summary>
+    public string? WhyNoVote() => master.Failure ?? Status switch
+    {
+        VoterStatus.Young => StoreMaster.DescribeYoung(master.Name, _votesFrom - time.Monotonic()),
+        VoterStatus.Duplicate => $"{master.Name} is the same Redis as another master",
+        VoterStatus.Unknown => $"{master.Name} has not reported its uptime",
+        _ => null,
+    };
+
+    public void Admit(LeaseCall call)
+    {
+        var hasLease = !call.Command.Lease.IsNone;
+        if (!call.Command.Verb.IsVote)
+        {
+            // A round is decided by a majority, so the lease may still be on its way to this master. Its removal must
+            // not overtake it.
+            if (!hasLease || !_writes.HoldsUp(call))
+            {
+                master.Send(call);
+            }
+
+            return;
+        }
+
+        if (hasLease)
+        {
+            _writes.Add(call);
+        }
+
+        var status = Status;
+        if (status == VoterStatus.Unknown)
+        {
+            master.Follow(call, ProbeAndVoteAsync(call));
+        }
+        else
+        {
+            Vote(call, status, Interlocked.Read(ref _generation));
+        }
+    }
+
+    public void Readmit(LeaseCall call, bool missedMarker)
+    {
+        if (call.Epoch is not { } generation)
+        {
+            master.Send(call);
+            return;
+        }
+
+        Forget(generation);
+        master.ClearTimeout(call);
+        master.Follow(call, VoteAgainAsync(call));
+    }
+
+    public void OnEnded(LeaseCall call) => _writes.Remove(call);
+
+    public void OnConnected(bool isUp) => _wasUp = isUp;
+
+    /// <summary>A change of role is ignored: a replica refuses writes by itself.</summary>
+    public void Invalidate(ServerChange change)
+    {
+        if (change != ServerChange.RoleChanged)
+        {
+            Forget(generation: null);
+        }
+    }
+
+    public TimeSpan AdmitsIn(ServerInfo info)
+    {
+        lock (_gate)
+        {
+            var now = time.Monotonic();
+            var left = _uptime.StartOf(info.RunId, info.Uptime, now) + members.MinimumAge - now;
+            return left > TimeSpan.Zero ? left : TimeSpan.Zero;
+        }
+    }
+
+    public void Dispose()
+    {
+    }
+
+    private async Task ProbeAndVoteAsync(LeaseCall call)
+    {
+        var status = await GetStatusAsync(call.Timeout).ConfigureAwait(false);
+        Vote(call, status, Interlocked.Read(ref _generation));
+    }
+
+    private async Task VoteAgainAsync(LeaseCall call)
+    {
+        var status = await GetStatusAsync(call.Timeout).ConfigureAwait(false);
+        if (!call.IsOver)
+        {
+            // Without a generation the call carries the script's text, in case the server keeps losing its scripts.
+            Vote(call, status, generation: null);
+        }
+    }
+
+    private void Vote(LeaseCall call, VoterStatus status, long? generation)
+    {
+        call.Epoch = generation;
+        if (status == VoterStatus.Voter)
+        {
+            master.Send(call);
+        }
+        else if (status == VoterStatus.Young && call.Command.WithoutPlacing() is { } command)
+        {
+            call.Command = command;
+            master.Send(call);
+        }
+        else
+        {
+            // A master that could not be probed has not refused the lease either.
+            var code = status == VoterStatus.Unknown ? MasterResultCode.Unknown : MasterResultCode.NoVote;
+            master.End(call, new MasterReply(code, Cause: WhyNoVote()));
+        }
+    }
+
+    /// <summary>Forgets the status, because the master may have restarted or been replaced.</summary>
+    /// <param name="generation">The generation in which that was seen, or null for the current one. An earlier one has
+    /// been forgotten already.</param>
+    private void Forget(long? generation)
+    {
+        lock (_gate)
+        {
+            if (generation is not null && generation != _generation)
+            {
+                return;
+            }
+
+            if (_wasUp)
+            {
+                _uptime.See(time.Monotonic());
+            }
+
+            _wasUp = master.Link.IsConnected;
+            _generation++;
+            _votesFrom = TimeSpan.MaxValue;
+            _nextProbeAt = TimeSpan.MinValue;
+            _probe = null;
+            _isDuplicate = false;
+            members.Forget(master);
+        }
+    }
+
+    /// <summary>Returns the probe in flight, or starts one. Null if the last one has just failed.</summary>
+    private Task? ProbeOnce(TimeSpan timeout)
+    {
+        lock (_gate)
+        {
+            if (_probe is { IsCompleted: false })
+            {
+                return _probe;
+            }
+
+            if (time.Monotonic() < _nextProbeAt)
+            {
+                return null;
+            }
+
+            _probe = ProbeAsync(timeout > MinProbeTimeout ? timeout : MinProbeTimeout);
+            return _probe;
+        }
+    }
+
+    private async Task ProbeAsync(TimeSpan timeout)
+    {
+        var generation = Interlocked.Read(ref _generation);
+        var startedAt = time.Monotonic();
+        try
+        {
+            var connection = await master.Link.ConnectAsync().WaitAsync(timeout, time).ConfigureAwait(false);
+
+            // Load the script first, on the same connection: a master that lacks it later has restarted.
+            var loading = master.Link.EvaluateAsync(connection, LeaseScripts.Leases, ["", RedisValue.Null]);
+
+            // If the server refuses this write or does not answer it, only a warning is missed.
+            var comparing = members.MaxTtl.CompareAsync(master, connection);
+            BackgroundWork.Watch(comparing, static _ => { });
+
+            var info = await master.Link.InfoAsync(connection, "server").WaitAsync(timeout, time).ConfigureAwait(false);
+            await loading.WaitAsync(timeout, time).ConfigureAwait(false);
+            await comparing.WaitAsync(timeout, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            Apply(generation, info.Uptime, info.RunId);
+        }
+        catch (RedisServerException error) when (members.MinimumAge == TimeSpan.Zero)
+        {
+            // The server answers, but may not run INFO. Only its address identifies it.
+            log.IdentityUnknown(master.Name, error.Message);
+            lock (_gate)
+            {
+                _votesFrom = _generation == generation ? startedAt : _votesFrom;
+            }
+        }
+        catch (Exception error) when (RedisMaster.IsFailure(error))
+        {
+            lock (_gate)
+            {
+                _nextProbeAt = _generation == generation ? startedAt + RetryAfter : _nextProbeAt;
+            }
+
+            master.Link.Search.BeginIfLost();
+            if (!Interlocked.Exchange(ref _hasLoggedUnknownAge, true) && !master.Link.IsDisposed)
+            {
+                log.AgeUnknown(master.Name, error is TimeoutException ? "no answer in time" : error.Message);
+            }
+        }
+    }
+
+    private void Apply(long generation, TimeSpan uptime, string runId)
+    {
+        Volatile.Write(ref _hasLoggedUnknownAge, false);
+        RedisMaster first;
+        TimeSpan age;
+        lock (_gate)
+        {
+            if (_generation != generation)
+            {
+                return;
+            }
+
+            _wasUp = true;
+            first = runId.Length > 0 ? members.Register(master, runId) : master;
+            _isDuplicate = first != master;
+            var now = time.Monotonic();
+            var started = _uptime.Tell(runId, uptime, now);
+            age = now - started;
+            _votesFrom = started + members.MinimumAge;
+        }
+
+        if (runId.Length == 0)
+        {
+            log.IdentityUnknown(master.Name, "INFO does not name run_id");
+        }
+
+        if (first != master)
+        {
+            log.MasterIsTwin(master.Name, first.Name);
+        }
+        else if (age < members.MinimumAge)
+        {
+            log.MasterIsYoung(master.Name, age, members.MinimumAge - age);
+        }
+    }
+}
