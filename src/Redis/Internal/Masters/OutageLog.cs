@@ -6,11 +6,20 @@ namespace LockActors.Redis;
 /// <summary>Tracks why calls to a master fail. It logs an outage when it begins, when its cause changes and when it
 /// ends, and not for each call.</summary>
 /// <param name="replicated">Knows which replicas are missing; null if replicas are not awaited.</param>
-internal sealed class OutageLog(MasterLink link, ReplicatedBatches? replicated, ILogger log)
+/// <param name="tolerance">How long calls may time out in a row before that is logged. The timeout of a Redlock vote is
+/// so short that a healthy master misses one now and then, which a quorum is there to absorb.</param>
+internal sealed class OutageLog(
+    MasterLink link, ReplicatedBatches? replicated, TimeSpan tolerance, TimeProvider time, ILogger log)
 {
     private const string IsReplica = "it is a replica now and refuses writes (READONLY)";
 
+    private readonly Lock _gate = new();
     private volatile string? _failure;
+
+    /// <summary>When the first call failed since the last answer.</summary>
+    private TimeSpan _failingSince;
+
+    private bool _isLogged;
 
     /// <summary>Whether the failure is that of a server which may still answer reads.</summary>
     private volatile bool _refusesWrites;
@@ -22,8 +31,7 @@ internal sealed class OutageLog(MasterLink link, ReplicatedBatches? replicated, 
 
     public void OnAnswer(bool hasWritten)
     {
-        if (_failure is not null && (hasWritten || !_refusesWrites)
-            && Interlocked.Exchange(ref _failure, null) is not null)
+        if (_failure is not null && (hasWritten || !_refusesWrites) && EndOutage())
         {
             log.AnswersAgain(Name);
         }
@@ -35,10 +43,9 @@ internal sealed class OutageLog(MasterLink link, ReplicatedBatches? replicated, 
         var cause = CauseOf(error, call.Timeout, call.Command.Keys);
         var failure = $"{Name}: {cause}";
         _refusesWrites = error is RedisServerException || cause == IsReplica;
-        var last = Interlocked.Exchange(ref _failure, failure);
 
-        // Calls with different timeouts describe the same outage differently. After disposal nothing is retried.
-        if (last == failure || (last is not null && error is TimeoutException) || link.IsDisposed)
+        // After disposal nothing is retried, so there is nothing to report.
+        if (!Record(failure, isTimeout: error is TimeoutException) || link.IsDisposed)
         {
             return failure;
         }
@@ -70,6 +77,38 @@ internal sealed class OutageLog(MasterLink link, ReplicatedBatches? replicated, 
         RedisConnectionException => NameOf(error),
         _ => error.Message,
     };
+
+    /// <returns>Whether the failure must be logged.</returns>
+    private bool Record(string failure, bool isTimeout)
+    {
+        lock (_gate)
+        {
+            var now = time.Monotonic();
+            var previous = _failure;
+            _failure = failure;
+            _failingSince = previous is null ? now : _failingSince;
+            if (_isLogged)
+            {
+                // Calls with different timeouts describe the same outage differently.
+                return failure != previous && !isTimeout;
+            }
+
+            _isLogged = !isTimeout || !link.IsConnected || now - _failingSince >= tolerance;
+            return _isLogged;
+        }
+    }
+
+    /// <returns>Whether the outage had been logged.</returns>
+    private bool EndOutage()
+    {
+        lock (_gate)
+        {
+            var wasLogged = _isLogged;
+            _isLogged = false;
+            _failure = null;
+            return wasLogged;
+        }
+    }
 
     private static string NameOf(Exception error)
     {

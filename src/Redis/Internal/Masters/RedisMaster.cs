@@ -27,11 +27,17 @@ internal sealed class RedisMaster : IAsyncDisposable
     /// <summary>Creates a master of a Redlock quorum.</summary>
     public RedisMaster(
         ConnectionSource source, RedisLeaseOptions options, TimeProvider time, ILogger log, QuorumMembers members)
-        : this(source, options, time, log) => Guard = new QuorumGuard(this, members, time, log);
+        : this(source, options, toleratedTimeouts: options.CommandTimeout, time, log) =>
+        Guard = new QuorumGuard(this, members, time, log);
 
     /// <summary>Creates a single Redis.</summary>
     public RedisMaster(RedisLeaseOptions options, TimeProvider time, ILogger log)
-        : this(options.Sources(time, watchesRole: options.EffectiveGracePeriod > TimeSpan.Zero)[0], options, time, log)
+        : this(
+            options.Sources(time, watchesRole: options.EffectiveGracePeriod > TimeSpan.Zero)[0],
+            options,
+            toleratedTimeouts: TimeSpan.Zero,
+            time,
+            log)
     {
         if (options.YoungMasters != YoungMasters.Allow)
         {
@@ -39,7 +45,8 @@ internal sealed class RedisMaster : IAsyncDisposable
         }
     }
 
-    private RedisMaster(ConnectionSource source, RedisLeaseOptions options, TimeProvider time, ILogger log)
+    private RedisMaster(
+        ConnectionSource source, RedisLeaseOptions options, TimeSpan toleratedTimeouts, TimeProvider time, ILogger log)
     {
         _time = time;
         _log = log;
@@ -47,7 +54,7 @@ internal sealed class RedisMaster : IAsyncDisposable
         Link.Opened += isUp => Guard?.OnConnected(isUp);
         Link.Changed += change => Guard?.Invalidate(change);
         _replicated = options.Replicas > 0 ? new ReplicatedBatches(options, Link.OpenAsync, log) : null;
-        Outages = new OutageLog(Link, _replicated, log);
+        Outages = new OutageLog(Link, _replicated, toleratedTimeouts, time, log);
         _deadlines = new DeadlineTimer<LeaseCall>(time, static (call, _) => TimeOut(call), static _ => { });
     }
 

@@ -1,0 +1,102 @@
+using LockActors.Actors;
+using LockActors.Redis.Redlock;
+using LockActors.TestKit;
+using Microsoft.Extensions.Logging;
+
+namespace LockActors.Redis.Tests;
+
+/// <summary>A vote's timeout is so short that a healthy master misses one now and then.</summary>
+public sealed class MissedVoteLogTests
+{
+    private static readonly LockKey Key = "vote";
+
+    [RedisFact]
+    public async Task Master_ThatMissesOneVote_IsNotLogged()
+    {
+        await using var quorum = await Quorum.StartAsync(commandTimeout: TimeSpan.FromSeconds(30));
+
+        await quorum.Slow.FreezeAsync();
+        await quorum.VoteAsync();
+        await quorum.Slow.ThawAsync();
+        await quorum.UntilAllAnswerAsync();
+        await quorum.VoteAsync();
+
+        Assert.Empty(quorum.LinesOfSlow);
+    }
+
+    [RedisFact]
+    public async Task Master_ThatMissesEveryVoteForACommandTimeout_IsLoggedOnceAndWhenItIsBack()
+    {
+        await using var quorum = await Quorum.StartAsync(commandTimeout: TimeSpan.FromMilliseconds(500));
+
+        await quorum.Slow.FreezeAsync();
+        await quorum.VoteUntilLoggedAsync("did not run");
+        await quorum.VoteAsync();
+
+        Assert.Single(quorum.LinesOfSlow);
+        await quorum.Slow.ThawAsync();
+        await quorum.VoteUntilLoggedAsync("accepts commands again");
+    }
+
+    private sealed class Quorum : IAsyncDisposable
+    {
+        private readonly LogLines _log = new(LogLevel.Information);
+        private readonly RedisServer[] _servers;
+        private readonly RedlockLeaseStore _store;
+
+        private Quorum(RedisServer[] servers, TimeSpan commandTimeout)
+        {
+            _servers = servers;
+            var options = new RedisLeaseOptions
+            {
+                Masters = [.. servers.Select(static server => $"{server.EndPoint},{PatientRedis.Words}")],
+                YoungMasters = YoungMasters.Allow,
+                NodeTimeout = TimeSpan.FromMilliseconds(200),
+                CommandTimeout = commandTimeout,
+            };
+            _store = (RedlockLeaseStore)RedisLeaseStores.Create(options, LivedTimeProvider.Instance, _log);
+        }
+
+        public RedisServer Slow => _servers[0];
+
+        public IEnumerable<string> LinesOfSlow =>
+            _log.All.Where(line => line.StartsWith($"Redis {Slow.EndPoint} ", StringComparison.Ordinal));
+
+        public static async Task<Quorum> StartAsync(TimeSpan commandTimeout)
+        {
+            var servers = await Task.WhenAll(Enumerable.Range(0, 3).Select(static _ => RedisServer.StartAsync()));
+            var quorum = new Quorum(servers, commandTimeout);
+            await quorum.UntilAllAnswerAsync();
+            quorum._log.All.Clear();
+            return quorum;
+        }
+
+        /// <summary>Unlike a grant, this read waits for every master's reply or timeout.</summary>
+        public async Task VoteAsync() => await _store.LookOutsideAsync(Key);
+
+        public Task VoteUntilLoggedAsync(string text) => Poll.UntilAsync(
+            async () =>
+            {
+                await VoteAsync();
+                return LinesOfSlow.Any(line => line.Contains(text, StringComparison.Ordinal));
+            },
+            $"a line with '{text}'",
+            LockRequests.Patience);
+
+        public Task UntilAllAnswerAsync() => Poll.UntilAsync(
+            async () => (await ((ILeaseStoreHealth)_store).AskAsync()).All(static master => master.Up),
+            "all masters",
+            LockRequests.Patience);
+
+        public async ValueTask DisposeAsync()
+        {
+            await _store.DisposeAsync();
+            foreach (var server in _servers)
+            {
+                await server.DisposeAsync();
+            }
+
+            _log.Dispose();
+        }
+    }
+}
