@@ -3,10 +3,9 @@ using LockActors.Engine;
 
 namespace LockActors.Actors;
 
+/// <summary>Calls to the lease store, their replies, and the store's notifications.</summary>
 public sealed partial class LockActor
 {
-    private bool _toldOverlong;
-
     /// <summary>The result of a load, until it is passed to the state machine.</summary>
     private StrongBox<StoredState>? _found;
 
@@ -26,28 +25,13 @@ public sealed partial class LockActor
     {
         try
         {
-            return effect.Verb == StoreVerb.Load ? FindAsync()
-                : ActorInstruments.IsMeasured ? Measure(effect)
-                : Ask(effect);
+            return effect.Verb == StoreVerb.Load ? FindAsync() : _table.Store.ChangeAsync(Key, effect, _table.Time);
         }
         catch (Exception error) when (error is not InvariantViolationException)
         {
             return new(StoreReply.Failed);
         }
     }
-
-    private ValueTask<StoreReply> Measure(StoreEffect effect) =>
-        ActorInstruments.MeasureAsync(Key, effect.Verb, _table.Time, () => Ask(effect));
-
-    private ValueTask<StoreReply> Ask(in StoreEffect effect) => effect.Verb switch
-    {
-        StoreVerb.Place => _table.Store.PlaceAsync(Key, effect),
-        StoreVerb.Replace => _table.Store.ReplaceAsync(Key, effect),
-        StoreVerb.Extend => _table.Store.ExtendAsync(Key, effect),
-        StoreVerb.Remove => _table.Store.RemoveAsync(Key, effect),
-        StoreVerb.RemoveOverlong => _table.Store.RemoveOverlongAsync(Key, effect),
-        _ => throw new InvariantViolationException($"the store can {effect.Verb}"),
-    };
 
     private async ValueTask<StoreReply> FindAsync()
     {
@@ -62,12 +46,12 @@ public sealed partial class LockActor
         {
             // The cause of an earlier failure is kept, because a caller may be about to read it.
             _found = null;
-            NoteOverlong_NeedsTurn(found.Lease?.Left ?? TimeSpan.Zero);
+            _recorder.CheckRemainingTime(_table.Monitor, Key, found.Lease?.Left ?? TimeSpan.Zero, _table.Limits);
             return _machine.StoreLoaded(found.Leases, found.Fence, now);
         }
 
         _cause = reply.Cause;
-        NoteQueued_NeedsTurn(reply);
+        _watch.OnStoreReply(reply);
         return reply.Outcome switch
         {
             StoreOutcome.Done => _machine.StoreDone(now, reply.Joined, reply.OthersWait, reply.Permits, reply.Fence),
@@ -93,9 +77,13 @@ public sealed partial class LockActor
 
         lock (_turn)
         {
-            var isHeld = _isOver || _machine.Tally(_table.Time.Monotonic()).Held;
-            return isHeld ? reply
-                : reply.Outcome == LockOutcome.Queued ? reply with { Cause = cause }
+            if (_isOver || _machine.Tally(_table.Time.Monotonic()).Held)
+            {
+                return reply;
+            }
+
+            return reply.Outcome == LockOutcome.Queued
+                ? reply with { Cause = cause }
                 : new AcquireReply(LockOutcome.Unavailable, Cause: cause);
         }
     }
@@ -106,6 +94,24 @@ public sealed partial class LockActor
         lock (_turn)
         {
             Run_NeedsTurn(static (machine, _, now) => machine.Reclaim(now), 0);
+        }
+    }
+
+    /// <summary>Reports that another process requests the lock, whose lease may be cached here.</summary>
+    internal void OnWantedOutside()
+    {
+        lock (_turn)
+        {
+            Run_NeedsTurn(static (machine, _, now) => machine.WantedOutside(now), 0);
+        }
+    }
+
+    /// <summary>Reports that an external holder may have released the lock.</summary>
+    internal void OnExternalRelease()
+    {
+        lock (_turn)
+        {
+            Run_NeedsTurn(static (machine, _, now) => machine.OutsideEnded(now), 0);
         }
     }
 
@@ -135,7 +141,7 @@ public sealed partial class LockActor
             }
 
             _follows = true;
-            NoteOverlong_NeedsTurn(reply.Refusal.HeldFor);
+            _recorder.CheckRemainingTime(_table.Monitor, Key, reply.Refusal.HeldFor, _table.Limits);
             Run_NeedsTurn(static (_, it, now) => it.Actor.Feed_NeedsTurn(it.reply, now), (Actor: this, reply));
             answered = _answered;
             _answered = null;
@@ -167,16 +173,5 @@ public sealed partial class LockActor
         }
 
         return true;
-    }
-
-    /// <summary>Logs once that the key's remaining time in the store exceeds the longest possible lease.</summary>
-    private void NoteOverlong_NeedsTurn(TimeSpan left)
-    {
-        var longest = Drift.GrantorDeadline(TimeSpan.Zero, _table.Limits.MaxTtl);
-        if (left > longest && left < TimeSpan.MaxValue && !_toldOverlong)
-        {
-            _toldOverlong = true;
-            _table.Monitor.RecordOverlong(Key, left, longest);
-        }
     }
 }

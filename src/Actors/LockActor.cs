@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using LockActors.Actors.Monitoring;
 using LockActors.Engine;
 
 namespace LockActors.Actors;
@@ -26,6 +27,8 @@ public sealed partial class LockActor : IDeadlineOwner
     internal ActorIndexEntry Place;
 
     private PendingCalls _open;
+    private ExternalHolderWatch _watch;
+    private KeyRecorder _recorder;
     private long _lastCall;
     private TimeSpan _wakeAt = Decision.NoDeadline;
     private bool _retired;
@@ -135,7 +138,7 @@ public sealed partial class LockActor : IDeadlineOwner
 
             if (decision.Facts.Length > 0)
             {
-                Record_NeedsTurn(decision);
+                _recorder.Record(_table.Monitor, Key, decision.Facts, _machine.At);
             }
 
             if (decision.Effect.Verb == StoreVerb.None)
@@ -143,7 +146,7 @@ public sealed partial class LockActor : IDeadlineOwner
                 break;
             }
 
-            _queueingVerb = decision.Effect.WaitedFor is null ? StoreVerb.None : decision.Effect.Verb;
+            _watch.OnStoreCall(decision.Effect);
             var change = Change_NeedsTurn(decision.Effect);
             if (!change.IsCompletedSuccessfully)
             {
@@ -163,7 +166,7 @@ public sealed partial class LockActor : IDeadlineOwner
 
         if (!_leaves)
         {
-            UpdateOutsideWatch_NeedsTurn();
+            _watch.Update(this, _machine, _table.Store);
         }
 
         if (decision.Deadline < _wakeAt)

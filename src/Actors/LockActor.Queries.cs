@@ -1,8 +1,10 @@
+using LockActors.Deadlocks;
 using LockActors.Engine;
+using LockActors.Monitoring;
 
 namespace LockActors.Actors;
 
-/// <summary>Calls that read the lease store first, because other processes change it too.</summary>
+/// <summary>The calls that read the lock, for operators, metrics and deadlock detection.</summary>
 public sealed partial class LockActor
 {
     /// <summary>Why the last store call failed, or null if it succeeded.</summary>
@@ -75,4 +77,66 @@ public sealed partial class LockActor
         static (machine, call, it, now) => machine.Inquire(call, it, now),
         static (in answer, _) => answer.Kind == AnswerKind.Loaded,
         CancellationToken.None);
+
+    /// <summary>Gets whether the lock is held, and the number of its waiters.</summary>
+    public (bool Held, int Waiting) Tally()
+    {
+        lock (_turn)
+        {
+            return _machine.Tally(_table.Time.Monotonic());
+        }
+    }
+
+    /// <summary>Gets how long the lock has been held and how long its oldest waiter has waited. Both are zero for locks
+    /// with a long-held prefix.</summary>
+    internal (TimeSpan Held, TimeSpan Waited) Ages()
+    {
+        if (_table.IsHeldForLong(Key))
+        {
+            return default;
+        }
+
+        lock (_turn)
+        {
+            return _machine.Ages(_table.Time.Monotonic());
+        }
+    }
+
+    /// <summary>Gets the recent events and statistics of the lock, or null if this actor has recorded none.</summary>
+    public LockActivity? Activity()
+    {
+        lock (_turn)
+        {
+            return _recorder.Describe(Key);
+        }
+    }
+
+    /// <summary>Saves the key's event history for its next actor. Call it just before eviction.</summary>
+    public void KeepHistory()
+    {
+        lock (_turn)
+        {
+            _recorder.Save(_table.Monitor, Key);
+        }
+    }
+
+    /// <summary>Records that the holder of a lease is waiting for another lock.</summary>
+    internal void NoteAwaited(LeaseId lease, AwaitedLock awaited, TimeSpan memory)
+    {
+        lock (_turn)
+        {
+            _machine.NoteAwaited(lease, awaited, memory, _table.Time.Monotonic());
+        }
+    }
+
+    /// <summary>Finds the holders that block a request and are themselves waiting for other locks.</summary>
+    /// <param name="request">The request id; none if only its name is known.</param>
+    /// <param name="name">The result of <see cref="RequestId.ToString"/> for the request.</param>
+    internal IReadOnlyList<Blocker> BlockersOf(RequestId request, string name)
+    {
+        lock (_turn)
+        {
+            return _machine.BlockersOf(request, name, _table.Time.Monotonic());
+        }
+    }
 }

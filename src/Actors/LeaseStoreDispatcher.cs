@@ -1,0 +1,28 @@
+using LockActors.Engine;
+
+namespace LockActors.Actors;
+
+/// <summary>Calls the method of a lease store that a <see cref="StoreEffect"/> asks for.</summary>
+internal static class LeaseStoreDispatcher
+{
+    /// <summary>Starts a change, and measures it if a listener records metrics or traces.</summary>
+    public static ValueTask<StoreReply> ChangeAsync(
+        this ILeaseStore store, LockKey key, in StoreEffect effect, TimeProvider time) =>
+        ActorInstruments.IsMeasured ? MeasureAsync(store, key, effect, time) : CallAsync(store, key, effect);
+
+    /// <summary>A separate method, so that only measured calls allocate the closure.</summary>
+    private static ValueTask<StoreReply> MeasureAsync(
+        ILeaseStore store, LockKey key, StoreEffect effect, TimeProvider time) =>
+        ActorInstruments.MeasureAsync(key, effect.Verb, time, () => CallAsync(store, key, effect));
+
+    private static ValueTask<StoreReply> CallAsync(ILeaseStore store, LockKey key, in StoreEffect effect) =>
+        effect.Verb switch
+        {
+            StoreVerb.Place => store.PlaceAsync(key, effect),
+            StoreVerb.Replace => store.ReplaceAsync(key, effect),
+            StoreVerb.Extend => store.ExtendAsync(key, effect),
+            StoreVerb.Remove => store.RemoveAsync(key, effect),
+            StoreVerb.RemoveOverlong => store.RemoveOverlongAsync(key, effect),
+            _ => throw new InvariantViolationException($"the store can {effect.Verb}"),
+        };
+}

@@ -1,0 +1,262 @@
+using LockActors.Engine;
+
+namespace LockActors.Actors;
+
+/// <summary>How an actor ends: by eviction, graceful shutdown, migration or a violated invariant.</summary>
+public sealed partial class LockActor
+{
+    /// <summary>The minimum time for which the actor of a free key stays, so that repeated reads reuse it.</summary>
+    private static readonly TimeSpan Linger = TimeSpan.FromSeconds(1);
+
+    private bool _isAmongFreeKeys;
+
+    /// <summary>Whether the actor has been called, or has replaced one that was. Until then a call is on its way to it,
+    /// so it must not be evicted.</summary>
+    private bool _hasServed;
+
+    /// <summary>How long a stopping actor waits for the lease store to remove released leases.</summary>
+    private static readonly TimeSpan LongestDrain = TimeSpan.FromSeconds(2);
+
+    private TaskCompletionSource? _drained;
+    private bool _leaves;
+
+    private bool _isOver;
+    private bool _hasRun;
+
+    /// <summary>Whether the lock is held, may be held or has waiters, as far as this actor knows.</summary>
+    public bool IsInUse()
+    {
+        lock (_turn)
+        {
+            return _machine.IsInUse(_table.Time.Monotonic());
+        }
+    }
+
+    /// <summary>Makes the actor eligible for eviction if its key is free. Call it after a read, which does not do so by
+    /// itself.</summary>
+    public void ReportIdle()
+    {
+        lock (_turn)
+        {
+            _hasServed = true;
+            ReportIdle_NeedsTurn();
+        }
+    }
+
+    /// <summary>Retires the actor if its key has stayed free since it became eligible for eviction. A retired actor
+    /// forwards calls to the next actor of its key.</summary>
+    /// <param name="due">When the actor expected to have nothing left to remember.</param>
+    /// <param name="onRetired">Runs within the turn in which the actor retires.</param>
+    /// <returns>False if the actor stays. It becomes eligible again when its key is free.</returns>
+    internal bool TryRetire(TimeSpan due, Action<LockActor> onRetired)
+    {
+        lock (_turn)
+        {
+            _isAmongFreeKeys = false;
+            try
+            {
+                if (_retired)
+                {
+                    return false;
+                }
+
+                if (_open.Count > 0 || _machine.ForgetsAt(_table.Memory) > due
+                    || !_machine.IsIdle(Now(), TimeSpan.Zero))
+                {
+                    ReportIdle_NeedsTurn();
+                    return false;
+                }
+
+                _retired = true;
+                KeepHistory();
+                onRetired(this);
+                return true;
+            }
+            catch (Exception error)
+            {
+                Fault_NeedsTurn(error);
+                return false;
+            }
+        }
+    }
+
+    private void ReportIdle_NeedsTurn()
+    {
+        if (!_hasServed || _isAmongFreeKeys || _retired || _leaves || _open.Count > 0
+            || _machine.ForgetsAt(_table.Memory) is var due && due == Decision.NoDeadline)
+        {
+            return;
+        }
+
+        var soonest = _table.Time.Monotonic() + Linger;
+        _isAmongFreeKeys = true;
+        _table.BecameFree(this, due > soonest ? due : soonest);
+    }
+
+    /// <summary>Restores the migration state of the key's previous actor. It must precede every other call.</summary>
+    internal void TakeOver(LeftKey left)
+    {
+        lock (_turn)
+        {
+            _hasServed = true;
+            Run_NeedsTurn(static (machine, left, now) => machine.TakeOver(left, now), left);
+            foreach (var request in left.Waiting)
+            {
+                Run_NeedsTurn(
+                    static (machine, request, now) => machine.Acquire(default, request, LeaseId.New(), now), request);
+            }
+        }
+    }
+
+    /// <summary>Drains the actor and exports its state for an actor in another process. Afterwards every call is
+    /// answered with <c>Unavailable</c>.</summary>
+    /// <param name="cancellationToken">Cancels the wait for the lease store.</param>
+    /// <returns>The migration state, or null if the lease store has all that the next actor needs.</returns>
+    internal async Task<LeftKey?> LeaveAsync(CancellationToken cancellationToken)
+    {
+        await DrainAsync(movesOn: true, cancellationToken).ConfigureAwait(false);
+        lock (_turn)
+        {
+            var now = Now();
+            var left = _isOver || _machine.IsIdle(now, _table.Limits.LivenessWindow)
+                ? null
+                : _machine.Leave(now.Monotonic);
+            Volatile.Write(ref _isOver, true);
+            _open.Answer(new Answer { Kind = AnswerKind.Unavailable });
+            return left;
+        }
+    }
+
+    /// <summary>Stops granting, and removes released leases from the store at once, because they would block the key
+    /// until they expire. Held leases stay. After 2 s it gives up and logs a warning.</summary>
+    /// <param name="movesOn">Whether another actor will serve the waiters.</param>
+    /// <param name="cancellationToken">Cancels the wait for the lease store.</param>
+    internal async Task DrainAsync(bool movesOn = false, CancellationToken cancellationToken = default)
+    {
+        // The drain never fails, so this suppresses only the timeout and the cancellation.
+        var drained = BeginDrain(movesOn);
+        await drained.WaitAsync(LongestDrain, _table.Time, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!drained.IsCompleted)
+        {
+            _table.Monitor.RecordUndrained(Key);
+        }
+    }
+
+    /// <summary>Stops granting and starts all pending store changes.</summary>
+    /// <returns>A task that completes when the store has made the changes. It has no timeout.</returns>
+    internal Task BeginDrain(bool movesOn = false)
+    {
+        (object? Keeper, LeaseId Lease) kept;
+        lock (_turn)
+        {
+            kept = _machine.Kept;
+        }
+
+        // A client in this process returns an idle cached lease synchronously, so the drain removes it too.
+        (kept.Keeper as ILeaseCache)?.Recall(kept.Lease);
+        lock (_turn)
+        {
+            if (_retired)
+            {
+                return Task.CompletedTask;
+            }
+
+            _leaves = true;
+            _watch.Unsubscribe();
+            Run_NeedsTurn(static (machine, movesOn, now) => machine.Drain(now, movesOn), movesOn);
+            if (_isOver || !_machine.OwesStore)
+            {
+                return Task.CompletedTask;
+            }
+
+            _drained ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            return _drained.Task;
+        }
+    }
+
+    /// <summary>The highest fencing token that the key has had.</summary>
+    public FencingToken Fence
+    {
+        get
+        {
+            lock (_turn)
+            {
+                return _machine.Fence;
+            }
+        }
+    }
+
+    /// <summary>The token that later actors of this process must start above. With a durable store it ignores tokens
+    /// that are ahead of the clock: the store keeps each key's counter, and a counter that another program has raised
+    /// must not affect other keys.</summary>
+    internal FencingToken Floor
+    {
+        get
+        {
+            lock (_turn)
+            {
+                return _table.Store.IsDurable ? _machine.FenceWithinTime : _machine.Fence;
+            }
+        }
+    }
+
+    /// <summary>Hands over the outcomes of recent requests, for the next actor of the key. Call it just before
+    /// eviction.</summary>
+    internal EndedRequests? TakeEnded()
+    {
+        lock (_turn)
+        {
+            var ended = _machine.Ended;
+            _machine.Ended = null;
+            return ended;
+        }
+    }
+
+    /// <summary>Whether the actor has stopped, because it violated an invariant or its key migrated. It then changes
+    /// nothing, and forwards each call to its successor or answers <c>Unavailable</c>.</summary>
+    public bool IsOver => Volatile.Read(ref _isOver);
+
+    /// <summary>Runs a command of the state machine within the current turn.</summary>
+    private void Run_NeedsTurn<TState>(Func<LockMachine, TState, Moment, Decision> command, TState state)
+    {
+        if (_isOver)
+        {
+            return;
+        }
+
+        try
+        {
+            if (!_hasRun)
+            {
+                // Not in the constructor: another actor of the key may have come and gone since then.
+                _hasRun = true;
+                _machine.Ended = _table.Former.Take(Key, _table.Time.Monotonic());
+            }
+
+            Run_NeedsTurn(command(_machine, state, Now()));
+        }
+        catch (Exception error)
+        {
+            Fault_NeedsTurn(error);
+        }
+    }
+
+    /// <summary>Confines a violated invariant to this actor. Its open calls get an unknown outcome, and the next call
+    /// reaches a new actor, which loads the key from the lease store.</summary>
+    private void Fault_NeedsTurn(Exception error)
+    {
+        if (_isOver)
+        {
+            return;
+        }
+
+        Volatile.Write(ref _isOver, true);
+        Volatile.Write(ref _retired, true);
+        _open.Answer(new Answer { Kind = AnswerKind.Unavailable });
+        _drained?.TrySetResult();
+        _watch.Unsubscribe();
+        _table.Monitor.RecordFault(Key, error);
+        BackgroundWork.Guard(() => _table.Replace(this), failure => _table.Monitor.RecordFault(Key, failure));
+    }
+}
