@@ -106,19 +106,39 @@ public sealed partial class LockMachine
 
     /// <summary>Finds the holders that block a request and are themselves waiting. The request may be identified by its
     /// name alone.</summary>
-    internal List<Blocker> BlockersOf(RequestId request, string name, TimeSpan now) =>
-        IsHeldAt(now) && (request.IsNone ? _queue.Find(each => each.Name == name) : _queue.Find(request)) is { } waiter
-            ? Blockers.Of(waiter, name, _holders, now)
-            : [];
+    internal List<Blocker> BlockersOf(RequestId request, string name, TimeSpan now)
+    {
+        if (!IsHeldAt(now))
+        {
+            return [];
+        }
+
+        var waiter = request.IsNone ? _queue.Find(each => each.Name == name) : _queue.Find(request);
+        return waiter is null ? [] : Blockers.Of(waiter, name, _holders, now);
+    }
 
     private bool IsHeldAt(TimeSpan now) => _lease.IsHeld && HeldUntil > now;
 
-    private LockState StateAt(TimeSpan now) =>
-        IsHeldAt(now) ? LockState.Held
-        : _pause.Outside is { } outside && (_pause.Until > now || _queue.Count > 0 || _placing is not null) ? outside
-        : _placing is not null ? LockState.Granting
-        : _pause.Until > now || (_queue.Count > 0 && (AwaitsRestore || _store.Retry.At > now)) ? LockState.Paused
-        : LockState.Free;
+    private LockState StateAt(TimeSpan now)
+    {
+        if (IsHeldAt(now))
+        {
+            return LockState.Held;
+        }
+
+        if (_pause.Outside is { } outside && (_pause.Until > now || _queue.Count > 0 || _placing is not null))
+        {
+            return outside;
+        }
+
+        if (_placing is not null)
+        {
+            return LockState.Granting;
+        }
+
+        var waitsForStore = _queue.Count > 0 && (AwaitsRestore || _store.Retry.At > now);
+        return _pause.Until > now || waitsForStore ? LockState.Paused : LockState.Free;
+    }
 
     /// <summary>The oldest waiter need not be first: a request that waited at another server is queued by its arrival
     /// here.</summary>
@@ -126,7 +146,14 @@ public sealed partial class LockMachine
 
     /// <summary>The holders to show, oldest first. The placeholder for unknown holders is shown only if none is
     /// known.</summary>
-    private IEnumerable<Holder> HoldersAt(TimeSpan now) => !IsHeldAt(now) ? []
-        : _holders.Known.Count > 0 ? _holders.Known.OrderBy(static holder => holder.GrantedAt)
-        : [_holders.Unknown!];
+    private IEnumerable<Holder> HoldersAt(TimeSpan now)
+    {
+        if (!IsHeldAt(now))
+        {
+            return [];
+        }
+
+        var known = _holders.Known;
+        return known.Count > 0 ? known.OrderBy(static holder => holder.GrantedAt) : [_holders.Unknown!];
+    }
 }

@@ -24,11 +24,12 @@ internal sealed class PeerVersions(IClusterManifestProvider manifests) : IPeerVe
         if (last?.Manifest != manifest)
         {
             var silos = manifest.AllGrainManifests;
-            _last = last = new Answer(
+            last = new Answer(
                 manifest,
                 silos.Any(static silo => silo.Grains.ContainsKey(OfFirst)),
                 silos.Any(static silo => silo.Grains.TryGetValue(Locks, out var locks)
                     && !locks.Properties.ContainsKey(SecondRowsAttribute.Property)));
+            _last = last;
         }
 
         return last;

@@ -130,9 +130,8 @@ public sealed record RedisLeaseOptions
     internal LockLimits Limits => LockLimits.Default.WithMaxTtl(MaxTtl);
 
     /// <summary>The grace period that applies, after <see cref="YoungMasters"/> and <see cref="MaxTtl"/>.</summary>
-    internal TimeSpan EffectiveGracePeriod => YoungMasters == YoungMasters.Allow ? TimeSpan.Zero
-        : GracePeriod < MaxTtl ? GracePeriod
-        : MaxTtl;
+    internal TimeSpan EffectiveGracePeriod =>
+        YoungMasters == YoungMasters.Allow ? TimeSpan.Zero : new(Math.Min(GracePeriod.Ticks, MaxTtl.Ticks));
 
     /// <summary>Creates the connection source of each master.</summary>
     /// <param name="watchesRole">Whether a failover must be detected even while nothing is written.</param>

@@ -113,13 +113,26 @@ internal sealed class Recall
         return true;
     }
 
-    public TimeSpan Due(Waiter? next, in Lease lease) => !IsCached ? Never
-        : next is null ? RestDue
-        : next.NoWait && !lease.IsUnclaimed ? Earlier(_againAt, _triesUntil)
-        : _againAt;
+    public TimeSpan Due(Waiter? next, in Lease lease)
+    {
+        if (!IsCached)
+        {
+            return Never;
+        }
+
+        if (next is null)
+        {
+            return RestDue;
+        }
+
+        return next.NoWait && !lease.IsUnclaimed ? Earlier(_againAt, _triesUntil) : _againAt;
+    }
 
     /// <summary>Without a local waiter one recall is enough, because each renewal reply repeats it.</summary>
-    private TimeSpan RestDue => Since is not null ? Never
-        : _isWantedOutside ? LongAgo
-        : _keepUntil;
+    private TimeSpan RestDue => this switch
+    {
+        { Since: not null } => Never,
+        { _isWantedOutside: true } => LongAgo,
+        _ => _keepUntil,
+    };
 }

@@ -32,8 +32,12 @@ internal struct Holders()
     public readonly int Count => (_byLease?.Count ?? (Only is null ? 0 : 1)) + (Unknown is null ? 0 : 1);
 
     /// <summary>The known holders.</summary>
-    public readonly IReadOnlyCollection<Holder> Known =>
-        _byLease is not null ? _byLease.Values : Only is null ? [] : [Only];
+    public readonly IReadOnlyCollection<Holder> Known => this switch
+    {
+        { _byLease: { } several } => several.Values,
+        { Only: { } only } => [only],
+        _ => [],
+    };
 
     /// <summary>A lower bound of the next expiry. With several holders it may be too early, but never too
     /// late.</summary>
@@ -101,11 +105,28 @@ internal struct Holders()
 
     /// <summary>The fencing token for the next holder. Readers share one, and each holder of permits gets its
     /// own.</summary>
-    public FencingToken NextToken(ref Lease lease, ref Tokens tokens, Moment now) =>
-        Mode != LockMode.Semaphore ? lease.Token
-        : Count == 0 ? new(lease.Fence)
-        : Permits.Reserved is null ? new(lease.Fence = tokens.Next(now).Value)
-        : new(lease.Fence - --Permits.TokensLeft);
+    public FencingToken NextToken(ref Lease lease, ref Tokens tokens, Moment now)
+    {
+        if (Mode != LockMode.Semaphore)
+        {
+            return lease.Token;
+        }
+
+        if (Count == 0)
+        {
+            return new(lease.Fence);
+        }
+
+        if (Permits.Reserved is null)
+        {
+            lease.Fence = tokens.Next(now).Value;
+            return new(lease.Fence);
+        }
+
+        // The store has reserved the tokens just below the lease's fence for this service.
+        Permits.TokensLeft--;
+        return new(lease.Fence - Permits.TokensLeft);
+    }
 
     /// <summary>Adds the placeholder for holders that only an earlier activation knew. Operators see it as the holder
     /// that the store has recorded.</summary>
@@ -125,14 +146,10 @@ internal struct Holders()
         FullDeadline = Unknown.Deadline,
     });
 
-    public readonly Holder? Find(LeaseId lease) =>
-        _byLease is not null ? _byLease.GetValueOrDefault(lease) : Only?.Lease == lease ? Only : null;
+    public readonly Holder? Find(LeaseId lease) => Only?.Lease == lease ? Only : _byLease?.GetValueOrDefault(lease);
 
     public readonly Holder? Find(RequestId request) =>
-        request.IsNone ? null
-        : _byRequest is not null ? _byRequest.GetValueOrDefault(request)
-        : Only?.Has(request) == true ? Only
-        : null;
+        Only?.Has(request) == true ? Only : _byRequest?.GetValueOrDefault(request);
 
     public readonly bool HasScope(ReentrancyScope scope) =>
         !scope.IsNone && (Only?.Scope == scope || (_byLease?.Values.Any(holder => holder.Scope == scope) ?? false));

@@ -151,11 +151,12 @@ internal struct Lease
             ttl = Later(ttl, each.Ttl);
         }
 
+        var epochTokens = IsUnclaimed && Epoch > 0 ? 1 : 0;
         return Verification() with
         {
             OldLeftAtMost = Former.IsNone ? default : Deadline - now.Monotonic,
             Fence = new(takesTokens ? Math.Max(Fence, now.UnixMicroseconds) : Fence),
-            MoreTokens = takesTokens ? Permits.TokensAtOnce : IsUnclaimed && Epoch > 0 ? 1 : 0,
+            MoreTokens = takesTokens ? Permits.TokensAtOnce : epochTokens,
 
             // Activations of earlier releases know no epochs. They withdraw an unconfirmed grant unless the store has
             // more time left than the grant and its drift can explain.

@@ -30,8 +30,15 @@ internal struct Permits()
 
     /// <summary>Since when the quota needs an update, because the next waiter needs more permits or some are unused.
     /// Null if the quota is right.</summary>
-    public readonly TimeSpan? UntoldSince(Waiter? next, in Lease lease) =>
-        LacksFor(next) ? _refusedAt : HasUnreturned ? lease.CountedFrom : null;
+    public readonly TimeSpan? UntoldSince(Waiter? next, in Lease lease)
+    {
+        if (LacksFor(next))
+        {
+            return _refusedAt;
+        }
+
+        return HasUnreturned ? lease.CountedFrom : null;
+    }
 
     /// <summary>The quota that an extension requests. Permits that it returns are no longer granted here, because
     /// another service may take them before the reply arrives.</summary>

@@ -105,7 +105,8 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
             // If a third activation had received the confirmation, the store would have more time and a later epoch.
             lease.Epoch = told.TokenBlock;
             holder.Confirmed = false;
-            holder.FullDeadline = lease.Deadline = Earlier(lease.Deadline, At + told.Left);
+            lease.Deadline = Earlier(lease.Deadline, At + told.Left);
+            holder.FullDeadline = lease.Deadline;
             holder.Deadline = Earlier(lease.Deadline, At + window);
         }
     }

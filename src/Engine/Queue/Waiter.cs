@@ -112,9 +112,9 @@ internal sealed class Waiter
             : newLease.NewGroup(service, request.Mode == LockMode.Semaphore);
         waiter.Since = now - WaitedOf(request);
         waiter.LiveUntil = Never;
-        (waiter.WaitUntil, waiter.HoldUntil) = request.Wait > TimeSpan.Zero
-            ? (waiter.Since + WaitOf(request), now + HoldOf(request))
-            : (Never, Never);
+        var waits = request.Wait > TimeSpan.Zero;
+        waiter.WaitUntil = waits ? waiter.Since + WaitOf(request) : Never;
+        waiter.HoldUntil = waits ? now + HoldOf(request) : Never;
         return waiter;
     }
 
@@ -167,12 +167,17 @@ internal sealed class Waiter
         Caller = null;
         _name = null;
         _triesSince = null;
-        IsGone = WasExtended = HasQueued = MayBePlaced = CancelledWhilePlacing = HasMetOtherLimit = false;
+        IsGone = false;
+        WasExtended = false;
+        HasQueued = false;
+        MayBePlaced = false;
+        CancelledWhilePlacing = false;
+        HasMetOtherLimit = false;
         if (_spareCount < MaxSpares)
         {
             Behind = _spares;
             _spares = this;
-            _spareCount = _spareCount + 1;
+            _spareCount++;
         }
     }
 

@@ -59,7 +59,8 @@ internal struct WaiterQueue()
         if (OrderUntil > now && since < waiter.Since && !waiter.NoWait)
         {
             Remove(waiter);
-            waiter.Since = waiter.Order = since;
+            waiter.Since = since;
+            waiter.Order = since;
             Add(waiter);
         }
     }
@@ -110,7 +111,8 @@ internal struct WaiterQueue()
         Invariant.Require(_byRequest is not null && _byRequest.Remove(waiter.Id));
         _tryCount -= waiter.NoWait ? 1 : 0;
         Link(waiter.Before, waiter.Behind);
-        waiter.Before = waiter.Behind = null;
+        waiter.Before = null;
+        waiter.Behind = null;
         if (Count == 0)
         {
             NextDue = TimeSpan.MaxValue;

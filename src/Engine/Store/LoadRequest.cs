@@ -36,7 +36,14 @@ internal sealed class LoadRequest
 
     /// <summary>Finds the longest lease in <see cref="Others"/>, if <see cref="Token"/> is null or belongs to
     /// it.</summary>
-    public RestoredLease? ToRevoke(FencingToken fence) =>
-        Others.MaxBy(static lease => lease.Left) is not { } found || Token < found.Token
-        || Token > (found.Lease.IsOfGroup ? fence : new(found.Token.Value + found.TokenBlock - 1)) ? null : found;
+    public RestoredLease? ToRevoke(FencingToken fence)
+    {
+        if (Others.MaxBy(static lease => lease.Left) is not { } found)
+        {
+            return null;
+        }
+
+        var lastToken = found.Lease.IsOfGroup ? fence : new(found.Token.Value + found.TokenBlock - 1);
+        return Token < found.Token || Token > lastToken ? null : found;
+    }
 }

@@ -33,8 +33,12 @@ public sealed partial record RestoredLease
     internal bool MayHaveEnded { get; init; }
 
     /// <summary>The mode of the lease.</summary>
-    internal LockMode Mode =>
-        Lease.IsOfSemaphore ? LockMode.Semaphore : Lease.IsOfGroup ? LockMode.Shared : LockMode.Exclusive;
+    internal LockMode Mode => Lease switch
+    {
+        { IsOfSemaphore: true } => LockMode.Semaphore,
+        { IsOfGroup: true } => LockMode.Shared,
+        _ => LockMode.Exclusive,
+    };
 
     /// <summary>The lease's remaining time, counted from when the store was read.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.Never)]

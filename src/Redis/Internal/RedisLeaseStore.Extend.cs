@@ -6,10 +6,16 @@ namespace LockActors.Redis;
 
 internal sealed partial class RedisLeaseStore
 {
-    public ValueTask<StoreReply> ExtendAsync(LockKey key, StoreEffect effect) =>
-        effect.Ttl == TimeSpan.Zero ? PollToVerifyAsync(key, effect)
-        : effect.PermitsInUse > 0 && effect.Permits > effect.PermitsInUse ? TakePermitsAsync(key, effect)
-        : RenewAsync(key, effect);
+    public ValueTask<StoreReply> ExtendAsync(LockKey key, StoreEffect effect)
+    {
+        if (effect.Ttl == TimeSpan.Zero)
+        {
+            return PollToVerifyAsync(key, effect);
+        }
+
+        var wantsMorePermits = effect.PermitsInUse > 0 && effect.Permits > effect.PermitsInUse;
+        return wantsMorePermits ? TakePermitsAsync(key, effect) : RenewAsync(key, effect);
+    }
 
     private ValueTask<StoreReply> PollToVerifyAsync(LockKey key, in StoreEffect effect) =>
         effect.WaitedFor is not null && Line?.Find(_commands.NameOf(key)) is { } place
@@ -56,10 +62,13 @@ internal sealed partial class RedisLeaseStore
         var inUse = effect.PermitsInUse;
         var mayTake = await IsInGracePeriodAsync(key, TimeSpan.Zero).ConfigureAwait(false) == false;
         var reply = await RenewAsync(key, mayTake ? effect : effect with { Permits = inUse }).ConfigureAwait(false);
-        return reply.Outcome != StoreOutcome.Done
-            || (mayTake && await IsInGracePeriodAsync(key, Timeout).ConfigureAwait(false) == false)
-            ? reply
-            : reply with { Permits = reply.Permits > 0 ? Math.Min(reply.Permits, inUse) : inUse };
+        if (reply.Outcome != StoreOutcome.Done
+            || (mayTake && await IsInGracePeriodAsync(key, Timeout).ConfigureAwait(false) == false))
+        {
+            return reply;
+        }
+
+        return reply with { Permits = reply.Permits > 0 ? Math.Min(reply.Permits, inUse) : inUse };
     }
 
     /// <summary>Restores a lease during a grace period, while no new leases are written.</summary>

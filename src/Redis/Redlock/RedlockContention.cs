@@ -59,11 +59,19 @@ internal sealed class RedlockContention(RedisCommands commands, int masterCount,
             }
         }
 
-        return (seen?.Holder ?? seen?.PossibleHolderSince(before)) is { } left ? Held(left, lost)
-            : IsOverlong(lost) ? Held(lost.FreeIn, lost)
-            : StoreReply.Unanswered(
-                $"the vote is split: no client has the lock on {Majority} of {masterCount} masters"
-                + string.Concat(lost.Causes.Select(static cause => $"; {cause}")));
+        if ((seen?.Holder ?? seen?.PossibleHolderSince(before)) is { } left)
+        {
+            return Held(left, lost);
+        }
+
+        if (IsOverlong(lost))
+        {
+            return Held(lost.FreeIn, lost);
+        }
+
+        return StoreReply.Unanswered(
+            $"the vote is split: no client has the lock on {Majority} of {masterCount} masters"
+            + string.Concat(lost.Causes.Select(static cause => $"; {cause}")));
     }
 
     /// <summary>Contenders must start further apart than a round takes.</summary>

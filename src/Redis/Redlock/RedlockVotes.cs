@@ -23,9 +23,8 @@ internal sealed class RedlockVotes(MasterState[] states, int masterCount)
     public TimeSpan? PossibleHolderSince(RedlockVotes? earlier) => TimeLeft(_byValue.FirstOrDefault(votes =>
         votes.Count() + masterCount - states.Length >= Majority && earlier?._byValue.Contains(votes.Key) == true));
 
-    /// <summary>A key without an expiry reads as zero.</summary>
     private TimeSpan? TimeLeft(IEnumerable<MasterState>? votes) => votes
-        ?.Select(static vote => vote.Left > TimeSpan.Zero ? vote.Left : TimeSpan.MaxValue)
+        ?.Select(static vote => vote.LeftOrForever)
         .OrderDescending()
         .Take(Majority)
         .Last();

@@ -92,11 +92,20 @@ internal sealed class FileGuard : IDisposable
     }
 
     /// <summary>The name that no longer leads to the file that this process has open, if there is one.</summary>
-    public string? FindMoved() =>
-        Linux.Identify(_path) != _file.Id ? "the file"
-        : Linux.Identify(_logPath) != _log ? "its -wal file"
-        : Linux.Identify(_memoryPath) != _memory?.Id ? "its -shm file"
-        : null;
+    public string? FindMoved()
+    {
+        if (Linux.Identify(_path) != _file.Id)
+        {
+            return "the file";
+        }
+
+        if (Linux.Identify(_logPath) != _log)
+        {
+            return "its -wal file";
+        }
+
+        return Linux.Identify(_memoryPath) != _memory?.Id ? "its -shm file" : null;
+    }
 
     /// <summary>Excludes other writers, also if SQLite's write lock is dropped during the transaction.</summary>
     public bool TryBeginWrite() => _file.TryLock(ByteLock.Exclusive, Writing);

@@ -102,7 +102,13 @@ internal sealed class FileLeaseStore : ILeaseStore, ILeaseStoreHealth, ISharedSt
 
     /// <summary>Checks with a write, as a grant needs one. A full disk still serves reads.</summary>
     public ValueTask<string?> CheckAsync(LockKey spare) => _writer.ChangeAsync(
-        spare, flushes: false, static (row, _) => (row.Fence, row.IsChanged) = (row.Fence + 1, true));
+        spare,
+        flushes: false,
+        static (row, _) =>
+        {
+            row.Fence++;
+            row.IsChanged = true;
+        });
 
     public IDisposable? WatchOutside(LockKey key, Action onFreed)
     {

@@ -74,7 +74,7 @@ internal sealed class LeaseFile : IDisposable
         DatabaseException { Code: Sqlite3.CannotOpen } =>
             "the file cannot be opened; it and its folder must be writable",
         DatabaseException { Code: Sqlite3.Busy } or TimeoutException =>
-            "another process stands still while it writes to the file, or the disk does",
+            "another process is paused while it writes to the file, or the disk has stalled",
         DatabaseException { Code: Sqlite3.Corrupt or Sqlite3.NotADatabase } or JsonException =>
             "the file is damaged, or is no lease file; move it away once no lock of it can be held",
         _ => error.Message.TrimEnd('.'),
@@ -294,10 +294,15 @@ internal sealed class LeaseFile : IDisposable
     {
         using var found = Ask("SELECT coalesce(locks.fence, swept.fence), state FROM swept LEFT JOIN locks ON key = ?1")
             .With(1, key);
-        var row = !found.Next() ? null
-            : found.Bytes(1) is { } state ? JsonSerializer.Deserialize(state, RowJson.Default.LockRow)
-            : new();
-        (row ?? throw new JsonException()).Fence = found.Number(0);
+        if (!found.Next())
+        {
+            throw new JsonException();
+        }
+
+        var row = found.Bytes(1) is { } state
+            ? JsonSerializer.Deserialize(state, RowJson.Default.LockRow) ?? throw new JsonException()
+            : new LockRow();
+        row.Fence = found.Number(0);
         return row;
     }
 

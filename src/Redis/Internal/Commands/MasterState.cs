@@ -12,9 +12,10 @@ internal readonly record struct MasterState(string Held, TimeSpan Left, string F
 {
     /// <summary>How much longer a third-party client holds the key, or null if none does.</summary>
     public TimeSpan? Outside =>
-        Held.Length == 0 || FenceRecord.LeaseOf(Fence, Held, Left) is not null ? null
-        : Left > TimeSpan.Zero ? Left
-        : TimeSpan.MaxValue;
+        Held.Length == 0 || FenceRecord.LeaseOf(Fence, Held, Left) is not null ? null : LeftOrForever;
+
+    /// <summary>The key's remaining time, or <see cref="TimeSpan.MaxValue"/> if it has no expiry.</summary>
+    public TimeSpan LeftOrForever => Left > TimeSpan.Zero ? Left : TimeSpan.MaxValue;
 
     /// <summary>How much longer a third-party client holds the key on a majority of the masters, or null if none
     /// does.</summary>

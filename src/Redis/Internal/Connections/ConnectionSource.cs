@@ -26,7 +26,8 @@ internal sealed class ConnectionSource : IAsyncDisposable
         // The client library refuses CLUSTER NODES otherwise. This grants no right on the server.
         configuration.AllowAdmin = true;
 
-        configuration.LoggerFactory = _failures = new ConnectionFailures();
+        _failures = new ConnectionFailures();
+        configuration.LoggerFactory = _failures;
         _sentinel = configuration.Tunnel as SentinelTunnel;
         Name = NameOf(_sentinel?.EndPoints ?? configuration.EndPoints);
         ConnectTimeout = TimeSpan.FromMilliseconds(configuration.ConnectTimeout);

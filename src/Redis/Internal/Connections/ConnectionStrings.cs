@@ -37,9 +37,7 @@ internal static class ConnectionStrings
         options.ReconnectRetryPolicy = new LinearRetry((int)ReconnectEvery.TotalMilliseconds);
         if (!Names(text, "asyncTimeout") && !Names(text, "syncTimeout"))
         {
-            var limit = longestCommand < ShortestLimit ? ShortestLimit
-                : longestCommand > LongestLimit ? LongestLimit
-                : longestCommand;
+            var limit = new TimeSpan(Math.Clamp(longestCommand.Ticks, ShortestLimit.Ticks, LongestLimit.Ticks));
 
             // The library counts silence in whole seconds, and waits until four timeouts are exceeded.
             options.AsyncTimeout = (int)limit.TotalMilliseconds - 1;
@@ -157,9 +155,12 @@ internal static class ConnectionStrings
 
         var name = part.Split('=', 2)[0].TrimEnd();
         var place = $"option {number} after HOST:PORT";
-        return IsOption(name)
-            ? $"has a value of {name} that StackExchange.Redis does not understand ({place})"
-            : Options.MinBy(option => Typos(option, name)) is { } meant && Typos(meant, name) <= MostTypos
+        if (IsOption(name))
+        {
+            return $"has a value of {name} that StackExchange.Redis does not understand ({place})";
+        }
+
+        return Options.MinBy(option => Typos(option, name)) is { } meant && Typos(meant, name) <= MostTypos
                 ? $"has an option that StackExchange.Redis does not know ({place}: did you mean {meant}?)"
                 : $"has an option that StackExchange.Redis does not know ({place})";
     }

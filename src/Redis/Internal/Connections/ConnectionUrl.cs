@@ -36,7 +36,8 @@ internal sealed class ConnectionUrl
     public static string? Read(string text, out ConnectionUrl url)
     {
         var comma = text.IndexOf(',', StringComparison.Ordinal);
-        var (first, options) = comma < 0 ? (text, "") : (text[..comma], text[comma..]);
+        var first = comma < 0 ? text : text[..comma];
+        var options = text[first.Length..];
         url = new ConnectionUrl { _isTls = first.StartsWith(Tls, StringComparison.OrdinalIgnoreCase) };
         first = first[(url._isTls ? Tls : Plain).Length..].TrimEnd();
         var at = first.LastIndexOf('@');
@@ -48,11 +49,22 @@ internal sealed class ConnectionUrl
         var hasPort = host.LastIndexOf(':') > host.LastIndexOf(']')
             || ConnectionStrings.Names(options, "serviceName");
         url.Rest = (hasPort ? host : $"{host}:{DefaultPort}") + options;
-        return url.ReadUser(at < 0 ? null : first[..at])
-            ?? (first.AsSpan(at + 1).Contains('?') ? "has a URL with a '?': options follow after a comma"
-                : host.Length == 0 || host.AsSpan().IndexOfAny("?#%") >= 0 || !ConnectionStrings.IsAddress(host)
-                ? "has a URL without HOST:PORT, where the port is 1 to 65535"
-                : url.ReadDatabase(database));
+        if (url.ReadUser(at < 0 ? null : first[..at]) is { } problem)
+        {
+            return problem;
+        }
+
+        if (first.AsSpan(at + 1).Contains('?'))
+        {
+            return "has a URL with a '?': options follow after a comma";
+        }
+
+        if (host.Length == 0 || host.AsSpan().IndexOfAny("?#%") >= 0 || !ConnectionStrings.IsAddress(host))
+        {
+            return "has a URL without HOST:PORT, where the port is 1 to 65535";
+        }
+
+        return url.ReadDatabase(database);
     }
 
     /// <summary>Applies the parts that <see cref="Rest"/> leaves out. An option after the URL takes

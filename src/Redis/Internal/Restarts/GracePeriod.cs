@@ -98,10 +98,7 @@ internal sealed class GracePeriod(RedisKey[] keys, TimeSpan length, TimeProvider
                 return false;
             }
 
-            var served = report.Elapsed;
-            var left = served >= length ? TimeSpan.Zero
-                : served < TimeSpan.Zero ? length
-                : length - served;
+            var left = length - new TimeSpan(Math.Clamp(report.Elapsed.Ticks, 0, length.Ticks));
             _until = time.Monotonic() + left;
             IsOver = left == TimeSpan.Zero;
             if (!isNew)

@@ -43,8 +43,13 @@ internal sealed class UptimeTracker
     {
         // The reported uptime may move the start later, but not beyond the time when this run was first seen.
         var told = now - uptime + Rounding;
-        return IsKnown(id) ? Earlier(Later(told, _start), _firstSeen)
-            : Earlier(_id.Length > 0 ? Later(told, _lastSeen) : told, now);
+        if (IsKnown(id))
+        {
+            return Earlier(Later(told, _start), _firstSeen);
+        }
+
+        // A new run began after its predecessor was last seen.
+        return Earlier(_id.Length > 0 ? Later(told, _lastSeen) : told, now);
     }
 
     private static TimeSpan Earlier(TimeSpan a, TimeSpan b) => a < b ? a : b;

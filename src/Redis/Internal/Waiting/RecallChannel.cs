@@ -29,7 +29,8 @@ internal sealed class RecallChannel(string prefix, TimeProvider time)
         {
             if (_connection != connection || (_listening.IsFaulted && _retryAt <= time.Monotonic()))
             {
-                _retry = _connection != connection ? FirstRetry : _retry < LongestRetry ? 2 * _retry : _retry;
+                var doubled = _retry < LongestRetry ? 2 * _retry : _retry;
+                _retry = _connection != connection ? FirstRetry : doubled;
                 _connection = connection;
                 _retryAt = time.Monotonic() + _retry;
                 _listening = BackgroundWork.Detach(() => Task.Run(() => SubscribeAsync(connection)));
