@@ -62,7 +62,7 @@ public sealed class ActorIndex
         {
             if (actor.Place.IsNew)
             {
-                TakeOut(actor);
+                Unlink(actor);
             }
             else if (!actor.Place.IsNone)
             {
@@ -97,7 +97,7 @@ public sealed class ActorIndex
     {
         ArgumentNullException.ThrowIfNull(prefix);
         ArgumentNullException.ThrowIfNull(after);
-        while (PutInOrder())
+        while (SortNewActors())
         {
         }
 
@@ -122,13 +122,13 @@ public sealed class ActorIndex
 
     /// <summary>Sorts a batch of new actors into the index.</summary>
     /// <returns>False if no unsorted actor is left.</returns>
-    private bool PutInOrder()
+    private bool SortNewActors()
     {
         lock (_gate)
         {
             for (var i = 0; i < AtOnce && _newest is { } actor; i++)
             {
-                TakeOut(actor);
+                Unlink(actor);
                 actor.Place = new ActorIndexEntry { Number = ++_lastNumber };
                 _entries.Add(new Entry(actor.Key.Value, _lastNumber, actor));
             }
@@ -137,7 +137,7 @@ public sealed class ActorIndex
         }
     }
 
-    private void TakeOut(LockActor actor)
+    private void Unlink(LockActor actor)
     {
         var older = actor.Place.Older;
         var newer = actor.Place.Newer;

@@ -20,7 +20,7 @@ public static class ActorInstruments
 
     private static readonly Meter Meter = new(LockActorsTelemetry.MeterName);
     private static readonly ActivitySource Source = new(LockActorsTelemetry.ActivitySourceName);
-    private static readonly ConditionalWeakTable<object, Func<IEnumerable<LockActor>>> Places = [];
+    private static readonly ConditionalWeakTable<object, Func<IEnumerable<LockActor>>> ActorSources = [];
 
     private static readonly string[] LossReasons =
         [.. new[] { LockEventKind.Expired, LockEventKind.Revoked, LockEventKind.Lost }.Select(NameOf)];
@@ -72,11 +72,11 @@ public static class ActorInstruments
         "lockactors.leases.held", static () => CountHeld(), "{lease}", "Locks that are held now.");
 
     private static readonly ObservableGauge<int> Waiters = Meter.CreateObservableGauge(
-        "lockactors.waiters", static () => ActorGauges.Lately(Actors()).Waiting, "{waiter}", "Requests that wait now.");
+        "lockactors.waiters", static () => ActorGauges.Cached(Actors()).Waiting, "{waiter}", "Requests that wait now.");
 
     private static readonly ObservableGauge<double> LongestWait = Meter.CreateObservableGauge(
         "lockactors.wait.longest",
-        static () => ActorGauges.Lately(Actors()).LongestWait.TotalSeconds,
+        static () => ActorGauges.Cached(Actors()).LongestWait.TotalSeconds,
         "s",
         "The age of the oldest waiting request.");
 
@@ -90,7 +90,8 @@ public static class ActorInstruments
     /// collected.</summary>
     /// <param name="place">The object that owns the actors.</param>
     /// <param name="actors">Enumerates the actors.</param>
-    public static void Watch(object place, Func<IEnumerable<LockActor>> actors) => Places.AddOrUpdate(place, actors);
+    public static void Watch(
+        object place, Func<IEnumerable<LockActor>> actors) => ActorSources.AddOrUpdate(place, actors);
 
     /// <summary>Whether a listener records traces of requests.</summary>
     internal static bool IsTraced => Source.HasListeners();
@@ -207,13 +208,13 @@ public static class ActorInstruments
 
     private static IEnumerable<Measurement<double>> MeasureHolds()
     {
-        var gauges = ActorGauges.Lately(Actors());
+        var gauges = ActorGauges.Cached(Actors());
         yield return new(gauges.LongestHold.TotalSeconds, KeyValuePair.Create<string, object?>(ContendedTag, "false"));
         yield return new(
             gauges.LongestContendedHold.TotalSeconds, KeyValuePair.Create<string, object?>(ContendedTag, "true"));
     }
 
-    private static IEnumerable<LockActor> Actors() => Places.SelectMany(static place => place.Value());
+    private static IEnumerable<LockActor> Actors() => ActorSources.SelectMany(static place => place.Value());
 
     private static string NameOf(StoreVerb verb) => verb.ToString().ToLowerInvariant();
 

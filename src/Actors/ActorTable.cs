@@ -12,7 +12,7 @@ internal sealed class ActorTable : IDisposable
     private readonly ConcurrentDictionary<LockKey, LockActor> _actors = new();
     private readonly Action<LockActor> _remove;
     private readonly DeadlineTimer<LockActor> _deadlines;
-    private readonly IdleActorEvictor _free;
+    private readonly IdleActorEvictor _evictor;
     private readonly FenceFloor _fence = new();
 
     /// <param name="memory">How long the outcomes of finished requests are remembered.</param>
@@ -35,8 +35,8 @@ internal sealed class ActorTable : IDisposable
             time,
             static (actor, due) => actor.Wake(due),
             static _ => { }); // An actor reports its faults by itself.
-        Former = new(memory);
-        _free = new IdleActorEvictor(time, Retire);
+        RecentOutcomes = new(memory);
+        _evictor = new IdleActorEvictor(time, Retire);
     }
 
     public LockLimits Limits { get; }
@@ -66,7 +66,7 @@ internal sealed class ActorTable : IDisposable
     public ActorIndex Index { get; } = new();
 
     /// <summary>The outcomes of recent requests for keys that have no actor now.</summary>
-    public RecentOutcomes Former { get; }
+    public RecentOutcomes RecentOutcomes { get; }
 
     /// <summary>The highest fencing token of any evicted actor. New actors start above it.</summary>
     public FencingToken Fence => _fence.Token;
@@ -105,7 +105,7 @@ internal sealed class ActorTable : IDisposable
             if (_actors.TryAdd(key, fresh))
             {
                 Enter(fresh);
-                _free.MakeRoom();
+                _evictor.MakeRoom();
                 return fresh;
             }
         }
@@ -145,7 +145,7 @@ internal sealed class ActorTable : IDisposable
     {
         Store.MayHaveForgotten -= Index.Reclaim;
         Recalls?.Wanted -= OnWanted;
-        _free.Dispose();
+        _evictor.Dispose();
         _deadlines.Dispose();
     }
 
@@ -154,11 +154,11 @@ internal sealed class ActorTable : IDisposable
     public void WakeAt(LockActor actor, TimeSpan due) => _deadlines.Set(actor, due);
 
     /// <summary>Cancels the wake-up that <see cref="WakeAt"/> scheduled. An actor calls this within its turn.</summary>
-    public void LetSleep(LockActor actor) => _deadlines.Remove(actor);
+    public void CancelWake(LockActor actor) => _deadlines.Remove(actor);
 
     /// <summary>Makes the actor of a free key eligible for eviction. An actor calls this within its turn.</summary>
     /// <param name="due">When the actor will have nothing left to remember.</param>
-    public void BecameFree(LockActor actor, TimeSpan due) => _free.Add(actor, due);
+    public void ScheduleEviction(LockActor actor, TimeSpan due) => _evictor.Add(actor, due);
 
     /// <summary>Replaces an actor that violated an invariant with a new one. The broken actor calls this within its
     /// turn, for which no other actor's turn waits.</summary>
@@ -212,7 +212,7 @@ internal sealed class ActorTable : IDisposable
         _fence.Raise(actor.Floor);
         if (actor.TakeEnded() is { IsSettled: false } ended)
         {
-            Former.Add(actor.Key, ended, Time.Monotonic());
+            RecentOutcomes.Add(actor.Key, ended, Time.Monotonic());
         }
 
         // A lease that was released early may have left its deadline behind.

@@ -245,7 +245,7 @@ public sealed partial class LockActor
     private ValueTask<T> RunAsync<TState, T>(
         TState state,
         Func<LockMachine, CallId, TState, Moment, Decision> command,
-        Reading<T> read,
+        ReplyConverter<T> read,
         CancellationToken cancellationToken)
     {
         LockActor? successor;

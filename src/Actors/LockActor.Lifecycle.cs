@@ -8,7 +8,7 @@ public sealed partial class LockActor
     /// <summary>The minimum time for which the actor of a free key stays, so that repeated reads reuse it.</summary>
     private static readonly TimeSpan Linger = TimeSpan.FromSeconds(1);
 
-    private bool _isAmongFreeKeys;
+    private bool _isEvictable;
 
     /// <summary>Whether the actor has been called, or has replaced one that was. Until then a call is on its way to it,
     /// so it must not be evicted.</summary>
@@ -18,7 +18,7 @@ public sealed partial class LockActor
     private static readonly TimeSpan LongestDrain = TimeSpan.FromSeconds(2);
 
     private TaskCompletionSource? _drained;
-    private bool _leaves;
+    private bool _isStopping;
 
     private bool _isOver;
     private bool _hasRun;
@@ -52,7 +52,7 @@ public sealed partial class LockActor
     {
         lock (_turn)
         {
-            _isAmongFreeKeys = false;
+            _isEvictable = false;
             try
             {
                 if (_retired)
@@ -82,15 +82,15 @@ public sealed partial class LockActor
 
     private void ReportIdle_NeedsTurn()
     {
-        if (!_hasServed || _isAmongFreeKeys || _retired || _leaves || _open.Count > 0
+        if (!_hasServed || _isEvictable || _retired || _isStopping || _open.Count > 0
             || _machine.ForgetsAt(_table.Memory) is var due && due == Decision.NoDeadline)
         {
             return;
         }
 
         var soonest = _table.Time.Monotonic() + Linger;
-        _isAmongFreeKeys = true;
-        _table.BecameFree(this, due > soonest ? due : soonest);
+        _isEvictable = true;
+        _table.ScheduleEviction(this, due > soonest ? due : soonest);
     }
 
     /// <summary>Restores the migration state of the key's previous actor. It must precede every other call.</summary>
@@ -162,7 +162,7 @@ public sealed partial class LockActor
                 return Task.CompletedTask;
             }
 
-            _leaves = true;
+            _isStopping = true;
             _watch.Unsubscribe();
             Run_NeedsTurn(static (machine, movesOn, now) => machine.Drain(now, movesOn), movesOn);
             if (_isOver || !_machine.OwesStore)
@@ -231,7 +231,7 @@ public sealed partial class LockActor
             {
                 // Not in the constructor: another actor of the key may have come and gone since then.
                 _hasRun = true;
-                _machine.Ended = _table.Former.Take(Key, _table.Time.Monotonic());
+                _machine.Ended = _table.RecentOutcomes.Take(Key, _table.Time.Monotonic());
             }
 
             Run_NeedsTurn(command(_machine, state, Now()));

@@ -19,14 +19,14 @@ public sealed partial class LockActor
     /// <returns>The snapshot, or null if the store did not answer and the actor knows of no holder or waiter.</returns>
     public async ValueTask<LockSnapshot?> DescribeAsync()
     {
-        var inquiry = new LoadRequest();
-        var isAnswered = await RefreshAsync(inquiry).ConfigureAwait(false);
+        var load = new LoadRequest();
+        var isAnswered = await RefreshAsync(load).ConfigureAwait(false);
         if (IsOver || (!isAnswered && (_machine.AwaitsRestore || !IsInUse())))
         {
             return null;
         }
 
-        var found = Describe(inquiry);
+        var found = Describe(load);
         if (!isAnswered || found.State is not (LockState.Free or LockState.HeldOutside or LockState.HeldOverlong)
             || await _table.Store.LookOutsideAsync(Key).ConfigureAwait(false) is not { } outside)
         {
@@ -34,7 +34,7 @@ public sealed partial class LockActor
         }
 
         // The lock may have been acquired here meanwhile.
-        found = Describe(inquiry);
+        found = Describe(load);
         return found.State switch
         {
             LockState.Free => found with { State = LockState.HeldOutside, HeldOutsideFor = outside },
@@ -45,7 +45,7 @@ public sealed partial class LockActor
 
     /// <summary>Reads the store, to learn whether it still has the local lease and which other leases it has.</summary>
     /// <returns>False if the store did not answer.</returns>
-    internal ValueTask<bool> RefreshAsync(LoadRequest inquiry)
+    internal ValueTask<bool> RefreshAsync(LoadRequest load)
     {
         lock (_turn)
         {
@@ -55,25 +55,25 @@ public sealed partial class LockActor
             }
         }
 
-        return InquireAsync(inquiry);
+        return InquireAsync(load);
     }
 
-    private LockSnapshot Describe(LoadRequest inquiry)
+    private LockSnapshot Describe(LoadRequest load)
     {
         LockActor? successor;
         lock (_turn)
         {
             if ((successor = Successor_NeedsTurn()) is null)
             {
-                return _machine.Snapshot(Key, _table.Time.Monotonic(), inquiry.Others);
+                return _machine.Snapshot(Key, _table.Time.Monotonic(), load.Others);
             }
         }
 
-        return successor.Describe(inquiry);
+        return successor.Describe(load);
     }
 
-    private ValueTask<bool> InquireAsync(LoadRequest inquiry) => RunAsync(
-        inquiry,
+    private ValueTask<bool> InquireAsync(LoadRequest load) => RunAsync(
+        load,
         static (machine, call, it, now) => machine.Inquire(call, it, now),
         static (in answer, _) => answer.Kind == AnswerKind.Loaded,
         CancellationToken.None);

@@ -7,7 +7,7 @@ namespace LockActors.Actors;
 public sealed partial class LockActor
 {
     /// <summary>The result of a load, until it is passed to the state machine.</summary>
-    private StrongBox<StoredState>? _found;
+    private StrongBox<StoredState>? _loaded;
 
     /// <summary>Why the last store call failed, or null if it succeeded.</summary>
     private string? _cause;
@@ -18,14 +18,16 @@ public sealed partial class LockActor
 
     /// <summary>Whether the current turn handles a store reply. The first call that such a turn answers resumes right
     /// after it, on the same thread.</summary>
-    private bool _follows;
+    private bool _isHandlingReply;
     private IPendingCall? _answered;
 
-    private ValueTask<StoreReply> Change_NeedsTurn(in StoreEffect effect)
+    private ValueTask<StoreReply> CallStore_NeedsTurn(in StoreEffect effect)
     {
         try
         {
-            return effect.Verb == StoreVerb.Load ? FindAsync() : _table.Store.ChangeAsync(Key, effect, _table.Time);
+            return effect.Verb == StoreVerb.Load
+                ? LoadFromStoreAsync()
+                : _table.Store.ChangeAsync(Key, effect, _table.Time);
         }
         catch (Exception error) when (error is not InvariantViolationException)
         {
@@ -33,19 +35,19 @@ public sealed partial class LockActor
         }
     }
 
-    private async ValueTask<StoreReply> FindAsync()
+    private async ValueTask<StoreReply> LoadFromStoreAsync()
     {
         var state = await _table.Store.LoadAsync(Key).ConfigureAwait(false);
-        _found = state.IsKnown ? new(state) : null;
+        _loaded = state.IsKnown ? new(state) : null;
         return state.IsKnown ? StoreReply.Done : StoreReply.Unanswered(state.Cause);
     }
 
-    private Decision Feed_NeedsTurn(in StoreReply reply, Moment now)
+    private Decision ApplyReply_NeedsTurn(in StoreReply reply, Moment now)
     {
-        if (_found?.Value is { } found)
+        if (_loaded?.Value is { } found)
         {
             // The cause of an earlier failure is kept, because a caller may be about to read it.
-            _found = null;
+            _loaded = null;
             _recorder.CheckRemainingTime(_table.Monitor, Key, found.Lease?.Left ?? TimeSpan.Zero, _table.Limits);
             return _machine.StoreLoaded(found.Leases, found.Fence, now);
         }
@@ -117,7 +119,7 @@ public sealed partial class LockActor
 
     /// <summary>Continues when the store replies. The actor stores the awaiter itself, because a task for each store
     /// call would be a tenth of what an acquire allocates.</summary>
-    private void Follow_NeedsTurn(ValueTask<StoreReply> change)
+    private void AwaitStore_NeedsTurn(ValueTask<StoreReply> change)
     {
         _change = change.ConfigureAwait(false).GetAwaiter();
         _change.OnCompleted(_onReply ??= OnReply);
@@ -140,12 +142,12 @@ public sealed partial class LockActor
                 return;
             }
 
-            _follows = true;
+            _isHandlingReply = true;
             _recorder.CheckRemainingTime(_table.Monitor, Key, reply.Refusal.HeldFor, _table.Limits);
-            Run_NeedsTurn(static (_, it, now) => it.Actor.Feed_NeedsTurn(it.reply, now), (Actor: this, reply));
+            Run_NeedsTurn(static (_, it, now) => it.Actor.ApplyReply_NeedsTurn(it.reply, now), (Actor: this, reply));
             answered = _answered;
             _answered = null;
-            _follows = false;
+            _isHandlingReply = false;
         }
 
         answered?.Answer();

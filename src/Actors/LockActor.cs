@@ -94,13 +94,16 @@ public sealed partial class LockActor : IDeadlineOwner
     /// <summary>Gets the actor that serves the key if this one has been evicted. An evicted actor is never reused,
     /// because it does not know the tokens of the actors after it. After a migration there is no successor in this
     /// process.</summary>
-    private LockActor? Successor_NeedsTurn() => _retired && !_leaves ? _table.Get(Key, Address) : null;
+    private LockActor? Successor_NeedsTurn() => _retired && !_isStopping ? _table.Get(Key, Address) : null;
 
     /// <summary>Runs the command of a call within the current turn.</summary>
     /// <returns>Null if <paramref name="answer"/> is set, otherwise the pending call that will be answered
     /// later.</returns>
     private PendingCall<T>? Call_NeedsTurn<TState, T>(
-        Func<LockMachine, CallId, TState, Moment, Decision> command, TState state, Reading<T> read, out Answer answer)
+        Func<LockMachine, CallId, TState, Moment, Decision> command,
+        TState state,
+        ReplyConverter<T> read,
+        out Answer answer)
     {
         _hasServed = true;
         _call = new CallId(++_lastCall);
@@ -147,16 +150,16 @@ public sealed partial class LockActor : IDeadlineOwner
             }
 
             _watch.OnStoreCall(decision.Effect);
-            var change = Change_NeedsTurn(decision.Effect);
+            var change = CallStore_NeedsTurn(decision.Effect);
             if (!change.IsCompletedSuccessfully)
             {
-                Follow_NeedsTurn(change);
+                AwaitStore_NeedsTurn(change);
                 break;
             }
 
             // The store replied synchronously, so the time is reused. Reading clocks is a third of a lock's cost.
             decision.Return();
-            decision = Feed_NeedsTurn(change.Result, _found is null ? _machine.At : Now());
+            decision = ApplyReply_NeedsTurn(change.Result, _loaded is null ? _machine.At : Now());
         }
 
         if (_drained is not null && !_machine.OwesStore)
@@ -164,7 +167,7 @@ public sealed partial class LockActor : IDeadlineOwner
             _drained.TrySetResult();
         }
 
-        if (!_leaves)
+        if (!_isStopping)
         {
             _watch.Update(this, _machine, _table.Store);
         }
@@ -174,11 +177,11 @@ public sealed partial class LockActor : IDeadlineOwner
             _wakeAt = decision.Deadline;
             _table.WakeAt(this, _wakeAt);
         }
-        else if (decision.Deadline == Decision.NoDeadline && _wakeAt != Decision.NoDeadline && !_isAmongFreeKeys)
+        else if (decision.Deadline == Decision.NoDeadline && _wakeAt != Decision.NoDeadline && !_isEvictable)
         {
             // Most keys are used once, so their timers are removed. A key that is reused keeps its timer entry.
             _wakeAt = Decision.NoDeadline;
-            _table.LetSleep(this);
+            _table.CancelWake(this);
         }
 
         decision.Return();
@@ -206,7 +209,7 @@ public sealed partial class LockActor : IDeadlineOwner
         }
         else if (_open.Remove(answer.Call, out var open))
         {
-            if (_follows && _answered is null)
+            if (_isHandlingReply && _answered is null)
             {
                 _answered = open;
                 open.Take(answer);

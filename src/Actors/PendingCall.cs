@@ -3,13 +3,13 @@ using LockActors.Engine;
 namespace LockActors.Actors;
 
 /// <summary>Converts an answer of the machine to the reply that a caller gets.</summary>
-internal delegate T Reading<T>(in Answer answer, LockActor actor);
+internal delegate T ReplyConverter<T>(in Answer answer, LockActor actor);
 
 /// <summary>A call to a lock actor that has not been answered yet, and the task that its caller awaits. It stores the
 /// reply, which is much smaller than the machine's answer.</summary>
 /// <typeparam name="T">The type of the reply.</typeparam>
 /// <param name="read">Converts the answer, within the actor's turn.</param>
-internal sealed class PendingCall<T>(LockActor actor, Reading<T> read)
+internal sealed class PendingCall<T>(LockActor actor, ReplyConverter<T> read)
     : TaskCompletionSource<T>, IPendingCall, IThreadPoolWorkItem
 {
     private T _reply = default!;

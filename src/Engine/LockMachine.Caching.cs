@@ -8,41 +8,41 @@ public sealed partial class LockMachine
     internal ushort? Address { get; init; }
 
     /// <summary>The client that caches the current lease, and the lease's id.</summary>
-    internal (object? Keeper, LeaseId Lease) Kept => (_recall?.Keeper, _lease.Id);
+    internal (object? Keeper, LeaseId Lease) Kept => (_caching?.Keeper, _lease.Id);
 
-    private bool IsKeptUntilRecalled => _recall?.IsCached == true;
+    private bool IsLeaseCached => _caching?.IsCached == true;
 
     /// <summary>Reports that another process requests the lock.</summary>
     internal Decision WantedOutside(Moment now)
     {
         Begin(now);
-        (_recall ??= new()).OnWantedOutside(Now);
+        (_caching ??= new()).OnWantedOutside(Now);
         _staleLeases.RemoveAt = Now;
         return Finish();
     }
 
     /// <summary>Decides, before a lease is written, whether its client may cache it. If so, the lease id carries the
     /// address for recalls.</summary>
-    private void PlanKeeping(Waiter placing)
+    private void PlanCaching(Waiter granting)
     {
-        placing.MayKeep = Recall.IsAskedBy(placing.Request) && NextWaiter is null
-            && (_recall ??= new()).Allows(placing, _limits, Now);
-        if (placing is { MayKeep: true, MayBePlaced: false } && Address is { } address)
+        granting.MayKeep = LeaseCacheState.IsAskedBy(granting.Request) && NextWaiter is null
+            && (_caching ??= new()).Allows(granting, _limits, Now);
+        if (granting is { MayKeep: true, MayBeStored: false } && Address is { } address)
         {
-            placing.Lease = placing.Lease.With(CacheTag.Of(address));
+            granting.Lease = granting.Lease.With(CacheTag.Of(address));
         }
     }
 
-    private void BeginKeeping(Waiter winner)
+    private void BeginCaching(Waiter winner)
     {
         var request = winner.Request;
         _lease.MayLinger = request.Keeper is null && !(request.IsInProcess && request.Mode != LockMode.Exclusive);
-        if (winner.MayKeep && NextWaiter is null && !_recall!.Yields(Now))
+        if (winner.MayKeep && NextWaiter is null && !_caching!.Yields(Now))
         {
-            _recall.Begin(request.Keeper ?? winner.Caller, Now, hasForeignClients: _isDurable);
+            _caching.Begin(request.Keeper ?? winner.Caller, Now, hasForeignClients: _isDurable);
         }
     }
 
     private void RecallLease() =>
-        _decision.Add(new Answer { Caller = _recall!.Keeper, Kind = AnswerKind.Recalled, Lease = _lease.Id });
+        _decision.Add(new Answer { Caller = _caching!.Keeper, Kind = AnswerKind.Recalled, Lease = _lease.Id });
 }

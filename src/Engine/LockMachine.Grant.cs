@@ -6,49 +6,50 @@ namespace LockActors.Engine;
 /// lease.</summary>
 public sealed partial class LockMachine
 {
-    private void StartPlacing(Waiter placing)
+    private void StartGranting(Waiter granting)
     {
-        Invariant.Require(!_lease.IsHeld && _placing is null && _staleLeases.Count <= 1);
+        Invariant.Require(!_lease.IsHeld && _granting is null && _staleLeases.Count <= 1);
         if (_tokens.AreUsedUp)
         {
             var why = $"key has no fencing token left: the last one is {Fence}, the highest is {FencingToken.Highest}.";
-            Reject(placing, new("key", why), Fence);
+            Reject(granting, new("key", why), Fence);
             return;
         }
 
-        _placing = placing;
-        PlanKeeping(placing);
+        _granting = granting;
+        PlanCaching(granting);
 
         // If the store refuses a waiter, it refuses every try-acquire behind it as well.
-        _refusable = new(_queue.LastNumber, placing.NoWait ? placing.Request : null);
-        var token = _tokens.NextBlock(placing, At);
-        Start(Purpose.Grant, placing.Placing(token, _staleLeases.First, Ended?.LastGivenUp ?? default, _limits, Now));
+        _refusable = new(_queue.LastNumber, granting.NoWait ? granting.Request : null);
+        var token = _tokens.NextBlock(granting, At);
+        Start(
+            Purpose.Grant, granting.LeaseWrite(token, _staleLeases.First, Ended?.LastGivenUp ?? default, _limits, Now));
     }
 
-    private Waiter TakePlacing()
+    private Waiter TakeGranting()
     {
-        var placing = _placing;
-        _placing = null;
-        Invariant.Require(placing is not null);
-        return placing;
+        var granting = _granting;
+        _granting = null;
+        Invariant.Require(granting is not null);
+        return granting;
     }
 
     private void Grant(Waiter winner, in StoreEffect effect)
     {
         Invariant.Require(!_lease.IsHeld && winner.Lease == effect.Lease);
-        EndUnseen();
+        SkipFirstLoad();
         _staleLeases.Clear(effect.Old);
         _tokens.RaiseTo(effect.Fence.Value);
         _pause.OnGranted();
-        winner.MayBePlaced = winner.CancelledWhilePlacing;
-        if (!winner.CancelledWhilePlacing)
+        winner.MayBeStored = winner.CancelledWhileGranting;
+        if (!winner.CancelledWhileGranting)
         {
             _lease = new(effect, _store.Since, Now);
             _lease.Origin = winner.Request.IsInProcess ? LeaseOrigin.GrantedInProcess : LeaseOrigin.Granted;
-            BeginKeeping(winner);
+            BeginCaching(winner);
             _holders.Begin(winner.Request.Mode, reserved: SharesReaders ? winner.Request.Permits : null);
             var holder = Admit(winner, _store.Since);
-            TellLeaseTime(holder);
+            SetValidityFromLease(holder);
             AnswerHeld(winner, holder);
             AdmitSameScope();
         }
@@ -56,102 +57,102 @@ public sealed partial class LockMachine
         Discard(winner);
     }
 
-    private void RefusePlacing(Waiter placing, in StoreEffect effect, in StoreRefusal refusal)
+    private void OnGrantRefused(Waiter granting, in StoreEffect effect, in StoreRefusal refusal)
     {
-        _placesUnseen = false;
+        _mayWriteBeforeLoad = false;
         if (refusal.Kind != StoreRefusalKind.HeldByOther)
         {
-            EndUnseen();
+            SkipFirstLoad();
         }
 
         switch (refusal.Kind)
         {
-            case var _ when placing.CancelledWhilePlacing:
-                placing.Return();
+            case var _ when granting.CancelledWhileGranting:
+                granting.Return();
                 break;
             case var _ when AwaitsRestore:
                 // The store has an entry. The request waits for the load that identifies it.
-                ReturnToQueue(placing);
+                ReturnToQueue(granting);
                 break;
             case StoreRefusalKind.FenceTooLow:
                 _tokens.RaiseTo(refusal.Fence.Value);
-                PlaceAgain(placing);
+                RetryGranting(granting);
                 break;
-            case StoreRefusalKind.OtherLimit when !placing.HasMetOtherLimit:
+            case StoreRefusalKind.OtherLimit when !granting.HasMetOtherLimit:
                 // The other limit may belong to a released lease. The call stays open for a second attempt.
                 _pause.InDoubtUntil = Now + _staleLeases.Linger + Backoff.First;
-                placing.HasMetOtherLimit = true;
-                placing.HoldUntil = placing.NoWait ? Never : _pause.InDoubtUntil + Backoff.Last;
-                ReturnToQueue(placing);
+                granting.HasMetOtherLimit = true;
+                granting.HoldUntil = granting.NoWait ? Never : _pause.InDoubtUntil + Backoff.Last;
+                ReturnToQueue(granting);
                 break;
             case StoreRefusalKind.OtherLimit:
-                Refuse(placing, OtherLimit(refusal.Fence.Value, placing.Request));
+                Refuse(granting, OtherLimit(refusal.Fence.Value, granting.Request));
                 break;
             case StoreRefusalKind.Absent:
                 Invariant.Require(effect.Verb == StoreVerb.Replace);
                 _staleLeases.Clear(effect.Old);
-                PlaceAgain(placing);
+                RetryGranting(granting);
                 break;
             case var _ when _limits.IsOverlong(refusal.HeldFor) && Ended is { LastLease: { IsNone: false } last }
                 && (effect.Old != last || effect.OldLeftAtMost != Never):
                 // The entry may be the last lease that ended here, if the store's clock went back.
                 _staleLeases.Clear(effect.Old);
                 _staleLeases.Add(new(last, Now + _limits.MaxTtl, Guarded: false, Ended.LastEpoch));
-                PlaceAgain(placing);
+                RetryGranting(granting);
                 break;
-            case var _ when placing.NextTry(refusal.Tag, Now) is { } again:
+            case var _ when granting.NextTry(refusal.Tag, Now) is { } again:
                 _pause.InDoubtUntil = again;
-                ReturnToQueue(placing);
+                ReturnToQueue(granting);
                 break;
             default:
                 _staleLeases.Clear(effect.Old);
                 _pause.ForOutside(refusal.HeldFor, _limits, Now);
                 RefuseTries();
-                PutBack(placing, AnswerKind.Busy);
+                PutBack(granting, AnswerKind.Busy);
                 break;
         }
     }
 
     /// <summary>Writes the request's lease again, unless a stale lease must be removed first.</summary>
-    private void PlaceAgain(Waiter placing)
+    private void RetryGranting(Waiter granting)
     {
         if (_staleLeases.Count <= 1)
         {
-            StartPlacing(placing);
+            StartGranting(granting);
         }
         else
         {
-            PutBack(placing, AnswerKind.Busy);
+            PutBack(granting, AnswerKind.Busy);
         }
     }
 
     /// <summary>Handles a request whose lease was not written. It returns to its queue position, or gets
     /// <paramref name="toNoWait"/> if it is a try-acquire.</summary>
-    private void PutBack(Waiter placing, AnswerKind toNoWait)
+    private void PutBack(Waiter granting, AnswerKind toNoWait)
     {
-        if (placing.CancelledWhilePlacing)
+        if (granting.CancelledWhileGranting)
         {
-            Discard(placing);
+            Discard(granting);
         }
-        else if (placing.NoWait)
+        else if (granting.NoWait)
         {
-            Dismiss(placing, toNoWait);
+            Dismiss(granting, toNoWait);
         }
         else
         {
-            placing.HasQueued = true;
-            ReturnToQueue(placing);
+            granting.HasQueued = true;
+            ReturnToQueue(granting);
         }
     }
 
-    private void ReturnToQueue(Waiter placing)
+    private void ReturnToQueue(Waiter granting)
     {
-        _queue.Add(placing);
-        placing.LiveUntil = Earlier(placing.LiveUntil, Now + _limits.LivenessWindow);
-        _queue.NoteDue(placing);
-        if (!placing.Call.IsNone && placing.HoldUntil <= Now && placing.WaitUntil > Now)
+        _queue.Add(granting);
+        granting.LiveUntil = Earlier(granting.LiveUntil, Now + _limits.LivenessWindow);
+        _queue.NoteDue(granting);
+        if (!granting.Call.IsNone && granting.HoldUntil <= Now && granting.WaitUntil > Now)
         {
-            ExpectPoll(placing);
+            ExpectPoll(granting);
         }
     }
 
@@ -178,7 +179,7 @@ public sealed partial class LockMachine
         }
         else
         {
-            GiveTime(waiter, Admit(waiter, Now));
+            ExtendHold(waiter, Admit(waiter, Now));
         }
     }
 
@@ -210,15 +211,15 @@ public sealed partial class LockMachine
                 && holder.Count < _limits.MaxHolds)
             {
                 _queue.Remove(waiter);
-                HoldToo(new(waiter.Call, _lease.Ttl, holder.Lease, waiter.Id, waiter.Caller), holder);
+                AddHold(new(waiter.Call, _lease.Ttl, holder.Lease, waiter.Id, waiter.Caller), holder);
                 waiter.Return();
             }
         }
     }
 
-    private void HoldToo(in RenewalRequest asked, Holder holder)
+    private void AddHold(in RenewalRequest asked, Holder holder)
     {
-        holder.HoldToo(asked.Request);
+        holder.AddHold(asked.Request);
         NoteHolder(LockEventKind.Reentered, holder, asked.Request);
         GrantHeld(asked, holder);
     }

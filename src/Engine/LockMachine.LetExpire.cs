@@ -20,7 +20,7 @@ public sealed partial class LockMachine
         if (_holders.Find(lease) is not { } holder)
         {
             // The expiry of unknown holders is not reported in any case.
-            _decision.Tell(call, IsUnknownHolder(lease) ? AnswerKind.Noted : AnswerKind.NotHeld);
+            _decision.Reply(call, IsUnknownHolder(lease) ? AnswerKind.Noted : AnswerKind.NotHeld);
             return;
         }
 
@@ -28,11 +28,11 @@ public sealed partial class LockMachine
         var named = _holders.AreSeveral || holder.Scope.IsNone ? null : hold;
         if (holder.HasOverrun(Now) || (named is { } request && !holder.Has(request) && !holder.MayHaveMoreRequests))
         {
-            _decision.Tell(call, AnswerKind.NotHeld);
+            _decision.Reply(call, AnswerKind.NotHeld);
             return;
         }
 
         holder.MarkDone(named ?? holder.Newest);
-        _decision.Tell(call, AnswerKind.Noted);
+        _decision.Reply(call, AnswerKind.Noted);
     }
 }

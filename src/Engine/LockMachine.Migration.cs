@@ -19,9 +19,9 @@ public sealed partial class LockMachine
         _draining = true;
         _staleLeases.RemoveAt = Now;
         _store.Retry.At = Now;
-        if (!movesOn && _placing is { CancelledWhilePlacing: false })
+        if (!movesOn && _granting is { CancelledWhileGranting: false })
         {
-            Leave(_placing, AnswerKind.Unavailable, EndReason.Dropped);
+            Leave(_granting, AnswerKind.Unavailable, EndReason.Dropped);
         }
 
         foreach (var waiter in _queue.All.Where(static waiter => !waiter.Call.IsNone))
@@ -43,15 +43,15 @@ public sealed partial class LockMachine
     /// <see cref="Drain"/>, as the last command.</summary>
     /// <param name="now">The time.</param>
     public LeftKey Leave(TimeSpan now) =>
-        (IsHeldAt(now) ? MigrationState.Of(_lease, _holders, IsKeptUntilRecalled ? Kept.Keeper : null, now) : new())
+        (IsHeldAt(now) ? MigrationState.Of(_lease, _holders, IsLeaseCached ? Kept.Keeper : null, now) : new())
         with
         {
             Fence = Fence,
             NoGrantFor = _pause.BarredUntil > now ? _pause.BarredUntil - now : default,
             Ended = Ended?.Save() ?? [],
             LastEnded = Ended?.LastLease ?? default,
-            Waiting = [.. _queue.All.Prepend(_placing).OfType<Waiter>()
-                .Where(waiter => waiter is { NoWait: false, CancelledWhilePlacing: false } && waiter.WaitUntil > now)
+            Waiting = [.. _queue.All.Prepend(_granting).OfType<Waiter>()
+                .Where(waiter => waiter is { NoWait: false, CancelledWhileGranting: false } && waiter.WaitUntil > now)
                 .Select(waiter => waiter.Request with { WaitedFor = now - waiter.Since, Caller = waiter.Caller })],
         };
 
@@ -63,11 +63,11 @@ public sealed partial class LockMachine
     public Decision TakeOver(LeftKey left, Moment now)
     {
         ArgumentNullException.ThrowIfNull(left);
-        Invariant.Require(_placing is null && _queue.Count == 0);
+        Invariant.Require(_granting is null && _queue.Count == 0);
         Invariant.Require(AwaitsRestore || left.Lease is null);
         Begin(now);
-        _inheritance = AwaitsRestore ? new(left, Now) : null;
-        _placesUnseen = false;
+        _migration = AwaitsRestore ? new(left, Now) : null;
+        _mayWriteBeforeLoad = false;
         _tokens.RaiseTo(left.Fence.Value);
         _pause.Extend(Now + left.NoGrantFor);
         foreach (var ended in left.Ended)
@@ -88,33 +88,33 @@ public sealed partial class LockMachine
 
     private void Inherit(RestoredLease? lease, FencingToken fence, TimeSpan askedAt)
     {
-        Invariant.Require(!_lease.IsHeld && _placing is null && !_store.IsBusy);
+        Invariant.Require(!_lease.IsHeld && _granting is null && !_store.IsBusy);
         Invariant.Require(AwaitsRestore || _queue.Count == 0);
         Invariant.Require(lease is null || !lease.Request.IsNone);
-        var inheritance = _inheritance;
-        _inheritance = null;
+        var migration = _migration;
+        _migration = null;
         AwaitsRestore = false;
         _store.Retry.Tries = 0;
         _tokens.RaiseTo(fence.Value);
-        _queue.OrderUntil = inheritance?.Left.Waiting.Count > 0 ? LongAgo : Now + _limits.LivenessWindow;
-        lease ??= inheritance?.LeaseAt(Now);
+        _queue.OrderUntil = migration?.Left.Waiting.Count > 0 ? LongAgo : Now + _limits.LivenessWindow;
+        lease ??= migration?.LeaseAt(Now);
         if (lease?.Left > TimeSpan.Zero && !IsOver(lease))
         {
             Adopt(lease, fence, askedAt);
         }
 
-        if (inheritance?.Left.Lease is { } held && _lease.IsStoredAs(held.Lease))
+        if (migration?.Left.Lease is { } held && _lease.IsStoredAs(held.Lease))
         {
-            inheritance.Complete(ref _lease, ref _holders);
-            if (inheritance.Left.Keeper is { } keeper)
+            migration.Complete(ref _lease, ref _holders);
+            if (migration.Left.Keeper is { } keeper)
             {
-                (_recall ??= new()).Begin(keeper, _lease.GrantedAt, _isDurable);
+                (_caching ??= new()).Begin(keeper, _lease.GrantedAt, _isDurable);
             }
         }
-        else if (inheritance?.Left.Lease is { } endedOnTheWay)
+        else if (migration?.Left.Lease is { } endedOnTheWay)
         {
-            var requests = inheritance.Left.Holds.DefaultIfEmpty(endedOnTheWay.Request)
-                .Union(inheritance.Left.Readers.Select(static reader => reader.Request).Where(static id => !id.IsNone));
+            var requests = migration.Left.Holds.DefaultIfEmpty(endedOnTheWay.Request)
+                .Union(migration.Left.Readers.Select(static reader => reader.Request).Where(static id => !id.IsNone));
             foreach (var request in requests)
             {
                 NoteEnded(request, endedOnTheWay.Lease, EndReason.Expired);
@@ -126,7 +126,7 @@ public sealed partial class LockMachine
             }
         }
 
-        HearWhatHoldersSaid();
+        ApplyEarlyHolderCalls();
     }
 
     /// <summary>Adopts a stored lease as held, until its holder calls or it expires.</summary>
@@ -144,14 +144,14 @@ public sealed partial class LockMachine
         else
         {
             _holders.Begin(LockMode.Exclusive);
-            TellLeaseTime(_holders.Add(Holder.NamedBy(_lease, _lease.Deadline)));
+            SetValidityFromLease(_holders.Add(Holder.NamedBy(_lease, _lease.Deadline)));
         }
 
         NoteHolder(LockEventKind.Restored, _holders.Unknown ?? _holders.Only!, lease.Request);
     }
 
     /// <summary>Applies the cancellations and repetitions of holders' requests that arrived during the load.</summary>
-    private void HearWhatHoldersSaid()
+    private void ApplyEarlyHolderCalls()
     {
         foreach (var holder in _holders.Known.Where(static holder => !holder.Request.IsNone).ToArray())
         {
@@ -166,7 +166,7 @@ public sealed partial class LockMachine
                     // The request already holds the lock, so it is not a waiter.
                     _queue.Remove(waiter);
                     holder.Confirm();
-                    GiveTime(waiter, holder);
+                    ExtendHold(waiter, holder);
                 }
             }
         }

@@ -27,12 +27,13 @@ public sealed partial class LockMachine
 
     /// <summary>Whether a request waits for the lock.</summary>
     internal bool IsAwaited =>
-        _queue.FirstThatWaits is not null || _placing is { NoWait: false, CancelledWhilePlacing: false };
+        _queue.FirstThatWaits is not null || _granting is { NoWait: false, CancelledWhileGranting: false };
 
     /// <summary>When the lock becomes free if no holder renews.</summary>
     private TimeSpan HeldUntil => _holders.Only?.Deadline ?? _lease.Deadline;
 
-    private IEnumerable<Waiter> Waiters => _placing is { HasQueued: true } ? _queue.All.Prepend(_placing) : _queue.All;
+    private IEnumerable<Waiter> Waiters => _granting is { HasQueued: true } ? _queue.All.Prepend(
+        _granting) : _queue.All;
 
     /// <summary>Whether the machine has no state that a new one would lack, so that its actor may be evicted.</summary>
     /// <param name="now">The time.</param>
@@ -52,7 +53,7 @@ public sealed partial class LockMachine
 
     /// <summary>Gets the latest caller of a waiting request, or null.</summary>
     /// <param name="request">The request.</param>
-    public object? CallerOf(RequestId request) => (_placing?.Id == request ? _placing : _queue.Find(request))?.Caller;
+    public object? CallerOf(RequestId request) => (_granting?.Id == request ? _granting : _queue.Find(request))?.Caller;
 
     /// <summary>Takes a snapshot of the lock for operators.</summary>
     /// <param name="key">The lock.</param>
@@ -61,7 +62,7 @@ public sealed partial class LockMachine
     public LockSnapshot Snapshot(LockKey key, TimeSpan now, bool withWaiters)
     {
         var holders = HoldersAt(now).Take(withWaiters ? int.MaxValue : 1)
-            .Select(each => Snapshots.Of(each, _holders.ModeOf(each), IsKeptUntilRecalled, now)).ToArray();
+            .Select(each => SnapshotFactory.Of(each, _holders.ModeOf(each), IsLeaseCached, now)).ToArray();
         return new()
         {
             Key = key,
@@ -72,14 +73,14 @@ public sealed partial class LockMachine
             IsHeldElsewhere = holders.Length > 0 && _lease.Origin == LeaseOrigin.Recovered,
             WaiterCount = Tally(now).Waiting,
             LongestWait = LongestWaitAt(now),
-            Waiters = withWaiters ? [.. Waiters.Select((waiter, at) => Snapshots.Of(waiter, at + 1, now))] : [],
+            Waiters = withWaiters ? [.. Waiters.Select((waiter, at) => SnapshotFactory.Of(waiter, at + 1, now))] : [],
         };
     }
 
     /// <summary>Gets whether the lock is held, and the number of its waiters.</summary>
     /// <param name="now">The time.</param>
     public (bool Held, int Waiting) Tally(TimeSpan now) =>
-        (IsHeldAt(now), _queue.Count + (_placing is { HasQueued: true } ? 1 : 0));
+        (IsHeldAt(now), _queue.Count + (_granting is { HasQueued: true } ? 1 : 0));
 
     /// <summary>Gets how long the lock has been held and how long its oldest waiter has waited. Each is zero if there
     /// is no holder or no waiter.</summary>
@@ -93,7 +94,7 @@ public sealed partial class LockMachine
 
     /// <summary>Takes a snapshot that includes the leases of other processes.</summary>
     internal LockSnapshot Snapshot(LockKey key, TimeSpan now, RestoredLease[] others) =>
-        Snapshots.WithOthers(Snapshot(key, now, withWaiters: true), others, _lease, At);
+        SnapshotFactory.WithOthers(Snapshot(key, now, withWaiters: true), others, _lease, At);
 
     /// <summary>Records, for a limited time, that the holder of a lease is waiting for another lock.</summary>
     internal void NoteAwaited(LeaseId lease, AwaitedLock awaited, TimeSpan memory, TimeSpan now)
@@ -114,7 +115,7 @@ public sealed partial class LockMachine
         }
 
         var waiter = request.IsNone ? _queue.Find(each => each.Name == name) : _queue.Find(request);
-        return waiter is null ? [] : Blockers.Of(waiter, name, _holders, now);
+        return waiter is null ? [] : BlockerFinder.Of(waiter, name, _holders, now);
     }
 
     private bool IsHeldAt(TimeSpan now) => _lease.IsHeld && HeldUntil > now;
@@ -126,12 +127,12 @@ public sealed partial class LockMachine
             return LockState.Held;
         }
 
-        if (_pause.Outside is { } outside && (_pause.Until > now || _queue.Count > 0 || _placing is not null))
+        if (_pause.Outside is { } outside && (_pause.Until > now || _queue.Count > 0 || _granting is not null))
         {
             return outside;
         }
 
-        if (_placing is not null)
+        if (_granting is not null)
         {
             return LockState.Granting;
         }

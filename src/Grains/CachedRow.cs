@@ -10,7 +10,7 @@ namespace LockActors.Grains;
 internal sealed record CachedRow(LeaseRow Row, string? ETag, TimeSpan SeenAt)
 {
     /// <summary>Whether this is the lock's second row, because another lock owns the first.</summary>
-    public bool IsApart { get; init; }
+    public bool IsSecondRow { get; init; }
 
     public LeaseId Lease => LeaseId.FromBits(Row.Lease);
 

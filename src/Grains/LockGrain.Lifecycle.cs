@@ -25,10 +25,10 @@ internal sealed partial class LockGrain : IActorActivation
     {
         if (_left is not null)
         {
-            if (_silo.Table.Find(_key) is { } stayed)
+            if (_silo.Table.Find(_key) is { } stale)
             {
                 // This actor is stale, because another silo has served the key since.
-                await _silo.Table.LeaveAsync(stayed, cancellationToken);
+                await _silo.Table.LeaveAsync(stale, cancellationToken);
             }
 
             _silo.Table.Get(_key, this).TakeOver(_left);
@@ -143,7 +143,7 @@ internal sealed partial class LockGrain : IActorActivation
     /// activation.</summary>
     public void OnRetired() => BackgroundWork.Guard(() => this.DeactivateOnIdle(), _silo.Log.GrainWorkFailed);
 
-    private LockActor Meet()
+    private LockActor AttachActor()
     {
         _silo.Runtime.DelayDeactivation(GrainContext, Forever);
         return _actor = _silo.Table.Get(_key, this);

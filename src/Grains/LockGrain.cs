@@ -33,7 +33,7 @@ internal sealed partial class LockGrain
 
     /// <summary>The actor of the key. If it was evicted while the grain is still active, a new one is
     /// created.</summary>
-    private LockActor Actor => _actor is { IsRetired: false } here ? here : Meet();
+    private LockActor Actor => _actor is { IsRetired: false } here ? here : AttachActor();
 
     /// <summary>Gives an acquire without a holder name the name of the calling grain.</summary>
     public Task Invoke(IIncomingGrainCallContext context)

@@ -19,7 +19,7 @@ internal sealed class LockIndexGrain(IGrainContext context, ILocalSiloDetails si
 
     public ValueTask<LockPageView?> QueryAsync(LockQueryView query)
     {
-        if (!IsAtHome())
+        if (!IsOnOwnSilo())
         {
             return new((LockPageView?)null);
         }

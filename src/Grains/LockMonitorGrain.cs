@@ -19,14 +19,14 @@ internal sealed class LockMonitorGrain(IGrainContext context, ILocalSiloDetails 
     private IDisposable? _listening;
     private IGrainTimer? _timer;
 
-    public ValueTask<byte[]?> OverviewAsync() => new(IsAtHome()
+    public ValueTask<byte[]?> OverviewAsync() => new(IsOnOwnSilo()
         ? JsonSerializer.SerializeToUtf8Bytes(
             services.Table.Monitor.Overview(services.Table.Index.All()), MonitorJson.Default.LockOverview)
         : null);
 
     public async ValueTask<byte[]?> DescribeAsync(bool withMasters)
     {
-        if (!IsAtHome())
+        if (!IsOnOwnSilo())
         {
             return null;
         }
@@ -38,7 +38,7 @@ internal sealed class LockMonitorGrain(IGrainContext context, ILocalSiloDetails 
 
     public ValueTask<SiloEvents?> EventsAsync(long? after)
     {
-        if (!IsAtHome())
+        if (!IsOnOwnSilo())
         {
             return new((SiloEvents?)null);
         }

@@ -11,7 +11,7 @@ internal sealed class LockRenewalGrain(IGrainContext context, LockGrainServices 
     : IGrainBase, ILockRenewalGrain
 {
     /// <summary>The batch waits for a slow lock for at most this fraction (1/12) of its shortest TTL.</summary>
-    private const int PatiencePart = 12;
+    private const int TimeoutDivisor = 12;
 
     private static readonly RenewResult NoAnswer = new()
     {
@@ -29,7 +29,7 @@ internal sealed class LockRenewalGrain(IGrainContext context, LockGrainServices 
         }
 
         var answers = Array.ConvertAll(calls, RenewAsync);
-        var patience = calls.Min(static call => call.Ttl) / PatiencePart;
+        var patience = calls.Min(static call => call.Ttl) / TimeoutDivisor;
         await ((Task)Task.WhenAll(answers))
             .WaitAsync(patience > TimeSpan.Zero ? patience : TimeSpan.Zero, services.Time)
             .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);

@@ -9,14 +9,14 @@ internal abstract class SiloBoundGrain(IGrainContext context, ILocalSiloDetails 
 
     /// <summary>Whether the grain is on the silo that it represents. If that silo was gone at placement, the grain
     /// deactivates.</summary>
-    protected bool IsAtHome()
+    protected bool IsOnOwnSilo()
     {
-        var isAtHome = GrainContext.GrainId.Key.ToString() == silo.SiloAddress.ToParsableString();
-        if (!isAtHome)
+        var isOnOwnSilo = GrainContext.GrainId.Key.ToString() == silo.SiloAddress.ToParsableString();
+        if (!isOnOwnSilo)
         {
             this.DeactivateOnIdle();
         }
 
-        return isAtHome;
+        return isOnOwnSilo;
     }
 }

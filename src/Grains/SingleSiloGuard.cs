@@ -25,8 +25,8 @@ internal sealed class SingleSiloGuard(
     private const int AfterJoining = ServiceLifecycleStage.AfterRuntimeGrainServices + 1;
 
     /// <summary>How often the table is polled for a member's death: 10 s in all.</summary>
-    private const int Looks = 100;
-    private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(100);
+    private const int MaxPolls = 100;
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     public void Participate(ISiloLifecycle lifecycle)
     {
@@ -55,7 +55,7 @@ internal sealed class SingleSiloGuard(
     /// <summary>Waits until the table shows a member as dead, which Orleans writes asynchronously.</summary>
     private async Task RequireDeadAsync(MembershipEntry member, CancellationToken cancellationToken)
     {
-        for (var look = 0; look < Looks; look++)
+        for (var poll = 0; poll < MaxPolls; poll++)
         {
             var row = (await table.ReadRowAsync(member.SiloAddress, cancellationToken)).TryGet(member.SiloAddress);
             if (row is null or { Item1.Status: SiloStatus.Dead })
@@ -63,7 +63,7 @@ internal sealed class SingleSiloGuard(
                 return;
             }
 
-            await Task.Delay(LookAgain, time, cancellationToken);
+            await Task.Delay(PollInterval, time, cancellationToken);
         }
 
         throw Refusal(member);
@@ -76,7 +76,7 @@ internal sealed class SingleSiloGuard(
     {
         var others = await ReadOthersAsync(cancellationToken);
         var now = time.GetUtcNow().UtcDateTime;
-        Refuse(others.Values.FirstOrDefault(other => now - LastSignOf(other) < Silence));
+        Refuse(others.Values.FirstOrDefault(other => now - LastHeartbeatOf(other) < Silence));
         if (others.Count == 0)
         {
             return [];
@@ -87,7 +87,7 @@ internal sealed class SingleSiloGuard(
         var later = await ReadOthersAsync(cancellationToken);
         Refuse(
             later.Values.FirstOrDefault(other => !others.TryGetValue(other.SiloAddress, out var before)
-                || LastSignOf(before) != LastSignOf(other) || before.Status != other.Status));
+                || LastHeartbeatOf(before) != LastHeartbeatOf(other) || before.Status != other.Status));
         return later.Values;
     }
 
@@ -120,6 +120,6 @@ internal sealed class SingleSiloGuard(
         + "LockActors.TestingHost).");
 
     /// <summary>The time of a member's last heartbeat. A joining silo has not written one yet.</summary>
-    private static DateTime LastSignOf(MembershipEntry member) =>
+    private static DateTime LastHeartbeatOf(MembershipEntry member) =>
         member.IAmAliveTime > member.StartTime ? member.IAmAliveTime : member.StartTime;
 }

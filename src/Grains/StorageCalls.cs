@@ -43,34 +43,34 @@ internal sealed class StorageCalls(
     /// name.</remarks>
     public async Task<CachedRow?> ReadAsync(LockKey key)
     {
-        var first = await ReadAsync(key, isApart: false).ConfigureAwait(false);
+        var first = await ReadAsync(key, isSecondRow: false).ConfigureAwait(false);
         if (first is not { ETag: not null } || first.Row.Key == key.Value)
         {
             return first;
         }
 
-        var apart = await ReadAsync(key, isApart: true).ConfigureAwait(false);
-        if (apart is not { ETag: null })
+        var second = await ReadAsync(key, isSecondRow: true).ConfigureAwait(false);
+        if (second is not { ETag: null })
         {
-            return apart;
+            return second;
         }
 
         // Earlier releases neither record the owner of a row nor read a second row.
         return first.Row.Key is null || hasEarlierReleases()
             ? first
-            : apart with { Row = new LeaseRow { Fence = first.Row.Fence } };
+            : second with { Row = new LeaseRow { Fence = first.Row.Fence } };
     }
 
-    private async Task<CachedRow?> ReadAsync(LockKey key, bool isApart)
+    private async Task<CachedRow?> ReadAsync(LockKey key, bool isSecondRow)
     {
         var state = new GrainState<LeaseRow>(new LeaseRow());
         try
         {
-            await BoundAsync(() => storage.ReadStateAsync(NameOf(key, isApart), IdOf(key), state))
+            await BoundAsync(() => storage.ReadStateAsync(NameOf(key, isSecondRow), IdOf(key), state))
                 .ConfigureAwait(false);
             Succeed(isWrite: false);
             var row = state.RecordExists && state.State is { } found ? found : new LeaseRow();
-            return new CachedRow(row, state.ETag, time.Monotonic()) { IsApart = isApart };
+            return new CachedRow(row, state.ETag, time.Monotonic()) { IsSecondRow = isSecondRow };
         }
         catch (Exception error) when (IsOperating(error))
         {
@@ -84,7 +84,7 @@ internal sealed class StorageCalls(
         LockKey key, string verb, LeaseRow row, CachedRow seen)
     {
         row.Key = key.Value;
-        var name = NameOf(key, seen.IsApart);
+        var name = NameOf(key, seen.IsSecondRow);
         var state = new GrainState<LeaseRow>(row, seen.ETag) { RecordExists = seen.ETag is not null };
         try
         {
@@ -95,7 +95,8 @@ internal sealed class StorageCalls(
             }
 
             Succeed(isWrite: true);
-            return (StoreOutcome.Done, new CachedRow(row, state.ETag, time.Monotonic()) { IsApart = seen.IsApart });
+            var written = new CachedRow(row, state.ETag, time.Monotonic()) { IsSecondRow = seen.IsSecondRow };
+            return (StoreOutcome.Done, written);
         }
         catch (InconsistentStateException)
         {
@@ -129,7 +130,7 @@ internal sealed class StorageCalls(
     }
 
     /// <summary>The state name of a row. That of a second row contains a hash of the lock key.</summary>
-    private static string NameOf(LockKey key, bool isApart) => isApart
+    private static string NameOf(LockKey key, bool isSecondRow) => isSecondRow
         ? $"{StateName}.{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key.Value)).AsSpan(0, 8))}"
         : StateName;
 

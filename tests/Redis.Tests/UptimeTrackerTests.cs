@@ -11,52 +11,52 @@ public sealed class UptimeTrackerTests
 
     [Fact]
     public void First_IsAsOldAsItSays_LessTheRounding() =>
-        Assert.Equal(Start - Minute + Second, _run.Tell("a", Minute, Start));
+        Assert.Equal(Start - Minute + Second, _run.Record("a", Minute, Start));
 
     [Fact]
     public void First_ThatHasJustStarted_IsNotYoungerThanNothing() =>
-        Assert.Equal(Start, _run.Tell("a", TimeSpan.Zero, Start));
+        Assert.Equal(Start, _run.Record("a", TimeSpan.Zero, Start));
 
     [Fact]
     public void Restarted_IsNoOlderThanTheLastSightOfItsPredecessor()
     {
-        _run.Tell("a", Minute, Start);
+        _run.Record("a", Minute, Start);
         _run.See(Start + Minute);
 
-        Assert.Equal(Start + Minute, _run.Tell("b", TimeSpan.FromHours(1), Start + Minute + Second));
-        Assert.Equal(Start + Minute, _run.Tell("b", TimeSpan.FromHours(1), Start + (2 * Minute)));
+        Assert.Equal(Start + Minute, _run.Record("b", TimeSpan.FromHours(1), Start + Minute + Second));
+        Assert.Equal(Start + Minute, _run.Record("b", TimeSpan.FromHours(1), Start + (2 * Minute)));
     }
 
     [Fact]
     public void Restarted_LongAgo_IsAsOldAsItSays()
     {
-        _run.Tell("a", Minute, Start);
+        _run.Record("a", Minute, Start);
 
-        Assert.Equal(Start + (4 * Minute) + Second, _run.Tell("b", Minute, Start + (5 * Minute)));
+        Assert.Equal(Start + (4 * Minute) + Second, _run.Record("b", Minute, Start + (5 * Minute)));
     }
 
     [Fact]
     public void SameRun_WhoseClockWentBack_IsAsOldAsItWasSeen()
     {
-        _run.Tell("a", Minute, Start);
+        _run.Record("a", Minute, Start);
 
-        Assert.Equal(Start, _run.Tell("a", -Minute, Start + Minute));
+        Assert.Equal(Start, _run.Record("a", -Minute, Start + Minute));
     }
 
     [Fact]
     public void SameRun_WhoseClockWasAhead_GetsYounger()
     {
-        _run.Tell("a", TimeSpan.FromHours(1), Start);
+        _run.Record("a", TimeSpan.FromHours(1), Start);
 
-        Assert.Equal(Start - Minute + Second, _run.Tell("a", 2 * Minute, Start + Minute));
+        Assert.Equal(Start - Minute + Second, _run.Record("a", 2 * Minute, Start + Minute));
     }
 
     [Fact]
     public void OneThatTellsNoId_MayBeAnother()
     {
-        _run.Tell("", Minute, Start);
+        _run.Record("", Minute, Start);
 
         Assert.False(_run.IsKnown(""));
-        Assert.Equal(Start + Second, _run.Tell("", Minute, Start + Minute));
+        Assert.Equal(Start + Second, _run.Record("", Minute, Start + Minute));
     }
 }

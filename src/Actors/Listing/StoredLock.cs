@@ -24,7 +24,7 @@ internal sealed record StoredLock(LockKey Key, StoredState State)
     {
         HolderSnapshot[] holders =
         [
-            .. State.Leases.Select(lease => Snapshots.Of(lease, now) with { Kept = lease.Lease.Tag.MayBeIdle }),
+            .. State.Leases.Select(lease => SnapshotFactory.Of(lease, now) with { Kept = lease.Lease.Tag.MayBeIdle }),
         ];
         return new LockSnapshot
         {

@@ -13,7 +13,7 @@ internal sealed class ActivityTotals(TimeSpan now, TimeSpan runTime)
     private readonly long _second = now.Ticks / TimeSpan.TicksPerSecond;
     private readonly long[] _grants = new long[PointCount];
     private readonly long[] _losses = new long[PointCount];
-    private long _lately;
+    private long _recentGrants;
 
     public long Grants { get; set; }
 
@@ -40,7 +40,7 @@ internal sealed class ActivityTotals(TimeSpan now, TimeSpan runTime)
             return;
         }
 
-        _lately += ago < RateSeconds ? grants : 0;
+        _recentGrants += ago < RateSeconds ? grants : 0;
         var point = PointCount - 1 - (ago / SecondsAPoint);
         if (point >= 0)
         {
@@ -57,7 +57,7 @@ internal sealed class ActivityTotals(TimeSpan now, TimeSpan runTime)
         Waiting = waiting,
         Contended = contended,
         Grants = Grants,
-        GrantsPerSecond = Math.Round(_lately / Math.Clamp(runTime.TotalSeconds, 1, RateSeconds), 2),
+        GrantsPerSecond = Math.Round(_recentGrants / Math.Clamp(runTime.TotalSeconds, 1, RateSeconds), 2),
         Wait = Wait.Summarize(),
         Hold = Hold.Summarize(),
         Losses = new LossCounts(Expired, Lost, Revoked),

@@ -20,7 +20,7 @@ internal sealed record ActorGauges(
     private static ActorGauges? _last;
 
     /// <summary>Returns the result of the last pass if it is recent, and otherwise makes a new one.</summary>
-    public static ActorGauges Lately(IEnumerable<LockActor> actors) =>
+    public static ActorGauges Cached(IEnumerable<LockActor> actors) =>
         Volatile.Read(ref _last) is { } last && TimeProvider.System.GetElapsedTime(last.At) < ServesFor
             ? last
             : Now(actors);

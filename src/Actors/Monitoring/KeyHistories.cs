@@ -11,7 +11,7 @@ internal sealed class KeyHistories
     private readonly Dictionary<LockKey, LinkedListNode<(LockKey Key, KeyHistory History)>> _byKey = [];
     private readonly LinkedList<(LockKey Key, KeyHistory History)> _byUse = [];
 
-    public void PutAside(LockKey key, KeyHistory history)
+    public void Save(LockKey key, KeyHistory history)
     {
         lock (_gate)
         {

@@ -45,7 +45,7 @@ internal struct KeyRecorder
     {
         if (_history is not null)
         {
-            monitor.PutAside(key, _history);
+            monitor.Save(key, _history);
             _history = null;
         }
     }

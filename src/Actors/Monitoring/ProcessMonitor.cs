@@ -19,7 +19,7 @@ public sealed class ProcessMonitor
     private const int HistoryEntries = 400_000;
 
     private readonly ActivityStripe[] _stripes = [.. Enumerable.Range(0, Stripes).Select(_ => new ActivityStripe())];
-    private readonly KeyHistories _aside = new();
+    private readonly KeyHistories _saved = new();
     private readonly HistoryBudget _budget = new(HistoryEntries);
     private readonly ProcessEvents _events;
     private readonly TimeProvider _time;
@@ -123,7 +123,7 @@ public sealed class ProcessMonitor
     /// <param name="key">The key.</param>
     /// <param name="actor">The key's actor, or null if it has none.</param>
     public LockActivity Activity(LockKey key, LockActor? actor) =>
-        actor?.Activity() ?? _aside.Describe(key) ?? new LockActivity { Key = key.Value };
+        actor?.Activity() ?? _saved.Describe(key) ?? new LockActivity { Key = key.Value };
 
     /// <summary>Starts recording events. Recording stops one minute after the result is disposed.</summary>
     public IDisposable Listen() => new Listening(_events);
@@ -139,9 +139,9 @@ public sealed class ProcessMonitor
         long? after, int max = MaxEventsAtOnce) => _events.Read(after, Math.Min(max, MaxEventsAtOnce));
 
     internal KeyHistory Begin(LockKey key) =>
-        _aside.Take(key) ?? new KeyHistory(_stripes[(uint)key.GetHashCode() % Stripes], _budget);
+        _saved.Take(key) ?? new KeyHistory(_stripes[(uint)key.GetHashCode() % Stripes], _budget);
 
-    internal void PutAside(LockKey key, KeyHistory history) => _aside.PutAside(key, history);
+    internal void Save(LockKey key, KeyHistory history) => _saved.Save(key, history);
 
     internal void RecordFault(LockKey key, Exception error)
     {

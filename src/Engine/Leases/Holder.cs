@@ -69,7 +69,7 @@ internal sealed class Holder
     public bool IsUpgradeable => Lease.Permits > 1;
 
     /// <summary>Whether it has been told a validity, by this activation or an earlier one.</summary>
-    public bool WasTold => FullDeadline > TimeSpan.Zero;
+    public bool HasValidity => FullDeadline > TimeSpan.Zero;
 
     /// <summary>Creates the holder that the store has recorded for a lease.</summary>
     public static Holder NamedBy(in Lease lease, TimeSpan until) => new()
@@ -109,7 +109,7 @@ internal sealed class Holder
     public bool HasOverrun(TimeSpan now) =>
         ValidFor > TimeSpan.Zero && now >= Drift.HolderDeadline(CountedFrom, ValidFor);
 
-    public void HoldToo(RequestId request)
+    public void AddHold(RequestId request)
     {
         Invariant.Require(!Has(request));
         (_more ??= []).Add(request);
@@ -135,7 +135,7 @@ internal sealed class Holder
     /// <summary>Extends the holder's validity. It never shortens it.</summary>
     /// <param name="ttl">The TTL that was requested.</param>
     /// <param name="deadline">When the new validity has certainly ended, with clock drift.</param>
-    public void GiveTime(TimeSpan ttl, TimeSpan countedFrom, TimeSpan validFor, TimeSpan deadline)
+    public void ExtendHold(TimeSpan ttl, TimeSpan countedFrom, TimeSpan validFor, TimeSpan deadline)
     {
         Ttl = ttl;
         if (countedFrom + validFor >= CountedFrom + ValidFor)

@@ -105,7 +105,7 @@ internal struct Holders()
 
     /// <summary>The fencing token for the next holder. Readers share one, and each holder of permits gets its
     /// own.</summary>
-    public FencingToken NextToken(ref Lease lease, ref Tokens tokens, Moment now)
+    public FencingToken NextToken(ref Lease lease, ref FencingTokenSource tokens, Moment now)
     {
         if (Mode != LockMode.Semaphore)
         {
@@ -137,7 +137,7 @@ internal struct Holders()
     }
 
     /// <summary>Adds a previously unknown holder that has just called.</summary>
-    public Holder Meet(LeaseId id, in Lease lease) => Add(new()
+    public Holder Identify(LeaseId id, in Lease lease) => Add(new()
     {
         Lease = id,
         Token = lease.Token,

@@ -95,7 +95,7 @@ internal struct Lease
         Fence = Math.Max(Id.IsOfGroup ? fence.Value : 0, Token.Value + found.TokenBlock - 1);
         Ttl = limits.IsOverlong(found.Left) ? limits.MaxTtl : found.Left;
         CountedFrom = askedAt;
-        GrantedAt = now.Monotonic - Tokens.AgeOf(Token, now);
+        GrantedAt = now.Monotonic - FencingTokenSource.AgeOf(Token, now);
         Deadline = Drift.GrantorDeadline(now.Monotonic, Ttl);
     }
 

@@ -30,7 +30,7 @@ internal struct Permits()
 
     /// <summary>Since when the quota needs an update, because the next waiter needs more permits or some are unused.
     /// Null if the quota is right.</summary>
-    public readonly TimeSpan? UntoldSince(Waiter? next, in Lease lease)
+    public readonly TimeSpan? QuotaStaleSince(Waiter? next, in Lease lease)
     {
         if (LacksFor(next))
         {

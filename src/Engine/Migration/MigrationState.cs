@@ -30,17 +30,17 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
     /// <summary>Adds the exported holders to the adopted lease.</summary>
     public void Complete(ref Lease lease, ref Holders holders)
     {
-        var told = Left.Lease!;
+        var exported = Left.Lease!;
         lease.Origin = LeaseOrigin.Migrated;
         lease.GrantedAt = At - Left.HeldFor;
         if (holders.Only is { } only)
         {
-            Complete(ref lease, only, told);
+            Complete(ref lease, only, exported);
             return;
         }
 
         // If the lease lasts longer than the exporter knew, a third activation extended it for its own holders.
-        var isExtended = lease.Deadline > At + told.Left + Drift.Of(told.Left);
+        var isExtended = lease.Deadline > At + exported.Left + Drift.Of(exported.Left);
         var unknownUntil = isExtended ? lease.Deadline : At + Left.OtherReadersFor;
         holders.Begin(holders.Mode, holders.Permits.Reserved);
         if (unknownUntil > At)
@@ -85,7 +85,7 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
         IsDone = holder.IsDone,
     };
 
-    private void Complete(ref Lease lease, Holder holder, RestoredLease told)
+    private void Complete(ref Lease lease, Holder holder, RestoredLease exported)
     {
         holder.GrantedAt = lease.GrantedAt;
         if (Left.Holds.Count > 0)
@@ -103,9 +103,9 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
         if (Left.ConfirmWithin is { } window)
         {
             // If a third activation had received the confirmation, the store would have more time and a later epoch.
-            lease.Epoch = told.TokenBlock;
+            lease.Epoch = exported.TokenBlock;
             holder.Confirmed = false;
-            lease.Deadline = Earlier(lease.Deadline, At + told.Left);
+            lease.Deadline = Earlier(lease.Deadline, At + exported.Left);
             holder.FullDeadline = lease.Deadline;
             holder.Deadline = Earlier(lease.Deadline, At + window);
         }

@@ -8,18 +8,18 @@ internal struct GrantPause()
     /// try-acquires wait for it.</summary>
     public TimeSpan InDoubtUntil = LongAgo;
 
-    private int _looks;
+    private int _polls;
 
     /// <summary>The holders that may still rely on a lease that the store lost.</summary>
     private List<Holder>? _lost;
 
     /// <summary>When to poll the store again after a refusal.</summary>
-    private TimeSpan _lookAt = LongAgo;
+    private TimeSpan _pollAt = LongAgo;
 
     /// <summary>Until this time nothing is granted, whatever the store says.</summary>
     public TimeSpan BarredUntil { get; private set; } = LongAgo;
 
-    public readonly TimeSpan Until => Later(BarredUntil, _lookAt);
+    public readonly TimeSpan Until => Later(BarredUntil, _pollAt);
 
     /// <summary>The state of the key at the last refusal, or null after a grant.</summary>
     public LockState? Outside { get; private set; }
@@ -29,7 +29,7 @@ internal struct GrantPause()
     public void OnGranted()
     {
         Outside = null;
-        _looks = 0;
+        _polls = 0;
         _lost = null;
     }
 
@@ -38,22 +38,22 @@ internal struct GrantPause()
     public void ForOutside(TimeSpan heldFor, LockLimits limits, TimeSpan now)
     {
         Outside = limits.IsOverlong(heldFor) ? LockState.HeldOverlong : LockState.HeldOutside;
-        _lookAt = now + Earlier(Backoff.Delay(++_looks) / 2, heldFor) + TimeSpan.FromMilliseconds(1);
+        _pollAt = now + Earlier(Backoff.Delay(++_polls) / 2, heldFor) + TimeSpan.FromMilliseconds(1);
     }
 
     /// <summary>Lets a new request poll the store at once, because the last refusal may be out of date.</summary>
-    public void LookNow() => _lookAt = LongAgo;
+    public void PollNow() => _pollAt = LongAgo;
 
     public void OnOutsideEnded()
     {
-        LookNow();
-        _looks = 0;
+        PollNow();
+        _polls = 0;
     }
 
     /// <summary>Pauses for a lease that the store lost, because its holders may not know that yet.</summary>
     public void ForLoss(in Holders holders, TimeSpan until, TimeSpan now)
     {
-        var told = holders.Known.Where(static holder => holder.WasTold).Append(holders.Unknown).OfType<Holder>();
+        var told = holders.Known.Where(static holder => holder.HasValidity).Append(holders.Unknown).OfType<Holder>();
         _lost = [.. BarredUntil > now ? _lost ?? [] : [], .. told.Select(static holder => holder.Copy())];
         Extend(_lost.Count > 0 ? until : default);
     }

@@ -46,7 +46,7 @@ internal sealed class Waiter
 
     /// <summary>Whether its client has disconnected, or was silent while an unconfirmed grant expired. It keeps its
     /// position, but is skipped until it calls again.</summary>
-    public bool IsGone;
+    public bool IsDisconnected;
 
     /// <summary>Whether its liveness window was extended after a pause of the process, and it has not polled
     /// since.</summary>
@@ -56,10 +56,10 @@ internal sealed class Waiter
     public bool HasQueued;
 
     /// <summary>Whether its lease may be in the store, because a write had an unknown outcome.</summary>
-    public bool MayBePlaced;
+    public bool MayBeStored;
 
     /// <summary>Whether it was cancelled while its lease was being written.</summary>
-    public bool CancelledWhilePlacing;
+    public bool CancelledWhileGranting;
 
     /// <summary>Whether its client may cache the lease that is written for it.</summary>
     public bool MayKeep;
@@ -72,8 +72,8 @@ internal sealed class Waiter
 
     private string? _name;
 
-    public Waiter? Before;
-    public Waiter? Behind;
+    public Waiter? Previous;
+    public Waiter? Next;
 
     public RequestId Id => Request.Id;
 
@@ -100,8 +100,8 @@ internal sealed class Waiter
     public static Waiter Rent(CallId call, LockRequest request, LeaseId newLease, uint service, TimeSpan now)
     {
         var waiter = _spares ?? new Waiter();
-        _spares = waiter.Behind;
-        waiter.Behind = null;
+        _spares = waiter.Next;
+        waiter.Next = null;
         _spareCount = Math.Max(0, _spareCount - 1);
         waiter.Request = request;
         waiter.Caller = request.Caller;
@@ -119,7 +119,7 @@ internal sealed class Waiter
     }
 
     /// <summary>Creates the change that writes its lease, replacing a stale lease if there is one.</summary>
-    public StoreEffect Placing(
+    public StoreEffect LeaseWrite(
         FencingToken token, in StaleLeases.Entry old, LeaseId lastGivenUp, LockLimits limits, TimeSpan now) => new()
         {
             Verb = old.Lease.IsNone || old.Lease == Lease ? StoreVerb.Place : StoreVerb.Replace,
@@ -152,7 +152,7 @@ internal sealed class Waiter
     /// <summary>Whether it waits for the lock in a mode that excludes a later request, which must not pass it.
     /// </summary>
     public bool Precludes(LockRequest later) =>
-        this is { NoWait: false, IsGone: false, CancelledWhilePlacing: false, HasMetOtherLimit: false }
+        this is { NoWait: false, IsDisconnected: false, CancelledWhileGranting: false, HasMetOtherLimit: false }
         && (IsUpgrade || later.Mode == LockMode.Exclusive
             || Holders.Sharing(later.Mode) != Holders.Sharing(Request.Mode));
 
@@ -162,20 +162,20 @@ internal sealed class Waiter
     /// <summary>Returns the waiter to the pool.</summary>
     public void Return()
     {
-        Invariant.Require(Before is null && Behind is null);
+        Invariant.Require(Previous is null && Next is null);
         Request = null!;
         Caller = null;
         _name = null;
         _triesSince = null;
-        IsGone = false;
+        IsDisconnected = false;
         WasExtended = false;
         HasQueued = false;
-        MayBePlaced = false;
-        CancelledWhilePlacing = false;
+        MayBeStored = false;
+        CancelledWhileGranting = false;
         HasMetOtherLimit = false;
         if (_spareCount < MaxSpares)
         {
-            Behind = _spares;
+            Next = _spares;
             _spares = this;
             _spareCount++;
         }

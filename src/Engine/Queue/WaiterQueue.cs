@@ -23,7 +23,7 @@ internal struct WaiterQueue()
 
     /// <summary>The first waiter that is connected. If there is none, the lock stays free for the first that calls
     /// again.</summary>
-    public readonly Waiter? FirstAlive => Find(static waiter => !waiter.IsGone);
+    public readonly Waiter? FirstAlive => Find(static waiter => !waiter.IsDisconnected);
 
     /// <summary>The first request that is not a try-acquire, or null.</summary>
     public readonly Waiter? FirstThatWaits => Find(static waiter => !waiter.NoWait);
@@ -83,7 +83,7 @@ internal struct WaiterQueue()
     {
         foreach (var waiter in All)
         {
-            waiter.IsGone |= waiter.Call.IsNone && waiter.LiveUntil <= liveUntil;
+            waiter.IsDisconnected |= waiter.Call.IsNone && waiter.LiveUntil <= liveUntil;
         }
     }
 
@@ -97,22 +97,22 @@ internal struct WaiterQueue()
         var before = First is not null && waiter.AskedBefore(First) ? null : _last;
         while (before is not null && waiter.AskedBefore(before))
         {
-            before = before.Before;
+            before = before.Previous;
         }
 
-        waiter.Before = before;
-        waiter.Behind = before is null ? First : before.Behind;
-        Link(waiter.Before, waiter);
-        Link(waiter, waiter.Behind);
+        waiter.Previous = before;
+        waiter.Next = before is null ? First : before.Next;
+        Link(waiter.Previous, waiter);
+        Link(waiter, waiter.Next);
     }
 
     public void Remove(Waiter waiter)
     {
         Invariant.Require(_byRequest is not null && _byRequest.Remove(waiter.Id));
         _tryCount -= waiter.NoWait ? 1 : 0;
-        Link(waiter.Before, waiter.Behind);
-        waiter.Before = null;
-        waiter.Behind = null;
+        Link(waiter.Previous, waiter.Next);
+        waiter.Previous = null;
+        waiter.Next = null;
         if (Count == 0)
         {
             NextDue = TimeSpan.MaxValue;
@@ -125,7 +125,7 @@ internal struct WaiterQueue()
     public void RefreshDue()
     {
         NextDue = TimeSpan.MaxValue;
-        for (var waiter = First; waiter is not null; waiter = waiter.Behind)
+        for (var waiter = First; waiter is not null; waiter = waiter.Next)
         {
             NoteDue(waiter);
         }
@@ -135,7 +135,7 @@ internal struct WaiterQueue()
     public static int PositionOf(Waiter waiter)
     {
         var position = 1;
-        for (var other = waiter.Before; other is not null; other = other.Before)
+        for (var other = waiter.Previous; other is not null; other = other.Previous)
         {
             position++;
         }
@@ -147,7 +147,7 @@ internal struct WaiterQueue()
     {
         while (next is { } waiter)
         {
-            next = waiter.Behind;
+            next = waiter.Next;
             yield return waiter;
         }
     }
@@ -158,7 +158,7 @@ internal struct WaiterQueue()
         var waiter = First;
         while (waiter is not null && !matches(waiter, argument))
         {
-            waiter = waiter.Behind;
+            waiter = waiter.Next;
         }
 
         return waiter;
@@ -173,7 +173,7 @@ internal struct WaiterQueue()
         }
         else
         {
-            before.Behind = behind;
+            before.Next = behind;
         }
 
         if (behind is null)
@@ -182,7 +182,7 @@ internal struct WaiterQueue()
         }
         else
         {
-            behind.Before = before;
+            behind.Previous = before;
         }
     }
 }

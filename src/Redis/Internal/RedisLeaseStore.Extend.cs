@@ -18,16 +18,16 @@ internal sealed partial class RedisLeaseStore
     }
 
     private ValueTask<StoreReply> PollToVerifyAsync(LockKey key, in StoreEffect effect) =>
-        effect.WaitedFor is not null && Line?.Find(_commands.NameOf(key)) is { } place
-            ? place.Polls.RunAsync(effect, _time, poll => VerifyAsync(key, poll))
+        effect.WaitedFor is not null && WaitQueue?.Find(_commands.NameOf(key)) is { } entry
+            ? entry.Polls.RunAsync(effect, _time, poll => VerifyAsync(key, poll))
             : VerifyAsync(key, effect);
 
     /// <summary>Checks whether another process's lease still exists, for a local request that wants the lock.</summary>
     private ValueTask<StoreReply> VerifyAsync(LockKey key, in StoreEffect effect)
     {
         Recall(key, effect.Lease.Tag);
-        return ChangeAsync(Line is { } line && effect.WaitedFor is not null && !effect.Lease.IsOfGroup
-            ? _commands.Await(key, effect, line)
+        return ChangeAsync(WaitQueue is { } queue && effect.WaitedFor is not null && !effect.Lease.IsOfGroup
+            ? _commands.Await(key, effect, queue)
             : Extension(key, effect, MissingLeasePolicy.Refuse));
     }
 
@@ -105,7 +105,7 @@ internal sealed partial class RedisLeaseStore
         Grace?.IsInGracePeriodAsync(_commands.NameOf(key), timeout) ?? new(false);
 
     private LeaseCommand Extension(LockKey key, in StoreEffect effect, MissingLeasePolicy ifMissing) =>
-        Line is { } line && effect.Lease.IsOfGroup
-            ? _commands.ExtendShared(key, effect, line, ifMissing)
+        WaitQueue is { } queue && effect.Lease.IsOfGroup
+            ? _commands.ExtendShared(key, effect, queue, ifMissing)
             : _commands.Extend(key, effect, ifMissing);
 }

@@ -20,9 +20,9 @@ internal sealed partial class RedisLeaseStore : IRecallingStore
     /// poll.</summary>
     private void Recall(LockKey key, CacheTag lease)
     {
-        if (lease.MayBeIdle && Line is { } line)
+        if (lease.MayBeIdle && WaitQueue is { } queue)
         {
-            BackgroundWork.Watch(ChangeAsync(_commands.Recall(key, lease, line)).AsTask(), static _ => { });
+            BackgroundWork.Watch(ChangeAsync(_commands.Recall(key, lease, queue)).AsTask(), static _ => { });
         }
     }
 }

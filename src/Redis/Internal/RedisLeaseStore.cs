@@ -22,7 +22,7 @@ internal sealed partial class RedisLeaseStore
     private readonly Func<LeaseCall, MasterReply, StoreReply> _readRemoval;
 
     // Created with the first connection, which determines the database.
-    private SharedWaitQueue? _line;
+    private SharedWaitQueue? _waitQueue;
 
     public RedisLeaseStore(RedisLeaseOptions options, TimeProvider time, ILogger log)
     {
@@ -73,7 +73,7 @@ internal sealed partial class RedisLeaseStore
 
         // An upgrade does not queue, because the queue would hand the lock over while its reader holds it.
         var isUpgrade = effect.Old.IsOfGroup && effect.Lease.IsIn(effect.Old);
-        if (isUpgrade || Line is not { } line)
+        if (isUpgrade || WaitQueue is not { } queue)
         {
             return effect.Lease.IsOfGroup ? PlaceOnceConnectedAsync(key, effect)
                 : ChangeAsync(_commands.Place(key, effect));
@@ -85,23 +85,23 @@ internal sealed partial class RedisLeaseStore
         }
 
         var name = _commands.NameOf(key);
-        if (line.Find(name) is { } place)
+        if (queue.Find(name) is { } entry)
         {
             return effect is { WaitedFor: not null, Old.IsNone: true }
-                ? PollToPlaceAsync(key, effect, line, place)
-                : QueueAsync(place, _commands.Queue(key, effect, line));
+                ? PollToPlaceAsync(key, effect, queue, entry)
+                : QueueAsync(entry, _commands.Queue(key, effect, queue));
         }
 
-        var mayHaveOthers = effect.Lease.IsOfGroup || effect.Old.IsOfGroup || line.HasPassedOn(name)
-            || (!effect.Old.IsNone && line.IsToLook(name, _time.Monotonic()));
+        var mayHaveOthers = effect.Lease.IsOfGroup || effect.Old.IsOfGroup || queue.HasPassedOn(name)
+            || (!effect.Old.IsNone && queue.IsCheckDue(name, _time.Monotonic()));
         if (!mayHaveOthers)
         {
             return ChangeAsync(_commands.Place(key, effect));
         }
 
-        var command = _commands.Queue(key, effect, line);
+        var command = _commands.Queue(key, effect, queue);
         var isExclusiveWait = effect is { WaitedFor: not null, Lease.IsOfGroup: false, Old.IsOfGroup: false };
-        return isExclusiveWait ? EnterQueueAsync(line, name, command) : ChangeAsync(command);
+        return isExclusiveWait ? EnterQueueAsync(queue, name, command) : ChangeAsync(command);
     }
 
     public ValueTask<StoreReply> ReplaceAsync(LockKey key, StoreEffect effect) => PlaceAsync(key, effect);
@@ -113,14 +113,14 @@ internal sealed partial class RedisLeaseStore
             return RevokeAsync(key, effect);
         }
 
-        if (Line is not { } line || effect.OldEpoch != 0)
+        if (WaitQueue is not { } queue || effect.OldEpoch != 0)
         {
             return ChangeAsync(_commands.Remove(key, effect.Lease, effect.OldLeftAtMost, epoch: effect.OldEpoch));
         }
 
         var removal = effect.UnsharedEpoch == 0
-            ? _commands.PassOn(key, effect, line)
-            : _commands.Release(key, effect, line);
+            ? _commands.PassOn(key, effect, queue)
+            : _commands.Release(key, effect, queue);
         return _master.RunAsync(removal, Timeout, _readRemoval);
     }
 
@@ -146,15 +146,15 @@ internal sealed partial class RedisLeaseStore
 
     public IDisposable? WatchOutside(LockKey key, Action onFreed)
     {
-        if (Line is not { } line || _master.Link.Connection is not { } connection)
+        if (WaitQueue is not { } queue || _master.Link.Connection is not { } connection)
         {
             return null;
         }
 
         var name = _commands.NameOf(key);
-        var place = new WaitQueueEntry(name, _master, _polls, onFreed, place => Leave(line, key, place));
-        line.Enter(place, connection);
-        return place;
+        var entry = new WaitQueueEntry(name, _master, _polls, onFreed, entry => Leave(queue, key, entry));
+        queue.Enter(entry, connection);
+        return entry;
     }
 
     public string Kind => "redis";
@@ -188,51 +188,51 @@ internal sealed partial class RedisLeaseStore
 
     private TimeSpan Timeout => _master.TimeFor(_options.CommandTimeout);
 
-    private SharedWaitQueue? Line => _line ??= _master.Link.Connection is { } connection
+    private SharedWaitQueue? WaitQueue => _waitQueue ??= _master.Link.Connection is { } connection
         ? new SharedWaitQueue(_options.KeyPrefix, connection.GetDatabase().Database)
         : null;
 
     /// <summary>A separate method, so that only polls allocate the closure.</summary>
     private ValueTask<StoreReply> PollToPlaceAsync(
-        LockKey key, StoreEffect effect, SharedWaitQueue line, WaitQueueEntry place) =>
-        place.Polls.RunAsync(effect, _time, poll => QueueAsync(place, _commands.Queue(key, poll, line)));
+        LockKey key, StoreEffect effect, SharedWaitQueue queue, WaitQueueEntry entry) =>
+        entry.Polls.RunAsync(effect, _time, poll => QueueAsync(entry, _commands.Queue(key, poll, queue)));
 
     /// <summary>A refusal has put this process into the wait queue, which the watch that follows need not repeat.
     /// </summary>
-    private async ValueTask<StoreReply> EnterQueueAsync(SharedWaitQueue line, string name, LeaseCommand command)
+    private async ValueTask<StoreReply> EnterQueueAsync(SharedWaitQueue queue, string name, LeaseCommand command)
     {
-        line.NoteQueueing(name, _master.Link.Connection);
+        queue.NoteQueueing(name, _master.Link.Connection);
         var reply = await ChangeAsync(command).ConfigureAwait(false);
         if (!IsHeldByOther(reply))
         {
-            line.ForgetQueueing(name);
+            queue.ForgetQueueing(name);
         }
 
         return reply;
     }
 
-    private async ValueTask<StoreReply> QueueAsync(WaitQueueEntry place, LeaseCommand command)
+    private async ValueTask<StoreReply> QueueAsync(WaitQueueEntry entry, LeaseCommand command)
     {
-        var heard = place.Heard;
+        var notifications = entry.Notifications;
         var reply = await ChangeAsync(command).ConfigureAwait(false);
-        place.IsInLine = reply.Outcome != StoreOutcome.Done;
+        entry.IsQueued = reply.Outcome != StoreOutcome.Done;
         if (IsHeldByOther(reply))
         {
-            place.WatchKey();
+            entry.WatchKey();
         }
 
         // Poll at once if a notification arrived meanwhile, since it may be newer than the reply. An overlong time is
         // passed on unchanged.
         var refusal = reply.Refusal;
-        var nextLook = place.Heard == heard ? SharedWaitQueue.LongestLook : TimeSpan.Zero;
-        return refusal.HeldFor > nextLook && refusal.HeldFor <= command.Longest
-            ? reply with { Refusal = refusal with { HeldFor = nextLook } }
+        var nextPoll = entry.Notifications == notifications ? SharedWaitQueue.MaxPollInterval : TimeSpan.Zero;
+        return refusal.HeldFor > nextPoll && refusal.HeldFor <= command.Longest
+            ? reply with { Refusal = refusal with { HeldFor = nextPoll } }
             : reply;
     }
 
     private StoreReply ReadRemoval(LeaseCall call, MasterReply reply)
     {
-        _line!.NotePassedOn(_commands.NameOf(call.Command.Key), reply.Answer == MasterResultCode.OthersWait);
+        _waitQueue!.NotePassedOn(_commands.NameOf(call.Command.Key), reply.Answer == MasterResultCode.OthersWait);
         return Reply(reply);
     }
 
@@ -240,7 +240,7 @@ internal sealed partial class RedisLeaseStore
     private async ValueTask<StoreReply> RevokeAsync(LockKey key, StoreEffect effect)
     {
         Recall(key, effect.Lease.Tag);
-        var command = _commands.Revoke(key, effect, Line);
+        var command = _commands.Revoke(key, effect, WaitQueue);
         var reply = await ChangeAsync(command).ConfigureAwait(false);
         if (reply.Outcome == StoreOutcome.Done)
         {
@@ -258,12 +258,12 @@ internal sealed partial class RedisLeaseStore
         }
     }
 
-    private void Leave(SharedWaitQueue line, LockKey key, WaitQueueEntry place)
+    private void Leave(SharedWaitQueue queue, LockKey key, WaitQueueEntry entry)
     {
-        line.Leave(place);
-        if (place.IsInLine)
+        queue.Leave(entry);
+        if (entry.IsQueued)
         {
-            BackgroundWork.Run(() => ChangeAsync(_commands.Leave(key, line)).AsTask(), static _ => { });
+            BackgroundWork.Run(() => ChangeAsync(_commands.Leave(key, queue)).AsTask(), static _ => { });
         }
     }
 

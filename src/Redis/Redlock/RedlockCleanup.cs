@@ -36,19 +36,19 @@ internal sealed class RedlockCleanup(RedisCommands commands, TimeProvider time, 
     /// <summary>Makes one attempt on every master, and retries those without a reply in the background.</summary>
     /// <returns>How many masters may still have a vote.</returns>
     public async Task<int> RunAsync(
-        IEnumerable<RedisMaster> masters, LockKey key, StoreEffect lost, TimeSpan timeout)
+        IEnumerable<RedisMaster> masters, LockKey key, StoreEffect failed, TimeSpan timeout)
     {
-        var left = await TryAsync([.. masters], key, lost, timeout).ConfigureAwait(false);
+        var left = await TryAsync([.. masters], key, failed, timeout).ConfigureAwait(false);
         if (left.Count == 0)
         {
             return 0;
         }
 
         var stop = new CancellationTokenSource();
-        if (_running.TryAdd(lost.Lease, stop))
+        if (_running.TryAdd(failed.Lease, stop))
         {
             BackgroundWork.Watch(
-                GoOnAsync(left, key, lost, timeout, time.Monotonic() + lost.Ttl, stop),
+                GoOnAsync(left, key, failed, timeout, time.Monotonic() + failed.Ttl, stop),
                 error => log.CleanupFailed(error, key));
         }
 
@@ -58,7 +58,7 @@ internal sealed class RedlockCleanup(RedisCommands commands, TimeProvider time, 
     private async Task GoOnAsync(
         List<RedisMaster> left,
         LockKey key,
-        StoreEffect lost,
+        StoreEffect failed,
         TimeSpan timeout,
         TimeSpan until,
         CancellationTokenSource stop)
@@ -70,7 +70,7 @@ internal sealed class RedlockCleanup(RedisCommands commands, TimeProvider time, 
             {
                 pause = pause < LastRetry ? pause : LastRetry;
                 await Task.Delay(pause, time, stop.Token).ConfigureAwait(false);
-                left = await TryAsync(left, key, lost, timeout).ConfigureAwait(false);
+                left = await TryAsync(left, key, failed, timeout).ConfigureAwait(false);
             }
         }
         catch (OperationCanceledException)
@@ -79,16 +79,16 @@ internal sealed class RedlockCleanup(RedisCommands commands, TimeProvider time, 
         }
         finally
         {
-            _running.TryRemove(KeyValuePair.Create(lost.Lease, stop));
+            _running.TryRemove(KeyValuePair.Create(failed.Lease, stop));
             _work.End();
         }
     }
 
     private async Task<List<RedisMaster>> TryAsync(
-        IReadOnlyList<RedisMaster> masters, LockKey key, StoreEffect lost, TimeSpan timeout)
+        IReadOnlyList<RedisMaster> masters, LockKey key, StoreEffect failed, TimeSpan timeout)
     {
         // Matched by token, because a later write of the same lease may arrive first, over another connection.
-        var removal = commands.Remove(key, lost.Lease, TimeSpan.MaxValue, FenceRecord.LastToken(lost));
+        var removal = commands.Remove(key, failed.Lease, TimeSpan.MaxValue, FenceRecord.LastToken(failed));
         var replies = await Task.WhenAll(masters.Select(master => master.RunAsync(removal, timeout).AsTask()))
             .ConfigureAwait(false);
         return [.. masters.Where((_, at) => replies[at].Answer == MasterResultCode.Unknown)];

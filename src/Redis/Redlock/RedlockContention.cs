@@ -31,47 +31,47 @@ internal sealed class RedlockContention(RedisCommands commands, int masterCount,
         _retrying.TryRemove((key, effect.Request), out var attempts) ? attempts : null;
 
     /// <summary>Computes the reply to a write whose round failed, after its votes have been withdrawn.</summary>
-    public async ValueTask<StoreReply> ResolveAsync(FailedRound lost, Attempts? earlier)
+    public async ValueTask<StoreReply> ResolveAsync(FailedRound failed, Attempts? earlier)
     {
         var attempts = earlier ?? new Attempts(Backoffs: 0, time.Monotonic() + Budget);
-        if (lost.Holder is { } heldFor)
+        if (failed.Holder is { } heldFor)
         {
-            return Held(heldFor, lost);
+            return Held(heldFor, failed);
         }
 
-        if (lost.OtherVotes == 0)
+        if (failed.OtherVotes == 0)
         {
-            return Retry(lost, attempts, lost.Fence);
+            return Retry(failed, attempts, failed.Fence);
         }
 
         // The replies do not tell the values of third-party clients apart, but a read does.
-        var seen = lost.UnidentifiedVotes >= Majority ? await ReadAsync(lost).ConfigureAwait(false) : null;
+        var seen = failed.UnidentifiedVotes >= Majority ? await ReadAsync(failed).ConfigureAwait(false) : null;
         RedlockVotes? before = null;
         while (seen?.Holder is null && attempts.Backoffs < MaxBackoffs && time.Monotonic() < attempts.Deadline)
         {
-            await Task.Delay(Backoff(attempts.Backoffs, lost.Duration), time).ConfigureAwait(false);
+            await Task.Delay(Backoff(attempts.Backoffs, failed.Duration), time).ConfigureAwait(false);
             attempts = attempts with { Backoffs = attempts.Backoffs + 1 };
             before = seen;
-            seen = await ReadAsync(lost).ConfigureAwait(false);
+            seen = await ReadAsync(failed).ConfigureAwait(false);
             if (seen.IsMajorityFree)
             {
-                return Retry(lost, attempts, seen.Fence > lost.Fence ? seen.Fence : lost.Fence);
+                return Retry(failed, attempts, seen.Fence > failed.Fence ? seen.Fence : failed.Fence);
             }
         }
 
         if ((seen?.Holder ?? seen?.PossibleHolderSince(before)) is { } left)
         {
-            return Held(left, lost);
+            return Held(left, failed);
         }
 
-        if (IsOverlong(lost))
+        if (IsOverlong(failed))
         {
-            return Held(lost.FreeIn, lost);
+            return Held(failed.FreeIn, failed);
         }
 
         return StoreReply.Unanswered(
             $"the vote is split: no client has the lock on {Majority} of {masterCount} masters"
-            + string.Concat(lost.Causes.Select(static cause => $"; {cause}")));
+            + string.Concat(failed.Causes.Select(static cause => $"; {cause}")));
     }
 
     /// <summary>Contenders must start further apart than a round takes.</summary>
@@ -84,13 +84,14 @@ internal sealed class RedlockContention(RedisCommands commands, int masterCount,
 
     /// <summary>Whether the values outlast every lease, and so are not votes of a failed round. The actor reports them
     /// to the operator, or replaces its own after a clock step.</summary>
-    private static bool IsOverlong(FailedRound lost) =>
-        lost.Effect.Longest > TimeSpan.Zero && lost.FreeIn > lost.Effect.Longest;
+    private static bool IsOverlong(FailedRound failed) =>
+        failed.Effect.Longest > TimeSpan.Zero && failed.FreeIn > failed.Effect.Longest;
 
-    private static StoreReply Held(TimeSpan heldFor, FailedRound lost) =>
-        StoreReply.Refused(StoreRefusalKind.HeldByOther, lost.FreeIn > heldFor ? lost.FreeIn : heldFor, lost.Fence);
+    private static StoreReply Held(TimeSpan heldFor, FailedRound failed) =>
+        StoreReply.Refused(
+            StoreRefusalKind.HeldByOther, failed.FreeIn > heldFor ? failed.FreeIn : heldFor, failed.Fence);
 
-    private StoreReply Retry(FailedRound lost, Attempts attempts, FencingToken fence)
+    private StoreReply Retry(FailedRound failed, Attempts attempts, FencingToken fence)
     {
         // A request that was cancelled meanwhile does not come back for its entry.
         var expired = time.Monotonic() - Budget;
@@ -99,15 +100,15 @@ internal sealed class RedlockContention(RedisCommands commands, int masterCount,
             _retrying.TryRemove(abandoned);
         }
 
-        _retrying[(lost.Key, lost.Effect.Request)] = attempts;
-        var highest = Math.Max(fence.Value, FenceRecord.LastToken(lost.Effect));
+        _retrying[(failed.Key, failed.Effect.Request)] = attempts;
+        var highest = Math.Max(fence.Value, FenceRecord.LastToken(failed.Effect));
         return StoreReply.Refused(StoreRefusalKind.FenceTooLow, fence: new(highest));
     }
 
-    private async Task<RedlockVotes> ReadAsync(FailedRound lost)
+    private async Task<RedlockVotes> ReadAsync(FailedRound failed)
     {
-        var load = commands.Load(lost.Key);
-        var states = await Task.WhenAll(lost.Voters.Select(master => master.LoadAsync(load, lost.Timeout).AsTask()))
+        var load = commands.Load(failed.Key);
+        var states = await Task.WhenAll(failed.Voters.Select(master => master.LoadAsync(load, failed.Timeout).AsTask()))
             .ConfigureAwait(false);
         return new([.. states.OfType<MasterState>()], masterCount);
     }

@@ -7,7 +7,7 @@ internal sealed partial class RedlockLeaseStore
 {
     /// <summary>How often the masters are read while a lease has a majority only if silent masters have it
     /// too.</summary>
-    private const int MostLooks = 6;
+    private const int MaxReads = 6;
 
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(10);
 
@@ -17,11 +17,11 @@ internal sealed partial class RedlockLeaseStore
     {
         var load = _commands.Load(key);
         var pause = FirstPause;
-        for (var looks = 1; ; looks++)
+        for (var reads = 1; ; reads++)
         {
             var states = await AskAllAsync(load).ConfigureAwait(false);
             var state = Judge(states, _masters.Length);
-            if (state.Lease is not { } lease || looks == MostLooks || VotesFor(lease.Lease, states) >= Majority)
+            if (state.Lease is not { } lease || reads == MaxReads || VotesFor(lease.Lease, states) >= Majority)
             {
                 return state.IsKnown
                     ? state

@@ -35,11 +35,11 @@ internal sealed partial class RedlockLeaseStore
         var votesLeft = await _cleanup.RunAsync(unsure, key, effect, timeout).ConfigureAwait(false);
 
         // The cleanup has waited for every reply, even if the round was decided earlier.
-        var lost = round.Read(
+        var failed = round.Read(
             quorum => new FailedRound(key, effect, quorum, _masters) { Duration = duration, Timeout = timeout });
-        return won || votesLeft >= Majority || lost.Voters.Length < Majority
+        return won || votesLeft >= Majority || failed.Voters.Length < Majority
             ? Unanswered(round)
-            : await _contention.ResolveAsync(lost, attempts).ConfigureAwait(false);
+            : await _contention.ResolveAsync(failed, attempts).ConfigureAwait(false);
     }
 
     public ValueTask<StoreReply> ReplaceAsync(LockKey key, StoreEffect effect) => PlaceAsync(key, effect);

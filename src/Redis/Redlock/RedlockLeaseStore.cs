@@ -13,7 +13,7 @@ internal sealed partial class RedlockLeaseStore
 {
     /// <summary>The advice in the error for recently started masters, which a new installation need not wait
     /// for.</summary>
-    private const string WayOut =
+    private const string NewInstallationHint =
         ". Masters that were started empty together with this service have forgotten nothing: let them "
         + "vote with YoungMasters = Allow (--redis-young allow)";
 
@@ -102,7 +102,7 @@ internal sealed partial class RedlockLeaseStore
     private string Why(IReadOnlyList<string> causes) =>
         $"{_masters.Length - causes.Count} of {_masters.Length} masters may vote, and {Majority} must"
         + string.Concat(causes.Select(static cause => $"; {cause}"))
-        + (Array.Exists(_voters, static voter => voter.Status == VoterStatus.Young) ? WayOut : "");
+        + (Array.Exists(_voters, static voter => voter.Status == VoterStatus.Young) ? NewInstallationHint : "");
 
     private TimeSpan TimeoutFor(TimeSpan ttl) => RedlockQuorum.NodeTimeout(_options.NodeTimeout, ttl);
 }

@@ -20,7 +20,7 @@ internal sealed class Database : IDisposable
     }
 
     /// <summary>Prepares a statement once for each string instance, so pass a literal.</summary>
-    public Query Ask(string sql)
+    public SqlStatement Ask(string sql)
     {
         if (!_prepared.TryGetValue(sql, out var statement))
         {

@@ -72,7 +72,7 @@ internal sealed class FileGuard : IDisposable
     /// </summary>
     public bool IsMountedAlone => Linux.MountOf(RealPath) != Linux.MountOf(Path.GetDirectoryName(RealPath)!);
 
-    private static Claim ClockClaim => new("clock", Boot.ClockOffset);
+    private static ValueClaim ClockClaim => new("clock", BootIdentity.ClockOffset);
 
     /// <summary>Publishes which files this process uses, and doubles SQLite's locks on them with OFD locks. The
     /// database must be open in WAL mode, and have been read.</summary>
@@ -129,8 +129,8 @@ internal sealed class FileGuard : IDisposable
         _names.Dispose();
     }
 
-    private static Claim LogClaim(FileId? log, FileId? memory) =>
-        new("log", $"{Claim.ValueOf(log)} {Claim.ValueOf(memory)}");
+    private static ValueClaim LogClaim(FileId? log, FileId? memory) =>
+        new("log", $"{ValueClaim.ValueOf(log)} {ValueClaim.ValueOf(memory)}");
 
     private string? FindConflict()
     {

@@ -39,7 +39,7 @@ internal sealed class FileWatch(PollThrottle polls, Action onFreed, Action<FileW
         Signature = signature;
         if (isChanged || _due <= now)
         {
-            _due = now + (isChanged ? RepeatAfter : LockRow.LongestLook);
+            _due = now + (isChanged ? RepeatAfter : LockRow.MaxPollInterval);
             ThreadPool.UnsafeQueueUserWorkItem(static notify => notify(), onFreed, preferLocal: false);
         }
     }

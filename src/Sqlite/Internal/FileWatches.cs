@@ -23,7 +23,7 @@ internal sealed class FileWatches(Guid process)
     private IEnumerator<KeyValuePair<LockKey, FileWatch>>? _pass;
     private long _commits;
     private TimeSpan _changedAt;
-    private TimeSpan _lookedAt;
+    private TimeSpan _polledAt;
 
     public FileWatch? Find(LockKey key) => _all.GetValueOrDefault(key);
 
@@ -41,9 +41,9 @@ internal sealed class FileWatches(Guid process)
     /// <summary>Checks the next slice of watches, and wakes the actors whose lock may be free or whose queue entry must
     /// be renewed.</summary>
     /// <returns>The time until the next check.</returns>
-    public TimeSpan Look(LeaseFile file, TimeSpan now, TimeSpan realTime)
+    public TimeSpan Poll(LeaseFile file, TimeSpan now, TimeSpan realTime)
     {
-        if (_all.IsEmpty || realTime - _lookedAt < Often / 2)
+        if (_all.IsEmpty || realTime - _polledAt < Often / 2)
         {
             return _all.IsEmpty ? Timeout.InfiniteTimeSpan : Often;
         }
@@ -52,7 +52,7 @@ internal sealed class FileWatches(Guid process)
         {
             var commits = file.Commits;
             _changedAt = commits == _commits ? _changedAt : realTime;
-            _lookedAt = realTime;
+            _polledAt = realTime;
             Volatile.Write(ref _commits, commits);
             ScanSlice(file, now, realTime);
         }

@@ -99,10 +99,10 @@ internal sealed class FileWriter
             var failure = batch.Count > 0 ? Commit(batch) : null;
             batch.ForEach(change => change.SetResult(failure));
             batch.Clear();
-            var nextLook = _watches.Look(_file, _time.Monotonic(), RealTime);
+            var nextPoll = _watches.Poll(_file, _time.Monotonic(), RealTime);
             if (_changes.IsEmpty && !_isClosing)
             {
-                _signal.Wait(nextLook);
+                _signal.Wait(nextPoll);
             }
         }
 

@@ -223,7 +223,7 @@ internal sealed class LeaseFile : IDisposable
 
     /// <summary>Warms up the code of a change, so that it is not compiled within a transaction that blocks all
     /// processes.</summary>
-    private void Rehearse()
+    private void WarmUp()
     {
         var row = Read("", default);
         var now = TimeSpan.FromSeconds(1);
@@ -245,9 +245,9 @@ internal sealed class LeaseFile : IDisposable
         _guard?.EndWrite();
         FileFormat.OpenLog(_database);
         _guard?.Join();
-        Rehearse();
+        WarmUp();
         _database.Run("PRAGMA busy_timeout = 0");
-        if (Boot.Id is "" || FileFormat.ReadBoot(_database) != Boot.Id)
+        if (BootIdentity.Id is "" || FileFormat.ReadBoot(_database) != BootIdentity.Id)
         {
             AdoptLeasesOfOtherBoots();
         }
@@ -275,7 +275,7 @@ internal sealed class LeaseFile : IDisposable
             try
             {
                 var row = ReadAsStored(key);
-                if (row.CarryOver(recorded is not "" && recorded != Boot.Id, now, wall))
+                if (row.CarryOver(recorded is not "" && recorded != BootIdentity.Id, now, wall))
                 {
                     Write(key, row, now);
                 }
@@ -286,7 +286,7 @@ internal sealed class LeaseFile : IDisposable
             }
         }
 
-        FileFormat.WriteBoot(_database, Boot.Id);
+        FileFormat.WriteBoot(_database, BootIdentity.Id);
         Commit();
     }
 
@@ -306,5 +306,5 @@ internal sealed class LeaseFile : IDisposable
         return row;
     }
 
-    private Query Ask(string sql) => _database.Ask(sql);
+    private SqlStatement Ask(string sql) => _database.Ask(sql);
 }

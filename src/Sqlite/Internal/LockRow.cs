@@ -9,9 +9,9 @@ namespace LockActors.Sqlite;
 internal sealed class LockRow
 {
     /// <summary>The longest interval between polls of a waiting process.</summary>
-    public static readonly TimeSpan LongestLook = TimeSpan.FromMilliseconds(500);
+    public static readonly TimeSpan MaxPollInterval = TimeSpan.FromMilliseconds(500);
 
-    private const int LongestLine = 1024;
+    private const int MaxQueueLength = 1024;
 
     /// <summary>The fencing counter, which has its own column.</summary>
     [JsonIgnore]
@@ -83,7 +83,7 @@ internal sealed class LockRow
         if (!fits || !isNext)
         {
             IsChanged |= !isUpgrade && old is not null && Leases.Remove(old);
-            return Held(others.Count > 0 ? others.Max(each => each.Term.Left(now)) : LongestLook);
+            return Held(others.Count > 0 ? others.Max(each => each.Term.Left(now)) : MaxPollInterval);
         }
 
         if (!joins && effect.Token.Value <= Fence)
@@ -148,10 +148,10 @@ internal sealed class LockRow
     public void Enter(Guid process, TimeSpan waited, TimeSpan now)
     {
         Leave(process);
-        if (Line.Count < LongestLine)
+        if (Line.Count < MaxQueueLength)
         {
             var place = Line.FindLastIndex(each => each.Since <= now - waited) + 1;
-            Line.Insert(place, new(process, now - waited, new(now, 3 * LongestLook)));
+            Line.Insert(place, new(process, now - waited, new(now, 3 * MaxPollInterval)));
             IsChanged = true;
         }
     }

@@ -1,7 +1,7 @@
 namespace LockActors.Sqlite;
 
-/// <summary>Publishes, as a <see cref="Claim"/> on each parent folder, which file the name of a lease file refers to.
-/// These claims survive the deletion of the file or its folder, so a later process can detect that it has found a
+/// <summary>Publishes, as a <see cref="ValueClaim"/> on each parent folder, which file the name of a lease file refers
+/// to. These claims survive the deletion of the file or its folder, so a later process can detect that it has found a
 /// different file than the one in use.</summary>
 internal sealed class NameClaims : IDisposable
 {
@@ -18,7 +18,7 @@ internal sealed class NameClaims : IDisposable
             if (isSameMount && LockableFile.TryOpen(name, Linux.ReadOnly) is { } folder)
             {
                 _folders.Add(folder);
-                if (!TryPublish(new(Path.GetRelativePath(name, path), Claim.ValueOf(file)), folder))
+                if (!TryPublish(new(Path.GetRelativePath(name, path), ValueClaim.ValueOf(file)), folder))
                 {
                     return false;
                 }
@@ -30,7 +30,7 @@ internal sealed class NameClaims : IDisposable
 
     public void Dispose() => _folders.ForEach(static folder => folder.Dispose());
 
-    private static bool TryPublish(Claim claim, LockableFile folder)
+    private static bool TryPublish(ValueClaim claim, LockableFile folder)
     {
         try
         {

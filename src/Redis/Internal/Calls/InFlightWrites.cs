@@ -6,15 +6,15 @@ namespace LockActors.Redis;
 /// the lease would stay if the removal overtook the write.</summary>
 internal sealed class InFlightWrites
 {
-    private readonly ConcurrentDictionary<LeaseId, LeaseCall> _underWay = new();
+    private readonly ConcurrentDictionary<LeaseId, LeaseCall> _inFlight = new();
 
     /// <summary>Tracks a write until it ends.</summary>
-    public void Add(LeaseCall placing) => _underWay[placing.Command.Lease] = placing;
+    public void Add(LeaseCall write) => _inFlight[write.Command.Lease] = write;
 
-    public void Remove(LeaseCall call) => _underWay.TryRemove(new(call.Command.Lease, call));
+    public void Remove(LeaseCall call) => _inFlight.TryRemove(new(call.Command.Lease, call));
 
     /// <summary>Defers a removal until the write of its lease has ended.</summary>
     /// <returns>False if no such write is in flight.</returns>
-    public bool HoldsUp(LeaseCall removal) =>
-        _underWay.TryGetValue(removal.Command.Lease, out var placing) && placing.TryLead(removal);
+    public bool TryDefer(LeaseCall removal) =>
+        _inFlight.TryGetValue(removal.Command.Lease, out var write) && write.TryAddFollower(removal);
 }

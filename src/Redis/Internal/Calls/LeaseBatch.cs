@@ -8,7 +8,7 @@ internal static class LeaseBatch
 {
     /// <summary>The largest batch. A script blocks Redis, and this many calls take less than half a
     /// millisecond.</summary>
-    public const int MostTogether = 64;
+    public const int MaxSize = 64;
 
     /// <summary>Builds the script's keys and arguments: the verb letters, the expected marker, each call's arguments,
     /// and a slot for the call number.</summary>
@@ -64,7 +64,7 @@ internal static class LeaseBatch
 
     /// <summary>Whether an error shows that the server has restarted or been replaced. No call of the batch was
     /// run.</summary>
-    public static bool MetAnotherServer(Exception error) =>
+    public static bool IsServerChange(Exception error) =>
         error is ServerChangedException || RedisScript.IsUnknown(error);
 
     /// <summary>Extracts the reply to one call of a batch.</summary>

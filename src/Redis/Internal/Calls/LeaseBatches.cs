@@ -10,7 +10,7 @@ internal sealed class LeaseBatches
 {
     private readonly Lock _gate = new();
     private List<LeaseCall>? _waiting;
-    private int _underWay;
+    private int _inFlight;
 
     /// <summary>A Redis Cluster cannot run batches, because their keys are in different hash slots.</summary>
     private volatile bool _isCluster;
@@ -18,7 +18,7 @@ internal sealed class LeaseBatches
     /// <summary>Sends a call that has a connection. The call always ends, with a reply or a failure.</summary>
     public void Send(LeaseCall call)
     {
-        var isAlone = Interlocked.Increment(ref _underWay) == 1;
+        var isAlone = Interlocked.Increment(ref _inFlight) == 1;
         if (isAlone || _isCluster)
         {
             _ = SendAsync([call]);
@@ -54,13 +54,13 @@ internal sealed class LeaseBatches
             _waiting = null;
         }
 
-        if (gathered.Count <= LeaseBatch.MostTogether)
+        if (gathered.Count <= LeaseBatch.MaxSize)
         {
             _ = SendAsync(gathered);
             return;
         }
 
-        foreach (var calls in gathered.Chunk(LeaseBatch.MostTogether))
+        foreach (var calls in gathered.Chunk(LeaseBatch.MaxSize))
         {
             _ = SendAsync(calls);
         }
@@ -74,9 +74,9 @@ internal sealed class LeaseBatches
         {
             replies = await RunAsync(calls).ConfigureAwait(false);
         }
-        catch (Exception error) when (LeaseBatch.MetAnotherServer(error))
+        catch (Exception error) when (LeaseBatch.IsServerChange(error))
         {
-            Interlocked.Add(ref _underWay, -calls.Count);
+            Interlocked.Add(ref _inFlight, -calls.Count);
             foreach (var call in calls)
             {
                 call.Master.SendAgain(call, error);
@@ -86,7 +86,7 @@ internal sealed class LeaseBatches
         }
         catch (RedisServerException error) when (RedisScript.IsToTryAgain(error))
         {
-            Interlocked.Add(ref _underWay, -calls.Count);
+            Interlocked.Add(ref _inFlight, -calls.Count);
             foreach (var call in calls)
             {
                 call.Master.SendLater(call);
@@ -107,7 +107,7 @@ internal sealed class LeaseBatches
         }
         catch (Exception error)
         {
-            Interlocked.Add(ref _underWay, -calls.Count);
+            Interlocked.Add(ref _inFlight, -calls.Count);
             foreach (var call in calls)
             {
                 call.Master.Fail(call, error);
@@ -116,7 +116,7 @@ internal sealed class LeaseBatches
             return;
         }
 
-        var isAlone = Interlocked.Add(ref _underWay, -calls.Count) == 0 && calls.Count == 1;
+        var isAlone = Interlocked.Add(ref _inFlight, -calls.Count) == 0 && calls.Count == 1;
         for (var i = 0; i < calls.Count; i++)
         {
             calls[i].Master.Take(calls[i], LeaseBatch.ReplyTo(i, replies), isAlone: isAlone);
@@ -136,7 +136,7 @@ internal sealed class LeaseBatches
     {
         for (var i = 0; i < calls.Count; i++)
         {
-            if (calls[i].Epoch is not null)
+            if (calls[i].Generation is not null)
             {
                 return true;
             }

@@ -21,7 +21,7 @@ internal abstract class LeaseCall(RedisMaster master, LeaseCommand command, Time
 
     /// <summary>The generation of the master in which its guard admitted the call, or null if the call needs no
     /// admission.</summary>
-    public long? Epoch { get; set; }
+    public long? Generation { get; set; }
 
     /// <summary>For a new lease, the marker of the server that admitted it. Null if no marker is compared.</summary>
     public ServerMarker? Marker { get; set; }
@@ -49,7 +49,7 @@ internal abstract class LeaseCall(RedisMaster master, LeaseCommand command, Time
 
     /// <summary>Makes another call wait for the end of this one.</summary>
     /// <returns>False if this call has ended already.</returns>
-    public bool TryLead(LeaseCall follower)
+    public bool TryAddFollower(LeaseCall follower)
     {
         lock (this)
         {
@@ -64,7 +64,7 @@ internal abstract class LeaseCall(RedisMaster master, LeaseCommand command, Time
     }
 
     /// <summary>Delivers the reply.</summary>
-    public void Tell(in MasterReply reply, RedisResult? result, bool isAlone)
+    public void Complete(in MasterReply reply, RedisResult? result, bool isAlone)
     {
         Result = result;
         OnReply(reply, isAlone);

@@ -28,7 +28,7 @@ internal sealed class ReplicatedBatches(
 
     /// <summary>The timeout of <c>WAIT</c> in milliseconds. It is half of a call's timeout, because the next batch
     /// waits for this one.</summary>
-    private int Patience => (int)(options.CommandTimeout / 2).TotalMilliseconds;
+    private int WaitTimeout => (int)(options.CommandTimeout / 2).TotalMilliseconds;
 
     /// <summary>Sends a call as soon as a connection is free. The call always ends, with a reply or a
     /// failure.</summary>
@@ -75,7 +75,7 @@ internal sealed class ReplicatedBatches(
         lock (_gate)
         {
             var calls = new List<LeaseCall>();
-            while (calls.Count < LeaseBatch.MostTogether && _waiting.TryDequeue(out var call))
+            while (calls.Count < LeaseBatch.MaxSize && _waiting.TryDequeue(out var call))
             {
                 if (!call.IsOver)
                 {
@@ -112,7 +112,7 @@ internal sealed class ReplicatedBatches(
                 calls[i].Master.Take(calls[i], LeaseBatch.ReplyTo(i, replies), _missing);
             }
         }
-        catch (Exception error) when (LeaseBatch.MetAnotherServer(error))
+        catch (Exception error) when (LeaseBatch.IsServerChange(error))
         {
             calls.ForEach(call => call.Master.SendAgain(call, error));
         }
@@ -144,7 +144,7 @@ internal sealed class ReplicatedBatches(
                 batch, keys, values, mustBeKnown: true)).ConfigureAwait(false);
         }
         catch (RedisServerException error)
-            when (RedisScript.IsUnknown(error) && calls.TrueForAll(static call => call.Epoch is null))
+            when (RedisScript.IsUnknown(error) && calls.TrueForAll(static call => call.Generation is null))
         {
             return await RunAsync(database, calls.Count, batch => LeaseScripts.Leases.RunAnewAsync(
                 batch, keys, values)).ConfigureAwait(false);
@@ -158,7 +158,7 @@ internal sealed class ReplicatedBatches(
     {
         var batch = database.CreateBatch();
         var script = run(batch);
-        var wait = batch.ExecuteAsync("WAIT", [options.Replicas, Patience], CommandFlags.DemandMaster);
+        var wait = batch.ExecuteAsync("WAIT", [options.Replicas, WaitTimeout], CommandFlags.DemandMaster);
         batch.Execute();
         var replies = await script.ConfigureAwait(false);
         return (LeaseBatch.Check(replies, count), (long)await wait.ConfigureAwait(false));

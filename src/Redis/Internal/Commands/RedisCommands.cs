@@ -57,80 +57,80 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
 
     /// <summary>Writes a lease like <see cref="Place"/> if no other process has waited longer, and otherwise enters the
     /// wait queue.</summary>
-    public LeaseCommand Queue(LockKey key, in StoreEffect effect, SharedWaitQueue line)
+    public LeaseCommand Queue(LockKey key, in StoreEffect effect, SharedWaitQueue queue)
     {
         var limit = effect.Lease.IsOfGroup || effect.Old.IsOfGroup ? effect.Limit : NotShared;
         var values = Concat(
-            [limit, effect.Permits, line.Ticket, Waited(effect), line.Channel], ValuesOfPlace(key, effect));
+            [limit, effect.Permits, queue.Ticket, Waited(effect), queue.Channel], ValuesOfPlace(key, effect));
         return Placing(LeaseVerbs.Queue, key, _keys.AllOf(key), effect, values);
     }
 
     /// <summary>Checks that a lease exists, and enters the wait queue.</summary>
-    public LeaseCommand Await(LockKey key, in StoreEffect effect, SharedWaitQueue line)
+    public LeaseCommand Await(LockKey key, in StoreEffect effect, SharedWaitQueue queue)
     {
         var look = Extend(key, effect, MissingLeasePolicy.Refuse);
         return look with
         {
             Verb = LeaseVerbs.Await,
             Keys = _keys.AllOf(key),
-            Values = [.. look.Values, line.Ticket, Waited(effect)],
+            Values = [.. look.Values, queue.Ticket, Waited(effect)],
         };
     }
 
     /// <summary>Removes a lease, and reserves the lock for the first process in the wait queue.</summary>
-    public LeaseCommand PassOn(LockKey key, in StoreEffect effect, SharedWaitQueue line) => new(
+    public LeaseCommand PassOn(LockKey key, in StoreEffect effect, SharedWaitQueue queue) => new(
         LeaseVerbs.PassOn,
         key,
-        _keys.LineOf(key),
+        _keys.WaitQueueOf(key),
         [
             ValueOf(effect.Lease),
             effect is { WithOthers: true, Lease.IsOfGroup: true } ? "all" : LeftAtMost(effect.OldLeftAtMost),
-            line.Channel,
+            queue.Channel,
         ])
     {
         Lease = effect.Lease,
     };
 
     /// <summary>Removes a released lease that has a <see cref="StoreEffect.UnsharedEpoch"/>.</summary>
-    public LeaseCommand Release(LockKey key, in StoreEffect effect, SharedWaitQueue? line = null) => new(
+    public LeaseCommand Release(LockKey key, in StoreEffect effect, SharedWaitQueue? queue = null) => new(
         LeaseVerbs.Release,
         key,
         _keys.AllOf(key),
-        [ValueOf(effect.Lease), effect.UnsharedEpoch, line?.Channel ?? RedisValue.EmptyString])
+        [ValueOf(effect.Lease), effect.UnsharedEpoch, queue?.Channel ?? RedisValue.EmptyString])
     {
         Lease = effect.Lease,
     };
 
     /// <summary>Revokes a lease, and all that share its lock.</summary>
-    public LeaseCommand Revoke(LockKey key, in StoreEffect effect, SharedWaitQueue? line = null) => new(
+    public LeaseCommand Revoke(LockKey key, in StoreEffect effect, SharedWaitQueue? queue = null) => new(
         LeaseVerbs.Revoke,
         key,
         _keys.AllOf(key),
-        [ValueOf(effect.Lease), effect.Token.Value, Retention(effect), line?.Channel ?? RedisValue.EmptyString])
+        [ValueOf(effect.Lease), effect.Token.Value, Retention(effect), queue?.Channel ?? RedisValue.EmptyString])
     {
         Lease = effect.Lease,
     };
 
     /// <summary>Extends a shared lease, or checks that it exists.</summary>
     public LeaseCommand ExtendShared(
-        LockKey key, in StoreEffect effect, SharedWaitQueue line, MissingLeasePolicy ifMissing)
+        LockKey key, in StoreEffect effect, SharedWaitQueue queue, MissingLeasePolicy ifMissing)
     {
         var extend = Extend(key, effect, ifMissing);
         return extend with
         {
             Verb = LeaseVerbs.ExtendShared,
             Keys = _keys.AllOf(key),
-            Values = [.. extend.Values, line.Ticket, line.Channel, effect.Limit, effect.Permits],
+            Values = [.. extend.Values, queue.Ticket, queue.Channel, effect.Limit, effect.Permits],
         };
     }
 
     /// <summary>Asks the process that caches a lease to return it.</summary>
-    public LeaseCommand Recall(LockKey key, CacheTag lease, SharedWaitQueue line) =>
-        new(LeaseVerbs.Recall, key, _keys.LineOf(key), [line.Channel, (int)lease.Address, key.Value]);
+    public LeaseCommand Recall(LockKey key, CacheTag lease, SharedWaitQueue queue) =>
+        new(LeaseVerbs.Recall, key, _keys.WaitQueueOf(key), [queue.Channel, (int)lease.Address, key.Value]);
 
     /// <summary>Leaves the wait queue.</summary>
-    public LeaseCommand Leave(LockKey key, SharedWaitQueue line) =>
-        new(LeaseVerbs.Leave, key, _keys.LineOf(key), [line.Ticket, line.Channel]);
+    public LeaseCommand Leave(LockKey key, SharedWaitQueue queue) =>
+        new(LeaseVerbs.Leave, key, _keys.WaitQueueOf(key), [queue.Ticket, queue.Channel]);
 
     /// <summary>Removes a key that lasts longer than any lease can.</summary>
     /// <param name="longest">The most time that a lease can have left.</param>

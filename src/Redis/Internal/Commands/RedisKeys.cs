@@ -13,7 +13,7 @@ internal sealed class RedisKeys(string prefix)
     private const int RecentKeys = 1024;
 
     private static readonly RedisKey Fence = "}:fence";
-    private static readonly RedisKey Line = "}:line";
+    private static readonly RedisKey WaitQueue = "}:line";
 
     /// <summary>Caches recent names, because a lease is usually removed soon after it is written.</summary>
     private readonly Named?[] _recent = new Named?[RecentKeys];
@@ -32,7 +32,7 @@ internal sealed class RedisKeys(string prefix)
     {
         var name = prefix + Escape(key.Value);
         var tag = OpenTagOf(name);
-        return [name, Fence.Prepend(tag), Line.Prepend(tag)];
+        return [name, Fence.Prepend(tag), WaitQueue.Prepend(tag)];
     }
 
     public static string Escape(string key) => key.AsSpan().IndexOfAny('{', '}', '%') < 0
@@ -66,13 +66,13 @@ internal sealed class RedisKeys(string prefix)
     public RedisKey[] Of(LockKey key) => Find(key).Keys;
 
     /// <summary>The keys of the lock and its wait queue. The array is shared, and must not be changed.</summary>
-    public RedisKey[] LineOf(LockKey key) => Find(key).Line;
+    public RedisKey[] WaitQueueOf(LockKey key) => Find(key).WaitQueue;
 
     /// <summary>The keys of the lock, its fencing counter and its wait queue.</summary>
     public RedisKey[] AllOf(LockKey key)
     {
         var named = Find(key);
-        return [.. named.Keys, named.Line[1]];
+        return [.. named.Keys, named.WaitQueue[1]];
     }
 
     private Named Find(LockKey key)
@@ -86,7 +86,7 @@ internal sealed class RedisKeys(string prefix)
         var name = prefix + Escape(key.Value);
         var tag = OpenTagOf(name);
         RedisKey[] keys = [name, Fence.Prepend(tag)];
-        return recent = new Named(key, name, keys, [name, Line.Prepend(tag)], _marks.Beside(name));
+        return recent = new Named(key, name, keys, [name, WaitQueue.Prepend(tag)], _marks.Beside(name));
     }
 
     /// <summary>The start of <c>{NAME}:fence</c> and <c>{NAME}:line</c>. The client library keeps a prefix apart from
@@ -99,5 +99,5 @@ internal sealed class RedisKeys(string prefix)
         return tag;
     }
 
-    private sealed record Named(LockKey Key, string Name, RedisKey[] Keys, RedisKey[] Line, RedisValue Mark);
+    private sealed record Named(LockKey Key, string Name, RedisKey[] Keys, RedisKey[] WaitQueue, RedisValue Mark);
 }

@@ -48,7 +48,7 @@ internal static class ConnectionStrings
             options.ConfigCheckSeconds = 1;
         }
 
-        SentinelTunnel.Dig(options);
+        SentinelTunnel.Install(options);
         return options;
     }
 

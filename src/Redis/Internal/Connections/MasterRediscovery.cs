@@ -80,13 +80,13 @@ internal sealed class MasterRediscovery
 
     private async Task SearchAsync()
     {
-        await LookAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ProbeAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await Task.Delay(Pause, _time).ConfigureAwait(false);
         Volatile.Write(ref _isUnderWay, false);
         BeginIfLost();
     }
 
-    private async Task LookAsync()
+    private async Task ProbeAsync()
     {
         if (!Connected.Any())
         {

@@ -41,7 +41,7 @@ internal sealed class SentinelTunnel : Tunnel, IAsyncDisposable
     public EndPointCollection EndPoints => _sentinels.EndPoints;
 
     /// <summary>Installs a tunnel in the options, if they name a Sentinel service.</summary>
-    public static void Dig(ConfigurationOptions options)
+    public static void Install(ConfigurationOptions options)
     {
         if (string.IsNullOrEmpty(options.ServiceName) || options.Tunnel is not null)
         {

@@ -271,7 +271,7 @@ internal sealed class RedisMaster : IAsyncDisposable
         Guard?.OnEnded(call);
         Changes.End();
         EndTrace(call);
-        call.Tell(reply, result, isAlone && followers is null);
+        call.Complete(reply, result, isAlone && followers is null);
         followers?.ForEach(Send);
     }
 

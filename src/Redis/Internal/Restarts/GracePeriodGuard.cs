@@ -74,7 +74,7 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
         }
 
         var grace = PeriodOf(call);
-        call.Epoch = grace.Generation;
+        call.Generation = grace.Generation;
         if (!TrySend(call, grace))
         {
             master.Follow(call, SendInTimeAsync(call));
@@ -102,13 +102,13 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
         }
 
         var grace = PeriodOf(call);
-        if (call.Epoch == grace.Generation || (missedMarker && call.Marker == grace.Expected && grace.IsKnown))
+        if (call.Generation == grace.Generation || (missedMarker && call.Marker == grace.Expected && grace.IsKnown))
         {
             monitor.Invalidate(grace);
         }
 
         // A server that keeps losing its scripts gets the script's text with the call.
-        call.Epoch = null;
+        call.Generation = null;
         master.Follow(call, SendInTimeAsync(call, missedMarker ? call.Marker : null));
     }
 

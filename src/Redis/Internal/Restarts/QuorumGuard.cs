@@ -82,7 +82,7 @@ internal sealed class QuorumGuard(RedisMaster master, QuorumMembers members, Tim
         {
             // A round is decided by a majority, so the lease may still be on its way to this master. Its removal must
             // not overtake it.
-            if (!hasLease || !_writes.HoldsUp(call))
+            if (!hasLease || !_writes.TryDefer(call))
             {
                 master.Send(call);
             }
@@ -108,7 +108,7 @@ internal sealed class QuorumGuard(RedisMaster master, QuorumMembers members, Tim
 
     public void Readmit(LeaseCall call, bool missedMarker)
     {
-        if (call.Epoch is not { } generation)
+        if (call.Generation is not { } generation)
         {
             master.Send(call);
             return;
@@ -164,7 +164,7 @@ internal sealed class QuorumGuard(RedisMaster master, QuorumMembers members, Tim
 
     private void Vote(LeaseCall call, VoterStatus status, long? generation)
     {
-        call.Epoch = generation;
+        call.Generation = generation;
         if (status == VoterStatus.Voter)
         {
             master.Send(call);
@@ -289,7 +289,7 @@ internal sealed class QuorumGuard(RedisMaster master, QuorumMembers members, Tim
             first = runId.Length > 0 ? members.Register(master, runId) : master;
             _isDuplicate = first != master;
             var now = time.Monotonic();
-            var started = _uptime.Tell(runId, uptime, now);
+            var started = _uptime.Record(runId, uptime, now);
             age = now - started;
             _votesFrom = started + members.MinimumAge;
         }

@@ -24,7 +24,7 @@ internal sealed class UptimeTracker
     /// <param name="id">Its <c>run_id</c>, which changes with each start; empty if it reports none.</param>
     /// <param name="uptime">Its <c>uptime_in_seconds</c>.</param>
     /// <param name="now">When the reply arrived.</param>
-    public TimeSpan Tell(string id, TimeSpan uptime, TimeSpan now)
+    public TimeSpan Record(string id, TimeSpan uptime, TimeSpan now)
     {
         _start = StartOf(id, uptime, now);
         if (!IsKnown(id))
@@ -38,18 +38,18 @@ internal sealed class UptimeTracker
     }
 
     /// <summary>Computes the latest possible start time without recording the report.</summary>
-    /// <inheritdoc cref="Tell"/>
+    /// <inheritdoc cref="Record"/>
     public TimeSpan StartOf(string id, TimeSpan uptime, TimeSpan now)
     {
         // The reported uptime may move the start later, but not beyond the time when this run was first seen.
-        var told = now - uptime + Rounding;
+        var reported = now - uptime + Rounding;
         if (IsKnown(id))
         {
-            return Earlier(Later(told, _start), _firstSeen);
+            return Earlier(Later(reported, _start), _firstSeen);
         }
 
         // A new run began after its predecessor was last seen.
-        return Earlier(_id.Length > 0 ? Later(told, _lastSeen) : told, now);
+        return Earlier(_id.Length > 0 ? Later(reported, _lastSeen) : reported, now);
     }
 
     private static TimeSpan Earlier(TimeSpan a, TimeSpan b) => a < b ? a : b;

@@ -13,21 +13,21 @@ internal sealed class SharedWaitQueue
 {
     /// <summary>The longest interval between polls of a waiting process. Its entry in Redis lasts three times as
     /// long.</summary>
-    public static readonly TimeSpan LongestLook = TimeSpan.FromMilliseconds(500);
+    public static readonly TimeSpan MaxPollInterval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The size of the caches below, which makes collisions between active locks rare.</summary>
     private const int RecentLocks = 2048;
 
     /// <summary>How often a process that reacquires a lock in a loop checks for other waiters. A check adds a quarter
     /// to the cost of a write.</summary>
-    private static readonly TimeSpan Unseen = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(10);
 
-    private readonly ConcurrentDictionary<string, WaitQueueEntry> _places = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, WaitQueueEntry> _entries = new(StringComparer.Ordinal);
 
     // Direct-mapped caches: each lock has one slot, and a later lock overwrites it.
     private readonly string?[] _passedOn = new string?[RecentLocks];
     private readonly string?[] _queued = new string?[RecentLocks];
-    private readonly (string? Name, TimeSpan At)[] _looks = new (string?, TimeSpan)[RecentLocks];
+    private readonly (string? Name, TimeSpan At)[] _checks = new (string?, TimeSpan)[RecentLocks];
     private readonly Lock _gate = new();
     private readonly RedisChannel _channel;
     private volatile Task? _listening;
@@ -52,13 +52,13 @@ internal sealed class SharedWaitQueue
 
     /// <summary>Gets this process's entry for a lock, or null if it does not wait for it.</summary>
     /// <param name="name">The name of the lock's key.</param>
-    public WaitQueueEntry? Find(string name) => _places.GetValueOrDefault(name);
+    public WaitQueueEntry? Find(string name) => _entries.GetValueOrDefault(name);
 
     /// <summary>Records whether other processes were waiting when this one released a lock. If so, its next acquire
     /// goes through the queue, even if no reservation blocks it.</summary>
     public void NotePassedOn(string name, bool othersWait)
     {
-        ref var recent = ref _passedOn[PlaceOf(name)];
+        ref var recent = ref _passedOn[SlotOf(name)];
         if (othersWait)
         {
             recent = name;
@@ -70,13 +70,13 @@ internal sealed class SharedWaitQueue
     }
 
     /// <summary>Whether other processes were waiting when this one last released a lock.</summary>
-    public bool HasPassedOn(string name) => _passedOn[PlaceOf(name)] == name;
+    public bool HasPassedOn(string name) => _passedOn[SlotOf(name)] == name;
 
     /// <summary>Whether a reacquire should go through the queue now, so that other processes get the lock.</summary>
-    public bool IsToLook(string name, TimeSpan now)
+    public bool IsCheckDue(string name, TimeSpan now)
     {
-        ref var last = ref _looks[PlaceOf(name)];
-        if (last.Name == name && now - last.At < Unseen)
+        ref var last = ref _checks[SlotOf(name)];
+        if (last.Name == name && now - last.At < CheckInterval)
         {
             return false;
         }
@@ -91,7 +91,7 @@ internal sealed class SharedWaitQueue
     {
         if (_connection == connection && _listening is { IsCompletedSuccessfully: true })
         {
-            Volatile.Write(ref _queued[PlaceOf(name)], name);
+            Volatile.Write(ref _queued[SlotOf(name)], name);
         }
     }
 
@@ -99,34 +99,35 @@ internal sealed class SharedWaitQueue
     /// <returns>False if there was nothing to undo.</returns>
     public bool ForgetQueueing(string name)
     {
-        ref var queued = ref _queued[PlaceOf(name)];
+        ref var queued = ref _queued[SlotOf(name)];
         var noted = Volatile.Read(ref queued);
         return noted == name && ReferenceEquals(Interlocked.CompareExchange(ref queued, null, noted), noted);
     }
 
     /// <summary>Starts waiting for a lock.</summary>
-    public void Enter(WaitQueueEntry place, IConnectionMultiplexer connection)
+    public void Enter(WaitQueueEntry entry, IConnectionMultiplexer connection)
     {
-        // In the opposite order to OnTurn, so a concurrent notification finds the entry or causes the initial poll.
-        _places[place.Name] = place;
+        // In the opposite order to OnNotification, so a concurrent notification finds the entry or causes the initial
+        // poll.
+        _entries[entry.Name] = entry;
         Interlocked.MemoryBarrier();
-        if (!ForgetQueueing(place.Name))
+        if (!ForgetQueueing(entry.Name))
         {
-            place.WatchKey();
-            BackgroundWork.Run(() => LookAsync(place, connection), Ignore);
+            entry.WatchKey();
+            BackgroundWork.Run(() => InitialPollAsync(entry, connection), Ignore);
         }
     }
 
-    public void Leave(WaitQueueEntry place) => _places.TryRemove(KeyValuePair.Create(place.Name, place));
+    public void Leave(WaitQueueEntry entry) => _entries.TryRemove(KeyValuePair.Create(entry.Name, entry));
 
-    private static int PlaceOf(string name) => (int)((uint)name.GetHashCode(StringComparison.Ordinal) % RecentLocks);
+    private static int SlotOf(string name) => (int)((uint)name.GetHashCode(StringComparison.Ordinal) % RecentLocks);
 
     /// <summary>Requests the initial poll, which enters the wait queue, once notifications can be received.</summary>
-    private async Task LookAsync(WaitQueueEntry place, IConnectionMultiplexer connection)
+    private async Task InitialPollAsync(WaitQueueEntry entry, IConnectionMultiplexer connection)
     {
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         await ListenAsync(connection).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        place.RequestPoll();
+        entry.RequestPoll();
     }
 
     private Task ListenAsync(IConnectionMultiplexer connection)
@@ -136,14 +137,15 @@ internal sealed class SharedWaitQueue
             if (_connection != connection || _listening is null or { IsFaulted: true })
             {
                 _connection = connection;
-                _listening = BackgroundWork.Detach(() => connection.GetSubscriber().SubscribeAsync(_channel, OnTurn));
+                _listening = BackgroundWork.Detach(
+                    () => connection.GetSubscriber().SubscribeAsync(_channel, OnNotification));
             }
 
             return _listening;
         }
     }
 
-    private void OnTurn(RedisChannel channel, RedisValue message)
+    private void OnNotification(RedisChannel channel, RedisValue message)
     {
         var name = message.ToString();
         ForgetQueueing(name);

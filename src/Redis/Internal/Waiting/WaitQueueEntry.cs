@@ -13,17 +13,17 @@ internal sealed class WaitQueueEntry(
     private readonly Lock _gate = new();
     private KeyWatch? _watch;
     private bool _disposed;
-    private int _heard;
+    private int _notifications;
 
     public string Name => name;
 
     public WaiterPolls Polls { get; } = new(polls);
 
     /// <summary>Whether this process may be in the wait queue in Redis.</summary>
-    public bool IsInLine { get; set; } = true;
+    public bool IsQueued { get; set; } = true;
 
     /// <summary>The number of notifications that the lock may be free.</summary>
-    public int Heard => Volatile.Read(ref _heard);
+    public int Notifications => Volatile.Read(ref _notifications);
 
     /// <summary>Subscribes once to the deletion of the key. That is needed only for a holder that ignores the wait
     /// queue, so it is put off until a poll is refused.</summary>
@@ -47,7 +47,7 @@ internal sealed class WaitQueueEntry(
 
     public void RequestPoll()
     {
-        Interlocked.Increment(ref _heard);
+        Interlocked.Increment(ref _notifications);
         onFreed();
     }
 

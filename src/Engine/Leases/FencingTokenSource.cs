@@ -2,18 +2,18 @@ namespace LockActors.Engine;
 
 /// <summary>Issues the fencing tokens of a key. Each token is above the previous one, and not behind the wall clock in
 /// microseconds.</summary>
-internal struct Tokens
+internal struct FencingTokenSource
 {
     /// <summary>How far blocks of tokens may run ahead of the clock, in microseconds. The first token after a loss of
     /// all state must be higher, and no process restarts within a millisecond.</summary>
-    private const int MostAhead = 1000;
+    private const int MaxAhead = 1000;
 
     /// <summary>The same limit for cached leases. The next lease starts above the whole block, because the client does
     /// not report how much of it was used.</summary>
-    private const int MostAheadWhenKept = 65_536;
+    private const int MaxAheadWhenCached = 65_536;
 
     /// <summary>One year in microseconds. A token that seems older than this was not derived from the clock.</summary>
-    private const long LongestTold = 365 * TimeSpan.MicrosecondsPerDay;
+    private const long MaxAge = 365 * TimeSpan.MicrosecondsPerDay;
 
     private long _last;
     private long _latestTime;
@@ -29,7 +29,7 @@ internal struct Tokens
     /// <summary>Estimates how long ago a token was issued. It is for display only, because clocks may be
     /// wrong.</summary>
     public static TimeSpan AgeOf(FencingToken token, Moment now) =>
-        now.UnixMicroseconds - token.Value is > 0 and < LongestTold and var age ? TimeSpan.FromMicroseconds(age)
+        now.UnixMicroseconds - token.Value is > 0 and < MaxAge and var age ? TimeSpan.FromMicroseconds(age)
             : TimeSpan.Zero;
 
     public void See(Moment now) => _latestTime = Math.Max(_latestTime, now.UnixMicroseconds);
@@ -40,19 +40,19 @@ internal struct Tokens
 
     /// <summary>Reserves a block of tokens for a lease, and returns the first. The block is as large as requested, as
     /// long as it stays near the clock.</summary>
-    public FencingToken NextBlock(Waiter placing, Moment now)
+    public FencingToken NextBlock(Waiter granting, Moment now)
     {
         var first = Next(now);
-        if (!placing.MayBePlaced)
+        if (!granting.MayBeStored)
         {
             // After a cached lease the counter is far ahead of the clock, so the larger limit applies.
             var ahead = _last - now.UnixMicroseconds;
-            var wanted = placing.Request.Mode == LockMode.Exclusive ? placing.Request.TokenBlock : 1;
-            var room = placing.MayKeep || ahead > MostAhead ? MostAheadWhenKept : MostAhead;
-            placing.Block = (int)Math.Clamp(room - ahead, 1, placing.MayKeep ? MostAheadWhenKept : wanted);
+            var wanted = granting.Request.Mode == LockMode.Exclusive ? granting.Request.TokenBlock : 1;
+            var room = granting.MayKeep || ahead > MaxAhead ? MaxAheadWhenCached : MaxAhead;
+            granting.Block = (int)Math.Clamp(room - ahead, 1, granting.MayKeep ? MaxAheadWhenCached : wanted);
         }
 
-        _last += placing.Block - 1;
+        _last += granting.Block - 1;
         return first;
     }
 }

@@ -3,20 +3,20 @@ using LockActors.Monitoring;
 namespace LockActors.Engine;
 
 /// <summary>Helpers that add answers and events to a <see cref="Decision"/>.</summary>
-internal static class Answers
+internal static class DecisionExtensions
 {
-    public static void Tell(
+    public static void Reply(
         this Decision decision, CallId call, AnswerKind kind, RequestId request = default, EndReason reason = default,
         int position = 0) =>
         decision.Add(new() { Call = call, Kind = kind, Request = request, Reason = reason, Position = position });
 
-    public static void TellPlace(this Decision decision, Waiter waiter) =>
-        decision.Tell(waiter.Call, AnswerKind.Queued, waiter.Id, position: WaiterQueue.PositionOf(waiter));
+    public static void ReplyQueued(this Decision decision, Waiter waiter) =>
+        decision.Reply(waiter.Call, AnswerKind.Queued, waiter.Id, position: WaiterQueue.PositionOf(waiter));
 
-    public static void TellOver(this Decision decision, in RenewalRequest asked, EndReason reason) =>
-        decision.Tell(asked.Call, asked.Request.IsNone ? AnswerKind.Lost : AnswerKind.Ended, asked.Request, reason);
+    public static void ReplyEnded(this Decision decision, in RenewalRequest asked, EndReason reason) =>
+        decision.Reply(asked.Call, asked.Request.IsNone ? AnswerKind.Lost : AnswerKind.Ended, asked.Request, reason);
 
-    public static void TellHeld(
+    public static void ReplyHeld(
         this Decision decision, in RenewalRequest asked, Holder holder, int block, bool mayKeep, LockLimits limits) =>
         decision.Add(new()
         {
@@ -66,7 +66,7 @@ internal static class Answers
             Request = lease.Request,
             Mode = lease.Mode,
             Token = lease.Token,
-            Lasted = Tokens.AgeOf(lease.Token, now),
+            Lasted = FencingTokenSource.AgeOf(lease.Token, now),
             Note = note,
         });
 

@@ -1,7 +1,7 @@
 namespace LockActors.Engine;
 
 /// <summary>Builds the snapshots of holders and waiters that operators see.</summary>
-internal static class Snapshots
+internal static class SnapshotFactory
 {
     public static HolderSnapshot Of(Holder holder, LockMode mode, bool isKept, TimeSpan now) => new()
     {
@@ -23,11 +23,11 @@ internal static class Snapshots
     {
         Position = position,
         Name = NameOf(waiter.Request.Holder, waiter.Id),
-        Mode = Answers.ModeOf(waiter.Request),
+        Mode = DecisionExtensions.ModeOf(waiter.Request),
         Permits = waiter.Request.Mode == LockMode.Semaphore ? waiter.Request.Permits : 0,
         WaitedFor = now - waiter.Since,
         WaitLeft = waiter.WaitUntil > now && !waiter.NoWait ? waiter.WaitUntil - now : TimeSpan.Zero,
-        Connected = !waiter.IsGone,
+        Connected = !waiter.IsDisconnected,
     };
 
     /// <summary>Adds the leases that other processes granted to a snapshot. Each stands for all holders in its
@@ -76,7 +76,7 @@ internal static class Snapshots
         Mode = lease.Mode,
         Permits = lease.Permits,
         Ttl = lease.Left,
-        HeldFor = Tokens.AgeOf(lease.Token, now),
+        HeldFor = FencingTokenSource.AgeOf(lease.Token, now),
         ExpiresIn = lease.Left,
     };
 }

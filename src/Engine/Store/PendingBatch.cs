@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace LockActors.Engine;
 
 /// <summary>Calls that wait for the lease store. One store call serves all that had arrived when it began.</summary>
-internal struct Pending<T>
+internal struct PendingBatch<T>
 {
     /// <summary>Created for the first call, because most keys never have one.</summary>
     private List<T>? _all;

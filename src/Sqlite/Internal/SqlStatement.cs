@@ -4,16 +4,16 @@ using System.Text;
 namespace LockActors.Sqlite;
 
 /// <summary>One use of a prepared statement.</summary>
-internal readonly struct Query(nint database, nint statement) : IDisposable
+internal readonly struct SqlStatement(nint database, nint statement) : IDisposable
 {
     /// <summary>SQLITE_TRANSIENT: SQLite copies the value.</summary>
     private const nint Copied = -1;
 
-    public Query With(int number, string text) => With(number, Encoding.UTF8.GetBytes(text));
+    public SqlStatement With(int number, string text) => With(number, Encoding.UTF8.GetBytes(text));
 
-    public Query With(int number, long value) => Check(Sqlite3.BindNumber(statement, number, value));
+    public SqlStatement With(int number, long value) => Check(Sqlite3.BindNumber(statement, number, value));
 
-    public Query With(int number, byte[]? text) =>
+    public SqlStatement With(int number, byte[]? text) =>
         Check(Sqlite3.BindText(statement, number, text, text?.Length ?? 0, Copied));
 
     /// <summary>Goes to the next row, if there is one.</summary>
@@ -50,7 +50,7 @@ internal readonly struct Query(nint database, nint statement) : IDisposable
 
     public void Dispose() => _ = Sqlite3.Reset(statement);
 
-    private Query Check(int code)
+    private SqlStatement Check(int code)
     {
         DatabaseException.ThrowIfFailed(code, database);
         return this;

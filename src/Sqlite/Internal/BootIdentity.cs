@@ -1,7 +1,7 @@
 namespace LockActors.Sqlite;
 
 /// <summary>Identifies the current boot of the machine, because the monotonic clock restarts with each boot.</summary>
-internal static class Boot
+internal static class BootIdentity
 {
     /// <summary>The seconds and nanoseconds by which a time namespace shifts the clock.</summary>
     public static string ClockOffset { get; } =

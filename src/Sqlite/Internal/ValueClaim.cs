@@ -8,7 +8,7 @@ namespace LockActors.Sqlite;
 /// nothing behind.</summary>
 /// <remarks>Processes of different releases must compute the same offsets. Never change the hash, the layout, or the
 /// text of a subject or value.</remarks>
-internal readonly struct Claim(string subject, string value)
+internal readonly struct ValueClaim(string subject, string value)
 {
     private const long RangeLength = 1L << 32;
 

@@ -1,7 +1,7 @@
 namespace LockActors.Engine;
 
 /// <summary>Helpers for comparing monotonic times.</summary>
-internal static class Times
+internal static class TimeMath
 {
     public static TimeSpan Never => TimeSpan.MaxValue;
 

@@ -3,13 +3,13 @@ namespace LockActors.Engine;
 /// <summary>The state of lease caching. A client may keep a released lease for its next holder. The machine does not
 /// know whether such a lease is in use, so it counts it as held, and recalls it when another request needs
 /// it.</summary>
-internal sealed class Recall
+internal sealed class LeaseCacheState
 {
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
 
     /// <summary>How long another process has to acquire a lock that it has recalled.</summary>
-    private static readonly TimeSpan TurnOfOthers = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan YieldTime = TimeSpan.FromMilliseconds(20);
 
     private TimeSpan _yieldUntil = LongAgo;
     private bool _isWantedOutside;
@@ -20,8 +20,8 @@ internal sealed class Recall
     private TimeSpan _triesUntil;
 
     /// <summary>Until when leases may be cached in succession, and when the pause after the last one ends.</summary>
-    private TimeSpan _keepUntil = LongAgo;
-    private TimeSpan _restedAt = LongAgo;
+    private TimeSpan _cacheUntil = LongAgo;
+    private TimeSpan _pauseEndsAt = LongAgo;
 
     /// <summary>Whether the client may cache the current lease.</summary>
     public bool IsCached { get; private set; }
@@ -38,17 +38,17 @@ internal sealed class Recall
         request is { MayKeep: true, Mode: LockMode.Exclusive, ReentrancyScope.IsNone: true };
 
     /// <summary>Whether such a request may cache its lease now.</summary>
-    public bool Allows(Waiter placing, LockLimits limits, TimeSpan now) => !Yields(now)
-        && (placing.Request.Keeper ?? placing.Caller) is not null
+    public bool Allows(Waiter granting, LockLimits limits, TimeSpan now) => !Yields(now)
+        && (granting.Request.Keeper ?? granting.Caller) is not null
         && limits.MinTtl <= CachedLease.Ttl
-        && (_keepUntil > now || _restedAt <= now);
+        && (_cacheUntil > now || _pauseEndsAt <= now);
 
     /// <summary>Whether caching and deferred removal are suspended, so that another process can acquire the
     /// lock.</summary>
     public bool Yields(TimeSpan now) => _yieldUntil > now;
 
     /// <summary>Whether the client may go on caching the lease.</summary>
-    public bool MayKeep(TimeSpan now) => IsCached && !_isWantedOutside && _keepUntil > now;
+    public bool MayKeep(TimeSpan now) => IsCached && !_isWantedOutside && _cacheUntil > now;
 
     /// <summary>Whether the lease may have no holder. A lease that outlasts a recent recall has one.</summary>
     public bool MayBeIdle(TimeSpan now) => IsCached && _againAt <= now;
@@ -66,7 +66,7 @@ internal sealed class Recall
 
     public void OnWantedOutside(TimeSpan now)
     {
-        _yieldUntil = now + TurnOfOthers;
+        _yieldUntil = now + YieldTime;
         _isWantedOutside = IsCached;
     }
 
@@ -74,16 +74,16 @@ internal sealed class Recall
     {
         IsCached = true;
         Keeper = keeper;
-        if (_restedAt <= since)
+        if (_pauseEndsAt <= since)
         {
-            _keepUntil = hasForeignClients ? since + CachedLease.Longest - CachedLease.Rest : Never;
+            _cacheUntil = hasForeignClients ? since + CachedLease.Longest - CachedLease.Rest : Never;
         }
     }
 
     public void End(TimeSpan now)
     {
-        _restedAt = IsCached ? now + CachedLease.Rest : _restedAt;
-        _yieldUntil = _isWantedOutside ? now + TurnOfOthers : _yieldUntil;
+        _pauseEndsAt = IsCached ? now + CachedLease.Rest : _pauseEndsAt;
+        _yieldUntil = _isWantedOutside ? now + YieldTime : _yieldUntil;
         IsCached = false;
         Keeper = null;
         Since = null;
@@ -97,7 +97,8 @@ internal sealed class Recall
     /// lost.</summary>
     public bool Try(Waiter? next, in Lease lease, TimeSpan now)
     {
-        if (!MayBeIdle(now) || !(next is null ? RestDue <= now : !next.NoWait || lease.IsUnclaimed || IsAwaited(now)))
+        var isWanted = next is null ? IdleRecallDue <= now : !next.NoWait || lease.IsUnclaimed || IsAwaited(now);
+        if (!MayBeIdle(now) || !isWanted)
         {
             return false;
         }
@@ -122,17 +123,17 @@ internal sealed class Recall
 
         if (next is null)
         {
-            return RestDue;
+            return IdleRecallDue;
         }
 
         return next.NoWait && !lease.IsUnclaimed ? Earlier(_againAt, _triesUntil) : _againAt;
     }
 
     /// <summary>Without a local waiter one recall is enough, because each renewal reply repeats it.</summary>
-    private TimeSpan RestDue => this switch
+    private TimeSpan IdleRecallDue => this switch
     {
         { Since: not null } => Never,
         { _isWantedOutside: true } => LongAgo,
-        _ => _keepUntil,
+        _ => _cacheUntil,
     };
 }
