@@ -52,7 +52,7 @@ public sealed class WaitingKeysTests : FileTestBase
         for (var second = 1; second <= 10; second++)
         {
             var before = file.RowsRead;
-            watches.Look(file, Clock.Now, TimeSpan.FromSeconds(second));
+            watches.Poll(file, Clock.Now, TimeSpan.FromSeconds(second));
             rowsRead.Add(file.RowsRead - before);
         }
 
