@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using LockActors.Actors.Monitoring;
 using LockActors.Deadlocks;
 using LockActors.Monitoring;
@@ -7,11 +8,14 @@ namespace LockActors.Actors;
 
 /// <summary>A lock service that runs its lock actors in the calling process, without Orleans. It applies the same rules
 /// as a cluster.</summary>
-public sealed partial class LocalLockService
+public sealed class LocalLockService
     : ILockService, ILockMonitor, IRequestOwner, ISharesLeaseStore, IDurabilityInfo, IHasStoreReader, IDisposable,
         IAsyncDisposable
 {
+    private static readonly TimeSpan EventTick = TimeSpan.FromMilliseconds(50);
+
     private readonly ActorTable _table;
+    private bool _disposed;
 
     /// <summary>Creates a local lock service.</summary>
     /// <param name="options">The limits, the lease store and other options. Default: those of
@@ -159,5 +163,113 @@ public sealed partial class LocalLockService
         var page = LockPages.Of(_table.Index, query);
         var member = _table.Monitor.Source;
         return new(page with { Locks = [.. page.Locks.Select(found => found with { Member = member })] });
+    }
+
+    /// <inheritdoc/>
+    public ValueTask<LockOverview> OverviewAsync(CancellationToken cancellationToken = default) =>
+        new(_table.Monitor.Overview(_table.Index.All()));
+
+    /// <inheritdoc/>
+    public ValueTask<LockActivity> ActivityAsync(LockKey key, CancellationToken cancellationToken = default) =>
+        new(_table.Monitor.Activity(key, _table.Find(key)));
+
+    /// <inheritdoc/>
+    public ValueTask<LockCluster> ClusterAsync(CancellationToken cancellationToken = default) =>
+        _table.Monitor.DescribeAsync(
+            _table.Monitor.Source,
+            Environment.MachineName,
+            _table.Index.All(),
+            _table.Store,
+            withMasters: true,
+            cancellationToken);
+
+    /// <inheritdoc/>
+    public async IAsyncEnumerable<LockEventBatch> EventsAsync(
+        LockEventPosition? after = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        using var listening = _table.Monitor.Listen();
+        var source = _table.Monitor.Source;
+        var seen = after?.Of(source);
+
+        // The position belongs to an earlier process, so the number of missed events is unknown.
+        var unknown = after is { Sources.Count: > 0 } && !after.Sources.ContainsKey(source) ? 1 : 0;
+        for (var first = true; ; first = false)
+        {
+            var (events, last, missed) = _table.Monitor.Read(seen);
+            seen = last;
+            if (first || events.Count > 0 || missed > 0)
+            {
+                yield return new LockEventBatch(
+                    events, LockEventPosition.Start.With(source, last), missed + (first ? unknown : 0), []);
+            }
+
+            if (events.Count < ProcessMonitor.MaxEventsAtOnce)
+            {
+                await Task.Delay(EventTick, _table.Time, cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <summary>Shuts the service down, after which acquires return <see cref="LockOutcome.Unavailable"/>. Pending
+    /// removals are sent to the lease store, but only <see cref="DisposeAsync"/> waits for them. Held leases stay in
+    /// the store until they expire.</summary>
+    public void Dispose()
+    {
+        Volatile.Write(ref _disposed, true);
+        _table.BeginDrain();
+        _table.Dispose();
+    }
+
+    /// <summary>Shuts the service down, after which acquires return <see cref="LockOutcome.Unavailable"/>. Waits up to
+    /// 2 s for the lease store to remove released leases, and logs each key that it did not free. Held leases stay in
+    /// the store until they expire.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        Volatile.Write(ref _disposed, true);
+        await _table.DrainAsync().ConfigureAwait(false);
+        _table.Dispose();
+    }
+
+    ValueTask<AcquireReply> IRequestOwner.ResumeAsync(
+        LockKey key,
+        LockRequest request,
+        TimeSpan start,
+        Task<AcquireReply> first,
+        CancellationToken cancellationToken) => ResumeAsync(key, request, start, first, cancellationToken);
+
+    private ValueTask<AcquireReply> ResumeAsync(
+        LockKey key,
+        LockRequest request,
+        TimeSpan start,
+        Task<AcquireReply> first,
+        CancellationToken cancellationToken) =>
+        new LocalAcquire(this, key, request, start, first).RunAsync(cancellationToken);
+
+    /// <summary>The retry loop of a local acquire whose first attempt has already completed.</summary>
+    private sealed class LocalAcquire(
+        LocalLockService service, LockKey key, LockRequest request, TimeSpan start, Task<AcquireReply> first)
+        : PendingAcquire(service, key, request, service._table.Time)
+    {
+        private Task<AcquireReply>? _first = first;
+
+        protected override TimeSpan Start => start;
+
+        /// <summary>A caller that retries by itself learns at once that the lease store is unavailable.</summary>
+        protected override bool MayTryAgain => !Request.OutlivesCall && !Volatile.Read(ref service._disposed);
+
+        protected override bool MayHaveLeftSomething => false;
+
+        protected override ValueTask<AcquireReply> AttemptAsync(
+            AttemptTimes times, CancellationToken cancellationToken)
+        {
+            if (_first is { } ended)
+            {
+                _first = null;
+                return new(ended);
+            }
+
+            var again = Request with { WaitedFor = times.WaitedFor, Hold = times.Hold };
+            return service._table.Get(Key).AcquireAsync(again, cancellationToken);
+        }
     }
 }

@@ -96,15 +96,15 @@ public sealed class QuorumTests
 
     [Fact]
     public void Judge_OfAMinorityOfAnswers_KnowsNothing() =>
-        Assert.False(RedlockLeaseStore.Judge([State("a", 5), State("a", 5)], masters: 5).IsKnown);
+        Assert.False(RedlockReader.Judge([State("a", 5), State("a", 5)], masterCount: 5).IsKnown);
 
     [Fact]
     public void Judge_OfALeaseOnAMajority_LastsAsLongAsTheMajority()
     {
         var lease = Guid.NewGuid().ToString("N");
 
-        var state = RedlockLeaseStore.Judge(
-            [State(lease, 9), State(lease, 3), State(lease, 6), State("", 0)], masters: 5);
+        var state = RedlockReader.Judge(
+            [State(lease, 9), State(lease, 3), State(lease, 6), State("", 0)], masterCount: 5);
 
         Assert.Equal(TimeSpan.FromSeconds(3), state.Lease!.Left);
         Assert.Equal(12, state.Fence.Value);
@@ -115,7 +115,7 @@ public sealed class QuorumTests
     {
         var lease = Guid.NewGuid().ToString("N");
 
-        var state = RedlockLeaseStore.Judge([State(lease, 9), State("", 0), State("other", 1)], masters: 3);
+        var state = RedlockReader.Judge([State(lease, 9), State("", 0), State("other", 1)], masterCount: 3);
 
         Assert.True(state.IsKnown);
         Assert.Null(state.Lease);
@@ -127,9 +127,9 @@ public sealed class QuorumTests
     {
         var lease = Guid.NewGuid().ToString("N");
 
-        Assert.NotNull(RedlockLeaseStore.Judge([State(lease, 9), State("", 0)], masters: 3).Lease);
-        Assert.NotNull(RedlockLeaseStore.Judge([State("x", 9), State(lease, 9), State(lease, 9)], masters: 5).Lease);
-        Assert.Null(RedlockLeaseStore.Judge([State("", 0), State("", 0)], masters: 3).Lease);
+        Assert.NotNull(RedlockReader.Judge([State(lease, 9), State("", 0)], masterCount: 3).Lease);
+        Assert.NotNull(RedlockReader.Judge([State("x", 9), State(lease, 9), State(lease, 9)], masterCount: 5).Lease);
+        Assert.Null(RedlockReader.Judge([State("", 0), State("", 0)], masterCount: 3).Lease);
     }
 
     [Theory]

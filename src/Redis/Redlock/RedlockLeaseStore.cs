@@ -1,4 +1,6 @@
+using System.Runtime.CompilerServices;
 using LockActors.Actors;
+using LockActors.Engine;
 using LockActors.Monitoring;
 using Microsoft.Extensions.Logging;
 
@@ -8,7 +10,7 @@ namespace LockActors.Redis.Redlock;
 /// <remarks>A change counts if a majority makes it within the lease's TTL. The actor proposes a token, and every master
 /// with an equal or higher counter refuses it. A grant therefore needs a majority that stored the token, and tokens
 /// never decrease. docs/SAFETY.md states the guarantees, and when only fencing protects a resource.</remarks>
-internal sealed partial class RedlockLeaseStore
+internal sealed class RedlockLeaseStore
     : ILeaseStore, ILeaseStoreHealth, IHasKeyPrefix, ISharedStore, IHasThirdPartyKeys, IAsyncDisposable, IDisposable
 {
     /// <summary>The advice in the error for recently started masters, which a new installation need not wait
@@ -28,15 +30,16 @@ internal sealed partial class RedlockLeaseStore
     private readonly RedlockContention _contention;
     private readonly TimeProvider _time;
     private readonly WriteProbe _probe;
-    private readonly ILogger _log;
+    private readonly RedlockReader _reader;
+    private readonly OverlongKeyRemover _overlong;
     private readonly Action<RedlockRound, int, MasterReply> _heal;
+    private readonly Lazy<Task> _connecting;
+    private volatile bool _hasVoted;
 
     public RedlockLeaseStore(RedisLeaseOptions options, TimeProvider time, ILogger log)
     {
         _options = options;
         _time = time;
-        _log = log;
-        _heal = Heal;
         _connecting = new Lazy<Task>(ConnectAsync);
         _commands = new RedisCommands(options);
         _probe = new WriteProbe(time);
@@ -47,7 +50,10 @@ internal sealed partial class RedlockLeaseStore
         _masters = [.. options.Sources(time).Select(source => new RedisMaster(source, options, time, log, members))];
         _voters = [.. _masters.Select(static master => (QuorumGuard)master.Guard!)];
         _contention = new RedlockContention(_commands, _masters.Length, time);
-        Listing = new RedisListing(_masters, states => Judge(states, _masters.Length), options, time);
+        _reader = new RedlockReader(_masters, _commands, options, time);
+        _overlong = new OverlongKeyRemover(_masters, _commands, options, log);
+        _heal = _overlong.Heal;
+        Listing = new RedisListing(_masters, states => RedlockReader.Judge(states, _masters.Length), options, time);
         if (_masters.Length % 2 == 0)
         {
             log.EvenMasters(_masters.Length, _masters.Length - 1);
@@ -67,6 +73,19 @@ internal sealed partial class RedlockLeaseStore
     /// <summary>A restarted master votes again after <c>MaxTtl</c>, so no lease may last longer.</summary>
     public TimeSpan LongestTtl =>
         _options.YoungMasters == YoungMasters.Exclude ? _options.MaxTtl : TimeSpan.MaxValue;
+
+    public async ValueTask<StoredState> LoadAsync(LockKey key)
+    {
+        var state = await _reader.LoadAsync(key).ConfigureAwait(false);
+        return state.IsKnown
+            ? state
+            : StoredState.Unanswered(Why([.. _voters.Select(static voter => voter.WhyNoVote()).OfType<string>()]));
+    }
+
+    public ValueTask<TimeSpan?> LookOutsideAsync(LockKey key) => _reader.LookOutsideAsync(key);
+
+    public ValueTask<StoreReply> RemoveOverlongAsync(LockKey key, StoreEffect effect) =>
+        _overlong.RemoveAsync(key, effect);
 
     public ValueTask<string?> CheckAsync(LockKey spare) => _probe.RunAsync(PlaceAsync, spare);
 
@@ -105,4 +124,143 @@ internal sealed partial class RedlockLeaseStore
         + (Array.Exists(_voters, static voter => voter.Status == VoterStatus.Young) ? NewInstallationHint : "");
 
     private TimeSpan TimeoutFor(TimeSpan ttl) => RedlockQuorum.NodeTimeout(_options.NodeTimeout, ttl);
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<StoreReply> PlaceAsync(LockKey key, StoreEffect effect)
+    {
+        _cleanup.Stop(effect.Lease);
+        var attempts = _contention.Resume(key, effect);
+        var timeout = await TimeForVoteAsync(TimeoutFor(effect.Ttl), effect.Ttl).ConfigureAwait(false);
+        var started = _time.Monotonic();
+        var round = RedlockRound.Start(_masters, _commands.Place(key, effect), timeout, _heal);
+        var won = await round.DecideAsync(static quorum => quorum.IsWon).ConfigureAwait(false);
+        _hasVoted = true;
+        var duration = _time.Monotonic() - started;
+        if (won && RedlockQuorum.Validity(effect.Ttl, duration) > TimeSpan.Zero)
+        {
+            return StoreReply.Done;
+        }
+
+        if (effect.Old.IsOfGroup && effect.Lease.IsIn(effect.Old))
+        {
+            // The votes of a failed upgrade stay, because they replaced those of a reader that still holds the lock.
+            // After an unknown outcome the next extension restores their old id.
+            return round.Read(Refusal) is { Refusal.Kind: StoreRefusalKind.FenceTooLow } tooLow
+                ? tooLow
+                : Unanswered(round);
+        }
+
+        var unsure = round.Read(quorum => _masters.Where((_, at) => !quorum.HasRefused(at)).ToArray());
+        var votesLeft = await _cleanup.RunAsync(unsure, key, effect, timeout).ConfigureAwait(false);
+
+        // The cleanup has waited for every reply, even if the round was decided earlier.
+        var failed = round.Read(
+            quorum => new FailedRound(key, effect, quorum, _masters) { Duration = duration, Timeout = timeout });
+        return won || votesLeft >= Majority || failed.Voters.Length < Majority
+            ? Unanswered(round)
+            : await _contention.ResolveAsync(failed, attempts).ConfigureAwait(false);
+    }
+
+    public ValueTask<StoreReply> ReplaceAsync(LockKey key, StoreEffect effect) => PlaceAsync(key, effect);
+
+    /// <summary>Reports a refusal if a higher token may win the round, and otherwise an unknown outcome.</summary>
+    private static StoreReply Refusal(RedlockQuorum quorum) => quorum.IsCertainlyRefused && quorum.IsFenceTooLow
+        ? StoreReply.Refused(StoreRefusalKind.FenceTooLow, fence: quorum.HighestFence)
+        : StoreReply.Failed;
+
+    /// <summary>Extends a lease on a majority that still has it. Masters that lack it write it again, but count only
+    /// from the next extension on: fresh votes prove nothing about the time in between.</summary>
+    public async ValueTask<StoreReply> ExtendAsync(LockKey key, StoreEffect effect)
+    {
+        if (effect.Ttl == TimeSpan.Zero)
+        {
+            return await VerifyAsync(key, effect).ConfigureAwait(false);
+        }
+
+        var timeout = await TimeForVoteAsync(TimeoutFor(effect.Ttl), effect.Ttl).ConfigureAwait(false);
+        var started = _time.Monotonic();
+        var round = RedlockRound.Start(
+            _masters, _commands.Extend(key, effect, MissingLeasePolicy.Place), timeout);
+        var (won, refused) = await round.DecideAsync(static quorum => (quorum.IsWon, quorum.IsCertainlyRefused))
+            .ConfigureAwait(false);
+        _hasVoted = true;
+        if (won && RedlockQuorum.Validity(effect.Ttl, _time.Monotonic() - started) > TimeSpan.Zero)
+        {
+            return StoreReply.Done;
+        }
+
+        if (won || !refused)
+        {
+            return Unanswered(round);
+        }
+
+        if (effect.Old.IsOfGroup && round.Read(Refusal) is { Refusal.Kind: StoreRefusalKind.FenceTooLow } behind)
+        {
+            // The lease exists under its former id. The actor asks again with the higher token.
+            return behind;
+        }
+
+        // The lease is definitely lost, and its remaining votes must not block other clients.
+        await _cleanup.RunAsync(_masters, key, effect, timeout).ConfigureAwait(false);
+        return StoreReply.Refused(StoreRefusalKind.Absent, fence: round.Read(static quorum => quorum.KnownFence));
+    }
+
+    /// <summary>Checks that a majority still has the lease, without changing it.</summary>
+    private async ValueTask<StoreReply> VerifyAsync(LockKey key, StoreEffect effect)
+    {
+        var timeout = await TimeForVoteAsync(_options.NodeTimeout, _options.CommandTimeout).ConfigureAwait(false);
+        var round = RedlockRound.Start(_masters, _commands.Extend(key, effect, MissingLeasePolicy.Refuse), timeout);
+        return await round.DecideAsync(quorum => quorum switch
+        {
+            { IsWon: true } => StoreReply.Done,
+            { IsCertainlyRefused: true } => StoreReply.Refused(StoreRefusalKind.Absent, fence: quorum.KnownFence),
+            _ => StoreReply.Unanswered(Why(quorum.Causes)),
+        }).ConfigureAwait(false);
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<StoreReply> RemoveAsync(LockKey key, StoreEffect effect)
+    {
+        var removal = effect switch
+        {
+            { IsRevoke: true } => _commands.Revoke(key, effect),
+            { UnsharedEpoch: 0 } => _commands.Remove(key, effect.Lease, effect.OldLeftAtMost, epoch: effect.OldEpoch),
+            _ => _commands.Release(key, effect),
+        };
+
+        // A refusal counts as success, because the lease is gone from that master either way.
+        var round = RedlockRound.Start(_masters, removal, _options.NodeTimeout, refusalIsDone: true);
+        return await round.DecideAsync(static quorum => quorum.IsWon).ConfigureAwait(false)
+            ? StoreReply.Done
+            : Unanswered(round);
+    }
+
+    /// <summary>Gets the timeout of a vote. The first vote waits until a majority can vote, and gets the timeout of a
+    /// single Redis. The usual one is too short for connecting and for cold code, and a program that tries once has no
+    /// second vote.</summary>
+    /// <param name="usual">The timeout of later votes.</param>
+    /// <param name="most">The longest timeout that is of any use.</param>
+    private async ValueTask<TimeSpan> TimeForVoteAsync(TimeSpan usual, TimeSpan most)
+    {
+        if (_hasVoted)
+        {
+            return usual;
+        }
+
+        await _connecting.Value.ConfigureAwait(false);
+        var first = _masters.Select(TimeForCommand).Append(most).Min();
+        return first > usual ? first : usual;
+    }
+
+    private TimeSpan TimeForCommand(RedisMaster master) => master.TimeFor(_options.CommandTimeout);
+
+    private async Task ConnectAsync()
+    {
+        var asked = _masters.Zip(_voters, (master, voter) => voter.GetStatusAsync(TimeForCommand(master)).AsTask())
+            .ToList();
+        while (asked.Count > 0 && _voters.Count(static voter => voter.Status == VoterStatus.Voter) < Majority)
+        {
+            asked.Remove(await Task.WhenAny(asked).ConfigureAwait(false));
+        }
+    }
 }

@@ -1,16 +1,20 @@
 using LockActors.Actors;
 using LockActors.Engine;
+using Microsoft.Extensions.Logging;
 
 namespace LockActors.Redis.Redlock;
 
-internal sealed partial class RedlockLeaseStore
+/// <summary>Removes keys from the masters of a quorum that last longer than any lease can, as they do after a master's
+/// clock went back.</summary>
+internal sealed class OverlongKeyRemover(
+    RedisMaster[] masters, RedisCommands commands, RedisLeaseOptions options, ILogger log)
 {
     /// <summary>Removes overlong keys on every master separately, because each has its own clock.</summary>
-    public async ValueTask<StoreReply> RemoveOverlongAsync(LockKey key, StoreEffect effect)
+    public async ValueTask<StoreReply> RemoveAsync(LockKey key, StoreEffect effect)
     {
-        var removal = _commands.RemoveOverlong(key, effect.Longest, "");
+        var removal = commands.RemoveOverlong(key, effect.Longest, "");
         var replies = await Task.WhenAll(
-            _masters.Select(master => master.RunAsync(removal, _options.CommandTimeout).AsTask()))
+            masters.Select(master => master.RunAsync(removal, options.CommandTimeout).AsTask()))
             .ConfigureAwait(false);
         if (replies.Any(static reply => reply.Answer == MasterResultCode.Done))
         {
@@ -18,34 +22,34 @@ internal sealed partial class RedlockLeaseStore
         }
 
         var refused = replies.Count(static reply => reply.IsRefusal);
-        return refused > _masters.Length / 2 ? StoreReply.Refused(StoreRefusalKind.Absent) : StoreReply.Failed;
+        return refused > masters.Length / 2 ? StoreReply.Refused(StoreRefusalKind.Absent) : StoreReply.Failed;
     }
 
     /// <summary>Removes an overlong key from a minority master, which would otherwise withhold its vote unnoticed until
     /// another master fails. That is safe once a majority has granted this lease, because no other value can have a
     /// holder.</summary>
-    private void Heal(RedlockRound round, int master, MasterReply reply)
+    public void Heal(RedlockRound round, int master, MasterReply reply)
     {
         var longest = round.Command.Longest;
         if (longest > TimeSpan.Zero && reply.Answer == MasterResultCode.HeldByOther
             && reply.HeldFor > longest && reply.HeldFor < TimeSpan.MaxValue)
         {
-            HealLater(round, _masters[master], round.Command.Key, longest);
+            HealLater(round, masters[master], round.Command.Key, longest);
         }
     }
 
     private void HealLater(RedlockRound round, RedisMaster master, LockKey key, TimeSpan longest) => BackgroundWork.Run(
-        () => HealAsync(round, master, key, longest), error => _log.CleanupFailed(error, key));
+        () => HealAsync(round, master, key, longest), error => log.CleanupFailed(error, key));
 
     private async Task HealAsync(RedlockRound round, RedisMaster master, LockKey key, TimeSpan longest)
     {
         var won = await round.DecideAsync(static quorum => quorum.IsWon).ConfigureAwait(false);
         if (won
-            && await master.LoadAsync(_commands.Load(key), _options.CommandTimeout).ConfigureAwait(false) is { } state
+            && await master.LoadAsync(commands.Load(key), options.CommandTimeout).ConfigureAwait(false) is { } state
             && state.Left > longest)
         {
-            _log.MasterOverlong(master.Name, key, state.Left, longest);
-            await master.RunAsync(_commands.RemoveOverlong(key, longest, state.Held), _options.CommandTimeout)
+            log.MasterOverlong(master.Name, key, state.Left, longest);
+            await master.RunAsync(commands.RemoveOverlong(key, longest, state.Held), options.CommandTimeout)
                 .ConfigureAwait(false);
         }
     }

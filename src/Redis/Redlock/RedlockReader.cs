@@ -3,7 +3,9 @@ using LockActors.Engine;
 
 namespace LockActors.Redis.Redlock;
 
-internal sealed partial class RedlockLeaseStore
+/// <summary>Reads the state of a lock from the masters of a quorum, and combines their replies.</summary>
+internal sealed class RedlockReader(
+    RedisMaster[] masters, RedisCommands commands, RedisLeaseOptions options, TimeProvider time)
 {
     /// <summary>How often the masters are read while a lease has a majority only if silent masters have it
     /// too.</summary>
@@ -11,25 +13,24 @@ internal sealed partial class RedlockLeaseStore
 
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(10);
 
+    private int Majority => (masters.Length / 2) + 1;
+
     /// <summary>Reads the lock from the masters. The votes of a failed round disappear quickly and a lease does not, so
     /// an ambiguous result is read again for a third of a second.</summary>
     public async ValueTask<StoredState> LoadAsync(LockKey key)
     {
-        var load = _commands.Load(key);
+        var load = commands.Load(key);
         var pause = FirstPause;
         for (var reads = 1; ; reads++)
         {
             var states = await AskAllAsync(load).ConfigureAwait(false);
-            var state = Judge(states, _masters.Length);
+            var state = Judge(states, masters.Length);
             if (state.Lease is not { } lease || reads == MaxReads || VotesFor(lease.Lease, states) >= Majority)
             {
-                return state.IsKnown
-                    ? state
-                    : StoredState.Unanswered(
-                        Why([.. _voters.Select(static voter => voter.WhyNoVote()).OfType<string>()]));
+                return state;
             }
 
-            await Task.Delay(pause, _time).ConfigureAwait(false);
+            await Task.Delay(pause, time).ConfigureAwait(false);
             pause *= 2;
         }
     }
@@ -38,9 +39,10 @@ internal sealed partial class RedlockLeaseStore
     /// so it has the longer command timeout.</summary>
     private async Task<MasterState[]> AskAllAsync(LeaseCommand load)
     {
-        var asked = _masters.Select(master => master.LoadAsync(load, TimeForCommand(master)).AsTask()).ToList();
+        var asked = masters.Select(master => master.LoadAsync(load, master.TimeFor(options.CommandTimeout)).AsTask())
+            .ToList();
         var all = Task.WhenAll(asked);
-        await Task.WhenAny(all, Task.Delay(_options.NodeTimeout, _time)).ConfigureAwait(false);
+        await Task.WhenAny(all, Task.Delay(options.NodeTimeout, time)).ConfigureAwait(false);
         while (!all.IsCompleted && Answers().Length < Majority)
         {
             // Every task may be complete a moment before their combined task is.
@@ -59,18 +61,18 @@ internal sealed partial class RedlockLeaseStore
     /// <summary>How much longer a third-party client holds the key on a majority of the masters.</summary>
     public async ValueTask<TimeSpan?> LookOutsideAsync(LockKey key)
     {
-        var load = _commands.Load(key);
+        var load = commands.Load(key);
         var states = await Task.WhenAll(
-            _masters.Select(master => master.LoadAsync(load, _options.NodeTimeout).AsTask())).ConfigureAwait(false);
+            masters.Select(master => master.LoadAsync(load, options.NodeTimeout).AsTask())).ConfigureAwait(false);
         return MasterState.OutsideOn(states.OfType<MasterState>(), Majority);
     }
 
     /// <summary>Combines the masters' states. A lease that cannot have a majority was never granted, or is being
     /// removed. One that may have a majority, counting silent masters, is restored, and its next extension
     /// decides.</summary>
-    internal static StoredState Judge(IReadOnlyList<MasterState> states, int masters)
+    public static StoredState Judge(IReadOnlyList<MasterState> states, int masterCount)
     {
-        var majority = (masters / 2) + 1;
+        var majority = (masterCount / 2) + 1;
         if (states.Count < majority)
         {
             return StoredState.Unknown;
@@ -79,7 +81,7 @@ internal sealed partial class RedlockLeaseStore
         var fence = states.Max(state => FenceRecord.TokenOf(state.Fence));
         var lease = states.Where(state => state.Held.Length > 0)
             .GroupBy(state => state.Held)
-            .Where(votes => votes.Count() + masters - states.Count >= majority)
+            .Where(votes => votes.Count() + masterCount - states.Count >= majority)
             .OrderByDescending(votes => votes.Count())
             .Select(votes => Restore([.. votes], majority))
             .FirstOrDefault();
