@@ -6,13 +6,11 @@ using Microsoft.Playwright;
 
 namespace LockActors.Server.Tests.Dashboard;
 
-/// <summary>Takes the pictures of the four pages, as test output, and into docs/images when LOCKACTORS_SCREENSHOTS is
-/// set.</summary>
+/// <summary>Renders every view with invented data, and keeps the pictures as test output. The pictures of the manual
+/// come from <see cref="ManualPicturesTests"/>.</summary>
 [Collection(PageCollection.Name)]
 public sealed class ScreenshotTests(Browser browser)
 {
-    private const int LargestImage = 200_000;
-
     [ChromiumFact]
     [Trait(TestLength.Name, TestLength.Long)]
     public async Task Pages_WithSomethingToShow_LookAsTheyShould()
@@ -51,37 +49,6 @@ public sealed class ScreenshotTests(Browser browser)
         await crowd;
     }
 
-    private static async Task ShootAsync(OpenPage open, string name, string hash)
-    {
-        await open.GoAsync("#/none");
-        await open.GoAsync(hash);
-        await Assertions.Expect(open.Find(".skeleton:visible")).ToHaveCountAsync(0);
-        await Assertions.Expect(open.Find("main")).Not.ToContainTextAsync("Loading");
-        if (await open.Find(".feed").CountAsync() > 0)
-        {
-            await Assertions.Expect(open.Find(".feed .event").First).ToBeVisibleAsync();
-        }
-
-        if (await open.Find("#limits").CountAsync() > 0)
-        {
-            await Assertions.Expect(open.Find("#limits")).ToBeVisibleAsync();
-        }
-
-        var image = await open.Page.ScreenshotAsync();
-        Assert.InRange(image.Length, 5_000, LargestImage);
-        foreach (var folder in Folders())
-        {
-            Directory.CreateDirectory(folder);
-            await File.WriteAllBytesAsync(Path.Combine(folder, $"{name}.png"), image);
-        }
-    }
-
-    private static IEnumerable<string> Folders()
-    {
-        yield return Path.Combine(AppContext.BaseDirectory, "screenshots");
-        if (Environment.GetEnvironmentVariable("LOCKACTORS_SCREENSHOTS") is { Length: > 0 } folder)
-        {
-            yield return folder;
-        }
-    }
+    private static Task ShootAsync(OpenPage open, string name, string hash) =>
+        Screenshot.SaveAsync(open, hash, Path.Combine(AppContext.BaseDirectory, "screenshots", $"{name}.png"));
 }

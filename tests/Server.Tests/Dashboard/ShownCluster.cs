@@ -3,7 +3,7 @@ using LockActors.Monitoring;
 namespace LockActors.Server.Tests.Dashboard;
 
 /// <summary>A monitor of one process that shows a healthy cluster of three silos and five masters, and five minutes of
-/// history, for the pictures.</summary>
+/// history, so that a test of the layout has something to render.</summary>
 internal sealed class ShownCluster(ILockMonitor monitor) : ILockMonitor
 {
     public async ValueTask<LockOverview> OverviewAsync(CancellationToken cancellationToken)

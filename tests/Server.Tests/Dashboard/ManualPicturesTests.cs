@@ -1,0 +1,39 @@
+using LockActors.TestKit;
+using Microsoft.Playwright;
+
+namespace LockActors.Server.Tests.Dashboard;
+
+/// <summary>Replaces the pictures in docs/images with those of a running <c>./run.sh --silos 3 --demo</c>.
+/// docs/CONTRIBUTING.md has the commands.</summary>
+[Collection(PageCollection.Name)]
+public sealed class ManualPicturesTests(Browser browser)
+{
+    private const string DemoLock = "#/locks/demo%2Fnightly-report";
+
+    /// <summary>The tests run in artifacts/bin/PROJECT/CONFIGURATION.</summary>
+    private static readonly string Folder = Path.Combine(AppContext.BaseDirectory, "../../../..", "docs", "images");
+
+    [PicturesFact]
+    [Trait(TestLength.Name, TestLength.Long)]
+    public async Task Pictures_OfARunningDemo_ReplaceThoseOfTheManual()
+    {
+        var server = PicturesFactAttribute.Server!;
+
+        // The server records events only while a stream is open, so the first page stays open.
+        await using var open = await OpenPage.OpenAsync(browser, server, "#/events");
+        await open.Expect(".feed .event >> nth=30").ToBeAttachedAsync();
+
+        await SaveAsync(open, "overview", "#/");
+        await SaveAsync(open, "locks", "#/locks");
+        await SaveAsync(open, "lock", DemoLock);
+        await SaveAsync(open, "events", "#/events");
+        await SaveAsync(open, "cluster", "#/cluster");
+        await open.PaintAsync(ColorScheme.Dark);
+        await SaveAsync(open, "overview-dark", "#/");
+
+        open.HasNoComplaints();
+    }
+
+    private static Task SaveAsync(OpenPage open, string name, string hash) =>
+        Screenshot.SaveAsync(open, hash, Path.Combine(Folder, $"{name}.png"));
+}
