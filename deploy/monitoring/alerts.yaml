@@ -1,5 +1,5 @@
-# Rules for Prometheus, over the /metrics of the silos. The runbook is docs/OPERATIONS.md; put the address at which your
-# team reads it before each path: sed -i 's|runbook_url: |&https://wiki.example/lockactors/|' alerts.yaml
+# Prometheus alert rules for the /metrics of the silos. Each rule links to docs/RUNBOOK.md. To turn those paths into the
+# URLs of your own copy, run: sed -i 's|runbook_url: |&https://wiki.example/lockactors/|' alerts.yaml
 groups:
   - name: lockactors
     rules:
@@ -7,55 +7,55 @@ groups:
         expr: max(max_over_time(lockactors_hold_longest_seconds{lock_contended="true"}[5m])) > 900
         labels: { severity: critical }
         annotations:
-          summary: "Requests wait for a lock that is not released for {{ humanizeDuration $value }}."
-          runbook_url: docs/OPERATIONS.md#lockstuck
+          summary: "Requests are waiting for a lock that has been held for {{ humanizeDuration $value }}."
+          runbook_url: docs/RUNBOOK.md#lockstuck
       - alert: LocksLost
         expr: sum by (lock_reason) (increase(lockactors_leases_lost_total{lock_reason!="revoked"}[10m])) > 0
         labels: { severity: warning }
         annotations:
           summary: "Holders lost locks that they had not released ({{ $labels.lock_reason }})."
-          runbook_url: docs/OPERATIONS.md#lockslost
+          runbook_url: docs/RUNBOOK.md#lockslost
       - alert: LockServiceAbsent
         expr: absent(lockactors_leases_held)
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: No lock silo tells its metrics.
-          runbook_url: docs/OPERATIONS.md#lockserviceabsent
+          summary: No lock silo reports metrics.
+          runbook_url: docs/RUNBOOK.md#lockserviceabsent
       - alert: LockSiloMissing
         expr: up == 0 and on (job) max_over_time(lockactors_leases_held[1h])
         for: 1m
         labels: { severity: warning }
         annotations:
           summary: "The lock silo {{ $labels.instance }} does not answer."
-          runbook_url: docs/OPERATIONS.md#locksilomissing
+          runbook_url: docs/RUNBOOK.md#locksilomissing
       - alert: LockSiloNotReady
         expr: sum by (lock_check) (lockactors_checks_failing) > 0
         for: 30s
         labels: { severity: critical }
         annotations:
           summary: "Lock silos are not ready: the check {{ $labels.lock_check }} fails on {{ $value }}."
-          runbook_url: docs/OPERATIONS.md#locksilonotready
+          runbook_url: docs/RUNBOOK.md#locksilonotready
       - alert: LockStoreFails
         expr: sum(rate(lockactors_store_errors_total[5m])) > 0 or sum(lockactors_checks_failing{lock_check="store"}) > 0
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: The lease store does not answer, or refuses; new locks are unavailable until it does.
-          runbook_url: docs/OPERATIONS.md#lockstorefails
+          summary: The lease store does not answer or rejects writes, so no new locks are granted.
+          runbook_url: docs/RUNBOOK.md#lockstorefails
       - alert: LockStoreSlow
         expr: histogram_quantile(0.99, sum by (le) (rate(lockactors_store_duration_seconds_bucket[5m]))) > 0.25
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: One change in a hundred takes the lease store more than 250 ms.
-          runbook_url: docs/OPERATIONS.md#lockstoreslow
+          summary: The p99 latency of the lease store is above 250 ms.
+          runbook_url: docs/RUNBOOK.md#lockstoreslow
       - alert: LockCertificateEnds
         expr: min by (lock_certificate) (lockactors_certificate_remaining_seconds) < 14 * 86400
         labels: { severity: warning }
         annotations:
           summary: "A certificate of the lock servers expires in {{ humanizeDuration $value }} ({{ $labels.lock_certificate }})."
-          runbook_url: docs/OPERATIONS.md#lockcertificateends
+          runbook_url: docs/RUNBOOK.md#lockcertificateends
       - alert: LockWaitsLong
         expr: >-
           max(lockactors_wait_longest_seconds) > 900
@@ -64,4 +64,4 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Requests wait {{ humanizeDuration $value }} for a lock."
-          runbook_url: docs/OPERATIONS.md#lockwaitslong
+          runbook_url: docs/RUNBOOK.md#lockwaitslong

@@ -1,6 +1,6 @@
 namespace LockActors.Architecture.Tests;
 
-/// <summary>The one-way arrows between projects, docs/CONTRIBUTING.md, "How it is built".</summary>
+/// <summary>The one-way arrows between projects, docs/ARCHITECTURE.md, "Projects".</summary>
 internal static class Arrows
 {
     private const string OrleansPackages = "Microsoft.Orleans.";

@@ -2,10 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace LockActors.Architecture.Tests;
 
-/// <summary>docs/OPERATIONS.md lists every instrument, span and log event of the code, and no other.</summary>
+/// <summary>docs/TELEMETRY.md lists every instrument, span and log event of the code, and no other.</summary>
 public sealed partial class TelemetryTests
 {
-    private const string Document = "docs/OPERATIONS.md";
+    private const string Document = "docs/TELEMETRY.md";
 
     [Fact]
     public void Instruments_AreThoseOfTheDocument() => Compare(PublicNames.Instrument(), InstrumentRow());

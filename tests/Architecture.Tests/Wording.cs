@@ -2,10 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace LockActors.Architecture.Tests;
 
-/// <summary>docs/CONTRIBUTING.md, "Words": what a text for people does not say.</summary>
+/// <summary>docs/CONTRIBUTING.md, "Write documentation": what a text for people does not say.</summary>
 internal static partial class Wording
 {
-    /// <summary>Decisions are history, and the glossary itself names what to avoid.</summary>
+    /// <summary>These files name the phrases to avoid.</summary>
     private static readonly string[] Exempt = ["docs/CONTRIBUTING.md", "tests/Architecture.Tests/Wording"];
 
     private static readonly string[] Folders =

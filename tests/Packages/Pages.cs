@@ -1,10 +1,10 @@
 namespace LockActors.Packages;
 
-/// <summary>The C# of pages whose blocks are parts of applications: an application for each page. That of the
-/// guide also has the Orleans page and the README, which need the same packages.</summary>
+/// <summary>The C# blocks of the manual, as one application for each group of pages that need the same
+/// packages.</summary>
 internal static class Pages
 {
-    /// <summary>What the shorter blocks of the guide are about.</summary>
+    /// <summary>The database context that the blocks on fencing use.</summary>
     private const string Shop =
         """
         using Microsoft.EntityFrameworkCore;
@@ -22,10 +22,23 @@ internal static class Pages
         }
         """;
 
+    private static readonly string[] MigrationPages = ["MIGRATING"];
+    private static readonly string[] ServerPages = ["ASPIRE", "EMBEDDING", "SECURITY"];
+
+    /// <summary>All other pages, so that a new page is compiled too. <see cref="TutorialTests"/> has the
+    /// tutorial.</summary>
+    private static readonly string[] ClientPages =
+    [
+        .. Directory.GetFiles(Path.Combine(Source.Root, "docs"), "*.md")
+            .Select(static path => Path.GetFileNameWithoutExtension(path))
+            .Except([.. MigrationPages, .. ServerPages, "TUTORIAL"]).Order(StringComparer.Ordinal),
+    ];
+
     public static IReadOnlyList<Application> Applications { get; } =
     [
         Of(
-            "GUIDE",
+            "Client",
+            [.. BlocksOf(ClientPages), .. Source.ReadmeFragments()],
             "ILockClient locks, IServiceCollection services, IConfiguration configuration, DbConnection connection, "
                 + "Shop shop, string postgres, IHostApplicationBuilder builder, string redis, IGrainFactory grains",
             [
@@ -38,12 +51,14 @@ internal static class Pages
             "Microsoft.Orleans.Clustering.Redis 10.4.2", "Npgsql.EntityFrameworkCore.PostgreSQL 10.0.3",
             "Microsoft.Extensions.TimeProvider.Testing 10.0.0", "xunit 2.9.3"),
         Of(
-            "MIGRATING",
+            "Migration",
+            BlocksOf(MigrationPages),
             "IServiceCollection services",
             ["Medallion.Threading", "Medallion.Threading.Redis", "StackExchange.Redis"],
             "LockActors", "LockActors.DistributedLock", "DistributedLock.Redis 1.1.1"),
         Of(
-            "OPERATIONS",
+            "Server",
+            BlocksOf(ServerPages),
             "WebApplicationBuilder builder, WebApplication app, X509Certificate2 certificate, "
                 + "Func<X509Certificate2?, bool> IsOfOurAuthority",
             ["System.Security.Cryptography.X509Certificates", "Orleans.Configuration", "Orleans.Connections.Security"],
@@ -51,12 +66,15 @@ internal static class Pages
             "Microsoft.Orleans.Clustering.Redis 10.4.2", "Microsoft.Orleans.Connections.Security 10.4.2"),
     ];
 
+    private static IEnumerable<string> BlocksOf(string[] pages) =>
+        pages.SelectMany(static page => Source.BlocksOf($"docs/{page}.md"));
+
     /// <summary>A block that begins with a using is a file as it stands; any other one is what a method does.</summary>
-    private static Application Of(string page, string parameters, string[] usings, params string[] packages)
+    private static Application Of(
+        string name, IEnumerable<string> shown, string parameters, string[] usings, params string[] packages)
     {
         // An app host has an SDK of its own; AspireTests compile one, and SchedulerTests what needs a scheduler.
-        var blocks = Source.BlocksOf($"docs/{page}.md")
-            .Concat(page == "GUIDE" ? [.. Source.BlocksOf("docs/ORLEANS.md"), .. Source.ReadmeFragments()] : [])
+        var blocks = shown
             .Where(static block => !block.Contains("Projects.", StringComparison.Ordinal))
             .Where(static block => !SchedulerTests.IsRecipe(block)).ToList();
         var files = blocks.Index().ToDictionary(
@@ -70,7 +88,7 @@ internal static class Pages
         }
 
         files.Add("Shop.cs", parameters.Contains(nameof(Shop), StringComparison.Ordinal) ? Shop : "");
-        return new Application($"Page.{page}", Application.Web, packages) { Files = files };
+        return new Application($"Page.{name}", Application.Web, packages) { Files = files };
     }
 
     internal static string Method(int index, string block, string parameters, string[] usings) =>

@@ -16,7 +16,7 @@ internal static partial class Source
     /// <summary>The whole programs of the README as they stand.</summary>
     public static IReadOnlyList<string> CSharpBlocks() => [.. BlocksOf("README.md").Where(IsFile)];
 
-    /// <summary>The other C# of the README, which needs the variables of the guide.</summary>
+    /// <summary>The other C# of the README, which needs the variables of <see cref="Pages"/>.</summary>
     public static IReadOnlyList<string> ReadmeFragments() =>
         [.. BlocksOf("README.md").Where(static block => !IsFile(block))];
 

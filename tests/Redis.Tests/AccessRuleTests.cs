@@ -4,7 +4,7 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis.Tests;
 
-/// <summary>The access rules that docs/OPERATIONS.md gives for a Redis user of the service's own.</summary>
+/// <summary>The access rules that docs/REDIS.md gives for a Redis user of the service's own.</summary>
 public sealed class AccessRuleTests
 {
     /// <summary>As it stands there.</summary>
@@ -155,10 +155,10 @@ public sealed class AccessRuleTests
             folder = folder.Parent!;
         }
 
-        var operations = File.ReadAllText(Path.Combine(folder.FullName, "docs", "OPERATIONS.md"));
+        var page = File.ReadAllText(Path.Combine(folder.FullName, "docs", "REDIS.md"));
 
-        Assert.Contains($"\n{Documented}\n", operations, StringComparison.Ordinal);
-        Assert.Contains($"\n{DocumentedOfSentinel}\n", operations, StringComparison.Ordinal);
+        Assert.Contains($"\n{Documented}\n", page, StringComparison.Ordinal);
+        Assert.Contains($"\n{DocumentedOfSentinel}\n", page, StringComparison.Ordinal);
     }
 
     private static RedisLeaseOptions AsUser(RedisLeaseOptions options) => options with

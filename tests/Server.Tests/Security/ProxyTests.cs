@@ -31,7 +31,7 @@ public sealed class ProxyTests
             line => Assert.Contains("; secure", line, StringComparison.OrdinalIgnoreCase));
     }
 
-    /// <summary>The section of docs/OPERATIONS.md as it stands, but for its port and files; with a prefix as the text
+    /// <summary>The section of docs/SECURITY.md as it stands, but for its port and files; with a prefix as the text
     /// below it says.</summary>
     [NginxTheory]
     [InlineData("/")]
