@@ -1,14 +1,14 @@
-# Five Redis masters, three silos, one demo client. The page and the API of each silo are published on this machine's
-# loopback only: http://127.0.0.1:8080, :8081, :8082. They take an API key, made once and kept in .env:
+# Runs five Redis masters, three silos and a demo client. The dashboard and the API of each silo are published only on
+# loopback: http://127.0.0.1:8080, :8081 and :8082. They need an API key. These commands store one in .env, and start:
 #   docker build --target lockctl --build-arg REGISTRY=HOST/ -t lockactors-lockctl -f deploy/docker/Dockerfile .
 #   docker run --rm lockactors-lockctl key new --role admin --name compose |
 #     sed "1s/.*/COMPOSE_API_KEY='&'/; 2s/.*/COMPOSE_KEY_LINE='&'/" > .env
-#   REGISTRY=HOST/ docker-compose up --build    # REGISTRY: where the official .NET images are; see deploy/docker
+#   REGISTRY=HOST/ docker-compose up --build    # HOST is the registry of the official .NET images
 version: "3.8"
 
 x-redis: &redis
   image: ${REDIS_IMAGE:-redis:8}
-  # Every change is on disk before it is answered: a master that restarts has forgotten nothing, so it may vote at once.
+  # Redis flushes every write before it replies, so a restarted master has lost nothing and may vote at once.
   command: ["redis-server", "--appendonly", "yes", "--appendfsync", "always", "--save", ""]
   networks: [redis]
   restart: unless-stopped
@@ -37,7 +37,7 @@ x-silo: &silo
     LOCKACTORS_DRAIN__TIMEOUT: 30s
   networks: [redis, silos]
   restart: unless-stopped
-  # Longer than the drain may take.
+  # This is longer than a graceful shutdown may take.
   stop_grace_period: 40s
   depends_on:
     redis-1: { condition: service_healthy }
@@ -68,7 +68,7 @@ services:
     environment:
       LOCKACTORS_SERVER: http://silo-1:8080
       LOCKACTORS_API_KEY: ${COMPOSE_API_KEY:?is the first line of 'lockctl key new'; see docker-compose.yml}
-    # Takes the same lock again and again, so that there is something to look at.
+    # The client takes one lock in a loop, so that the dashboard has something to show.
     entrypoint: ["bash", "-c"]
     command: ["while true; do dotnet /app/lockctl.dll run demo/nightly -- sleep 3; sleep 1; done"]
     init: true

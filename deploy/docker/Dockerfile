@@ -1,6 +1,6 @@
-# One file, two targets: silo and lockctl. From the root of the repository:
+# This file has two targets, silo and lockctl. Build them from the root of the repository:
 #   docker build --target silo --build-arg REGISTRY=HOST/ -t lockactors-silo -f deploy/docker/Dockerfile .
-# REGISTRY is where the official .NET images are to be had, with a slash at its end; empty when the plain names resolve.
+# REGISTRY is the registry of the official .NET images, with a trailing slash. Leave it empty if plain names resolve.
 ARG REGISTRY=
 ARG DOTNET_VERSION=10.0
 
@@ -9,7 +9,7 @@ WORKDIR /source
 COPY . .
 
 FROM source AS build-silo
-# Compiled ahead for this platform, so that a new silo grants its first lock sooner.
+# The silo is compiled ahead of time for this platform, so that a new silo grants its first lock sooner.
 RUN dotnet publish src/Silo -c Release --use-current-runtime --no-self-contained -p:PublishReadyToRun=true -o /publish
 
 FROM source AS build-lockctl
@@ -18,13 +18,13 @@ RUN dotnet publish src/Cli -c Release -o /publish
 FROM ${REGISTRY}dotnet/aspnet:${DOTNET_VERSION} AS server
 WORKDIR /app
 COPY --chmod=755 deploy/docker/healthy.sh ./
-# Ports of the official images' own user, who is not root, are above 1024. A container's callers are not on its own
-# machine, so it needs an API key (LOCKACTORS_AUTH__KEYFILE or LOCKACTORS_AUTH__KEYS) and does not start without one.
+# The image runs as an unprivileged user, so its ports are above 1024. Callers of a container do not count as local,
+# so the silo needs an API key (LOCKACTORS_AUTH__KEYFILE or LOCKACTORS_AUTH__KEYS) and does not start without one.
 ENV LOCKACTORS_HTTP__ADDRESS=0.0.0.0 LOCKACTORS_HTTP__PORT=8080
 EXPOSE 8080
 STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=5s --timeout=4s --start-period=60s --retries=3 CMD ["./healthy.sh"]
-# Without Redis: mount a volume at /data, and set LOCKACTORS_STORE__PATH=/data/locks.db.
+# To run without Redis, mount a volume at /data, and set LOCKACTORS_STORE__PATH=/data/locks.db.
 RUN install -d -o "$APP_UID" /data
 USER $APP_UID
 

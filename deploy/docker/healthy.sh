@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Whether the server in this container is ready. The official images hold no HTTP client, but they hold bash and openssl.
+# Checks that the server in this container is ready. The official images have no HTTP client, only bash and openssl.
 set -u
 port=${LOCKACTORS_HTTP__PORT:-8080}
 
@@ -16,7 +16,7 @@ plain() {
   exec 3<>"/dev/tcp/127.0.0.1/$port" && ask >&3 && is_ready <&3
 }
 
-# Whose certificate it is does not matter on the way to itself.
+# The certificate is not verified, because the connection stays inside the container.
 encrypted() {
   ask | openssl s_client -quiet -connect "127.0.0.1:$port" 2>/dev/null | is_ready
 }

@@ -1,5 +1,5 @@
-# The base for an overlay of yours, or as it is: kubectl apply -k deploy/kubernetes
-# It waits for the secrets silo-keys and silo-tls; keys-secret.example.yaml and tls-secret.example.yaml say how to make them.
+# Use this as the base of your own overlay, or apply it directly: kubectl apply -k deploy/kubernetes
+# The silos wait for the secrets silo-keys and silo-tls. The two *-secret.example.yaml files show how to create them.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

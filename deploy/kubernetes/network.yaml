@@ -1,4 +1,4 @@
-# Who may talk to whom. Orleans trusts whoever reaches its ports, so silos and gateways are closed to all but those named.
+# Orleans trusts every client that reaches its ports, so these policies admit only the pods that they name.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -14,7 +14,7 @@ spec:
             matchLabels: { lockactors/cluster: member }
       ports:
         - { port: 11111 }
-    # Orleans clients: label their pods, in any namespace.
+    # Orleans clients in any namespace are admitted if their pods have this label.
     - from:
         - namespaceSelector: {}
           podSelector:

@@ -1,4 +1,4 @@
-# Five masters that know nothing of each other: a Redlock quorum. No replicas, no cluster mode (docs/OPERATIONS.md).
+# Five independent masters form a Redlock quorum, without replicas or cluster mode. See docs/REDIS.md.
 apiVersion: v1
 kind: Service
 metadata:
@@ -36,9 +36,9 @@ spec:
       containers:
         - name: redis
           image: redis:8
-          # Every change is on disk before it is answered, so a master that restarts has forgotten nothing.
-          # One that is full refuses new locks. Without maxmemory it would outgrow its limit, and be killed again and again;
-          # what is left between the two is for the copy that it makes to rewrite its file.
+          # Redis flushes every write before it replies, so a restarted master has lost nothing.
+          # A full master rejects new locks. Without maxmemory it would exceed the pod's limit and be killed repeatedly.
+          # The gap between the two limits is for the fork that rewrites the append-only file.
           args: ["redis-server", "--appendonly", "yes", "--appendfsync", "always", "--save", "",
             "--maxmemory", "256mb", "--maxmemory-policy", "noeviction"]
           ports:
@@ -63,7 +63,7 @@ spec:
         resources:
           requests: { storage: 1Gi }
 ---
-# A majority of five may be missing two; a drain of nodes takes one at a time.
+# A quorum of five tolerates two failures. A node drain may evict only one master at a time.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

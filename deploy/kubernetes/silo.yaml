@@ -4,12 +4,12 @@ metadata:
   name: silo
   namespace: lockactors
 data:
-  # API keys: keys-secret.example.yaml. A pod waits for the secret, and its events say so.
+  # See keys-secret.example.yaml. A pod does not start until that secret exists.
   LOCKACTORS_AUTH__KEYFILE: /keys/keys
   LOCKACTORS_STORE__KIND: redlock
   LOCKACTORS_STORE__MASTERS: >-
     redis-0.redis:6379,redis-1.redis:6379,redis-2.redis:6379,redis-3.redis:6379,redis-4.redis:6379
-  # Because the masters write every change to disk first; otherwise leave this out.
+  # This is safe only because the masters flush every write to disk. Otherwise remove it.
   LOCKACTORS_STORE__YOUNGMASTERS: allow
   LOCKACTORS_SILO__CLUSTERID: lockactors
   LOCKACTORS_SILO__SERVICEID: lockactors
@@ -29,7 +29,7 @@ metadata:
   namespace: lockactors
 spec:
   replicas: 3
-  # One silo more, then one fewer: a rolling upgrade never has fewer than three.
+  # A rolling upgrade starts a new silo before it stops an old one, so three are always running.
   strategy:
     type: RollingUpdate
     rollingUpdate: { maxSurge: 1, maxUnavailable: 0 }
@@ -41,7 +41,7 @@ spec:
       labels: { app: lockactors-silo, lockactors/cluster: member }
     spec:
       terminationGracePeriodSeconds: 45
-      # Variables that Kubernetes makes of the service's name would begin with LOCKACTORS_.
+      # Service link variables would begin with LOCKACTORS_, and the server would read them as settings.
       enableServiceLinks: false
       topologySpreadConstraints:
         - maxSkew: 1
@@ -98,7 +98,7 @@ spec:
         - name: tmp
           emptyDir: {}
 ---
-# HTTP for applications inside the cluster, each with an API key. Nothing is published outside; put an ingress of your own in front if needed.
+# The HTTP API for applications inside the cluster, which need an API key. Add your own ingress for outside access.
 apiVersion: v1
 kind: Service
 metadata:
@@ -106,13 +106,13 @@ metadata:
   namespace: lockactors
 spec:
   selector: { app: lockactors-silo }
-  # A login to the page counts on the silo that took it. An ingress needs an affinity of its own; or give all silos one
-  # folder of a shared volume in LOCKACTORS_AUTH__SESSIONKEYS.
+  # A dashboard login is valid only on the silo that issued it. An ingress needs its own session affinity, unless all
+  # silos share a folder in LOCKACTORS_AUTH__SESSIONKEYS.
   sessionAffinity: ClientIP
   ports:
     - { name: http, port: 80, targetPort: http }
 ---
-# Gateways, for Orleans clients that list them by DNS; clients that use Redis clustering need no service.
+# The gateways, for Orleans clients that find them through DNS. Clients that use Redis clustering do not need this.
 apiVersion: v1
 kind: Service
 metadata:

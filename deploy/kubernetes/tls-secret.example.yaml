@@ -1,6 +1,6 @@
-# What the secret with the silos' certificate looks like; make it from files instead of editing this:
+# An example of the secret with the silos' certificate. Create it from files instead of editing this example:
 #   kubectl -n lockactors create secret generic silo-tls --from-file=tls.crt --from-file=tls.key --from-file=ca.crt
-# The certificate serves both ends of a connection (extended key usage serverAuth and clientAuth); names do not matter.
+# The certificate needs the extended key usages serverAuth and clientAuth. Its host names are not checked.
 apiVersion: v1
 kind: Secret
 metadata:

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
-// An application with a page, health checks and a 404 of its own, and a lock server below /locks.
+// An application with its own home page, health checks and 404 response, which embeds a lock server at /locks.
 // dotnet run --project samples/LockActors.Samples.Embedding -- --urls http://127.0.0.1:8080
 var builder = WebApplication.CreateBuilder(args);
 builder.Services.AddLocalLockService();

@@ -3,10 +3,10 @@ using LockActors.Client;
 
 namespace LockActors.Samples.Guide;
 
-/// <summary>Resources that refuse writers whose token is older than one they have seen.</summary>
+/// <summary>Resources that reject a write whose fencing token is lower than one that they have seen.</summary>
 internal static class Fencing
 {
-    /// <summary>SQL: the condition makes the check and the write one step. False for a late writer.</summary>
+    /// <summary>Checks the token and writes in one SQL statement. Returns false for a stale lock holder.</summary>
     public static async Task<bool> WriteSqlAsync(
         DbConnection connection, string id, string state, FencingToken token, CancellationToken cancellationToken)
     {
@@ -18,21 +18,22 @@ internal static class Fencing
         return await command.ExecuteNonQueryAsync(cancellationToken) == 1;
     }
 
-    /// <summary>A file or blob: the token is in the name, so a late writer writes what no reader reads.</summary>
+    /// <summary>Puts the token into the name of a file or blob. Readers use the name with the highest token, so they
+    /// ignore what a stale lock holder writes.</summary>
     public static string BlobName(string name, FencingToken token) => $"{name}.{token.Value:D19}";
 
-    /// <summary>Two holders, of which the first is late.</summary>
+    /// <summary>Lets an earlier holder write after its successor. Returns true if that write was rejected.</summary>
     public static async Task<bool> ShowAsync(ILockClient locks)
     {
         var resource = new Resource();
         FencingToken late;
         await using (var first = await locks.AcquireAsync("fenced"))
         {
-            late = first.Token;
+            late = first.FencingToken;
         }
 
         await using var second = await locks.AcquireAsync("fenced");
-        return resource.TryWrite("new", second.Token) && !resource.TryWrite("late", late);
+        return resource.TryWrite("new", second.FencingToken) && !resource.TryWrite("late", late);
     }
 
     private static void Add(DbCommand command, string name, object value)

@@ -2,7 +2,7 @@ using LockActors.Client;
 using LockActors.Samples.Guide;
 using Microsoft.Extensions.DependencyInjection;
 
-// The examples of docs/GUIDE.md, over locks that live in this process.
+// Runs examples from docs/LOCKING.md, docs/PATTERNS.md and docs/FENCING.md, with in-process locks.
 var services = new ServiceCollection();
 services.AddLockClient(options => options.Acquire = options.Acquire with { Ttl = TimeSpan.FromSeconds(10) }).UseLocal();
 services.AddLockClient("reports").UseLocal();

@@ -8,7 +8,7 @@ internal static class Taking
     public static async Task AcquireAsync(ILockClient locks)
     {
         await using var handle = await locks.AcquireAsync("orders/42");
-        await WorkAsync(handle.Token, handle.LostToken);
+        await WorkAsync(handle.FencingToken, handle.LostToken);
     }
 
     public static async Task TryAsync(ILockClient locks)
@@ -19,7 +19,7 @@ internal static class Taking
             return; // Definitely not acquired: another client holds it.
         }
 
-        await WorkAsync(handle.Token, handle.LostToken);
+        await WorkAsync(handle.FencingToken, handle.LostToken);
     }
 
     public static async Task TimeOutAsync(ILockClient locks)
@@ -45,7 +45,7 @@ internal static class Taking
         }
         catch (OperationCanceledException)
         {
-            Console.WriteLine("The wait was cancelled; the place in the queue is gone.");
+            Console.WriteLine("The wait was cancelled, and the request left the queue.");
         }
     }
 
@@ -53,18 +53,20 @@ internal static class Taking
     {
         try
         {
-            await locks.RunAsync("orders/42", async (handle, token) => await WorkAsync(handle.Token, token));
+            await locks.RunAsync(
+                "orders/42",
+                async (handle, cancellationToken) => await WorkAsync(handle.FencingToken, cancellationToken));
         }
         catch (LockLostException error)
         {
-            Console.WriteLine($"The work was cut short: {error.Reason}.");
+            Console.WriteLine($"The lock was lost: {error.Reason}.");
         }
     }
 
     public static async Task SeveralAsync(ILockClient locks)
     {
         await using var set = await locks.AcquireAllAsync(["accounts/7", "accounts/3"]);
-        await WorkAsync(set["accounts/7"].Token, set.LostToken);
+        await WorkAsync(set["accounts/7"].FencingToken, set.LostToken);
     }
 
     public static async Task LeadAsync(ILockClient locks)
@@ -72,10 +74,10 @@ internal static class Taking
         var leading = new TaskCompletionSource<FencingToken>();
         await using var election = await locks.ElectLeaderAsync(
             "scheduler",
-            gained: async (handle, untilLost) =>
+            gained: async (handle, cancellationToken) =>
             {
-                leading.SetResult(handle.Token);
-                await WorkAsync(handle.Token, untilLost);
+                leading.SetResult(handle.FencingToken);
+                await WorkAsync(handle.FencingToken, cancellationToken);
             },
             lost: () => Task.CompletedTask);
         Console.WriteLine($"Leads with token {await leading.Task}.");

@@ -6,7 +6,7 @@ using LockActors.Silo.OwnRedis;
 using StackExchange.Redis;
 
 // dotnet run --project samples/LockActors.Samples.Recipes
-// Starts a redis-server of its own and shows what each write recipe is for. docs/SAFETY.md tells when to use which.
+// Starts a temporary redis-server and demonstrates each recipe. docs/CHOOSING.md says when to use which.
 using var servers = OwnRedisServers.Start(1);
 using var redis = await ConnectionMultiplexer.ConnectAsync($"{servers.EndPoints[0]},abortConnect=false");
 var database = redis.GetDatabase();
@@ -15,19 +15,19 @@ await using var disposeStore = (IAsyncDisposable)store;
 using var service = new LocalLockService(new LocalLockOptions { Store = store });
 using var locks = new LockClient(service);
 
-// A holder that was paused past its lease writes late: its token is smaller than its successor's.
+// A stale lock holder writes after its successor. Its fencing token is lower, so the write is rejected.
 var fenced = new FencedWrite(database);
 var paused = await locks.AcquireAsync("balance");
 await paused.ReleaseAsync();
 await using (var successor = await locks.AcquireAsync("balance"))
 {
-    await fenced.WriteAsync("balance", "90", successor.Token);
-    var late = await fenced.WriteAsync("balance", "100", paused.Token);
+    await fenced.WriteAsync("balance", "90", successor.FencingToken);
+    var late = await fenced.WriteAsync("balance", "100", paused.FencingToken);
     var outcome = late.IsWritten ? "in" : "refused";
     Console.WriteLine($"FencedWrite: the late write is {outcome}; 90 = {await fenced.ReadAsync("balance")}");
 }
 
-// Facts that overtake each other: the newest stays.
+// Readings arrive out of order, and the one with the newest timestamp is kept.
 var readings = new TimestampedWrite(database);
 foreach (var (time, value) in new[] { (4, "21.5 C"), (3, "21.0 C"), (2, "20.0 C") })
 {
@@ -36,19 +36,19 @@ foreach (var (time, value) in new[] { (4, "21.5 C"), (3, "21.0 C"), (2, "20.0 C"
 
 Console.WriteLine($"TimestampedWrite: 21.5 C = {await readings.ReadAsync("temperature")}");
 
-// The first value wins, and both go on with it.
+// The first value wins, and both writers get that value back.
 var firsts = new FirstWrite(database);
 var results = await Task.WhenAll(firsts.WriteAsync("winner", "ann"), firsts.WriteAsync("winner", "bob"));
 Console.WriteLine($"FirstWrite: both see {results[0].Value} = {results[1].Value}");
 
-// Ten ask at once, one computes.
+// Ten callers ask at once, and only one computes the value.
 var computed = 0;
 var cache = new SharedCache(service, database);
 var pages = await Task.WhenAll(Enumerable.Range(0, 10).Select(_ => cache.GetOrCreateAsync(
     "page", _ => Task.FromResult($"page {Interlocked.Increment(ref computed)}"), TimeSpan.FromMinutes(1))));
 Console.WriteLine($"SharedCache: {pages.Distinct().Single()}, computed once = {computed == 1}");
 
-// Writers only queue; the holder of the lock applies, one by one and in order.
+// Writers only enqueue their changes. The holder of the lock applies them one at a time, in order.
 var queue = new WriteQueue(database, "stock");
 foreach (var change in new[] { "+5", "-3", "+1" })
 {
@@ -59,7 +59,7 @@ await using (var applier = await locks.AcquireAsync("stock"))
 {
     var stock = 0;
     await queue.DrainAsync(
-        applier.Token,
+        applier.FencingToken,
         (_, change, _) =>
         {
             stock += int.Parse(change, System.Globalization.CultureInfo.InvariantCulture);
