@@ -68,7 +68,7 @@ internal sealed class RedisMaster : IAsyncDisposable
     /// <summary>Null for a single Redis that is configured never to lose data.</summary>
     public IRestartGuard? Guard { get; }
 
-    /// <summary>The calls in flight, including those that the guard is holding back.</summary>
+    /// <summary>The calls in flight, including any that the guard is holding back.</summary>
     public InFlightCounter Changes { get; } = new();
 
     /// <inheritdoc cref="OutageLog.Failure"/>
