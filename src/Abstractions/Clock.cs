@@ -1,20 +1,20 @@
 namespace LockActors;
 
-/// <summary>The two clocks of a <see cref="TimeProvider"/>: a monotonic one for deadlines, the wall clock for tokens
-/// and display.</summary>
+/// <summary>Reads the two clocks of a <see cref="TimeProvider"/>: the monotonic clock for deadlines, and the wall clock
+/// for fencing tokens and display.</summary>
 public static class Clock
 {
-    /// <summary>The monotonic clock: the time since a moment that is fixed for this provider. Never steps, never goes
-    /// back.</summary>
-    /// <param name="time">The provider.</param>
+    /// <summary>Returns the monotonic time: the time elapsed since a fixed origin of this provider. It never jumps or
+    /// goes back.</summary>
+    /// <param name="time">The time provider.</param>
     public static TimeSpan Monotonic(this TimeProvider time)
     {
         ArgumentNullException.ThrowIfNull(time);
         return time.GetElapsedTime(0);
     }
 
-    /// <summary>The wall clock, in microseconds since 1970.</summary>
-    /// <param name="time">The provider.</param>
+    /// <summary>Returns the wall-clock time in microseconds since the Unix epoch.</summary>
+    /// <param name="time">The time provider.</param>
     public static long UnixMicroseconds(this TimeProvider time)
     {
         ArgumentNullException.ThrowIfNull(time);

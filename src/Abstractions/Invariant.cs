@@ -3,14 +3,14 @@ using System.Runtime.CompilerServices;
 
 namespace LockActors;
 
-/// <summary>Statements that hold unless the program is wrong. They are checked in Release too: a lock that stops is
-/// safer than a lock that lies.</summary>
+/// <summary>Asserts internal invariants. They are checked in Release builds too, because it is safer for a lock to fail
+/// than to give a wrong answer.</summary>
 public static class Invariant
 {
-    /// <summary>Checks a statement.</summary>
-    /// <param name="holds">Whether the statement holds.</param>
-    /// <param name="statement">The statement; the compiler fills it in.</param>
-    /// <exception cref="InvariantViolationException">The statement does not hold.</exception>
+    /// <summary>Throws if a condition is false.</summary>
+    /// <param name="holds">The condition.</param>
+    /// <param name="statement">The source text of the condition; the compiler supplies it.</param>
+    /// <exception cref="InvariantViolationException">The condition is false.</exception>
     public static void Require(
         [DoesNotReturnIf(false)] bool holds,
         [CallerArgumentExpression(nameof(holds))] string statement = "")

@@ -1,6 +1,6 @@
 namespace LockActors;
 
-/// <summary>The names under which LockActors tells how it works; docs/OPERATIONS.md lists the instruments and
+/// <summary>The names of the meter and activity source of LockActors. docs/OPERATIONS.md lists the instruments and
 /// spans.</summary>
 public static class LockActorsTelemetry
 {

@@ -2,25 +2,24 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace LockActors;
 
-/// <summary>What <c>AddLockClient()</c> returns: the place where a transport is chosen with a <c>Use...</c>
-/// method.</summary>
-/// <param name="services">The services of the application.</param>
-/// <param name="name">The key of a client that is one of several. Default: null, the application's one
-/// client.</param>
+/// <summary>The builder that <c>AddLockClient()</c> returns. Call one of its <c>Use...</c> methods to choose the
+/// client's transport.</summary>
+/// <param name="services">The application's service collection.</param>
+/// <param name="name">The service key of a named client. Default: null, the default client.</param>
 public sealed class LockClientBuilder(IServiceCollection services, string? name = null)
 {
-    /// <summary>The services of the application.</summary>
+    /// <summary>The application's service collection.</summary>
     public IServiceCollection Services { get; } = services;
 
-    /// <summary>The key under which the client and its <see cref="ILockService"/> are registered; null for the
-    /// application's one client.</summary>
+    /// <summary>The service key under which the client and its <see cref="ILockService"/> are registered; null for the
+    /// default client.</summary>
     public string? Name { get; } = name;
 
-    /// <summary>Adds the lock service of this client. A client has one: a second would never be used.</summary>
-    /// <param name="transport">How the choice reads in the application's code, for example
-    /// <c>UseHttp(http://127.0.0.1:8080)</c>; the error of a second choice names both.</param>
-    /// <param name="create">Makes the service.</param>
-    /// <exception cref="InvalidOperationException">The client has a lock service already.</exception>
+    /// <summary>Registers the <see cref="ILockService"/> that this client uses. A client can have only one.</summary>
+    /// <param name="transport">The call as it appears in the application's code, for example
+    /// <c>UseHttp(http://127.0.0.1:8080)</c>. It is quoted in the error if a second transport is registered.</param>
+    /// <param name="create">Creates the service.</param>
+    /// <exception cref="InvalidOperationException">The client already has a lock service.</exception>
     public LockClientBuilder UseService(string transport, Func<IServiceProvider, ILockService> create)
     {
         ArgumentException.ThrowIfNullOrEmpty(transport);
@@ -46,13 +45,15 @@ public sealed class LockClientBuilder(IServiceCollection services, string? name 
         return this;
     }
 
-    /// <summary>Adds the lock service of this client, without a name for errors.</summary>
-    /// <param name="create">Makes the service.</param>
-    /// <exception cref="InvalidOperationException">The client has a lock service already.</exception>
+    /// <summary>Registers the <see cref="ILockService"/> that this client uses, with a generic description in
+    /// errors.</summary>
+    /// <param name="create">Creates the service.</param>
+    /// <exception cref="InvalidOperationException">The client already has a lock service.</exception>
     public LockClientBuilder UseService(Func<IServiceProvider, ILockService> create) =>
         UseService("UseService(...)", create);
 
-    /// <summary>Whether one of these transports was chosen, so that choosing it again changes nothing.</summary>
+    /// <summary>Whether one of these transports is already registered, so that registering it again does
+    /// nothing.</summary>
     internal bool HasChosen(params ReadOnlySpan<string> transports) => transports.Contains(Chosen);
 
     private string? Chosen => Services
@@ -72,6 +73,6 @@ public sealed class LockClientBuilder(IServiceCollection services, string? name 
         return $"the application's own ILockService{(type is null ? "" : $" ({type.Name})")}";
     }
 
-    /// <summary>A transport as it was chosen, for the error of a second choice.</summary>
+    /// <summary>Records a registered transport, for the error message if a second one is registered.</summary>
     private sealed record Choice(string? Client, string Transport);
 }

@@ -2,26 +2,28 @@ using LockActors.Wire;
 
 namespace LockActors;
 
-/// <summary>The limits that a lock service keeps. One set serves a whole service; every limit is checked before
-/// anything changes.</summary>
+/// <summary>The limits that a lock service enforces on requests. They apply to the whole service, and are checked
+/// before a request changes anything.</summary>
 public sealed partial record LockLimits
 {
-    /// <summary>The limits of a service that was told nothing else.</summary>
+    /// <summary>The default limits.</summary>
     public static readonly LockLimits Default = new();
 
     internal const int MostPermits = 10_000;
     internal const int MostAtOnce = 100;
 
-    /// <summary>No service can be set to allow a time to live outside these two.</summary>
+    /// <summary>The bounds within which MinTtl and MaxTtl can be configured.</summary>
     internal static readonly TimeSpan LowestTtl = TimeSpan.FromMilliseconds(10);
     internal static readonly TimeSpan HighestTtl = TimeSpan.FromHours(24);
 
-    /// <summary>The shortest time to live. Default: 100 ms; range: 10 ms to <see cref="MaxTtl"/>.</summary>
+    /// <summary>The shortest TTL that a request may ask for. Default: 100 ms; range: 10 ms to
+    /// <see cref="MaxTtl"/>.</summary>
     public TimeSpan MinTtl { get; init; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The longest time to live. Default: 10 minutes; range: <see cref="MinTtl"/> to 24 hours.</summary>
-    /// <remarks>A Redlock master that restarted has no vote for this long, so do not make it longer than needed; a
-    /// holder that works for longer renews.</remarks>
+    /// <summary>The longest TTL that a request may ask for. Default: 10 minutes; range: <see cref="MinTtl"/> to 24
+    /// hours.</summary>
+    /// <remarks>A restarted Redlock master cannot vote for this long, so do not make it longer than needed. A holder
+    /// that works for longer renews its lease.</remarks>
     public TimeSpan MaxTtl { get; init; } = TimeSpan.FromMinutes(10);
 
     /// <summary>How many requests may wait for one lock. Default: 1,024; range: 0 to 100,000.</summary>
@@ -31,24 +33,25 @@ public sealed partial record LockLimits
     /// 10,000.</summary>
     public int MaxHolds { get; init; } = 256;
 
-    /// <summary>The largest block of fencing tokens. Default: 64; range: 1 to 1,024.</summary>
+    /// <summary>The maximum number of fencing tokens that one grant may reserve. Default: 64; range: 1 to
+    /// 1,024.</summary>
     public int MaxTokenBlock { get; init; } = 64;
 
-    /// <summary>How long a grant that was pushed to a waiter holds until it is confirmed. Default: 2 s; range: 50 ms
-    /// to 1 minute.</summary>
+    /// <summary>How long a waiter has to confirm a grant that was pushed to it, before the grant expires. Default: 2 s;
+    /// range: 50 ms to 1 minute.</summary>
     public TimeSpan ConfirmWindow { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>How long a waiter that is not connected keeps its place without asking again. Default: 6 s; range: 50
-    /// ms to 10 minutes.</summary>
+    /// <summary>How long a disconnected waiter keeps its queue position without repeating its request. Default: 6 s;
+    /// range: 50 ms to 10 minutes.</summary>
     public TimeSpan LivenessWindow { get; init; } = TimeSpan.FromSeconds(6);
 
-    /// <summary>The pause before the next grant when a holder expired instead of releasing, so that its late writes die
-    /// out. Default: none; range: 0 to 5 minutes. Source: the lock-delay of Chubby (Burrows, OSDI 2006) and
-    /// Consul.</summary>
+    /// <summary>The delay before the next grant after a lease expired without being released, so that the stale
+    /// holder's in-flight writes can finish. Default: none; range: 0 to 5 minutes. Source: the lock-delay of Chubby
+    /// (Burrows, OSDI 2006) and Consul.</summary>
     public TimeSpan LockDelay { get; init; }
 
-    /// <summary>Checks a request. Null when it keeps every limit.</summary>
-    /// <param name="key">The lock.</param>
+    /// <summary>Validates a request. Returns the violated limit, or null if the request is valid.</summary>
+    /// <param name="key">The lock key.</param>
     /// <param name="request">The request.</param>
     public LimitViolation? Check(LockKey key, LockRequest request)
     {
@@ -107,7 +110,7 @@ public sealed partial record LockLimits
             : null;
     }
 
-    /// <summary>Checks a time to live. Null when it is within the limits.</summary>
+    /// <summary>Validates a TTL. Returns the violated limit, or null if the TTL is valid.</summary>
     /// <param name="ttl">The time to live.</param>
     public LimitViolation? CheckTtl(TimeSpan ttl) => ttl >= MinTtl && ttl <= MaxTtl
         ? null
@@ -116,8 +119,9 @@ public sealed partial record LockLimits
             $"The time to live (ttlMs) is {OptionRanges.Show(ttl)}; "
             + $"it must be {OptionRanges.Show(MinTtl)} to {OptionRanges.Show(MaxTtl)}.");
 
-    /// <summary>Checks these limits against their ranges.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">A limit is out of its range; the message names both.</exception>
+    /// <summary>Validates that each limit is within its allowed range.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">A limit is out of range; the message states the value and the
+    /// range.</exception>
     public void Validate()
     {
         OptionRanges.Require(MinTtl, LowestTtl, MaxTtl, nameof(MinTtl));
@@ -132,7 +136,7 @@ public sealed partial record LockLimits
         OptionRanges.Require(LockDelay, TimeSpan.Zero, TimeSpan.FromMinutes(5), nameof(LockDelay));
     }
 
-    /// <summary>These limits with another <see cref="MaxTtl"/>, or the nearest one in its range.</summary>
+    /// <summary>Returns a copy with another <see cref="MaxTtl"/>, clamped to its range.</summary>
     internal LockLimits WithMaxTtl(TimeSpan maxTtl) =>
         this with { MaxTtl = TimeSpan.FromTicks(Math.Clamp(maxTtl.Ticks, MinTtl.Ticks, HighestTtl.Ticks)) };
 

@@ -9,33 +9,33 @@ using OpenTelemetry.Trace;
 
 namespace Microsoft.Extensions.Hosting;
 
-/// <summary>Adds lock clients to an application that an Aspire app host starts.</summary>
+/// <summary>Registers lock clients in an application that is started by an Aspire app host.</summary>
 public static class LockActorsClientExtensions
 {
     private const string Section = "LockActors:Client";
 
-    /// <summary>Adds <see cref="ILockClient"/> for the lock server of a connection string, with a health check, traces
-    /// and metrics. Settings are read from the sections <c>LockActors:Client</c> and <c>LockActors:Client:NAME</c>,
-    /// which overrides it; <see cref="LockClientOptions"/> from <c>Options</c> in each.</summary>
-    /// <param name="builder">The application.</param>
-    /// <param name="connectionName">The name of the connection string, which is that of the lock server in the app
-    /// host.</param>
-    /// <param name="configureSettings">Changes the settings that were read. Default: none.</param>
-    /// <exception cref="InvalidOperationException">The connection string cannot be read. One that is missing is an
-    /// error when the client is first used.</exception>
+    /// <summary>Registers an <see cref="ILockClient"/> for the lock server named by a connection string, with a health
+    /// check, traces and metrics. Settings are read from the section <c>LockActors:Client</c>, overridden by
+    /// <c>LockActors:Client:NAME</c>. <see cref="LockClientOptions"/> are read from <c>Options</c> in each.</summary>
+    /// <param name="builder">The application builder.</param>
+    /// <param name="connectionName">The name of the connection string, which is the lock server's resource name in the
+    /// app host.</param>
+    /// <param name="configureSettings">Customizes the settings after they are read. Default: none.</param>
+    /// <exception cref="InvalidOperationException">The connection string is invalid. A missing one is reported when the
+    /// client is first used.</exception>
     public static void AddLockActorsClient(
         this IHostApplicationBuilder builder,
         string connectionName,
         Action<LockActorsClientSettings>? configureSettings = null) =>
         Add(builder, connectionName, serviceKey: null, configureSettings);
 
-    /// <summary>Adds one of several <see cref="ILockClient"/>s, as <see cref="AddLockActorsClient"/> does: take it with
+    /// <summary>Registers a keyed <see cref="ILockClient"/>, like <see cref="AddLockActorsClient"/>. Inject it with
     /// <c>[FromKeyedServices(name)]</c>.</summary>
-    /// <param name="builder">The application.</param>
-    /// <param name="name">The name of the connection string, and the key of the service.</param>
-    /// <param name="configureSettings">Changes the settings that were read. Default: none.</param>
-    /// <exception cref="InvalidOperationException">The connection string cannot be read. One that is missing is an
-    /// error when the client is first used.</exception>
+    /// <param name="builder">The application builder.</param>
+    /// <param name="name">The name of the connection string, which is also the service key.</param>
+    /// <param name="configureSettings">Customizes the settings after they are read. Default: none.</param>
+    /// <exception cref="InvalidOperationException">The connection string is invalid. A missing one is reported when the
+    /// client is first used.</exception>
     public static void AddKeyedLockActorsClient(
         this IHostApplicationBuilder builder,
         string name,
@@ -81,7 +81,7 @@ public static class LockActorsClientExtensions
             }
             catch (ArgumentException)
             {
-                // Without its text, which may hold the key.
+                // Do not quote the connection string: it may contain the API key.
                 throw new InvalidOperationException(
                     $"ConnectionStrings:{connectionName} must be the address of a lock server, or "
                     + "Endpoint=ADDRESS;Key=KEY.");

@@ -3,28 +3,28 @@ using LockActors.Client.Http;
 
 namespace LockActors.Aspire.Client;
 
-/// <summary>How an application reaches its lock server, and what it tells of its locks.</summary>
+/// <summary>The connection and telemetry settings of a lock client in an Aspire application.</summary>
 public sealed class LockActorsClientSettings
 {
-    /// <summary>Where the lock server listens, for example <c>http://127.0.0.1:8080</c>. Default: what the connection
-    /// string says.</summary>
+    /// <summary>The lock server's address, for example <c>http://127.0.0.1:8080</c>. Default: from the connection
+    /// string.</summary>
     public Uri? Endpoint { get; set; }
 
-    /// <summary>How requests are sent. Default: as <see cref="HttpLockOptions"/> come, with the API key of the
-    /// connection string.</summary>
+    /// <summary>The options of the HTTP transport. Default: the defaults of <see cref="HttpLockOptions"/>, with the API
+    /// key from the connection string.</summary>
     public HttpLockOptions Http { get; } = new();
 
-    /// <summary>Whether the application's health checks leave the lock server out. Default: false.</summary>
+    /// <summary>Whether to disable the health check for the lock server. Default: false.</summary>
     public bool DisableHealthChecks { get; set; }
 
-    /// <summary>Whether the application's traces leave its locks out. Default: false.</summary>
+    /// <summary>Whether to disable OpenTelemetry tracing of locks. Default: false.</summary>
     public bool DisableTracing { get; set; }
 
-    /// <summary>Whether the application's metrics leave its locks out. Default: false.</summary>
+    /// <summary>Whether to disable OpenTelemetry metrics of locks. Default: false.</summary>
     public bool DisableMetrics { get; set; }
 
-    /// <summary>Takes over a connection string: an address alone, or <c>Endpoint=ADDRESS;Key=KEY</c>.</summary>
-    /// <exception cref="ArgumentException">It is neither.</exception>
+    /// <summary>Applies a connection string: an address alone, or <c>Endpoint=ADDRESS;Key=KEY</c>.</summary>
+    /// <exception cref="ArgumentException">The string has neither format.</exception>
     internal void Read(string connectionString)
     {
         if (Uri.TryCreate(connectionString, UriKind.Absolute, out var address)

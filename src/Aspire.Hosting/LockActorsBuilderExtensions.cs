@@ -3,18 +3,18 @@ using LockActors.Wire;
 
 namespace Aspire.Hosting;
 
-/// <summary>Adds lock servers of LockActors to an app host.</summary>
+/// <summary>Adds LockActors lock servers to an Aspire app host.</summary>
 public static class LockActorsBuilderExtensions
 {
-    /// <summary>Adds a lock server, which runs as a process beside the app host. It serves only clients that send its
-    /// API key; <c>WithReference(locks)</c> gives them the key with the address.</summary>
-    /// <remarks>Without a reference to Redis the server keeps its leases in memory. The server is for development: what
-    /// is published asks for the connection string of a server that runs already.</remarks>
+    /// <summary>Adds a lock server that runs as a local process. It only serves clients that send its API key;
+    /// <c>WithReference(locks)</c> passes them the address and the key.</summary>
+    /// <remarks>Without a reference to Redis, the server stores its leases in memory. The server is for development: a
+    /// published application needs the connection string of an existing server.</remarks>
     /// <param name="builder">The app host.</param>
     /// <param name="name">The name of the resource and of its connection string.</param>
-    /// <param name="apiKey">The API key, a secret. Default: one that is generated and kept in the user secrets of the
-    /// app host, as <c>NAME-key</c>.</param>
-    /// <param name="port">The port of the HTTP API. Default: any that is free.</param>
+    /// <param name="apiKey">The secret API key. Default: a generated key, stored in the app host's user secrets as
+    /// <c>NAME-key</c>.</param>
+    /// <param name="port">The port of the HTTP API. Default: any free port.</param>
     public static IResourceBuilder<LockActorsServerResource> AddLockActors(
         this IDistributedApplicationBuilder builder,
         [ResourceName] string name,
@@ -36,7 +36,7 @@ public static class LockActorsBuilderExtensions
             .WithHttpEndpoint(port, name: LockActorsServerResource.EndpointName, env: "LOCKACTORS_HTTP__PORT")
             .WithHttpHealthCheck("/health/ready")
 
-            // The usual ports of Orleans are left to the silos of the application.
+            // Leave Orleans' default ports free for the application's own silos.
             .WithEndpoint(name: "silo", env: "LOCKACTORS_SILO__SILOPORT")
             .WithUrlForEndpoint("silo", static url => url.DisplayLocation = UrlDisplayLocation.DetailsOnly)
             .WithEnvironment("LOCKACTORS_SILO__GATEWAYPORT", "0")
@@ -45,11 +45,11 @@ public static class LockActorsBuilderExtensions
             .WithOtlpExporter();
     }
 
-    /// <summary>Lets the lock server keep its leases in Redis. One Redis is the store; three or more are the masters of
-    /// a Redlock quorum.</summary>
+    /// <summary>Makes the lock server store its leases in Redis. Call it once for a single Redis, or three or more
+    /// times for the masters of a Redlock quorum.</summary>
     /// <param name="builder">The lock server.</param>
-    /// <param name="redis">A Redis of the app host, or the connection string of one. It is a single master: not one of
-    /// a cluster, nor one with a replica that takes over.</param>
+    /// <param name="redis">A Redis resource or connection string. It must be a standalone master: not part of a Redis
+    /// Cluster, and without failover to a replica.</param>
     public static IResourceBuilder<LockActorsServerResource> WithReference(
         this IResourceBuilder<LockActorsServerResource> builder, IResourceBuilder<IResourceWithConnectionString> redis)
     {
@@ -59,13 +59,13 @@ public static class LockActorsBuilderExtensions
         builder.WithEnvironment($"LOCKACTORS_STORE__MASTERS__{builder.Resource.Masters++}", redis)
             .WithReferenceRelationship(redis.Resource);
 
-        // A Redis that starts with the server has no leases to forget, so it may vote at once.
+        // A Redis that starts with the server cannot have lost any leases, so it may vote at once.
         return redis.Resource is ContainerResource
             ? builder.WithEnvironment("LOCKACTORS_STORE__YOUNGMASTERS", "allow")
             : builder;
     }
 
-    /// <summary>The server is given the hash of the key and not the key.</summary>
+    /// <summary>Returns the server's API key entry, which contains only the hash of the key.</summary>
     private static async Task<string> KeyLineAsync(
         LockActorsServerResource server, CancellationToken cancellationToken)
     {

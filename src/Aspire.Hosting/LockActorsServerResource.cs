@@ -1,6 +1,6 @@
 namespace Aspire.Hosting.ApplicationModel;
 
-/// <summary>A lock server of LockActors, as a process beside the app host.</summary>
+/// <summary>An Aspire resource that runs a LockActors lock server as a local process.</summary>
 public sealed class LockActorsServerResource : ExecutableResource, IResourceWithConnectionString
 {
     internal const string EndpointName = "http";
@@ -17,10 +17,11 @@ public sealed class LockActorsServerResource : ExecutableResource, IResourceWith
     /// <summary>The API key that clients of this server send.</summary>
     public ParameterResource ApiKeyParameter { get; }
 
-    /// <summary>Where the HTTP API is.</summary>
+    /// <summary>The endpoint of the HTTP API.</summary>
     public EndpointReference PrimaryEndpoint { get; }
 
-    /// <summary>What a client of this server needs: <c>Endpoint=http://localhost:PORT;Key=KEY</c>.</summary>
+    /// <summary>The connection string for clients of this server:
+    /// <c>Endpoint=http://localhost:PORT;Key=KEY</c>.</summary>
     public ReferenceExpression ConnectionStringExpression =>
         this.TryGetLastAnnotation<ConnectionStringRedirectAnnotation>(out var other)
             ? other.Resource.ConnectionStringExpression

@@ -2,13 +2,13 @@ using LockActors.Wire;
 
 namespace LockActors.Cli;
 
-/// <summary>Finds the API key in a file or a variable, which may hold all that <c>lockctl key new</c> prints.</summary>
+/// <summary>Extracts the API key from a file or environment variable, which may contain the whole output of <c>lockctl
+/// key new</c>.</summary>
 internal static class ApiKeyText
 {
-    /// <summary>The API key.</summary>
-    /// <param name="text">The text of the file or the variable.</param>
-    /// <param name="problem">Why there is none, as the end of a sentence that never has any of the text; null when
-    /// there is one.</param>
+    /// <summary>Returns the API key, or null.</summary>
+    /// <param name="problem">Why no key was found, as the end of a sentence that never quotes the text; otherwise
+    /// null.</param>
     public static string? Find(string text, out string? problem)
     {
         const StringSplitOptions Filled = StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries;

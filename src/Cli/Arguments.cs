@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace LockActors.Cli;
 
-/// <summary>Parses the command line, and corrects two readings of the parser.</summary>
+/// <summary>Parses the command line, and works around two behaviours of the parser.</summary>
 internal static class Arguments
 {
     /// <summary>Hides a word from the parser. No argument of a process can contain it.</summary>
@@ -11,7 +11,7 @@ internal static class Arguments
     /// <summary>Earlier releases passed these on to the command of <c>run</c>, also without '--' before it.</summary>
     private static readonly string[] LaterOptions = ["--store", "--key-prefix", "--max-ttl", "--redis-young"];
 
-    /// <summary>A key may begin with '@', and may be '-abc'.</summary>
+    /// <summary>Disables response files and bundling, because a key may start with '@' or look like '-abc'.</summary>
     public static ParserConfiguration Configuration =>
         new() { ResponseFileTokenReplacer = null, EnablePosixBundling = false };
 
@@ -26,7 +26,7 @@ internal static class Arguments
         return root.Parse([.. words, .. args.SkipWhile(static word => word != "--")], Configuration);
     }
 
-    /// <summary>A word of the command of <c>run</c>, as it was typed.</summary>
+    /// <summary>Restores a masked word of the command that <c>run</c> executes.</summary>
     public static string Unmask(string word) => word.TrimStart(Mask);
 
     private static string[] Correct(RootCommand root, List<string> before, string word)

@@ -3,7 +3,7 @@ using LockActors.Wire;
 
 namespace LockActors.Cli;
 
-/// <summary>What stands at an address where no lock server answers as one.</summary>
+/// <summary>Diagnoses an address that does not respond like a lock server, for example because it uses HTTPS.</summary>
 internal static class Diagnosis
 {
     private const int Ok = 200;
@@ -11,7 +11,8 @@ internal static class Diagnosis
 
     private static readonly TimeSpan Timeout = new HttpLockOptions().Timeout;
 
-    /// <summary>What an error means, in one line. Where the cause may be another server, it is looked for.</summary>
+    /// <summary>Explains an error in one line. If the address may belong to another kind of server, it is
+    /// probed.</summary>
     public static async ValueTask<string> ExplainAsync(Session session, LockException error)
     {
         if (error is LockUnavailableException && session.Opened is { } server)
@@ -28,7 +29,7 @@ internal static class Diagnosis
         return session.Explain(error);
     }
 
-    /// <summary>What a server is that answered the question whether it lives; null when it is a lock server, or
+    /// <summary>Classifies a server by its liveness response. Returns null for a lock server, or if it is
     /// unknown.</summary>
     public static async ValueTask<string?> FindAsync(string server, HttpAnswer live, TimeProvider time) =>
         live.Status == Ok && live.Read(WireJson.Default.HealthAnswer) is not null
@@ -36,10 +37,10 @@ internal static class Diagnosis
             : await FindHttpsAsync(server, new(live.Status, live.Explain()), time).ConfigureAwait(false)
                 ?? (live.Status == 0 ? null : $"not a lock server: {live.Explain()}");
 
-    /// <summary>That a server which was named with <c>http://</c> speaks HTTPS; null when it does not.</summary>
+    /// <summary>Returns a hint if a server that was given as <c>http://</c> uses HTTPS; otherwise null.</summary>
     public static async ValueTask<string?> FindHttpsAsync(string server, HttpFailure failure, TimeProvider time)
     {
-        // Some servers end the connection, and some tell what is wrong with it.
+        // Some HTTPS servers close a plain connection, and some respond with 400.
         var mayBe = failure.Status == BadRequest || (failure.Status == 0
             && (failure.Reason.Contains(nameof(HttpRequestError.ResponseEnded), StringComparison.Ordinal)
                 || failure.Reason.Contains("reset by peer", StringComparison.Ordinal)));
@@ -63,7 +64,7 @@ internal static class Diagnosis
         return await FindAsync(server, live, session.Time).ConfigureAwait(false);
     }
 
-    /// <summary>Whether a server shows a certificate. No request is sent.</summary>
+    /// <summary>Whether a server presents a TLS certificate. The handshake is aborted, so no request is sent.</summary>
     private static async ValueTask<bool> SpeaksTlsAsync(Uri server, TimeProvider time)
     {
         var found = false;

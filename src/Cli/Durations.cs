@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace LockActors.Cli;
 
-/// <summary>Durations as people write them: 500ms, 5s, 2m, 1.5h, or seconds without a unit.</summary>
+/// <summary>Parses and formats durations such as 500ms, 5s, 2m, 1.5h, or seconds without a unit.</summary>
 internal static class Durations
 {
     private static readonly (string Unit, TimeSpan Length)[] Units =
@@ -17,12 +17,12 @@ internal static class Durations
     /// <summary>The end of a message that says for how much longer a command retries.</summary>
     public static string Retrying(TimeSpan left) => left > TimeSpan.Zero ? $"retrying for {Show(left)}" : "retrying";
 
-    /// <summary>What is left of a wait. It loses whole seconds only, because messages name it, and a refused connection
-    /// takes none.</summary>
+    /// <summary>Returns the remaining wait. Only whole seconds are subtracted, because messages show the value and a
+    /// refused connection takes almost no time.</summary>
     public static TimeSpan LeftOf(TimeSpan wait, TimeSpan elapsed) =>
         wait - TimeSpan.FromSeconds(Math.Floor(elapsed.TotalSeconds));
 
-    /// <summary>Reads a duration. One that is longer than any TimeSpan is read as the longest.</summary>
+    /// <summary>Parses a duration, saturating at TimeSpan.MaxValue.</summary>
     public static bool TryParse(string text, out TimeSpan duration)
     {
         var (unit, length) = Units.First(known => text.EndsWith(known.Unit, StringComparison.Ordinal));
@@ -38,7 +38,7 @@ internal static class Durations
         return isNumber;
     }
 
-    /// <summary>The two largest units, for people.</summary>
+    /// <summary>Formats a duration for display, in its two largest units.</summary>
     public static string Show(TimeSpan duration) => duration switch
     {
         { TotalHours: >= 1 } => string.Create(
@@ -48,7 +48,7 @@ internal static class Durations
         _ => string.Create(CultureInfo.InvariantCulture, $"{duration.TotalSeconds:0.0}s"),
     };
 
-    /// <summary>As it is written on the command line: the largest unit that makes it a whole number.</summary>
+    /// <summary>Formats a duration as an option value, in the largest unit that makes it a whole number.</summary>
     public static string Write(TimeSpan duration)
     {
         var (unit, length) = Units.Where(static known => known.Unit.Length > 0)

@@ -11,13 +11,13 @@ using LockActors.Wire;
 
 namespace LockActors.Cli;
 
-/// <summary>Reads the events of a server, and goes on where it was when the connection breaks. A server that has no
-/// events is asked for its locks every second instead.</summary>
+/// <summary>Reads a server's event stream, and resumes where it left off if the connection breaks. A server without an
+/// event stream is polled for its locks every second instead.</summary>
 internal sealed class EventReader : IDisposable
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    /// <summary>A server that lives sends a sign of life every 15 s, unless it was told otherwise.</summary>
+    /// <summary>By default a server sends a heartbeat every 15 s.</summary>
     private static readonly TimeSpan Silence = TimeSpan.FromMinutes(1);
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false })
@@ -33,11 +33,9 @@ internal sealed class EventReader : IDisposable
     private string _last = "";
     private bool _isDown;
 
-    /// <summary>Reads the events of locks whose keys begin with a prefix.</summary>
-    /// <param name="session">The run.</param>
+    /// <summary>Creates a reader for the events of locks whose keys start with a prefix.</summary>
     /// <param name="server">The server that the command line names, if any.</param>
-    /// <param name="prefix">The prefix.</param>
-    /// <param name="kinds">The kinds of events; all of them when there is none.</param>
+    /// <param name="kinds">The event kinds to read; empty for all.</param>
     public EventReader(Session session, string? server, string prefix, LockEventKind[] kinds)
     {
         _session = session;
@@ -91,7 +89,7 @@ internal sealed class EventReader : IDisposable
             + $"{DisplayText.Name(found.Holder)}{mode}{token}{time}{by}{reason}";
     }
 
-    /// <summary>A stream of events; null when no server answers for the moment.</summary>
+    /// <summary>Opens the event stream. Returns null if the server is temporarily unreachable.</summary>
     private async Task<HttpResponseMessage?> OpenAsync(bool isFirst, CancellationToken cancellationToken)
     {
         var kinds = string.Join(',', _kinds.Select(LockEventKindConverter.Of));
@@ -127,14 +125,14 @@ internal sealed class EventReader : IDisposable
                     throw Refuse(new HttpFailure(status, why));
                 }
 
-                // Such as a server, or what stands before it, that is not ready yet after a restart.
+                // For example, the server or its proxy is not ready yet after a restart.
                 TellOnce(why);
                 return null;
             }
         }
         catch (Exception error) when (error is HttpRequestException or SocketException)
         {
-            // HttpClient lets the socket's own exception through when a connection ends as soon as it is made.
+            // HttpClient throws a bare SocketException if a connection is closed as soon as it is made.
             if (isFirst)
             {
                 throw Refuse(new HttpFailure(0, HttpFailure.Explain(error)));
@@ -151,7 +149,7 @@ internal sealed class EventReader : IDisposable
         return new LockUnavailableException(default, $"{_server} returned {failure.Reason}");
     }
 
-    /// <summary>Tells of an outage when it begins.</summary>
+    /// <summary>Reports an outage once, when it begins.</summary>
     private void TellOnce(string why)
     {
         if (!_isDown)
@@ -202,16 +200,16 @@ internal sealed class EventReader : IDisposable
             }
         }
 
-        // Signs of life have a position too, so that a stream of rare events goes on from where it broke; but that of
-        // an event of which only the beginning came must not count as seen.
+        // Heartbeats carry a position too, so a stream with rare events resumes where it broke. The position of a
+        // partially received event must not count as seen.
         if (watched.IsBetweenEvents && parser.LastEventId.Length > 0)
         {
             _last = parser.LastEventId;
         }
     }
 
-    /// <summary>An event as it came, with fields that this release may not know; written anew where a terminal would
-    /// take part of it as meant for itself.</summary>
+    /// <summary>Returns an event's JSON unchanged, including fields that this release does not know. It is serialized
+    /// again only if it contains characters that a terminal would interpret.</summary>
     private static string InOneLine(string json)
     {
         var read = JsonNode.Parse(json)!;

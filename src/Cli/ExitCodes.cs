@@ -5,7 +5,7 @@ internal static class ExitCodes
 {
     public const int Ok = 0;
 
-    /// <summary>EX_USAGE: a wrong flag, or a limit of the service is broken.</summary>
+    /// <summary>EX_USAGE: an invalid flag, or a violated limit of the service.</summary>
     public const int Usage = 64;
 
     /// <summary>EX_UNAVAILABLE: the lock server or the lease store does not answer, or refuses this client.

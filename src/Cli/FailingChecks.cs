@@ -3,7 +3,7 @@ namespace LockActors.Cli;
 /// <summary>Explains the readiness checks of a server.</summary>
 internal static class FailingChecks
 {
-    /// <summary>What keeps a server from being ready, in words.</summary>
+    /// <summary>Describes the failing checks that keep a server from being ready.</summary>
     public static string Explain(IEnumerable<string> failing, IReadOnlyDictionary<string, string>? reasons = null) =>
         string.Join(", ", failing.Select(check => check == "store" && reasons?.GetValueOrDefault(check) is { } reason
             ? $"{check} ({DisplayText.Line(reason)})"

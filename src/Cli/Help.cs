@@ -4,11 +4,12 @@ using System.CommandLine.Invocation;
 
 namespace LockActors.Cli;
 
-/// <summary>The help of System.CommandLine, for a copy of the commands that has no default values: it would print them,
-/// and those of <c>--scope</c> and <c>--lease</c> are secrets. Descriptions name the defaults.</summary>
+/// <summary>Prints System.CommandLine's help for a copy of the commands without default values. The library would print
+/// the defaults, and those of <c>--scope</c> and <c>--lease</c> are secrets. The descriptions state the defaults
+/// instead.</summary>
 internal sealed class Help : SynchronousCommandLineAction
 {
-    /// <summary>Help is asked for without the arguments that the command needs.</summary>
+    /// <summary>Help must work without the command's required arguments.</summary>
     public override bool ClearsParseErrors => true;
 
     public override int Invoke(ParseResult parseResult) => Show(parseResult.CommandResult.Command, parseResult);

@@ -1,13 +1,13 @@
 namespace LockActors.Cli;
 
-/// <summary>A stream to read from that counts as broken when nothing comes for too long: the other end may be gone
-/// without a word.</summary>
+/// <summary>A read-only stream that fails if no data arrives for too long, because the peer may have vanished without
+/// closing the connection.</summary>
 internal sealed class IdleTimeoutStream(Stream inner, TimeSpan silence, TimeProvider time) : Stream
 {
     private byte _before;
     private byte _last;
 
-    /// <summary>Whether what came so far ends with an empty line, as a whole event does.</summary>
+    /// <summary>Whether the data so far ends with an empty line, which terminates an event.</summary>
     public bool IsBetweenEvents => (_before, _last) == ('\n', '\n');
 
     public override bool CanRead => true;
@@ -25,7 +25,7 @@ internal sealed class IdleTimeoutStream(Stream inner, TimeSpan silence, TimeProv
     }
 
     /// <inheritdoc/>
-    /// <exception cref="IOException">Nothing came for too long.</exception>
+    /// <exception cref="IOException">No data arrived within the timeout.</exception>
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         using var tooLong = new CancellationTokenSource(silence, time);

@@ -4,7 +4,7 @@ using LockActors.Cli.Commands;
 
 namespace LockActors.Cli;
 
-/// <summary>The command line.</summary>
+/// <summary>The entry point of lockctl: defines its commands and maps errors to exit codes.</summary>
 internal static class LockCtl
 {
     /// <summary>All commands with their options.</summary>
@@ -37,9 +37,7 @@ internal static class LockCtl
         return root;
     }
 
-    /// <summary>Carries out a command; its exit code.</summary>
-    /// <param name="args">The command line.</param>
-    /// <param name="session">Where it runs.</param>
+    /// <summary>Runs a command line, and returns its exit code.</summary>
     public static async Task<int> RunAsync(string[] args, Session session)
     {
         var parsed = Arguments.Parse(CreateRoot(session), args.Length == 0 ? ["help"] : args);
@@ -85,7 +83,7 @@ internal static class LockCtl
         }
     }
 
-    /// <summary>What a server sends may be anything.</summary>
+    /// <summary>Reports an unreadable response. A server may send anything.</summary>
     private static int Refuse(Session session, Exception error)
     {
         session.Say($"{session.Opened} returned an answer that cannot be read ({error.GetType().Name})");

@@ -27,16 +27,16 @@ internal sealed record ServerStatus
     /// <summary>What keeps it from being ready.</summary>
     public IReadOnlyList<string> Failing { get; init; } = [];
 
-    /// <summary>Why each of them fails, if it told.</summary>
+    /// <summary>The reason for each failing check, if reported.</summary>
     public IReadOnlyDictionary<string, string>? Reasons { get; init; }
 
-    /// <summary>Its locks in numbers, if it told them.</summary>
+    /// <summary>The lock statistics, if reported.</summary>
     public OverviewAnswer? Overview { get; init; }
 
-    /// <summary>Its silos and masters, if it told them.</summary>
+    /// <summary>The silos and masters, if reported.</summary>
     public LockCluster? Cluster { get; init; }
 
-    /// <summary>Why it told no numbers.</summary>
+    /// <summary>Why no statistics were reported.</summary>
     public string? Refusal { get; init; }
 
     public string Describe()

@@ -4,8 +4,7 @@ using LockActors.Client.Http;
 
 namespace LockActors.Cli;
 
-/// <summary>One run of lockctl: where it writes, what its environment says, and the lock server that it talks
-/// to.</summary>
+/// <summary>The context of one lockctl invocation: its output streams, environment, signals and lock server.</summary>
 internal sealed class Session
 {
     private const string DefaultServer = "http://127.0.0.1:8080";
@@ -38,24 +37,24 @@ internal sealed class Session
     /// <summary>Reads a variable of the environment. Default: that of the process.</summary>
     public Func<string, string?> Variable { get; init; } = Environment.GetEnvironmentVariable;
 
-    /// <summary>The clocks. Default: the system's.</summary>
+    /// <summary>The time provider. Default: the system's.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>The signals for this run. Default: those of the process, from the first look on.</summary>
+    /// <summary>The signal handling for this run. Default: that of the process, registered on first access.</summary>
     public Signals Signals
     {
         get => _signals ??= Signals.OfThisProcess();
         init => _signals = value;
     }
 
-    /// <summary>Whether a person reads the messages as they come. Default: when standard error is a terminal.</summary>
+    /// <summary>Whether messages go to an interactive terminal. Default: whether standard error is one.</summary>
     public bool IsErrorTerminal
     {
         get => _isErrorTerminal ?? (_error is null && !Console.IsErrorRedirected);
         init => _isErrorTerminal = value;
     }
 
-    /// <summary>Whether the reader of standard output has gone.</summary>
+    /// <summary>Whether the reader of standard output has closed it.</summary>
     public bool IsOutputGone => _output is null && Native.IsOutputGone();
 
     /// <summary>The server of this run; null until one is opened.</summary>
@@ -64,18 +63,18 @@ internal sealed class Session
     /// <summary>The lease store that this run uses directly; null until one is opened.</summary>
     public string? Store { get; set; }
 
-    /// <summary>Why a command to that store failed last; null if none did.</summary>
+    /// <summary>The cause of the most recent failed store command; null if none failed.</summary>
     public string? StoreFailure { get; set; }
 
-    /// <summary>What went wrong with the newest answer of the server; null when nothing did.</summary>
+    /// <summary>The failure of the most recent request to the server; null if it succeeded.</summary>
     public HttpFailure? LastFailure => _failure ?? _service?.LastFailure;
 
-    /// <summary>The API key of this run: of the file that was named, or of the environment. Never of the command line,
-    /// which others on this machine can read.</summary>
+    /// <summary>The API key, from the key file or the environment. It is never taken from the command line, which other
+    /// users of the machine can read.</summary>
     public string? Key => _key ??= Variable(KeyVariable) is { Length: > 0 } text ? ApiKeyText.Find(text, out _) : null;
 
-    /// <summary>Why there is no API key in the environment, as the end of a sentence; null when there is one, or none
-    /// is meant to be there.</summary>
+    /// <summary>Why the environment variable contains no valid API key, as the end of a sentence; null if it is valid
+    /// or unset.</summary>
     public string? KeyProblem
     {
         get
@@ -90,8 +89,8 @@ internal sealed class Session
         }
     }
 
-    /// <summary>Writes a result that must reach its reader.</summary>
-    /// <exception cref="IOException">It did not.</exception>
+    /// <summary>Writes a result, and fails if it cannot be delivered.</summary>
+    /// <exception cref="IOException">The write failed.</exception>
     public void HandOver(string result)
     {
         if (_output is null && !OperatingSystem.IsWindows())
@@ -104,11 +103,11 @@ internal sealed class Session
         Output.Flush();
     }
 
-    /// <summary>Tells a person something, apart from the output.</summary>
+    /// <summary>Prints a message for the user on standard error.</summary>
     public void Say(string message) => Error.WriteLine($"lockctl: {DisplayText.Line(message)}");
 
-    /// <summary>The server that was named, in the command line or the environment.</summary>
-    /// <exception cref="UsageException">The environment names none.</exception>
+    /// <summary>Returns the server's address, from the command line or the environment.</summary>
+    /// <exception cref="UsageException">The address in the environment is invalid.</exception>
     public string NameOf(string? option)
     {
         var named = option ?? (Variable(ServerVariable) is { Length: > 0 } text ? text : DefaultServer);
@@ -117,37 +116,38 @@ internal sealed class Session
             : named;
     }
 
-    /// <summary>Why a name is no address of a server, or null.</summary>
+    /// <summary>Returns why a server address is invalid, or null.</summary>
     public static string? Check(string server) =>
         ServerAddress.ProblemOf(server) is { } problem ? $"server {problem}" : null;
 
-    /// <summary>Opens the service of a server.</summary>
+    /// <summary>Opens a lock service for a server.</summary>
     /// <param name="server">The server that the command line names, if any.</param>
-    /// <param name="wait">For how long the command waits for a lock. Default: it does not.</param>
+    /// <param name="wait">How long the command waits for a lock.</param>
     public HttpLockService Open(string? server, TimeSpan wait = default)
     {
         _log = Log<HttpLockService>(wait);
         return _service = new(new Uri(NameOf(server)), HttpOptions(), Time, _log);
     }
 
-    /// <summary>Tells that the server is away and asked again, unless its service told it.</summary>
+    /// <summary>Reports that the server is unreachable and is being retried, unless that was already
+    /// reported.</summary>
     public void SayTryingAgain() => _log?.SayTryingAgain(Opened!, LastFailure?.Reason);
 
     public HttpLockOptions HttpOptions() => new() { ApiKey = Key };
 
-    /// <summary>What the client library warns of, for people.</summary>
-    /// <param name="wait">For how long the command waits for a lock. Default: it does not.</param>
+    /// <summary>Creates a logger that prints the client library's warnings.</summary>
+    /// <param name="wait">How long the command waits for a lock.</param>
     public StderrLog<T> Log<T>(TimeSpan wait = default) =>
         new(Say, () => LastFailure?.Reason ?? StoreFailure, Time, wait);
 
-    /// <summary>Notes what went wrong with a request that the service did not make.</summary>
+    /// <summary>Records the failure of a request that was not made through the lock service.</summary>
     public void Note(string server, HttpFailure failure)
     {
         Opened = server;
         _failure = failure;
     }
 
-    /// <summary>How a command is carried out.</summary>
+    /// <summary>Returns the System.CommandLine configuration for invoking a command.</summary>
     public InvocationConfiguration Configure()
     {
         var configuration = new InvocationConfiguration
@@ -163,7 +163,7 @@ internal sealed class Session
         return configuration;
     }
 
-    /// <summary>What an error means, in one line.</summary>
+    /// <summary>Explains an error in one line.</summary>
     public string Explain(LockException error)
     {
         if (Store is not null && error is LockUnavailableException { Detail: var cause })
@@ -183,7 +183,7 @@ internal sealed class Session
             : error.Message;
     }
 
-    /// <summary>What a failure means to a caller with or without an API key.</summary>
+    /// <summary>Explains an HTTP failure, depending on whether the caller has an API key.</summary>
     public static string Explain(LockException error, string? server, int? status, string? reason, bool hasKey)
     {
         const string Sources = $"{KeyVariable} or --key-file";
@@ -198,7 +198,7 @@ internal sealed class Session
         };
     }
 
-    /// <summary>Takes the API key from a file; why it cannot, or null.</summary>
+    /// <summary>Reads the API key from a file. Returns an error message, or null on success.</summary>
     public string? ReadKey(string file)
     {
         try

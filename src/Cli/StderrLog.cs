@@ -2,12 +2,11 @@ using Microsoft.Extensions.Logging;
 
 namespace LockActors.Cli;
 
-/// <summary>Warnings of the client library, as lines on standard error: an outage is told once, not with each
+/// <summary>Prints the client library's warnings on standard error. An outage is reported once, not for each
 /// attempt.</summary>
-/// <param name="say">Tells a person something.</param>
-/// <param name="cause">What went wrong last.</param>
-/// <param name="time">The clock.</param>
-/// <param name="wait">For how long the command waits for a lock. Default: it does not say.</param>
+/// <param name="say">Prints a message for the user.</param>
+/// <param name="cause">Returns the cause of the most recent failure.</param>
+/// <param name="wait">How long the command waits for a lock; zero to leave that out of messages.</param>
 internal sealed class StderrLog<T>(
     Action<string> say, Func<string?> cause, TimeProvider time, TimeSpan wait = default)
     : ILogger<T>
@@ -17,7 +16,7 @@ internal sealed class StderrLog<T>(
     private bool _triesAgain;
     private bool _isLost;
 
-    /// <summary>Tells that a server is away and asked again, unless that was told before.</summary>
+    /// <summary>Reports that a server is unreachable and is being retried, unless that was already reported.</summary>
     public void SayTryingAgain(string server, string? failure)
     {
         string line;
@@ -63,7 +62,8 @@ internal sealed class StderrLog<T>(
         }
     }
 
-    /// <summary>What is told of an event: nothing when it is empty, what the library says when it is null.</summary>
+    /// <summary>Returns the message for a log event: empty to suppress it, null to use the library's own
+    /// text.</summary>
     private string? Describe(string? name, Dictionary<string, object?> values)
     {
         switch (name)
@@ -82,7 +82,7 @@ internal sealed class StderrLog<T>(
                     : $"the release of lock '{values["Key"]}' was not answered ({cause() ?? "unknown cause"}); "
                         + $"its lease expires within {Durations.Show((TimeSpan)values["Ttl"]!)}";
 
-            // The command itself tells the end.
+            // The command reports these outcomes itself.
             case "GivenUp" or "NotReleased" or "NotRevoked":
             case "NotUndone" when _triesAgain:
                 return "";

@@ -2,13 +2,13 @@ using System.CommandLine;
 
 namespace LockActors.Cli;
 
-/// <summary>What was meant by a word that lockctl does not know.</summary>
+/// <summary>Explains command line errors, with "did you mean" suggestions.</summary>
 internal static class Suggestions
 {
     /// <summary>What is wrong with a command line, one line a fault; empty if it is correct.</summary>
     public static IEnumerable<string> Explain(ParseResult parsed)
     {
-        // It shifts the words that follow it, so the parser's errors would blame the wrong ones.
+        // An unknown option shifts the following words, so the parser's errors would blame the wrong ones.
         if (UnknownOptions.Explain(parsed) is { } unknown)
         {
             return [unknown];
@@ -27,7 +27,7 @@ internal static class Suggestions
             return parsed.Errors.Select(error => AddTo(error.Message, parsed));
         }
 
-        // What follows a verb that is misspelt is not at fault.
+        // After a misspelled command, do not report errors for the following words.
         var verb = parsed.UnmatchedTokens.FirstOrDefault(static word => !word.StartsWith('-'));
         var words = command is RootCommand ? "lockctl" : $"lockctl {command.Name}";
         var meant = verb is null ? null : Nearest(verb, names);

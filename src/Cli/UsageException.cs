@@ -1,4 +1,4 @@
 namespace LockActors.Cli;
 
-/// <summary>What lockctl was told, on the command line or by the environment, cannot be used.</summary>
+/// <summary>Thrown when the command line or the environment is invalid.</summary>
 internal sealed class UsageException(string message) : Exception(message);

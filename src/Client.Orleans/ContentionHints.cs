@@ -1,7 +1,7 @@
 namespace LockActors.Client.Orleans;
 
-/// <summary>Remembers which keys were contended a moment ago, so that the first call for one says where to push the
-/// grant. A hint of fixed size: keys that share a slot share their luck.</summary>
+/// <summary>Remembers recently contended keys, so that the first call for such a key already includes the observer. The
+/// table has a fixed size, so keys that hash to the same slot share a hint.</summary>
 internal sealed class ContentionHints
 {
     private const int Slots = 1024;

@@ -1,9 +1,9 @@
 namespace LockActors.Client.Orleans;
 
-/// <summary>Tells the failures of networks and silos from those of programs.</summary>
+/// <summary>Classifies the exceptions of grain calls as infrastructure failures or programming errors.</summary>
 internal static class Failures
 {
-    /// <summary>Whether the outcome of a call is unknown because something between here and the grain failed.</summary>
+    /// <summary>Whether the outcome of a call is unknown because the network or a silo failed.</summary>
     public static bool IsOperating(Exception error, CancellationToken cancellationToken) => error switch
     {
         OperationCanceledException => !cancellationToken.IsCancellationRequested,
@@ -12,13 +12,13 @@ internal static class Failures
         _ => error is InvalidOperationException or System.Net.Sockets.SocketException,
     };
 
-    /// <summary>Whether silos do not know the lock grain, or lack the services that it is made of.</summary>
+    /// <summary>Whether the silos lack the lock grain or the services that it depends on.</summary>
     public static bool LacksGrains(Exception error) => error.GetBaseException().Message is var message
         && (message.Contains("resolve service for type 'LockActors.", StringComparison.Ordinal)
             || message.Contains("an implementation for interface", StringComparison.Ordinal));
 
-    /// <summary>Why a call failed, for people. What Orleans says of a message may list its arguments, lease ids among
-    /// them, so that part is left out.</summary>
+    /// <summary>Describes why a call failed. Orleans' description of the message may list its arguments, including
+    /// lease ids, so that part is removed.</summary>
     public static string CauseOf(Exception error) => LacksGrains(error)
         ? "a silo has no lock grains; call AddLockGrains() of the package LockActors.Grains on every silo"
         : $"{error.GetType().Name}: {error.Message.Split(["Request [", "OneWay [", "\n"], 2, default)[0]}"

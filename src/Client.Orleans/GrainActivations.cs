@@ -2,13 +2,14 @@ using LockActors.Contracts;
 
 namespace LockActors.Client.Orleans;
 
-/// <summary>Finds the activation that a thread runs for.</summary>
+/// <summary>Finds the grain activation that the current thread is running.</summary>
 internal static class GrainActivations
 {
     /// <param name="contexts">Null on an Orleans client.</param>
     public static CallerActivation? Current(IGrainContextAccessor? contexts)
     {
-        // Outside a grain, a silo answers with its own client, which counts as deactivated. So do grain services.
+        // Outside a grain, a silo returns the context of its hosted client, which counts as deactivated. Grain
+        // services count as deactivated too.
         if (contexts?.GrainContext is not { Deactivated.IsCompleted: false } context || context.GrainId.IsClient())
         {
             return null;

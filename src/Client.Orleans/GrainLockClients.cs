@@ -7,12 +7,12 @@ using Microsoft.Extensions.Options;
 
 namespace LockActors.Client.Orleans;
 
-/// <summary>Finds the lock client for a reference to a lock grain: one for each Orleans client or silo.</summary>
+/// <summary>Finds the lock client for a lock grain reference. There is one for each Orleans client or silo.</summary>
 internal static class GrainLockClients
 {
     private static readonly ConditionalWeakTable<IServiceProvider, Lazy<ILockClient>> Clients = [];
 
-    /// <exception cref="ArgumentException">The grain is not a reference that Orleans made.</exception>
+    /// <exception cref="ArgumentException">The grain is not a reference created by Orleans.</exception>
     public static ILockClient Of(ILockGrain grain)
     {
         ArgumentNullException.ThrowIfNull(grain);
@@ -28,13 +28,13 @@ internal static class GrainLockClients
             .Value;
     }
 
-    /// <summary>Orleans has no public way from a reference to its services. <c>GrainHandleTests</c> fail if this
-    /// member goes.</summary>
+    /// <summary>Orleans has no public API to get a reference's service provider. <c>GrainHandleTests</c> fail if this
+    /// member is removed.</summary>
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_Shared")]
     private static extern GrainReferenceShared SharedOf(GrainReference reference);
 
-    /// <summary>A registered client with another transport would take a different lock, so it lends only its options.
-    /// </summary>
+    /// <summary>A registered client with another transport would acquire a different lock, so only its options are
+    /// reused.</summary>
     private static ILockClient Find(IServiceProvider services) =>
         services.GetService<ILockService>() is OrleansLockService && services.GetService<ILockClient>() is { } known
             ? known

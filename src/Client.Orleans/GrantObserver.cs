@@ -4,18 +4,18 @@ using LockActors.Contracts;
 
 namespace LockActors.Client.Orleans;
 
-/// <summary>Hears of grants for the requests that wait in this process, and of recalls of the leases that it
-/// keeps.</summary>
+/// <summary>Receives grants for the requests that wait in this process, and recalls of the leases that it
+/// caches.</summary>
 internal sealed class GrantObserver : ILockObserver
 {
     private readonly ConcurrentDictionary<Guid, OrleansAcquire> _waiting = new();
 
-    // One for each lock client, and for no longer than it lives.
+    // One entry for each lock client, held weakly.
     private readonly ConditionalWeakTable<ILeaseCache, object?> _keepers = [];
 
     public ValueTask OnGrantedAsync(GrantNotice notice)
     {
-        // A notice for a request that has ended meanwhile is dropped; its cancellation gives the grant back.
+        // A grant for a request that has already ended is ignored; the request's cancellation releases it.
         if (_waiting.TryGetValue(notice.RequestId, out var waiting))
         {
             waiting.Grant(notice);
@@ -34,7 +34,7 @@ internal sealed class GrantObserver : ILockObserver
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>A client that keeps leases is told of their recalls.</summary>
+    /// <summary>Subscribes a client's lease cache to recalls.</summary>
     public void Know(ILeaseCache keeper)
     {
         if (!_keepers.TryGetValue(keeper, out _))
@@ -53,7 +53,7 @@ internal sealed class GrantObserver : ILockObserver
         }
     }
 
-    /// <summary>The same request may have come back by another call meanwhile, which stays.</summary>
+    /// <summary>Removes this acquire only. A newer call for the same request id stays registered.</summary>
     public void Remove(OrleansAcquire waiting) =>
         _waiting.TryRemove(KeyValuePair.Create(waiting.RequestId, waiting));
 }

@@ -4,14 +4,14 @@ using LockActors.Client.Orleans;
 
 namespace LockActors.Contracts;
 
-/// <summary>Takes the lock of a lock grain and returns a handle, which renews the lease until it is disposed. Works on
-/// an Orleans client and inside a grain, with nothing registered but Orleans. If the application has called
+/// <summary>Extension methods that acquire a lock grain's lock and return a handle, which renews the lease until it is
+/// disposed. They work on an Orleans client and inside a grain, and need no registration. If the application has called
 /// <c>AddLockClient</c>, its options apply.</summary>
 public static class LockGrainExtensions
 {
-    /// <summary>Waits for the lock, by default for 30 s.</summary>
-    /// <param name="grain">The lock.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <summary>Acquires the lock, waiting for up to 30 s by default.</summary>
+    /// <param name="grain">The lock grain.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>The held lock. Dispose it to release the lock.</returns>
     /// <exception cref="LockTimeoutException">The lock was not acquired in time.</exception>
     /// <exception cref="LockUnavailableException">The cluster or its lease store did not answer.</exception>
@@ -21,29 +21,29 @@ public static class LockGrainExtensions
         this ILockGrain grain, CancellationToken cancellationToken = default) =>
         GrainLockClients.Of(grain).AcquireAsync(KeyOf(grain), options: null, cancellationToken);
 
-    /// <summary>Waits for the lock.</summary>
-    /// <param name="grain">The lock.</param>
+    /// <summary>Acquires the lock, waiting for up to the given time.</summary>
+    /// <param name="grain">The lock grain.</param>
     /// <param name="wait">How long to wait. Inside a grain, keep it below Orleans' response timeout.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     /// <inheritdoc cref="AcquireAsync(ILockGrain, CancellationToken)"/>
     public static ValueTask<ILockHandle> AcquireAsync(
         this ILockGrain grain, TimeSpan wait, CancellationToken cancellationToken = default) =>
         grain.AcquireAsync(new AcquireOptions { Wait = wait }, cancellationToken);
 
-    /// <summary>Waits for the lock. The cancellation token is required, because <c>AcquireAsync(new() { ... })</c>
-    /// alone calls the grain's own method, which returns no handle.</summary>
-    /// <param name="grain">The lock.</param>
-    /// <param name="options">How to take it.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <summary>Acquires the lock with the given options. The cancellation token is required, because
+    /// <c>AcquireAsync(new() { ... })</c> alone calls the grain's own method, which returns no handle.</summary>
+    /// <param name="grain">The lock grain.</param>
+    /// <param name="options">The acquire options.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     /// <inheritdoc cref="AcquireAsync(ILockGrain, CancellationToken)"/>
     [OverloadResolutionPriority(1)]
     public static ValueTask<ILockHandle> AcquireAsync(
         this ILockGrain grain, AcquireOptions options, CancellationToken cancellationToken) =>
         GrainLockClients.Of(grain).AcquireAsync(KeyOf(grain), options, cancellationToken);
 
-    /// <summary>Takes the lock if it is free.</summary>
-    /// <param name="grain">The lock.</param>
-    /// <param name="cancellationToken">Ends the attempt.</param>
+    /// <summary>Acquires the lock if it is free, without waiting.</summary>
+    /// <param name="grain">The lock grain.</param>
+    /// <param name="cancellationToken">Cancels the attempt.</param>
     /// <returns>The held lock, or null if it was definitely not acquired.</returns>
     /// <exception cref="LockUnavailableException">The cluster or its lease store did not answer.</exception>
     /// <exception cref="LockRejectedException">The request exceeds a limit of the silos.</exception>
@@ -52,20 +52,20 @@ public static class LockGrainExtensions
         this ILockGrain grain, CancellationToken cancellationToken = default) =>
         GrainLockClients.Of(grain).TryAcquireAsync(KeyOf(grain), options: null, cancellationToken);
 
-    /// <summary>Takes the lock if it becomes free in time.</summary>
-    /// <param name="grain">The lock.</param>
+    /// <summary>Acquires the lock if it becomes free within the given time.</summary>
+    /// <param name="grain">The lock grain.</param>
     /// <param name="wait">How long to wait. Inside a grain, keep it below Orleans' response timeout.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     /// <inheritdoc cref="TryAcquireAsync(ILockGrain, CancellationToken)"/>
     public static ValueTask<ILockHandle?> TryAcquireAsync(
         this ILockGrain grain, TimeSpan wait, CancellationToken cancellationToken = default) =>
         grain.TryAcquireAsync(new AcquireOptions { Wait = wait }, cancellationToken);
 
-    /// <summary>Takes the lock if it is free, or becomes free within <see cref="AcquireOptions.Wait"/> if that is set.
-    /// </summary>
-    /// <param name="grain">The lock.</param>
-    /// <param name="options">How to take it.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <summary>Acquires the lock if it is free, or becomes free within <see cref="AcquireOptions.Wait"/> if that is
+    /// set.</summary>
+    /// <param name="grain">The lock grain.</param>
+    /// <param name="options">The acquire options.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     /// <inheritdoc cref="TryAcquireAsync(ILockGrain, CancellationToken)"/>
     [OverloadResolutionPriority(1)]
     public static ValueTask<ILockHandle?> TryAcquireAsync(

@@ -2,8 +2,8 @@ using LockActors.Contracts;
 
 namespace LockActors.Client.Orleans;
 
-/// <summary>The reference by which grains reach an observer, made when it is first needed. Orleans neither makes nor
-/// deletes one on the thread of a grain, where a caller may be: then the thread pool does it.</summary>
+/// <summary>The lazily created object reference through which grains call an observer. Orleans does not allow creating
+/// or deleting one from a grain's thread, so in that case the thread pool does it.</summary>
 internal sealed class ObserverReference(IGrainFactory grains, ILockObserver observer) : IDisposable
 {
     private readonly Lock _gate = new();
@@ -30,7 +30,7 @@ internal sealed class ObserverReference(IGrainFactory grains, ILockObserver obse
         }
         catch (InvalidOperationException)
         {
-            // A reference that stays costs its memory until the silo ends.
+            // If this fails, the reference only costs its memory until the silo stops.
             BackgroundWork.Watch(Task.Run(Delete), static _ => { });
         }
     }

@@ -3,15 +3,15 @@ using LockActors.Contracts;
 
 namespace LockActors.Client.Orleans;
 
-/// <summary>A request to a lock grain. No grain call stays open while it is queued: an attempt is one call, and then
-/// listens for the pushed grant until it is time for the next.</summary>
+/// <summary>An acquire over Orleans. No grain call stays open while the request is queued: each attempt makes one call,
+/// then waits for a pushed grant until the next poll is due.</summary>
 internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
 {
-    /// <summary>A call that got lost with a silo that crashed is answered by none, and the runtime gives it up after 30
-    /// s. A request that waits is asked for again before that: no call of it stays open.</summary>
+    /// <summary>A call to a crashed silo is never answered, and Orleans only times it out after 30 s. A waiting request
+    /// is repeated sooner, which is safe because its calls do not long-poll.</summary>
     private static readonly TimeSpan LongestCall = TimeSpan.FromSeconds(5);
 
-    /// <summary>A wait so short puts no other waiter in front.</summary>
+    /// <summary>A wait this short does not affect the order of the waiters.</summary>
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(1);
 
     private readonly OrleansTransport _transport;
@@ -19,7 +19,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     private readonly bool _mayBeRecalled;
     private AcquireCall _call;
 
-    // Made with the first need: most requests are granted at once.
+    // Created lazily, because most requests are granted at once.
     private Lock? _gate;
     private TaskCompletionSource? _signal;
     private bool _signalled;
@@ -65,18 +65,19 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
 
     int IDeadlineOwner.DeadlinePlace { get; set; }
 
-    /// <summary>An attempt listens until it is time to show that the request lives.</summary>
+    /// <summary>An attempt waits for a pushed grant until the next poll, which also serves as the request's
+    /// heartbeat.</summary>
     protected override TimeSpan LongestHold => _transport.Options.PollInterval;
 
     protected override RetryBackoff Pauses => new(_transport.Options.RetryInterval, _transport.Options.RetryInterval);
 
-    /// <summary>A grain that was not reached may be found elsewhere. One that says so itself, because the lease store
-    /// does not answer, is asked again only for a caller that does not come back by itself.</summary>
+    /// <summary>An unreachable grain may be reactivated elsewhere, so it is retried. If the grain itself reports that
+    /// the lease store is unavailable, it is retried only for a caller that does not poll by itself.</summary>
     protected override bool MayTryAgain => !_answered || !Request.OutlivesCall;
 
     protected override bool MayHaveLeftSomething => !_answered;
 
-    /// <summary>Takes the grant that was pushed.</summary>
+    /// <summary>Receives a pushed grant.</summary>
     public void Grant(GrantNotice notice)
     {
         lock (_gate!)
@@ -87,7 +88,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         Signal();
     }
 
-    /// <summary>Wakes the request: for its grant, for its time to ask again, or because its caller gave up.</summary>
+    /// <summary>Wakes the request because it was granted, its next poll is due, or its caller cancelled.</summary>
     public void Signal()
     {
         lock (_gate!)
@@ -97,8 +98,8 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         }
     }
 
-    /// <summary>A call that need not say where to push its grant is cheaper, and most locks are free: so the first call
-    /// says it only for a key that was contended lately, or whose lease may be kept.</summary>
+    /// <summary>A call without an observer is cheaper, and most locks are free. So the first call includes the observer
+    /// only if the key was recently contended or the lease may be cached.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     protected override async ValueTask<AcquireReply> AttemptAsync(
         AttemptTimes times, CancellationToken cancellationToken)
@@ -131,7 +132,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         ? SignalledAsync(Time.Monotonic() + pause, cancellationToken)
         : base.PauseAsync(pause, cancellationToken);
 
-    /// <summary>The request keeps its place, but it must not hold up waiters that are still there.</summary>
+    /// <summary>The request keeps its position, but must not delay waiters that are still connected.</summary>
     protected override void Detach() => BackgroundWork.Run(
         () => _transport.GrainOf(Key).DetachAsync(_call.RequestId, _call.Ask).AsTask(), static _ => { });
 
@@ -144,8 +145,8 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         }
     }
 
-    /// <summary>Before the call that says where to push: the grant may be pushed before that call is
-    /// answered.</summary>
+    /// <summary>Registers for pushed grants. Call it before sending the observer, because the grant can arrive before
+    /// the reply.</summary>
     private void Listen(CancellationToken cancellationToken)
     {
         if (!_listens)
@@ -185,8 +186,8 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         return Notice is null ? reply : Pushed();
     }
 
-    /// <summary>Whether the grant is pushed before a poll is answered, which may hang for longer than the grant
-    /// holds.</summary>
+    /// <summary>Whether the grant is pushed before the poll returns. A poll can hang for longer than the grant is
+    /// valid.</summary>
     private async ValueTask<bool> IsPushedBeforeAsync(Task asking)
     {
         while (!asking.IsCompleted && Notice is null)
@@ -198,9 +199,8 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         return !asking.IsCompleted;
     }
 
-    /// <summary>A poll that is on its way while its key moves to another silo may arrive after the lease that was
-    /// pushed was released and forgotten. Then it is granted a second one, which would block the key until its time to
-    /// live ends.</summary>
+    /// <summary>A poll that is in flight while its grain migrates may arrive after the pushed lease was released and
+    /// forgotten. It is then granted a second lease, which would block the key until its TTL ends.</summary>
     private async Task ReturnSecondGrantAsync(Task<AcquireReply> asking, Guid pushed)
     {
         if (await asking.ConfigureAwait(false) is { Grant: { } second } && second.LeaseId.ToBits() != pushed)
@@ -210,8 +210,9 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         }
     }
 
-    /// <summary>A pushed grant counts from the last call that its grain had heard, for it came after that. Not from the
-    /// last one that was answered: the grain may be gone by now, and another one answers.</summary>
+    /// <summary>A pushed grant's validity counts from the last call that its grain received, because the grant came
+    /// after that call. It must not count from the last call that was answered, which a newer activation may have
+    /// done.</summary>
     private AcquireReply Pushed() =>
         new(LockOutcome.Granted, GrantOf(Notice!, _madeAt + Notice!.WaitedFor - Request.WaitedFor));
 
@@ -257,7 +258,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         MayKeep = notice.MayKeep,
     };
 
-    /// <summary>Waits for a signal or a time.</summary>
+    /// <summary>Waits for a signal or a deadline.</summary>
     private async Task SignalledAsync(TimeSpan until, CancellationToken cancellationToken)
     {
         _transport.Polls.Set(this, until);
@@ -277,7 +278,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         _transport.ThrowIfClosed();
     }
 
-    /// <summary>Waits for a signal that came since the last wait, or comes.</summary>
+    /// <summary>Waits for the next signal, or returns at once if one arrived since the last wait.</summary>
     private Task NextAsync()
     {
         lock (_gate!)

@@ -9,19 +9,19 @@ using Orleans.Messaging;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Lets the lock client use the locks of an Orleans cluster.</summary>
+/// <summary>Configures the lock client to use the lock grains of an Orleans cluster.</summary>
 public static class OrleansLockClientExtensions
 {
     private const string Add = "AddOrleansLockService()";
     private const string Choose = "UseOrleans()";
 
-    /// <summary>Adds <see cref="OrleansLockService"/> as the <see cref="ILockService"/>. The application adds the
-    /// Orleans client itself (package <c>Microsoft.Orleans.Client</c>, <c>UseOrleansClient</c>), or is a
-    /// silo.</summary>
-    /// <param name="services">The services of the application.</param>
-    /// <param name="options">How it works. Default: <see cref="OrleansLockOptions"/> as it comes.</param>
-    /// <exception cref="InvalidOperationException">There is another <see cref="ILockService"/> already; the message
-    /// names both; or the application lacks Orleans.</exception>
+    /// <summary>Registers <see cref="OrleansLockService"/> as the <see cref="ILockService"/>. The application must be a
+    /// silo, or add the Orleans client itself (package <c>Microsoft.Orleans.Client</c>,
+    /// <c>UseOrleansClient</c>).</summary>
+    /// <param name="services">The application's service collection.</param>
+    /// <param name="options">The options. Default: the defaults of <see cref="OrleansLockOptions"/>.</param>
+    /// <exception cref="InvalidOperationException">Another <see cref="ILockService"/> is already registered, or the
+    /// application does not reference Orleans.</exception>
     public static IServiceCollection AddOrleansLockService(
         this IServiceCollection services, OrleansLockOptions? options = null)
     {
@@ -29,12 +29,13 @@ public static class OrleansLockClientExtensions
         return Use(new LockClientBuilder(services), Add, options).Services;
     }
 
-    /// <summary>Lets the lock client use the locks of an Orleans cluster. The application adds the Orleans client
-    /// itself (package <c>Microsoft.Orleans.Client</c>, <c>UseOrleansClient</c>), or is a silo.</summary>
-    /// <param name="builder">What <c>AddLockClient()</c> returned.</param>
-    /// <param name="options">How it works. Default: <see cref="OrleansLockOptions"/> as it comes.</param>
-    /// <exception cref="InvalidOperationException">The client has a transport already, and the message names both; or
-    /// the application lacks Orleans.</exception>
+    /// <summary>Configures the lock client to use the lock grains of an Orleans cluster. The application must be a
+    /// silo, or add the Orleans client itself (package <c>Microsoft.Orleans.Client</c>,
+    /// <c>UseOrleansClient</c>).</summary>
+    /// <param name="builder">The builder that <c>AddLockClient()</c> returned.</param>
+    /// <param name="options">The options. Default: the defaults of <see cref="OrleansLockOptions"/>.</param>
+    /// <exception cref="InvalidOperationException">The client already has a transport, or the application does not
+    /// reference Orleans.</exception>
     public static LockClientBuilder UseOrleans(this LockClientBuilder builder, OrleansLockOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
@@ -67,8 +68,8 @@ public static class OrleansLockClientExtensions
         });
     }
 
-    /// <summary>A silo that hangs with its connections open gets a client's calls until the client reads the list of
-    /// gateways again, by default after a minute.</summary>
+    /// <summary>Shortens the gateway list refresh period. A client keeps routing calls to a hung silo with open
+    /// connections until the next refresh, by default for a minute.</summary>
     private static void LeaveDeadGatewaysSoon(IServiceCollection services, string transport)
     {
         try
@@ -84,8 +85,8 @@ public static class OrleansLockClientExtensions
         }
     }
 
-    /// <summary>The first use of Orleans.Core, which this package does not bring: it is loaded when this starts, so it
-    /// must not become part of its caller.</summary>
+    /// <summary>The first use of Orleans.Core, which this package does not bring along. The assembly is loaded when
+    /// this method is compiled, so it must not be inlined into its caller.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static void ConfigureGateways(IServiceCollection services)
     {
@@ -97,15 +98,15 @@ public static class OrleansLockClientExtensions
             }
         });
 
-        // First, so that the application's own setting overrides it wherever that stands.
+        // Inserted first, so that the application's own setting overrides it wherever it is registered.
         services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<GatewayOptions>>(soon));
     }
 
     /// <summary>Orleans also uses the refresh period for how long it avoids a gateway that it could not connect to. A
-    /// static list never drops that gateway, so a short period would only make calls wait for it again and again.
-    /// </summary>
-    /// <remarks>Reads the registration, because the provider itself is made from the options that are being configured.
-    /// </remarks>
+    /// static list never drops that gateway, so a short period would only make calls wait for it again and
+    /// again.</summary>
+    /// <remarks>Reads the registration, because the provider itself depends on the options that are being
+    /// configured.</remarks>
     private static bool HasStaticGateways(IServiceCollection services) =>
         services.LastOrDefault(static service =>
             !service.IsKeyedService && service.ServiceType == typeof(IGatewayListProvider))

@@ -10,7 +10,7 @@ public sealed partial class OrleansLockMonitor
     private static readonly TimeSpan EventTick = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan LookForSilosEvery = TimeSpan.FromSeconds(2);
 
-    /// <summary>So many silos that are gone stay in a position.</summary>
+    /// <summary>The maximum number of departed silos that a position retains.</summary>
     private const int MostSources = 32;
 
     /// <inheritdoc/>
@@ -29,7 +29,7 @@ public sealed partial class OrleansLockMonitor
                 lookAt = _time.Monotonic() + LookForSilosEvery;
             }
 
-            // A silo that comes later tells everything, because it has nothing from before.
+            // A silo that joins later is read from its start, because it has no earlier events.
             var fromNow = first && after is null;
             var known = position;
             var answers = await Task.WhenAll(silos.Select(silo => _silos.CallAsync<ILockMonitorGrain, SiloEvents>(
@@ -50,8 +50,8 @@ public sealed partial class OrleansLockMonitor
         }
     }
 
-    /// <summary>Each silo that starts is a new source, so sources that are gone must not stay for ever; and a position
-    /// has a longest text.</summary>
+    /// <summary>Removes departed silos from a position. Every silo start adds a source, and a position's string form
+    /// has a maximum length.</summary>
     private static LockEventPosition WithoutTheDead(LockEventPosition position, IReadOnlyList<SiloAddress> silos) =>
         position.Sources.Count > MostSources + silos.Count
             ? position.Only(silos.Select(static silo => silo.ToParsableString()).ToHashSet())
@@ -81,7 +81,7 @@ public sealed partial class OrleansLockMonitor
             }
         }
 
-        // Stable: events of one silo stay in their order when a wall clock steps.
+        // The sort is stable, so events with the same timestamp keep their order.
         var merged = events.OrderBy(found => found.At).ToList();
         return new LockEventBatch(merged, position, missed, unreachable);
     }

@@ -5,12 +5,14 @@ using LockActors.Monitoring;
 
 namespace LockActors.Client.Orleans;
 
-/// <summary>What operators see of a cluster: it asks every silo and merges what they say.</summary>
+/// <summary>The <see cref="ILockMonitor"/> of an Orleans cluster. It queries every silo and merges the
+/// results.</summary>
 /// <param name="grains">The cluster client, or the grain factory of a silo.</param>
-/// <param name="time">The clocks. Default: the system's.</param>
+/// <param name="time">The time provider. Default: the system's.</param>
 public sealed partial class OrleansLockMonitor(IGrainFactory grains, TimeProvider? time = null) : ILockMonitor
 {
-    /// <summary>So many silos are asked for the Redis masters, for one of them may not answer.</summary>
+    /// <summary>How many silos are asked to probe the Redis masters. More than one, because a silo may not
+    /// respond.</summary>
     private const int AskedForMasters = 2;
 
     private readonly TimeProvider _time = time ?? TimeProvider.System;
@@ -53,7 +55,7 @@ public sealed partial class OrleansLockMonitor(IGrainFactory grains, TimeProvide
         var first = Array.FindIndex(answers, static answer => answer is not null);
         if (first >= AskedForMasters)
         {
-            // The silos that were to ask the masters do not answer; the masters may be fine.
+            // The silos that were asked to probe the masters did not respond; the masters may still be healthy.
             answers[first] = await DescribeAsync(active[first], withMasters: true, cancellationToken)
                 .ConfigureAwait(false) ?? answers[first];
         }

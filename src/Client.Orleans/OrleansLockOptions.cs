@@ -1,18 +1,19 @@
 namespace LockActors.Client.Orleans;
 
-/// <summary>How an <see cref="OrleansLockService"/> works.</summary>
+/// <summary>Options for <see cref="OrleansLockService"/>.</summary>
 public sealed record OrleansLockOptions
 {
-    /// <summary>How often a waiting request asks again, which also shows that it lives. Default: 1 s; range: 50 ms to 1
-    /// minute. Keep it well below the service's <see cref="LockLimits.LivenessWindow"/>.</summary>
+    /// <summary>How often a waiting request polls its grain, which also serves as its heartbeat. Default: 1 s; range:
+    /// 50 ms to 1 minute. Keep it well below the service's <see cref="LockLimits.LivenessWindow"/>.</summary>
     public TimeSpan PollInterval { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>How soon a call that failed on the way is tried again, while there is time to wait. Default: 200 ms;
-    /// range: 10 ms to 10 s.</summary>
+    /// <summary>The delay before a failed grain call is retried, until the wait timeout. Default: 200 ms; range: 10 ms
+    /// to 10 s.</summary>
     public TimeSpan RetryInterval { get; init; } = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>Checks these options against their ranges.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">An option is out of its range; the message names both.</exception>
+    /// <summary>Validates that each option is within its allowed range.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">An option is out of range; the message states the value and the
+    /// range.</exception>
     public void Validate()
     {
         OptionRanges.Require(

@@ -20,7 +20,7 @@ public sealed partial class OrleansLockService : IWaitGraph
         }
         catch (Exception) when (!cancellationToken.IsCancellationRequested)
         {
-            // It is told again soon.
+            // The next deadlock query records the wait again.
         }
     }
 
@@ -35,7 +35,7 @@ public sealed partial class OrleansLockService : IWaitGraph
         }
         catch (Exception) when (!cancellationToken.IsCancellationRequested)
         {
-            // An earlier release does not know the call.
+            // A silo of an earlier release does not support this call.
             return [];
         }
     }

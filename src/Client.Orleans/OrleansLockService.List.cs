@@ -25,12 +25,11 @@ public sealed partial class OrleansLockService
         var unreachable = silos.Where((_, at) => answers[at] is null).Select(silo => silo.ToString()).ToList();
         var pages = answers.OfType<LockPageView>().ToList();
 
-        // What comes after the last key of a page that was cut may be missing from it, so nothing beyond may be shown
-        // yet.
+        // A truncated page may omit keys after its last one, so no later key can be returned yet.
         var seenUpTo = pages.Where(page => page.HasMore)
             .Select(page => page.Locks[^1].Key)
             .Min(StringComparer.Ordinal);
-        // A silo of an earlier release ignores which waiter is asked for, and names none.
+        // A silo of an earlier release ignores the waiter filter, and returns no waiters.
         var locks = pages.SelectMany(page => page.Locks)
             .Where(found => query.Waiter.Length == 0 || found.Waiters.Length > 0)
             .Where(found => seenUpTo is null || string.CompareOrdinal(found.Key, seenUpTo) <= 0)

@@ -7,13 +7,13 @@ public sealed partial class OrleansLockService
 {
     private const int MostRenewals = 500;
 
-    /// <summary>Keys of the grain that renews many. A message to one key goes by one gateway, which may hang; the next
-    /// attempt goes by another, as likely as not.</summary>
+    /// <summary>The number of keys of the batch renewal grain. Messages to one key use one gateway, which may hang; a
+    /// retry with a random key probably uses another.</summary>
     private const int RenewalGrains = 16;
 
     private readonly RenewalFallback _single;
 
-    /// <summary>Leases with a renewal that was sent to their lock's grain and is not answered yet.</summary>
+    /// <summary>Leases with a direct renewal in flight to their lock grain.</summary>
     private readonly ConcurrentDictionary<LeaseId, bool> _unanswered = new();
 
     /// <inheritdoc/>
@@ -25,7 +25,7 @@ public sealed partial class OrleansLockService
     {
         if (_unanswered.ContainsKey(lease) && MaxRenewals > 1)
         {
-            // Another message to the same grain would go by the same gateway.
+            // Another message to the same grain would use the same gateway.
             return (await RenewManyAsync([new(key, lease, ttl)], cancellationToken).ConfigureAwait(false))[0];
         }
 
@@ -62,7 +62,7 @@ public sealed partial class OrleansLockService
         }
         catch (ArgumentException)
         {
-            // No silo of the cluster has the grain: an older version.
+            // No silo has the batch renewal grain, so the cluster runs an earlier release.
             return await _single.RenewAsync(renewals, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception error) when (Failures.IsOperating(error, cancellationToken))

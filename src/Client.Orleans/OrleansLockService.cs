@@ -4,10 +4,10 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace LockActors.Client.Orleans;
 
-/// <summary>The lock service of an Orleans cluster: each key is a grain. Waiting holds no grain call open: grants are
-/// pushed to one observer of this process, and a slow poll is the fallback and the sign of life.</summary>
-/// <remarks>Calls that fail on the way are tried again with the same request id as long as there is time to
-/// wait.</remarks>
+/// <summary>The <see cref="ILockService"/> of an Orleans cluster, in which each lock is a grain. A waiting request
+/// keeps no grain call open: grants are pushed to one observer in this process, and a slow poll is the fallback and the
+/// heartbeat.</summary>
+/// <remarks>Failed calls are retried with the same request id until the wait timeout.</remarks>
 public sealed partial class OrleansLockService
     : ILockService, IActivationAware, IDurabilityInfo, IHasStoreReader, IDisposable
 {
@@ -18,11 +18,11 @@ public sealed partial class OrleansLockService
     private ILocalSilo? _localSilo;
     private IGrainContextAccessor? _contexts;
 
-    /// <summary>Makes the service.</summary>
+    /// <summary>Creates a lock service that calls the lock grains of a cluster.</summary>
     /// <param name="grains">The cluster client, or the grain factory of a silo.</param>
-    /// <param name="options">How it works. Default: <see cref="OrleansLockOptions"/> as it comes.</param>
-    /// <param name="time">The clocks. Default: the system's.</param>
-    /// <exception cref="ArgumentOutOfRangeException">An option is out of its range.</exception>
+    /// <param name="options">The options. Default: the defaults of <see cref="OrleansLockOptions"/>.</param>
+    /// <param name="time">The time provider. Default: the system's.</param>
+    /// <exception cref="ArgumentOutOfRangeException">An option is out of range.</exception>
     public OrleansLockService(IGrainFactory grains, OrleansLockOptions? options = null, TimeProvider? time = null)
     {
         ArgumentNullException.ThrowIfNull(grains);
@@ -52,7 +52,7 @@ public sealed partial class OrleansLockService
 
         _transport.ThrowIfClosed();
 
-        // What a grain call does not carry is judged here.
+        // Validate the fields that a grain call does not carry.
         return key.Value.Length == 0 || request.Hold < TimeSpan.Zero
             ? new(AcquireReply.Reject(LockLimits.Default.Check(key, request)!))
             : new OrleansAcquire(this, _transport, key, request, _time).RunAsync(cancellationToken);
@@ -145,16 +145,16 @@ public sealed partial class OrleansLockService
         return view?.ToSnapshot() ?? throw new LockUnavailableException(key, cause);
     }
 
-    /// <summary>Gives back the idle leases of its clients, and stops polling. Requests that still wait end with
-    /// <see cref="ObjectDisposedException"/> and are taken back.</summary>
+    /// <summary>Releases the idle cached leases of this service's clients, and stops polling. Waiting requests are
+    /// cancelled and throw <see cref="ObjectDisposedException"/>.</summary>
     public void Dispose()
     {
         LeaseCache.CloseAll(this);
         _transport.Dispose();
     }
 
-    /// <summary>Lets clients see which grain calls them, and holds up the end of the application, and so that of
-    /// Orleans, until idle leases are back.</summary>
+    /// <summary>Lets clients detect the calling grain, and delays the shutdown of the application and of Orleans until
+    /// idle cached leases are released.</summary>
     internal void AttachTo(IServiceProvider application)
     {
         _isAttached = true;

@@ -3,8 +3,8 @@ using LockActors.Contracts;
 
 namespace LockActors.Client.Orleans;
 
-/// <summary>What the requests of one process share: the way to the grains, and the observer to which they push
-/// grants.</summary>
+/// <summary>The state that all Orleans requests of a process share: the grain references, and the observer that
+/// receives pushed grants.</summary>
 internal sealed class OrleansTransport : IDisposable
 {
     private readonly IGrainFactory _grains;
@@ -32,12 +32,12 @@ internal sealed class OrleansTransport : IDisposable
 
     public GrantObserver Grants { get; } = new();
 
-    /// <summary>When waiting requests ask again.</summary>
+    /// <summary>The timer for the next poll of each waiting request.</summary>
     public DeadlineTimer<OrleansAcquire> Polls { get; }
 
     public ValueTask<ILockObserver> GetObserverAsync() => _observer.GetAsync();
 
-    /// <summary>Wakes what waits, to find the service closed.</summary>
+    /// <summary>Wakes all waiting requests, which then find the service disposed.</summary>
     public void Dispose()
     {
         if (Interlocked.Exchange(ref _isClosed, true))
@@ -53,25 +53,22 @@ internal sealed class OrleansTransport : IDisposable
     public void ThrowIfClosed() =>
         ObjectDisposedException.ThrowIf(Volatile.Read(ref _isClosed), typeof(OrleansLockService));
 
-    /// <summary>The grain to call; the calls of the asynchronous method that asks for it tell their trace.</summary>
+    /// <summary>Returns a lock's grain, and propagates the current trace to the grain calls of the calling async
+    /// method.</summary>
     public ILockGrain GrainOf(LockKey key)
     {
         TracePropagation.Begin();
         return _locks.Of(key.Value);
     }
 
-    /// <summary>The same grain, for what it knows of deadlocks.</summary>
+    /// <summary>Returns the deadlock detection interface of a lock's grain.</summary>
     public ILockWaitsGrain WaitsGrainOf(LockKey key) => _grains.GetGrain<ILockWaitsGrain>(key.Value);
 
     /// <summary>The grain that renews many leases at once.</summary>
     public ILockRenewalGrain RenewalGrain(int number) => _grains.GetGrain<ILockRenewalGrain>(number);
 
-    /// <summary>One call of a grain: its answer, or why none came.</summary>
-    /// <param name="call">The call.</param>
-    /// <param name="state">What it is given.</param>
-    /// <param name="key">The lock.</param>
-    /// <param name="cancellationToken">Ends waiting for the answer.</param>
-    /// <param name="limit">How long the answer may take. Default: null, as long as the runtime waits.</param>
+    /// <summary>Calls a lock grain, and returns its result or the reason for the failure.</summary>
+    /// <param name="limit">The timeout. Default: null, Orleans' response timeout.</param>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<(T? Answer, string? Cause)> CallAsync<TState, T>(
         Func<ILockGrain, TState, ValueTask<T>> call,

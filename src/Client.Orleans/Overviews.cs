@@ -2,7 +2,7 @@ using LockActors.Monitoring;
 
 namespace LockActors.Client.Orleans;
 
-/// <summary>Adds up what silos say of themselves.</summary>
+/// <summary>Merges the statistics of several silos.</summary>
 internal static class Overviews
 {
     public static LockOverview Merge(

@@ -3,15 +3,16 @@ using Microsoft.Extensions.Hosting;
 
 namespace LockActors.Client.Orleans;
 
-/// <summary>The last moment at which Orleans makes calls: when its host begins to stop, or is disposed of without a
-/// stop.</summary>
-/// <remarks>A container disposes first of what it made last, and Orleans makes parts of itself while it starts. So one
-/// of these is made once the host has started.</remarks>
+/// <summary>Signals the last moment at which Orleans can still make calls: when its host begins to stop, or is disposed
+/// without being stopped.</summary>
+/// <remarks>Dependency injection disposes services in reverse order of creation, and Orleans creates some of its
+/// services while it starts. So the hook is created after the host has started.</remarks>
 internal sealed class ShutdownHook : IDisposable
 {
     private Action? _onEnd;
 
-    /// <summary>Calls back at that moment, perhaps twice, and holds up the end meanwhile.</summary>
+    /// <summary>Registers a callback for that moment. It may be called twice, and blocks the shutdown while it
+    /// runs.</summary>
     public static void Watch(IServiceProvider provider, Action onEnd)
     {
         if (provider.GetService<IHostApplicationLifetime>() is not { } host)
@@ -21,7 +22,7 @@ internal sealed class ShutdownHook : IDisposable
 
         host.ApplicationStopping.Register(onEnd);
 
-        // Not registered for an application that uses only the lock grain's own overloads.
+        // The hook is not registered if the application uses only the lock grain's extension methods.
         host.ApplicationStarted.Register(() => provider.GetService<ShutdownHook>()?._onEnd = onEnd);
     }
 

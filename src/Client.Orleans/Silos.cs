@@ -2,19 +2,17 @@ using Orleans.Runtime.Placement;
 
 namespace LockActors.Client.Orleans;
 
-/// <summary>Which silos a cluster has. The management grain that knows it may live on a silo that hangs, so it is asked
-/// under several keys, each of which lives somewhere.</summary>
-/// <param name="grains">The cluster client, or the grain factory of a silo.</param>
-/// <param name="time">The clocks.</param>
+/// <summary>Lists the silos of a cluster and calls their per-silo grains. The management grain may be activated on a
+/// hung silo, so it is tried under several keys, which are placed independently.</summary>
 internal sealed class Silos(IGrainFactory grains, TimeProvider time)
 {
     /// <summary>How many keys of the management grain are tried.</summary>
     private const int Keys = 4;
 
-    /// <summary>How long one of them may take.</summary>
+    /// <summary>The timeout of one call to the management grain.</summary>
     private static readonly TimeSpan ManagementPatience = TimeSpan.FromSeconds(1);
 
-    /// <summary>A silo that takes longer counts as one that does not answer.</summary>
+    /// <summary>A silo that takes longer than this is reported as unreachable.</summary>
     private static readonly TimeSpan SiloPatience = TimeSpan.FromSeconds(2);
 
     private int _answeredLast;
@@ -26,8 +24,8 @@ internal sealed class Silos(IGrainFactory grains, TimeProvider time)
         return [.. hosts.Keys.Order()];
     }
 
-    /// <summary>Silos that stop or are dead too, as long as the membership table shows them; of each name and address
-    /// the newest. Not a silo that left in order: it declared itself dead.</summary>
+    /// <summary>Returns the newest membership entry for each endpoint, including stopping and dead silos. A silo that
+    /// shut down gracefully, and so declared itself dead, is omitted.</summary>
     public async ValueTask<IReadOnlyList<MembershipEntry>> AllAsync(CancellationToken cancellationToken)
     {
         var hosts = await CallManagementAsync(static management => management.GetDetailedHosts(), cancellationToken)
@@ -41,7 +39,7 @@ internal sealed class Silos(IGrainFactory grains, TimeProvider time)
         ];
     }
 
-    /// <summary>Asks the grain that speaks for a silo, on that silo. Null when it does not answer in time.</summary>
+    /// <summary>Calls a per-silo grain on its silo. Returns null if it does not respond in time.</summary>
     public async Task<T?> CallAsync<TGrain, T>(
         SiloAddress silo, Func<TGrain, ValueTask<T?>> ask, CancellationToken cancellationToken)
         where TGrain : IGrainWithStringKey
@@ -49,7 +47,7 @@ internal sealed class Silos(IGrainFactory grains, TimeProvider time)
     {
         try
         {
-            // Says where to place the grain, and flows with the calls of this method only.
+            // The placement hint flows only with the calls of this method.
             RequestContext.Set(IPlacementDirector.PlacementHintKey, silo);
             return await ask(grains.GetGrain<TGrain>(silo.ToParsableString())).AsTask()
                 .WaitAsync(SiloPatience, time, cancellationToken).ConfigureAwait(false);
@@ -77,7 +75,7 @@ internal sealed class Silos(IGrainFactory grains, TimeProvider time)
             }
             catch (Exception error) when (Failures.IsOperating(error, cancellationToken))
             {
-                // The next one lives elsewhere, as likely as not.
+                // The next key is probably placed on another silo.
                 cause = Failures.CauseOf(error);
             }
         }

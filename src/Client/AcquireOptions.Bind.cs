@@ -2,8 +2,9 @@ using System.Runtime.CompilerServices;
 
 namespace LockActors.Client;
 
-// Where settings do not name a property, the configuration binder reads it and writes the value back. That must not
-// count as a choice. Code cannot do the same: it reads no property of an instance that it still initializes.
+// If a property is absent from the configuration, the binder reads it and writes the same value back. That must not
+// count as setting it. Application code cannot cause this pattern, because an object initializer cannot read the
+// instance that it initializes.
 public sealed partial record AcquireOptions
 {
     [ThreadStatic]
@@ -12,7 +13,7 @@ public sealed partial record AcquireOptions
     [ThreadStatic]
     private static string? _readName;
 
-    /// <summary>The value of a property that was not set.</summary>
+    /// <summary>Returns the default of an unset property, and records the read.</summary>
     private T Usual<T>(T value, [CallerMemberName] string name = "")
     {
         _readFrom = this;
@@ -20,7 +21,7 @@ public sealed partial record AcquireOptions
         return value;
     }
 
-    /// <summary>Null for a default that is only written back.</summary>
+    /// <summary>Returns the value to store: null if the binder is only writing back the default.</summary>
     private T? Given<T>(T value, T usual, [CallerMemberName] string name = "")
         where T : struct
     {

@@ -1,16 +1,17 @@
 namespace LockActors.Client;
 
-/// <summary>How to take a lock. What a call does not set is as its client says
-/// (<see cref="LockClientOptions.Acquire"/>); what that does not set either has the default named here.</summary>
+/// <summary>Options for acquiring a lock. An option that a call does not set is taken from the client
+/// (<see cref="LockClientOptions.Acquire"/>); if that does not set it either, the default documented here
+/// applies.</summary>
 public sealed partial record AcquireOptions
 {
     private static readonly TimeSpan UsualWait = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan UsualPatience = TimeSpan.FromSeconds(10);
     private static readonly AcquireOptions NothingSet = new();
 
-    /// <summary>How long to wait for the lock. Default: 30 s, but zero for <see cref="ILockClient.TryAcquireAsync"/>,
-    /// whatever the client says; range: 0 or more, or <see cref="Timeout.InfiniteTimeSpan"/>, which waits until the
-    /// lock is acquired or the call is cancelled; zero does not wait.</summary>
+    /// <summary>How long to wait for the lock. Default: 30 s; for <see cref="ILockClient.TryAcquireAsync"/> zero,
+    /// regardless of the client's options. Range: 0 (do not wait) or more, or <see cref="Timeout.InfiniteTimeSpan"/> to
+    /// wait until the lock is acquired or the call is cancelled.</summary>
     public TimeSpan Wait
     {
         get => GivenWait ?? Usual(UsualWait);
@@ -26,19 +27,19 @@ public sealed partial record AcquireOptions
         init => GivenTtl = Given(value, LockRequest.DefaultTtl);
     }
 
-    /// <summary>Whether to hold the lock alone, or together with others who share it. Default:
-    /// <see cref="LockMode.Exclusive"/>, or <see cref="LockMode.Semaphore"/> with a <see cref="Limit"/>.</summary>
+    /// <summary>The lock mode: exclusive, or shared with other holders. Default: <see cref="LockMode.Exclusive"/>, or
+    /// <see cref="LockMode.Semaphore"/> if <see cref="Limit"/> is set.</summary>
     public LockMode Mode
     {
         get => GivenMode ?? Usual(UsualMode);
         init => GivenMode = Given(value, UsualMode);
     }
 
-    /// <summary>Makes the lock a semaphore with so many permits. All who use it at a time name the same number.
-    /// Default: 0, which sets no limit and equals leaving it out; range: 0 to 10,000.</summary>
+    /// <summary>Makes the lock a semaphore with this many permits. All concurrent users must specify the same number.
+    /// Default: 0, the same as not setting it; range: 0 to 10,000.</summary>
     public int Limit { get; init; }
 
-    /// <summary>How many permits of the semaphore to take. Default: 1; range: 1 to <see cref="Limit"/>, at most
+    /// <summary>The number of semaphore permits to acquire. Default: 1; range: 1 to <see cref="Limit"/>, at most
     /// 100.</summary>
     public int Permits
     {
@@ -46,56 +47,55 @@ public sealed partial record AcquireOptions
         init => GivenPermits = Given(value, 1);
     }
 
-    /// <summary>The name of the caller, shown to people. Default: none, that of the client
-    /// (<see cref="LockClientOptions.Holder"/>) or of the calling grain.</summary>
+    /// <summary>The caller's display name. Default: none, the name of the client
+    /// (<see cref="LockClientOptions.Holder"/>) or of the calling grain is used.</summary>
     public HolderName Holder { get; init; }
 
-    /// <summary>Makes the lock re-entrant for the code that is given this scope: while one call of it holds the lock,
-    /// another is granted the same lease, with the same fencing token, and the lock is free when all have released it.
-    /// Make one with <see cref="LockActors.ReentrancyScope.New"/> for each flow of work. Default: none, every call
-    /// excludes every other.</summary>
+    /// <summary>Makes the lock re-entrant for calls that pass the same scope. While one of them holds the lock, another
+    /// is granted the same lease and fencing token; the lock is free when all have released it. Create one with
+    /// <see cref="LockActors.ReentrancyScope.New"/> for each logical flow of work. Default: none, all calls exclude
+    /// each other.</summary>
     public ReentrancyScope ReentrancyScope { get; init; }
 
-    /// <summary>Whether the client renews the lease. Default: <see cref="Renewal.Auto"/>.</summary>
+    /// <summary>Whether the client renews the lease automatically. Default: <see cref="Renewal.Auto"/>.</summary>
     public Renewal Renewal
     {
         get => GivenRenewal ?? Usual(Renewal.Auto);
         init => GivenRenewal = Given(value, Renewal.Auto);
     }
 
-    /// <summary>How long the client goes on renewing at the most; then the lease runs out. Default: null, as the client
-    /// says, or as long as it is held; otherwise more than zero, or <see cref="Timeout.InfiniteTimeSpan"/>, which sets
-    /// no bound though the client has one.</summary>
+    /// <summary>The maximum time for which the client renews the lease; after that, the lease expires. Default: null,
+    /// the client's setting or no limit. Range: more than zero, or <see cref="Timeout.InfiniteTimeSpan"/> to override
+    /// the client's limit.</summary>
     public TimeSpan? MaxHold { get; init; }
 
-    /// <summary>How long the lock stays taken at least, counted from its grant, though it is released before: a job of
-    /// a second then does not run again on a machine whose clock is behind. The release does not wait for that time: it
-    /// only tells the service that the holder is done. If the process or the client ends first, the lock is free when
-    /// its lease runs out, which then is no loss. Its <see cref="ReentrancyScope"/> may take it again meanwhile.
-    /// Default: zero; range: 0 to the longest time to live that the service allows (<see cref="LockLimits.MaxTtl"/>).
-    /// </summary>
+    /// <summary>The minimum time for which the lock stays held after its grant, even if it is released earlier. This
+    /// keeps a short job from running again on a machine whose clock is behind. The release does not wait for this
+    /// time; it only notifies the service that the holder is done. If the process or client ends first, the lease
+    /// expires, which is not reported as a loss. The same <see cref="ReentrancyScope"/> may acquire the lock again in
+    /// the meantime. Default: zero; range: 0 to the service's <see cref="LockLimits.MaxTtl"/>.</summary>
     public TimeSpan MinHold
     {
         get => GivenMinHold ?? Usual(TimeSpan.Zero);
         init => GivenMinHold = Given(value, TimeSpan.Zero);
     }
 
-    /// <summary>How long the client keeps the lease after its release, while no other client wants the lock: who takes
-    /// it next in this client needs no message to the service, and gets a new fencing token all the same. Another
-    /// client that asks is granted the lock as soon as it is free here, or within 5 s if this process dies. For
-    /// exclusive locks whose lease is renewed, over Orleans, and over one Redis, where 1 s is the most that counts;
-    /// elsewhere it changes nothing. Default: zero; range: 0 to 10 s.</summary>
+    /// <summary>Enables lease caching: how long the client retains the lease after its release, as long as no other
+    /// client requests the lock. The next acquire in this client then needs no round trip, and still gets a new fencing
+    /// token. Another client that requests the lock gets it as soon as it is free here, or within 5 s if this process
+    /// crashes. It applies to automatically renewed exclusive locks over Orleans, and over a single Redis, where it is
+    /// capped at 1 s; elsewhere it is ignored. Default: zero; range: 0 to 10 s.</summary>
     public TimeSpan KeepIdle
     {
         get => GivenKeepIdle ?? Usual(TimeSpan.Zero);
         init => GivenKeepIdle = Given(value, TimeSpan.Zero);
     }
 
-    /// <summary>Whether a wait that could never end is given up: the lock's holder waits, perhaps through others, for a
-    /// lock that the caller holds (<see cref="LockDeadlockException"/>). Default: true, once the same waits have stood
-    /// for 10 s, or for a third of <see cref="Wait"/> if that is less: a holder may have started a task that it does
-    /// not await, and go on. Set it to true to be told within 2 s. Set it to false in such a task if its starter holds
-    /// on for longer, and for a lock that such a task releases. The lock does not count as held by its caller then,
+    /// <summary>Whether to throw <see cref="LockDeadlockException"/> if the lock's holder waits, directly or
+    /// indirectly, for a lock that the caller holds. Default: true, after the cycle has lasted 10 s or a third of
+    /// <see cref="Wait"/>, whichever is less, because a holder may have started a task that it does not await. Set it
+    /// to true explicitly to detect a deadlock within 2 s. Set it to false in such a task if its starter holds its
+    /// locks for longer, and for a lock that such a task releases; the lock is then not tracked as held by its caller
     /// either.</summary>
     public bool DetectDeadlocks
     {
@@ -103,7 +103,8 @@ public sealed partial record AcquireOptions
         init => GivenDetectDeadlocks = Given(value, true);
     }
 
-    /// <summary>What happens when the lock is lost. Default: <see cref="LossPolicy.Cancel"/>.</summary>
+    /// <summary>Whether losing the lock cancels <see cref="ILockHandle.LostToken"/>. Default:
+    /// <see cref="LossPolicy.Cancel"/>.</summary>
     public LossPolicy LossPolicy
     {
         get => GivenLossPolicy ?? Usual(LossPolicy.Cancel);
@@ -121,7 +122,7 @@ public sealed partial record AcquireOptions
     /// <summary>The grain activation that makes the call; null outside a grain.</summary>
     internal CallerActivation? Activation { get; init; }
 
-    /// <summary>The time to live that covers <see cref="MinHold"/> also if this process dies.</summary>
+    /// <summary>The initial TTL, which covers <see cref="MinHold"/> even if this process crashes.</summary>
     internal TimeSpan FirstTtl => MinHold > Ttl ? MinHold : Ttl;
 
     internal TimeSpan MaxHoldOrMaxValue =>
@@ -129,11 +130,11 @@ public sealed partial record AcquireOptions
 
     internal TimeSpan WaitOrMaxValue => Wait == Timeout.InfiniteTimeSpan ? TimeSpan.MaxValue : Wait;
 
-    /// <summary>Whether a wait that times out is followed by one try-acquire. A wait may be shorter than the round
-    /// trips that a grant takes, and must not be refused a lock that a try would get.</summary>
+    /// <summary>Whether a timed-out wait is followed by one try-acquire. A wait can be shorter than the round trips of
+    /// a grant, and must not fail where a try-acquire would succeed.</summary>
     internal bool EndsWithATry => WaitOrMaxValue < TimeSpan.FromSeconds(1);
 
-    /// <summary>For how long a cycle of waits must stand before this caller takes it for a deadlock.</summary>
+    /// <summary>How long a wait cycle must last before this caller treats it as a deadlock.</summary>
     internal TimeSpan DeadlockPatience => GivenDetectDeadlocks is true
         ? TimeSpan.Zero
         : TimeSpan.FromTicks(Math.Min(WaitOrMaxValue.Ticks / 3, UsualPatience.Ticks));
@@ -152,8 +153,8 @@ public sealed partial record AcquireOptions
 
     private int? GivenPermits { get; init; }
 
-    /// <summary>Whether these options say what kind of lock it is, so that the semaphore of other ones is not
-    /// meant.</summary>
+    /// <summary>Whether these options specify the kind of lock, so that they must not inherit semaphore
+    /// settings.</summary>
     private bool IsOfOwnKind => Limit != 0 || GivenMode is not (null or LockMode.Semaphore);
 
     private bool? GivenDetectDeadlocks { get; init; }
@@ -164,7 +165,7 @@ public sealed partial record AcquireOptions
 
     private LossPolicy? GivenLossPolicy { get; init; }
 
-    /// <summary>What is wrong with these options, whatever the service allows; null when nothing is.</summary>
+    /// <summary>Validates the options, independently of the service's limits. Returns null if they are valid.</summary>
     internal LimitViolation? FindViolation() =>
         MaxHoldOrMaxValue <= TimeSpan.Zero
             ? new(
@@ -182,7 +183,7 @@ public sealed partial record AcquireOptions
         : Limit == 0 && GivenPermits is null or 1 ? null
         : FindViolationOfSemaphore();
 
-    /// <summary>Says in the names of these options what the service refuses in those of its API.</summary>
+    /// <summary>Rephrases a violation from the service's API in terms of these options.</summary>
     internal LimitViolation Explain(LockKey key, LimitViolation violation) => violation.Field switch
     {
         "ttlMs" when MinHold > Ttl =>
@@ -209,15 +210,15 @@ public sealed partial record AcquireOptions
             : null;
     }
 
-    /// <summary>How a call takes a lock that only tries: it waits when it says so itself, whatever its client
-    /// says.</summary>
+    /// <summary>Returns the effective options of a try-acquire, which waits only if the call itself sets a
+    /// wait.</summary>
     internal static AcquireOptions ToTry(AcquireOptions? call, AcquireOptions client)
     {
         var withoutWait = client with { Wait = TimeSpan.Zero };
         return call?.Over(withoutWait) ?? withoutWait;
     }
 
-    /// <summary>These options, and where they set nothing, the other ones.</summary>
+    /// <summary>Merges these options with defaults, which apply where these options are unset.</summary>
     internal AcquireOptions Over(AcquireOptions others) => others == NothingSet ? this : new()
     {
         GivenWait = GivenWait ?? others.GivenWait,

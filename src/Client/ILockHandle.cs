@@ -2,66 +2,67 @@ using System.Text.Json.Serialization;
 
 namespace LockActors.Client;
 
-/// <summary>A lock that is held, until it is released or lost.</summary>
-/// <remarks>Disposing releases the lock, never throws, and may be repeated. When it completes, the lock is free or has
-/// its next holder. It waits for that for <see cref="LockClientOptions.CleanupTimeout"/> at most.</remarks>
+/// <summary>A handle to an acquired lock, valid until the lock is released or lost.</summary>
+/// <remarks>Disposing releases the lock, never throws, and is idempotent. When it completes, the lock is free or has
+/// its next holder. It waits for that for at most <see cref="LockClientOptions.CleanupTimeout"/>.</remarks>
 [JsonConverter(typeof(HandleJsonGuard))]
 public interface ILockHandle : IAsyncDisposable
 {
-    /// <summary>The lock.</summary>
+    /// <summary>The lock key.</summary>
     LockKey Key { get; }
 
-    /// <summary>Whether the lock is held alone, or together with others.</summary>
+    /// <summary>The mode in which the lock is held: exclusive, or shared with other holders.</summary>
     LockMode Mode => LockMode.Exclusive;
 
-    /// <summary>The fencing token of this hold: pass it to the resource with every write, and let the resource refuse
-    /// smaller ones.</summary>
+    /// <summary>The fencing token of this acquisition. Pass it to the resource with every write, and have the resource
+    /// reject smaller tokens.</summary>
     FencingToken Token { get; }
 
     /// <summary>The same as <see cref="Token"/>, by a name that cannot be mistaken for a cancellation token.</summary>
     FencingToken FencingToken => Token;
 
-    /// <summary>Makes an upgradeable lock (<see cref="LockMode.Upgradeable"/>) an exclusive one, when all other holders
-    /// have released it; new ones wait meanwhile. The lock is held all the time, and has a higher <see cref="Token"/>
-    /// afterwards.</summary>
-    /// <param name="wait">How long to wait for the other holders. Default: as long as the lock itself was waited
-    /// for.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <returns>Whether the lock is exclusive; otherwise it is held as before.</returns>
+    /// <summary>Upgrades an upgradeable read lock (<see cref="LockMode.Upgradeable"/>) to an exclusive lock. It waits
+    /// until all other readers have released the lock; new readers wait behind it. The lock stays held throughout, and
+    /// has a higher <see cref="Token"/> afterwards.</summary>
+    /// <param name="wait">How long to wait for the other readers. Default: the wait timeout of the original
+    /// acquire.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>True if the lock is now exclusive; false if it is still held as before.</returns>
     /// <exception cref="InvalidOperationException">The lock is not upgradeable.</exception>
     /// <exception cref="LockLostException">The lock is not held any more.</exception>
-    /// <exception cref="LockUnavailableException">No answer came. The lock is held as before.</exception>
+    /// <exception cref="LockUnavailableException">The service did not respond. The lock is still held as
+    /// before.</exception>
     ValueTask<bool> TryUpgradeAsync(TimeSpan? wait = null, CancellationToken cancellationToken = default) =>
         throw new InvalidOperationException($"'{Key}' is not upgradeable.");
 
-    /// <summary>Cancelled when the lock is lost: at the latest when its validity ends by this process's clock, which is
-    /// before another client can be granted the lock. Not cancelled by a release; one that is read first after the
-    /// release is cancelled already.</summary>
+    /// <summary>A cancellation token that is cancelled when the lock is lost: at the latest when its validity ends by
+    /// this process's clock, which is before another client can be granted the lock. Releasing the lock does not cancel
+    /// it, but a token that is first read after the release is already cancelled.</summary>
     CancellationToken LostToken { get; }
 
     /// <summary>Whether the lock is held at this moment, by this process's clock.</summary>
     bool IsHeld { get; }
 
-    /// <summary>How much longer the lock is surely held without another renewal; zero when it is not held. Check it
-    /// before a step that must not begin too late.</summary>
+    /// <summary>How much longer the lock is guaranteed to be held without another renewal; zero if it is not held.
+    /// Check it before a step that must not start too late.</summary>
     TimeSpan ValidFor { get; }
 
-    /// <summary>The moment at which <see cref="ValidFor"/> ends, on the wall clock. For display; decide by
+    /// <summary>The wall-clock time at which <see cref="ValidFor"/> ends. It is for display; base decisions on
     /// <see cref="ValidFor"/>.</summary>
     DateTimeOffset ValidUntil { get; }
 
     /// <summary>Renews the lease now.</summary>
-    /// <param name="cancellationToken">Ends waiting for the answer.</param>
-    /// <exception cref="LockLostException">The lock is certainly lost.</exception>
-    /// <exception cref="LockUnavailableException">No answer came; the lock is held until <see cref="ValidFor"/>
-    /// ends.</exception>
+    /// <param name="cancellationToken">Cancels the wait for the reply.</param>
+    /// <exception cref="LockLostException">The lock is definitely lost.</exception>
+    /// <exception cref="LockUnavailableException">The service did not respond; the lock is held until
+    /// <see cref="ValidFor"/> ends.</exception>
     /// <exception cref="LockRejectedException">The service's limits no longer allow the lease's time to live; the lock
     /// is held until <see cref="ValidFor"/> ends.</exception>
     ValueTask RenewAsync(CancellationToken cancellationToken = default);
 
-    /// <summary>Releases the lock. Again, or after it was lost, it does nothing. Over Redis without a server, the
-    /// answer costs a round trip that disposing does not.</summary>
-    /// <param name="cancellationToken">Ends waiting for the answer; the release goes on.</param>
+    /// <summary>Releases the lock, and returns whether it was still held. It does nothing if the lock was already
+    /// released or lost. With Redis and no server, the result costs a round trip that disposing does not.</summary>
+    /// <param name="cancellationToken">Cancels the wait for the reply; the release continues.</param>
     /// <returns>Whether the lock was still held when it was released.</returns>
     ValueTask<bool> ReleaseAsync(CancellationToken cancellationToken = default);
 }

@@ -2,7 +2,7 @@ namespace LockActors.Client;
 
 public sealed partial class LockClient
 {
-    /// <summary>Takes a lock and tells the instruments what came of it.</summary>
+    /// <summary>Acquires a lock, and records the outcome in metrics and traces.</summary>
     private async ValueTask<ILockHandle?> AcquireInstrumentedAsync(
         LockKey key, AcquireOptions options, TimeSpan begun, AmbientLocks flow, CancellationToken cancellationToken)
     {

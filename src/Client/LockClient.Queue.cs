@@ -4,16 +4,16 @@ namespace LockActors.Client;
 
 public sealed partial class LockClient
 {
-    // A month; system timers take no more than 49 days.
+    // System timers accept at most 49 days.
     private static readonly TimeSpan LongestTimer = TimeSpan.FromDays(30);
 
     private const int TurnsAtOnce = 64;
 
-    // None at all would be another question.
+    // A zero wait would turn the request into a try-acquire.
     private static readonly TimeSpan ShortestWait = TimeSpan.FromMilliseconds(1);
 
-    /// <summary>One request at a time asks the service on behalf of all that wait here for the key; the lease is passed
-    /// on among them.</summary>
+    /// <summary>Acquires through the local queue: one caller at a time asks the service, and the lease is handed off
+    /// among the local waiters.</summary>
     private ValueTask<ILockHandle?> TakeTurnAsync(
         LockKey key, AcquireOptions options, TimeSpan waitUntil, AmbientLocks flow, CancellationToken cancellationToken)
     {
@@ -24,7 +24,8 @@ public sealed partial class LockClient
             : TakeTurnAfterOthersAsync(key, options, place, waitUntil, flow, cancellationToken);
     }
 
-    /// <summary>The same where this client holds the key, asks for it or has cached its lease.</summary>
+    /// <summary>The slow path, for when this client already holds the key, is requesting it, or has cached its
+    /// lease.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<ILockHandle?> TakeTurnAfterOthersAsync(
         LockKey key,
@@ -38,7 +39,7 @@ public sealed partial class LockClient
         var (queue, waiter, lease) = place;
         if (queue is null)
         {
-            // The service would recall what this client holds.
+            // Asking the service would only recall this client's own lease.
             return lease is { IsHeldAndKept: true }
                 ? null
                 : await AcquireFromServiceAsync(key, options, wait, waitUntil, null, flow, cancellationToken)
@@ -49,7 +50,8 @@ public sealed partial class LockClient
         {
             if (again.Token.Value % TurnsAtOnce == 0)
             {
-                // A loop that never waits would keep its thread from all other work, renewals among it.
+                // Yield periodically: a loop that never waits would starve other work on its thread, including
+                // renewals.
                 await BackgroundWork.YieldAsync().ConfigureAwait(false);
             }
 
@@ -79,8 +81,8 @@ public sealed partial class LockClient
             .ConfigureAwait(false);
     }
 
-    /// <summary>Waits in this client's own line. The answer is a handle, or null; and whether to ask the service
-    /// now.</summary>
+    /// <summary>Waits in the local queue. Returns the handle, if any, and whether the caller must now ask the
+    /// service.</summary>
     private async ValueTask<(ILockHandle? Handle, bool Asks)> WaitHereAsync(
         LocalQueue queue, LocalWaiter waiter, CancellationToken cancellationToken)
     {
@@ -97,7 +99,7 @@ public sealed partial class LockClient
                 return (null, false);
             }
 
-            // It came at the last moment.
+            // The waiter was dequeued just as it timed out.
             var handle = await waiter.Task.ConfigureAwait(false);
             return (handle, handle is null);
         }
@@ -112,8 +114,8 @@ public sealed partial class LockClient
         }
     }
 
-    /// <summary>Waits in this client's own line, and soon at the service as well: only the service sees all who wait,
-    /// and so finds deadlocks. The answer is as that of <see cref="WaitHereAsync"/>.</summary>
+    /// <summary>Waits in the local queue, and after a short time also at the service, which must see every waiter to
+    /// detect deadlocks. The result is as for <see cref="WaitHereAsync"/>.</summary>
     private async ValueTask<(ILockHandle? Handle, bool Asks)> WaitBothWaysAsync(
         LockKey key,
         LocalQueue queue,
@@ -148,14 +150,14 @@ public sealed partial class LockClient
         }
         else
         {
-            // Its own request stands in the queue already.
+            // This waiter already has its own request queued at the service.
             queue.PassOn();
         }
 
         return (await asked.ConfigureAwait(false), false);
     }
 
-    /// <summary>A request that was cancelled may have been granted just before.</summary>
+    /// <summary>Releases the lease of a request that was granted just before it was cancelled.</summary>
     private static async Task GiveBackAsync(Task<ILockHandle?> asked)
     {
         await ((Task)asked).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -168,7 +170,7 @@ public sealed partial class LockClient
     private static TimeSpan PatienceOf(AcquireOptions options) =>
         options.Wait < LongestTimer ? options.Wait : Timeout.InfiniteTimeSpan;
 
-    /// <summary>The turn came too late for a waiter that was cancelled.</summary>
+    /// <summary>Passes on the lease or the active role that a waiter received after it was cancelled.</summary>
     private static async Task GiveOnAsync(LocalQueue queue, LocalWaiter waiter)
     {
         try
@@ -184,7 +186,7 @@ public sealed partial class LockClient
         }
         catch (ObjectDisposedException)
         {
-            // Sent away: the turn never came.
+            // The client was disposed, so the waiter received nothing.
         }
     }
 }

@@ -4,12 +4,12 @@ namespace LockActors.Client;
 
 public sealed partial class LockClient
 {
-    // The service allows no blocks of tokens: then nothing can be passed on.
+    // Set if the service rejects blocks of fencing tokens, which local hand-offs need.
     private volatile bool _blocksRefused;
 
-    /// <summary>Asks the service, which tries again, takes back and confirms as long as there is time to wait. A
-    /// request that ended because its place was lost is followed by a new one. Without a grant, the turn in the local
-    /// queue goes to the next waiter.</summary>
+    /// <summary>Requests the lock from the service, which retries, cancels and confirms until the wait timeout. A
+    /// request that was dropped from the queue is replaced by a new one. Without a grant, the next local waiter becomes
+    /// active.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<ILockHandle?> AcquireFromServiceAsync(
         LockKey key,
@@ -104,13 +104,14 @@ public sealed partial class LockClient
             ? activation.Name
             : (HolderName?)null;
 
-    /// <summary>Why a request was cancelled: its caller gave up, or this client was closed.</summary>
+    /// <summary>Returns the exception for a cancelled request: either its caller cancelled, or this client was
+    /// disposed.</summary>
     private static Exception WhyCancelled(CancellationToken cancellationToken) =>
         cancellationToken.IsCancellationRequested
             ? new OperationCanceledException(cancellationToken)
             : new ObjectDisposedException(nameof(LockClient));
 
-    /// <summary>Begins to hold a lease, unless this client was closed meanwhile.</summary>
+    /// <summary>Starts holding a lease, or releases it if this client was disposed in the meantime.</summary>
     private ILockHandle Hold(HeldLease lease)
     {
         var handle = lease.Begin();

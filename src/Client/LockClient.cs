@@ -4,7 +4,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace LockActors.Client;
 
-/// <summary>The lock client over any <see cref="ILockService"/>.</summary>
+/// <summary>The default implementation of <see cref="ILockClient"/>, on top of any
+/// <see cref="ILockService"/>.</summary>
 public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposable
 {
     private readonly ILockService _service;
@@ -14,15 +15,16 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
     private readonly ClientRuntime _runtime;
     private readonly LocalQueues _queues = new();
 
-    /// <summary>The default time to live where the service grants less than the usual one; otherwise null.</summary>
+    /// <summary>Overrides the default TTL if the service's maximum is shorter; otherwise null.</summary>
     private readonly AcquireOptions? _shorterTtl;
 
-    /// <summary>Makes a client.</summary>
-    /// <param name="service">The lock service, in process or by a transport. It stays the caller's.</param>
-    /// <param name="options">How the client works. Default: <see cref="LockClientOptions"/> as it comes.</param>
-    /// <param name="time">The clocks. Default: the system's. The service's transport must use the same.</param>
-    /// <param name="log">Where lost locks and failed renewals are logged. Default: nowhere.</param>
-    /// <exception cref="ArgumentException">An option is out of its range; the message names both.</exception>
+    /// <summary>Creates a lock client.</summary>
+    /// <param name="service">The lock service, in process or remote. The client does not dispose it.</param>
+    /// <param name="options">The options. Default: the defaults of <see cref="LockClientOptions"/>.</param>
+    /// <param name="time">The time provider; the service must use the same one. Default: the system's.</param>
+    /// <param name="log">The logger for lost locks and failed renewals. Default: none.</param>
+    /// <exception cref="ArgumentException">An option is out of range; the message states the value and the
+    /// range.</exception>
     public LockClient(
         ILockService service,
         LockClientOptions? options = null,
@@ -42,7 +44,7 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
         }
     }
 
-    /// <summary>What else ends with the client, in this order. Default: nothing.</summary>
+    /// <summary>Objects that are disposed with the client, in this order.</summary>
     internal IAsyncDisposable[] Owned { get; init; } = [];
 
     internal ILockService Service => _service;
@@ -70,23 +72,23 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
         return TryAcquireAsync(key, options, AmbientLocks.Enter(options, key), cancellationToken);
     }
 
-    /// <summary>The exception for a wait that ended without the lock.</summary>
+    /// <summary>Creates the exception for a wait that ended without the lock.</summary>
     internal async ValueTask<LockTimeoutException> ExplainAsync(LockKey key, TimeSpan waited, AmbientLocks flow) =>
         flow.Deadlock is { } cycle
             ? new LockDeadlockException(key, waited, cycle)
             : await LockTimeoutException.ExplainAsync(_service, key, waited, _time, flow.AdviceFor(key))
                 .ConfigureAwait(false);
 
-    /// <summary>Stops renewing, and ends every wait with <see cref="ObjectDisposedException"/>. Locks that are still
-    /// held run out by themselves, and their holders are told; release them first.</summary>
+    /// <summary>Stops renewing leases, and fails every wait with <see cref="ObjectDisposedException"/>. Locks that are
+    /// still held expire, and their holders are notified; release them first.</summary>
     public void Dispose()
     {
         BackgroundWork.Watch(End(), _log.BackgroundWorkFailed);
         BackgroundWork.Run(EndOwnedAsync, _log.BackgroundWorkFailed);
     }
 
-    /// <summary>Does the same, and waits until a lock service that the client made for itself has given back what was
-    /// released.</summary>
+    /// <summary>Disposes the client like <see cref="Dispose"/>, and waits until a lock service that the client owns has
+    /// completed its pending releases.</summary>
     public async ValueTask DisposeAsync()
     {
         await End().WaitAsync(BestEffortRetry.Courtesy, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -101,7 +103,7 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
         }
     }
 
-    /// <returns>Completes when what was kept without a holder is given back.</returns>
+    /// <returns>Completes when the idle cached leases have been released.</returns>
     private Task End()
     {
         _runtime.Dispose();
@@ -109,8 +111,8 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
         return StopKeepingAsync();
     }
 
-    /// <summary>The application ends, perhaps its connections before this client: leases without a holder go back while
-    /// they can, and no others are kept.</summary>
+    /// <summary>Releases idle leases and stops caching. Called when the application is stopping, because its
+    /// connections may close before this client is disposed.</summary>
     internal Task StopKeepingAsync() => _runtime.Keeper.CloseAsync();
 
     private static void TieToActivation(ILockHandle? handle, AcquireOptions options)
@@ -176,8 +178,8 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
         var wait = options.WaitOrMaxValue;
         var waitUntil = begun.After(wait);
 
-        // The holds of a scope are counted by the service, as are holders who share a lock, and who renews by himself
-        // wants a full time to live. A lock that stays taken after its release must not be handed over.
+        // Some acquires bypass the local queue: the service counts re-entrant and shared holds, a holder that renews
+        // manually needs a full TTL, and a lock with MinHold must not be handed off.
         var mayStay = options.KeepIdle > TimeSpan.Zero
             || (_options.MaxLocalHandoffs > 0 && options.Wait != TimeSpan.Zero);
         var alone = !mayStay || _blocksRefused || options.Mode != LockMode.Exclusive

@@ -1,6 +1,6 @@
 namespace LockActors.Client;
 
-/// <summary>How a lock client works.</summary>
+/// <summary>Options for a lock client.</summary>
 public sealed class LockClientOptions
 {
     internal static readonly TimeSpan DefaultHandoffTime = TimeSpan.FromMilliseconds(20);
@@ -8,11 +8,11 @@ public sealed class LockClientOptions
     private readonly HolderName _processName = HolderName.OfProcess();
     private HolderName? _holder;
 
-    /// <summary>How to take a lock when the call does not say. Default: <see cref="AcquireOptions"/> as it
-    /// comes.</summary>
+    /// <summary>The default acquire options, for anything that a call does not set. Default: the defaults of
+    /// <see cref="AcquireOptions"/>.</summary>
     public AcquireOptions Acquire { get; set; } = new();
 
-    /// <summary>The name of this client, shown to people, where a call names none. Default:
+    /// <summary>The display name of this client, for calls that do not set one. Default:
     /// <see cref="HolderName.OfProcess"/>, for example <c>billing@node-7/4242-1f3a</c>; for a call that a grain makes
     /// over Orleans, the grain's id.</summary>
     public HolderName Holder
@@ -25,12 +25,12 @@ public sealed class LockClientOptions
     /// is repeated in the background until the lease expires. Default: 5 s; range: 100 ms to 1 minute.</summary>
     public TimeSpan CleanupTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>How many renewals may be under way at once; one that is without an answer for 50 ms does not count any
-    /// more. Default: 64; range: 1 to 1,024.</summary>
+    /// <summary>The maximum number of renewals in flight. A renewal that has had no reply for 50 ms no longer counts.
+    /// Default: 64; range: 1 to 1,024.</summary>
     public int MaxConcurrentRenewals { get; set; } = 64;
 
-    /// <summary>How often a lease is handed off from one waiter of this client to the next before it goes back to the
-    /// lock service. Default: 16; range: 0 to 63. With 0 every waiter queues at the service, in strict order of
+    /// <summary>How many times a lease may be handed off between waiters of this client before it is released to the
+    /// lock service. Default: 16; range: 0 to 63. With 0, every waiter queues at the service, in strict order of
     /// arrival.</summary>
     public int MaxLocalHandoffs { get; set; } = 16;
 
@@ -42,8 +42,9 @@ public sealed class LockClientOptions
     /// <summary>Whether the application has set <see cref="Holder"/>.</summary>
     internal bool IsHolderSet => _holder is not null;
 
-    /// <summary>Checks these options against their ranges.</summary>
-    /// <exception cref="ArgumentException">An option is out of its range; the message names both.</exception>
+    /// <summary>Validates that each option is within its allowed range.</summary>
+    /// <exception cref="ArgumentException">An option is out of range; the message states the value and the
+    /// range.</exception>
     public void Validate()
     {
         ArgumentNullException.ThrowIfNull(Acquire);

@@ -7,15 +7,15 @@ using Microsoft.Extensions.Options;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Adds the lock client to an application.</summary>
+/// <summary>Registers the lock client for dependency injection.</summary>
 public static class LockClientServiceCollectionExtensions
 {
     private const string DefaultName = "";
 
-    /// <summary>Adds <see cref="ILockClient"/>. Choose its transport on the answer: <c>UseHttp</c>,
+    /// <summary>Registers <see cref="ILockClient"/>. Choose its transport on the returned builder: <c>UseHttp</c>,
     /// <c>UseRedis</c>, <c>UseLocal</c> or <c>UseOrleans</c>.</summary>
-    /// <param name="services">The services of the application.</param>
-    /// <param name="configure">Changes the options. Default: as they come.</param>
+    /// <param name="services">The application's service collection.</param>
+    /// <param name="configure">Customizes the options. Default: none.</param>
     public static LockClientBuilder AddLockClient(
         this IServiceCollection services, Action<LockClientOptions>? configure = null)
     {
@@ -26,11 +26,11 @@ public static class LockClientServiceCollectionExtensions
         return new LockClientBuilder(services);
     }
 
-    /// <summary>Adds one of several <see cref="ILockClient"/>s as a keyed service, with options and a transport of its
-    /// own: take it with <c>[FromKeyedServices(name)]</c>.</summary>
-    /// <param name="services">The services of the application.</param>
-    /// <param name="name">The key of the service, and the name of its options.</param>
-    /// <param name="configure">Changes the options. Default: as they come.</param>
+    /// <summary>Registers a named <see cref="ILockClient"/> as a keyed service, with its own options and transport.
+    /// Inject it with <c>[FromKeyedServices(name)]</c>.</summary>
+    /// <param name="services">The application's service collection.</param>
+    /// <param name="name">The service key, which is also the name of its options.</param>
+    /// <param name="configure">Customizes the options. Default: none.</param>
     public static LockClientBuilder AddLockClient(
         this IServiceCollection services, string name, Action<LockClientOptions>? configure = null)
     {

@@ -1,12 +1,12 @@
 namespace LockActors.Client;
 
-/// <summary>What happens when a lock is lost.</summary>
+/// <summary>Specifies whether losing a lock cancels the holder's work.</summary>
 public enum LossPolicy
 {
     /// <summary><see cref="ILockHandle.LostToken"/> is cancelled. The default.</summary>
     Cancel = 0,
 
-    /// <summary>Nothing is cancelled: for work that checks a fencing token at the resource and had better be finished.
-    /// <see cref="ILockHandle.IsHeld"/> still tells the truth.</summary>
+    /// <summary>Nothing is cancelled. Use this for work that is protected by a fencing token and should run to
+    /// completion. <see cref="ILockHandle.IsHeld"/> still reports the loss.</summary>
     Continue = 1,
 }

@@ -1,11 +1,11 @@
 namespace LockActors.Client;
 
-/// <summary>Who renews a lease.</summary>
+/// <summary>Specifies whether a lease is renewed automatically or by the application.</summary>
 public enum Renewal
 {
-    /// <summary>The client, each time a third of the time to live has passed. The default.</summary>
+    /// <summary>The client renews the lease whenever a third of its TTL has elapsed. The default.</summary>
     Auto = 0,
 
-    /// <summary>The application, by <see cref="ILockHandle.RenewAsync"/>.</summary>
+    /// <summary>The application renews the lease by calling <see cref="ILockHandle.RenewAsync"/>.</summary>
     Manual = 1,
 }

@@ -2,12 +2,12 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace LockActors.Contracts;
 
-/// <summary>A lock grain's answer to an acquire.</summary>
+/// <summary>The result of <see cref="ILockGrain.AcquireAsync"/>.</summary>
 [GenerateSerializer, Immutable]
 [Alias("LockActors.AcquireResult")]
 public sealed record AcquireResult
 {
-    /// <summary>What came of it.</summary>
+    /// <summary>The outcome of the acquire.</summary>
     [Id(0)]
     public required LockOutcome Outcome { get; init; }
 
@@ -15,24 +15,24 @@ public sealed record AcquireResult
     [Id(1)]
     public GrantNotice? Grant { get; init; }
 
-    /// <summary>The place in the queue, when queued or busy; 1 for the next.</summary>
+    /// <summary>The queue position, starting at 1, if the outcome is queued or busy.</summary>
     [Id(2)]
     public int Position { get; init; }
 
-    /// <summary>How the request ended, when it had ended.</summary>
+    /// <summary>How the request ended, if the outcome is <see cref="LockOutcome.Ended"/>.</summary>
     [Id(3)]
     public EndReason Reason { get; init; }
 
-    /// <summary>The field that breaks a limit, when rejected.</summary>
+    /// <summary>The request field that violates a limit, when rejected.</summary>
     [Id(4)]
     public string? Field { get; init; }
 
-    /// <summary>What is wrong with the field, when rejected; why the outcome is not known, when
-    /// unavailable, and why no client is granted the lock for now, when queued.</summary>
+    /// <summary>A human-readable explanation: if rejected, what is wrong with the field; if unavailable, why the
+    /// outcome is unknown; if queued, why no client can currently be granted the lock.</summary>
     [Id(5)]
     public string? Message { get; init; }
 
-    /// <summary>Whether the lock is held; then <see cref="Grant"/> is there.</summary>
+    /// <summary>Whether the lock was acquired. If true, <see cref="Grant"/> is not null.</summary>
     [MemberNotNullWhen(true, nameof(Grant))]
     public bool IsGranted => Outcome == LockOutcome.Granted;
 }

@@ -2,20 +2,21 @@ using LockActors.Deadlocks;
 
 namespace LockActors.Contracts;
 
-/// <summary>A request that waits for a lock while its caller holds others, on its way over the wire.</summary>
+/// <summary>The serializable form of a request that waits for one lock while its caller holds others, for deadlock
+/// detection.</summary>
 [GenerateSerializer, Immutable]
 [Alias("LockActors.AwaitedView")]
 public readonly record struct AwaitedView
 {
-    /// <summary>The lock that is waited for.</summary>
+    /// <summary>The key of the awaited lock.</summary>
     [Id(0)]
     public required string Key { get; init; }
 
-    /// <summary>What <see cref="RequestId.ToString"/> says of the request.</summary>
+    /// <summary>The display form of the request id (<see cref="RequestId.ToString"/>).</summary>
     [Id(1)]
     public required string Request { get; init; }
 
-    /// <summary>When its caller first asked, by the caller's wall clock.</summary>
+    /// <summary>When the caller first requested the lock, by the caller's wall clock.</summary>
     [Id(2)]
     public required DateTimeOffset AskedAt { get; init; }
 

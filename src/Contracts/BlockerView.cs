@@ -2,7 +2,8 @@ using LockActors.Deadlocks;
 
 namespace LockActors.Contracts;
 
-/// <summary>A holder that keeps a request waiting and waits itself, on its way over the wire.</summary>
+/// <summary>The serializable form of a holder that blocks a request and is itself waiting, for deadlock
+/// detection.</summary>
 [GenerateSerializer, Immutable]
 [Alias("LockActors.BlockerView")]
 public sealed record BlockerView
@@ -15,7 +16,7 @@ public sealed record BlockerView
     [Id(1)]
     public required long Token { get; init; }
 
-    /// <summary>What it waits for.</summary>
+    /// <summary>The locks that the holder waits for.</summary>
     [Id(2)]
     public required AwaitedView[] Awaits { get; init; }
 

@@ -1,12 +1,12 @@
 namespace LockActors.Contracts;
 
-/// <summary>A lease that its holder brings back, as clients of the first release do after a crash.</summary>
+/// <summary>Obsolete. The lease that a client of the first release reclaims after a silo crash.</summary>
 [Obsolete("Renew the lease.")]
 [GenerateSerializer, Immutable]
 [Alias("LockActors.ClaimCall")]
 public sealed record ClaimCall
 {
-    /// <summary>The lease.</summary>
+    /// <summary>The lease id.</summary>
     [Id(0)]
     public required Guid LeaseId { get; init; }
 
@@ -14,15 +14,15 @@ public sealed record ClaimCall
     [Id(1)]
     public required long Token { get; init; }
 
-    /// <summary>The number of its fencing tokens. Default: 1.</summary>
+    /// <summary>The number of fencing tokens reserved for the lease. Default: 1.</summary>
     [Id(2)]
     public int TokenBlock { get; init; } = 1;
 
-    /// <summary>The request that it answered.</summary>
+    /// <summary>The id of the request that was granted the lease.</summary>
     [Id(3)]
     public required Guid RequestId { get; init; }
 
-    /// <summary>The name that the request gave. Default: none.</summary>
+    /// <summary>The holder name of that request. Default: none.</summary>
     [Id(4)]
     public string? Owner { get; init; }
 

@@ -1,45 +1,46 @@
 namespace LockActors.Contracts;
 
-/// <summary>A granted lease on its way to its holder.</summary>
+/// <summary>A granted lease, as a lock grain sends it to its holder.</summary>
 [GenerateSerializer, Immutable]
 [Alias("LockActors.GrantNotice")]
 public sealed record GrantNotice
 {
-    /// <summary>The lock.</summary>
+    /// <summary>The lock key.</summary>
     [Id(0)]
     public required string Key { get; init; }
 
-    /// <summary>The request that is granted.</summary>
+    /// <summary>The id of the granted request.</summary>
     [Id(1)]
     public required Guid RequestId { get; init; }
 
-    /// <summary>The secret that proves the lease.</summary>
+    /// <summary>The secret lease id.</summary>
     [Id(2)]
     public required Guid LeaseId { get; init; }
 
-    /// <summary>The (first) fencing token.</summary>
+    /// <summary>The fencing token of the lease; the first one if it has a block of tokens.</summary>
     [Id(3)]
     public required long Token { get; init; }
 
-    /// <summary>How many tokens, counting up, belong to the lease.</summary>
+    /// <summary>The number of consecutive fencing tokens reserved for the lease, starting at
+    /// <see cref="Token"/>.</summary>
     [Id(4)]
     public int TokenBlock { get; init; } = 1;
 
-    /// <summary>The time to live that was asked for.</summary>
+    /// <summary>The requested TTL.</summary>
     [Id(5)]
     public required TimeSpan Ttl { get; init; }
 
-    /// <summary>How long the lease lasts from when the grain sent this. A holder counts it from before it sent its
-    /// own call.</summary>
+    /// <summary>The lease's remaining validity when the grain sent this message. The holder must count it from before
+    /// it sent its call.</summary>
     [Id(6)]
     public required TimeSpan ValidFor { get; init; }
 
-    /// <summary>Whether the lease lasts its full time without being confirmed.</summary>
+    /// <summary>Whether the lease has its full TTL. If false, the grant is provisional and must be confirmed.</summary>
     [Id(7)]
     public bool Confirmed { get; init; } = true;
 
-    /// <summary>Whether the caller may keep the lease when its holder is done: it asked for that
-    /// (<see cref="AcquireCall.MayKeep"/>), and no other client waits. Default: false.</summary>
+    /// <summary>Whether the caller may cache the lease after its holder is done: it asked to
+    /// (<see cref="AcquireCall.MayKeep"/>), and no other client is waiting. Default: false.</summary>
     [Id(9)]
     public bool MayKeep { get; init; }
 
@@ -47,8 +48,8 @@ public sealed record GrantNotice
     [Id(10)]
     public TimeSpan KeepFor { get; init; }
 
-    /// <summary>Of a grant that is pushed: the <see cref="AcquireCall.WaitedFor"/> of the last call that the grain had
-    /// heard. The grant came after that call, so a holder counts <see cref="ValidFor"/> from before it sent it.
+    /// <summary>For a pushed grant, the <see cref="AcquireCall.WaitedFor"/> of the last call that the grain received.
+    /// The grant was made after that call, so the holder counts <see cref="ValidFor"/> from before it sent that call.
     /// Default: zero, the first call.</summary>
     [Id(8)]
     public TimeSpan WaitedFor { get; init; }

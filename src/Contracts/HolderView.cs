@@ -1,16 +1,15 @@
 namespace LockActors.Contracts;
 
-/// <summary>A holder on its way over the wire. The meaning of the members is that of
-/// <see cref="HolderSnapshot"/>.</summary>
+/// <summary>The serializable form of <see cref="HolderSnapshot"/>, for grain calls.</summary>
 [GenerateSerializer, Immutable]
 [Alias("LockActors.HolderView")]
 public sealed record HolderView
 {
-    /// <summary>The name.</summary>
+    /// <summary>The holder's name.</summary>
     [Id(0)]
     public string Name { get; init; } = "";
 
-    /// <summary>The former name of <see cref="Name"/>.</summary>
+    /// <summary>Obsolete. The former name of <see cref="Name"/>.</summary>
     [Obsolete("Use Name.")]
     public string Owner
     {
@@ -18,15 +17,15 @@ public sealed record HolderView
         init => Name = value;
     }
 
-    /// <summary>The (first) fencing token.</summary>
+    /// <summary>The fencing token of the lease; the first one if it has a block of tokens.</summary>
     [Id(1)]
     public required long Token { get; init; }
 
-    /// <summary>How the lease shares the lock.</summary>
+    /// <summary>The lock mode of the lease.</summary>
     [Id(2)]
     public LockMode Mode { get; init; }
 
-    /// <summary>How many times its re-entrancy scope holds the lock.</summary>
+    /// <summary>The number of re-entrant holds on the lease.</summary>
     [Id(3)]
     public int HoldCount { get; init; }
 
@@ -42,23 +41,24 @@ public sealed record HolderView
     [Id(6)]
     public TimeSpan ExpiresIn { get; init; }
 
-    /// <summary>False while a pushed grant waits for its confirmation.</summary>
+    /// <summary>False while the grant is provisional: it was pushed to a waiter, which has not confirmed it
+    /// yet.</summary>
     [Id(7)]
     public bool Confirmed { get; init; }
 
-    /// <summary>How many permits of a semaphore it has.</summary>
+    /// <summary>The number of semaphore permits held.</summary>
     [Id(8)]
     public int Permits { get; init; }
 
-    /// <summary>The locks that it waits for; null for none.</summary>
+    /// <summary>The keys of the locks that the holder waits for; null if there are none.</summary>
     [Id(9)]
     public string[]? WaitsFor { get; init; }
 
-    /// <summary>Whether its client keeps the lease until others want the lock.</summary>
+    /// <summary>Whether the client caches the lease until another client requests the lock.</summary>
     [Id(10)]
     public bool Kept { get; init; }
 
-    /// <summary>The name of the API key that asked for the lock over HTTP, where it is known.</summary>
+    /// <summary>The name of the API key that requested the lock over HTTP, if known.</summary>
     [Id(11)]
     public string? ApiKeyName { get; init; }
 

@@ -2,72 +2,72 @@ using Orleans.Concurrency;
 
 namespace LockActors.Contracts;
 
-/// <summary>One lock. The grain's key is the lock key.</summary>
-/// <remarks>
-/// A request that must wait stays open for <see cref="AcquireCall.Hold"/>, and returns when the lock is granted. Then,
-/// or at once without a hold, it is answered <see cref="LockOutcome.Queued"/> and keeps its place as long as it asks
-/// again with the same <see cref="AcquireCall"/> (the same request id) within a second or so.
-/// <c>LockActors.Client.Orleans</c> holds no call open, and is told of grants at once by an observer.
-/// </remarks>
+/// <summary>The grain that manages one lock. Its grain key is the lock key.</summary>
+/// <remarks>A call that must wait stays open for up to <see cref="AcquireCall.Hold"/>, and returns as soon as the lock
+/// is granted. Otherwise it returns <see cref="LockOutcome.Queued"/>, at once if <c>Hold</c> is zero. The request keeps
+/// its position as long as the caller repeats the same <see cref="AcquireCall"/> (the same request id) about once a
+/// second. <c>LockActors.Client.Orleans</c> does not long-poll; an observer notifies it of grants.</remarks>
 [Alias("LockActors.ILockGrain")]
 public interface ILockGrain : IGrainWithStringKey
 {
-    /// <summary>Asks for the lock, or asks again.</summary>
-    /// <param name="call">What is asked for. A retry is the same call with the same request id.</param>
+    /// <summary>Acquires the lock, or polls a queued request.</summary>
+    /// <param name="call">The request. To retry or poll, send it again with the same request id.</param>
     [Alias("Acquire")]
     ValueTask<AcquireResult> AcquireAsync(AcquireCall call);
 
-    /// <summary>Confirms a grant that was pushed, which gives it its full time.</summary>
-    /// <param name="leaseId">The lease.</param>
+    /// <summary>Confirms a provisional grant that was pushed to an observer, which extends the lease to its full
+    /// TTL.</summary>
+    /// <param name="leaseId">The lease id.</param>
     [Alias("Confirm")]
     ValueTask<RenewResult> ConfirmAsync(Guid leaseId);
 
-    /// <summary>Gives the lease a new time to live, from now on.</summary>
-    /// <param name="leaseId">The lease.</param>
+    /// <summary>Renews the lease with a new TTL, counted from now.</summary>
+    /// <param name="leaseId">The lease id.</param>
     /// <param name="ttl">The time to live.</param>
     [Alias("Renew")]
     ValueTask<RenewResult> RenewAsync(Guid leaseId, TimeSpan ttl);
 
-    /// <summary>Renews a lease. Clients of the first release call it after a crash of a silo.</summary>
-    /// <param name="claim">What was granted.</param>
+    /// <summary>Obsolete. Equivalent to <see cref="RenewAsync"/>; clients of the first release call it after a silo
+    /// crash.</summary>
+    /// <param name="claim">The granted lease.</param>
     [Obsolete("Use RenewAsync.")]
     [Alias("Reclaim")]
     ValueTask<RenewResult> ReclaimAsync(ClaimCall claim) => RenewAsync(claim.LeaseId, claim.Ttl);
 
-    /// <summary>Releases one hold of the lease; the last one frees the lock.</summary>
-    /// <param name="leaseId">The lease.</param>
-    /// <param name="requestId">The request whose hold ends, which makes the call safe to repeat; null for the
-    /// newest.</param>
+    /// <summary>Releases one hold of the lease. A re-entrant lease can have several holds; releasing the last one frees
+    /// the lock.</summary>
+    /// <param name="leaseId">The lease id.</param>
+    /// <param name="requestId">The id of the request whose hold to release, which makes the call idempotent; null for
+    /// the newest hold.</param>
     [Alias("Release")]
     ValueTask<ReleaseResult> ReleaseAsync(Guid leaseId, Guid? requestId = null);
 
-    /// <summary>Undoes a request whatever became of it.</summary>
+    /// <summary>Cancels an acquire request in any state: it leaves the queue, or its lease is released.</summary>
     /// <param name="requestId">The request.</param>
     [Alias("Cancel")]
     ValueTask<CancelOutcome> CancelAsync(Guid requestId);
 
-    /// <summary>Tells that the client of a waiting request is gone. The request keeps its place, and is passed over
-    /// until it is made again.</summary>
+    /// <summary>Reports that the client of a waiting request has disconnected. The request keeps its position, but is
+    /// skipped until it is repeated.</summary>
     /// <param name="requestId">The request.</param>
-    /// <param name="ask">The <see cref="AcquireCall.Ask"/> whose client is gone; one that is not the request's latest
-    /// changes nothing.</param>
+    /// <param name="ask">The <see cref="AcquireCall.Ask"/> of the disconnected call. It is ignored unless it is the
+    /// request's latest.</param>
     [OneWay]
     [Alias("Detach")]
     ValueTask DetachAsync(Guid requestId, long ask) => ValueTask.CompletedTask;
 
-    /// <summary>Ends the lease that is held, on an operator's word.</summary>
-    /// <param name="token">The fencing token of the lease to end; null for whichever is held.</param>
-    /// <param name="by">Who does so.</param>
-    /// <param name="reason">Why.</param>
+    /// <summary>Revokes (force-releases) the current lease on behalf of an operator.</summary>
+    /// <param name="token">The fencing token of the lease to revoke; null for the current lease.</param>
+    /// <param name="by">Who revokes the lease.</param>
+    /// <param name="reason">Why the lease is revoked.</param>
     [Alias("Revoke")]
     ValueTask<RevokeOutcome> RevokeAsync(long? token = null, string? by = null, string? reason = null);
 
-    /// <summary>What happened to the lock lately on the silo where it lives: the JSON of a
-    /// <c>LockActivity</c>.</summary>
+    /// <summary>Returns the lock's recent history on its current silo, as the JSON of a <c>LockActivity</c>.</summary>
     [Alias("Activity")]
     ValueTask<byte[]> ActivityAsync();
 
-    /// <summary>The lock with its waiters; null when the lease store does not answer.</summary>
+    /// <summary>Returns a snapshot of the lock and its waiters, or null if the lease store does not respond.</summary>
     [Alias("Describe")]
     ValueTask<LockView?> DescribeAsync();
 }

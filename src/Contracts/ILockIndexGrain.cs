@@ -1,20 +1,20 @@
 namespace LockActors.Contracts;
 
-/// <summary>The locks that live on one silo, without activating any. The grain's key is the silo's address as Orleans
-/// writes it; place it there with a placement hint.</summary>
+/// <summary>Lists the locks of one silo without activating any lock grain. The grain key is the silo's address in
+/// Orleans' format; use a placement hint to activate the grain on that silo.</summary>
 [Alias("LockActors.ILockIndexGrain")]
 public interface ILockIndexGrain : IGrainWithStringKey
 {
-    /// <summary>A page of the silo's locks in ordinal order; null when the grain does not live on the silo that it is
-    /// named after.</summary>
+    /// <summary>Returns a page of the silo's locks in ordinal key order, or null if the grain is not activated on the
+    /// silo that its key names.</summary>
     /// <param name="prefix">Only keys that begin with this text.</param>
     /// <param name="after">Only keys after this one.</param>
-    /// <param name="limit">At most this many.</param>
+    /// <param name="limit">The maximum number of locks.</param>
     [Alias("List")]
     ValueTask<LockPageView?> ListAsync(string prefix, string after, int limit);
 
-    /// <summary>As <see cref="ListAsync"/>, with filters.</summary>
-    /// <param name="query">Which locks, and at most how many.</param>
+    /// <summary>Like <see cref="ListAsync"/>, but with filters.</summary>
+    /// <param name="query">The filters and page size.</param>
     [Alias("Query")]
     ValueTask<LockPageView?> QueryAsync(LockQueryView query);
 }

@@ -1,14 +1,15 @@
 namespace LockActors.Contracts;
 
-/// <summary>Renews many leases in one message, on the silo that the message reaches: any number serves as the grain's
-/// key.</summary>
+/// <summary>Renews many leases with one message. The grain runs on the silo that receives the message; any number works
+/// as its key.</summary>
 [Alias("LockActors.ILockRenewalGrain")]
 public interface ILockRenewalGrain : IGrainWithIntegerKey
 {
-    /// <summary>Renews each lease by the grain of its lock.</summary>
+    /// <summary>Renews each lease through its lock grain.</summary>
     /// <param name="calls">The leases.</param>
-    /// <returns>One answer for each lease, in their order. A lock that takes longer than a twelfth of the shortest time
-    /// to live is answered <see cref="RenewOutcome.Unavailable"/>, so that the other answers are in time.</returns>
+    /// <returns>One result for each lease, in the same order. A renewal that takes longer than a twelfth of the
+    /// shortest TTL returns <see cref="RenewOutcome.Unavailable"/>, so that it does not delay the other
+    /// results.</returns>
     [Alias("RenewMany")]
     ValueTask<RenewResult[]> RenewManyAsync(RenewCall[] calls);
 }

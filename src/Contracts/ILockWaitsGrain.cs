@@ -2,23 +2,23 @@ using Orleans.Concurrency;
 
 namespace LockActors.Contracts;
 
-/// <summary>What a lock knows of deadlocks; the grain is that of <see cref="ILockGrain"/>. Silos of earlier releases do
-/// not have it, and then no deadlock through their locks is found.</summary>
+/// <summary>The deadlock detection interface of a lock grain (<see cref="ILockGrain"/>). Silos of earlier releases do
+/// not implement it, so deadlocks that involve their locks are not detected.</summary>
 [Alias("LockActors.ILockWaitsGrain")]
 public interface ILockWaitsGrain : IGrainWithStringKey
 {
-    /// <summary>Tells that the holder of a lease waits for another lock.</summary>
-    /// <param name="leaseId">The lease.</param>
-    /// <param name="awaited">What it waits for.</param>
-    /// <param name="memory">How long that is remembered; at most 30 s.</param>
+    /// <summary>Records that the holder of a lease is waiting for another lock.</summary>
+    /// <param name="leaseId">The lease id.</param>
+    /// <param name="awaited">The holder's waiting request.</param>
+    /// <param name="memory">How long to remember the wait; at most 30 s.</param>
     [OneWay]
     [Alias("Note")]
     ValueTask NoteAsync(Guid leaseId, AwaitedView awaited, TimeSpan memory);
 
-    /// <summary>The holders that keep a request waiting and wait themselves; none when the request does not
-    /// wait.</summary>
-    /// <param name="requestId">The request; all zero when only its name is known.</param>
-    /// <param name="request">What <see cref="RequestId.ToString"/> says of it.</param>
+    /// <summary>Returns the holders that block a request and are themselves waiting; empty if the request is not
+    /// waiting.</summary>
+    /// <param name="requestId">The request id; all zero if only its display form is known.</param>
+    /// <param name="request">The display form of the request id (<see cref="RequestId.ToString"/>).</param>
     [Alias("Blockers")]
     ValueTask<BlockerView[]> BlockersOfAsync(Guid requestId, string request);
 }

@@ -1,9 +1,10 @@
 namespace LockActors.Contracts;
 
-/// <summary>How <see cref="ILockService.LetExpireAsync"/> travels to a lock grain: as a renewal by no time, with an
-/// entry of its own in the request context.</summary>
-/// <remarks>A gateway or silo of an earlier release cannot read a message for a new grain method, and logs a warning
-/// for each. This message it reads: it ignores the entry, and rejects the renewal without a change or a log.</remarks>
+/// <summary>Encodes <see cref="ILockService.LetExpireAsync"/> for a lock grain as a renewal with a zero TTL plus a
+/// request context entry.</summary>
+/// <remarks>A gateway or silo of an earlier release cannot deserialize a call to a new grain method, and logs a warning
+/// for each. It can read this message: it ignores the entry, and rejects the renewal without changing or logging
+/// anything.</remarks>
 internal static class LetExpireCall
 {
     private const string HoldEntry = "lockactors.let-expire";
@@ -16,7 +17,7 @@ internal static class LetExpireCall
         return await grain.RenewAsync(lease.ToBits(), TimeSpan.Zero).ConfigureAwait(false);
     }
 
-    /// <summary>Whether the renewal that a grain is serving is such a call, and which hold it names.</summary>
+    /// <summary>Whether the current renewal is a let-expire call, and if so for which hold.</summary>
     public static bool TryRead(TimeSpan ttl, out RequestId? hold)
     {
         var named = ttl == TimeSpan.Zero ? RequestContext.Get(HoldEntry) as Guid? : null;

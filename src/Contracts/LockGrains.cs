@@ -1,14 +1,14 @@
 namespace LockActors.Contracts;
 
-/// <summary>Makes references to lock grains.</summary>
-/// <remarks>Orleans 10.4 reads the interface's attributes anew for each reference that is asked for by its interface,
-/// which takes longer than a call. So the names that it found for the first one serve all.</remarks>
+/// <summary>Creates references to lock grains.</summary>
+/// <remarks>Orleans 10.4 reads the interface's attributes for every reference that is requested by interface, which
+/// takes longer than a call. So the grain type and interface type of the first reference are cached.</remarks>
 /// <param name="grains">The cluster client, or the grain factory of a silo.</param>
 internal sealed class LockGrains(IGrainFactory grains)
 {
     private Names? _names;
 
-    /// <summary>The grain of a lock.</summary>
+    /// <summary>Returns a reference to a lock's grain.</summary>
     public ILockGrain Of(string key)
     {
         if (_names is { } names)

@@ -1,6 +1,6 @@
 namespace LockActors.Contracts;
 
-/// <summary>A page of one silo's locks on its way over the wire.</summary>
+/// <summary>The serializable form of one page of a silo's locks.</summary>
 [GenerateSerializer, Immutable]
 [Alias("LockActors.LockPageView")]
 public sealed record LockPageView
@@ -9,11 +9,11 @@ public sealed record LockPageView
     [Id(0)]
     public required LockView[] Locks { get; init; }
 
-    /// <summary>Whether there are more.</summary>
+    /// <summary>Whether more locks follow this page.</summary>
     [Id(1)]
     public bool HasMore { get; init; }
 
-    /// <summary>How many the query found on all pages, if it asked to count them.</summary>
+    /// <summary>The number of matching locks on all pages, if the query asked for a count.</summary>
     [Id(2)]
     public int? Total { get; init; }
 }

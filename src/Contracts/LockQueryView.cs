@@ -1,32 +1,31 @@
 namespace LockActors.Contracts;
 
-/// <summary>Which locks of a silo to list, on its way over the wire. The meaning of the members is that of
-/// <see cref="LockQuery"/>.</summary>
+/// <summary>The serializable form of <see cref="LockQuery"/>, for listing the locks of a silo.</summary>
 [GenerateSerializer, Immutable]
 [Alias("LockActors.LockQueryView")]
 public sealed record LockQueryView
 {
-    /// <summary>Only keys that begin with this text.</summary>
+    /// <summary>Lists only keys that start with this prefix.</summary>
     [Id(0)]
     public string Prefix { get; init; } = "";
 
-    /// <summary>Only keys after this one.</summary>
+    /// <summary>Lists only keys after this one in ordinal order.</summary>
     [Id(1)]
     public string After { get; init; } = "";
 
-    /// <summary>At most this many.</summary>
+    /// <summary>The maximum number of locks to return.</summary>
     [Id(2)]
     public int Limit { get; init; }
 
-    /// <summary>Only locks in this state.</summary>
+    /// <summary>Lists only locks in this state.</summary>
     [Id(3)]
     public LockState? State { get; init; }
 
-    /// <summary>Only locks with this text in their holder's name.</summary>
+    /// <summary>Lists only locks whose holder's name contains this text.</summary>
     [Id(4)]
     public string Holder { get; init; } = "";
 
-    /// <summary>The former name of <see cref="Holder"/>.</summary>
+    /// <summary>Obsolete. The former name of <see cref="Holder"/>.</summary>
     [Obsolete("Use Holder.")]
     public string Owner
     {
@@ -34,19 +33,19 @@ public sealed record LockQueryView
         init => Holder = value;
     }
 
-    /// <summary>Only locks that have been held for at least this long.</summary>
+    /// <summary>Lists only locks that have been held for at least this long.</summary>
     [Id(5)]
     public TimeSpan HeldLongerThan { get; init; }
 
-    /// <summary>Whether to count all.</summary>
+    /// <summary>Whether to also return the total number of matching locks.</summary>
     [Id(6)]
     public bool Count { get; init; }
 
-    /// <summary>Only locks with this text in the name of one of their waiters.</summary>
+    /// <summary>Lists only locks with a waiter whose name contains this text.</summary>
     [Id(7)]
     public string Waiter { get; init; } = "";
 
-    /// <summary>The view of a query.</summary>
+    /// <summary>Converts a query to its serializable form.</summary>
     /// <param name="query">The query.</param>
     public static LockQueryView Of(LockQuery query)
     {
@@ -64,7 +63,7 @@ public sealed record LockQueryView
         };
     }
 
-    /// <summary>The query that this is a view of.</summary>
+    /// <summary>Converts this serializable form back to a query.</summary>
     public LockQuery ToQuery() => new()
     {
         Prefix = Prefix,

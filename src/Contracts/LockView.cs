@@ -1,16 +1,15 @@
 namespace LockActors.Contracts;
 
-/// <summary>One lock as operators see it, on its way over the wire. The meaning of the members is that of
-/// <see cref="LockSnapshot"/>.</summary>
+/// <summary>The serializable form of <see cref="LockSnapshot"/>, for grain calls.</summary>
 [GenerateSerializer, Immutable]
 [Alias("LockActors.LockView")]
 public sealed record LockView
 {
-    /// <summary>The lock.</summary>
+    /// <summary>The lock key.</summary>
     [Id(0)]
     public required string Key { get; init; }
 
-    /// <summary>What the lock is doing.</summary>
+    /// <summary>The state of the lock.</summary>
     [Id(1)]
     public required LockState State { get; init; }
 
@@ -18,32 +17,32 @@ public sealed record LockView
     [Id(2)]
     public HolderView? Holder { get; init; }
 
-    /// <summary>How many requests wait.</summary>
+    /// <summary>The number of waiting requests.</summary>
     [Id(3)]
     public int WaiterCount { get; init; }
 
-    /// <summary>The waiters in the order of their turn; empty in lists.</summary>
+    /// <summary>The waiters in queue order; empty in lists.</summary>
     [Id(4)]
     public WaiterView[] Waiters { get; init; } = [];
 
-    /// <summary>For how much longer a client outside this service holds the lock.</summary>
+    /// <summary>The remaining time for which a client outside this service holds the lock.</summary>
     [Id(5)]
     public TimeSpan? HeldOutsideFor { get; init; }
 
-    /// <summary>The silo that keeps the lock; null when that is not known.</summary>
+    /// <summary>The silo that hosts the lock; null if unknown.</summary>
     [Id(6)]
     public string? Member { get; init; }
 
-    /// <summary>The longest that a waiting request has waited so far; null when none waits, and from silos of earlier
-    /// releases.</summary>
+    /// <summary>The longest time that any current waiter has waited; null if there are no waiters, and from silos of
+    /// earlier releases.</summary>
     [Id(7)]
     public TimeSpan? LongestWait { get; init; }
 
-    /// <summary>How many hold the lock; 0 from silos of earlier releases.</summary>
+    /// <summary>The number of holders; 0 from silos of earlier releases.</summary>
     [Id(9)]
     public int HolderCount { get; init; }
 
-    /// <summary>All who hold the lock, when several do; empty otherwise, in lists, and from silos of earlier
+    /// <summary>All holders, if there are several; empty otherwise, in lists, and from silos of earlier
     /// releases.</summary>
     [Id(8)]
     public HolderView[] Holders { get; init; } = [];
@@ -53,7 +52,7 @@ public sealed record LockView
     [Id(10)]
     public bool IsHeldElsewhere { get; init; }
 
-    /// <summary>The view of a snapshot.</summary>
+    /// <summary>Converts a lock snapshot to its serializable form.</summary>
     /// <param name="snapshot">The snapshot.</param>
     public static LockView Of(LockSnapshot snapshot)
     {
@@ -74,7 +73,7 @@ public sealed record LockView
         };
     }
 
-    /// <summary>The snapshot that this is a view of.</summary>
+    /// <summary>Converts this serializable form back to a lock snapshot.</summary>
     public LockSnapshot ToSnapshot() => new()
     {
         Key = LockKey.Parse(Key),

@@ -1,11 +1,11 @@
 namespace LockActors.Contracts;
 
-/// <summary>A lock grain's answer to a release.</summary>
+/// <summary>The result of <see cref="ILockGrain.ReleaseAsync"/>.</summary>
 [GenerateSerializer, Immutable]
 [Alias("LockActors.ReleaseResult")]
 public sealed record ReleaseResult
 {
-    /// <summary>What came of it.</summary>
+    /// <summary>The outcome of the release.</summary>
     [Id(0)]
     public required ReleaseOutcome Outcome { get; init; }
 
@@ -13,7 +13,7 @@ public sealed record ReleaseResult
     [Id(1)]
     public EndReason Reason { get; init; }
 
-    /// <summary>How many holds of its re-entrancy scope remain.</summary>
+    /// <summary>The number of re-entrant holds that remain.</summary>
     [Id(2)]
     public int HoldsLeft { get; init; }
 }

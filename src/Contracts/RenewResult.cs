@@ -1,20 +1,20 @@
 namespace LockActors.Contracts;
 
-/// <summary>A lock grain's answer to a renewal or a confirmation.</summary>
+/// <summary>The result of renewing or confirming a lease at a lock grain.</summary>
 [GenerateSerializer, Immutable]
 [Alias("LockActors.RenewResult")]
 public sealed record RenewResult
 {
-    /// <summary>What came of it.</summary>
+    /// <summary>The outcome of the renewal or confirmation.</summary>
     [Id(0)]
     public required RenewOutcome Outcome { get; init; }
 
-    /// <summary>How long the lease lasts from when the grain sent this. A holder counts it from before it sent its
-    /// own call.</summary>
+    /// <summary>The lease's remaining validity when the grain sent this message. The holder must count it from before
+    /// it sent its call.</summary>
     [Id(1)]
     public TimeSpan ValidFor { get; init; }
 
-    /// <summary>Whether the caller may still keep the lease when its holder is done. Default: false.</summary>
+    /// <summary>Whether the caller may still cache the lease after its holder is done. Default: false.</summary>
     [Id(5)]
     public bool MayKeep { get; init; }
 
@@ -22,11 +22,12 @@ public sealed record RenewResult
     [Id(2)]
     public EndReason Reason { get; init; }
 
-    /// <summary>The field that breaks a limit, when rejected.</summary>
+    /// <summary>The request field that violates a limit, when rejected.</summary>
     [Id(3)]
     public string? Field { get; init; }
 
-    /// <summary>What is wrong with the field, when rejected; why the outcome is not known, when unavailable.</summary>
+    /// <summary>A human-readable explanation: if rejected, what is wrong with the field; if unavailable, why the
+    /// outcome is unknown.</summary>
     [Id(4)]
     public string? Message { get; init; }
 }

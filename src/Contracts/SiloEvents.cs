@@ -1,6 +1,6 @@
 namespace LockActors.Contracts;
 
-/// <summary>Events of one silo on their way over the wire.</summary>
+/// <summary>A batch of lock events from one silo.</summary>
 [GenerateSerializer, Immutable]
 [Alias("LockActors.SiloEvents")]
 public sealed record SiloEvents
@@ -9,15 +9,15 @@ public sealed record SiloEvents
     [Id(0)]
     public required byte[] Events { get; init; }
 
-    /// <summary>The number to go on from.</summary>
+    /// <summary>The sequence number to pass as <c>after</c> in the next call.</summary>
     [Id(1)]
     public required long Last { get; init; }
 
-    /// <summary>How many events are gone at least.</summary>
+    /// <summary>A lower bound for the number of requested events that were already discarded.</summary>
     [Id(2)]
     public long Missed { get; init; }
 
-    /// <summary>Whether there are more already.</summary>
+    /// <summary>Whether more events are already available.</summary>
     [Id(3)]
     public bool HasMore { get; init; }
 }

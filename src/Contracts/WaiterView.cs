@@ -1,20 +1,19 @@
 namespace LockActors.Contracts;
 
-/// <summary>A waiter on its way over the wire. The meaning of the members is that of
-/// <see cref="WaiterSnapshot"/>.</summary>
+/// <summary>The serializable form of <see cref="WaiterSnapshot"/>, for grain calls.</summary>
 [GenerateSerializer, Immutable]
 [Alias("LockActors.WaiterView")]
 public sealed record WaiterView
 {
-    /// <summary>The place in the queue.</summary>
+    /// <summary>The queue position, starting at 1.</summary>
     [Id(0)]
     public required int Position { get; init; }
 
-    /// <summary>The name.</summary>
+    /// <summary>The waiter's name.</summary>
     [Id(1)]
     public string Name { get; init; } = "";
 
-    /// <summary>The former name of <see cref="Name"/>.</summary>
+    /// <summary>Obsolete. The former name of <see cref="Name"/>.</summary>
     [Obsolete("Use Name.")]
     public string Owner
     {
@@ -22,24 +21,24 @@ public sealed record WaiterView
         init => Name = value;
     }
 
-    /// <summary>How long ago the request came first.</summary>
+    /// <summary>How long the request has been waiting.</summary>
     [Id(2)]
     public TimeSpan WaitedFor { get; init; }
 
-    /// <summary>How long the waiter is still willing to wait.</summary>
+    /// <summary>The time until the request's wait timeout.</summary>
     [Id(3)]
     public TimeSpan WaitLeft { get; init; }
 
-    /// <summary>Whether the waiter's client is not known to be gone: false once its connection broke, until it asks
-    /// again.</summary>
+    /// <summary>Whether the waiter's client is assumed to be connected: false after its connection broke, until it
+    /// repeats its request.</summary>
     [Id(4)]
     public bool Connected { get; init; }
 
-    /// <summary>How the lease that it waits for shares the lock; exclusive from silos of earlier releases.</summary>
+    /// <summary>The requested lock mode; exclusive from silos of earlier releases.</summary>
     [Id(5)]
     public LockMode Mode { get; init; }
 
-    /// <summary>How many permits of a semaphore it waits for; 0 for the other modes.</summary>
+    /// <summary>The number of semaphore permits requested; 0 for the other modes.</summary>
     [Id(6)]
     public int Permits { get; init; }
 

@@ -6,24 +6,25 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Adds the locks of DistributedLock to an application.</summary>
+/// <summary>Registers LockActors as the provider for the DistributedLock library.</summary>
 public static class DistributedLockServiceCollectionExtensions
 {
-    /// <summary>Adds <see cref="IDistributedLockProvider"/> over the application's <see cref="ILockClient"/>, in the
-    /// place of one that was added before. Adds also <see cref="IDistributedReaderWriterLockProvider"/>,
+    /// <summary>Registers an <see cref="IDistributedLockProvider"/> that uses the application's
+    /// <see cref="ILockClient"/>, replacing any existing one. It also registers
+    /// <see cref="IDistributedReaderWriterLockProvider"/>,
     /// <see cref="IDistributedUpgradeableReaderWriterLockProvider"/> and <see cref="IDistributedSemaphoreProvider"/>,
-    /// unless another library's was added before. Choose the client's transport on the answer, unless it has one:
-    /// <c>UseHttp</c>, <c>UseRedis</c>, <c>UseLocal</c> or <c>UseOrleans</c>.</summary>
-    /// <param name="services">The services of the application.</param>
-    /// <param name="configure">Changes the options of the lock client. Default: as they come.</param>
+    /// unless another library has already done so. If the client has no transport yet, choose one on the returned
+    /// builder: <c>UseHttp</c>, <c>UseRedis</c>, <c>UseLocal</c> or <c>UseOrleans</c>.</summary>
+    /// <param name="services">The application's service collection.</param>
+    /// <param name="configure">Customizes the options of the lock client. Default: none.</param>
     public static LockClientBuilder AddLockActorsDistributedLock(
         this IServiceCollection services, Action<LockClientOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(services);
         services.Replace(ServiceDescriptor.Singleton<IDistributedLockProvider>(NewProvider));
 
-        // Another library's readers, writers and permits have keys of their own. To replace its provider unasked would
-        // let instances that are not upgraded yet into the same locks.
+        // Another library's reader-writer locks and semaphores use their own keys. Silently replacing its provider
+        // would break mutual exclusion with instances that are not upgraded yet.
         if (services.All(static one => one.ServiceType != typeof(IDistributedReaderWriterLockProvider)))
         {
             services.AddSingleton<IDistributedReaderWriterLockProvider>(NewProvider);

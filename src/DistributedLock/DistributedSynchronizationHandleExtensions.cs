@@ -3,12 +3,12 @@ using LockActors.DistributedLock;
 
 namespace Medallion.Threading;
 
-/// <summary>What a lock of LockActors has beyond DistributedLock's interface.</summary>
+/// <summary>Exposes the features of a LockActors lock that DistributedLock's handle interface lacks.</summary>
 public static class DistributedSynchronizationHandleExtensions
 {
-    /// <summary>The lock client's own handle, with the fencing token that keeps late writers out.</summary>
+    /// <summary>Returns the underlying <see cref="ILockHandle"/>, which has the fencing token.</summary>
     /// <param name="handle">A handle of <see cref="DistributedLockProvider"/>.</param>
-    /// <exception cref="ArgumentException">The handle is another library's.</exception>
+    /// <exception cref="ArgumentException">The handle belongs to another library.</exception>
     /// <exception cref="ObjectDisposedException">The handle was disposed of.</exception>
     public static ILockHandle AsLockHandle(this IDistributedSynchronizationHandle handle)
     {

@@ -3,7 +3,7 @@ using Medallion.Threading;
 
 namespace LockActors.DistributedLock;
 
-/// <summary>A lock as DistributedLock's interface has it.</summary>
+/// <summary>Adapts a lock to DistributedLock's <see cref="IDistributedLock"/>.</summary>
 internal sealed class NamedLock(ILockClient client, string name, LockMode mode)
     : NamedSynchronization<IDistributedSynchronizationHandle>(
         client, name, new() { Mode = mode }, static handle => new NamedLockHandle(handle)),

@@ -3,8 +3,8 @@ using Medallion.Threading;
 
 namespace LockActors.DistributedLock;
 
-/// <summary>A lock that is held. Nothing but its holder refers to it, so that the lock client notices when it is
-/// dropped.</summary>
+/// <summary>Adapts a lock handle to DistributedLock's handle interface. Only the holder references it, so that the lock
+/// client can detect a leaked handle.</summary>
 internal class NamedLockHandle(ILockHandle handle) : IDistributedSynchronizationHandle
 {
     private ILockHandle? _handle = handle;

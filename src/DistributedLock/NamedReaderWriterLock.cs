@@ -3,7 +3,7 @@ using Medallion.Threading;
 
 namespace LockActors.DistributedLock;
 
-/// <summary>One lock in two modes, as DistributedLock's interface for readers and writers has it.</summary>
+/// <summary>Adapts a lock's shared and exclusive modes to DistributedLock's reader-writer lock interface.</summary>
 internal class NamedReaderWriterLock(ILockClient client, string name) : IDistributedReaderWriterLock
 {
     private readonly NamedLock _read = new(client, name, LockMode.Shared);

@@ -3,7 +3,7 @@ using Medallion.Threading;
 
 namespace LockActors.DistributedLock;
 
-/// <summary>A semaphore as DistributedLock's interface has it. Each handle is one permit.</summary>
+/// <summary>Adapts a semaphore to DistributedLock's interface. Each handle is one permit.</summary>
 internal sealed class NamedSemaphore(ILockClient client, string name, int maxCount)
     : NamedSynchronization<IDistributedSynchronizationHandle>(
         client, name, new() { Limit = maxCount }, static handle => new NamedLockHandle(handle)),

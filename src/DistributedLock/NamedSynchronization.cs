@@ -3,12 +3,10 @@ using Medallion.Threading;
 
 namespace LockActors.DistributedLock;
 
-/// <summary>What DistributedLock's interfaces have in common: two ways to take a lock, each with and without a task. It
-/// holds nothing itself and may be shared.</summary>
-/// <param name="client">Takes the lock.</param>
-/// <param name="name">Its name.</param>
-/// <param name="kind">Its mode or limit.</param>
-/// <param name="wrap">Makes the handle that the interface asks for.</param>
+/// <summary>The members that DistributedLock's interfaces share: acquire and try-acquire, each synchronous and
+/// asynchronous. It has no mutable state, and may be shared.</summary>
+/// <param name="kind">The lock's mode or semaphore limit.</param>
+/// <param name="wrap">Wraps a lock handle in the handle type of the interface.</param>
 internal class NamedSynchronization<THandle>(
     ILockClient client, string name, AcquireOptions kind, Func<ILockHandle, THandle> wrap)
     where THandle : class, IDistributedSynchronizationHandle
@@ -30,7 +28,7 @@ internal class NamedSynchronization<THandle>(
     public ValueTask<THandle> AcquireAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
         AcquireAsync(Options(timeout ?? Timeout.InfiniteTimeSpan), cancellationToken);
 
-    // Not asynchronous: the client notes which locks the calling code holds, and finds deadlocks by that.
+    // Not async: the client tracks the caller's held locks in an AsyncLocal, for deadlock detection.
     private ValueTask<THandle?> TryAcquireAsync(AcquireOptions options, CancellationToken cancellationToken) =>
         cancellationToken.IsCancellationRequested
             ? ValueTask.FromCanceled<THandle?>(cancellationToken)
@@ -60,8 +58,8 @@ internal class NamedSynchronization<THandle>(
         }
     }
 
-    /// <summary>Whatever the client's own options say, the interface decides the kind of lock, and a handle can neither
-    /// renew by hand nor do without the signal of its loss.</summary>
+    /// <summary>Overrides the client's options: the interface decides the kind of lock, and its handles need automatic
+    /// renewal and a loss signal.</summary>
     private AcquireOptions Options(TimeSpan timeout) => kind with
     {
         Wait = WaitTime.Require(timeout),

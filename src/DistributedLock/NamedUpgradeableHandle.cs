@@ -3,7 +3,7 @@ using Medallion.Threading;
 
 namespace LockActors.DistributedLock;
 
-/// <summary>A reader that may become the writer.</summary>
+/// <summary>The handle of a read lock that can be upgraded to a write lock.</summary>
 internal sealed class NamedUpgradeableHandle(ILockHandle handle)
     : NamedLockHandle(handle), IDistributedLockUpgradeableHandle
 {
@@ -13,7 +13,7 @@ internal sealed class NamedUpgradeableHandle(ILockHandle handle)
     public void UpgradeToWriteLock(TimeSpan? timeout, CancellationToken cancellationToken) =>
         SyncCall.Run(UpgradeToWriteLockAsync(timeout, cancellationToken));
 
-    // Not asynchronous: a caller's mistake throws at the call.
+    // Not async, so that a usage error is thrown synchronously.
     public ValueTask<bool> TryUpgradeToWriteLockAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         var wait = WaitTime.Require(timeout);
@@ -38,7 +38,7 @@ internal sealed class NamedUpgradeableHandle(ILockHandle handle)
     {
         if (!await upgrade.ConfigureAwait(false))
         {
-            // A wait without end is given up for nothing else.
+            // An infinite wait only ends early because of a deadlock.
             throw wait == Timeout.InfiniteTimeSpan
                 ? new DeadlockException(
                     $"Another reader of '{Handle.Key}' waits for a lock that this caller holds. It is held as before.")

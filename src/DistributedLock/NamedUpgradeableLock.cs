@@ -3,7 +3,7 @@ using Medallion.Threading;
 
 namespace LockActors.DistributedLock;
 
-/// <summary>A lock for readers and writers, one of whose readers may become the writer.</summary>
+/// <summary>A reader-writer lock in which one reader at a time may upgrade to the write lock.</summary>
 internal sealed class NamedUpgradeableLock(ILockClient client, string name)
     : NamedReaderWriterLock(client, name), IDistributedUpgradeableReaderWriterLock
 {

@@ -1,6 +1,6 @@
 namespace LockActors.DistributedLock;
 
-/// <summary>How long DistributedLock's own locks wait at the most.</summary>
+/// <summary>Validates a timeout against the range that DistributedLock's own locks accept.</summary>
 internal static class WaitTime
 {
     private static readonly TimeSpan Max = TimeSpan.FromMilliseconds(int.MaxValue);

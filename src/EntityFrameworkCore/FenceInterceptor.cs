@@ -7,15 +7,15 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 
 namespace LockActors.EntityFrameworkCore;
 
-/// <summary>Puts the fences of the locks under which a context works into each of its transactions. SaveChanges has one
-/// as well, and one for each attempt where a strategy tries again.</summary>
+/// <summary>Checks a context's fencing tokens in each of its transactions. That includes the transaction of
+/// SaveChanges, and each retry of an execution strategy.</summary>
 internal sealed class FenceInterceptor(FenceTable table) : DbTransactionInterceptor, ISaveChangesInterceptor
 {
     private readonly ConditionalWeakTable<DbContext, UnitOfWork> _units = [];
 
     public FenceTable Table => table;
 
-    /// <summary>From now on the context works under this hold too.</summary>
+    /// <summary>Adds a lock's fencing token to all later transactions of the context.</summary>
     public void Add(DbContext context, LockKey key, FencingToken token)
     {
         if (UnitOf(context) is not { } unit)
@@ -35,7 +35,8 @@ internal sealed class FenceInterceptor(FenceTable table) : DbTransactionIntercep
         }
     }
 
-    /// <summary>The context begins no transaction of its own there, so nothing would raise the fences.</summary>
+    /// <summary>Throws inside an ambient transaction: the context starts no transaction of its own there, so the tokens
+    /// would not be checked.</summary>
     public static void RefuseAmbientTransaction(DbContext context)
     {
         if (context.Database.CurrentTransaction is null
@@ -72,7 +73,7 @@ internal sealed class FenceInterceptor(FenceTable table) : DbTransactionIntercep
         }
         catch
         {
-            // The context does not know the transaction yet, and would leave its locks in the database.
+            // The context does not own the transaction yet, so its database locks would leak.
             result.Dispose();
             throw;
         }
@@ -113,7 +114,7 @@ internal sealed class FenceInterceptor(FenceTable table) : DbTransactionIntercep
         return result;
     }
 
-    // What was raised after the savepoint is undone with it.
+    // Rolling back to a savepoint also undoes any fence raised after it.
     public override void RolledBackToSavepoint(DbTransaction transaction, TransactionEventData eventData) =>
         Raise(eventData.Context, transaction);
 
@@ -132,10 +133,10 @@ internal sealed class FenceInterceptor(FenceTable table) : DbTransactionIntercep
     private IEnumerable<KeyValuePair<LockKey, FencingToken>> FencesOf(DbContext? context) =>
         context is null ? [] : UnitOf(context)?.Fences ?? [];
 
-    /// <summary>A context of a pool serves one unit of work after another.</summary>
+    /// <summary>Compares the context id, because a pooled context is reused for several units of work.</summary>
     private UnitOfWork? UnitOf(DbContext context) =>
         _units.TryGetValue(context, out var unit) && unit.Id == context.ContextId ? unit : null;
 
-    /// <summary>The fences in the order of their keys, so that two units never wait for each other.</summary>
+    /// <summary>The fences are sorted by key, so that two units of work cannot deadlock.</summary>
     private sealed record UnitOfWork(DbContextId Id, SortedDictionary<LockKey, FencingToken> Fences);
 }

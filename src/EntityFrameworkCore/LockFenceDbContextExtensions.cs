@@ -6,13 +6,13 @@ using Microsoft.EntityFrameworkCore.Storage;
 
 namespace Microsoft.EntityFrameworkCore;
 
-/// <summary>Lets a database refuse what a holder saves too late.</summary>
+/// <summary>Uses fencing tokens to make Entity Framework Core reject the changes of a stale lock holder.</summary>
 public static class LockFenceDbContextExtensions
 {
-    /// <summary>Makes the table of the fences unless it is there. Call it at the start, after migrations or
-    /// <c>EnsureCreated</c>; several instances may do so at once.</summary>
-    /// <param name="context">The context, with <see cref="LockFenceOptionsExtensions.UseLockFences"/>.</param>
-    /// <param name="cancellationToken">Ends waiting for the database.</param>
+    /// <summary>Creates the fence table if it does not exist. Call it at startup, after migrations or
+    /// <c>EnsureCreated</c>; several instances may do so concurrently.</summary>
+    /// <param name="context">A context configured with <see cref="LockFenceOptionsExtensions.UseLockFences"/>.</param>
+    /// <param name="cancellationToken">Cancels the wait for the database.</param>
     public static async Task CreateLockFencesAsync(
         this DbContext context, CancellationToken cancellationToken = default)
     {
@@ -20,7 +20,7 @@ public static class LockFenceDbContextExtensions
         var table = InterceptorOf(context).Table;
         var database = context.Database;
 
-        // By the context, whose interceptors may log in.
+        // Open the connection through the context, whose interceptors may authenticate it.
         await database.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
         try
         {
@@ -32,20 +32,19 @@ public static class LockFenceDbContextExtensions
         }
     }
 
-    /// <summary>Puts all that the context does from now on under a lock: no earlier holder can save any more, and this
-    /// one can save until a later one has called this. To be called before the context reads what is to be
-    /// changed.</summary>
-    /// <remarks>It counts for <c>SaveChanges</c> and for transactions that the context begins or is given, each of
-    /// which then throws <see cref="LockLostException"/> when it is too late. <c>ExecuteUpdate</c>,
-    /// <c>ExecuteDelete</c> and the application's own SQL are fenced within such a transaction only. Of several locks,
-    /// all count.</remarks>
-    /// <param name="context">The context, with <see cref="LockFenceOptionsExtensions.UseLockFences"/>.</param>
-    /// <param name="handle">The lock.</param>
-    /// <param name="cancellationToken">Ends waiting for the database.</param>
-    /// <exception cref="LockLostException">A later holder was there already.</exception>
-    /// <exception cref="InvalidOperationException">The context is without
-    /// <see cref="LockFenceOptionsExtensions.UseLockFences"/>, or in a <c>TransactionScope</c>, as <c>SaveChanges</c>
-    /// must not be either; or the lock is a semaphore.</exception>
+    /// <summary>Protects the context's later writes with a lock's fencing token. Earlier holders can no longer save,
+    /// and this holder can save until a later one calls this method. Call it before the context reads the data that it
+    /// will change.</summary>
+    /// <remarks>It applies to <c>SaveChanges</c> and to transactions that the context begins or is given; each throws
+    /// <see cref="LockLostException"/> if the holder is stale. <c>ExecuteUpdate</c>, <c>ExecuteDelete</c> and raw SQL
+    /// are fenced only inside such a transaction. If you call it for several locks, all are checked.</remarks>
+    /// <param name="context">A context configured with <see cref="LockFenceOptionsExtensions.UseLockFences"/>.</param>
+    /// <param name="handle">The lock handle.</param>
+    /// <param name="cancellationToken">Cancels the wait for the database.</param>
+    /// <exception cref="LockLostException">A later holder has already stored a higher token.</exception>
+    /// <exception cref="InvalidOperationException">The context lacks
+    /// <see cref="LockFenceOptionsExtensions.UseLockFences"/>, the lock is a semaphore, or the call is inside a
+    /// <c>TransactionScope</c>, where <c>SaveChanges</c> is not allowed either.</exception>
     public static async Task FenceAsync(
         this DbContext context, ILockHandle handle, CancellationToken cancellationToken = default)
     {
@@ -67,8 +66,8 @@ public static class LockFenceDbContextExtensions
             (context, interceptor), RaiseAsync, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Raises all fences of the context. The transaction is none of the context's, which keeps its connection
-    /// open when an interceptor refuses one.</summary>
+    /// <summary>Raises all fences of the context. It uses the connection's own transaction, because a context leaves
+    /// its connection open when an interceptor rejects one of its transactions.</summary>
     private static async Task RaiseAsync(
         (DbContext Context, FenceInterceptor Interceptor) unit, CancellationToken cancellationToken)
     {

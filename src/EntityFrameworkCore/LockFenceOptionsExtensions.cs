@@ -3,13 +3,13 @@ using LockActors.Fencing;
 
 namespace Microsoft.EntityFrameworkCore;
 
-/// <summary>Lets contexts work under locks.</summary>
+/// <summary>Enables fencing tokens for an Entity Framework Core context.</summary>
 public static class LockFenceOptionsExtensions
 {
-    /// <summary>Adds what <see cref="LockFenceDbContextExtensions.FenceAsync"/> needs. A context that is not fenced
-    /// works as before.</summary>
+    /// <summary>Adds the interceptor that <see cref="LockFenceDbContextExtensions.FenceAsync"/> needs. A context that
+    /// never calls that method is not affected.</summary>
     /// <param name="options">The options of the context.</param>
-    /// <param name="table">Where the database keeps the tokens. Default: <see cref="FenceTable.Default"/>.</param>
+    /// <param name="table">The table that stores the tokens. Default: <see cref="FenceTable.Default"/>.</param>
     public static DbContextOptionsBuilder UseLockFences(this DbContextOptionsBuilder options, FenceTable? table = null)
     {
         ArgumentNullException.ThrowIfNull(options);

@@ -4,12 +4,12 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace ZiggyCreatures.Caching.Fusion;
 
-/// <summary>Lets a FusionCache take its locks from LockActors.</summary>
+/// <summary>Configures FusionCache to use LockActors for its distributed locks.</summary>
 public static class FusionCacheBuilderExtensions
 {
-    /// <summary>Takes the cache's distributed locks by the application's <see cref="ILockClient"/>
-    /// (<c>AddLockClient()</c>). They count only where the cache has a distributed cache.</summary>
-    /// <param name="builder">What <c>AddFusionCache()</c> returned.</param>
+    /// <summary>Uses the application's <see cref="ILockClient"/> (<c>AddLockClient()</c>) as the cache's distributed
+    /// locker. This only has an effect if a distributed cache is configured.</summary>
+    /// <param name="builder">The builder that <c>AddFusionCache()</c> returned.</param>
     public static IFusionCacheBuilder WithLockActors(this IFusionCacheBuilder builder)
     {
         ArgumentNullException.ThrowIfNull(builder);

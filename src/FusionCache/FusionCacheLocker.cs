@@ -4,15 +4,15 @@ using ZiggyCreatures.Caching.Fusion.Locking.Distributed;
 
 namespace LockActors.FusionCache;
 
-/// <summary>Lets one process at a time compute a value that is missing in a FusionCache with a distributed
-/// cache.</summary>
-/// <remarks>FusionCache computes the value all the same when the lock cannot be had in time or the lock service does
-/// not answer, unless <c>ReThrowDistributedLockerExceptions</c> is set.</remarks>
-/// <param name="client">Takes the locks. It stays the caller's.</param>
+/// <summary>A distributed locker for FusionCache that prevents cache stampedes: only one process at a time computes a
+/// missing value.</summary>
+/// <remarks>FusionCache still computes the value if the lock times out or the lock service is unavailable, unless
+/// <c>ReThrowDistributedLockerExceptions</c> is set.</remarks>
+/// <param name="client">The lock client. The locker does not dispose it.</param>
 public sealed class FusionCacheLocker(ILockClient client) : IFusionCacheDistributedLocker
 {
-    // FusionCache waits without an end unless it is told otherwise. A client that does so as well goes on asking a
-    // service that does not answer, and the cache would have no value meanwhile.
+    // FusionCache's default timeout is infinite. With an infinite wait the client would retry through an outage while
+    // the cache has no value, so the wait is split into attempts of this length.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
     private readonly ILockClient _client = client ?? throw new ArgumentNullException(nameof(client));

@@ -18,7 +18,8 @@ internal sealed class CronSchedule : JobSchedule
     private readonly CronExpression _expression;
     private readonly TimeZoneInfo _zone;
 
-    /// <summary>Whether it is due in both passes of an hour that is repeated: it names no fixed time of day.</summary>
+    /// <summary>Whether the expression names no fixed time of day, so that it is due in both passes of a repeated
+    /// hour.</summary>
     private readonly bool _isInterval;
 
     public CronSchedule(string cron, TimeZoneInfo zone)
@@ -38,8 +39,8 @@ internal sealed class CronSchedule : JobSchedule
         }
     }
 
-    /// <summary>The day of the month and of the week, if it restricts both. Cronos then requires both to match, and
-    /// crontab either.</summary>
+    /// <summary>The day-of-month and day-of-week fields, if the expression restricts both. Cronos then requires both to
+    /// match, while crontab requires either.</summary>
     public (string OfMonth, string OfWeek)? DayFields { get; }
 
     public override DateTimeOffset After(DateTimeOffset moment)
@@ -57,7 +58,7 @@ internal sealed class CronSchedule : JobSchedule
             var match = new DateTimeOffset(local.Ticks, offset);
             if (FirstChange(from, match) is { } change)
             {
-                // A time that the change skips is due at the change.
+                // An occurrence that the offset change skips is due at the change.
                 if (local < change.DateTime)
                 {
                     return change;
@@ -100,7 +101,7 @@ internal sealed class CronSchedule : JobSchedule
         }
     }
 
-    /// <summary>The first second after one moment, and up to another, at which the zone has another offset.</summary>
+    /// <summary>Returns the first second in a range at which the zone's UTC offset changes, or null.</summary>
     private DateTimeOffset? FirstChange(DateTimeOffset after, DateTimeOffset until)
     {
         var offset = _zone.GetUtcOffset(after);
@@ -135,7 +136,7 @@ internal sealed class CronSchedule : JobSchedule
         bool HasOffset(long second) => _zone.GetUtcOffset(DateTimeOffset.FromUnixTimeSeconds(second)) == offset;
     }
 
-    /// <summary>Whether the clocks of the zone showed the same time before they were set back.</summary>
+    /// <summary>Whether this local time has already occurred once, before the clocks were set back.</summary>
     private bool IsRepeated(DateTimeOffset moment)
     {
         var earlier = _zone.GetUtcOffset(moment - Day);

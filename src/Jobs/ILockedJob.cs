@@ -1,11 +1,11 @@
 namespace LockActors.Jobs;
 
-/// <summary>Work that one instance of an application does at each time of a schedule. Each run gets its services from
-/// a scope of its own.</summary>
+/// <summary>A scheduled job whose occurrences each run on one instance of an application. Each run has its own
+/// dependency injection scope.</summary>
 public interface ILockedJob
 {
-    /// <summary>Does the work. An exception is logged, and the job runs again at its next time.</summary>
-    /// <param name="run">The lock, and the time at which the run was due.</param>
-    /// <param name="cancellationToken">Cancelled when the lock is lost and when the host stops.</param>
+    /// <summary>Runs the job once. An exception is logged, and the job runs again at its next occurrence.</summary>
+    /// <param name="run">The lock handle and the scheduled time of this run.</param>
+    /// <param name="cancellationToken">Cancelled when the lock is lost or the host stops.</param>
     Task RunAsync(JobRun run, CancellationToken cancellationToken);
 }

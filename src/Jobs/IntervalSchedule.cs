@@ -1,6 +1,6 @@
 namespace LockActors.Jobs;
 
-/// <summary>The multiples of an interval since 1970.</summary>
+/// <summary>A schedule that is due at every multiple of an interval since the Unix epoch.</summary>
 internal sealed class IntervalSchedule : JobSchedule
 {
     private readonly long _ticks;

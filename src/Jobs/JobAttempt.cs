@@ -3,17 +3,12 @@ using Microsoft.Extensions.Logging;
 
 namespace LockActors.Jobs;
 
-/// <summary>The part of this instance in one occurrence: it runs it, learns that another instance has, or reports why
-/// not.</summary>
-/// <remarks>Instances take turns, so each waits until the one before it has finished or died. An occurrence that is
-/// open and not done then was interrupted. A claim without the open marker is that of release 3357a895, which records
-/// no end.</remarks>
-/// <param name="job">The job.</param>
-/// <param name="occurrence">The occurrence.</param>
-/// <param name="runner">Runs the job.</param>
-/// <param name="time">The clocks.</param>
-/// <param name="log">The log.</param>
-/// <param name="stopping">Fires when the host begins to stop; no run begins after that.</param>
+/// <summary>This instance's attempt at one occurrence: it runs it, finds that another instance has run it, or reports
+/// why neither happened.</summary>
+/// <remarks>Instances take the occurrence's turn lock one at a time, so each waits until the previous one has finished
+/// or crashed. An occurrence that is then open but not done was interrupted. A claim without the open marker comes from
+/// an earlier release, which does not record completion.</remarks>
+/// <param name="stopping">Cancelled when the host begins to stop; no run starts after that.</param>
 internal sealed class JobAttempt(
     JobDefinition job,
     Occurrence occurrence,
@@ -27,7 +22,8 @@ internal sealed class JobAttempt(
     private static readonly JobResult Overtaken =
         new(JobOutcome.Missed) { Cause = "A later occurrence has been claimed already." };
 
-    /// <summary>A grant whose answer got lost must not pass for another instance's.</summary>
+    /// <summary>Makes retries re-entrant, so that a grant whose reply was lost is not mistaken for another
+    /// instance's.</summary>
     private readonly ReentrancyScope _scope = ReentrancyScope.New();
 
     private bool _hasWaited;
@@ -38,8 +34,8 @@ internal sealed class JobAttempt(
     private bool IsLate => time.GetUtcNow() > occurrence.Latest;
 
     /// <exception cref="LockException">The lock service did not answer in time, or rejects the job's locks.</exception>
-    /// <exception cref="OperationCanceledException">The host stops; the occurrence is left to other instances.
-    /// </exception>
+    /// <exception cref="OperationCanceledException">The host is stopping; the occurrence is left to other
+    /// instances.</exception>
     public async Task<JobResult> RunAsync()
     {
         if (runner.IsRunning)
@@ -67,7 +63,7 @@ internal sealed class JobAttempt(
             }
             finally
             {
-                // After a failure the marker stays too, because a claim may have been left behind.
+                // The marker is kept after a failure too, because a claim may have been left behind.
                 await KeepAsync(open).ConfigureAwait(false);
             }
         }
@@ -76,14 +72,15 @@ internal sealed class JobAttempt(
     private static Task GiveBackAsync(ILockHandle? marker) =>
         marker is null ? Task.CompletedTask : LockHandle.GiveBackAsync(marker).AsTask();
 
-    /// <summary>A marker stays taken after this, for its <see cref="AcquireOptions.MinHold"/>.</summary>
+    /// <summary>Disposes a marker's handle. The marker stays held for its
+    /// <see cref="AcquireOptions.MinHold"/>.</summary>
     private static Task KeepAsync(ILockHandle? marker) => ReleaseAsync(marker);
 
     private static Task ReleaseAsync(ILockHandle? handle) => handle?.DisposeAsync().AsTask() ?? Task.CompletedTask;
 
-    /// <summary>Queues for a short run, and polls during a long one: a lock that is held for long while requests wait
-    /// for it is reported as stuck.</summary>
-    /// <returns>Null if the occurrence was done meanwhile.</returns>
+    /// <summary>Acquires the turn lock. It queues during a short run, and polls during a long one, because a long-held
+    /// lock with waiters is reported as stuck.</summary>
+    /// <returns>Null if the occurrence was completed in the meantime.</returns>
     private async Task<ILockHandle?> WaitForTurnAsync()
     {
         var turn = await TryAsync(waits: false).ConfigureAwait(false);
@@ -116,7 +113,7 @@ internal sealed class JobAttempt(
     /// <param name="open">The open marker; null if another instance has set it.</param>
     private async Task<JobResult> DecideAsync(ILockHandle? open)
     {
-        // After a long run, only the marker of its end is left.
+        // After a long run, only the done marker is left.
         var isResumed = open is null;
         if ((isResumed || _hasWaited || IsLate) && await IsDoneAsync().ConfigureAwait(false))
         {
@@ -131,7 +128,7 @@ internal sealed class JobAttempt(
 
         try
         {
-            // After the grant: the process may have been paused until another instance's claim was over.
+            // Check the time after the grant: the process may have been paused until another instance's claim expired.
             return IsLate ? new(isResumed ? JobOutcome.Interrupted : JobOutcome.Missed)
                 : await IsOvertakenAsync().ConfigureAwait(false) ? Overtaken
                 : await TryRunAsync(open, claim).ConfigureAwait(false);
@@ -145,7 +142,7 @@ internal sealed class JobAttempt(
 
     private async Task<JobResult> TryRunAsync(ILockHandle? open, ILockHandle? claim)
     {
-        // The job's lock may still be that of the instance that died.
+        // The crashed instance's lease on the job's lock may not have expired yet.
         var handle = await RetryAsync(() => Locks.TryHoldAsync(
             job.Key, occurrence, _scope, waits: open is null, open is null ? stopping : default)).ConfigureAwait(false);
         try
@@ -153,7 +150,7 @@ internal sealed class JobAttempt(
             stopping.ThrowIfCancellationRequested();
             if (claim is null && await IsDoneAsync().ConfigureAwait(false))
             {
-                // The other instance had only lost its turn, and has finished meanwhile.
+                // The other instance had only lost its turn lock, and has finished in the meantime.
                 return new(JobOutcome.Elsewhere);
             }
 
@@ -191,8 +188,9 @@ internal sealed class JobAttempt(
         }
     }
 
-    /// <summary>A run after a newer one would have the higher fencing token, and could overwrite its results. This
-    /// is asked before the job's lock too, so that the newer one does not find that lock taken.</summary>
+    /// <summary>Whether a later occurrence has been claimed. Running after it would get a higher fencing token, and
+    /// could overwrite its results. This is also checked before acquiring the job's lock, so that the later occurrence
+    /// does not find it held.</summary>
     private async Task<bool> IsOvertakenAsync()
     {
         for (var later = new Occurrence(job, occurrence.Next);
@@ -208,7 +206,7 @@ internal sealed class JobAttempt(
         return false;
     }
 
-    /// <summary>Warns at once, because other instances stay silent when the end is recorded.</summary>
+    /// <summary>Logs the skip here, because other instances log nothing once completion is recorded.</summary>
     private JobResult Skip()
     {
         log.JobSkipped(job.Name, occurrence.Due, job.Key);
@@ -230,8 +228,8 @@ internal sealed class JobAttempt(
         }
     }
 
-    /// <summary>Not cancelled when the host stops: the next instance would meet a marker that is being undone.
-    /// </summary>
+    /// <summary>Sets a marker. The call is not cancelled when the host stops, or the next instance could see a marker
+    /// that is being undone.</summary>
     private Task<ILockHandle?> MarkAsync(LockKey key) => RetryAsync(() =>
     {
         stopping.ThrowIfCancellationRequested();
@@ -240,7 +238,8 @@ internal sealed class JobAttempt(
 
     private Task<bool> IsDoneAsync() => RetryAsync(() => Locks.IsMarkedAsync(occurrence.DoneKey));
 
-    /// <summary>Asks until the answer is certain, by default until <see cref="Occurrence.RetryUntil"/>.</summary>
+    /// <summary>Retries a call until its outcome is definite, by default until
+    /// <see cref="Occurrence.RetryUntil"/>.</summary>
     private async Task<T> RetryAsync<T>(Func<Task<T>> ask, DateTimeOffset? until = null)
     {
         while (true)

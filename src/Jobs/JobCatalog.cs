@@ -4,7 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace LockActors.Jobs;
 
-/// <summary>The jobs of a running application, with the parts that each needs.</summary>
+/// <summary>Creates and finds the services of each registered job.</summary>
 internal sealed class JobCatalog(IServiceProvider services, TimeProvider time) : ILockedJobRunner
 {
     private readonly ConcurrentDictionary<ILockService, LockServiceProbe> _probes = new();

@@ -1,15 +1,13 @@
 namespace LockActors.Jobs;
 
-/// <summary>Waits for the occurrences of a schedule by a wall clock that may be set at any time.</summary>
-/// <param name="schedule">The schedule.</param>
-/// <param name="start">The present time. Occurrences after it are waited for.</param>
-/// <param name="time">The clocks.</param>
+/// <summary>Waits for the occurrences of a schedule, allowing for changes of the wall clock.</summary>
+/// <param name="start">The current time. Only later occurrences are awaited.</param>
 internal sealed class JobClock(JobSchedule schedule, DateTimeOffset start, TimeProvider time)
 {
-    /// <summary>Timers do not follow a wall clock that is set, so it is read this often.</summary>
+    /// <summary>Timers ignore changes of the wall clock, so it is read at least this often.</summary>
     private static readonly TimeSpan LongestSleep = TimeSpan.FromSeconds(10);
 
-    /// <summary>A timer that is set this long after the clock was read would fire too late.</summary>
+    /// <summary>A timer that is started this long after the clock was read would fire too late.</summary>
     private static readonly TimeSpan StaleReading = TimeSpan.FromMilliseconds(100);
 
     private const int MostCounted = 100_000;
@@ -17,7 +15,7 @@ internal sealed class JobClock(JobSchedule schedule, DateTimeOffset start, TimeP
     private DateTimeOffset _lastRead = start;
     private long _lastReadAt = time.GetTimestamp();
 
-    /// <summary>The occurrence that is waited for.</summary>
+    /// <summary>The next occurrence.</summary>
     public DateTimeOffset Next { get; private set; } = schedule.After(start);
 
     /// <summary>The last occurrence up to now, if there was one in the last 36 hours.</summary>

@@ -1,5 +1,5 @@
 namespace LockActors.Jobs;
 
-/// <summary>A job as it was added.</summary>
+/// <summary>The registration of a job: its type, name, key, schedule and options.</summary>
 internal sealed record JobDefinition(
     Type Type, string Name, LockKey Key, JobSchedule Schedule, LockedJobOptions Options);

@@ -2,7 +2,7 @@ using LockActors.Client;
 
 namespace LockActors.Jobs;
 
-/// <summary>The kinds of locks that a job takes, whatever the defaults of its client are.</summary>
+/// <summary>Acquires the locks and markers of a job, with fixed options that override its client's defaults.</summary>
 internal sealed class JobLocks(JobDefinition job, ILockClient client)
 {
     private static readonly TimeSpan ShortestRunTtl = TimeSpan.FromSeconds(5);
@@ -22,16 +22,16 @@ internal sealed class JobLocks(JobDefinition job, ILockClient client)
     private readonly TimeSpan _clientTtl = LockSetExtensions.DefaultsOf(client).Ttl;
     private volatile bool _isShortTtlRejected;
 
-    /// <summary>Null for a client that is not the library's own.</summary>
+    /// <summary>The client's lock service; null for a custom implementation of the client.</summary>
     public ILockService? Service { get; } = (client as LockClient)?.Service;
 
-    /// <summary>If not, <see cref="IsMarkedAsync"/> takes the lock for a moment, which only an instance that has the
-    /// turn may do.</summary>
+    /// <summary>Whether markers can be read directly. If not, <see cref="IsMarkedAsync"/> briefly acquires the lock,
+    /// which only the holder of the turn lock may do.</summary>
     public bool CanRead => Service is not null;
 
-    /// <summary>The TTL of the locks that are renewed during a run: short enough that a dead process costs one further
-    /// occurrence at most, and leaves time for a rerun. A client whose TTL was raised above the default keeps it.
-    /// </summary>
+    /// <summary>The TTL of the locks that are renewed during a run. It is short enough that a crash costs at most one
+    /// further occurrence, and leaves time for a rerun. A client whose TTL was raised above the default keeps
+    /// it.</summary>
     public TimeSpan RunTtlOf(Occurrence occurrence)
     {
         if (_isShortTtlRejected || _clientTtl > LockRequest.DefaultTtl)
@@ -44,10 +44,11 @@ internal sealed class JobLocks(JobDefinition job, ILockClient client)
         return Shorter(_clientTtl, ttl > ShortestRunTtl ? ttl : ShortestRunTtl);
     }
 
-    /// <summary>How often the run of another instance is checked, so that the marker of its end is seen.</summary>
+    /// <summary>How often another instance's run is polled, so that its done marker is not missed.</summary>
     public TimeSpan PollIntervalOf(Occurrence occurrence) => Shorter(RunTtlOf(occurrence), occurrence.Hold) / 3;
 
-    /// <summary>Throws now what would otherwise be rejected at the first occurrence, perhaps at night.</summary>
+    /// <summary>Makes a trial acquire at startup, so that rejected options fail now rather than at the first
+    /// occurrence.</summary>
     public async Task CheckAsync(CancellationToken stop)
     {
         var isChosen = job.Options is not { MinHold: null, MisfireThreshold: null };
@@ -58,7 +59,8 @@ internal sealed class JobLocks(JobDefinition job, ILockClient client)
         }
     }
 
-    /// <summary>Takes a lock that is renewed until it is released, and soon expires if this process dies.</summary>
+    /// <summary>Acquires a lock that is renewed until it is released, and expires quickly if this process
+    /// crashes.</summary>
     public async Task<ILockHandle?> TryHoldAsync(
         LockKey key, Occurrence occurrence, ReentrancyScope scope, bool waits, CancellationToken cancellationToken)
     {
@@ -83,8 +85,8 @@ internal sealed class JobLocks(JobDefinition job, ILockClient client)
         }
     }
 
-    /// <summary>Takes a lock whose lease lasts <see cref="Occurrence.Hold"/>, also after its handle is disposed or this
-    /// process has ended.</summary>
+    /// <summary>Sets a marker: a lock whose lease lasts for <see cref="Occurrence.Hold"/>, even after its handle is
+    /// disposed or this process exits.</summary>
     public async Task<ILockHandle?> TryMarkAsync(LockKey key, Occurrence occurrence, ReentrancyScope scope)
     {
         while (true)

@@ -6,8 +6,8 @@ internal sealed class JobNames
     private readonly Dictionary<LockKey, string> _namesByKey = [];
     private readonly Dictionary<string, LockKey> _keysByName = new(StringComparer.OrdinalIgnoreCase);
 
-    /// <returns>The name of the job: the chosen one, or that of its class, with its key if that name is taken.
-    /// </returns>
+    /// <returns>The job's name: the configured one, or else its class name, followed by its key if that name is
+    /// taken.</returns>
     /// <exception cref="ArgumentException">Another job has the key or the name.</exception>
     public string Add(Type type, LockKey key, string? name)
     {

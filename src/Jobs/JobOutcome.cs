@@ -1,11 +1,11 @@
 namespace LockActors.Jobs;
 
-/// <summary>What came of one occurrence in this instance.</summary>
+/// <summary>The outcome of one occurrence in this instance.</summary>
 internal enum JobOutcome
 {
     Succeeded,
 
-    /// <summary>Another instance has claimed it, and did not vanish before its end.</summary>
+    /// <summary>Another instance claimed the occurrence, and did not crash before it finished.</summary>
     Elsewhere,
 
     Cancelled,
@@ -14,6 +14,6 @@ internal enum JobOutcome
     Failed,
     Lost,
 
-    /// <summary>Another instance began it, and did not record its end.</summary>
+    /// <summary>Another instance started the occurrence, and did not record its completion.</summary>
     Interrupted,
 }

@@ -5,10 +5,10 @@ internal sealed record JobResult(JobOutcome Outcome)
 {
     public (DateTimeOffset BegunAt, TimeSpan Duration)? Run { get; init; }
 
-    /// <summary>Whether the run was told to stop before it returned, so that its work may be incomplete.</summary>
+    /// <summary>Whether the run was cancelled before it returned, so that its work may be incomplete.</summary>
     public bool WasCancelled { get; init; }
 
-    /// <summary>Why it was missed, unless it was too late.</summary>
+    /// <summary>Why the occurrence was missed; null if it passed the misfire threshold.</summary>
     public string? Cause { get; init; }
 
     /// <summary>What the job threw.</summary>

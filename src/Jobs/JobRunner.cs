@@ -22,10 +22,10 @@ internal sealed class JobRunner(
     /// <summary>Whether the job runs in this process, even if it has lost its lock.</summary>
     public bool IsRunning => Volatile.Read(ref _running) > 0;
 
-    /// <summary>Cancels the run that goes on, and every later one.</summary>
+    /// <summary>Cancels the current run and all later ones.</summary>
     public void Dispose() => _ = _stop.CancelAsync();
 
-    /// <summary>Throws nothing: the result has what the job threw.</summary>
+    /// <summary>Runs the job. It never throws: the result contains the job's exception.</summary>
     public async Task<JobResult> RunAsync(JobRun run, CancellationToken cancellationToken = default)
     {
         var begunAt = time.GetUtcNow();

@@ -3,7 +3,8 @@ using Microsoft.Extensions.Logging;
 
 namespace LockActors.Jobs;
 
-/// <summary>Follows the schedule of one job. It lets no exception reach the host, which would stop.</summary>
+/// <summary>The hosted service that schedules one job. It lets no exception escape, because that would stop the
+/// host.</summary>
 internal sealed class JobService(
     JobDefinition job,
     JobRunner runner,
@@ -33,7 +34,7 @@ internal sealed class JobService(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        // Also for a job that is disabled, which may have been started by hand.
+        // This applies to a disabled job too, which may have been started manually.
         stoppingToken.Register(runner.Dispose);
         if (!job.Options.Enabled)
         {
@@ -112,7 +113,7 @@ internal sealed class JobService(
         }
         catch (Exception)
         {
-            // The lock service may be there when the job is due. Until then the health check tells.
+            // The lock service may be reachable by the time the job is due. Until then the health check reports it.
         }
     }
 
@@ -122,8 +123,8 @@ internal sealed class JobService(
         log.JobRefused(job.Name, cause);
     }
 
-    /// <summary>The last occurrence may have passed while no instance was up, or its run may still go on. Only leases
-    /// that outlive their process can tell.</summary>
+    /// <summary>Handles the last occurrence before startup, which may have been missed or may still be running. This
+    /// needs leases that outlive their process.</summary>
     private void CatchUp(CancellationToken stopping)
     {
         if (runner.Locks.Service is not IDurabilityInfo { LeasesOutliveProcess: true }
@@ -164,7 +165,7 @@ internal sealed class JobService(
     {
         lock (_gate)
         {
-            // The clock was set back, and the claim may be over.
+            // The clock was set back, and the claim may have expired.
             if (due == _lastRun)
             {
                 return;
@@ -183,7 +184,7 @@ internal sealed class JobService(
         var known = status.Problems;
         try
         {
-            // A run that began late delays this one, and does not make it be skipped.
+            // A run that started late delays this one instead of causing it to be skipped.
             if (occurrence.RetryUntil - OnTime - time.GetUtcNow() is { Ticks: > 0 } patience)
             {
                 await lateAttempt.WaitAsync(patience, time, stopping)
@@ -210,7 +211,7 @@ internal sealed class JobService(
         switch (result.Outcome)
         {
             case JobOutcome.Missed when _startedAt > occurrence.Latest:
-                // The lock service allows only short claims, and one before the start is over.
+                // The lock service allows only short claims, and any claim from before startup has expired.
                 return;
             case JobOutcome.Missed:
                 log.JobMissed(

@@ -3,8 +3,8 @@ using Microsoft.Extensions.Configuration;
 
 namespace LockActors.Jobs;
 
-/// <summary>Reads the schedule and options of a job from a configuration section. The binder would ignore a setting
-/// that is misspelt.</summary>
+/// <summary>Reads the schedule and options of a job from a configuration section. It does not use the binder, which
+/// ignores misspelled settings.</summary>
 internal static class JobSettings
 {
     private const string Schedule = "Schedule";
@@ -66,7 +66,7 @@ internal static class JobSettings
         ? flag
         : throw new ArgumentException($"'{DisplayText.Name(text)}' must be true or false.");
 
-    /// <summary>.NET reads a bare number, and hours above 23, as days.</summary>
+    /// <summary>Parses a duration strictly, because .NET reads a bare number, and hours above 23, as days.</summary>
     private static TimeSpan SpanOf(string text) =>
         text.Count(static letter => letter == ':') == 2
         && TimeSpan.TryParseExact(text, "c", CultureInfo.InvariantCulture, out var span)

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace LockActors.Jobs;
 
-/// <summary>What this instance knows of a job, as metrics and as a health check.</summary>
+/// <summary>The state of a job in this instance, published as metrics and a health check.</summary>
 internal sealed class JobStatus : IHealthCheck, IDisposable
 {
     private const string NextRun = "nextRun";
@@ -19,8 +19,7 @@ internal sealed class JobStatus : IHealthCheck, IDisposable
     private string? _problem;
     private int _problems;
 
-    /// <param name="name">The name of the job.</param>
-    /// <param name="probe">Of its lock service; null if that cannot be read, or the job is disabled.</param>
+    /// <param name="probe">Probes the job's lock service; null if that cannot be read, or the job is disabled.</param>
     public JobStatus(string name, LockServiceProbe? probe)
     {
         _probe = probe;
@@ -35,8 +34,8 @@ internal sealed class JobStatus : IHealthCheck, IDisposable
         _meter.CreateObservableGauge("lockactors.job.next", () => Measure(NextRun), "s", "When a job is due.");
     }
 
-    /// <summary>How many problems there were. A good outcome clears only the problems from before its attempt.
-    /// </summary>
+    /// <summary>The number of problems so far. A success only clears problems that occurred before its attempt
+    /// began.</summary>
     public int Problems => Volatile.Read(ref _problems);
 
     public void Plan(DateTimeOffset due)
@@ -56,9 +55,8 @@ internal sealed class JobStatus : IHealthCheck, IDisposable
         }
     }
 
-    /// <param name="result">The outcome.</param>
     /// <param name="knownProblems"><see cref="Problems"/> when its attempt began.</param>
-    /// <param name="occurrences">How many occurrences had it.</param>
+    /// <param name="occurrences">The number of occurrences with this outcome.</param>
     public void Count(JobResult result, int knownProblems, int occurrences = 1)
     {
         var word = result.Outcome.ToString().ToLowerInvariant();

@@ -1,6 +1,6 @@
 namespace LockActors.Jobs;
 
-/// <summary>Asks whether a lock service answers. The health checks of all its jobs share one call.</summary>
+/// <summary>Checks whether a lock service responds. The health checks of all its jobs share one call.</summary>
 internal sealed class LockServiceProbe(ILockService service, TimeProvider time)
 {
     private static readonly TimeSpan FreshFor = TimeSpan.FromSeconds(1);
@@ -9,7 +9,7 @@ internal sealed class LockServiceProbe(ILockService service, TimeProvider time)
     private Task<string?>? _last;
     private long _askedAt;
 
-    /// <returns>Why it does not answer; null if it does.</returns>
+    /// <returns>Why the service is unavailable; null if it responds.</returns>
     public Task<string?> FindOutageAsync()
     {
         lock (_gate)
@@ -37,7 +37,7 @@ internal sealed class LockServiceProbe(ILockService service, TimeProvider time)
         }
         catch (LockException)
         {
-            // It has answered, though it does not show that key.
+            // The service responded, although it denies access to that key.
             return null;
         }
     }

@@ -10,14 +10,15 @@ namespace Microsoft.Extensions.DependencyInjection;
 /// <summary>Adds scheduled jobs to an application.</summary>
 public static class LockedJobExtensions
 {
-    /// <summary>Adds a job that one instance runs at each time of a schedule, and its health check.</summary>
+    /// <summary>Registers a job with a cron schedule, and its health check. Each occurrence runs on one
+    /// instance.</summary>
     /// <typeparam name="TJob">The job.</typeparam>
-    /// <param name="services">The services of the application, with <c>AddLockClient()</c>.</param>
-    /// <param name="key">The lock of the job, of at most 491 characters.</param>
-    /// <param name="cron">A cron expression as Cronos reads it: 5 fields, or 6 with seconds first; 4,096
-    /// characters at most.</param>
-    /// <param name="options">How it runs. Default: <see cref="LockedJobOptions"/> as it comes.</param>
-    /// <exception cref="ArgumentException">A value is out of its range, or another job has the key or name.</exception>
+    /// <param name="services">The service collection, which also needs <c>AddLockClient()</c>.</param>
+    /// <param name="key">The key of the job's lock; at most 491 characters.</param>
+    /// <param name="cron">A cron expression in Cronos syntax: 5 fields, or 6 with seconds first; at most 4,096
+    /// characters.</param>
+    /// <param name="options">The options. Default: the defaults of <see cref="LockedJobOptions"/>.</param>
+    /// <exception cref="ArgumentException">A value is out of range, or another job has the key or name.</exception>
     public static IServiceCollection AddLockedJob<TJob>(
         this IServiceCollection services, LockKey key, string cron, LockedJobOptions? options = null)
         where TJob : class, ILockedJob
@@ -26,13 +27,14 @@ public static class LockedJobExtensions
         return Add<TJob>(services, key, new CronSchedule(cron, options.TimeZone), options);
     }
 
-    /// <summary>Adds a job that one instance runs once in each interval, and its health check.</summary>
+    /// <summary>Registers a job that runs at a fixed interval, and its health check. Each occurrence runs on one
+    /// instance.</summary>
     /// <typeparam name="TJob">The job.</typeparam>
-    /// <param name="services">The services of the application, with <c>AddLockClient()</c>.</param>
-    /// <param name="key">The lock of the job, of at most 491 characters.</param>
+    /// <param name="services">The service collection, which also needs <c>AddLockClient()</c>.</param>
+    /// <param name="key">The key of the job's lock; at most 491 characters.</param>
     /// <param name="interval">Whole seconds, 1 s to 366 days. The job is due at its multiples since 1970 (UTC).</param>
-    /// <param name="options">How it runs. Default: <see cref="LockedJobOptions"/> as it comes.</param>
-    /// <exception cref="ArgumentException">A value is out of its range, or another job has the key or name.</exception>
+    /// <param name="options">The options. Default: the defaults of <see cref="LockedJobOptions"/>.</param>
+    /// <exception cref="ArgumentException">A value is out of range, or another job has the key or name.</exception>
     public static IServiceCollection AddLockedJob<TJob>(
         this IServiceCollection services, LockKey key, TimeSpan interval, LockedJobOptions? options = null)
         where TJob : class, ILockedJob
@@ -41,15 +43,15 @@ public static class LockedJobExtensions
         return Add<TJob>(services, key, new IntervalSchedule(interval, options.TimeZone), options);
     }
 
-    /// <summary>Adds a job whose schedule and options are in a configuration section, and its health check. The section
-    /// is read now.</summary>
+    /// <summary>Registers a job whose schedule and options come from a configuration section, and its health check. The
+    /// section is read once, during this call.</summary>
     /// <typeparam name="TJob">The job.</typeparam>
-    /// <param name="services">The services of the application, with <c>AddLockClient()</c>.</param>
-    /// <param name="key">The lock of the job, of at most 491 characters.</param>
+    /// <param name="services">The service collection, which also needs <c>AddLockClient()</c>.</param>
+    /// <param name="key">The key of the job's lock; at most 491 characters.</param>
     /// <param name="section"><c>Schedule</c>, a cron expression or an interval such as <c>00:05:00</c>, and any of the
     /// <see cref="LockedJobOptions"/>. <c>TimeZone</c> is the id of a zone.</param>
-    /// <exception cref="ArgumentException">A setting is missing, unknown or out of its range, or another job has the
-    /// key or name.</exception>
+    /// <exception cref="ArgumentException">A setting is missing, unknown or out of range, or another job has the key or
+    /// name.</exception>
     public static IServiceCollection AddLockedJob<TJob>(
         this IServiceCollection services, LockKey key, IConfiguration section)
         where TJob : class, ILockedJob
@@ -80,7 +82,8 @@ public static class LockedJobExtensions
 
     private static JobCatalog CatalogOf(IServiceProvider provider) => provider.GetRequiredService<JobCatalog>();
 
-    /// <summary>The first job also adds what all jobs share.</summary>
+    /// <summary>Returns the registered job names. The first call also registers the services that all jobs
+    /// share.</summary>
     private static JobNames NamesIn(IServiceCollection services)
     {
         if (services.FirstOrDefault(static service => service.ServiceType == typeof(JobNames))?.ImplementationInstance

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Configuration;
 
 namespace LockActors.Jobs;
 
-/// <summary>How a job runs. Give all instances the same options.</summary>
+/// <summary>Options for a scheduled job. Use the same options on all instances.</summary>
 public sealed record LockedJobOptions
 {
     private static readonly TimeSpan LeastMinHold = TimeSpan.FromSeconds(1);
@@ -12,7 +12,8 @@ public sealed record LockedJobOptions
     /// true.</summary>
     public bool Enabled { get; init; } = true;
 
-    /// <summary>The zone in which a cron expression is read. Default: UTC, which all machines agree on.</summary>
+    /// <summary>The time zone in which a cron expression is evaluated. Default: UTC, which is the same on all
+    /// machines.</summary>
     [ConfigurationKeyName("TimeZoneInfo")]
     public TimeZoneInfo TimeZone { get; init; } = TimeZoneInfo.Utc;
 
@@ -30,19 +31,19 @@ public sealed record LockedJobOptions
                 + "id like Europe/Berlin.");
     }
 
-    /// <summary>How late a run may begin, for example after an outage or a start. A later occurrence is reported as
-    /// missed. Default: null, half of <see cref="MinHold"/>; range: 1 s to half of <see cref="LockLimits.MaxTtl"/>, and
-    /// of <see cref="MinHold"/> if that is set.</summary>
+    /// <summary>How late a run may start, for example after an outage or a restart. An occurrence that is later than
+    /// this is reported as missed. Default: null, half of <see cref="MinHold"/>; range: 1 s to half of
+    /// <see cref="LockLimits.MaxTtl"/>, and at most half of <see cref="MinHold"/> if that is set.</summary>
     public TimeSpan? MisfireThreshold { get; init; }
 
-    /// <summary>How long an occurrence stays claimed by the instance that runs it. Clocks may differ by this time less
-    /// <see cref="MisfireThreshold"/>. Default: null, the time until the next run, from 30 s to 10 minutes, halved
-    /// until the lock service allows it, and at least twice <see cref="MisfireThreshold"/>; range: 1 s to
-    /// <see cref="LockLimits.MaxTtl"/>.</summary>
+    /// <summary>How long an occurrence stays claimed by the instance that runs it. The tolerated clock skew is this
+    /// time minus <see cref="MisfireThreshold"/>. Default: null, which means the time until the next occurrence,
+    /// clamped to between 30 s and 10 minutes, halved until the lock service allows it, and at least twice
+    /// <see cref="MisfireThreshold"/>. Range: 1 s to <see cref="LockLimits.MaxTtl"/>.</summary>
     public TimeSpan? MinHold { get; init; }
 
-    /// <summary>How long the lock of a run is renewed at most; the run is cancelled when its lease ends. Default: null,
-    /// as the client says; range: more than zero, or <see cref="Timeout.InfiniteTimeSpan"/>.</summary>
+    /// <summary>The maximum time for which a run's lock is renewed; the run is cancelled when its lease expires.
+    /// Default: null, the client's setting; range: more than zero, or <see cref="Timeout.InfiniteTimeSpan"/>.</summary>
     public TimeSpan? MaxHold { get; init; }
 
     /// <summary>Whether another instance runs an occurrence again, within <see cref="MisfireThreshold"/>, when its run
@@ -50,12 +51,11 @@ public sealed record LockedJobOptions
     /// false, an occurrence runs at most once.</summary>
     public bool RerunIfInterrupted { get; init; }
 
-    /// <summary>The name of the job in logs, metrics and health checks. Default: null, that of its class; for further
-    /// jobs of that class, <c>Class:key</c>.</summary>
+    /// <summary>The name of the job in logs, metrics and health checks. Default: null, the class name; for further jobs
+    /// of the same class, <c>Class:key</c>.</summary>
     public string? Name { get; init; }
 
-    /// <summary>The name of the lock client, where it is one of several. Default: null, the application's one
-    /// client.</summary>
+    /// <summary>The name of the named lock client to use. Default: null, the default client.</summary>
     public string? Client { get; init; }
 
     /// <summary>The shortest claim that these options allow.</summary>

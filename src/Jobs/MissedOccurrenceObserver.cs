@@ -1,10 +1,10 @@
 namespace LockActors.Jobs;
 
-/// <summary>Finds out how the last occurrence ends, for an instance that has started too late to run it. It only reads,
-/// so instances that start together do not mistake each other for a run.</summary>
+/// <summary>Observes the outcome of the last occurrence, for an instance that started too late to run it. It only
+/// reads, so instances that start together do not mistake each other for a run.</summary>
 internal sealed class MissedOccurrenceObserver(Occurrence occurrence, JobLocks locks, TimeProvider time)
 {
-    /// <summary>An instance that only checks the occurrence holds its turn for less.</summary>
+    /// <summary>An instance that only checks the occurrence holds the turn lock for less than this.</summary>
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(1);
 
     /// <returns>Null if no run is known.</returns>

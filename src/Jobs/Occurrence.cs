@@ -2,9 +2,9 @@ using System.Globalization;
 
 namespace LockActors.Jobs;
 
-/// <summary>One time at which a job is due: its deadlines, and the keys by which instances agree on it.</summary>
-/// <remarks>A claim lasts for <see cref="Hold"/>, and counts only if it was granted by <see cref="Latest"/>. So a
-/// second instance can claim it only if its clock is behind by more than the rest of that time.</remarks>
+/// <summary>One scheduled run of a job: its deadlines, and the lock keys with which instances coordinate it.</summary>
+/// <remarks>A claim lasts for <see cref="Hold"/>, and is only valid if it was granted by <see cref="Latest"/>. So a
+/// second instance can claim the same occurrence only if its clock is behind by more than the difference.</remarks>
 internal sealed class Occurrence
 {
     /// <summary>The longest key of a job that leaves room for each suffix.</summary>
@@ -38,19 +38,21 @@ internal sealed class Occurrence
     /// <summary>Retries end here, so that they do not pile up during an outage.</summary>
     public DateTimeOffset RetryUntil => Next < Latest ? Next : Latest;
 
-    /// <summary>Held by the one instance that works on the occurrence. It expires soon if that instance dies.</summary>
+    /// <summary>The turn lock, held by the one instance that is working on the occurrence. It expires quickly if that
+    /// instance crashes.</summary>
     public LockKey TurnKey => KeyOf("turn");
 
-    /// <summary>Says that an instance has set out to run it, and will record the end.</summary>
+    /// <summary>The open marker: an instance intends to run the occurrence, and will record its completion.</summary>
     public LockKey OpenKey => KeyOf("open");
 
-    /// <summary>Says that a run may have begun. Release 3357a895 knows only this key.</summary>
+    /// <summary>The claim: a run may have started. An earlier release uses only this key.</summary>
     public LockKey ClaimKey => string.Create(CultureInfo.InvariantCulture, $"{_job.Key.Value}@{Due.UtcDateTime:s}Z");
 
-    /// <summary>Says that the occurrence has an outcome.</summary>
+    /// <summary>The done marker: the occurrence has an outcome.</summary>
     public LockKey DoneKey => KeyOf("done");
 
-    /// <summary>For a lock service that allows no lease so long. False if the options allow no shorter one.</summary>
+    /// <summary>Halves the hold for a lock service that rejects so long a TTL. Returns false if the options allow no
+    /// shorter one.</summary>
     public bool TryShortenHold()
     {
         var shortest = _job.Options.ShortestHold;

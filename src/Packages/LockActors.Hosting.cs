@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
 
-// Applications of an earlier release look for these types here.
+// Applications built against an earlier release expect these types in this assembly.
 [assembly: TypeForwardedTo(typeof(LockActors.Hosting.LockBackgroundService))]
 [assembly: TypeForwardedTo(typeof(Microsoft.Extensions.DependencyInjection.LockClientCheckExtensions))]

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-// Applications of an earlier release look for these types here.
+// Applications built against an earlier release expect these types in this assembly.
 [assembly: TypeForwardedTo(typeof(LockActors.Wire.AcquireAnswer))]
 [assembly: TypeForwardedTo(typeof(LockActors.Wire.AcquireBody))]
 [assembly: TypeForwardedTo(typeof(LockActors.Wire.ApiKeyEntry))]

@@ -3,6 +3,6 @@ namespace LockActors.Server;
 /// <summary>The log of what clients changed and of which requests were refused.</summary>
 internal static class AuditLog
 {
-    /// <summary>The category of its lines.</summary>
+    /// <summary>The log category.</summary>
     public const string Category = "LockActors.Audit";
 }

@@ -13,13 +13,14 @@ namespace Microsoft.AspNetCore.Builder;
 /// <summary>Maps the HTTP API of a lock server.</summary>
 public static class LockServerEndpointRouteBuilderExtensions
 {
-    /// <summary>Maps <c>/v1/locks</c>, <c>/v1/renew</c>, <c>/v1/session</c>, <c>/health</c>, <c>/login</c> and the
-    /// dashboard at <c>/</c>; below a prefix on a group: <c>app.MapGroup("/locks").MapLockServer()</c>. Where the
-    /// application maps one of these paths itself, the application's endpoint is served. What needs an API key says so
-    /// by a policy, so the application must use authorization. Without API keys only callers on the same machine are
-    /// served (<see cref="LockActors.Server.LockServerOptions.Open"/>).</summary>
-    /// <param name="endpoints">The application or a group, with <c>AddLockServer()</c> among the services.</param>
-    /// <returns>All these endpoints, for conventions such as authorization.</returns>
+    /// <summary>Maps the lock server's endpoints: <c>/v1/locks</c>, <c>/v1/renew</c>, <c>/v1/session</c>,
+    /// <c>/health</c>, <c>/login</c> and the dashboard at <c>/</c>. To use a prefix, map them on a group:
+    /// <c>app.MapGroup("/locks").MapLockServer()</c>. If the application maps one of these paths itself, its endpoint
+    /// takes precedence. Endpoints require API keys through authorization policies, so the application must use
+    /// authorization. Without API keys, only callers on the same machine are served
+    /// (<see cref="LockActors.Server.LockServerOptions.Open"/>).</summary>
+    /// <param name="endpoints">The application or a route group. <c>AddLockServer()</c> must have been called.</param>
+    /// <returns>The group of these endpoints, for conventions such as authorization.</returns>
     public static RouteGroupBuilder MapLockServer(this IEndpointRouteBuilder endpoints)
     {
         ArgumentNullException.ThrowIfNull(endpoints);
@@ -38,9 +39,9 @@ public static class LockServerEndpointRouteBuilderExtensions
         return all;
     }
 
-    /// <summary>Answers every path at which nothing else is mapped as the lock server answers, with a problem document
-    /// of status 404: for applications that are nothing but a lock server.</summary>
-    /// <param name="endpoints">The application, with <c>AddLockServer()</c> among its services.</param>
+    /// <summary>Maps a fallback that answers every unmapped path with the lock server's 404 problem details. Use it in
+    /// an application that is only a lock server.</summary>
+    /// <param name="endpoints">The application. <c>AddLockServer()</c> must have been called.</param>
     public static IEndpointConventionBuilder MapLockServerFallback(this IEndpointRouteBuilder endpoints)
     {
         ArgumentNullException.ThrowIfNull(endpoints);
@@ -49,7 +50,8 @@ public static class LockServerEndpointRouteBuilderExtensions
 
     private static void MapPages(ServerRoutes routes, DashboardAssets dashboard)
     {
-        // Of a page at "/" an application has its own, often by a route of MVC, which would come later.
+        // An application often has its own page at "/" through an MVC route, which would otherwise have a lower
+        // priority.
         routes.Get("/", dashboard.IndexAsync).RequireAuthorization(Access.Read)
             .Add(static endpoint => ((RouteEndpointBuilder)endpoint).Order = int.MaxValue - 1);
         routes.Get("/app/{**path}", dashboard.FileAsync).AllowAnonymous().DisableRateLimiting();

@@ -15,10 +15,10 @@ namespace Microsoft.Extensions.DependencyInjection;
 /// <summary>Adds the HTTP API of a lock server to an application.</summary>
 public static class LockServerServiceCollectionExtensions
 {
-    /// <summary>Adds the HTTP API over the application's <see cref="LockActors.ILockService"/>. Map it with
-    /// <c>app.MapLockServer()</c>.</summary>
-    /// <param name="services">The services of the application.</param>
-    /// <param name="configure">Changes the options. Default: as they come.</param>
+    /// <summary>Registers the HTTP API for the application's <see cref="LockActors.ILockService"/>. Map its endpoints
+    /// with <c>app.MapLockServer()</c>.</summary>
+    /// <param name="services">The application's service collection.</param>
+    /// <param name="configure">Customizes the options. Default: none.</param>
     public static IServiceCollection AddLockServer(
         this IServiceCollection services, Action<LockServerOptions>? configure = null)
     {
@@ -34,7 +34,7 @@ public static class LockServerServiceCollectionExtensions
         services.AddLockServerSecurity();
         if (services.All(static service => service.ServiceType != typeof(LockApi)))
         {
-            // What describes the document is added to each time.
+            // Register only once, because each call would add the document's transformers again.
             DocumentSetup.AddDocument(services);
         }
 

@@ -2,10 +2,11 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace LockActors.Server;
 
-/// <summary>Whether the lock service answers a question that changes nothing.</summary>
+/// <summary>Checks that the lock service responds to a read-only query.</summary>
 internal sealed class LocksHealthCheck(ILockService service) : IHealthCheck
 {
-    /// <summary>Asks every member and makes none sort its keys: no key begins with a control character.</summary>
+    /// <summary>Reaches every member but matches no lock, so nothing is sorted: no key starts with a control
+    /// character.</summary>
     private static readonly LockQuery Nothing = new() { Prefix = "\0", Limit = 1 };
 
     public async Task<HealthCheckResult> CheckHealthAsync(

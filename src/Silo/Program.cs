@@ -1,4 +1,4 @@
 using LockActors.Silo.Hosting;
 
-// Silo = Orleans, the lock grains and the HTTP server over them. A composition root, nothing else.
+// The composition root: Orleans, the lock grains, and the HTTP server on top of them.
 return await ServerHost.RunAsync(args).ConfigureAwait(false);

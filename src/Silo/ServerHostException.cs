@@ -1,8 +1,6 @@
 namespace LockActors.Silo;
 
-/// <summary>Why a server does not start, in one sentence for the operator.</summary>
-/// <param name="message">The sentence.</param>
-/// <param name="exitCode">The exit code.</param>
+/// <summary>A failure to start or stop the server, with a one-sentence message for the operator.</summary>
 internal sealed class ServerHostException(string message, int exitCode = ServerHostException.UnavailableExitCode)
     : Exception(message)
 {

@@ -5,13 +5,12 @@ using OpenTelemetry.Trace;
 
 namespace LockActors.Silo;
 
-/// <summary>Counts from the start of the process for <c>/metrics</c>, and sends metrics, traces and logs to an
-/// OpenTelemetry collector when the standard variables of the environment name one:
-/// <c>OTEL_EXPORTER_OTLP_ENDPOINT</c> and its kin.</summary>
+/// <summary>Configures OpenTelemetry. It collects metrics for <c>/metrics</c> from process start, and exports metrics,
+/// traces and logs if the standard variables such as <c>OTEL_EXPORTER_OTLP_ENDPOINT</c> name a collector.</summary>
 internal static class Telemetry
 {
-    /// <summary>The SDK makes room for all sets of tags of an instrument at once; Orleans has many instruments, and
-    /// none of these has so many sets. What is beyond counts as <c>otel_metric_overflow</c>.</summary>
+    /// <summary>The cardinality limit of each instrument. The SDK preallocates that many tag sets, and Orleans has many
+    /// instruments, none of which needs more. Any excess is counted as <c>otel_metric_overflow</c>.</summary>
     public const int MaxTagSets = 200;
 
     private static readonly string[] Meters =
@@ -28,7 +27,7 @@ internal static class Telemetry
         var isAsked = IsAsked();
         var telemetry = builder.Services.AddOpenTelemetry()
 
-            // OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES count more.
+            // OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES take precedence.
             .ConfigureResource(static resource => resource.AddService("lockactors").AddEnvironmentVariableDetector())
             .WithMetrics(metrics => AddMetrics(metrics, isAsked && Sends("METRICS")));
         if (isAsked && Sends("TRACES"))
@@ -55,7 +54,7 @@ internal static class Telemetry
         }
     }
 
-    /// <summary>The SDK has no notion of this standard variable by itself.</summary>
+    /// <summary>The SDK does not read this standard variable itself.</summary>
     private static bool Sends(string signal) =>
         Environment.GetEnvironmentVariable($"OTEL_{signal}_EXPORTER")?.Trim() != "none";
 

@@ -4,8 +4,8 @@ using Orleans.Storage;
 
 namespace LockActors.TestingHost;
 
-/// <summary>One silo's access to rows that outlive every silo. Orleans' own memory storage keeps its rows in grains,
-/// which lose them with their silo.</summary>
+/// <summary>One silo's view of in-memory grain storage that outlives every silo. Orleans' own memory storage keeps its
+/// rows in grains, which lose them with their silo.</summary>
 internal sealed class SharedStorage(
     ConcurrentDictionary<(string State, GrainId Grain), SharedStorage.Row> rows, Serializer serializer) : IGrainStorage
 {

@@ -2,7 +2,7 @@ namespace LockActors;
 
 public sealed partial record HolderSnapshot
 {
-    /// <summary>The former name of <see cref="Name"/>.</summary>
+    /// <summary>Obsolete. The former name of <see cref="Name"/>.</summary>
     [Obsolete("Use Name.")]
     public string Owner
     {

@@ -4,7 +4,7 @@ namespace LockActors.Monitoring;
 
 public sealed partial record LockEvent
 {
-    /// <summary>The same as <c>holder</c>, under the name that it had first.</summary>
+    /// <summary>Obsolete. The former name of <c>holder</c>.</summary>
     [JsonPropertyOrder(1)] // lockctl knows an event by its first field, kind.
     [Obsolete("Use Holder.")]
     public string? Owner

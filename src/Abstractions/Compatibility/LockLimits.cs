@@ -2,11 +2,11 @@ namespace LockActors;
 
 public sealed partial record LockLimits
 {
-    /// <summary>Nothing: a wait may be as long as its caller likes.</summary>
+    /// <summary>Obsolete and ignored: wait times have no limit.</summary>
     [Obsolete("Waits have no limit; leave it out.")]
     public TimeSpan MaxWait { get; init; } = TimeSpan.FromHours(1);
 
-    /// <summary>Checks a claim. Null when it keeps every limit.</summary>
+    /// <summary>Validates a lease claim. Returns the violated limit, or null if the claim is valid.</summary>
     /// <param name="claim">The claim.</param>
     [Obsolete("Leases are renewed, not claimed.")]
     public LimitViolation? Check(LeaseClaim claim)

@@ -2,7 +2,7 @@ namespace LockActors;
 
 public sealed partial record LockQuery
 {
-    /// <summary>The former name of <see cref="Holder"/>.</summary>
+    /// <summary>Obsolete. The former name of <see cref="Holder"/>.</summary>
     [Obsolete("Use Holder.")]
     public string Owner
     {

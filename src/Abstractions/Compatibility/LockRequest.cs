@@ -2,7 +2,7 @@ namespace LockActors;
 
 public sealed partial record LockRequest
 {
-    /// <summary>The former name of <see cref="Holder"/>.</summary>
+    /// <summary>Obsolete. The former name of <see cref="Holder"/>.</summary>
     [Obsolete("Use Holder. A name makes no lock re-entrant; ReentrancyScope does.")]
     public OwnerId Owner
     {

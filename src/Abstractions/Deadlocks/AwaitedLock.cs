@@ -1,13 +1,13 @@
 namespace LockActors.Deadlocks;
 
-/// <summary>A request that waits for a lock while its caller holds others.</summary>
-/// <param name="Key">The lock that is waited for.</param>
-/// <param name="Request">What <see cref="RequestId.ToString"/> says of the request: no id that another client could
-/// use.</param>
-/// <param name="AskedAt">When its caller first asked, by the caller's wall clock.</param>
+/// <summary>A request that waits for one lock while its caller holds other locks: an edge of the wait-for
+/// graph.</summary>
+/// <param name="Request">The display form of the request id (<see cref="RequestId.ToString"/>), which another client
+/// cannot use as an id.</param>
+/// <param name="AskedAt">When the caller first requested the lock, by the caller's wall clock.</param>
 internal readonly record struct AwaitedLock(LockKey Key, string Request, DateTimeOffset AskedAt)
 {
-    /// <summary>One order for all who look, right clocks or wrong ones.</summary>
+    /// <summary>Orders requests by age. Every participant computes the same order, even with skewed clocks.</summary>
     public bool IsOlderThan(AwaitedLock other) =>
         AskedAt < other.AskedAt
         || (AskedAt == other.AskedAt && string.CompareOrdinal(Request, other.Request) < 0);

@@ -1,24 +1,22 @@
 namespace LockActors.Deadlocks;
 
-/// <summary>Follows a request from lock to lock: who keeps it waiting, what that holder waits for itself, and so on,
-/// until the way leads back to the request. No place knows the whole graph.</summary>
-/// <remarks>
-/// Only requests that are older are followed, so of all in a deadlock one finds it: the youngest. What was found is
-/// looked at a second time. Requests and leases never come back once they are over, so what is there both times was
-/// there all at once in between, and could not end by itself.
-/// </remarks>
-/// <param name="graph">The locks.</param>
-/// <param name="origin">The request.</param>
-/// <param name="request">Its id.</param>
-/// <param name="cancellationToken">Ends the search.</param>
+/// <summary>Searches the wait-for graph for a cycle through one request. It follows edges from lock to lock, because no
+/// process knows the whole graph.</summary>
+/// <remarks>Only older requests are followed, so exactly one member of a deadlock finds it: the newest. A cycle is then
+/// verified by reading every edge again. An ended request or lease never returns, so edges that are present in both
+/// reads all existed at the same time in between, and the deadlock is real.</remarks>
+/// <param name="graph">The wait-for graph.</param>
+/// <param name="origin">The request that the search starts from.</param>
+/// <param name="request">The id of that request.</param>
+/// <param name="cancellationToken">Cancels the search.</param>
 internal sealed class DeadlockSearch(
     IWaitGraph graph, AwaitedLock origin, RequestId request, CancellationToken cancellationToken)
 {
-    /// <summary>How many requests are looked at. A deadlock of more is left to the end of a wait.</summary>
+    /// <summary>The maximum number of requests visited. A larger deadlock ends in a timeout instead.</summary>
     private const int MostSteps = 100;
 
-    /// <summary>Tells the locks that are held what their holder waits for, and looks for a deadlock.</summary>
-    /// <returns>The locks of a deadlock that ends when this request is given up; none otherwise.</returns>
+    /// <summary>Records the wait at each lock that the caller holds, then searches for a cycle.</summary>
+    /// <returns>The cycle that cancelling this request would break; empty if there is none.</returns>
     public static async ValueTask<IReadOnlyList<DeadlockLink>> RunAsync(
         IWaitGraph graph, LockKey key, DeadlockQuery query, CancellationToken cancellationToken)
     {
@@ -46,7 +44,7 @@ internal sealed class DeadlockSearch(
             : [];
     }
 
-    /// <summary>The step by which the way leads back; null when none does.</summary>
+    /// <summary>Returns the last step of a cycle back to the origin, or null if there is no cycle.</summary>
     private async ValueTask<Step?> FindAsync()
     {
         var seen = new HashSet<AwaitedLock> { origin };
@@ -74,16 +72,16 @@ internal sealed class DeadlockSearch(
         return null;
     }
 
-    /// <summary>Whether the same request still waits for the same lease, and its holder for what it waited
-    /// for.</summary>
+    /// <summary>Verifies that the request still waits for the same lease, and that its holder still waits for the next
+    /// lock.</summary>
     private async Task<bool> StandsAsync(Step step, AwaitedLock next)
     {
         var blockers = await BlockersOfAsync(step.Awaited).ConfigureAwait(false);
         return blockers.Any(by => by.Token == step.By.Token && by.Awaits.Contains(next));
     }
 
-    /// <summary>Without the request's own caller: one that waits for a lock which it holds itself may have begun to
-    /// wait without waiting for the answer, and release the lock in time.</summary>
+    /// <summary>Returns the blockers of a request, except its own caller. A caller that requests a lock that it already
+    /// holds may not be awaiting that request, and may still release the lock in time.</summary>
     private async ValueTask<IEnumerable<Blocker>> BlockersOfAsync(AwaitedLock awaited)
     {
         var id = awaited == origin ? request : default;
@@ -91,6 +89,6 @@ internal sealed class DeadlockSearch(
         return all.Where(by => !by.Awaits.Contains(awaited));
     }
 
-    /// <summary>A request that waits, and the holder that it waits for.</summary>
+    /// <summary>A waiting request and the holder that blocks it.</summary>
     private sealed record Step(AwaitedLock Awaited, Blocker By, Step? Before);
 }

@@ -1,7 +1,7 @@
 namespace LockActors;
 
-/// <summary>The program is wrong: a statement that must always hold did not. Not for bad input or failing
-/// networks.</summary>
-/// <param name="statement">The statement that did not hold.</param>
+/// <summary>Thrown when an internal invariant is violated, which indicates a bug. It is not used for invalid input or
+/// network failures.</summary>
+/// <param name="statement">The condition that was false.</param>
 public sealed class InvariantViolationException(string statement)
     : InvalidOperationException($"Invariant violated: {statement}");

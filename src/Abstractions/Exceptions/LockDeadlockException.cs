@@ -1,22 +1,22 @@
 namespace LockActors;
 
-/// <summary>The lock was not acquired, because it could not become free: its holder waits, perhaps through further
-/// locks, for one that the caller holds. The caller asked last. Its locks are still held: once it releases them, the
-/// other waits go on.</summary>
-/// <remarks>A wait that was given up early: code that knows only <see cref="LockTimeoutException"/> does what it did
-/// before deadlocks were found.</remarks>
-/// <param name="key">The lock.</param>
-/// <param name="waited">How long the caller was willing to wait.</param>
-/// <param name="cycle">The locks of the deadlock, this one first.</param>
+/// <summary>Thrown when a lock is not acquired because of a deadlock: its holder waits, directly or through other
+/// locks, for a lock that the caller holds. The caller is the victim because its request is the newest. It still holds
+/// its locks; the other waiters proceed once it releases them.</summary>
+/// <remarks>It derives from <see cref="LockTimeoutException"/>, so code that handles timeouts also handles
+/// deadlocks.</remarks>
+/// <param name="key">The lock key.</param>
+/// <param name="waited">The caller's wait timeout.</param>
+/// <param name="cycle">The locks in the deadlock cycle, starting with this one.</param>
 public sealed class LockDeadlockException(LockKey key, TimeSpan waited, IReadOnlyList<DeadlockLink> cycle)
     : LockTimeoutException(
         key, waited, $"Lock '{key}' was not acquired, because of a deadlock: {Describe(cycle)}.")
 {
-    /// <summary>The locks of the deadlock, the one that was asked for first. Over HTTP, only locks that the API key may
-    /// see.</summary>
+    /// <summary>The locks in the deadlock cycle, starting with the requested one. Over HTTP, it contains only locks
+    /// that the API key may see.</summary>
     public IReadOnlyList<DeadlockLink> Cycle { get; } = cycle;
 
-    /// <summary>Who holds what and waits for what, in one sentence.</summary>
+    /// <summary>Describes the cycle in one sentence.</summary>
     internal static string Describe(IReadOnlyList<DeadlockLink> cycle)
     {
         ArgumentNullException.ThrowIfNull(cycle);

@@ -1,11 +1,11 @@
 namespace LockActors;
 
-/// <summary>What the exceptions of a lock client have in common.</summary>
-/// <param name="key">The lock.</param>
-/// <param name="message">What happened.</param>
-/// <param name="inner">What made it known. Default: null.</param>
+/// <summary>The base class of the exceptions that a lock client throws.</summary>
+/// <param name="key">The lock key.</param>
+/// <param name="message">The error message.</param>
+/// <param name="inner">The exception that caused this one. Default: null.</param>
 public abstract class LockException(LockKey key, string message, Exception? inner = null) : Exception(message, inner)
 {
-    /// <summary>The lock.</summary>
+    /// <summary>The key of the lock that the error concerns.</summary>
     public LockKey Key { get; } = key;
 }

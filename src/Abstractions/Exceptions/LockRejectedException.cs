@@ -1,12 +1,12 @@
 namespace LockActors;
 
-/// <summary>The request breaks a limit of the service, or its caller may not make it. Nothing was changed, and asking
-/// again does not help, unless the limit <see cref="LimitViolation.MayPass"/>.</summary>
-/// <param name="key">The lock.</param>
-/// <param name="violation">The limit.</param>
+/// <summary>Thrown when a request violates a limit of the service or the caller is not authorized. Nothing was changed.
+/// A retry can only succeed if <see cref="LimitViolation.MayPass"/> is true.</summary>
+/// <param name="key">The lock key.</param>
+/// <param name="violation">The violated limit.</param>
 public sealed class LockRejectedException(LockKey key, LimitViolation violation)
     : LockException(key, violation?.Message ?? throw new ArgumentNullException(nameof(violation)))
 {
-    /// <summary>The limit.</summary>
+    /// <summary>The limit that the request violated.</summary>
     public LimitViolation Violation { get; } = violation;
 }

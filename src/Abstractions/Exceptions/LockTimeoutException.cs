@@ -1,22 +1,22 @@
 namespace LockActors;
 
-/// <summary>The lock was certainly not acquired within the time that the caller was willing to wait.</summary>
+/// <summary>Thrown when a lock was definitely not acquired within the caller's wait timeout.</summary>
 public class LockTimeoutException : LockException
 {
-    /// <summary>The exception without what is known of the holder.</summary>
-    /// <param name="key">The lock.</param>
-    /// <param name="waited">How long the caller was willing to wait.</param>
+    /// <summary>Creates the exception without information about the current holder.</summary>
+    /// <param name="key">The lock key.</param>
+    /// <param name="waited">The caller's wait timeout.</param>
     public LockTimeoutException(LockKey key, TimeSpan waited)
         : this(key, waited, null, null)
     {
     }
 
-    /// <summary>The exception with what is known of the holder.</summary>
-    /// <param name="key">The lock.</param>
-    /// <param name="waited">How long the caller was willing to wait.</param>
-    /// <param name="holder">Who holds the lock, as far as is known. Default: not known.</param>
-    /// <param name="heldOutsideFor">For how much longer a Redis client outside the service holds it. Default: none
-    /// does, as far as is known.</param>
+    /// <summary>Creates the exception with information about the current holder.</summary>
+    /// <param name="key">The lock key.</param>
+    /// <param name="waited">The caller's wait timeout.</param>
+    /// <param name="holder">The current holder. Default: null, unknown.</param>
+    /// <param name="heldOutsideFor">The remaining time for which a Redis client outside the service holds the lock.
+    /// Default: null, no such client is known.</param>
     public LockTimeoutException(
         LockKey key, TimeSpan waited, HolderSnapshot? holder = null, TimeSpan? heldOutsideFor = null)
         : this(key, waited, holder, heldOutsideFor, advice: null)
@@ -38,23 +38,20 @@ public class LockTimeoutException : LockException
     internal LockTimeoutException(LockKey key, TimeSpan waited, string message)
         : base(key, message) => Waited = waited;
 
-    /// <summary>How long the caller was willing to wait.</summary>
+    /// <summary>The wait timeout that elapsed.</summary>
     public TimeSpan Waited { get; }
 
-    /// <summary>Who held the lock a moment after the wait had ended; null when that is not known.</summary>
+    /// <summary>The holder of the lock just after the wait timed out; null if unknown.</summary>
     public HolderSnapshot? Holder { get; internal init; }
 
-    /// <summary>For how much longer a Redis client outside the service held the lock a moment after the wait had ended;
-    /// <see cref="TimeSpan.MaxValue"/> without an end, and null when none did, as far as is known.</summary>
+    /// <summary>The remaining time for which a Redis client outside the service held the lock, just after the wait
+    /// timed out. It is <see cref="TimeSpan.MaxValue"/> if that key has no expiry, and null if no such client is
+    /// known.</summary>
     public TimeSpan? HeldOutsideFor { get; internal init; }
 
-    /// <summary>The exception with what kept the caller from the lock: looked up for a quarter of a second at the most,
-    /// and not where the caller may not look.</summary>
-    /// <param name="service">Where to look.</param>
-    /// <param name="key">The lock.</param>
-    /// <param name="waited">How long the caller was willing to wait.</param>
-    /// <param name="time">The clocks.</param>
-    /// <param name="advice">A sentence for code that held the lock when it asked for it. Default: none.</param>
+    /// <summary>Creates the exception and looks up the current holder for its message. The lookup takes at most 250 ms;
+    /// if it fails or is not authorized, the holder is omitted.</summary>
+    /// <param name="advice">A sentence to append if the caller already held the lock that it requested.</param>
     internal static async ValueTask<LockTimeoutException> ExplainAsync(
         ILockService service, LockKey key, TimeSpan waited, TimeProvider time, string? advice = null)
     {

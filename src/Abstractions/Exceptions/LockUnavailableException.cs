@@ -1,9 +1,9 @@
 namespace LockActors;
 
-/// <summary>The outcome is unknown: the lock service or its lease store did not answer in time. What may have been left
-/// behind is cleaned up behind the scenes.</summary>
-/// <param name="key">The lock; the default value when all are concerned.</param>
-/// <param name="detail">What is known of the cause.</param>
+/// <summary>Thrown when the lock service or its lease store did not respond in time, so the outcome is unknown. Any
+/// lease or queue entry that the request left is cleaned up in the background.</summary>
+/// <param name="key">The lock key; the default value if the failure concerns all locks.</param>
+/// <param name="detail">The cause, if known.</param>
 public sealed class LockUnavailableException(LockKey key, string? detail = null)
     : LockException(key, $"The lock service did not answer{ForKey(key)}{(detail is null ? "" : $": {detail}")}.")
 {

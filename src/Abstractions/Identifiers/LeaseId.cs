@@ -3,9 +3,9 @@ using System.Runtime.Intrinsics;
 
 namespace LockActors;
 
-/// <summary>The secret that proves a lease: 128 bits that cannot be guessed, and the value of the lock's key in Redis.
-/// Who knows it may renew and release the lease.</summary>
-/// <remarks><see cref="ToString"/> hides it, so that it reaches no log by accident; <see cref="Reveal"/> shows
+/// <summary>The secret id of a lease: 128 random bits, which are also the value of the lock's key in Redis. Anyone who
+/// knows it can renew and release the lease.</summary>
+/// <remarks><see cref="ToString"/> hides the value so that it is not logged by accident; <see cref="Reveal"/> returns
 /// it.</remarks>
 public readonly record struct LeaseId
 {
@@ -16,18 +16,19 @@ public readonly record struct LeaseId
 
     private LeaseId(Guid bits) => _bits = bits;
 
-    /// <summary>Whether this names no lease.</summary>
+    /// <summary>Whether this is the default value, which identifies no lease.</summary>
     public bool IsNone => _bits == Guid.Empty;
 
-    /// <summary>Whether this is the id by which a lease store knows a lock that several hold together. Their own ids
-    /// have the same first half, which begins with the service that granted the lock. The second half of this one is
-    /// small: a bit for a semaphore, and a number that tells which process speaks for them.</summary>
+    /// <summary>Whether this is a group id: the id under which the lease store records a lock that has several holders.
+    /// The holders' own ids share its first half, which starts with the id of the granting service. The second half of
+    /// a group id is small: a semaphore bit, and a number that identifies the process that maintains the group's
+    /// lease.</summary>
     internal bool IsOfGroup => !IsNone && Halves.GetElement(1) <= ushort.MaxValue;
 
-    /// <summary>Whether the group has permits; otherwise it reads.</summary>
+    /// <summary>Whether this is the group id of a semaphore rather than of a read lock.</summary>
     internal bool IsOfSemaphore => IsOfGroup && (Halves.GetElement(1) & SemaphoreBit) != 0;
 
-    /// <summary>The service that granted a lock to a group.</summary>
+    /// <summary>The id of the service that granted the lock to the group.</summary>
     internal uint Service => (uint)Halves.GetElement(0);
 
     internal CacheTag Tag => IsOfGroup ? default : new(Service);
@@ -35,11 +36,11 @@ public readonly record struct LeaseId
     internal LeaseId With(CacheTag tag) =>
         FromHalves(Halves.WithElement(0, (Halves.GetElement(0) & ~(ulong)uint.MaxValue) | tag.Bits));
 
-    /// <summary>How many permits a lease of a group has. It is in the id, so that it outlives the memory of the
-    /// service.</summary>
+    /// <summary>The number of permits of a group member's lease. It is encoded in the id so that it survives a restart
+    /// of the service.</summary>
     internal int Permits => (int)(Halves.GetElement(1) >> PermitsAt);
 
-    /// <summary>The id of a group that this one is the first of.</summary>
+    /// <summary>Derives the id of a new group whose first member is this lease.</summary>
     internal LeaseId NewGroup(uint service, bool hasPermits)
     {
         var first = Halves.GetElement(0);
@@ -49,19 +50,19 @@ public readonly record struct LeaseId
         return group.OfProcess((ushort)second);
     }
 
-    /// <summary>The id of the same group, when another process speaks for it.</summary>
+    /// <summary>Returns a different id for the same group, for when another process takes it over.</summary>
     internal LeaseId OfNextProcess(ushort process) =>
         OfProcess(process) == this ? OfProcess((ushort)(process ^ 1)) : OfProcess(process);
 
     internal LeaseId OfProcess(ushort process) => FromHalves(Halves.WithElement(
         1, (Halves.GetElement(1) & SemaphoreBit) | (process & (SemaphoreBit - 1))));
 
-    /// <summary>Whether this is the id of one of a group.</summary>
+    /// <summary>Whether this id belongs to a member of the group.</summary>
     internal bool IsIn(LeaseId group) => !IsOfGroup && Halves.GetElement(0) == group.Halves.GetElement(0);
 
     private Vector128<ulong> Halves => Unsafe.BitCast<Guid, Vector128<ulong>>(_bits);
 
-    /// <summary>A fresh id from the cryptographic generator of the system.</summary>
+    /// <summary>Creates a random lease id with the system's cryptographic generator.</summary>
     public static LeaseId New()
     {
         while (true)
@@ -74,20 +75,20 @@ public readonly record struct LeaseId
         }
     }
 
-    /// <summary>Makes an id of 128 bits that the caller chose; for tests, simulations and wire formats.</summary>
-    /// <param name="bits">The bits; all zero names no lease.</param>
+    /// <summary>Creates a lease id from the given 128 bits, for tests, simulations and wire formats.</summary>
+    /// <param name="bits">The bits; all zero means no lease.</param>
     public static LeaseId FromBits(Guid bits) => new(bits);
 
-    /// <summary>The id that this one becomes within a group.</summary>
+    /// <summary>Returns the id that this lease has as a member of a group.</summary>
     internal LeaseId In(LeaseId group, int permits) => FromHalves(Vector128.Create(
         group.Halves.GetElement(0),
         (Halves.GetElement(1) & ((1UL << PermitsAt) - 1)) | ((ulong)permits << PermitsAt)));
 
     private static LeaseId FromHalves(Vector128<ulong> halves) => new(Unsafe.BitCast<Vector128<ulong>, Guid>(halves));
 
-    /// <summary>Reads what <see cref="Reveal"/> wrote.</summary>
+    /// <summary>Tries to parse a lease id in the format of <see cref="Reveal"/>.</summary>
     /// <param name="text">32 hexadecimal digits.</param>
-    /// <param name="id">The id, when the answer is true.</param>
+    /// <param name="id">The lease id, if the method returns true.</param>
     public static bool TryParse(string? text, out LeaseId id)
     {
         var read = Guid.TryParseExact(text, "N", out var bits) && bits != Guid.Empty;
@@ -95,12 +96,12 @@ public readonly record struct LeaseId
         return read;
     }
 
-    /// <summary>The 128 bits, for wire formats.</summary>
+    /// <summary>Returns the 128 bits of the id, for wire formats.</summary>
     public Guid ToBits() => _bits;
 
-    /// <summary>The secret as 32 hexadecimal digits.</summary>
+    /// <summary>Returns the secret lease id as 32 hexadecimal digits.</summary>
     public string Reveal() => _bits.ToString("N");
 
-    /// <summary>A text that hides the secret.</summary>
+    /// <summary>Returns a placeholder that does not reveal the secret.</summary>
     public override string ToString() => IsNone ? "lease(none)" : "lease(secret)";
 }

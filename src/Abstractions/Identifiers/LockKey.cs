@@ -5,17 +5,18 @@ using System.Text.Json.Serialization;
 namespace LockActors;
 
 /// <summary>The name of a lock. Two callers that use the same key compete for the same lock.</summary>
-/// <remarks>Keys are compared ordinally, letter by letter. A key is 1 to <see cref="MaxLength"/> UTF-16 code units
-/// long, well-formed Unicode, without control characters and without characters that are not seen (marks of direction,
-/// joiners, separators of lines), and not white space alone.</remarks>
+/// <remarks>Keys are compared ordinally. A key is 1 to <see cref="MaxLength"/> UTF-16 code units of well-formed
+/// Unicode. It must not contain control characters or invisible characters (directional marks, joiners, line
+/// separators), and must not be only white space.</remarks>
 [JsonConverter(typeof(LockKeyConverter))]
 [DataContract]
 public readonly record struct LockKey : IComparable<LockKey>
 {
-    /// <summary>The longest key, in UTF-16 code units: 512.</summary>
+    /// <summary>The maximum length of a key, in UTF-16 code units: 512.</summary>
     public const int MaxLength = 512;
 
-    // A key passes some twenty tables on its way, the last of them when its text has left the processor's cache.
+    // The hash is cached: a key is looked up in about twenty tables, the last of them after its string has left the CPU
+    // cache.
     private readonly int _hash;
     private readonly string? _value;
 
@@ -25,10 +26,10 @@ public readonly record struct LockKey : IComparable<LockKey>
         _value = value;
     }
 
-    /// <summary>No client takes this lock; health checks look at it.</summary>
+    /// <summary>The key that health checks read. No client acquires it.</summary>
     internal static LockKey HealthProbe => new("lockactors/health");
 
-    /// <summary>The key's text; empty for the default value, which no service accepts.</summary>
+    /// <summary>The key as a string; empty for the default value, which no service accepts.</summary>
     [DataMember]
     public string Value
     {
@@ -38,16 +39,16 @@ public readonly record struct LockKey : IComparable<LockKey>
         private init => this = string.IsNullOrEmpty(value) ? default : Parse(value);
     }
 
-    /// <summary>Makes a key of a text.</summary>
+    /// <summary>Converts a string to a lock key.</summary>
     /// <param name="value">The text, 1 to <see cref="MaxLength"/> code units.</param>
-    /// <exception cref="ArgumentException">The text is not a key; the message names the limit.</exception>
+    /// <exception cref="ArgumentException">The string is not a valid key; the message states the limit.</exception>
     public static LockKey Parse(string? value) =>
         TryParse(value, out var key, out var error) ? key : throw new ArgumentException(error, nameof(value));
 
-    /// <summary>Makes a key of a text, or says why it is none.</summary>
-    /// <param name="value">The text to read.</param>
-    /// <param name="key">The key, when the answer is true.</param>
-    /// <param name="error">What is wrong with the text, with the limit, when the answer is false.</param>
+    /// <summary>Tries to convert a string to a lock key.</summary>
+    /// <param name="value">The string to parse.</param>
+    /// <param name="key">The key, if the method returns true.</param>
+    /// <param name="error">Why the string is invalid, if the method returns false.</param>
     public static bool TryParse(string? value, out LockKey key, [NotNullWhen(false)] out string? error)
     {
         error = TextValidation.Explain("key", value, MaxLength);
@@ -55,9 +56,9 @@ public readonly record struct LockKey : IComparable<LockKey>
         return error is null;
     }
 
-    /// <summary>Makes a key of any text, for names that another library or a user chose. A text that is a key stays as
-    /// it is. Of another one (empty, too long, with characters that are not seen) the key has the readable beginning
-    /// and a hash of the whole; different texts have different keys.</summary>
+    /// <summary>Converts any string to a valid lock key, for names chosen by a user or another library. A valid key is
+    /// used unchanged. Any other string (empty, too long, or with invisible characters) becomes its readable prefix
+    /// plus a hash of the whole string, so different strings give different keys.</summary>
     /// <param name="name">The text, of any length.</param>
     /// <exception cref="ArgumentNullException">The name is null.</exception>
     public static LockKey FromName(string name)
@@ -68,7 +69,7 @@ public readonly record struct LockKey : IComparable<LockKey>
             : name);
     }
 
-    /// <summary>Makes a key of a text; the same as <see cref="Parse"/>.</summary>
+    /// <summary>Converts a string to a lock key; equivalent to <see cref="Parse"/>.</summary>
     /// <param name="value">The text, 1 to <see cref="MaxLength"/> code units.</param>
     public static implicit operator LockKey(string value) => Parse(value);
 

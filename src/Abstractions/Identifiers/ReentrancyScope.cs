@@ -2,29 +2,31 @@ using System.Security.Cryptography;
 
 namespace LockActors;
 
-/// <summary>What makes a lock re-entrant: requests of one scope share the lease that one of them holds, with one
-/// fencing token and a count of holds. The code that makes a scope decides which code shares it.</summary>
-/// <remarks>128 unguessable bits. It is a secret as a <see cref="LeaseId"/> is: who knows it gets the lease.
-/// <see cref="ToString"/> hides it; <see cref="Reveal"/> shows it, to hand it to a process of one's own.</remarks>
+/// <summary>Makes a lock re-entrant: requests with the same scope share one lease, with one fencing token and a hold
+/// count. The code that creates a scope decides which code shares it.</summary>
+/// <remarks>A scope is 128 random bits. Like a <see cref="LeaseId"/> it is a secret: anyone who knows it can obtain the
+/// lease. <see cref="ToString"/> hides it; <see cref="Reveal"/> returns it, so that you can pass it to another of your
+/// processes.</remarks>
 public readonly record struct ReentrancyScope
 {
     private readonly Guid _bits;
 
     private ReentrancyScope(Guid bits) => _bits = bits;
 
-    /// <summary>Whether there is no scope, so that the lock is not re-entrant.</summary>
+    /// <summary>Whether this is the default value: no scope, so the lock is not re-entrant.</summary>
     public bool IsNone => _bits == Guid.Empty;
 
-    /// <summary>A fresh scope from the cryptographic generator of the system.</summary>
+    /// <summary>Creates a random scope with the system's cryptographic generator.</summary>
     public static ReentrancyScope New() => new(RandomBits.Next());
 
-    /// <summary>Makes a scope of 128 bits that the caller chose; for wire formats and tests.</summary>
-    /// <param name="bits">The bits; all zero is no scope.</param>
+    /// <summary>Creates a scope from the given 128 bits, for wire formats and tests.</summary>
+    /// <param name="bits">The bits; all zero means no scope.</param>
     public static ReentrancyScope FromBits(Guid bits) => new(bits);
 
-    /// <summary>Reads a scope in any form of a UUID, as <see cref="Reveal"/> and <c>uuidgen</c> write it.</summary>
+    /// <summary>Tries to parse a scope in any UUID format, such as the output of <see cref="Reveal"/> or
+    /// <c>uuidgen</c>.</summary>
     /// <param name="text">The text.</param>
-    /// <param name="scope">The scope, when the answer is true.</param>
+    /// <param name="scope">The scope, if the method returns true.</param>
     public static bool TryParse(string? text, out ReentrancyScope scope)
     {
         var read = Guid.TryParse(text, out var bits) && bits != Guid.Empty;
@@ -32,14 +34,14 @@ public readonly record struct ReentrancyScope
         return read;
     }
 
-    /// <summary>The 128 bits, for wire formats.</summary>
+    /// <summary>Returns the 128 bits of the scope, for wire formats.</summary>
     public Guid ToBits() => _bits;
 
-    /// <summary>The secret as 32 hexadecimal digits.</summary>
+    /// <summary>Returns the secret scope as 32 hexadecimal digits.</summary>
     public string Reveal() => _bits.ToString("N");
 
-    /// <summary>For silos that know named owners instead of scopes: a text that is the same for the same scope and
-    /// hides it; null for none.</summary>
+    /// <summary>Derives an owner name for silos that implement re-entrancy by owner name instead of by scope. The name
+    /// is a hash, so it is stable and does not reveal the scope. Returns null for no scope.</summary>
     internal string? ToOwner()
     {
         if (IsNone)
@@ -52,6 +54,6 @@ public readonly record struct ReentrancyScope
         return $"scope {Convert.ToHexStringLower(SHA256.HashData(bits))}";
     }
 
-    /// <summary>A text that hides the secret.</summary>
+    /// <summary>Returns a placeholder that does not reveal the secret.</summary>
     public override string ToString() => IsNone ? "scope(none)" : "scope(secret)";
 }

@@ -2,24 +2,24 @@ using System.Security.Cryptography;
 
 namespace LockActors;
 
-/// <summary>Names one attempt to acquire. An acquire that is retried with the same request id gets the same answer,
-/// so a retry never takes a second lock or a second place in the queue.</summary>
-/// <remarks>Who knows it may repeat or cancel the request, so <see cref="ToString"/> gives only a text by which people
-/// tell requests apart; <see cref="Reveal"/> shows the id itself.</remarks>
-/// <param name="Value">The id; unique per attempt.</param>
+/// <summary>The idempotency key of an acquire. A retry with the same request id gets the same reply, so it never takes
+/// a second lease or a second queue position.</summary>
+/// <remarks>Anyone who knows the id can repeat or cancel the request, so <see cref="ToString"/> returns only a hash for
+/// display; <see cref="Reveal"/> returns the id itself.</remarks>
+/// <param name="Value">The id; unique for each acquire.</param>
 public readonly record struct RequestId(Guid Value)
 {
     private const int ShownBytes = 6;
 
-    /// <summary>Whether the id was left out.</summary>
+    /// <summary>Whether this is the default value, which identifies no request.</summary>
     public bool IsNone => Value == Guid.Empty;
 
-    /// <summary>A fresh id.</summary>
+    /// <summary>Creates a random request id.</summary>
     public static RequestId New() => new(RandomBits.NextUuid());
 
-    /// <summary>Reads an id in any form of a UUID.</summary>
+    /// <summary>Tries to parse a request id in any UUID format.</summary>
     /// <param name="text">The text, for example <c>0f8fad5b-d9cb-469f-a165-70867728950e</c>.</param>
-    /// <param name="id">The id, when the answer is true.</param>
+    /// <param name="id">The request id, if the method returns true.</param>
     public static bool TryParse(string? text, out RequestId id)
     {
         var read = Guid.TryParse(text, out var value) && value != Guid.Empty;
@@ -27,11 +27,11 @@ public readonly record struct RequestId(Guid Value)
         return read;
     }
 
-    /// <summary>The id as 36 characters.</summary>
+    /// <summary>Returns the request id as a UUID string of 36 characters.</summary>
     public string Reveal() => Value.ToString("D");
 
-    /// <summary><c>request</c> and 12 hexadecimal digits, the beginning of the id's SHA-256 hash: the same for the same
-    /// request, and of no use to repeat or cancel it.</summary>
+    /// <summary>Returns <c>request</c> followed by the first 12 hexadecimal digits of the id's SHA-256 hash. This
+    /// identifies the request in logs, but cannot be used to repeat or cancel it.</summary>
     public override string ToString()
     {
         Span<byte> bits = stackalloc byte[16];

@@ -1,8 +1,8 @@
 namespace LockActors;
 
-/// <summary>A lock service that can tell whether its leases end with this process.</summary>
+/// <summary>A lock service that reports whether its leases survive the end of this process.</summary>
 internal interface IDurabilityInfo
 {
-    /// <summary>False if leases are in the memory of this process, or may be.</summary>
+    /// <summary>False if leases are, or may be, stored only in the memory of this process.</summary>
     bool LeasesOutliveProcess { get; }
 }

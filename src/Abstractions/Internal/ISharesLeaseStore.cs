@@ -1,12 +1,12 @@
 namespace LockActors;
 
-/// <summary>A lock service whose leases other processes may end, in a lease store that they share.</summary>
+/// <summary>A lock service whose lease store is shared with other processes, which can end its leases.</summary>
 internal interface ISharesLeaseStore
 {
-    /// <summary>The longest time to live that it grants.</summary>
+    /// <summary>The longest TTL that the service grants.</summary>
     TimeSpan MaxTtl { get; }
 
-    /// <summary>Learns whether the store still has the lease that is held.</summary>
-    /// <returns>False when it did not answer.</returns>
+    /// <summary>Checks whether the store still has the lock's current lease.</summary>
+    /// <returns>False if the store did not respond.</returns>
     ValueTask<bool> RefreshAsync(LockKey key);
 }

@@ -2,10 +2,10 @@ using System.Text.Json.Serialization;
 
 namespace LockActors.Monitoring;
 
-/// <summary>One bucket of a histogram of times.</summary>
-/// <param name="From">The shortest time that counts here.</param>
-/// <param name="To">The times that count here are shorter than this.</param>
-/// <param name="Count">How many there are.</param>
+/// <summary>One bucket of a duration histogram.</summary>
+/// <param name="From">The inclusive lower bound.</param>
+/// <param name="To">The exclusive upper bound.</param>
+/// <param name="Count">The number of samples in the bucket.</param>
 public sealed record DurationBucket(
     [property: JsonPropertyName("fromMs")] TimeSpan From,
     [property: JsonPropertyName("toMs")] TimeSpan To,

@@ -2,8 +2,8 @@ using System.Numerics;
 
 namespace LockActors.Monitoring;
 
-/// <summary>Counts times in buckets that grow with the time: eight for each doubling, so that a bucket is at most an
-/// eighth wide, from a sixteenth of a millisecond to about a day. It grows to 1 KB at most.</summary>
+/// <summary>A logarithmic histogram of durations from 1/16 ms to about a day. It has eight buckets for each doubling,
+/// so a bucket's width is at most 12.5% of its value. It uses at most 1 KB.</summary>
 /// <remarks>The scheme is that of G. Tene's HdrHistogram, with three significant bits. Not safe for concurrent
 /// use.</remarks>
 internal sealed class DurationHistogram
@@ -15,7 +15,7 @@ internal sealed class DurationHistogram
     private const int Growth = Subs;
     private const long UnitTicks = TimeSpan.TicksPerMillisecond / 16;
 
-    /// <summary>Empty as long as all times fall into one bucket, as those of a key that is used once.</summary>
+    /// <summary>Not allocated while all samples fall into one bucket, as for a key that is used once.</summary>
     private uint[] _counts = [];
     private int _only;
 
@@ -58,7 +58,7 @@ internal sealed class DurationHistogram
                 new DurationBucket(StartOf(filled.At), StartOf(filled.At + 1), filled.Times))],
         };
 
-    /// <summary>The end of the bucket up to which at least this share of all times lies.</summary>
+    /// <summary>Returns the upper bound of the bucket that contains the given quantile.</summary>
     public TimeSpan Percentile(double share)
     {
         var rank = Math.Max(1, (long)Math.Ceiling(Count * share));

@@ -2,32 +2,32 @@ using System.Text.Json.Serialization;
 
 namespace LockActors.Monitoring;
 
-/// <summary>How long something took, many times: a histogram and what it says. Percentiles are upper bounds, at most an
-/// eighth too high.</summary>
+/// <summary>A histogram of measured durations, with its percentiles. Percentiles are upper bounds, at most 12.5% too
+/// high.</summary>
 public sealed record DurationSummary
 {
-    /// <summary>Nothing was measured.</summary>
+    /// <summary>A summary without samples.</summary>
     public static DurationSummary Empty { get; } = new();
 
-    /// <summary>How many were measured.</summary>
+    /// <summary>The number of samples.</summary>
     public long Count { get; init; }
 
-    /// <summary>Half took at most this.</summary>
+    /// <summary>The median duration.</summary>
     [JsonPropertyName("p50Ms")]
     public TimeSpan P50 { get; init; }
 
-    /// <summary>99 of 100 took at most this.</summary>
+    /// <summary>The 99th percentile of the durations.</summary>
     [JsonPropertyName("p99Ms")]
     public TimeSpan P99 { get; init; }
 
-    /// <summary>999 of 1,000 took at most this.</summary>
+    /// <summary>The 99.9th percentile of the durations.</summary>
     [JsonPropertyName("p999Ms")]
     public TimeSpan P999 { get; init; }
 
-    /// <summary>All took at most this.</summary>
+    /// <summary>The longest duration.</summary>
     [JsonPropertyName("maxMs")]
     public TimeSpan Max { get; init; }
 
-    /// <summary>The histogram, shortest first, without empty buckets.</summary>
+    /// <summary>The non-empty buckets of the histogram, shortest first.</summary>
     public IReadOnlyList<DurationBucket> Buckets { get; init; } = [];
 }

@@ -1,9 +1,9 @@
 namespace LockActors.Monitoring;
 
-/// <summary>Requests that ended without the lock. A refusal without waiting is not counted: the lock was in use, which
-/// is what the caller asked.</summary>
-/// <param name="TimedOut">Their wait ended before their turn.</param>
-/// <param name="Cancelled">Their client gave up.</param>
-/// <param name="Dropped">Their client was neither connected nor polling.</param>
-/// <param name="Rejected">A limit of the lock was reached.</param>
+/// <summary>Counts the requests that ended without acquiring the lock. A try-acquire that found the lock busy is not a
+/// failure, and is not counted.</summary>
+/// <param name="TimedOut">Requests whose wait timed out.</param>
+/// <param name="Cancelled">Requests that their client cancelled.</param>
+/// <param name="Dropped">Requests whose client was neither connected nor polling.</param>
+/// <param name="Rejected">Requests that exceeded a limit of the lock.</param>
 public sealed record FailureCounts(long TimedOut, long Cancelled, long Dropped, long Rejected);

@@ -1,32 +1,31 @@
 namespace LockActors.Monitoring;
 
-/// <summary>What operators see of a lock service beyond <see cref="ILockService"/>: numbers, histories, events as they
-/// happen, and the processes and lease stores that the service is made of. It changes nothing, and no lease id is ever
-/// shown.</summary>
-/// <remarks>Methods throw <see cref="LockUnavailableException"/> when no answer comes. Members of a service that do not
-/// answer are named, and what they know is missing.</remarks>
+/// <summary>The read-only monitoring API of a lock service: statistics, lock histories, live events, and the state of
+/// its processes and lease stores. It never exposes a lease id.</summary>
+/// <remarks>Methods throw <see cref="LockUnavailableException"/> when the service does not respond. If only some
+/// members do not respond, the result names them and omits their data.</remarks>
 public interface ILockMonitor
 {
-    /// <summary>The service in numbers.</summary>
-    /// <param name="cancellationToken">Ends waiting for the answer.</param>
+    /// <summary>Returns statistics for the whole service.</summary>
+    /// <param name="cancellationToken">Cancels the wait for the reply.</param>
     ValueTask<LockOverview> OverviewAsync(CancellationToken cancellationToken = default);
 
-    /// <summary>What happened to a lock lately, and how long it is held.</summary>
-    /// <param name="key">The lock. One that was never used is answered with an empty history.</param>
-    /// <param name="cancellationToken">Ends waiting for the answer.</param>
+    /// <summary>Returns a lock's recent events and its hold and wait times.</summary>
+    /// <param name="key">The lock key. A lock that was never used has an empty history.</param>
+    /// <param name="cancellationToken">Cancels the wait for the reply.</param>
     ValueTask<LockActivity> ActivityAsync(LockKey key, CancellationToken cancellationToken = default);
 
-    /// <summary>The processes and the lease store of the service.</summary>
-    /// <param name="cancellationToken">Ends waiting for the answer.</param>
+    /// <summary>Returns the status of the service's processes and lease store.</summary>
+    /// <param name="cancellationToken">Cancels the wait for the reply.</param>
     ValueTask<LockCluster> ClusterAsync(CancellationToken cancellationToken = default);
 
-    /// <summary>The events of the service as they happen, a batch at a time. Events are kept for a while only: what
-    /// was asked for and is gone is counted in <see cref="LockEventBatch.Missed"/>.</summary>
-    /// <param name="after">Where to go on: the position of an earlier batch, <see cref="LockEventPosition.Start"/> for
-    /// all that is still kept, null for what happens from now on.</param>
+    /// <summary>Streams the service's lock events in batches as they happen. Events are buffered for a limited time;
+    /// requested events that were already discarded are counted in <see cref="LockEventBatch.Missed"/>.</summary>
+    /// <param name="after">Where to resume: the position of an earlier batch, <see cref="LockEventPosition.Start"/> for
+    /// all buffered events, or null for new events only.</param>
     /// <param name="cancellationToken">Ends the stream.</param>
-    /// <returns>Batches until the token is cancelled; the first one comes at once, possibly empty, with the position
-    /// that the stream began at.</returns>
+    /// <returns>Batches until the token is cancelled. The first batch is returned at once, may be empty, and carries
+    /// the stream's starting position.</returns>
     IAsyncEnumerable<LockEventBatch> EventsAsync(
         LockEventPosition? after = null, CancellationToken cancellationToken = default);
 }

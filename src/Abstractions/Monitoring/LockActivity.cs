@@ -2,16 +2,16 @@ using System.Text.Json.Serialization;
 
 namespace LockActors.Monitoring;
 
-/// <summary>What happened to one lock lately.</summary>
+/// <summary>The recent events and timing statistics of one lock.</summary>
 public sealed record LockActivity
 {
-    /// <summary>The most events that are kept for a lock: 100.</summary>
+    /// <summary>The maximum number of events retained for a lock: 100.</summary>
     public const int MaxEvents = 100;
 
-    /// <summary>The lock.</summary>
+    /// <summary>The lock key.</summary>
     public required string Key { get; init; }
 
-    /// <summary>The last events, the newest first; at most 100.</summary>
+    /// <summary>The most recent events, newest first; at most 100.</summary>
     public IReadOnlyList<LockEvent> Events { get; init; } = [];
 
     /// <summary>How long leases were held until they were released.</summary>
@@ -20,9 +20,9 @@ public sealed record LockActivity
     /// <summary>How long requests waited until they were granted.</summary>
     public DurationSummary Wait { get; init; } = DurationSummary.Empty;
 
-    /// <summary>A time to live that the measured hold times suggest: the 99.9th percentile, plus 50% so that
-    /// a renewal (at a third of it) may be missed, at least 1 s more, rounded up to whole seconds. Null while nothing
-    /// is known.</summary>
+    /// <summary>A suggested TTL based on the measured hold times: the 99.9th percentile plus 50% (at least 1 s),
+    /// rounded up to whole seconds. The margin allows one renewal, due at a third of the TTL, to be missed. Null if
+    /// there are no samples.</summary>
     [JsonPropertyName("suggestedTtlMs")]
     public TimeSpan? SuggestedTtl { get; init; }
 }

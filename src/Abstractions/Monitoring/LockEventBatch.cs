@@ -1,11 +1,11 @@
 namespace LockActors.Monitoring;
 
-/// <summary>Events that came together.</summary>
-/// <param name="Events">The events, in the order of their time; those of one process in the order in which they
+/// <summary>One batch of the stream of lock events.</summary>
+/// <param name="Events">The events in time order. Events of one process are in the order in which they
 /// happened.</param>
-/// <param name="Position">The position after them.</param>
-/// <param name="Missed">How many events were asked for and are gone; at least, because a process that no reader
-/// listened to does not count.</param>
-/// <param name="Unreachable">The members of the service that did not answer.</param>
+/// <param name="Position">The stream position after these events.</param>
+/// <param name="Missed">How many requested events were already discarded. This is a lower bound, because a process
+/// without any reader does not count them.</param>
+/// <param name="Unreachable">The members of the service that did not respond.</param>
 public sealed record LockEventBatch(
     IReadOnlyList<LockEvent> Events, LockEventPosition Position, long Missed, IReadOnlyList<string> Unreachable);

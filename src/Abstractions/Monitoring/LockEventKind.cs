@@ -2,26 +2,26 @@ using System.Text.Json.Serialization;
 
 namespace LockActors.Monitoring;
 
-/// <summary>What happened to a lock.</summary>
+/// <summary>The kind of a <see cref="LockEvent"/>.</summary>
 [JsonConverter(typeof(LockEventKindConverter))]
 public enum LockEventKind
 {
-    /// <summary>Something that this version does not know.</summary>
+    /// <summary>An event kind that this version does not know.</summary>
     Unknown = 0,
 
     /// <summary>A request was granted the lock.</summary>
     Granted = 1,
 
-    /// <summary>A request of the re-entrancy scope that holds the lock was granted it too.</summary>
+    /// <summary>The re-entrancy scope that holds the lock acquired it again.</summary>
     Reentered = 2,
 
     /// <summary>The holder released the lock.</summary>
     Released = 3,
 
-    /// <summary>The holder's time ended without a renewal.</summary>
+    /// <summary>The lease expired because it was not renewed.</summary>
     Expired = 4,
 
-    /// <summary>An operator ended the lease.</summary>
+    /// <summary>An operator revoked the lease.</summary>
     Revoked = 5,
 
     /// <summary>The lease store no longer had the lease.</summary>
@@ -30,19 +30,19 @@ public enum LockEventKind
     /// <summary>A request joined the queue.</summary>
     Queued = 7,
 
-    /// <summary>A waiter's wait ended before its turn.</summary>
+    /// <summary>A waiter timed out before it was granted the lock.</summary>
     TimedOut = 8,
 
-    /// <summary>A waiter gave up.</summary>
+    /// <summary>A waiter cancelled its request.</summary>
     Cancelled = 9,
 
-    /// <summary>A waiter was neither connected nor polling, so its place was given up.</summary>
+    /// <summary>A waiter was removed from the queue because it was neither connected nor polling.</summary>
     Dropped = 10,
 
-    /// <summary>A request was refused, because a limit of the lock is reached.</summary>
+    /// <summary>A request was rejected because it exceeded a limit of the lock.</summary>
     Rejected = 11,
 
-    /// <summary>A lease was found in the lease store, came with its key from another silo, or was brought back by its
-    /// holder.</summary>
+    /// <summary>An existing lease was recovered: loaded from the lease store, migrated from another silo, or reclaimed
+    /// by its holder.</summary>
     Restored = 12,
 }

@@ -12,7 +12,7 @@ internal sealed class LockEventKindConverter : JsonConverter<LockEventKind>
 
     private static readonly string[] Names = [.. Enum.GetValues<LockEventKind>().Select(NameOf)];
 
-    /// <summary>The kind of a name, if it is one.</summary>
+    /// <summary>Returns the kind with this name, or null.</summary>
     public static LockEventKind? Find(string name) =>
         ByName.TryGetValue(name, out var kind) && kind != LockEventKind.Unknown ? kind : null;
 

@@ -4,40 +4,41 @@ using System.Globalization;
 
 namespace LockActors.Monitoring;
 
-/// <summary>A place in the stream of events: for each process of the service the number of the last event that was
-/// seen.</summary>
-/// <remarks>As a text it is <c>process=number</c>, joined by semicolons: the <c>id</c> of server-sent events.</remarks>
+/// <summary>A cursor in the stream of lock events: for each process of the service, the sequence number of the last
+/// event read.</summary>
+/// <remarks>Its string form is <c>process=number</c> pairs joined by semicolons, which is the <c>id</c> of server-sent
+/// events.</remarks>
 public sealed record LockEventPosition
 {
-    /// <summary>The longest text that is read: 8,192 characters.</summary>
+    /// <summary>The maximum length of the string form: 8,192 characters.</summary>
     public const int MaxLength = 8192;
 
     private LockEventPosition(ImmutableSortedDictionary<string, long> sources) => Sources = sources;
 
-    /// <summary>Before everything that is still kept.</summary>
+    /// <summary>The position before the oldest buffered event.</summary>
     public static LockEventPosition Start { get; } =
         new(ImmutableSortedDictionary.Create<string, long>(StringComparer.Ordinal));
 
-    /// <summary>The numbers by process.</summary>
+    /// <summary>The sequence number of the last event read, by process.</summary>
     public ImmutableSortedDictionary<string, long> Sources { get; }
 
-    /// <summary>The number for a process; 0 for one that is not known.</summary>
+    /// <summary>Returns the sequence number for a process, or 0 if the process is unknown.</summary>
     /// <param name="source">The process.</param>
     public long Of(string source) => Sources.GetValueOrDefault(source);
 
-    /// <summary>The position with another number for a process.</summary>
+    /// <summary>Returns a copy of this position with a new sequence number for one process.</summary>
     /// <param name="source">The process; without semicolons, equals signs and control characters.</param>
-    /// <param name="sequence">The number.</param>
+    /// <param name="sequence">The sequence number.</param>
     public LockEventPosition With(string source, long sequence) => new(Sources.SetItem(source, sequence));
 
-    /// <summary>The position without the processes that are gone.</summary>
-    /// <param name="sources">The processes that are left.</param>
+    /// <summary>Returns a copy of this position that contains only the given processes.</summary>
+    /// <param name="sources">The processes to retain.</param>
     public LockEventPosition Only(IReadOnlySet<string> sources) =>
         new(Sources.RemoveRange(Sources.Keys.Where(source => !sources.Contains(source))));
 
-    /// <summary>Reads a position.</summary>
+    /// <summary>Tries to parse a position from its string form.</summary>
     /// <param name="text">The text.</param>
-    /// <param name="position">The position, when the answer is true.</param>
+    /// <param name="position">The position, if the method returns true.</param>
     public static bool TryParse(string? text, [NotNullWhen(true)] out LockEventPosition? position)
     {
         position = null;

@@ -1,26 +1,26 @@
 namespace LockActors.Monitoring;
 
-/// <summary>A process that keeps locks.</summary>
+/// <summary>A process of the lock service that hosts locks, such as a silo.</summary>
 public sealed record LockMember
 {
-    /// <summary>The address by which lists and events name it.</summary>
+    /// <summary>The address that identifies the member in lock lists and events.</summary>
     public required string Address { get; init; }
 
-    /// <summary>The name that it was given.</summary>
+    /// <summary>The member's configured name.</summary>
     public required string Name { get; init; }
 
-    /// <summary>What its cluster says of it, for example <c>Active</c>.</summary>
+    /// <summary>The member's cluster membership status, for example <c>Active</c>.</summary>
     public required string Status { get; init; }
 
-    /// <summary>Whether it answered just now.</summary>
+    /// <summary>Whether the member responded to this query.</summary>
     public bool Answered { get; init; }
 
-    /// <summary>When it started, if it answered.</summary>
+    /// <summary>When the member started; null if it did not respond.</summary>
     public DateTimeOffset? Since { get; init; }
 
-    /// <summary>The locks that are held on it, if it answered.</summary>
+    /// <summary>The number of locks held on the member; null if it did not respond.</summary>
     public int? Held { get; init; }
 
-    /// <summary>The requests that wait on it, if it answered.</summary>
+    /// <summary>The number of requests waiting on the member; null if it did not respond.</summary>
     public int? Waiting { get; init; }
 }

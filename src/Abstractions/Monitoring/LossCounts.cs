@@ -1,11 +1,11 @@
 namespace LockActors.Monitoring;
 
-/// <summary>Leases that ended against their holder's will.</summary>
-/// <param name="Expired">Their time ended without a renewal.</param>
-/// <param name="Lost">The lease store no longer had them.</param>
-/// <param name="Revoked">An operator ended them.</param>
+/// <summary>Counts the leases that ended without being released by their holder.</summary>
+/// <param name="Expired">Leases that expired because they were not renewed.</param>
+/// <param name="Lost">Leases that disappeared from the lease store.</param>
+/// <param name="Revoked">Leases that an operator revoked.</param>
 public sealed record LossCounts(long Expired, long Lost, long Revoked)
 {
-    /// <summary>All of them.</summary>
+    /// <summary>The sum of expired, lost and revoked leases.</summary>
     public long Total => Expired + Lost + Revoked;
 }

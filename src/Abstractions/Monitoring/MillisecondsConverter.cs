@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace LockActors.Monitoring;
 
-/// <summary>Times are milliseconds on the wire, with up to three decimals.</summary>
+/// <summary>Serializes a duration as milliseconds, with up to three decimals.</summary>
 internal sealed class MillisecondsConverter : JsonConverter<TimeSpan>
 {
     private const double Longest = 1e12;

@@ -2,8 +2,8 @@ using System.Text.Json.Serialization;
 
 namespace LockActors.Monitoring;
 
-/// <summary>How what a monitor says is written as JSON: for the HTTP API, and between silos. Times are milliseconds,
-/// moments are ISO 8601.</summary>
+/// <summary>The JSON serialization of monitoring data, for the HTTP API and between silos. Durations are milliseconds;
+/// timestamps are ISO 8601.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,

@@ -1,6 +1,6 @@
 namespace LockActors.Monitoring;
 
-/// <summary>A few seconds of a lock service.</summary>
-/// <param name="Grants">Grants a second.</param>
-/// <param name="Losses">Leases that ended against their holder's will, in all.</param>
+/// <summary>One interval in the time series of a lock service's statistics.</summary>
+/// <param name="Grants">Grants per second.</param>
+/// <param name="Losses">The number of leases that ended without being released.</param>
 public sealed record OverviewPoint(double Grants, long Losses);

@@ -2,35 +2,36 @@ using System.Text.Json.Serialization;
 
 namespace LockActors.Monitoring;
 
-/// <summary>A Redis master that keeps leases.</summary>
+/// <summary>The status of one Redis master of the lease store.</summary>
 public sealed record StoreMaster
 {
-    /// <summary>Where it is.</summary>
+    /// <summary>The master's host and port.</summary>
     public required string EndPoint { get; init; }
 
-    /// <summary>Whether it answers.</summary>
+    /// <summary>Whether the master responds.</summary>
     public bool Up { get; init; }
 
-    /// <summary>How long it took to answer <c>PING</c>, if it did.</summary>
+    /// <summary>The round-trip time of <c>PING</c>; null if the master did not respond.</summary>
     [JsonPropertyName("latencyMs")]
     public TimeSpan? Latency { get; init; }
 
-    /// <summary>For how long it has run, if it answered.</summary>
+    /// <summary>The master's uptime; null if it did not respond.</summary>
     [JsonPropertyName("runTimeMs")]
     public TimeSpan? RunTime { get; init; }
 
-    /// <summary>Whether it refuses writes because it has become a replica of another server.</summary>
+    /// <summary>Whether the server rejects writes because it has become a replica.</summary>
     public bool ReadOnly { get; init; }
 
-    /// <summary>Whether its vote counts: it answers, takes writes, and has run for longer than any lease lasts or need
-    /// not.</summary>
+    /// <summary>Whether the master's vote counts: it responds, accepts writes, and has been up for longer than the
+    /// maximum TTL (where that is required).</summary>
     public bool Votes { get; init; }
 
-    /// <summary>How long until its vote counts, if it is too young.</summary>
+    /// <summary>The time until a recently restarted master may vote again.</summary>
     [JsonPropertyName("votesInMs")]
     public TimeSpan? VotesIn { get; init; }
 
-    /// <summary>Why a young master has no vote, for people: the same words wherever it is told.</summary>
+    /// <summary>Explains why a recently restarted master cannot vote, in the same words wherever it is
+    /// reported.</summary>
     internal static string DescribeYoung(string endPoint, TimeSpan votesIn)
     {
         var left = TimeSpan.FromSeconds(Math.Ceiling(votesIn.TotalSeconds));

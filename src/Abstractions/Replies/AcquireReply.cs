@@ -2,16 +2,16 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace LockActors;
 
-/// <summary>The answer to an acquire.</summary>
-/// <param name="Outcome">What came of it.</param>
-/// <param name="Grant">The lease, when granted.</param>
-/// <param name="Position">The place in the queue, 1 for the next, when queued; for <see cref="LockOutcome.Busy"/>, the
-/// place that a waiting request would have had.</param>
-/// <param name="Reason">How the request ended, when <see cref="LockOutcome.Ended"/>.</param>
-/// <param name="Violation">The limit that was broken, when rejected.</param>
-/// <param name="Cause">Why the outcome is unknown, for people, when <see cref="LockOutcome.Unavailable"/>, and why
-/// no client is granted the lock for now, when <see cref="LockOutcome.Queued"/>; null when there is no such cause, or
-/// it is not known.</param>
+/// <summary>The result of an acquire.</summary>
+/// <param name="Outcome">The outcome.</param>
+/// <param name="Grant">The lease, if granted.</param>
+/// <param name="Position">The queue position, starting at 1, if queued. For <see cref="LockOutcome.Busy"/>, the
+/// position that a waiting request would have had.</param>
+/// <param name="Reason">How the request ended, for <see cref="LockOutcome.Ended"/>.</param>
+/// <param name="Violation">The violated limit, if rejected.</param>
+/// <param name="Cause">A human-readable explanation: for <see cref="LockOutcome.Unavailable"/>, why the outcome is
+/// unknown; for <see cref="LockOutcome.Queued"/>, why no client can currently be granted the lock. Null if there is no
+/// known cause.</param>
 public readonly record struct AcquireReply(
     LockOutcome Outcome,
     LockGrant? Grant = null,
@@ -20,23 +20,23 @@ public readonly record struct AcquireReply(
     LimitViolation? Violation = null,
     string? Cause = null)
 {
-    /// <summary>A reply without a cause.</summary>
-    /// <param name="outcome">What came of it.</param>
+    /// <summary>Creates a reply without a cause.</summary>
+    /// <param name="outcome">The outcome.</param>
     /// <param name="grant">The lease, when granted.</param>
-    /// <param name="position">The place in the queue.</param>
+    /// <param name="position">The queue position.</param>
     /// <param name="reason">How the request ended.</param>
-    /// <param name="violation">The limit that was broken.</param>
+    /// <param name="violation">The violated limit.</param>
     public AcquireReply(
         LockOutcome outcome, LockGrant? grant, int position, EndReason reason, LimitViolation? violation)
         : this(outcome, grant, position, reason, violation, null)
     {
     }
 
-    /// <summary>Whether the lock is held; then <see cref="Grant"/> is there.</summary>
+    /// <summary>Whether the lock was acquired. If true, <see cref="Grant"/> is not null.</summary>
     [MemberNotNullWhen(true, nameof(Grant))]
     public bool IsGranted => Outcome == LockOutcome.Granted;
 
-    /// <summary>An answer that refuses a request for breaking a limit.</summary>
-    /// <param name="violation">The limit.</param>
+    /// <summary>Creates a reply that rejects a request for violating a limit.</summary>
+    /// <param name="violation">The violated limit.</param>
     public static AcquireReply Reject(LimitViolation violation) => new(LockOutcome.Rejected, Violation: violation);
 }

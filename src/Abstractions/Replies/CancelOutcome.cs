@@ -1,14 +1,15 @@
 namespace LockActors;
 
-/// <summary>What came of cancelling a request.</summary>
+/// <summary>The outcome of cancelling an acquire request.</summary>
 public enum CancelOutcome
 {
-    /// <summary>The request left the queue, or gave back what it had been granted.</summary>
+    /// <summary>The request left the queue, or its lease was released.</summary>
     Cancelled = 1,
 
-    /// <summary>The request was not known. Should it arrive late, it will not be granted.</summary>
+    /// <summary>The service does not know the request. If it arrives later, it will not be granted.</summary>
     Unknown = 2,
 
-    /// <summary>Unknown: no answer came in time; the request's place lapses by itself.</summary>
+    /// <summary>The service did not respond in time, so the outcome is unknown. The request's queue entry expires on
+    /// its own.</summary>
     Unavailable = 3,
 }

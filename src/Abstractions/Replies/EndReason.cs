@@ -1,33 +1,34 @@
 namespace LockActors;
 
-/// <summary>Why a lease or a request is over.</summary>
+/// <summary>Why a lease or a request ended.</summary>
 public enum EndReason
 {
-    /// <summary>It is not over, or nothing is known of it.</summary>
+    /// <summary>The lease or request has not ended, or the reason is unknown.</summary>
     None = 0,
 
-    /// <summary>The holder released it.</summary>
+    /// <summary>The holder released the lease.</summary>
     Released = 1,
 
-    /// <summary>Its time ended without a renewal.</summary>
+    /// <summary>The lease expired because it was not renewed.</summary>
     Expired = 2,
 
-    /// <summary>An operator revoked it.</summary>
+    /// <summary>An operator revoked the lease.</summary>
     Revoked = 3,
 
     /// <summary>The caller cancelled the request.</summary>
     Cancelled = 4,
 
-    /// <summary>The wait ended before the lock was granted.</summary>
+    /// <summary>The wait timed out before the lock was granted.</summary>
     TimedOut = 5,
 
-    /// <summary>The waiter was neither connected nor polling, so its place in the queue was given up.</summary>
+    /// <summary>The waiter was removed from the queue because it was neither connected nor polling.</summary>
     Dropped = 6,
 
     /// <summary>The lease store no longer has the lease.</summary>
     Lost = 7,
 
-    /// <summary>A crash of the process that kept it: the first release kept leases in the memory of clusters.</summary>
+    /// <summary>Obsolete. The process that stored the lease crashed. Only the first release, whose clusters could store
+    /// leases in memory, returned this.</summary>
     [Obsolete("No service returns this reason.")]
     Forgotten = 8,
 }

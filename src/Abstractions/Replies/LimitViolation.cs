@@ -1,15 +1,15 @@
 namespace LockActors;
 
-/// <summary>A limit that a request breaks.</summary>
-/// <param name="Field">The field of the request, as it is named in the HTTP API; <c>apiKey</c> where the caller may not
-/// make the request at all, and <see cref="Waiters"/> where the queue is full.</param>
-/// <param name="Message">What is wrong, with the limit, in one sentence.</param>
+/// <summary>Describes a limit that a request violates.</summary>
+/// <param name="Field">The request field, as named in the HTTP API. It is <c>apiKey</c> if the caller is not
+/// authorized, and <see cref="Waiters"/> if the queue is full.</param>
+/// <param name="Message">One sentence that states the problem and the limit.</param>
 public sealed record LimitViolation(string Field, string Message)
 {
-    /// <summary>The field of a request that finds the queue full: <c>waiters</c>.</summary>
+    /// <summary>The value of <see cref="Field"/> when the wait queue is full: <c>waiters</c>.</summary>
     public const string Waiters = "waiters";
 
-    /// <summary>Whether the same request may be within the limit a moment later. Services ask again while there is time
-    /// to wait.</summary>
+    /// <summary>Whether the violation is transient, so that the same request may succeed later. Services retry such a
+    /// request until its wait timeout.</summary>
     public bool MayPass => Field == Waiters;
 }

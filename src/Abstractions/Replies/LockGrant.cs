@@ -1,37 +1,39 @@
 namespace LockActors;
 
-/// <summary>A granted lease, as its holder sees it.</summary>
+/// <summary>A granted lease: its id, fencing token and validity.</summary>
 public sealed record LockGrant
 {
-    /// <summary>The lock.</summary>
+    /// <summary>The lock key.</summary>
     public required LockKey Key { get; init; }
 
-    /// <summary>The secret that proves the lease.</summary>
+    /// <summary>The secret lease id.</summary>
     public required LeaseId LeaseId { get; init; }
 
-    /// <summary>The (first) fencing token of the lease.</summary>
+    /// <summary>The fencing token of the lease; the first one if it has a block of tokens.</summary>
     public required FencingToken Token { get; init; }
 
-    /// <summary>How many tokens, counting up from <see cref="Token"/>, belong to the lease.</summary>
+    /// <summary>The number of consecutive fencing tokens reserved for the lease, starting at
+    /// <see cref="Token"/>.</summary>
     public int TokenBlock { get; init; } = 1;
 
-    /// <summary>The time to live that was asked for.</summary>
+    /// <summary>The requested TTL.</summary>
     public required TimeSpan Ttl { get; init; }
 
-    /// <summary>How long the lease lasts, counted from <see cref="CountedFrom"/>, before drift is taken off.</summary>
+    /// <summary>How long the lease is valid, counted from <see cref="CountedFrom"/>, before subtracting the clock drift
+    /// allowance.</summary>
     public required TimeSpan ValidFor { get; init; }
 
-    /// <summary>The moment on this process's monotonic clock (<see cref="Clock.Monotonic"/>) from which
-    /// <see cref="ValidFor"/> counts.</summary>
+    /// <summary>The time on this process's monotonic clock (<see cref="Clock.Monotonic"/>) at which
+    /// <see cref="ValidFor"/> starts.</summary>
     public required TimeSpan CountedFrom { get; init; }
 
-    /// <summary>Whether the lease lasts its full time without being confirmed.</summary>
+    /// <summary>Whether the lease has its full TTL. If false, the grant is provisional and must be confirmed.</summary>
     public bool Confirmed { get; init; } = true;
 
-    /// <summary>Whether the client may keep the lease when its holder is done (<see cref="ILeaseCache"/>).</summary>
+    /// <summary>Whether the client may cache the lease after its holder is done (<see cref="ILeaseCache"/>).</summary>
     internal bool MayKeep { get; init; }
 
-    /// <summary>The moment on the monotonic clock until which the holder may rely on the grant: <see
-    /// cref="CountedFrom"/> + <see cref="ValidFor"/> less the drift.</summary>
+    /// <summary>The time on the monotonic clock at which the holder must treat the lease as expired:
+    /// <see cref="CountedFrom"/> + <see cref="ValidFor"/> minus the clock drift allowance.</summary>
     public TimeSpan ValidUntil => Drift.HolderDeadline(CountedFrom, ValidFor);
 }

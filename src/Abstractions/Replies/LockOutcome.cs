@@ -1,29 +1,29 @@
 namespace LockActors;
 
-/// <summary>What came of an acquire. Every outcome but <see cref="Unavailable"/> is certain.</summary>
+/// <summary>The outcome of an acquire. Every outcome except <see cref="Unavailable"/> is definite.</summary>
 public enum LockOutcome
 {
-    /// <summary>The lock is held; the reply carries the grant.</summary>
+    /// <summary>The lock was acquired; the reply contains the grant.</summary>
     Granted = 1,
 
-    /// <summary>The request stands in the queue; ask again with the same request id before its place is given
-    /// up.</summary>
+    /// <summary>The request is waiting in the queue. Repeat it with the same request id, or it loses its
+    /// position.</summary>
     Queued = 2,
 
-    /// <summary>Not granted: another client holds the lock and the caller did not want to wait.</summary>
+    /// <summary>Not granted: another client holds the lock, and the request did not ask to wait.</summary>
     Busy = 3,
 
-    /// <summary>Not granted: the wait ended first. The place in the queue is gone.</summary>
+    /// <summary>Not granted: the wait timed out, and the request left the queue.</summary>
     TimedOut = 4,
 
-    /// <summary>Not granted: the request breaks a limit, or its caller may not make it; the reply says which. Nothing
-    /// was changed.</summary>
+    /// <summary>Not granted: the request violates a limit, or the caller is not authorized; the reply says which.
+    /// Nothing was changed.</summary>
     Rejected = 5,
 
-    /// <summary>Unknown: the lease store or the service did not answer in time. What may have been left behind is
-    /// cleaned up.</summary>
+    /// <summary>The lease store or the service did not respond in time, so the outcome is unknown. Any lease or queue
+    /// entry that the request left is cleaned up.</summary>
     Unavailable = 6,
 
-    /// <summary>Not granted: this request id had its turn and is over; the reply names how.</summary>
+    /// <summary>Not granted: a request with this id has already ended; the reply says how.</summary>
     Ended = 7,
 }

@@ -1,14 +1,15 @@
 namespace LockActors;
 
-/// <summary>What came of a release.</summary>
+/// <summary>The outcome of a release.</summary>
 public enum ReleaseOutcome
 {
-    /// <summary>This hold is released. A retry of the same release gets the same answer.</summary>
+    /// <summary>The hold was released. Repeating the same release returns the same outcome.</summary>
     Released = 1,
 
-    /// <summary>Certain: the lease was not held any more, or never.</summary>
+    /// <summary>The lease had already ended, or never existed.</summary>
     NotHeld = 2,
 
-    /// <summary>Unknown: no answer came in time. The lease ends by itself with its time to live.</summary>
+    /// <summary>The service did not respond in time, so the outcome is unknown. The lease expires at the end of its
+    /// TTL.</summary>
     Unavailable = 3,
 }

@@ -1,18 +1,18 @@
 namespace LockActors;
 
-/// <summary>What came of a renewal or a confirmation.</summary>
+/// <summary>The outcome of a renewal or a confirmation.</summary>
 public enum RenewOutcome
 {
-    /// <summary>The lease is held, for the time that the reply names.</summary>
+    /// <summary>The lease was renewed; the reply states its validity.</summary>
     Renewed = 1,
 
-    /// <summary>Certain: the lease is over.</summary>
+    /// <summary>The lease has definitely ended.</summary>
     Lost = 2,
 
-    /// <summary>Unknown: no answer came in time. The lease lasts at least as long as it did before; ask
-    /// again.</summary>
+    /// <summary>The service did not respond in time, so the outcome is unknown. The lease keeps at least its previous
+    /// validity; retry the call.</summary>
     Unavailable = 3,
 
-    /// <summary>The time to live breaks a limit. The lease is as it was.</summary>
+    /// <summary>The TTL violates a limit. The lease is unchanged.</summary>
     Rejected = 4,
 }

@@ -1,14 +1,14 @@
 namespace LockActors;
 
-/// <summary>The answer to a renewal or a confirmation.</summary>
-/// <param name="Outcome">What came of it.</param>
-/// <param name="ValidFor">How long the lease lasts, counted from <paramref name="CountedFrom"/>, before drift is
-/// taken off.</param>
-/// <param name="CountedFrom">The moment on this process's monotonic clock from which the time counts.</param>
-/// <param name="Reason">How the lease ended, when it is lost.</param>
-/// <param name="Violation">The limit that was broken, when rejected.</param>
-/// <param name="Cause">Why the outcome is unknown, for people, when <see cref="RenewOutcome.Unavailable"/>; null when
-/// that is not known either.</param>
+/// <summary>The result of a renewal or a confirmation.</summary>
+/// <param name="Outcome">The outcome.</param>
+/// <param name="ValidFor">How long the lease is valid, counted from <paramref name="CountedFrom"/>, before subtracting
+/// the clock drift allowance.</param>
+/// <param name="CountedFrom">The time on this process's monotonic clock at which the validity starts.</param>
+/// <param name="Reason">How the lease ended, if it is lost.</param>
+/// <param name="Violation">The violated limit, if rejected.</param>
+/// <param name="Cause">For <see cref="RenewOutcome.Unavailable"/>, a human-readable explanation; null if the cause is
+/// unknown.</param>
 public readonly record struct RenewReply(
     RenewOutcome Outcome,
     TimeSpan ValidFor = default,
@@ -17,21 +17,21 @@ public readonly record struct RenewReply(
     LimitViolation? Violation = null,
     string? Cause = null)
 {
-    /// <summary>A reply without a cause.</summary>
-    /// <param name="outcome">What came of it.</param>
-    /// <param name="validFor">How long the lease lasts.</param>
-    /// <param name="countedFrom">The moment from which the time counts.</param>
+    /// <summary>Creates a reply without a cause.</summary>
+    /// <param name="outcome">The outcome.</param>
+    /// <param name="validFor">How long the lease is valid.</param>
+    /// <param name="countedFrom">The time at which the validity starts.</param>
     /// <param name="reason">How the lease ended.</param>
-    /// <param name="violation">The limit that was broken.</param>
+    /// <param name="violation">The violated limit.</param>
     public RenewReply(
         RenewOutcome outcome, TimeSpan validFor, TimeSpan countedFrom, EndReason reason, LimitViolation? violation)
         : this(outcome, validFor, countedFrom, reason, violation, null)
     {
     }
 
-    /// <summary>Whether the client may still keep the lease when its holder is done.</summary>
+    /// <summary>Whether the client may still cache the lease after its holder is done.</summary>
     internal bool MayKeep { get; init; }
 
-    /// <summary>The moment on the monotonic clock until which the holder may rely on the lease, when renewed.</summary>
+    /// <summary>The time on the monotonic clock at which the holder must treat the renewed lease as expired.</summary>
     public TimeSpan ValidUntil => Drift.HolderDeadline(CountedFrom, ValidFor);
 }

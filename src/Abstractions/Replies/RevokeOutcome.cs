@@ -1,15 +1,15 @@
 namespace LockActors;
 
-/// <summary>What came of revoking a lock.</summary>
+/// <summary>The outcome of revoking a lock.</summary>
 public enum RevokeOutcome
 {
-    /// <summary>The lease is over; its holder learns it when it next renews. Or a key that stood in the lease store for
-    /// too long (<see cref="LockState.HeldOverlong"/>) is removed.</summary>
+    /// <summary>The lease was revoked; its holder finds out at its next renewal. Also returned when a key with an
+    /// excessive TTL (<see cref="LockState.HeldOverlong"/>) was removed from the lease store.</summary>
     Revoked = 1,
 
-    /// <summary>The lock was not held, or not with the token that was named.</summary>
+    /// <summary>The lock was not held, or was held with a different fencing token.</summary>
     NotHeld = 2,
 
-    /// <summary>Unknown: no answer came in time.</summary>
+    /// <summary>The service did not respond in time, so the outcome is unknown.</summary>
     Unavailable = 3,
 }

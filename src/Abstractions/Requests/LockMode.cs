@@ -1,20 +1,20 @@
 namespace LockActors;
 
-/// <summary>How a lease shares its lock with others.</summary>
+/// <summary>Specifies whether a lock is held exclusively or shared with other holders.</summary>
 public enum LockMode
 {
     /// <summary>One holder at a time. The default.</summary>
     Exclusive = 0,
 
-    /// <summary>Any number of holders at a time, and no exclusive one beside them: what readers take where a writer
-    /// takes the lock exclusively. Holders at the same time have the same fencing token.</summary>
+    /// <summary>A read lock: any number of shared holders at a time, but no exclusive holder (writer). Concurrent
+    /// holders have the same fencing token.</summary>
     Shared = 1,
 
-    /// <summary>Like <see cref="Shared"/>, for one holder at a time who may become the exclusive one without letting
-    /// go.</summary>
+    /// <summary>An upgradeable read lock: like <see cref="Shared"/>, but for one holder at a time, which can upgrade to
+    /// exclusive without releasing the lock.</summary>
     Upgradeable = 2,
 
-    /// <summary>As many holders at a time as there are permits. Their fencing tokens tell them apart, and cannot
-    /// fence.</summary>
+    /// <summary>A counting semaphore: as many holders at a time as there are permits. Their fencing tokens identify
+    /// them, but cannot be used for fencing.</summary>
     Semaphore = 3,
 }

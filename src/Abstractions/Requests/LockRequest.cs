@@ -1,87 +1,87 @@
 namespace LockActors;
 
-/// <summary>What a caller asks for when it acquires. Ranges are those of <see cref="LockLimits"/>.</summary>
+/// <summary>The parameters of an acquire. <see cref="LockLimits"/> defines their ranges.</summary>
 public sealed partial record LockRequest
 {
     /// <summary>The default of <see cref="Ttl"/>: 30 seconds.</summary>
     public static readonly TimeSpan DefaultTtl = TimeSpan.FromSeconds(30);
 
-    /// <summary>What a wait without end counts as, so that it can be added to any clock: 100 years.</summary>
+    /// <summary>The duration that represents an infinite wait: 100 years, which can be added to any clock without
+    /// overflow.</summary>
     internal static readonly TimeSpan WithoutEnd = TimeSpan.FromDays(36_525);
 
-    /// <summary>Names this attempt; a retry carries the same id. Required.</summary>
+    /// <summary>The idempotency key of the request; a retry uses the same id. Required.</summary>
     public required RequestId Id { get; init; }
 
-    /// <summary>The name of the caller, shown to people. Default: none, one derived from
-    /// <see cref="Id"/>.</summary>
+    /// <summary>The caller's display name. Default: none, a name is derived from <see cref="Id"/>.</summary>
     public HolderName Holder { get; init; }
 
-    /// <summary>Makes the lock re-entrant: while a request of the same scope holds it, this one is granted the same
-    /// lease, and the hold count rises. Default: none, requests exclude each other.</summary>
+    /// <summary>Makes the lock re-entrant: if a request with the same scope holds the lock, this request is granted the
+    /// same lease and the hold count increases. Default: none, requests exclude each other.</summary>
     public ReentrancyScope ReentrancyScope { get; init; }
 
-    /// <summary>How the lease shares the lock. Default: <see cref="LockMode.Exclusive"/>.</summary>
+    /// <summary>The lock mode. Default: <see cref="LockMode.Exclusive"/>.</summary>
     public LockMode Mode { get; init; }
 
-    /// <summary>The upgradeable lease that is to become exclusive. It is kept whatever comes of the request. Default:
-    /// none.</summary>
+    /// <summary>The upgradeable lease to upgrade to exclusive. The caller keeps that lease whatever the outcome.
+    /// Default: none.</summary>
     public LeaseId Raises { get; init; }
 
-    /// <summary>How many permits a semaphore has: the same for all who use it at a time. Default: 0, for the other
-    /// modes.</summary>
+    /// <summary>The semaphore's total number of permits; all concurrent users must specify the same value. Default: 0,
+    /// for the other modes.</summary>
     public int Limit { get; init; }
 
-    /// <summary>How many permits the lease takes. Default: 1.</summary>
+    /// <summary>The number of semaphore permits to acquire. Default: 1.</summary>
     public int Permits { get; init; } = 1;
 
     /// <summary>How long the lease lasts unless it is renewed. Default: 30 seconds; range:
     /// <see cref="LockLimits.MinTtl"/> to <see cref="LockLimits.MaxTtl"/>.</summary>
     public TimeSpan Ttl { get; init; } = DefaultTtl;
 
-    /// <summary>How long to wait in the queue. Default: zero, do not wait; range: 0 or more. Whatever is longer than
-    /// 100 years, as <see cref="TimeSpan.MaxValue"/> is, counts as that. A request whose client is gone loses its place
-    /// after <see cref="LockLimits.LivenessWindow"/>, however long it wanted to wait.</summary>
+    /// <summary>How long to wait in the queue. Default: zero, do not wait; range: 0 or more. Longer values than 100
+    /// years, such as <see cref="TimeSpan.MaxValue"/>, are treated as 100 years. Regardless of this value, a request
+    /// whose client has disconnected is dropped after <see cref="LockLimits.LivenessWindow"/>.</summary>
     public TimeSpan Wait { get; init; }
 
-    /// <summary>How much of <see cref="Wait"/> is over already when a request is retried. A service that lost its
-    /// queue restores the order in which waiters first asked; no other service reads it. Default:
-    /// zero.</summary>
+    /// <summary>For a retry, how much of <see cref="Wait"/> has already elapsed. It is only read by a service that lost
+    /// its queue, to restore the original order of the waiters. Default: zero.</summary>
     public TimeSpan WaitedFor { get; init; }
 
-    /// <summary>How long this one call may stay open while the request is queued; then it answers
-    /// <see cref="LockOutcome.Queued"/> and the caller is expected back with the same id within
-    /// <see cref="LockLimits.LivenessWindow"/>. Default: null, the whole wait.</summary>
+    /// <summary>The long-poll timeout, not how long the lock is held: how long this call stays open while the request
+    /// is queued. The call then returns <see cref="LockOutcome.Queued"/>, and the caller must repeat it with the same
+    /// id within <see cref="LockLimits.LivenessWindow"/>. Default: null, the whole wait.</summary>
     public TimeSpan? Hold { get; init; }
 
-    /// <summary>How many fencing tokens the grant carries at most, for a holder that passes the lease on within its
-    /// process: it gets fewer when the lock is taken so often that they would run ahead of the clock.
-    /// Default: 1; range: 1 to <see cref="LockLimits.MaxTokenBlock"/>.</summary>
+    /// <summary>The number of fencing tokens to reserve, for a holder that hands the lease off within its process. The
+    /// grant has fewer if the lock is acquired so often that tokens would run ahead of the clock. Default: 1; range: 1
+    /// to <see cref="LockLimits.MaxTokenBlock"/>.</summary>
     public int TokenBlock { get; init; } = 1;
 
-    /// <summary>What cancelling the call does to the request. Default: false, it is undone. True: only the call ends;
-    /// the request keeps its place for <see cref="LockLimits.LivenessWindow"/> and goes on when it is made again with
-    /// the same id, and a grant that comes meanwhile holds for <see cref="LockLimits.ConfirmWindow"/>. For a transport
-    /// whose connection broke; a caller that gives up calls <see cref="ILockService.CancelAsync"/>.</summary>
+    /// <summary>Whether the request stays queued when the call is cancelled. Default: false, cancelling the call
+    /// cancels the request. If true, the request keeps its position for <see cref="LockLimits.LivenessWindow"/> and
+    /// resumes when it is repeated with the same id; a grant made in the meantime lasts for
+    /// <see cref="LockLimits.ConfirmWindow"/>. This is for transports whose connection may break. To give up, call
+    /// <see cref="ILockService.CancelAsync"/>.</summary>
     public bool OutlivesCall { get; init; }
 
-    /// <summary>Whether a call that is cancelled is answered, as queued, to a caller that does not look at it. An
-    /// exception costs as much as some requests, and passes through each method on its way: when thousands of
-    /// connections break at once, it would hold up every other request.</summary>
+    /// <summary>Whether a cancelled call returns "queued", which the caller ignores, instead of throwing. An exception
+    /// costs as much as several requests and is rethrown by every method on the stack, so thousands of connections
+    /// breaking at once would delay all other requests.</summary>
     internal bool AnswersWhenCancelled { get; init; }
 
-    /// <summary>Who is told of a grant that answers no open call, in the words of the transport. Default: null, the
-    /// caller learns it when it asks again.</summary>
+    /// <summary>The transport-specific recipient of a grant that is made while no call is open. Default: null, the
+    /// caller gets the grant when it polls again.</summary>
     internal object? Caller { get; init; }
 
-    /// <summary>Whether the client asks to keep the lease when its holder is done, until it is recalled.</summary>
+    /// <summary>Whether the client asks to cache the lease after its holder is done, until it is recalled.</summary>
     internal bool MayKeep { get; init; }
 
     /// <summary>Whether the caller is a lock client in the service's own process. Such a caller never repeats a call
     /// late, and never renews or releases its lease through another instance. Transports do not carry it.</summary>
     internal bool IsInProcess { get; init; }
 
-    /// <summary>Who keeps leases for this client, and gives them back when they are recalled. What it gives back does
-    /// not linger in the store. Default: null, <see cref="Caller"/> hears of recalls.</summary>
+    /// <summary>The client's lease cache, which receives recalls. A lease that it releases is removed from the store at
+    /// once, without deferred removal. Default: null, recalls go to <see cref="Caller"/>.</summary>
     internal ILeaseCache? Keeper { get; init; }
 
     /// <summary>Whether a grant that had to wait is provisional until the caller confirms it, within

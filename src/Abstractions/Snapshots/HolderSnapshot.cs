@@ -1,28 +1,29 @@
 namespace LockActors;
 
-/// <summary>Who holds a lock, as operators see it. Without the lease id, which is a secret.</summary>
+/// <summary>A snapshot of a lock's holder, for monitoring. It does not contain the secret lease id.</summary>
 public sealed partial record HolderSnapshot
 {
-    /// <summary>The name that the holder gave, or a text made of its request id.</summary>
+    /// <summary>The holder's name, or a name derived from its request id.</summary>
     public string Name { get; init; } = "";
 
-    /// <summary>The (first) fencing token of the lease.</summary>
+    /// <summary>The fencing token of the lease; the first one if it has a block of tokens.</summary>
     public required FencingToken Token { get; init; }
 
-    /// <summary>How the lease shares the lock.</summary>
+    /// <summary>The lock mode of the lease.</summary>
     public LockMode Mode { get; init; }
 
-    /// <summary>How many permits of a semaphore it has; 0 for the other modes.</summary>
+    /// <summary>The number of semaphore permits held; 0 for the other modes.</summary>
     public int Permits { get; init; }
 
-    /// <summary>Whether its client keeps the lease until others want the lock: then it is in use, or idle.</summary>
+    /// <summary>Whether the client caches the lease until another client requests the lock. A cached lease may be in
+    /// use or idle.</summary>
     public bool Kept { get; init; }
 
-    /// <summary>The locks that the holder has waited for since 250 ms or more, while it holds this one, as far as its
-    /// client has told.</summary>
+    /// <summary>The other locks that this holder has been waiting for, for at least 250 ms, as reported by its
+    /// client.</summary>
     public IReadOnlyList<LockKey> WaitsFor { get; init; } = [];
 
-    /// <summary>How many times its re-entrancy scope holds the lock.</summary>
+    /// <summary>The number of re-entrant holds on the lease.</summary>
     public int HoldCount { get; init; } = 1;
 
     /// <summary>The time to live of the lease.</summary>
@@ -34,9 +35,10 @@ public sealed partial record HolderSnapshot
     /// <summary>The time until the lease expires unless it is renewed.</summary>
     public TimeSpan ExpiresIn { get; init; }
 
-    /// <summary>False while a pushed grant waits for its confirmation.</summary>
+    /// <summary>False while the grant is provisional: it was pushed to a waiter, which has not confirmed it
+    /// yet.</summary>
     public bool Confirmed { get; init; } = true;
 
-    /// <summary>The name of the API key that asked for the lock over HTTP, where it is known.</summary>
+    /// <summary>The name of the API key that requested the lock over HTTP, if known.</summary>
     public string? ApiKeyName { get; init; }
 }

@@ -1,14 +1,14 @@
 namespace LockActors;
 
-/// <summary>A page of a list of locks, in ordinal order of their keys. A lock that neither came nor went while the
-/// pages were read stands on exactly one of them.</summary>
+/// <summary>One page of a list of locks, in ordinal key order. A lock that is in use throughout the paging appears on
+/// exactly one page.</summary>
 /// <param name="Locks">The locks, without their waiters.</param>
-/// <param name="Next">What to put into <see cref="LockQuery.After"/> for the next page; null on the last page.</param>
-/// <param name="Unreachable">The members of the service that did not answer, whose locks are missing here.</param>
+/// <param name="Next">The value of <see cref="LockQuery.After"/> for the next page; null on the last page.</param>
+/// <param name="Unreachable">The members that did not respond, whose locks are missing.</param>
 public sealed record LockPage(
     IReadOnlyList<LockSnapshot> Locks, string? Next, IReadOnlyList<string> Unreachable)
 {
-    /// <summary>How many locks the query found on all pages, if <see cref="LockQuery.Count"/> asked for it.</summary>
+    /// <summary>The number of matching locks on all pages, if <see cref="LockQuery.Count"/> was set.</summary>
     public int? Total { get; init; }
 
     /// <summary>Why locks of other processes are missing although <see cref="LockQuery.IncludeStore"/> asked for them.

@@ -1,36 +1,35 @@
 namespace LockActors;
 
-/// <summary>Which locks to list.</summary>
+/// <summary>The filters and paging options for listing locks.</summary>
 public sealed partial record LockQuery
 {
-    /// <summary>The largest <see cref="Limit"/>: 1,000.</summary>
+    /// <summary>The maximum value of <see cref="Limit"/>: 1,000.</summary>
     public const int MaxLimit = 1000;
 
-    /// <summary>Only keys that begin with this text. Default: all.</summary>
+    /// <summary>Lists only keys that start with this prefix. Default: all keys.</summary>
     public string Prefix { get; init; } = "";
 
-    /// <summary>Only keys that come after this one in ordinal order: the last key of the page before. Default: from
+    /// <summary>Lists only keys after this one in ordinal order; pass the last key of the previous page. Default: from
     /// the start.</summary>
     public string After { get; init; } = "";
 
-    /// <summary>How many locks to answer at the most. Default: 100; range: 1 to <see cref="MaxLimit"/>.</summary>
+    /// <summary>The maximum number of locks to return. Default: 100; range: 1 to <see cref="MaxLimit"/>.</summary>
     public int Limit { get; init; } = 100;
 
-    /// <summary>Only locks in this state. Default: in any.</summary>
+    /// <summary>Lists only locks in this state. Default: any state.</summary>
     public LockState? State { get; init; }
 
-    /// <summary>Only locks with this text in their holder's name, in any case. Default:
-    /// all.</summary>
+    /// <summary>Lists only locks whose holder's name contains this text, ignoring case. Default: all locks.</summary>
     public string Holder { get; init; } = "";
 
-    /// <summary>Only locks with this text in the name of one of their waiters, in any case; the answer names those
-    /// waiters. Default: all.</summary>
+    /// <summary>Lists only locks with a waiter whose name contains this text, ignoring case. The result includes those
+    /// waiters. Default: all locks.</summary>
     public string Waiter { get; init; } = "";
 
-    /// <summary>Only locks that have been held for at least this long. Default: all.</summary>
+    /// <summary>Lists only locks that have been held for at least this long. Default: all locks.</summary>
     public TimeSpan HeldLongerThan { get; init; }
 
-    /// <summary>Whether to count all locks that the query finds, on this page and others. Default: no.</summary>
+    /// <summary>Whether to also return the total number of matching locks on all pages. Default: false.</summary>
     public bool Count { get; init; }
 
     /// <summary>Whether to also list the locks that other processes hold in the same Redis or lease file, and the keys
@@ -38,7 +37,7 @@ public sealed partial record LockQuery
     /// knows.</summary>
     public bool IncludeStore { get; init; }
 
-    /// <summary>Whether a lock is one that the query asks for, apart from its key.</summary>
+    /// <summary>Whether a lock matches the query's filters, ignoring the filters on its key.</summary>
     /// <param name="found">The lock.</param>
     public bool Matches(LockSnapshot found)
     {
@@ -50,10 +49,10 @@ public sealed partial record LockQuery
             && (HeldLongerThan <= TimeSpan.Zero || found.Holder?.HeldFor >= HeldLongerThan);
     }
 
-    /// <summary>Whether a waiter is one that the query asks for.</summary>
+    /// <summary>Whether a waiter's name matches the waiter filter.</summary>
     internal bool Names(WaiterSnapshot waiter) => waiter.Name.Contains(Waiter, StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Checks the query. Null when it keeps every limit.</summary>
+    /// <summary>Validates the query. Returns the violated limit, or null if the query is valid.</summary>
     public LimitViolation? Check() => this switch
     {
         { Limit: < 1 or > MaxLimit } => new("limit", $"limit is {Limit}; it must be 1 to {MaxLimit}."),

@@ -1,26 +1,26 @@
 namespace LockActors;
 
-/// <summary>One lock at one moment, as operators see it.</summary>
+/// <summary>A snapshot of one lock's state, holders and waiters, for monitoring.</summary>
 public sealed record LockSnapshot
 {
-    /// <summary>The lock.</summary>
+    /// <summary>The lock key.</summary>
     public required LockKey Key { get; init; }
 
-    /// <summary>What the lock is doing.</summary>
+    /// <summary>The state of the lock.</summary>
     public required LockState State { get; init; }
 
-    /// <summary>The holder, when held; of several who share the lock, the one that has held it longest.</summary>
+    /// <summary>The holder, if the lock is held. If it has several holders, the one that has held it longest.</summary>
     public HolderSnapshot? Holder { get; init; }
 
-    /// <summary>How many hold the lock.</summary>
+    /// <summary>The number of holders.</summary>
     public int HolderCount { get => field > 0 || Holder is null ? field : 1; init; }
 
-    /// <summary>All who hold the lock, the one that has held it longest first; in lists only that one.</summary>
+    /// <summary>All holders, longest-held first. In lists, only the first.</summary>
     public IReadOnlyList<HolderSnapshot> Holders { get => field ?? (Holder is null ? [] : [Holder]); init; }
 
-    /// <summary>For how much longer a client outside this service holds the lock; null when none does, or that is not
-    /// known, and in lists without <see cref="LockQuery.IncludeStore"/>. <see cref="TimeSpan.MaxValue"/> when it never
-    /// ends by itself.</summary>
+    /// <summary>The remaining time for which a client outside this service holds the lock;
+    /// <see cref="TimeSpan.MaxValue"/> if it never expires. Null if no such client is known, and in lists without
+    /// <see cref="LockQuery.IncludeStore"/>.</summary>
     public TimeSpan? HeldOutsideFor { get; init; }
 
     /// <summary>Whether another process granted the lease, and this service knows it only from the lease store. Its
@@ -32,18 +32,17 @@ public sealed record LockSnapshot
     /// has no wait queue.</summary>
     public int WaitingProcesses { get; init; }
 
-    /// <summary>The process that keeps the lock, as <see cref="Monitoring.LockMember.Address"/> names it; null when
-    /// that is not known.</summary>
+    /// <summary>The <see cref="Monitoring.LockMember.Address"/> of the process that hosts the lock; null if
+    /// unknown.</summary>
     public string? Member { get; init; }
 
-    /// <summary>How many requests wait; may be more than <see cref="Waiters"/> shows.</summary>
+    /// <summary>The number of waiting requests, which may exceed the length of <see cref="Waiters"/>.</summary>
     public int WaiterCount { get; init; }
 
-    /// <summary>The longest that a waiting request has waited so far; null when none waits, and when a server of an
-    /// earlier release answered.</summary>
+    /// <summary>The longest time that any current waiter has waited; null if there are no waiters, and from servers of
+    /// earlier releases.</summary>
     public TimeSpan? LongestWait { get; init; }
 
-    /// <summary>The waiters in the order of their turn; in lists only the ones whom the
-    /// query asks for.</summary>
+    /// <summary>The waiters in queue order. In lists, only the waiters that match the query's waiter filter.</summary>
     public IReadOnlyList<WaiterSnapshot> Waiters { get; init; } = [];
 }

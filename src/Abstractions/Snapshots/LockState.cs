@@ -1,6 +1,6 @@
 namespace LockActors;
 
-/// <summary>What a lock is doing.</summary>
+/// <summary>The state of a lock.</summary>
 public enum LockState
 {
     /// <summary>The lock has neither a holder nor a waiter.</summary>
@@ -9,17 +9,17 @@ public enum LockState
     /// <summary>A client holds the lock.</summary>
     Held = 1,
 
-    /// <summary>A grant is on its way through the lease store.</summary>
+    /// <summary>A grant is being written to the lease store.</summary>
     Granting = 2,
 
     /// <summary>A client outside this service holds the lock's key in the lease store.</summary>
     HeldOutside = 3,
 
-    /// <summary>The lock pauses after a holder expired (lock delay), or because the lease store did not
-    /// answer.</summary>
+    /// <summary>Granting is paused after a lease expired (lock delay), or because the lease store did not
+    /// respond.</summary>
     Paused = 4,
 
-    /// <summary>The lock's key stands in the lease store for longer than this service ever sets it: the clock of Redis
-    /// went back, or a client outside this service set it so. To revoke the lock removes the key.</summary>
+    /// <summary>The lock's key in the lease store has a longer TTL than this service ever sets, because the Redis clock
+    /// went back or a client outside this service set it. Revoking the lock removes the key.</summary>
     HeldOverlong = 5,
 }

@@ -1,29 +1,28 @@
 namespace LockActors;
 
-/// <summary>Who waits for a lock, as operators see it.</summary>
+/// <summary>A snapshot of a request that waits for a lock, for monitoring.</summary>
 public sealed partial record WaiterSnapshot
 {
-    /// <summary>The place in the queue, 1 for the next.</summary>
+    /// <summary>The queue position, starting at 1.</summary>
     public required int Position { get; init; }
 
-    /// <summary>The name that the waiter gave, or a text made of its request id.</summary>
+    /// <summary>The waiter's name, or a name derived from its request id.</summary>
     public string Name { get; init; } = "";
 
-    /// <summary>How the lease that it waits for shares the lock. An upgradeable holder that becomes the exclusive one
-    /// waits for <see cref="LockMode.Exclusive"/>. Default: <see cref="LockMode.Exclusive"/>, also from servers of
-    /// earlier releases.</summary>
+    /// <summary>The requested lock mode. An upgrade waits for <see cref="LockMode.Exclusive"/>. Default:
+    /// <see cref="LockMode.Exclusive"/>, also from servers of earlier releases.</summary>
     public LockMode Mode { get; init; }
 
-    /// <summary>How many permits of a semaphore it waits for. Default: 0, for the other modes.</summary>
+    /// <summary>The number of semaphore permits requested. Default: 0, for the other modes.</summary>
     public int Permits { get; init; }
 
-    /// <summary>How long ago the request came first.</summary>
+    /// <summary>How long the request has been waiting.</summary>
     public TimeSpan WaitedFor { get; init; }
 
-    /// <summary>How long the waiter is still willing to wait.</summary>
+    /// <summary>The time until the request's wait timeout.</summary>
     public TimeSpan WaitLeft { get; init; }
 
-    /// <summary>Whether the waiter's client is not known to be gone: false once its connection broke, until it asks
-    /// again.</summary>
+    /// <summary>Whether the waiter's client is assumed to be connected: false after its connection broke, until it
+    /// repeats its request.</summary>
     public bool Connected { get; init; }
 }

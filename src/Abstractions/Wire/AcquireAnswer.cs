@@ -1,41 +1,43 @@
 namespace LockActors.Wire;
 
-/// <summary>The answer to an acquire. Which fields are there depends on <c>status</c>.</summary>
+/// <summary>The HTTP response to an acquire. Which fields are present depends on <c>status</c>.</summary>
 public sealed class AcquireAnswer
 {
     /// <summary><c>granted</c>, <c>queued</c>, <c>busy</c>, <c>timedOut</c>, <c>ended</c> or
     /// <c>unavailable</c>.</summary>
     public required string Status { get; init; }
 
-    /// <summary>The lock, when granted.</summary>
+    /// <summary>The lock key, when granted.</summary>
     public string? Key { get; init; }
 
     /// <summary>The request's id, when granted or queued.</summary>
     public string? RequestId { get; init; }
 
-    /// <summary>The secret that proves the lease, when granted.</summary>
+    /// <summary>The secret lease id, needed to renew and release, when granted.</summary>
     public string? LeaseId { get; init; }
 
     /// <summary>The (first) fencing token, when granted.</summary>
     public long? Token { get; init; }
 
-    /// <summary>How many tokens, counting up from <c>token</c>, belong to the lease, when granted.</summary>
+    /// <summary>The number of consecutive fencing tokens reserved for the lease, starting at <c>token</c>, when
+    /// granted.</summary>
     public int? TokenBlock { get; init; }
 
-    /// <summary>The time to live that was asked for, when granted.</summary>
+    /// <summary>The requested TTL, when granted.</summary>
     public long? TtlMs { get; init; }
 
-    /// <summary>How much of the lease's time was left when the answer was written, when granted. Count it from before
-    /// the request was sent.</summary>
+    /// <summary>The lease's remaining validity when the response was written, when granted. Count it from before you
+    /// sent the request.</summary>
     public long? ValidMs { get; init; }
 
-    /// <summary>Whether the lease lasts its full time without being confirmed, when granted.</summary>
+    /// <summary>Whether the lease has its full TTL, when granted. If false, the grant is provisional and must be
+    /// confirmed.</summary>
     public bool? Confirmed { get; init; }
 
-    /// <summary>Not sent any more: a server does not let HTTP clients cache leases.</summary>
+    /// <summary>No longer sent: HTTP clients cannot cache leases.</summary>
     public long? KeepMs { get; init; }
 
-    /// <summary>The place in the queue, 1 for the next, when queued; when busy, the place that a waiting request would
+    /// <summary>The queue position, starting at 1, when queued. When busy, the position that a waiting request would
     /// have had.</summary>
     public int? Position { get; init; }
 
@@ -43,14 +45,15 @@ public sealed class AcquireAnswer
     /// <c>dropped</c>.</summary>
     public string? Reason { get; init; }
 
-    /// <summary>Why the outcome is unknown, for people, when <c>unavailable</c> and known; when <c>queued</c>, why no
-    /// client is granted the lock for now.</summary>
+    /// <summary>A human-readable explanation, if known: when <c>unavailable</c>, why the outcome is unknown; when
+    /// <c>queued</c>, why no client can currently be granted the lock.</summary>
     public string? Cause { get; init; }
 
-    /// <summary>Writes a reply other than <see cref="LockOutcome.Rejected"/>, which is problem details.</summary>
+    /// <summary>Converts an acquire reply to its HTTP representation. Not for <see cref="LockOutcome.Rejected"/>, which
+    /// is sent as problem details.</summary>
     /// <param name="reply">The reply.</param>
     /// <param name="request">The request's id.</param>
-    /// <param name="now">The time on the monotonic clock, to tell how much of the lease is left.</param>
+    /// <param name="now">The current monotonic time, used to compute the remaining validity.</param>
     public static AcquireAnswer Of(in AcquireReply reply, RequestId request, TimeSpan now) => reply.Outcome switch
     {
         LockOutcome.Granted => Granted(reply.Grant!, request, now),
@@ -67,8 +70,9 @@ public sealed class AcquireAnswer
         _ => new() { Status = WireStatus.Unavailable, Cause = reply.Cause },
     };
 
-    /// <summary>Reads a reply. What cannot be read is <see cref="LockOutcome.Unavailable"/>.</summary>
-    /// <param name="key">The lock that was asked for.</param>
+    /// <summary>Converts this HTTP response to an acquire reply. An unrecognized response becomes
+    /// <see cref="LockOutcome.Unavailable"/>.</summary>
+    /// <param name="key">The requested lock.</param>
     /// <param name="sent">The time on this process's monotonic clock before the request was sent.</param>
     public AcquireReply ToReply(LockKey key, TimeSpan sent) => Status switch
     {

@@ -2,15 +2,14 @@ using System.Text.Json.Serialization;
 
 namespace LockActors.Wire;
 
-/// <summary>The body of <c>POST /v1/locks/{key}/acquire</c>. Every field may be left out.</summary>
+/// <summary>The body of <c>POST /v1/locks/{key}/acquire</c>. Every field is optional.</summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed record AcquireBody
 {
-    /// <summary>The name of the caller, shown to people, at most 128 characters. Default: derived from
-    /// <c>requestId</c>.</summary>
+    /// <summary>The caller's display name, at most 128 characters. Default: derived from <c>requestId</c>.</summary>
     public string? Holder { get; init; }
 
-    /// <summary>The same as <c>holder</c>, under the name that it had first.</summary>
+    /// <summary>Obsolete. The former name of <c>holder</c>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWriting)]
     [Obsolete("Use Holder.")]
     public string? Owner
@@ -19,11 +18,12 @@ public sealed record AcquireBody
         init => Holder = value ?? Holder;
     }
 
-    /// <summary>A secret UUID that makes the lock re-entrant: a request of the scope that holds it is granted the same
-    /// lease. Default: none.</summary>
+    /// <summary>A secret UUID that makes the lock re-entrant: a request with the same scope as the holder is granted
+    /// the same lease. Default: none.</summary>
     public string? ReentrancyScope { get; init; }
 
-    /// <summary>A UUID that names this attempt; a retry carries the same. Default: the server makes one.</summary>
+    /// <summary>A UUID that serves as the idempotency key; a retry uses the same one. Default: the server generates
+    /// one.</summary>
     public string? RequestId { get; init; }
 
     /// <summary>How long the lease lasts unless it is renewed. Default: 30,000.</summary>
@@ -32,39 +32,39 @@ public sealed record AcquireBody
     /// <summary>How long to wait in the queue. Default: 0, do not wait.</summary>
     public long? WaitMs { get; init; }
 
-    /// <summary>How long a retried request has waited already. A server that lost its queue restores the order by
-    /// it. Default: 0.</summary>
+    /// <summary>How long a retried request has already waited. A server that lost its queue uses it to restore the
+    /// order. Default: 0.</summary>
     public long? WaitedMs { get; init; }
 
-    /// <summary>How long this one request may be held open. Default: the whole wait; longer than the server allows
-    /// (55,000 unless it is set otherwise) counts as that.</summary>
+    /// <summary>The long-poll timeout: how long this HTTP request may stay open. Default: the whole wait, capped at the
+    /// server's maximum (55,000 unless configured otherwise).</summary>
     public long? HoldMs { get; init; }
 
-    /// <summary>How the lease shares the lock. <c>exclusive</c>, the default, <c>shared</c>,
-    /// <c>upgradeable</c> or <c>semaphore</c>.</summary>
+    /// <summary>The lock mode. <c>exclusive</c>, the default, <c>shared</c>, <c>upgradeable</c> or
+    /// <c>semaphore</c>.</summary>
     public string? Mode { get; init; }
 
-    /// <summary>The lease id of an upgradeable lease that is to become exclusive; it is kept whatever comes of the
-    /// request. Default: none.</summary>
+    /// <summary>The id of an upgradeable lease to upgrade to exclusive. The caller keeps that lease whatever the
+    /// outcome. Default: none.</summary>
     public string? Raises { get; init; }
 
-    /// <summary>How many permits a semaphore has: 1 to 10,000, the same for all who use it at a time. Default: none,
+    /// <summary>The semaphore's total number of permits: 1 to 10,000, the same for all concurrent users. Default: none,
     /// for the other modes.</summary>
     public int? Limit { get; init; }
 
-    /// <summary>How many permits to take: 1 to <c>limit</c>, at most 100. Default: 1.</summary>
+    /// <summary>The number of semaphore permits to acquire: 1 to <c>limit</c>, at most 100. Default: 1.</summary>
     public int? Permits { get; init; }
 
-    /// <summary>How many fencing tokens the grant carries. Default: 1.</summary>
+    /// <summary>The number of fencing tokens to reserve. Default: 1.</summary>
     public int? TokenBlock { get; init; }
 
-    /// <summary>Whether the caller confirms by itself a grant that had to wait. Default: false.</summary>
+    /// <summary>Whether a grant that had to wait is provisional until the caller confirms it. Default: false.</summary>
     public bool? Confirm { get; init; }
 
     /// <summary>Accepted for clients of earlier releases, and ignored.</summary>
     public bool? Keep { get; init; }
 
-    /// <summary>Writes a request.</summary>
+    /// <summary>Converts a lock request to its HTTP representation.</summary>
     /// <param name="request">The request.</param>
     public static AcquireBody Of(LockRequest request)
     {
@@ -87,9 +87,9 @@ public sealed record AcquireBody
         };
     }
 
-    /// <summary>Reads a request; limits that only the service knows are left to it.</summary>
-    /// <param name="request">The request; to be used only when the answer is null.</param>
-    /// <returns>The field that cannot be read, or null.</returns>
+    /// <summary>Converts this body to a lock request. The service checks its own limits later.</summary>
+    /// <param name="request">The request; valid only if the method returns null.</param>
+    /// <returns>The invalid field, or null if all fields are valid.</returns>
     public LimitViolation? Read(out LockRequest request)
     {
         LimitViolation? violation = null;

@@ -6,10 +6,10 @@ using System.Text;
 
 namespace LockActors.Wire;
 
-/// <summary>What a server knows of an API key: its hash and what it may do, never the key itself. Written as one line
-/// of <c>name=value</c> words: <c>name=ci role=lock sha256=HEX prefix=team-a/</c>.</summary>
-/// <remarks>A key is 256 random bits, so no one can guess one from its hash, however fast the hash is. Slow hashes are
-/// for what people choose.</remarks>
+/// <summary>A server's record of an API key: its hash and permissions, never the key itself. Its string form is one
+/// line of <c>name=value</c> pairs: <c>name=ci role=lock sha256=HEX prefix=team-a/</c>.</summary>
+/// <remarks>A key is 256 random bits, so it cannot be guessed even from a fast hash. Slow hashes are only needed for
+/// passwords that people choose.</remarks>
 public sealed record ApiKeyEntry
 {
     /// <summary>How many prefixes one key may have: 16.</summary>
@@ -18,39 +18,40 @@ public sealed record ApiKeyEntry
     private const string SecretMark = "lak_";
     private const int SecretBytes = 32;
 
-    /// <summary>Those bytes in Base64, without what fills it up.</summary>
+    /// <summary>The length of those bytes in Base64, without padding.</summary>
     private const int SecretLetters = 43;
 
     private const int MaxNameLength = 64;
 
-    /// <summary>Who the key was given to, for logs; 1 to 64 visible characters of any script, blanks
-    /// included.</summary>
+    /// <summary>The name of the API key's owner, for logs; 1 to 64 visible characters of any script, including
+    /// spaces.</summary>
     public required string Name { get; init; }
 
-    /// <summary>What the key may do. Default: read.</summary>
+    /// <summary>The role that determines what the API key may do. Default: read.</summary>
     public ApiRole Role { get; init; }
 
     /// <summary>The SHA-256 hash of the key, 32 bytes.</summary>
     public ImmutableArray<byte> Hash { get; init; } = [];
 
-    /// <summary>The key sees and locks only what begins with one of these. Default: none, all locks.</summary>
+    /// <summary>Restricts the API key to locks whose keys start with one of these prefixes. Default: none, all
+    /// locks.</summary>
     public ImmutableArray<string> Prefixes { get; init; } = [];
 
-    /// <summary>How many locks may be held below its prefixes. Default: null, no limit.</summary>
+    /// <summary>The maximum number of locks held under the API key's prefixes. Default: null, no limit.</summary>
     public int? MaxLocks { get; init; }
 
-    /// <summary>How many requests may wait for locks below its prefixes. Default: null, no limit.</summary>
+    /// <summary>The maximum number of requests waiting under the API key's prefixes. Default: null, no limit.</summary>
     public int? MaxWaiters { get; init; }
 
-    /// <summary>The longest time to live that it may ask for. Default: null, that of the service.</summary>
+    /// <summary>The longest TTL that the API key may request. Default: null, the service's limit.</summary>
     public TimeSpan? MaxTtl { get; init; }
 
     /// <summary>Whether the server has a key of the same name with another role or other prefixes.</summary>
     internal bool HasAmbiguousName { get; init; }
 
-    /// <summary>Makes a new key and what a server keeps of it.</summary>
-    /// <param name="entry">What the key is to be allowed.</param>
-    /// <param name="secret">The key, which nothing else remembers.</param>
+    /// <summary>Generates a new API key, and returns the entry that a server stores for it.</summary>
+    /// <param name="entry">The name and permissions of the new key.</param>
+    /// <param name="secret">The API key. It is not stored anywhere, and cannot be recovered.</param>
     public static ApiKeyEntry Create(ApiKeyEntry entry, out string secret)
     {
         ArgumentNullException.ThrowIfNull(entry);
@@ -59,25 +60,24 @@ public sealed record ApiKeyEntry
         return entry with { Hash = [.. HashOf(secret)] };
     }
 
-    /// <summary>The hash by which a key is known.</summary>
-    /// <param name="secret">The key.</param>
+    /// <summary>Computes the SHA-256 hash that identifies an API key.</summary>
+    /// <param name="secret">The API key.</param>
     public static byte[] HashOf(string secret) => SHA256.HashData(Encoding.UTF8.GetBytes(secret));
 
-    /// <summary>Whether a text is an API key as <see cref="Create"/> makes them.</summary>
+    /// <summary>Whether a string has the format of the API keys that <see cref="Create"/> generates.</summary>
     internal static bool IsSecret(string text) =>
         text.Length == SecretMark.Length + SecretLetters && text.StartsWith(SecretMark, StringComparison.Ordinal)
         && text.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_');
 
-    /// <summary>Whether this is the entry of a key, in a time that does not depend on where the hashes
-    /// differ.</summary>
+    /// <summary>Compares an API key's hash with this entry in constant time.</summary>
     /// <param name="hash">The hash of the key.</param>
     public bool Matches(ReadOnlySpan<byte> hash) => CryptographicOperations.FixedTimeEquals(Hash.AsSpan(), hash);
 
-    /// <summary>Whether the key may know of a lock.</summary>
-    /// <param name="key">The lock.</param>
+    /// <summary>Whether this API key's prefixes allow access to a lock.</summary>
+    /// <param name="key">The lock key.</param>
     public bool Covers(LockKey key) => CoversText(key.Value);
 
-    /// <summary>The same for a key that is a text.</summary>
+    /// <summary>Whether this API key's prefixes allow access to a lock key given as a string.</summary>
     internal bool CoversText(string key)
     {
         foreach (var prefix in Prefixes)
@@ -91,10 +91,10 @@ public sealed record ApiKeyEntry
         return Prefixes.IsEmpty;
     }
 
-    /// <summary>Reads a line.</summary>
+    /// <summary>Tries to parse an entry from its one-line string form.</summary>
     /// <param name="line">The line.</param>
-    /// <param name="entry">The entry, when the answer is true.</param>
-    /// <param name="error">What is wrong, when the answer is false; without what the line holds.</param>
+    /// <param name="entry">The entry, if the method returns true.</param>
+    /// <param name="error">Why the line is invalid, if the method returns false. It does not quote the line.</param>
     public static bool TryParse(
         string? line, [NotNullWhen(true)] out ApiKeyEntry? entry, [NotNullWhen(false)] out string? error)
     {
@@ -135,7 +135,7 @@ public sealed record ApiKeyEntry
         return error is null;
     }
 
-    /// <summary>The line.</summary>
+    /// <summary>Formats the entry as one line of <c>name=value</c> pairs.</summary>
     public override string ToString()
     {
         var line = new StringBuilder($"name={Escape(Name, "%40", "@")} role={Role.ToString().ToLowerInvariant()}");

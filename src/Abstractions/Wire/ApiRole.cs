@@ -1,14 +1,14 @@
 namespace LockActors.Wire;
 
-/// <summary>What an API key may do. Each role may do what those before it may.</summary>
+/// <summary>The permission level of an API key. Each role includes the permissions of the roles before it.</summary>
 public enum ApiRole
 {
-    /// <summary>Look at locks.</summary>
+    /// <summary>May view locks.</summary>
     Read = 0,
 
-    /// <summary>Take, renew and release locks.</summary>
+    /// <summary>May acquire, renew and release locks.</summary>
     Lock = 1,
 
-    /// <summary>Revoke leases that others hold.</summary>
+    /// <summary>May revoke other clients' leases.</summary>
     Admin = 2,
 }

@@ -12,8 +12,8 @@ public sealed class BatchBody
     /// <summary>The calls, which run at the same time. Required. 1 to 100.</summary>
     public IReadOnlyList<BatchCall>? Calls { get; init; }
 
-    /// <summary>Checks that there are calls, and not too many.</summary>
-    /// <returns>The field that is wrong, or null.</returns>
+    /// <summary>Validates the number of calls, and that each is either an acquire or a release.</summary>
+    /// <returns>The invalid field, or null if all fields are valid.</returns>
     public LimitViolation? Check()
     {
         if (Calls is null || Calls.Count is 0 or > MaxCount)

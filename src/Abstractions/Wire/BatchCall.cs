@@ -6,11 +6,11 @@ namespace LockActors.Wire;
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed class BatchCall
 {
-    /// <summary>The lock. Required.</summary>
+    /// <summary>The lock key. Required.</summary>
     public string? Key { get; init; }
 
-    /// <summary>The body of an acquire. It is not held open: one that has to wait is answered as queued, and keeps its
-    /// place when it is sent again by itself.</summary>
+    /// <summary>The body of an acquire. It does not long-poll: a request that must wait is answered as queued, and
+    /// keeps its position if it is then repeated as a single request.</summary>
     public AcquireBody? Acquire { get; init; }
 
     /// <summary>The body of a release.</summary>

@@ -1,12 +1,12 @@
 namespace LockActors.Wire;
 
-/// <summary>The answer to a cancel.</summary>
+/// <summary>The HTTP response to a cancellation.</summary>
 public sealed record CancelAnswer
 {
     /// <summary><c>cancelled</c>, <c>unknown</c> or <c>unavailable</c>.</summary>
     public required string Status { get; init; }
 
-    /// <summary>Writes an outcome.</summary>
+    /// <summary>Converts a cancellation outcome to its HTTP representation.</summary>
     /// <param name="outcome">The outcome.</param>
     public static CancelAnswer Of(CancelOutcome outcome) => new()
     {
@@ -18,7 +18,8 @@ public sealed record CancelAnswer
         },
     };
 
-    /// <summary>Reads an outcome. What cannot be read is <see cref="CancelOutcome.Unavailable"/>.</summary>
+    /// <summary>Converts this HTTP response to an outcome. An unrecognized status becomes
+    /// <see cref="CancelOutcome.Unavailable"/>.</summary>
     public CancelOutcome ToOutcome() => Status switch
     {
         WireStatus.Cancelled => CancelOutcome.Cancelled,

@@ -6,11 +6,11 @@ namespace LockActors.Wire;
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed record CancelBody
 {
-    /// <summary>The id of the request to undo. Required.</summary>
+    /// <summary>The id of the request to cancel. Required.</summary>
     public string? RequestId { get; init; }
 
-    /// <summary>Reads the field.</summary>
-    /// <param name="request">The request, when the answer is null.</param>
-    /// <returns>The field that cannot be read, or null.</returns>
+    /// <summary>Parses and validates the request id.</summary>
+    /// <param name="request">The request, if the method returns null.</param>
+    /// <returns>The invalid field, or null if all fields are valid.</returns>
     public LimitViolation? Read(out RequestId request) => WireLease.Read(RequestId, out request);
 }

@@ -6,11 +6,11 @@ namespace LockActors.Wire;
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed class ConfirmBody
 {
-    /// <summary>The secret that proves the lease. Required.</summary>
+    /// <summary>The secret lease id. Required.</summary>
     public string? LeaseId { get; init; }
 
-    /// <summary>Reads the field.</summary>
-    /// <param name="lease">The lease, when the answer is null.</param>
-    /// <returns>The field that cannot be read, or null.</returns>
+    /// <summary>Parses and validates the lease id.</summary>
+    /// <param name="lease">The lease, if the method returns null.</param>
+    /// <returns>The invalid field, or null if all fields are valid.</returns>
     public LimitViolation? Read(out LeaseId lease) => WireLease.Read(LeaseId, out lease);
 }

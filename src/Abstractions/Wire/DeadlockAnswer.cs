@@ -1,21 +1,21 @@
 namespace LockActors.Wire;
 
-/// <summary>The answer to <c>POST /v1/locks/{key}/deadlock</c>.</summary>
+/// <summary>The response to <c>POST /v1/locks/{key}/deadlock</c>.</summary>
 public sealed record DeadlockAnswer
 {
-    /// <summary>The locks of a deadlock that ends when this request is cancelled, the one that it waits for first;
-    /// empty when there is nothing to do. Locks that the API key may not see are left out.</summary>
+    /// <summary>The deadlock cycle that cancelling this request would break, starting with the awaited lock; empty if
+    /// the request should keep waiting. Locks that the API key may not see are omitted.</summary>
     public required IReadOnlyList<DeadlockItem> Locks { get; init; }
 
-    /// <summary>Writes the locks.</summary>
+    /// <summary>Converts a deadlock cycle to its HTTP representation.</summary>
     /// <param name="cycle">The locks.</param>
     public static DeadlockAnswer Of(IEnumerable<DeadlockLink> cycle) => new()
     {
         Locks = [.. cycle.Select(static link => new DeadlockItem { Key = link.Key.Value, Holder = link.Holder })],
     };
 
-    /// <summary>Reads the locks.</summary>
-    /// <exception cref="ArgumentException">A key is none.</exception>
+    /// <summary>Converts this HTTP response to a deadlock cycle.</summary>
+    /// <exception cref="ArgumentException">A key is invalid.</exception>
     public IReadOnlyList<DeadlockLink> ToCycle() =>
         [.. Locks.Select(static item => new DeadlockLink(LockKey.Parse(item.Key), item.Holder))];
 }

@@ -9,17 +9,18 @@ public sealed class DeadlockBody
     /// <summary>The id of the request that waits for the lock. Required.</summary>
     public string? RequestId { get; init; }
 
-    /// <summary>When the caller first asked for the lock, by its own clock; the same each time. Required.</summary>
+    /// <summary>When the caller first requested the lock, by its own clock; the same in every query for a request.
+    /// Required.</summary>
     public DateTimeOffset? AskedAt { get; init; }
 
-    /// <summary>How long the locks remember that their holder waits: until the next query, and a while more. Default:
-    /// 30,000, which is the most.</summary>
+    /// <summary>How long the held locks remember that their holder is waiting. It should exceed the time until the next
+    /// query. Default: 30,000, which is the maximum.</summary>
     public long? RememberMs { get; init; }
 
-    /// <summary>The leases that the caller holds meanwhile. Required; at most 64.</summary>
+    /// <summary>The leases that the caller holds while it waits. Required; at most 64.</summary>
     public IReadOnlyList<HeldItem>? Held { get; init; }
 
-    /// <summary>Writes a query.</summary>
+    /// <summary>Converts a deadlock query to its HTTP representation.</summary>
     /// <param name="query">The query.</param>
     public static DeadlockBody Of(DeadlockQuery query)
     {
@@ -33,9 +34,9 @@ public sealed class DeadlockBody
         };
     }
 
-    /// <summary>Reads the fields.</summary>
-    /// <param name="query">The query, when the answer is null.</param>
-    /// <returns>The field that cannot be read, or null.</returns>
+    /// <summary>Validates this body and converts it to a deadlock query.</summary>
+    /// <param name="query">The query, if the method returns null.</param>
+    /// <returns>The invalid field, or null if all fields are valid.</returns>
     public LimitViolation? Read(out DeadlockQuery query)
     {
         var violation = WireLease.Read(RequestId, out RequestId request);

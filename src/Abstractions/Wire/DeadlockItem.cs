@@ -1,10 +1,10 @@
 namespace LockActors.Wire;
 
-/// <summary>One lock of a deadlock. Its holder waits for the next one, and the holder of the last one for the
-/// first.</summary>
+/// <summary>One lock in a deadlock cycle. Its holder waits for the next lock in the cycle; the last holder waits for
+/// the first lock.</summary>
 public sealed record DeadlockItem
 {
-    /// <summary>The lock.</summary>
+    /// <summary>The lock key.</summary>
     public required string Key { get; init; }
 
     /// <summary>The name of its holder.</summary>

@@ -6,10 +6,10 @@ namespace LockActors.Wire;
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed class HeldItem
 {
-    /// <summary>The lock. Required.</summary>
+    /// <summary>The lock key. Required.</summary>
     public string? Key { get; init; }
 
-    /// <summary>The secret that proves the lease. Required.</summary>
+    /// <summary>The secret lease id. Required.</summary>
     public string? LeaseId { get; init; }
 
     internal static HeldItem Of(HeldLock held) => new() { Key = held.Key.Value, LeaseId = held.Lease.Reveal() };

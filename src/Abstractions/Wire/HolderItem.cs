@@ -1,12 +1,12 @@
 namespace LockActors.Wire;
 
-/// <summary>Who holds a lock, in answers of the HTTP API. Without the lease id, which is a secret.</summary>
+/// <summary>A lock's holder in HTTP responses. It does not contain the secret lease id.</summary>
 public sealed record HolderItem
 {
-    /// <summary>The name that the holder gave, or a text made of its request id. Always there.</summary>
+    /// <summary>The holder's name, or a name derived from its request id. Always there.</summary>
     public string Name { get; init; } = "";
 
-    /// <summary>The same as <c>name</c>, under the name that it had first. Always there.</summary>
+    /// <summary>Obsolete. The former name of <c>name</c>. Always there.</summary>
     [Obsolete("Use Name.")]
     public string Owner
     {
@@ -14,25 +14,24 @@ public sealed record HolderItem
         init => Name = value ?? Name;
     }
 
-    /// <summary>The (first) fencing token of the lease.</summary>
+    /// <summary>The fencing token of the lease; the first one if it has a block of tokens.</summary>
     public long Token { get; init; }
 
-    /// <summary>How the lease shares the lock: <c>exclusive</c>, <c>shared</c>, <c>upgradeable</c> or
-    /// <c>semaphore</c>.</summary>
+    /// <summary>The lock mode: <c>exclusive</c>, <c>shared</c>, <c>upgradeable</c> or <c>semaphore</c>.</summary>
     public string Mode { get; init; } = "exclusive";
 
-    /// <summary>How many permits of a semaphore it has; left out for the other modes.</summary>
+    /// <summary>The number of semaphore permits held; omitted for the other modes.</summary>
     public int? Permits { get; init; }
 
-    /// <summary>True when its client keeps the lease until others want the lock: then it is in use, or idle. Left out
-    /// otherwise.</summary>
+    /// <summary>True if the client caches the lease until another client requests the lock; a cached lease may be in
+    /// use or idle. Omitted otherwise.</summary>
     public bool? Kept { get; init; }
 
-    /// <summary>The locks that the holder has waited for since 250 ms or more, while it holds this one; left out when
-    /// it waits for none.</summary>
+    /// <summary>The other locks that this holder has been waiting for, for at least 250 ms; omitted if there are
+    /// none.</summary>
     public IReadOnlyList<string>? WaitsFor { get; init; }
 
-    /// <summary>How many times its re-entrancy scope holds the lock.</summary>
+    /// <summary>The number of re-entrant holds on the lease.</summary>
     public int HoldCount { get; init; } = 1;
 
     /// <summary>The time to live of the lease.</summary>
@@ -44,14 +43,16 @@ public sealed record HolderItem
     /// <summary>The time until the lease expires unless it is renewed.</summary>
     public long ExpiresInMs { get; init; }
 
-    /// <summary>How long ago the lease was renewed last; as long as <c>heldForMs</c> where it never was. Null until
+    /// <summary>The time since the last renewal; equal to <c>heldForMs</c> if the lease was never renewed. Null until
     /// the grant is confirmed.</summary>
     public long? SinceRenewalMs { get; init; }
 
-    /// <summary>False while a pushed grant waits for its confirmation.</summary>
+    /// <summary>False while the grant is provisional: it was pushed to a waiter, which has not confirmed it
+    /// yet.</summary>
     public bool Confirmed { get; init; } = true;
 
-    /// <summary>The name of the API key that asked for the lock over HTTP, for readers of all locks.</summary>
+    /// <summary>The name of the API key that requested the lock over HTTP. Only sent to callers that may read all
+    /// locks.</summary>
     public string? ApiKeyName { get; init; }
 
     internal static HolderItem Of(HolderSnapshot holder) => new()
@@ -87,7 +88,8 @@ public sealed record HolderItem
         Confirmed = Confirmed,
     };
 
-    /// <summary>Each renewal gives the lease its whole time anew, so what has gone of it tells when that was.</summary>
+    /// <summary>Each renewal resets the lease to its full TTL, so the elapsed part of the TTL is the time since the
+    /// last renewal.</summary>
     private static TimeSpan SinceRenewal(HolderSnapshot holder)
     {
         var gone = Drift.GrantorDeadline(TimeSpan.Zero, holder.Ttl) - holder.ExpiresIn;

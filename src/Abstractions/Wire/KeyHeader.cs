@@ -1,13 +1,13 @@
 namespace LockActors.Wire;
 
-/// <summary>The header that says which lock a request means. The path says so too, but proxies undo its escapes and
+/// <summary>The header that repeats a request's lock key. The path contains the key too, but proxies may unescape it or
 /// merge its slashes.</summary>
 internal static class KeyHeader
 {
-    /// <summary>Its name. Its value is the key, percent-encoded.</summary>
+    /// <summary>The header's name. Its value is the percent-encoded key.</summary>
     public const string Name = "X-LockActors-Key";
 
-    /// <summary>What is wrong when another key arrived than was sent.</summary>
+    /// <summary>The error for a key that was altered in transit.</summary>
     public static LimitViolation Changed(string sent, string arrived) =>
         new("key", $"a proxy changed the key from '{sent}' to '{arrived}'; it must forward the path unchanged.");
 }

@@ -1,12 +1,12 @@
 namespace LockActors.Wire;
 
-/// <summary>The answer to <c>POST /v1/locks/{key}/let-expire</c>.</summary>
+/// <summary>The response to <c>POST /v1/locks/{key}/let-expire</c>.</summary>
 public sealed record LetExpireAnswer
 {
     /// <summary><c>noted</c>, <c>notHeld</c>, <c>unsupported</c> or <c>unavailable</c>.</summary>
     public required string Status { get; init; }
 
-    /// <summary>Writes an outcome.</summary>
+    /// <summary>Converts a let-expire outcome to its HTTP representation.</summary>
     /// <param name="outcome">The outcome.</param>
     public static LetExpireAnswer Of(LetExpireOutcome outcome) => new()
     {
@@ -19,7 +19,8 @@ public sealed record LetExpireAnswer
         },
     };
 
-    /// <summary>Reads an outcome. What cannot be read is <see cref="LetExpireOutcome.Unavailable"/>.</summary>
+    /// <summary>Converts this HTTP response to an outcome. An unrecognized status becomes
+    /// <see cref="LetExpireOutcome.Unavailable"/>.</summary>
     public LetExpireOutcome ToOutcome() => Status switch
     {
         WireStatus.Noted => LetExpireOutcome.Noted,

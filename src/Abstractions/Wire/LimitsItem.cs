@@ -1,34 +1,33 @@
 namespace LockActors.Wire;
 
-/// <summary>The limits of a lock service, in answers of the HTTP API. <see cref="LockLimits"/> says what each
-/// means.</summary>
+/// <summary>The limits of a lock service in HTTP responses. <see cref="LockLimits"/> describes each of them.</summary>
 public sealed record LimitsItem
 {
-    /// <summary>The shortest time to live.</summary>
+    /// <summary>The shortest TTL that a request may ask for.</summary>
     public long MinTtlMs { get; init; }
 
-    /// <summary>The longest time to live.</summary>
+    /// <summary>The longest TTL that a request may ask for.</summary>
     public long MaxTtlMs { get; init; }
 
     /// <summary>How many requests may wait for one lock.</summary>
     public int MaxWaiters { get; init; }
 
-    /// <summary>How many times one re-entrancy scope may hold a lock at once.</summary>
+    /// <summary>The maximum number of re-entrant holds on one lease.</summary>
     public int MaxHolds { get; init; }
 
-    /// <summary>The largest block of fencing tokens.</summary>
+    /// <summary>The maximum number of fencing tokens that one grant may reserve.</summary>
     public int MaxTokenBlock { get; init; }
 
-    /// <summary>How long a grant that was pushed to a waiter holds until it is confirmed.</summary>
+    /// <summary>How long a waiter has to confirm a grant that was pushed to it.</summary>
     public long ConfirmWindowMs { get; init; }
 
-    /// <summary>How long a waiter that is not connected keeps its place.</summary>
+    /// <summary>How long a disconnected waiter keeps its queue position.</summary>
     public long LivenessWindowMs { get; init; }
 
-    /// <summary>The pause before the next grant when a holder expired.</summary>
+    /// <summary>The delay before the next grant after a lease expired without being released.</summary>
     public long LockDelayMs { get; init; }
 
-    /// <summary>Writes limits.</summary>
+    /// <summary>Converts limits to their HTTP representation.</summary>
     /// <param name="limits">The limits.</param>
     public static LimitsItem Of(LockLimits limits)
     {

@@ -1,53 +1,52 @@
 namespace LockActors.Wire;
 
-/// <summary>One lock at one moment: the answer to <c>GET /v1/locks/{key}</c>, and an entry of a list.</summary>
+/// <summary>A snapshot of one lock: the response to <c>GET /v1/locks/{key}</c>, and an entry of a list.</summary>
 public sealed record LockItem
 {
-    /// <summary>The lock.</summary>
+    /// <summary>The lock key.</summary>
     public required string Key { get; init; }
 
-    /// <summary>What the lock is doing: <c>free</c>, <c>held</c>, <c>granting</c>, <c>heldOutside</c>,
+    /// <summary>The state of the lock: <c>free</c>, <c>held</c>, <c>granting</c>, <c>heldOutside</c>,
     /// <c>heldOverlong</c> or <c>paused</c>.</summary>
     public required string State { get; init; }
 
     /// <summary>The holder, when held.</summary>
     public HolderItem? Holder { get; init; }
 
-    /// <summary>How many hold the lock, when several do.</summary>
+    /// <summary>The number of holders, if there are several.</summary>
     public int? HolderCount { get; init; }
 
-    /// <summary>All who hold the lock, when several do; the first one is <c>holder</c>. Left out otherwise, and of
+    /// <summary>All holders, if there are several; the first one is <c>holder</c>. Omitted otherwise, and in
     /// lists.</summary>
     public IReadOnlyList<HolderItem>? Holders { get; init; }
 
-    /// <summary>For how much longer a client outside this service holds the lock; left out of lists without
-    /// <c>includeStore</c>, when none does, and when it never ends by itself.</summary>
+    /// <summary>The remaining time for which a client outside this service holds the lock. Omitted if there is no such
+    /// client, if its key never expires, and in lists without <c>includeStore</c>.</summary>
     public long? HeldOutsideForMs { get; init; }
 
-    /// <summary>True if another process granted the lease, and this service knows it only from the lease store. Left
-    /// out otherwise.</summary>
+    /// <summary>True if another process granted the lease, and this service knows it only from the lease store. Omitted
+    /// otherwise.</summary>
     public bool? HeldElsewhere { get; init; }
 
     /// <summary>How many other processes wait in the lease store's wait queue; each counts once in <c>waiterCount</c>.
-    /// Left out without <c>includeStore</c>, and when none waits.</summary>
+    /// Omitted without <c>includeStore</c>, and when none waits.</summary>
     public int? WaitingProcesses { get; init; }
 
-    /// <summary>The process that keeps the lock, by its address in <c>GET /v1/cluster</c>; left out when that is not
-    /// known.</summary>
+    /// <summary>The address of the process that hosts the lock, as in <c>GET /v1/cluster</c>; omitted if
+    /// unknown.</summary>
     public string? Member { get; init; }
 
-    /// <summary>How many requests wait; may be more than <c>waiters</c> shows.</summary>
+    /// <summary>The number of waiting requests, which may exceed the length of <c>waiters</c>.</summary>
     public int WaiterCount { get; init; }
 
-    /// <summary>The longest that a waiting request has waited so far; left out when none waits.</summary>
+    /// <summary>The longest time that any current waiter has waited; omitted if there are no waiters.</summary>
     public long? LongestWaitMs { get; init; }
 
-    /// <summary>The waiters in the order of their turn; left out of lists, but for the
-    /// ones whom the query asks for.</summary>
+    /// <summary>The waiters in queue order. In lists, only the waiters that match the query's waiter filter.</summary>
     public IReadOnlyList<WaiterItem>? Waiters { get; init; }
 
-    /// <summary>Writes a lock.</summary>
-    /// <param name="snapshot">The lock.</param>
+    /// <summary>Converts a lock snapshot to its HTTP representation.</summary>
+    /// <param name="snapshot">The snapshot.</param>
     public static LockItem Of(LockSnapshot snapshot)
     {
         ArgumentNullException.ThrowIfNull(snapshot);
@@ -70,8 +69,8 @@ public sealed record LockItem
         };
     }
 
-    /// <summary>Reads a lock.</summary>
-    /// <exception cref="ArgumentException">The key is none.</exception>
+    /// <summary>Converts this HTTP representation to a lock snapshot.</summary>
+    /// <exception cref="ArgumentException">The key is invalid.</exception>
     public LockSnapshot ToSnapshot() => new()
     {
         Key = LockKey.Parse(Key),

@@ -1,22 +1,21 @@
 namespace LockActors.Wire;
 
-/// <summary>The answer to <c>GET /v1/locks</c>: a page of the locks in use, in ordinal order of their keys.</summary>
+/// <summary>The response to <c>GET /v1/locks</c>: a page of the locks in use, in ordinal order of their keys.</summary>
 public sealed record LockItemPage
 {
     /// <summary>The locks, without their waiters.</summary>
     public required IReadOnlyList<LockItem> Locks { get; init; }
 
-    /// <summary>What to give as <c>after</c> for the next page; left out on the last one.</summary>
+    /// <summary>The value of <c>after</c> for the next page; omitted on the last page.</summary>
     public string? Next { get; init; }
 
-    /// <summary>The members of the service that did not answer, whose locks are missing here; left out when all
-    /// did.</summary>
+    /// <summary>The members that did not respond, whose locks are missing; omitted if all responded.</summary>
     public IReadOnlyList<string>? Unreachable { get; init; }
 
-    /// <summary>How many locks the query found on all pages, if it asked to count them.</summary>
+    /// <summary>The number of matching locks on all pages, if the query asked for a count.</summary>
     public int? Total { get; init; }
 
-    /// <summary>Why locks of other processes are missing although <c>includeStore</c> asked for them; left out if the
+    /// <summary>Why locks of other processes are missing although <c>includeStore</c> asked for them; omitted if the
     /// whole store was read.</summary>
     public string? StoreProblem { get; init; }
 
@@ -24,7 +23,7 @@ public sealed record LockItemPage
     /// processes took since then may be missing.</summary>
     public long? StoreScanAgeMs { get; init; }
 
-    /// <summary>Writes a page.</summary>
+    /// <summary>Converts a page of locks to its HTTP representation.</summary>
     /// <param name="page">The page.</param>
     public static LockItemPage Of(LockPage page)
     {
@@ -40,8 +39,8 @@ public sealed record LockItemPage
         };
     }
 
-    /// <summary>Reads a page.</summary>
-    /// <exception cref="ArgumentException">A key is none.</exception>
+    /// <summary>Converts this HTTP response to a page of locks.</summary>
+    /// <exception cref="ArgumentException">A key is invalid.</exception>
     public LockPage ToPage() => new([.. Locks.Select(item => item.ToSnapshot())], Next, Unreachable ?? [])
     {
         Total = Total,

@@ -2,57 +2,58 @@ using LockActors.Monitoring;
 
 namespace LockActors.Wire;
 
-/// <summary>The answer to <c>GET /v1/overview</c>. For an API key with prefixes it counts only the locks below them;
-/// what is counted for the whole service alone is missing then.</summary>
+/// <summary>The response to <c>GET /v1/overview</c>. For an API key with prefixes, it counts only the locks under those
+/// prefixes, and omits the statistics that exist only for the whole service.</summary>
 public sealed record OverviewAnswer
 {
-    /// <summary>When this was so, by the wall clock of the process that was asked.</summary>
+    /// <summary>When the statistics were collected, by the wall clock of the responding process.</summary>
     public required DateTimeOffset At { get; init; }
 
-    /// <summary>The prefixes that the counts are limited to; null when they are of all locks.</summary>
+    /// <summary>The prefixes that the counts are limited to; null if they cover all locks.</summary>
     public IReadOnlyList<string>? Prefixes { get; init; }
 
-    /// <summary>The locks that are held.</summary>
+    /// <summary>The number of held locks.</summary>
     public required int Held { get; init; }
 
-    /// <summary>The requests that wait.</summary>
+    /// <summary>The number of waiting requests.</summary>
     public required int Waiting { get; init; }
 
-    /// <summary>The locks that have waiters.</summary>
+    /// <summary>The number of locks that have waiters.</summary>
     public required int Contended { get; init; }
 
-    /// <summary>Since when grants and losses are counted: the start of the process that has run longest. Null for a key
+    /// <summary>When counting of grants and losses began: the start time of the longest-running process. Null for a key
     /// with prefixes.</summary>
     public DateTimeOffset? Since { get; init; }
 
-    /// <summary>Grants a second, over the last 10 s. Null for a key with prefixes.</summary>
+    /// <summary>Grants per second over the last 10 s. Null for a key with prefixes.</summary>
     public double? GrantsPerSecond { get; init; }
 
-    /// <summary>All grants. Null for a key with prefixes.</summary>
+    /// <summary>The total number of grants. Null for a key with prefixes.</summary>
     public long? Grants { get; init; }
 
-    /// <summary>How long requests waited that were granted in the last 5 to 6 minutes. Null for a key with
+    /// <summary>The wait times of the requests granted in the last 5 to 6 minutes. Null for a key with
     /// prefixes.</summary>
     public DurationSummary? Wait { get; init; }
 
-    /// <summary>How long leases were held that were released in the last 5 to 6 minutes. Null for a key with
+    /// <summary>The hold times of the leases released in the last 5 to 6 minutes. Null for a key with
     /// prefixes.</summary>
     public DurationSummary? Hold { get; init; }
 
-    /// <summary>Leases that ended against their holder's will. Null for a key with prefixes.</summary>
+    /// <summary>Counts of the leases that ended without being released. Null for a key with prefixes.</summary>
     public LossCounts? Losses { get; init; }
 
-    /// <summary>Requests that ended without the lock. Null for a key with prefixes.</summary>
+    /// <summary>Counts of the requests that ended without acquiring the lock. Null for a key with prefixes.</summary>
     public FailureCounts? Failures { get; init; }
 
-    /// <summary>The last 5 minutes in steps of 5 s, the oldest first. Null for a key with prefixes.</summary>
+    /// <summary>A time series of the last 5 minutes in intervals of 5 s, oldest first. Null for a key with
+    /// prefixes.</summary>
     public IReadOnlyList<OverviewPoint>? Points { get; init; }
 
-    /// <summary>The members of the service that did not answer, whose numbers are missing; null when all did.</summary>
+    /// <summary>The members that did not respond and are missing from the statistics; null if all responded.</summary>
     public IReadOnlyList<string>? Unreachable { get; init; }
 
-    /// <summary>What is said of all locks.</summary>
-    /// <param name="overview">What the monitor says.</param>
+    /// <summary>Converts the statistics of the whole service to their HTTP representation.</summary>
+    /// <param name="overview">The statistics.</param>
     public static OverviewAnswer Of(LockOverview overview)
     {
         ArgumentNullException.ThrowIfNull(overview);

@@ -3,7 +3,8 @@ using LockActors.Monitoring;
 
 namespace LockActors.Wire;
 
-/// <summary>How the overview is written as JSON: as what a monitor says, with times in milliseconds.</summary>
+/// <summary>The JSON serialization of the overview. Like other monitoring data, it has durations in
+/// milliseconds.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,

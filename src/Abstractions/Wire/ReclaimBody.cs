@@ -2,29 +2,29 @@ using System.Text.Json.Serialization;
 
 namespace LockActors.Wire;
 
-/// <summary>The body of <c>POST /v1/locks/{key}/reclaim</c>, by which clients of the first release renew a lease that a
-/// crash may have made the service forget.</summary>
+/// <summary>The body of <c>POST /v1/locks/{key}/reclaim</c>, which clients of the first release use to renew a lease
+/// after a crash of the service.</summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed record ReclaimBody
 {
-    /// <summary>The secret that proves the lease. Required.</summary>
+    /// <summary>The secret lease id. Required.</summary>
     public string? LeaseId { get; init; }
 
-    /// <summary>The new time to live, from now on. Default: 30,000.</summary>
+    /// <summary>The new TTL, counted from now. Default: 30,000.</summary>
     public long? TtlMs { get; init; }
 
-    /// <summary>Not needed: the lease id is proof enough.</summary>
+    /// <summary>Ignored: the lease id is sufficient.</summary>
     public long? Token { get; init; }
 
-    /// <summary>Not needed.</summary>
+    /// <summary>Accepted for clients of the first release, and ignored.</summary>
     public int? TokenBlock { get; init; }
 
-    /// <summary>Not needed.</summary>
+    /// <summary>Accepted for clients of the first release, and ignored.</summary>
     public string? RequestId { get; init; }
 
-    /// <summary>Not needed.</summary>
+    /// <summary>Accepted for clients of the first release, and ignored.</summary>
     public string? Owner { get; init; }
 
-    /// <summary>The renewal that this is.</summary>
+    /// <summary>Converts this body to the equivalent renewal.</summary>
     internal RenewBody ToRenewal() => new() { LeaseId = LeaseId, TtlMs = TtlMs };
 }

@@ -1,18 +1,18 @@
 namespace LockActors.Wire;
 
-/// <summary>The answer to a release.</summary>
+/// <summary>The HTTP response to a release.</summary>
 public sealed record ReleaseAnswer
 {
     /// <summary><c>released</c>, <c>notHeld</c> or <c>unavailable</c>.</summary>
     public required string Status { get; init; }
 
-    /// <summary>How many holds of its re-entrancy scope remain, when released; at 0 the lock is free.</summary>
+    /// <summary>The number of re-entrant holds that remain, when released; the lock is free at 0.</summary>
     public int? HoldsLeft { get; init; }
 
     /// <summary>How the lease ended, when not held and known.</summary>
     public string? Reason { get; init; }
 
-    /// <summary>Writes a reply.</summary>
+    /// <summary>Converts a release reply to its HTTP representation.</summary>
     /// <param name="reply">The reply.</param>
     public static ReleaseAnswer Of(in ReleaseReply reply) => reply.Outcome switch
     {
@@ -21,7 +21,8 @@ public sealed record ReleaseAnswer
         _ => new() { Status = WireStatus.Unavailable },
     };
 
-    /// <summary>Reads a reply. What cannot be read is <see cref="ReleaseOutcome.Unavailable"/>.</summary>
+    /// <summary>Converts this HTTP response to a release reply. An unrecognized status becomes
+    /// <see cref="ReleaseOutcome.Unavailable"/>.</summary>
     public ReleaseReply ToReply() => Status switch
     {
         WireStatus.Released => new(ReleaseOutcome.Released, HoldsLeft: HoldsLeft ?? 0),

@@ -6,17 +6,17 @@ namespace LockActors.Wire;
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed class ReleaseBody
 {
-    /// <summary>The secret that proves the lease. Required.</summary>
+    /// <summary>The secret lease id. Required.</summary>
     public string? LeaseId { get; init; }
 
-    /// <summary>The id of the request whose hold is released, which makes the release safe to repeat. Default: the
-    /// newest hold.</summary>
+    /// <summary>The id of the request whose hold to release, which makes the release idempotent. Default: the newest
+    /// hold.</summary>
     public string? RequestId { get; init; }
 
-    /// <summary>Reads the fields.</summary>
-    /// <param name="lease">The lease, when the answer is null.</param>
+    /// <summary>Parses and validates the lease id and the optional request id.</summary>
+    /// <param name="lease">The lease, if the method returns null.</param>
     /// <param name="hold">The request whose hold ends, if one was named.</param>
-    /// <returns>The field that cannot be read, or null.</returns>
+    /// <returns>The invalid field, or null if all fields are valid.</returns>
     public LimitViolation? Read(out LeaseId lease, out RequestId? hold)
     {
         hold = null;

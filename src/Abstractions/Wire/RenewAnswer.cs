@@ -1,31 +1,31 @@
 namespace LockActors.Wire;
 
-/// <summary>The answer to a renewal or a confirmation.</summary>
+/// <summary>The HTTP response to a renewal or a confirmation.</summary>
 public sealed record RenewAnswer
 {
-    /// <summary><c>renewed</c>, <c>lost</c> or <c>unavailable</c>; <c>rejected</c> only among many.</summary>
+    /// <summary><c>renewed</c>, <c>lost</c> or <c>unavailable</c>; <c>rejected</c> only in a batch renewal.</summary>
     public required string Status { get; init; }
 
-    /// <summary>How much of the lease's time was left when the answer was written, when renewed. Count it from before
-    /// the request was sent.</summary>
+    /// <summary>The lease's remaining validity when the response was written, when renewed. Count it from before you
+    /// sent the request.</summary>
     public long? ValidMs { get; init; }
 
     /// <summary>How the lease ended, when lost and known.</summary>
     public string? Reason { get; init; }
 
-    /// <summary>The field that breaks a limit, when rejected.</summary>
+    /// <summary>The request field that violates a limit, when rejected.</summary>
     public string? Field { get; init; }
 
     /// <summary>What is wrong with the field, when rejected.</summary>
     public string? Detail { get; init; }
 
-    /// <summary>Why the outcome is unknown, for people, when <c>unavailable</c> and known.</summary>
+    /// <summary>A human-readable explanation, when <c>unavailable</c> and the cause is known.</summary>
     public string? Cause { get; init; }
 
-    /// <summary>Writes a reply. <see cref="RenewOutcome.Rejected"/> is problem details where it is the only
-    /// answer.</summary>
+    /// <summary>Converts a renewal reply to its HTTP representation. Outside a batch,
+    /// <see cref="RenewOutcome.Rejected"/> is sent as problem details instead.</summary>
     /// <param name="reply">The reply.</param>
-    /// <param name="now">The time on the monotonic clock, to tell how much of the lease is left.</param>
+    /// <param name="now">The current monotonic time, used to compute the remaining validity.</param>
     public static RenewAnswer Of(in RenewReply reply, TimeSpan now) => reply.Outcome switch
     {
         RenewOutcome.Renewed => new()
@@ -43,7 +43,8 @@ public sealed record RenewAnswer
         _ => new() { Status = WireStatus.Unavailable, Cause = reply.Cause },
     };
 
-    /// <summary>Reads a reply. What cannot be read is <see cref="RenewOutcome.Unavailable"/>.</summary>
+    /// <summary>Converts this HTTP response to a renewal reply. An unrecognized response becomes
+    /// <see cref="RenewOutcome.Unavailable"/>.</summary>
     /// <param name="sent">The time on this process's monotonic clock before the request was sent.</param>
     public RenewReply ToReply(TimeSpan sent) => Status switch
     {

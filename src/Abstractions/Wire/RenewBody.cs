@@ -6,16 +6,16 @@ namespace LockActors.Wire;
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed class RenewBody
 {
-    /// <summary>The secret that proves the lease. Required.</summary>
+    /// <summary>The secret lease id. Required.</summary>
     public string? LeaseId { get; init; }
 
-    /// <summary>The new time to live, from now on. Default: 30,000.</summary>
+    /// <summary>The new TTL, counted from now. Default: 30,000.</summary>
     public long? TtlMs { get; init; }
 
-    /// <summary>Reads the fields.</summary>
-    /// <param name="lease">The lease, when the answer is null.</param>
-    /// <param name="ttl">The time to live, when the answer is null.</param>
-    /// <returns>The field that cannot be read, or null.</returns>
+    /// <summary>Parses and validates the lease id and the TTL.</summary>
+    /// <param name="lease">The lease, if the method returns null.</param>
+    /// <param name="ttl">The time to live, if the method returns null.</param>
+    /// <returns>The invalid field, or null if all fields are valid.</returns>
     public LimitViolation? Read(out LeaseId lease, out TimeSpan ttl)
     {
         var violation = WireLease.Read(LeaseId, out lease);

@@ -6,17 +6,17 @@ namespace LockActors.Wire;
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed class RenewItem
 {
-    /// <summary>The lock. Required.</summary>
+    /// <summary>The lock key. Required.</summary>
     public string? Key { get; init; }
 
-    /// <summary>The secret that proves the lease. Required.</summary>
+    /// <summary>The secret lease id. Required.</summary>
     public string? LeaseId { get; init; }
 
-    /// <summary>The new time to live, from now on. Default: 30,000.</summary>
+    /// <summary>The new TTL, counted from now. Default: 30,000.</summary>
     public long? TtlMs { get; init; }
 
-    /// <summary>Writes a lease.</summary>
-    /// <param name="renewal">The lease.</param>
+    /// <summary>Converts a lease renewal to its HTTP representation.</summary>
+    /// <param name="renewal">The lease renewal.</param>
     public static RenewItem Of(in LeaseRenewal renewal) => new()
     {
         Key = renewal.Key.Value,
@@ -24,9 +24,9 @@ public sealed class RenewItem
         TtlMs = WireTime.Ceiling(renewal.Ttl),
     };
 
-    /// <summary>Reads the fields.</summary>
-    /// <param name="renewal">The lease, when the answer is null.</param>
-    /// <returns>The field that cannot be read, or null.</returns>
+    /// <summary>Validates this item and converts it to a lease renewal.</summary>
+    /// <param name="renewal">The lease, if the method returns null.</param>
+    /// <returns>The invalid field, or null if all fields are valid.</returns>
     public LimitViolation? Read(out LeaseRenewal renewal)
     {
         var violation = WireLease.Read(Key, LeaseId, out HeldLock held);

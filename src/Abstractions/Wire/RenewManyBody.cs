@@ -12,9 +12,9 @@ public sealed class RenewManyBody
     /// <summary>The leases. Required. 1 to 1,000.</summary>
     public IReadOnlyList<RenewItem>? Renewals { get; init; }
 
-    /// <summary>Reads the fields.</summary>
-    /// <param name="renewals">The leases, when the answer is null.</param>
-    /// <returns>The field that cannot be read, or null.</returns>
+    /// <summary>Validates this body and converts it to lease renewals.</summary>
+    /// <param name="renewals">The leases, if the method returns null.</param>
+    /// <returns>The invalid field, or null if all fields are valid.</returns>
     public LimitViolation? Read(out LeaseRenewal[] renewals)
     {
         renewals = [];

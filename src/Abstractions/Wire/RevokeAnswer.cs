@@ -1,12 +1,12 @@
 namespace LockActors.Wire;
 
-/// <summary>The answer to <c>DELETE /v1/locks/{key}</c>.</summary>
+/// <summary>The response to <c>DELETE /v1/locks/{key}</c>.</summary>
 public sealed record RevokeAnswer
 {
     /// <summary><c>revoked</c>, <c>notHeld</c> or <c>unavailable</c>.</summary>
     public required string Status { get; init; }
 
-    /// <summary>Writes an outcome.</summary>
+    /// <summary>Converts a revocation outcome to its HTTP representation.</summary>
     /// <param name="outcome">The outcome.</param>
     public static RevokeAnswer Of(RevokeOutcome outcome) => new()
     {
@@ -18,7 +18,8 @@ public sealed record RevokeAnswer
         },
     };
 
-    /// <summary>Reads an outcome. What cannot be read is <see cref="RevokeOutcome.Unavailable"/>.</summary>
+    /// <summary>Converts this HTTP response to an outcome. An unrecognized status becomes
+    /// <see cref="RevokeOutcome.Unavailable"/>.</summary>
     public RevokeOutcome ToOutcome() => Status switch
     {
         WireStatus.Revoked => RevokeOutcome.Revoked,

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace LockActors.Wire;
 
-/// <summary>The body of <c>DELETE /v1/locks/{key}</c>, which may be left out.</summary>
+/// <summary>The optional body of <c>DELETE /v1/locks/{key}</c>.</summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed record RevokeBody
 {

@@ -1,12 +1,12 @@
 namespace LockActors.Wire;
 
-/// <summary>Something of a lock service that does not work.</summary>
+/// <summary>A current health problem of a lock service.</summary>
 public sealed record ServiceProblem
 {
-    /// <summary>What found it: the name of a health check of <c>GET /health/ready</c>, <c>silo</c> or
+    /// <summary>The source of the problem: the name of a health check of <c>GET /health/ready</c>, <c>silo</c> or
     /// <c>master</c>.</summary>
     public required string Check { get; init; }
 
-    /// <summary>What is wrong, for people.</summary>
+    /// <summary>A human-readable description of the problem.</summary>
     public required string Reason { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace LockActors.Wire;
 
-/// <summary>The answer to <c>GET /v1/session</c>: who is calling.</summary>
+/// <summary>The response to <c>GET /v1/session</c>: the caller's identity and permissions.</summary>
 public sealed record SessionAnswer
 {
     /// <summary>The name of the API key; <c>anyone</c> on a server that has none.</summary>
@@ -9,9 +9,9 @@ public sealed record SessionAnswer
     /// <summary><c>read</c>, <c>lock</c> or <c>admin</c>.</summary>
     public required string Role { get; init; }
 
-    /// <summary>What the keys of locks must begin with to be seen; empty for all.</summary>
+    /// <summary>The key prefixes of the locks that the caller may see; empty for all locks.</summary>
     public IReadOnlyList<string> Prefixes { get; init; } = [];
 
-    /// <summary>Whether this is a session of a browser, which <c>POST /logout</c> ends.</summary>
+    /// <summary>Whether this is a browser session, which <c>POST /logout</c> ends.</summary>
     public bool CanLogOut { get; init; }
 }

@@ -1,14 +1,14 @@
 namespace LockActors.Wire;
 
-/// <summary>The answer to <c>GET /v1/status</c>: what an operator asks first.</summary>
+/// <summary>The response to <c>GET /v1/status</c>: the server's version, limits and current problems.</summary>
 public sealed record StatusAnswer
 {
-    /// <summary>The version of the server that was asked.</summary>
+    /// <summary>The version of the responding server.</summary>
     public required string Version { get; init; }
 
-    /// <summary>The limits that the service keeps; null where the application does not tell them.</summary>
+    /// <summary>The limits that the service enforces; null if the application does not provide them.</summary>
     public LimitsItem? Limits { get; init; }
 
-    /// <summary>What is wrong, at most 5 s old; empty when nothing is.</summary>
+    /// <summary>The current problems, at most 5 s old; empty if the service is healthy.</summary>
     public IReadOnlyList<ServiceProblem> Problems { get; init; } = [];
 }

@@ -1,15 +1,15 @@
 namespace LockActors.Wire;
 
-/// <summary>Who waits for a lock, in answers of the HTTP API.</summary>
+/// <summary>A request that waits for a lock, in HTTP responses.</summary>
 public sealed record WaiterItem
 {
-    /// <summary>The place in the queue, 1 for the next.</summary>
+    /// <summary>The queue position, starting at 1.</summary>
     public int Position { get; init; }
 
-    /// <summary>The name that the waiter gave, or a text made of its request id. Always there.</summary>
+    /// <summary>The waiter's name, or a name derived from its request id. Always there.</summary>
     public string Name { get; init; } = "";
 
-    /// <summary>The same as <c>name</c>, under the name that it had first. Always there.</summary>
+    /// <summary>Obsolete. The former name of <c>name</c>. Always there.</summary>
     [Obsolete("Use Name.")]
     public string Owner
     {
@@ -17,21 +17,21 @@ public sealed record WaiterItem
         init => Name = value ?? Name;
     }
 
-    /// <summary>How the lease that it waits for shares the lock: <c>shared</c>, <c>upgradeable</c> or
-    /// <c>semaphore</c>; left out for an exclusive one.</summary>
+    /// <summary>The requested lock mode: <c>shared</c>, <c>upgradeable</c> or <c>semaphore</c>; omitted for an
+    /// exclusive lock.</summary>
     public string? Mode { get; init; }
 
-    /// <summary>How many permits of a semaphore it waits for; left out for the other modes.</summary>
+    /// <summary>The number of semaphore permits requested; omitted for the other modes.</summary>
     public int? Permits { get; init; }
 
-    /// <summary>How long ago the request came first.</summary>
+    /// <summary>How long the request has been waiting.</summary>
     public long WaitedForMs { get; init; }
 
-    /// <summary>How long the waiter is still willing to wait.</summary>
+    /// <summary>The time until the request's wait timeout.</summary>
     public long WaitLeftMs { get; init; }
 
-    /// <summary>Whether the waiter's client is not known to be gone: false once its connection broke, until it asks
-    /// again.</summary>
+    /// <summary>Whether the waiter's client is assumed to be connected: false after its connection broke, until it
+    /// repeats its request.</summary>
     public bool Connected { get; init; }
 
     internal static WaiterItem Of(WaiterSnapshot waiter) => new()

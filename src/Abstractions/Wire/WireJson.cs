@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace LockActors.Wire;
 
-/// <summary>How the bodies of the HTTP API are written and read as JSON.</summary>
+/// <summary>The JSON serialization of the HTTP API's bodies.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,

@@ -1,6 +1,6 @@
 namespace LockActors.Wire;
 
-/// <summary>Reads lease ids and the ids of requests that must be there.</summary>
+/// <summary>Parses required lease ids and request ids.</summary>
 internal static class WireLease
 {
     public static LimitViolation? Read(string? text, out LeaseId lease) => LeaseId.TryParse(text, out lease)

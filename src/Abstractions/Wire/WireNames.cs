@@ -1,7 +1,7 @@
 namespace LockActors.Wire;
 
-/// <summary>How enums are written in the HTTP API: their names in camel case. A name that is not known is read as what
-/// says the least, so that a newer server can be talked to.</summary>
+/// <summary>Maps enums to their camel-case names in the HTTP API. An unknown name maps to the least specific value, so
+/// that a client can talk to a newer server.</summary>
 internal static class WireNames
 {
     public static string? Of(EndReason reason) => reason switch
@@ -49,10 +49,10 @@ internal static class WireNames
         _ => LockState.Paused,
     };
 
-    /// <summary>The modes that a request may name.</summary>
+    /// <summary>The lock modes that a request may specify.</summary>
     public const string Modes = "exclusive, shared, upgradeable, semaphore";
 
-    // Later modes are added here and in LockLimits.
+    // A new mode must be added here and in LockLimits.
     public static string Of(LockMode mode) => mode switch
     {
         LockMode.Exclusive => "exclusive",
@@ -62,8 +62,8 @@ internal static class WireNames
         _ => mode.ToString(),
     };
 
-    /// <summary>The name of a mode where it is not exclusive. Exclusive is left out, as it was before there were other
-    /// modes.</summary>
+    /// <summary>Returns the name of a mode, or null for exclusive, which is omitted for compatibility with earlier
+    /// releases.</summary>
     public static string? UnlessExclusive(LockMode mode) => mode == LockMode.Exclusive ? null : Of(mode);
 
     public static bool TryMode(string? name, out LockMode mode)

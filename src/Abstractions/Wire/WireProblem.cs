@@ -6,16 +6,15 @@ public sealed record WireProblem
     /// <summary>The media type: <c>application/problem+json</c>.</summary>
     public const string MediaType = "application/problem+json";
 
-    /// <summary>What kind of problem it is, in a few words.</summary>
+    /// <summary>A short summary of the kind of problem.</summary>
     public string? Title { get; init; }
 
     /// <summary>The HTTP status.</summary>
     public int Status { get; init; }
 
-    /// <summary>What is wrong in this request, with the limit that it breaks, in one sentence.</summary>
+    /// <summary>One sentence that states what is wrong with this request, including the violated limit.</summary>
     public string? Detail { get; init; }
 
-    /// <summary>The field of the request that is wrong, as it is named in the API; left out when it is none of
-    /// them.</summary>
+    /// <summary>The invalid request field, as named in the API; omitted if the problem concerns no field.</summary>
     public string? Field { get; init; }
 }

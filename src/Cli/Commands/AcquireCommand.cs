@@ -6,7 +6,7 @@ using LockActors.Wire;
 
 namespace LockActors.Cli.Commands;
 
-/// <summary>lockctl acquire: takes a lock and leaves it held until it is released or its time ends.</summary>
+/// <summary>lockctl acquire: acquires a lock and leaves it held until it is released or expires.</summary>
 internal static class AcquireCommand
 {
     private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(5);
@@ -99,14 +99,13 @@ internal static class AcquireCommand
             .ConfigureAwait(false);
     }
 
-    /// <summary>Writes the lease. One that does not reach its reader is known to no client, so it is
-    /// released.</summary>
+    /// <summary>Prints the lease. If printing fails, no client knows the lease, so it is released.</summary>
     private static async Task<int> HandOverAsync(
         Session session, ILockService service, bool json, AcquireAnswer answer, LockGrant grant, RequestId request)
     {
         try
         {
-            // Scripts read the first two lines; a shell that runs all four gives release and renew the lease.
+            // Scripts read the first two lines. A shell that evaluates all four passes the lease to release and renew.
             session.HandOver(json
                 ? JsonSerializer.Serialize(answer, WireJson.Default.AcquireAnswer)
                 : $"LOCK_LEASE={answer.LeaseId}\nLOCK_TOKEN={answer.Token}\nLOCK_KEY={Quote(grant.Key.Value)}\n"
@@ -137,6 +136,6 @@ internal static class AcquireCommand
         }
     }
 
-    /// <summary>A key may hold anything that a shell would carry out.</summary>
+    /// <summary>Quotes a key for the shell, because it may contain shell syntax.</summary>
     private static string Quote(string text) => $"'{text.Replace("'", "'\\''", StringComparison.Ordinal)}'";
 }

@@ -5,7 +5,7 @@ using LockActors.Client.Http;
 
 namespace LockActors.Cli.Commands;
 
-/// <summary>lockctl bench: how many locks a second a server gives and takes back.</summary>
+/// <summary>lockctl bench: measures how many acquire and release pairs a server handles per second.</summary>
 internal static class BenchCommand
 {
     private const int MaxWorkers = 10_000;
@@ -80,7 +80,7 @@ internal static class BenchCommand
 
     private static string Cause(Session session) => session.LastFailure is { } failure ? $": {failure.Reason}" : "";
 
-    /// <summary>One pair, so that a refusal is told once and not by every worker over and over.</summary>
+    /// <summary>Runs one trial pair, so that a rejection is reported once and not by every worker.</summary>
     private static async Task TryAsync(HttpLockService service, LockKey key)
     {
         var request = new LockRequest { Id = RequestId.New(), Wait = Wait };
@@ -95,7 +95,7 @@ internal static class BenchCommand
         await service.ReleaseAsync(key, reply.Grant.LeaseId).ConfigureAwait(false);
     }
 
-    /// <summary>Pairs until the time is over, and at least one that counts, or a slow machine would measure
+    /// <summary>Runs pairs until the time is up, and until at least one is counted, or a slow machine would measure
     /// nothing.</summary>
     private static async Task<(List<double> Times, int Failed)> WorkAsync(
         TimeProvider clock, HttpLockService service, LockKey key, TimeSpan from, TimeSpan until)

@@ -10,7 +10,8 @@ internal sealed class CommonOptions
     private const string KeyVariable = "LOCK_KEY";
     private const string ScopeVariable = "LOCK_SCOPE";
 
-    /// <summary>No server can be set to more (LockLimits); most allow less, and say so.</summary>
+    /// <summary>The highest limit that a server can be configured with (LockLimits). Most servers reject
+    /// less.</summary>
     public static readonly TimeSpan LongestOfAServer = TimeSpan.FromHours(24);
 
     public CommonOptions(Session session)
@@ -44,7 +45,7 @@ internal sealed class CommonOptions
         CustomParser = static result => ReadKey(result, result.Tokens[0].Value),
     };
 
-    /// <summary>More locks for a command that takes several.</summary>
+    /// <summary>The option for additional locks.</summary>
     public static Option<LockKey[]> And() => new("--and")
     {
         Description = "One more lock to hold; may be repeated. All are taken, or none. LOCK_TOKENS has the tokens of "
@@ -90,8 +91,8 @@ internal sealed class CommonOptions
         CustomParser = static result => ReadLease(result, result.Tokens[0].Value),
     };
 
-    /// <summary>The lease of a command.</summary>
-    /// <exception cref="UsageException">It is that of the environment, and of another lock.</exception>
+    /// <summary>Returns the lease that a command applies to.</summary>
+    /// <exception cref="UsageException">The lease comes from the environment, and belongs to another lock.</exception>
     public LeaseId LeaseOf(ParseResult parsed, Option<LeaseId> option, LockKey key)
     {
         if (parsed.GetResult(option) is null or { Implicit: true }
@@ -104,7 +105,7 @@ internal sealed class CommonOptions
         return parsed.GetValue(option);
     }
 
-    /// <summary>The locks that a command looks at.</summary>
+    /// <summary>The option that filters locks by key prefix.</summary>
     public static Option<string> Prefix() => new("--prefix")
     {
         Description = "Only keys that begin with this text (default: all).",
@@ -116,7 +117,7 @@ internal sealed class CommonOptions
         },
     };
 
-    /// <summary>Adds what is wrong with a query whose parameter is named as an option.</summary>
+    /// <summary>Validates a query, and reports a violation under the name of the option.</summary>
     public static void Check(OptionResult result, LockQuery query)
     {
         if (query.Check() is { } violation)
@@ -126,7 +127,6 @@ internal sealed class CommonOptions
     }
 
     /// <summary>Reads the name of an enum member, in any case; null after adding an error.</summary>
-    /// <param name="result">The option's value.</param>
     /// <param name="rule">What the option takes, as the beginning of the error.</param>
     public static T? ReadChoice<T>(ArgumentResult result, string rule)
         where T : struct, Enum
@@ -141,7 +141,7 @@ internal sealed class CommonOptions
         return null;
     }
 
-    /// <summary>A flag that takes a duration, up to a limit.</summary>
+    /// <summary>Creates an option that takes a duration up to a limit.</summary>
     public static Option<TimeSpan> Duration(
         string name, string description, TimeSpan value, TimeSpan limit, string? shown = null) =>
         new(name)

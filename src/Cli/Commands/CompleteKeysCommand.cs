@@ -4,8 +4,8 @@ using LockActors.Client.Http;
 
 namespace LockActors.Cli.Commands;
 
-/// <summary>lockctl complete-keys: what a shell offers in the place of a key. Says nothing when the server does not
-/// answer soon, for a person waits at a prompt, and scans no lease store for the same reason.</summary>
+/// <summary>lockctl complete-keys: prints lock keys for shell completion. A user is waiting at the prompt, so it prints
+/// nothing if the server is slow, and never scans a lease store.</summary>
 internal static class CompleteKeysCommand
 {
     public const string Name = "complete-keys";
@@ -31,7 +31,7 @@ internal static class CompleteKeysCommand
 
     private static async Task<int> RunAsync(RootCommand root, CommonOptions common, string line, string? word)
     {
-        // Without the name of the program; a shell does not say how it took the quotes away, so there must be none.
+        // Skip the program name. Shells do not report how they removed quotes, so quoted words are not supported.
         var words = line.Split(' ', StringSplitOptions.RemoveEmptyEntries).Skip(1).ToList();
         if (line.EndsWith(' ') || words.Count == 0)
         {
@@ -60,7 +60,7 @@ internal static class CompleteKeysCommand
         return ExitCodes.Ok;
     }
 
-    /// <summary>Whether the last word stands in the place of a key.</summary>
+    /// <summary>Whether the last word is in the position of a key.</summary>
     private static bool IsKey(CommandResult found, List<string> words) =>
         found.Command.Arguments.OfType<Argument<LockKey>>().FirstOrDefault() is { } key
         && ((found.GetResult(key) is { Tokens: [var only] } && only.Value == words[^1]) || IsOfOption(found, words))
@@ -87,8 +87,8 @@ internal static class CompleteKeysCommand
         }
     }
 
-    /// <summary>Whether a shell takes a letter for itself without quotes: a key with others would have to be
-    /// quoted, in another way by each shell, so it is not offered.</summary>
+    /// <summary>Whether a character needs no quoting in a shell. Keys with other characters are not offered, because
+    /// each shell quotes differently.</summary>
     private static bool IsPlain(char letter) =>
         char.IsAsciiLetterOrDigit(letter) || "/._:@%+=,-".Contains(letter, StringComparison.Ordinal);
 }

@@ -3,10 +3,10 @@ using System.Text;
 
 namespace LockActors.Cli.Commands;
 
-/// <summary>lockctl completion: what a shell needs to complete commands and options.</summary>
+/// <summary>lockctl completion: prints a shell script that completes commands and options.</summary>
 internal static class CompletionCommand
 {
-    /// <summary>The completions of bash need those of zsh, which not every .zshrc has started.</summary>
+    /// <summary>bashcompinit needs zsh's own completion system, which not every .zshrc initializes.</summary>
     private const string BashInZsh = """
         (( $+functions[compdef] )) || { autoload -Uz compinit && compinit -i; }
         autoload -U +X bashcompinit && bashcompinit

@@ -1,13 +1,13 @@
 namespace LockActors.Cli.Commands;
 
-/// <summary>What people are told of holders.</summary>
+/// <summary>Formats the remaining time of lock holders.</summary>
 internal static class Holders
 {
-    /// <summary>How much of its time to live a lease has left. The next grant comes a little later, by as much as
-    /// clocks may drift.</summary>
+    /// <summary>Returns a lease's remaining TTL, without the clock drift allowance that delays the next
+    /// grant.</summary>
     public static TimeSpan TimeLeft(this HolderSnapshot holder) =>
         holder.Ttl > TimeSpan.Zero && holder.ExpiresIn > holder.Ttl ? holder.Ttl : holder.ExpiresIn;
 
-    /// <summary>How long the key of a third-party client has left.</summary>
+    /// <summary>Formats the remaining TTL of a third-party client's key.</summary>
     public static string ShowOutside(TimeSpan left) => left == TimeSpan.MaxValue ? "forever" : Durations.Show(left);
 }

@@ -4,7 +4,7 @@ using LockActors.Wire;
 
 namespace LockActors.Cli.Commands;
 
-/// <summary>lockctl key new: makes an API key. No server is asked.</summary>
+/// <summary>lockctl key new: generates an API key, without contacting a server.</summary>
 internal static class KeyCommand
 {
     public static Command Create(CommonOptions common) => new("key", "Creates API keys.") { CreateNew(common) };

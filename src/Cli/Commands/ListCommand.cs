@@ -9,10 +9,10 @@ namespace LockActors.Cli.Commands;
 /// <summary>lockctl ls: the locks in use.</summary>
 internal static class ListCommand
 {
-    /// <summary>The server takes no more, in milliseconds.</summary>
+    /// <summary>The maximum that the server accepts: int.MaxValue milliseconds, rounded down.</summary>
     private static readonly TimeSpan LongestHeld = TimeSpan.FromDays(24);
 
-    /// <summary>Scripts read them by their places, so new ones come last.</summary>
+    /// <summary>Scripts read columns by position, so add new ones at the end.</summary>
     private static readonly string[] Columns =
         ["KEY", "STATE", "HOLDER", "TOKEN", "LEFT", "WAITING", "HELD FOR", "LONGEST WAIT"];
 
@@ -152,7 +152,7 @@ internal static class ListCommand
         }
     }
 
-    /// <summary>Locks of which the order says nothing come last.</summary>
+    /// <summary>Sorts locks. Locks without a value for the sort order come last.</summary>
     private static IEnumerable<LockSnapshot> Sort(List<LockSnapshot> locks, LockSortOrder? order) => order switch
     {
         LockSortOrder.Held => locks.OrderByDescending(static found => found.Holder?.HeldFor),
@@ -180,7 +180,7 @@ internal static class ListCommand
         _ => "-",
     };
 
-    /// <summary>How many share the lock with the holder that is named.</summary>
+    /// <summary>Formats the number of additional holders of a shared lock.</summary>
     private static string OthersOf(LockSnapshot found) =>
         found.HolderCount > 1 ? string.Create(CultureInfo.InvariantCulture, $" +{found.HolderCount - 1}") : "";
 }

@@ -1,6 +1,6 @@
 namespace LockActors.Cli.Commands;
 
-/// <summary>What comes first in a list of locks.</summary>
+/// <summary>The sort order of a list of locks.</summary>
 internal enum LockSortOrder
 {
     /// <summary>The lock that is held longest.</summary>

@@ -4,7 +4,7 @@ using System.Globalization;
 
 namespace LockActors.Cli.Commands;
 
-/// <summary>Options that say with how many others a command holds its lock.</summary>
+/// <summary>The options that select a command's lock mode: shared, or a semaphore.</summary>
 internal sealed class ModeOptions
 {
     private readonly Option<bool> _shared = new("--shared")
@@ -19,7 +19,7 @@ internal sealed class ModeOptions
     private readonly Option<int> _permits = Number(
         "--permits", "How many permits of --limit to take (default: 1).");
 
-    /// <summary>Gives a command these options.</summary>
+    /// <summary>Adds these options to a command.</summary>
     public void AddTo(Command command)
     {
         command.Add(_shared);
@@ -28,7 +28,7 @@ internal sealed class ModeOptions
         command.Validators.Add(Check);
     }
 
-    /// <summary>What the command line says.</summary>
+    /// <summary>Reads the mode, limit and permits from the command line.</summary>
     public (LockMode Mode, int Limit, int Permits) Read(ParseResult parsed)
     {
         var limit = parsed.GetValue(_limit);

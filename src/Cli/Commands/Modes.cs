@@ -3,10 +3,10 @@ using LockActors.Wire;
 
 namespace LockActors.Cli.Commands;
 
-/// <summary>What people are told of modes.</summary>
+/// <summary>Formats lock modes for display.</summary>
 internal static class Modes
 {
-    /// <summary>How a holder or waiter shares the lock, behind its name. Empty where it does not.</summary>
+    /// <summary>Formats a holder's or waiter's mode as a suffix for its name. Empty for an exclusive lock.</summary>
     public static string Behind(LockMode mode, int permits = 0) => (mode, permits) switch
     {
         (LockMode.Exclusive, _) => "",

@@ -3,13 +3,13 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace LockActors.Cli.Commands;
 
-/// <summary>Writes what a command found out.</summary>
+/// <summary>Writes a command's results as text or JSON.</summary>
 internal static class Output
 {
     public static void Write<T>(TextWriter output, bool json, T value, JsonTypeInfo<T> type, string text) =>
         output.WriteLine(json ? JsonSerializer.Serialize(value, type) : text);
 
-    /// <summary>Columns, as wide as they need to be, of texts that may be a server's.</summary>
+    /// <summary>Formats rows as aligned columns, escaping text that may come from a server.</summary>
     public static string Table(IEnumerable<string[]> texts)
     {
         var rows = texts.Select(static row => row.Select(DisplayText.Line).ToArray()).ToList();

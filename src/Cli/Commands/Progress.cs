@@ -2,9 +2,9 @@ using LockActors.Cli.Targets;
 
 namespace LockActors.Cli.Commands;
 
-/// <summary>Reports on a lock while it is waited for. It says once why no lock can be granted, such as that the lease
-/// store is unreachable, and shows the position in the queue and the time on a terminal. The request for the lock goes
-/// on.</summary>
+/// <summary>Reports progress while a command waits for a lock. It says once why no lock can be granted, for example
+/// that the lease store is unreachable. On a terminal it also shows the queue position and the elapsed time. It does
+/// not affect the request.</summary>
 internal sealed class Progress : IDisposable
 {
     private const string Clear = "\r\u001b[K";
@@ -26,12 +26,9 @@ internal sealed class Progress : IDisposable
         _monitor = target.CreateMonitor();
     }
 
-    /// <summary>Begins to report.</summary>
-    /// <param name="session">The run of lockctl.</param>
-    /// <param name="target">Where the lock is.</param>
-    /// <param name="key">Tells which lock is waited for at a moment.</param>
-    /// <param name="holder">The name of the waiter.</param>
-    /// <param name="wait">How long the command waits from now on.</param>
+    /// <summary>Starts reporting.</summary>
+    /// <param name="key">Returns the lock that is currently awaited.</param>
+    /// <param name="wait">The remaining wait time.</param>
     public static Progress Begin(
         Session session, ILockTarget target, Func<LockKey> key, HolderName holder, TimeSpan wait)
     {
@@ -40,7 +37,7 @@ internal sealed class Progress : IDisposable
         return progress;
     }
 
-    /// <summary>What is told about a lock that is waited for.</summary>
+    /// <summary>Formats the progress line for an awaited lock.</summary>
     public static string Describe(LockSnapshot found, string name, TimeSpan waited)
     {
         var place = found.Waiters.FirstOrDefault(waiter => waiter.Name == name)?.Position;
@@ -86,7 +83,7 @@ internal sealed class Progress : IDisposable
                     Show(Describe(found, name, time.GetElapsedTime(begun)));
                 }
 
-                // The lock first: asking whether the target is ready tries a write in the store.
+                // Read the lock first, because the readiness check attempts a write in the store.
                 if (!isStoreTold && look % looksForStore == 0 && suspectsStore
                     && await _monitor.WhyNotReadyAsync(end).ConfigureAwait(false) is { } why)
                 {
@@ -101,7 +98,7 @@ internal sealed class Progress : IDisposable
         }
         catch (Exception error) when (error is ArgumentException or NullReferenceException)
         {
-            // No lock server answers like this. The request for the lock says so.
+            // The response is not a lock server's. The lock request reports that itself.
         }
     }
 
@@ -129,7 +126,7 @@ internal sealed class Progress : IDisposable
         }
     }
 
-    /// <summary>Makes room for a line that stays.</summary>
+    /// <summary>Clears the progress line, to make room for a permanent message.</summary>
     private void Hide_NeedsTurn()
     {
         if (_shown)

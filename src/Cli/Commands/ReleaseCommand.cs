@@ -3,7 +3,7 @@ using LockActors.Wire;
 
 namespace LockActors.Cli.Commands;
 
-/// <summary>lockctl release: gives a lock back.</summary>
+/// <summary>lockctl release: releases a lock.</summary>
 internal static class ReleaseCommand
 {
     public static Command Create(CommonOptions common)

@@ -3,7 +3,7 @@ using LockActors.Wire;
 
 namespace LockActors.Cli.Commands;
 
-/// <summary>lockctl renew: gives a lease a new time to live.</summary>
+/// <summary>lockctl renew: renews a lease with a new TTL.</summary>
 internal static class RenewCommand
 {
     public static Command Create(CommonOptions common)

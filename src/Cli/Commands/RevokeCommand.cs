@@ -5,7 +5,7 @@ using LockActors.Wire;
 
 namespace LockActors.Cli.Commands;
 
-/// <summary>lockctl revoke: ends a lease of another client.</summary>
+/// <summary>lockctl revoke: force-releases another client's lease.</summary>
 internal static class RevokeCommand
 {
     private const string ThirdParty = "--third-party";
@@ -79,8 +79,8 @@ internal static class RevokeCommand
         return outcome == RevokeOutcome.Unavailable ? throw new LockUnavailableException(key) : outcome;
     }
 
-    /// <summary>Not through a server: with an empty key prefix, its admins could delete any string in that Redis.
-    /// </summary>
+    /// <summary>This is not offered through a server: with an empty key prefix, its admins could delete any string in
+    /// that Redis.</summary>
     private static async Task<RevokeOutcome> DeleteThirdPartyKeyAsync(
         ILockTarget target, LockKey key, FencingToken? token)
     {

@@ -72,7 +72,7 @@ internal static class RunCommand
         return command;
     }
 
-    /// <summary>The locks of a command line in its order, each once.</summary>
+    /// <summary>Returns the distinct lock keys of a command line, in order.</summary>
     private static LockKey[] ReadKeys(ParseResult parsed, Argument<LockKey> first, Option<LockKey[]> and)
     {
         const int Most = LockSetExtensions.MaxKeys;
@@ -91,7 +91,7 @@ internal static class RunCommand
         bool isWaitAsked,
         TimeSpan grace)
     {
-        // Now, and not when the locks were waited for.
+        // Check the command now, rather than after waiting for the locks.
         if (!TryFind(session, words[0], out var path, out var code))
         {
             return code;
@@ -147,7 +147,7 @@ internal static class RunCommand
         return code;
     }
 
-    /// <summary>Finds the command; false, after saying why, when it cannot be run.</summary>
+    /// <summary>Finds the command. Prints the reason and returns false if it cannot be run.</summary>
     private static bool TryFind(Session session, string word, [NotNullWhen(true)] out string? path, out int code)
     {
         if (!Executable.TryFind(word, out path, out code))
@@ -166,9 +166,10 @@ internal static class RunCommand
         return true;
     }
 
-    /// <summary>Keeps the locks for a short command. A server of an earlier release would count a lease that
-    /// lockctl left to its end as lost.</summary>
-    /// <returns>A lock that was lost before. The release comes too late to tell that, so a renewal asks.</returns>
+    /// <summary>Holds the locks for the rest of <c>--at-least</c> after a short command. If lockctl let them expire
+    /// instead, a server of an earlier release would count them as lost.</summary>
+    /// <returns>A lock that was lost while the command ran. A renewal checks that now, because the release comes too
+    /// late.</returns>
     private static async Task<LockKey?> StayAsync(Session session, LockSet held, TimeSpan left)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(held.LostToken, session.Signals.Ended);
@@ -180,14 +181,14 @@ internal static class RunCommand
         return lost;
     }
 
-    /// <summary>What the command is told of its locks.</summary>
+    /// <summary>Returns the environment variables that describe the locks to the command.</summary>
     private static Dictionary<string, string> VariablesOf(LockKey[] keys, LockSet held) => new()
     {
         ["LOCK_KEY"] = keys[0].Value,
         ["LOCK_TOKEN"] = held[keys[0]].Token.ToString(),
         ["LOCK_TOKENS"] = string.Join(' ', keys.Select(key => held[key].Token)),
 
-        // A lease that the shell got of acquire is that of another lock.
+        // An inherited LOCK_LEASE from lockctl acquire belongs to another lock.
         ["LOCK_LEASE"] = "",
     };
 
@@ -222,7 +223,7 @@ internal static class RunCommand
         }
         catch (OperationCanceledException)
         {
-            // The command was asked to end; the lock is held until the tree is gone.
+            // The command was asked to exit; the lock is held until its process tree has ended.
         }
 
         if (child.IsWholeTree && (signals.AskedToEnd || child.EndedBySignal))

@@ -2,24 +2,24 @@ using System.Collections.Concurrent;
 
 namespace LockActors.Cli.Commands;
 
-/// <summary>The lock service of a run, which may take several locks. It knows which lock is waited for, and which
-/// releases have no answer yet.</summary>
+/// <summary>Decorates the lock service for <c>lockctl run</c>. It tracks which lock is awaited, and which releases are
+/// still unanswered.</summary>
 internal sealed class RunService(ILockService service) : ILockService
 {
     private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(5);
 
     private readonly ConcurrentDictionary<LeaseId, (LockKey Key, RequestId? Hold)> _unanswered = new();
 
-    /// <summary>The lock that was asked for last.</summary>
+    /// <summary>The most recently requested lock.</summary>
     public LockKey Asked { get; private set; }
 
-    /// <summary>A lock whose release was answered with its loss.</summary>
+    /// <summary>A lock whose release reported that it had been lost.</summary>
     public LockKey? Lost { get; private set; }
 
     public int MaxRenewals => service.MaxRenewals;
 
-    /// <summary>Repeats the releases that have no answer yet. A client that does not get all its locks waits only a
-    /// moment when it gives back the first ones, and what goes on behind the scenes ends with lockctl.</summary>
+    /// <summary>Retries the unanswered releases. A client that fails to get all its locks waits only briefly while it
+    /// releases the first ones, and its background retries would end with lockctl.</summary>
     public Task FinishReleasesAsync(TimeProvider time) => Task.WhenAll(_unanswered.Select(release =>
         new BestEffortRetry(time, ReleaseTimeout).RunAsync(
             async () => (await ReleaseAsync(release.Value.Key, release.Key, release.Value.Hold).ConfigureAwait(false))

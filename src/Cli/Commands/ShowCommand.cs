@@ -25,7 +25,7 @@ internal static class ShowCommand
         return ExitCodes.Ok;
     }
 
-    /// <summary>A lock in words, with its holder and its waiters.</summary>
+    /// <summary>Formats a lock with its holders and waiters.</summary>
     public static string Describe(LockSnapshot found)
     {
         var rows = new List<string[]>

@@ -51,7 +51,7 @@ internal static class StatusCommand
             Reasons = ready?.Reasons,
         };
 
-        // The whole service counts its locks by asking every silo; the two are asked at once.
+        // Counting locks queries every silo, so the two requests are sent concurrently.
         var counting = GetAsync(calls, "/v1/overview");
         var members = await GetAsync(calls, "/v1/cluster").ConfigureAwait(false);
         var counts = await counting.ConfigureAwait(false);
@@ -69,7 +69,8 @@ internal static class StatusCommand
     private static T? Read<T>(in HttpAnswer answer, JsonTypeInfo<T> type)
         where T : class => answer.Status == Ok ? answer.Read(type) : null;
 
-    /// <summary>Why the server does not tell of its locks; one without a monitor cannot.</summary>
+    /// <summary>Returns why the server refused to report its locks. A server without a monitor (404) is not an
+    /// error.</summary>
     private static string? RefusalOf(in HttpAnswer answer, bool hasKey) => answer.Status switch
     {
         Ok or 404 => null,

@@ -5,13 +5,14 @@ using LockActors.Redis;
 
 namespace LockActors.Cli.Commands;
 
-/// <summary>The options that say where locks are. An option overrides the environment, and there a server overrides a
-/// store.</summary>
+/// <summary>The options that select a lock server or a lease store. Options override the environment; within the
+/// environment, a server overrides a store.</summary>
 internal sealed class TargetOptions(Session session)
 {
     private const string StoreVariable = "LOCKACTORS_STORE";
 
-    /// <summary>The server's own --store takes these. Set by mistake, the variable has always been ignored.</summary>
+    /// <summary>The values of the server's own --store flag. If the variable has one by mistake, it is ignored, as in
+    /// earlier releases.</summary>
     private static readonly string[] KindsOfStore = ["none", "file", "redis", "redlock", "postgres"];
 
     private readonly Option<string[]> _store = new("--store")
@@ -53,8 +54,7 @@ internal sealed class TargetOptions(Session session)
     public IEnumerable<Option> All => [Server, _store, _keyPrefix, _maxTtl, _young];
 
     /// <summary>Opens the server or the store of a command.</summary>
-    /// <param name="parsed">The command line.</param>
-    /// <param name="wait">For a command that takes a lock, how long it waits. Only such a command creates a lease
+    /// <param name="wait">The wait time of a command that acquires a lock. Only such a command creates a lease
     /// file.</param>
     /// <exception cref="UsageException">The options are wrong, or contradict each other.</exception>
     /// <exception cref="LockUnavailableException">A lease file cannot be opened.</exception>

@@ -5,7 +5,7 @@ using LockActors.Monitoring;
 
 namespace LockActors.Cli.Commands;
 
-/// <summary>lockctl watch: what happens to locks, as it happens.</summary>
+/// <summary>lockctl watch: prints lock events as they happen.</summary>
 internal static class WatchCommand
 {
     private static IEnumerable<string> Kinds =>

@@ -27,7 +27,7 @@ internal static class Executable
         return path is not null;
     }
 
-    /// <summary>What the exit code of <see cref="TryFind"/> means, with what helps.</summary>
+    /// <summary>Explains an exit code of <see cref="TryFind"/>, with a hint for fixing it.</summary>
     public static string Explain(string name, int code) =>
         code == ExitCodes.CannotExecute ? $"permission denied: it is not executable; chmod +x {name} makes it so"
         : !name.Contains('/', StringComparison.Ordinal) && File.Exists(name)

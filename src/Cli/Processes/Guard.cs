@@ -1,9 +1,9 @@
 namespace LockActors.Cli.Processes;
 
-/// <summary>A shell that waits beside the command and kills it when lockctl ends without a word, as by kill -9: the
-/// command's whole process group, or on a terminal the command alone.</summary>
-/// <remarks>PR_SET_PDEATHSIG would do less, for it never reaches what the command started, and needs code between fork
-/// and exec. The shell finds out because the kernel closes the pipe that only lockctl holds.</remarks>
+/// <summary>A watchdog shell process that kills the command if lockctl dies abruptly, as by kill -9. It kills the
+/// command's whole process group, or on a terminal only the command.</summary>
+/// <remarks>PR_SET_PDEATHSIG would not reach the command's descendants, and needs code between fork and exec. The shell
+/// notices lockctl's death because the kernel closes a pipe that only lockctl holds.</remarks>
 internal sealed class Guard
 {
     private const string Script =
@@ -21,8 +21,8 @@ internal sealed class Guard
 
     public int Id { get; }
 
-    /// <summary>Starts a guard, before the command so that hardly a moment is without; null where there is no
-    /// shell.</summary>
+    /// <summary>Starts the watchdog, or returns null if there is no shell. Call it before starting the command, to
+    /// minimize the unprotected time.</summary>
     public static Guard? Start()
     {
         if (!Native.TryOpenPipe(out var reader, out var writer))
@@ -30,7 +30,7 @@ internal sealed class Guard
             return null;
         }
 
-        // A session of its own: what is sent to lockctl's group, SIGKILL included, leaves it alone.
+        // Use a separate session, so that signals to lockctl's process group, including SIGKILL, do not reach it.
         var id = Spawn.Start(
             "/bin/sh",
             ["sh", "-c", Script, "lockctl-guard"],
@@ -49,16 +49,16 @@ internal sealed class Guard
         return null;
     }
 
-    /// <summary>Says what to kill.</summary>
+    /// <summary>Sets the target to kill.</summary>
     /// <param name="target">A process, or a process group as a negative number.</param>
     public void Watch(int target) => Native.WriteLine(_pipe, $"{target}");
 
-    /// <summary>The guard ends and leaves the command alone.</summary>
+    /// <summary>Ends the watchdog without killing the command.</summary>
     public void Dismiss()
     {
         if (Interlocked.Exchange(ref _dismissed, 1) == 0)
         {
-            // Twice, for a guard that was never told what to watch.
+            // Two lines, in case the watchdog was never given a target.
             Native.WriteLine(_pipe, "");
             Native.WriteLine(_pipe, "");
             Native.Close(_pipe);

@@ -2,12 +2,12 @@ using System.Runtime.Versioning;
 
 namespace LockActors.Cli.Processes;
 
-/// <summary>A command on Linux, with all that it starts: lockctl is the subreaper, so that orphans become its children,
-/// and it has waited for the whole tree when it has no child left.</summary>
-/// <remarks>Without a terminal the command leads a process group of its own: one call signals all of it, and a signal
-/// for lockctl's group reaches the command once, through lockctl. On a terminal it stays in lockctl's group, because
-/// there the groups are the shell's: a command in another one could not read what is typed, and ctrl-C would no longer
-/// reach the scripts and pipelines that lockctl is a part of.</remarks>
+/// <summary>A command and its descendants on Linux. lockctl is the subreaper, so orphans become its children, and the
+/// whole tree has ended when it has no child left.</summary>
+/// <remarks>Without a terminal the command leads its own process group: one call signals all of it, and a signal to
+/// lockctl's group reaches the command once, through lockctl. On a terminal it stays in lockctl's group, because the
+/// shell manages the groups there: a command in another group could not read from the terminal, and Ctrl-C would no
+/// longer reach the scripts and pipelines that lockctl is part of.</remarks>
 [SupportedOSPlatform("linux")]
 internal sealed class LinuxChild : Child
 {
@@ -42,7 +42,7 @@ internal sealed class LinuxChild : Child
     public static new LinuxChild? Start(
         string path, string[] words, IReadOnlyDictionary<string, string> environment, Action<string> say)
     {
-        // Where SIGCHLD is ignored, as a parent may have left it, children end without an exit code.
+        // If SIGCHLD is ignored, as a parent may have left it, children's exit codes are discarded.
         Native.SetDefault(Native.SigChild);
         Native.AdoptOrphans();
         var isAlone = !Terminal.IsAttached;
@@ -122,7 +122,7 @@ internal sealed class LinuxChild : Child
 
     private IReadOnlyList<ProcessTree.Member> Tree() => ProcessTree.Below(Environment.ProcessId, _guard?.Id);
 
-    /// <summary>Waits for one child after the other, adopted orphans included, until there is none.</summary>
+    /// <summary>Reaps all children, including adopted orphans, until none is left.</summary>
     private void Reap()
     {
         while (Native.TryWait(out var id, out var status))

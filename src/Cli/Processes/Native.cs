@@ -3,7 +3,8 @@ using System.Text;
 
 namespace LockActors.Cli.Processes;
 
-/// <summary>What .NET does not offer: signals to other processes, and waiting for any child.</summary>
+/// <summary>The libc calls that .NET does not expose, such as signalling other processes and waiting for any
+/// child.</summary>
 internal static class Native
 {
     public const int SigKill = 9;
@@ -11,7 +12,7 @@ internal static class Native
 
     public const int SigPipe = 13;
 
-    /// <summary>The number on Linux, as of the next.</summary>
+    /// <summary>This number and the next are specific to Linux.</summary>
     public const int SigChild = 17;
     public const int SigContinue = 18;
 
@@ -28,16 +29,17 @@ internal static class Native
     /// <summary>SIGRTMIN (Linux): 34 with glibc, 35 with musl.</summary>
     public static int FirstRealTime => CurrentFirstRealTime();
 
-    /// <summary>Sends a signal; not on Windows, which has none. The process may have ended meanwhile, which is what is
-    /// wanted or no matter.</summary>
+    /// <summary>Sends a signal (not on Windows). Errors are ignored, because the process may already have
+    /// exited.</summary>
     public static void Send(int process, int signal) => _ = Kill(process, signal);
 
-    /// <summary>Whether the terminal itself sends what is typed on it to this process and its children.</summary>
+    /// <summary>Whether this process is in the terminal's foreground group, so that it and its children receive
+    /// keyboard signals.</summary>
     public static bool IsInForeground() =>
         !OperatingSystem.IsWindows() && ForegroundGroupOf(StandardInput) is var group && group > 0 && group == Group();
 
-    /// <summary>Whether the reader of standard output has gone. .NET takes the signal for it and says
-    /// nothing.</summary>
+    /// <summary>Whether the reader of standard output has closed it. .NET ignores SIGPIPE and reports no
+    /// error.</summary>
     public static bool IsOutputGone()
     {
         var output = new Polled { Descriptor = StandardOutput };
@@ -49,8 +51,7 @@ internal static class Native
     /// <summary>Makes the orphans among the descendants of this process its children (Linux).</summary>
     public static void AdoptOrphans() => _ = ProcessControl(SetChildSubreaper, 1, 0, 0, 0);
 
-    /// <summary>Gives a signal that is ignored its default disposition; one that is handled stays handled
-    /// (Linux).</summary>
+    /// <summary>Resets an ignored signal to its default disposition; a handled signal stays handled (Linux).</summary>
     public static void SetDefault(int signal)
     {
         if (SignalSet.Has(SignalSet.ReadIgnored(), signal))
@@ -82,8 +83,8 @@ internal static class Native
     }
 
     /// <summary>Writes to standard output (not on Windows).</summary>
-    /// <exception cref="IOException">Not all of it could be written. .NET says nothing when the reader has
-    /// gone.</exception>
+    /// <exception cref="IOException">The write failed. Unlike .NET's console, this also reports a closed
+    /// pipe.</exception>
     public static void WriteOutput(ReadOnlySpan<byte> bytes)
     {
         while (!bytes.IsEmpty)

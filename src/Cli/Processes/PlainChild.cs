@@ -3,8 +3,8 @@ using System.Diagnostics;
 
 namespace LockActors.Cli.Processes;
 
-/// <summary>A command on a system other than Linux, as .NET starts it: signals and the grace are for the command
-/// alone.</summary>
+/// <summary>A command on a system other than Linux, started by .NET. Signals and the grace period apply only to the
+/// command itself.</summary>
 internal class PlainChild : Child
 {
     private readonly Process _process;
@@ -70,7 +70,7 @@ internal class PlainChild : Child
         }
         catch (TimeoutException)
         {
-            // It had its time.
+            // The grace period has elapsed.
         }
 
         Kill();

@@ -27,13 +27,12 @@ internal static class ProcessTree
         return tree;
     }
 
-    /// <summary>The descendants of a process that have not ended.</summary>
-    /// <param name="process">The process.</param>
-    /// <param name="except">One that does not count.</param>
+    /// <summary>Returns the running descendants of a process.</summary>
+    /// <param name="except">A process to leave out.</param>
     public static IReadOnlyList<Member> Below(int process, int? except) =>
         [.. Of(process).Where(member => member.Id != process && member.Id != except && member.IsRunning)];
 
-    /// <summary>What /proc/self/stat says after the name; null where there is none.</summary>
+    /// <summary>Returns the fields of /proc/self/stat after the process name, or null if it does not exist.</summary>
     public static string[]? Fields() => FieldsOf(Environment.ProcessId);
 
     private static List<(int Id, int Parent, Member Member)> ReadAll()
@@ -53,7 +52,7 @@ internal static class ProcessTree
         return found;
     }
 
-    /// <summary>What follows the name, which may hold anything, in /proc/ID/stat.</summary>
+    /// <summary>Returns the fields of /proc/ID/stat after the process name, which may contain any character.</summary>
     private static string[]? FieldsOf(int id)
     {
         try
@@ -67,7 +66,7 @@ internal static class ProcessTree
         }
     }
 
-    /// <summary>One process. Its start time tells it from a later one with the same number.</summary>
+    /// <summary>One process. Its start time distinguishes it from a later process with the same id.</summary>
     internal sealed record Member(int Id, int Group, string Start)
     {
         public bool IsRunning =>

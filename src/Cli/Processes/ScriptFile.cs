@@ -3,22 +3,21 @@ using System.Text;
 
 namespace LockActors.Cli.Processes;
 
-/// <summary>What the beginning of a file says of how it is run, and why it cannot be (not on Windows).</summary>
+/// <summary>Inspects a file's shebang line to determine how it is run, or why it cannot be (not on Windows).</summary>
 internal static class ScriptFile
 {
-    /// <summary>What runs a script that names no interpreter, as execvp(3) does for env, timeout and flock.</summary>
+    /// <summary>The shell that runs a script without a shebang, as execvp(3) does for env, timeout and flock.</summary>
     public const string Shell = "/bin/sh";
 
     /// <summary>ENOEXEC: neither a program nor a script with an interpreter.</summary>
     private const int NoProgram = 8;
 
-    /// <summary>Linux reads no more of a first line.</summary>
+    /// <summary>Linux reads at most this many bytes of a shebang line.</summary>
     private const int LongestLine = 256;
 
     private const string Mark = "\ufeff";
 
-    /// <summary>Why a script cannot be run, as far as its first line tells, with what helps; null when it
-    /// can.</summary>
+    /// <summary>Returns why a script's shebang line keeps it from running, with a hint; null if it is fine.</summary>
     public static string? ProblemOf(string path)
     {
         var line = OperatingSystem.IsWindows() ? "" : BeginningOf(path).Split('\n', 2)[0];
@@ -44,7 +43,7 @@ internal static class ScriptFile
             : isThere ? null : $"its first line names '{interpreter}', which does not exist";
     }
 
-    /// <summary>Whether the shell runs a file that the system refused.</summary>
+    /// <summary>Whether a file that the system refused to execute should be run by the shell.</summary>
     public static bool IsForShell(string path, int error) =>
         IsNoProgram(error) && !BeginningOf(path).Contains('\0');
 
@@ -55,7 +54,7 @@ internal static class ScriptFile
 
     private static bool IsNoProgram(int error) => error == NoProgram && !OperatingSystem.IsWindows();
 
-    /// <summary>Empty for a file that can be run and not read.</summary>
+    /// <summary>Returns the first bytes of a file; empty if it is executable but not readable.</summary>
     private static string BeginningOf(string path)
     {
         try

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace LockActors.Cli.Processes;
 
-/// <summary>Signals as the bits that /proc of Linux shows.</summary>
+/// <summary>Signal sets, as the bit masks in Linux's /proc.</summary>
 internal static class SignalSet
 {
     public const int Last = 64;
@@ -22,8 +22,8 @@ internal static class SignalSet
             : ulong.Parse(line.AsSpan(Name.Length).Trim(), NumberStyles.HexNumber, CultureInfo.InvariantCulture);
     }
 
-    /// <summary>What this process was told at its start to ignore, as nohup tells it: without SIGPIPE, which .NET
-    /// ignores by itself.</summary>
+    /// <summary>Returns the ignored signals that this process inherited, as from nohup. SIGPIPE is excluded, because
+    /// .NET ignores it itself.</summary>
     public static ulong ReadInherited() => ReadIgnored() & ~Bit(Native.SigPipe);
 
     private static ulong Bit(int signal) => 1UL << (signal - 1);

@@ -3,16 +3,16 @@ using System.Runtime.Versioning;
 
 namespace LockActors.Cli.Processes;
 
-/// <summary>The signals that would end lockctl: they end the wait for the lock; once the command runs, they are for the
-/// command, and lockctl ends with it. A signal that lockctl was told to ignore at its start, as nohup does, stays
-/// ignored.</summary>
-/// <remarks>It lives as long as the process. A signal may be handled late, and one that finds no handler any more would
-/// end lockctl instead of letting it return the command's exit code.</remarks>
+/// <summary>Handles the signals that would terminate lockctl. While it waits for the lock they cancel the wait; once
+/// the command runs they are forwarded to it, and lockctl exits with the command. A signal that was ignored at startup,
+/// as under nohup, stays ignored.</summary>
+/// <remarks>The handlers stay registered for the life of the process. A signal may be delivered late, and without a
+/// handler it would kill lockctl before it returns the command's exit code.</remarks>
 internal sealed class Signals
 {
     private static readonly List<PosixSignalRegistration> Registrations = [];
 
-    /// <summary>How long a command may take to stop; one that ignores the signal does not.</summary>
+    /// <summary>How long to wait for the command to be suspended. A command that ignores the signal never is.</summary>
     private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(2);
 
     private const int SigHup = 1;
@@ -26,7 +26,7 @@ internal sealed class Signals
     private readonly CancellationTokenSource _terminated = new();
     private Child? _child;
 
-    /// <summary>Takes the signals of this process from now on.</summary>
+    /// <summary>Registers the signal handlers of this process.</summary>
     public static Signals OfThisProcess()
     {
         var signals = new Signals();
@@ -34,9 +34,9 @@ internal sealed class Signals
         return signals;
     }
 
-    /// <summary>On Linux all that .NET can handle: SIGHUP, SIGINT, SIGQUIT, SIGUSR1, SIGUSR2, SIGALRM, SIGTERM,
-    /// SIGSTKFLT, SIGXCPU, SIGVTALRM, SIGPROF, SIGIO, SIGPWR and the real-time signals that neither libc nor .NET
-    /// uses.</summary>
+    /// <summary>The terminating signals that .NET can handle on Linux: SIGHUP, SIGINT, SIGQUIT, SIGUSR1, SIGUSR2,
+    /// SIGALRM, SIGTERM, SIGSTKFLT, SIGXCPU, SIGVTALRM, SIGPROF, SIGIO, SIGPWR and the real-time signals that neither
+    /// libc nor .NET uses.</summary>
     /// <param name="firstRealTime">SIGRTMIN, with which .NET suspends threads for a garbage collection.</param>
     public static int[] OnLinux(int firstRealTime) =>
     [
@@ -66,22 +66,21 @@ internal sealed class Signals
         }
     }
 
-    /// <summary>Cancelled by the first signal that comes before there is a command.</summary>
+    /// <summary>Cancelled by the first signal that arrives before the command has started.</summary>
     public CancellationToken Ended => _ended.Token;
 
-    /// <summary>Cancelled when the grace period of the command begins: SIGTERM was passed to it with all that it
-    /// started, or a Windows console sent it Ctrl-C or Ctrl-Break.</summary>
+    /// <summary>Cancelled when the command's grace period begins: SIGTERM was forwarded to its process tree, or a
+    /// Windows console sent it Ctrl-C or Ctrl-Break.</summary>
     public CancellationToken Terminated => _terminated.Token;
 
-    /// <summary>Whether one of the signals that ask for an end (SIGHUP, SIGINT, SIGQUIT, SIGTERM) came while the
-    /// command ran.</summary>
+    /// <summary>Whether SIGHUP, SIGINT, SIGQUIT or SIGTERM arrived while the command ran.</summary>
     public bool AskedToEnd { get; private set; }
 
-    /// <summary>The signal that came last.</summary>
+    /// <summary>The most recent signal.</summary>
     public int Last { get; private set; }
 
-    /// <summary>Starts the command; from its first moment on signals go to it, also one that came too early for
-    /// it.</summary>
+    /// <summary>Starts the command and forwards signals to it from then on, including one that arrived just
+    /// before.</summary>
     public Child? Start(Func<Child?> start)
     {
         lock (_gate)
@@ -96,7 +95,8 @@ internal sealed class Signals
         }
     }
 
-    /// <summary>The command is over, and what it left running on purpose gets no signals from here.</summary>
+    /// <summary>Stops forwarding after the command has exited, so that its intentional background processes get no
+    /// signals.</summary>
     public void StopForwarding()
     {
         lock (_gate)
@@ -115,8 +115,9 @@ internal sealed class Signals
             Take(signal);
         });
 
-    /// <summary>Without a terminal a stop of lockctl's group does not reach the command, which would go on while its
-    /// lock is not renewed: lockctl passes it on and then stops itself. With one, the terminal stops both.</summary>
+    /// <summary>Without a terminal, suspending lockctl's group does not reach the command, which would keep running
+    /// while its lock is not renewed. So lockctl forwards the signal and then suspends itself. A terminal suspends
+    /// both.</summary>
     [SupportedOSPlatform("linux")]
     private PosixSignalRegistration[] RegisterStop() => Terminal.IsAttached
         ? []
@@ -127,7 +128,7 @@ internal sealed class Signals
                 context.Cancel = true;
                 Pass(SigTerminalStop);
 
-                // The report of the stop is gone once the command goes on.
+                // Wait now, because the wait status is lost once the command continues.
                 _child?.AwaitStop(StopPatience);
                 Native.Send(Environment.ProcessId, SigStop);
             }),
@@ -142,7 +143,7 @@ internal sealed class Signals
         }
     }
 
-    /// <summary>Does what a signal asks for.</summary>
+    /// <summary>Handles a signal.</summary>
     public void Take(int signal)
     {
         lock (_gate)
@@ -159,7 +160,7 @@ internal sealed class Signals
             }
             else if (signal is SigInt or SigQuit && Terminal.IsInForeground)
             {
-                // What is typed on a terminal reaches the command by itself; twice would be an order to hurry.
+                // The terminal has already sent the signal to the command; a second one would often force it to quit.
                 AskedToEnd = true;
             }
             else

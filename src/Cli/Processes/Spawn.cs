@@ -3,10 +3,10 @@ using System.Runtime.InteropServices;
 
 namespace LockActors.Cli.Processes;
 
-/// <summary>Starts processes on Linux with what <see cref="System.Diagnostics.Process"/> does not offer: a process
-/// group or a session, and signal dispositions.</summary>
-/// <remarks>posix_spawn, because managed code cannot run between fork and exec, and because a second lockctl that
-/// prepares itself and then becomes the command would cost every run another start of .NET.</remarks>
+/// <summary>Starts processes on Linux with features that <see cref="System.Diagnostics.Process"/> lacks: a new process
+/// group or session, and signal dispositions.</summary>
+/// <remarks>It uses posix_spawn, because managed code cannot run between fork and exec, and a second lockctl that
+/// prepared itself and then called exec would add another .NET startup to every run.</remarks>
 internal static class Spawn
 {
     public const short NewGroup = 0x02;
@@ -18,15 +18,14 @@ internal static class Spawn
     /// <summary>More than glibc's and musl's attributes (336 bytes), file actions (80) and signal sets (128).</summary>
     private const int Room = 1024;
 
-    /// <summary>Starts a program; its id, or null when the system refuses.</summary>
-    /// <param name="path">The program.</param>
-    /// <param name="words">Its name and its arguments.</param>
-    /// <param name="environment">What is added to the environment of lockctl.</param>
+    /// <summary>Starts a program, and returns its process id, or null on failure.</summary>
+    /// <param name="words">The program's name and arguments.</param>
+    /// <param name="environment">Variables to add to lockctl's environment.</param>
     /// <param name="flags"><see cref="NewGroup"/>, <see cref="NewSession"/> or 0.</param>
     /// <param name="ignored">The signals that the program ignores, as bits; all other signals have their default
     /// dispositions, and none is blocked.</param>
-    /// <param name="error">Why the system refuses, as errno; 0 when it does not.</param>
-    /// <param name="input">A descriptor that becomes its standard input; by default it has that of lockctl.</param>
+    /// <param name="error">The errno on failure; otherwise 0.</param>
+    /// <param name="input">A descriptor for its standard input; by default it inherits lockctl's.</param>
     public static int? Start(
         string path,
         string[] words,
@@ -50,7 +49,7 @@ internal static class Spawn
             {
                 if (!SignalSet.Has(ignored, signal))
                 {
-                    // libc refuses its own two, which is no matter.
+                    // libc rejects its two reserved signals, which is harmless.
                     _ = AddToSet(signals, signal);
                 }
             }

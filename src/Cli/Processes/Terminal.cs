@@ -2,13 +2,14 @@ using System.Globalization;
 
 namespace LockActors.Cli.Processes;
 
-/// <summary>The terminal that controls this process, whatever its standard input is.</summary>
+/// <summary>The controlling terminal of this process, regardless of where standard input points.</summary>
 internal static class Terminal
 {
-    /// <summary>Whether there is one, and with it a shell that puts processes into groups; told on Linux.</summary>
+    /// <summary>Whether there is a controlling terminal, and so a shell that manages process groups (Linux).</summary>
     public static bool IsAttached => ProcessTree.Fields() is { } fields && fields[ProcessTree.TerminalField] != "0";
 
-    /// <summary>Whether the terminal itself sends what is typed on it to this process and its children.</summary>
+    /// <summary>Whether this process is in the terminal's foreground group, so that it and its children receive
+    /// keyboard signals.</summary>
     public static bool IsInForeground => OperatingSystem.IsLinux()
         ? ProcessTree.Fields() is { } fields
             && int.Parse(fields[ProcessTree.ForegroundField], CultureInfo.InvariantCulture) > 0

@@ -1,6 +1,6 @@
 namespace LockActors.Cli.Processes;
 
-/// <summary>What waitpid tells of a child.</summary>
+/// <summary>Decodes the status that waitpid returns.</summary>
 internal static class WaitStatus
 {
     private const int SignalBits = 0x7f;
@@ -10,7 +10,7 @@ internal static class WaitStatus
 
     public static bool IsSignal(int status) => !IsStop(status) && (status & SignalBits) != 0;
 
-    /// <summary>Of a child that has ended: its exit code, or 128 and the signal that ended it.</summary>
+    /// <summary>Returns a terminated child's exit code, or 128 plus the signal that ended it.</summary>
     public static int ExitCodeOf(int status) =>
         IsSignal(status) ? ExitCodes.Signal + (status & SignalBits) : (status >> 8) & 0xff;
 }

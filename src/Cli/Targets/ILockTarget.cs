@@ -12,11 +12,9 @@ internal interface ILockTarget : IAsyncDisposable
 
     /// <summary>Checks that the target answers, before a lock is requested. If it does not, the command ends at once,
     /// unless the command line says how long to wait.</summary>
-    /// <param name="wait">How long the command waits for its lock.</param>
-    /// <param name="isAsked">Whether the command line says so.</param>
-    /// <param name="cancellationToken">Cancels the check.</param>
-    /// <returns>What is left of the wait.</returns>
-    /// <exception cref="LockUnavailableException">The command ends.</exception>
+    /// <param name="isAsked">Whether the command line sets the wait.</param>
+    /// <returns>The remaining wait.</returns>
+    /// <exception cref="LockUnavailableException">The target is unreachable, and the command should end.</exception>
     Task<TimeSpan> ConnectAsync(TimeSpan wait, bool isAsked, CancellationToken cancellationToken);
 
     /// <summary>Creates a monitor for one wait.</summary>

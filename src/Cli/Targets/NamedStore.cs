@@ -10,12 +10,12 @@ internal sealed record NamedStore(string Source, IReadOnlyList<string> Addresses
 {
     private static readonly string[] FileEndings = [".db", ".sqlite", ".sqlite3"];
 
-    /// <summary>How long a master of a quorum has for its vote. The library's 50 ms are too short for a program that
-    /// has just started, and for an operator's distant machine.</summary>
+    /// <summary>The vote timeout of a quorum master. The library's 50 ms are too short for a program that has just
+    /// started, and for an operator's distant machine.</summary>
     private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long Redis has for a command of an operator. A holder keeps the library's shorter limit, by which
-    /// it replaces a silent connection before its lease expires.</summary>
+    /// <summary>The Redis timeout for operator commands. A lock holder keeps the library's shorter timeout, so that it
+    /// replaces a dead connection before its lease expires.</summary>
     private static readonly TimeSpan OperatorTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Null for the default.</summary>
@@ -28,10 +28,8 @@ internal sealed record NamedStore(string Source, IReadOnlyList<string> Addresses
     public YoungMasters? YoungMasters { get; init; }
 
     /// <summary>Opens the store.</summary>
-    /// <param name="session">The run of lockctl.</param>
-    /// <param name="use">What the command does with it.</param>
     /// <exception cref="UsageException">A setting is wrong.</exception>
-    /// <exception cref="LockUnavailableException">The file cannot keep leases.</exception>
+    /// <exception cref="LockUnavailableException">The file cannot store leases.</exception>
     public StoreTarget Open(Session session, StoreUse use)
     {
         if (Addresses.All(IsRedis))
@@ -55,7 +53,7 @@ internal sealed record NamedStore(string Source, IReadOnlyList<string> Addresses
     private static bool LooksLikeFile(string path) => Path.GetFileName(path) != path
         || FileEndings.Contains(Path.GetExtension(path), StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>An error of the library, which calls a setting by the name of its property.</summary>
+    /// <summary>Rephrases a library error, replacing property names with the names of options.</summary>
     private UsageException Refuse(ArgumentException error) =>
         new(error.Message.Replace(nameof(RedisLeaseOptions.Masters), Source, StringComparison.Ordinal)
             .Replace(nameof(RedisLeaseOptions.KeyPrefix), "--key-prefix", StringComparison.Ordinal)
@@ -95,7 +93,7 @@ internal sealed record NamedStore(string Source, IReadOnlyList<string> Addresses
             throw new UsageException($"--key-prefix and --redis-young are for Redis, and {Source} names a file");
         }
 
-        // A host name that became a new file would exclude no other machine.
+        // A host name that was mistaken for a new file would not exclude other machines.
         if (!File.Exists(path) && !LooksLikeFile(path))
         {
             var name = ConnectionStrings.IsShowable(path) ? path : "NAME";

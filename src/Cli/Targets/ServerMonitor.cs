@@ -10,8 +10,8 @@ internal sealed class ServerMonitor(HttpCalls calls) : IWaitMonitor
     private const int ServerErrors = 500;
     private static readonly TimeSpan Timeout = new HttpLockOptions().Timeout;
 
-    /// <summary>A lock that no silo knows yet cannot be shown without the store. If the server does not answer at all,
-    /// the request for the lock says so.</summary>
+    /// <summary>A lock that no silo has loaded yet cannot be read without the store. If the server is unreachable, the
+    /// lock request reports that itself.</summary>
     public async Task<(LockSnapshot? Found, bool SuspectsStore)> ReadAsync(
         LockKey key, CancellationToken cancellationToken)
     {

@@ -9,7 +9,6 @@ internal sealed class ServerTarget : ILockTarget
     private readonly Session _session;
     private readonly HttpLockService _service;
 
-    /// <param name="session">The run of lockctl.</param>
     /// <param name="server">The server that the command line names, if any.</param>
     /// <param name="wait">How long the command waits for a lock.</param>
     public ServerTarget(Session session, string? server, TimeSpan wait)
@@ -34,7 +33,7 @@ internal sealed class ServerTarget : ILockTarget
         }
         catch (LockUnavailableException) when (isAsked && _session.LastFailure is { MayPass: true })
         {
-            // A server that speaks HTTPS will not speak HTTP a little later.
+            // Do not retry a server that uses HTTPS: that will not change.
             if (await Diagnosis.FindHttpsAsync(Name, _session.LastFailure, time).ConfigureAwait(false) is not null)
             {
                 throw;

@@ -14,7 +14,6 @@ internal sealed class StoreTarget : ILockTarget
     /// <param name="name">The address or path.</param>
     /// <param name="store">The store. It is disposed with this target.</param>
     /// <param name="limits">The limits of requests.</param>
-    /// <param name="time">The clocks.</param>
     public StoreTarget(string name, ILeaseStore store, LockLimits limits, TimeProvider time)
     {
         Name = name;

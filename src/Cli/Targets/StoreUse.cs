@@ -1,6 +1,6 @@
 namespace LockActors.Cli.Targets;
 
-/// <summary>What a command does with a lease store.</summary>
+/// <summary>How a command uses a lease store.</summary>
 internal enum StoreUse
 {
     /// <summary>It reads or revokes locks, and leaves nothing of its own in the store.</summary>

@@ -2,7 +2,7 @@ namespace LockActors.Client;
 
 public sealed partial record AcquireOptions
 {
-    /// <summary>The former name of <see cref="Holder"/>.</summary>
+    /// <summary>Obsolete. The former name of <see cref="Holder"/>.</summary>
     [Obsolete("Use Holder. A name makes no lock re-entrant; ReentrancyScope does.")]
     public OwnerId Owner
     {

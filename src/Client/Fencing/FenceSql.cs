@@ -2,18 +2,18 @@ using System.Data.Common;
 
 namespace LockActors.Fencing;
 
-/// <summary>The statements of one dialect on one table.</summary>
-/// <param name="Create">Makes the table unless it is there.</param>
-/// <param name="Raise">Raises the row of <c>@key</c> to <c>@token</c>, and keeps it locked until the transaction ends.
-/// Answers the token, or nothing when a higher one was there.</param>
-/// <param name="PadsTexts">Whether texts are the same that differ in blanks at their end. Then <c>@key</c> has none,
-/// and <c>@before</c> is the lock's name as earlier releases wrote it. Default: no.</param>
+/// <summary>The SQL statements for one fence table in one dialect.</summary>
+/// <param name="Create">Creates the table if it does not exist.</param>
+/// <param name="Raise">Raises the row of <c>@key</c> to <c>@token</c>, and locks it until the transaction ends. Returns
+/// the token, or no row if the stored token is higher.</param>
+/// <param name="PadsTexts">Whether the database ignores trailing spaces when it compares strings. If so, <c>@key</c>
+/// has none, and <c>@before</c> is the key as earlier releases wrote it.</param>
 internal sealed record FenceSql(string Create, string Raise, bool PadsTexts = false)
 {
-    /// <summary>Stands for a blank at the end. No lock has it in its name.</summary>
+    /// <summary>Replaces a trailing space. No lock key can contain this character.</summary>
     private const char LastBlank = '\u001F';
 
-    /// <summary>A lock's name, with another letter for a blank at its end.</summary>
+    /// <summary>Returns the key with a trailing space replaced, so that the database does not ignore it.</summary>
     public static string WithoutLastBlank(LockKey key) =>
         key.Value.EndsWith(' ') ? $"{key.Value[..^1]}{LastBlank}" : key.Value;
 
@@ -27,8 +27,8 @@ internal sealed record FenceSql(string Create, string Raise, bool PadsTexts = fa
             RETURNING token
             """),
 
-        // An index takes 1,700 bytes there unless it is clustered, and keys are compared without regard to case unless
-        // a collation says otherwise.
+        // In SQL Server only a nonclustered index allows keys of 1,700 bytes, and comparisons ignore case unless the
+        // collation is binary.
         SqlDialect.SqlServer => new(
             $"""
             IF OBJECT_ID(N'{table}', N'U') IS NULL CREATE TABLE {table} (
@@ -47,7 +47,7 @@ internal sealed record FenceSql(string Create, string Raise, bool PadsTexts = fa
         _ => throw new ArgumentOutOfRangeException(nameof(dialect), dialect, "The SQL dialect is unknown."),
     };
 
-    /// <summary>The dialect of a connection, by the library that it is of.</summary>
+    /// <summary>Detects the dialect from the connection's provider.</summary>
     public static SqlDialect DialectOf(DbConnection connection) => connection.GetType().FullName switch
     {
         "Npgsql.NpgsqlConnection" => SqlDialect.PostgreSql,

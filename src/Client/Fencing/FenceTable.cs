@@ -4,21 +4,21 @@ using System.Text.RegularExpressions;
 
 namespace LockActors.Fencing;
 
-/// <summary>The table in which a database keeps the highest fencing token of each lock, one row a key. A transaction
-/// that raises its lock's row first can neither commit after a later holder's nor overwrite what that one
-/// wrote.</summary>
-/// <remarks>Tokens are microseconds since 1970, so rows of locks that are long over can be deleted by their
+/// <summary>The database table that stores the highest fencing token of each lock, one row for each key. A transaction
+/// that first raises its lock's row can neither commit after a later holder's transaction nor overwrite its
+/// writes.</summary>
+/// <remarks>Tokens are microseconds since 1970, so you can delete the rows of long-unused locks by their
 /// token.</remarks>
 public sealed partial class FenceTable
 {
     private readonly SqlDialect? _dialect;
 
-    /// <summary>Names a table.</summary>
-    /// <param name="name">Its name, with or without a schema: letters, digits, underscores and dots. Default:
+    /// <summary>Creates a reference to a fence table, without accessing the database.</summary>
+    /// <param name="name">The table name, optionally with a schema: letters, digits, underscores and dots. Default:
     /// <c>lock_fences</c>.</param>
-    /// <param name="dialect">The database's dialect. Default: null, that of the connection; to be named where a
-    /// connection is wrapped in another one.</param>
-    /// <exception cref="ArgumentException">The name has other characters.</exception>
+    /// <param name="dialect">The SQL dialect. Default: null, detected from the connection. Specify it if the connection
+    /// is a wrapper.</param>
+    /// <exception cref="ArgumentException">The name contains other characters.</exception>
     public FenceTable(string name = "lock_fences", SqlDialect? dialect = null)
     {
         if (name is null || !NamePattern().IsMatch(name))
@@ -30,16 +30,17 @@ public sealed partial class FenceTable
         _dialect = dialect;
     }
 
-    /// <summary>The table <c>lock_fences</c>.</summary>
+    /// <summary>The default fence table, <c>lock_fences</c>.</summary>
     public static FenceTable Default { get; } = new();
 
     /// <summary>The table's name.</summary>
     public string Name { get; }
 
-    /// <summary>Makes the table unless it is there. For a start that several instances make at once, or a
+    /// <summary>Creates the table if it does not exist. It is safe to call from several instances at startup, or from a
     /// migration.</summary>
-    /// <param name="connection">A connection that may create tables. A closed one is opened meanwhile.</param>
-    /// <param name="cancellationToken">Ends waiting for the database.</param>
+    /// <param name="connection">A connection that may create tables. If it is closed, it is opened for the
+    /// call.</param>
+    /// <param name="cancellationToken">Cancels the wait for the database.</param>
     public async Task CreateAsync(DbConnection connection, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(connection);
@@ -57,7 +58,7 @@ public sealed partial class FenceTable
         }
         catch (DbException)
         {
-            // PostgreSQL refuses one of two that create a table at the same time. Then it is there.
+            // If two sessions create the table at the same time, PostgreSQL fails one of them, but the table exists.
             if (!await IsThereAsync(create, cancellationToken).ConfigureAwait(false))
             {
                 throw;
@@ -72,16 +73,16 @@ public sealed partial class FenceTable
         }
     }
 
-    /// <summary>Raises the row of a lock to the token of a hold, and keeps it locked until the transaction ends. To be
-    /// called before the transaction reads what it goes by.</summary>
+    /// <summary>Checks a fencing token in a transaction: raises the lock's row to the token, and locks the row until
+    /// the transaction ends. Call it before the transaction reads the data that its writes depend on.</summary>
     /// <param name="transaction">The transaction that writes under the lock. Roll it back when this throws.</param>
-    /// <param name="key">The lock.</param>
-    /// <param name="token">The token of the hold.</param>
-    /// <param name="cancellationToken">Ends waiting for the database.</param>
-    /// <exception cref="LockLostException">A later holder was there: its token is higher.</exception>
-    /// <exception cref="DbException">The database refused, for example because another transaction of the lock kept the
-    /// row for longer than the command may take. The exception is the provider's own. If the table is missing,
-    /// <c>Data["LockActors.Advice"]</c> names the call that creates it.</exception>
+    /// <param name="key">The lock key.</param>
+    /// <param name="token">The holder's fencing token.</param>
+    /// <param name="cancellationToken">Cancels the wait for the database.</param>
+    /// <exception cref="LockLostException">A later holder has already stored a higher token.</exception>
+    /// <exception cref="DbException">The provider's own exception, for example a command timeout because another
+    /// transaction locked the row. If the table is missing, <c>Data["LockActors.Advice"]</c> names the call that
+    /// creates it.</exception>
     public async Task RaiseAsync(
         DbTransaction transaction, LockKey key, FencingToken token, CancellationToken cancellationToken = default)
     {
@@ -97,11 +98,11 @@ public sealed partial class FenceTable
         }
     }
 
-    /// <summary>The same as <see cref="RaiseAsync"/>, for code that is synchronous.</summary>
+    /// <summary>The synchronous version of <see cref="RaiseAsync"/>: checks a fencing token in a transaction.</summary>
     /// <param name="transaction">The transaction that writes under the lock. Roll it back when this throws.</param>
-    /// <param name="key">The lock.</param>
-    /// <param name="token">The token of the hold.</param>
-    /// <exception cref="LockLostException">A later holder was there: its token is higher.</exception>
+    /// <param name="key">The lock key.</param>
+    /// <param name="token">The holder's fencing token.</param>
+    /// <exception cref="LockLostException">A later holder has already stored a higher token.</exception>
     public void Raise(DbTransaction transaction, LockKey key, FencingToken token)
     {
         using var command = NewRaise(transaction, key, token);

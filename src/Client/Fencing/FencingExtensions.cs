@@ -3,20 +3,21 @@ using LockActors.Fencing;
 
 namespace LockActors.Client;
 
-/// <summary>Lets a database refuse what a holder writes too late.</summary>
+/// <summary>Uses fencing tokens to make a database reject the writes of a stale lock holder.</summary>
 public static class FencingExtensions
 {
-    /// <summary>Makes a transaction one of this hold: it commits before those of later holders, or not at all. To be
-    /// called before the transaction reads what it goes by.</summary>
-    /// <param name="handle">The lock. Whether it is still held by this process's clock does not count.</param>
+    /// <summary>Protects a transaction with the lock's fencing token: it commits before the transactions of later
+    /// holders, or not at all. Call it before the transaction reads the data that its writes depend on.</summary>
+    /// <param name="handle">The lock handle. Only its token is checked, not whether it is still held by this process's
+    /// clock.</param>
     /// <param name="transaction">The transaction that writes under the lock. Roll it back when this throws.</param>
-    /// <param name="table">Where the database keeps the tokens. Default: <see cref="FenceTable.Default"/>.</param>
-    /// <param name="cancellationToken">Ends waiting for the database.</param>
-    /// <exception cref="LockLostException">A later holder was there: its token is higher.</exception>
+    /// <param name="table">The table that stores the tokens. Default: <see cref="FenceTable.Default"/>.</param>
+    /// <param name="cancellationToken">Cancels the wait for the database.</param>
+    /// <exception cref="LockLostException">A later holder has already stored a higher token.</exception>
     /// <exception cref="InvalidOperationException">The lock is a semaphore.</exception>
-    /// <exception cref="DbException">The database refused, for example because another transaction of the lock kept the
-    /// row for longer than the command may take. The exception is the provider's own. If the table is missing,
-    /// <c>Data["LockActors.Advice"]</c> names the call that creates it.</exception>
+    /// <exception cref="DbException">The provider's own exception, for example a command timeout because another
+    /// transaction locked the row. If the table is missing, <c>Data["LockActors.Advice"]</c> names the call that
+    /// creates it.</exception>
     public static Task FenceAsync(
         this ILockHandle handle,
         DbTransaction transaction,
@@ -28,7 +29,8 @@ public static class FencingExtensions
             .RaiseAsync(transaction, handle.Key, handle.TokenThatFences(), cancellationToken);
     }
 
-    /// <summary>The token, if later holders have higher ones only.</summary>
+    /// <summary>Returns the handle's fencing token. Throws for a semaphore, whose tokens cannot be used for
+    /// fencing.</summary>
     internal static FencingToken TokenThatFences(this ILockHandle handle) => handle.Mode != LockMode.Semaphore
         ? handle.Token
         : throw new InvalidOperationException(

@@ -1,6 +1,6 @@
 namespace LockActors.Fencing;
 
-/// <summary>Which database a fence table is in.</summary>
+/// <summary>The SQL dialect of the database that contains a fence table.</summary>
 public enum SqlDialect
 {
     /// <summary>PostgreSQL 9.5 or later, through Npgsql.</summary>

@@ -5,19 +5,19 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace LockActors.Hosting;
 
-/// <summary>A hosted service that works while it holds a lock, so that of all instances of an application one works at
-/// a time. When the lock is lost its work is cancelled, and it waits for its turn again.</summary>
-/// <param name="client">Takes the lock.</param>
-/// <param name="key">The lock.</param>
-/// <param name="options">How to take it. The wait does not count: it lasts until the lock is granted. Default: as the
-/// client takes locks.</param>
-/// <param name="time">The clock of the pause between attempts. Default: the system's.</param>
+/// <summary>A hosted service that runs only while it holds a lock, so that one instance of an application is active at
+/// a time. If the lock is lost, its work is cancelled and it waits for the lock again.</summary>
+/// <param name="client">The lock client.</param>
+/// <param name="key">The lock key.</param>
+/// <param name="options">The acquire options. Their wait is ignored: the service waits until the lock is granted.
+/// Default: the client's options.</param>
+/// <param name="time">The time provider for the delay between attempts. Default: the system's.</param>
 public abstract class LockBackgroundService(
     ILockClient client, LockKey key, AcquireOptions? options = null, TimeProvider? time = null) : BackgroundService
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
 
-    /// <summary>A lock that is free is granted sooner.</summary>
+    /// <summary>A wait is logged only after this time, so that acquiring a free lock logs nothing.</summary>
     private static readonly TimeSpan QuietWait = TimeSpan.FromSeconds(1);
 
     private readonly ILockClient _client = client ?? throw new ArgumentNullException(nameof(client));
@@ -29,11 +29,11 @@ public abstract class LockBackgroundService(
         LossPolicy = LossPolicy.Cancel,
     };
 
-    /// <summary>Works under the lock. When it returns while the lock is held, the service is done, and another instance
-    /// gets its turn. What it throws is for the host, as with every <see cref="BackgroundService"/>, unless the lock is
-    /// lost: then the service waits for its turn again.</summary>
-    /// <param name="handle">The lock, with its fencing token.</param>
-    /// <param name="cancellationToken">Cancelled when the lock is lost and when the host stops.</param>
+    /// <summary>Does the service's work while the lock is held. If it returns while the lock is held, the service is
+    /// finished and another instance gets the lock. An exception reaches the host, as with any
+    /// <see cref="BackgroundService"/>, unless the lock was lost; then the service waits for the lock again.</summary>
+    /// <param name="handle">The lock handle, with its fencing token.</param>
+    /// <param name="cancellationToken">Cancelled when the lock is lost or the host stops.</param>
     protected abstract Task ExecuteAsync(ILockHandle handle, CancellationToken cancellationToken);
 
     /// <inheritdoc/>
@@ -61,13 +61,13 @@ public abstract class LockBackgroundService(
             }
             catch (Exception) when (lost.IsCancellationRequested)
             {
-                // Not every library answers a cancellation by an OperationCanceledException, and a fault of the work
-                // comes again in the next turn.
+                // Not every library throws OperationCanceledException when cancelled, and a real fault will recur on
+                // the next run.
                 return false;
             }
             catch (LockLostException error) when (error.Key == key)
             {
-                // A fence may know of the loss before this process's clock does.
+                // A fencing check can detect the loss before this process's clock does.
             }
         }
 
@@ -75,7 +75,7 @@ public abstract class LockBackgroundService(
         return false;
     }
 
-    /// <summary>Waits for the lock, however often it cannot be asked for, and logs the wait once.</summary>
+    /// <summary>Waits for the lock, retrying through outages, and logs the wait once.</summary>
     private async Task<ILockHandle> AcquireAsync(CancellationToken stoppingToken)
     {
         using var notice = _time.CreateTimer(

@@ -7,13 +7,11 @@ namespace Microsoft.Extensions.DependencyInjection;
 /// <summary>Adds the lock client to the health checks of an application.</summary>
 public static class LockClientCheckExtensions
 {
-    /// <summary>Adds a check that fails while the lock service of the application's lock client does not
-    /// answer.</summary>
-    /// <param name="builder">The health checks of the application.</param>
+    /// <summary>Adds a health check that fails while the lock client's service does not respond.</summary>
+    /// <param name="builder">The health checks builder.</param>
     /// <param name="name">The name of the check. Default: <c>lock-client</c>.</param>
-    /// <param name="client">The name of the client, where it is one of several. Default: null, the application's one
-    /// client.</param>
-    /// <param name="timeout">How long the answer may take. Default: 2 s.</param>
+    /// <param name="client">The name of a named lock client. Default: null, the default client.</param>
+    /// <param name="timeout">The timeout of the check. Default: 2 s.</param>
     public static IHealthChecksBuilder AddLockClientCheck(
         this IHealthChecksBuilder builder, string name = "lock-client", string? client = null, TimeSpan? timeout = null)
     {

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace LockActors.Hosting;
 
-/// <summary>Looks at a lock that no client takes: the same way as for every other lock, to the lease store.</summary>
+/// <summary>Reads a lock that no client acquires, which exercises the whole path to the lease store.</summary>
 internal sealed class LockClientHealthCheck(ILockService service) : IHealthCheck
 {
     public async Task<HealthCheckResult> CheckHealthAsync(

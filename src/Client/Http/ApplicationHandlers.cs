@@ -1,24 +1,22 @@
 namespace LockActors.Client.Http;
 
-/// <summary>Fits handlers that an application uses for all its requests to those of locks.</summary>
+/// <summary>Adapts an application's shared HTTP handler chain for lock requests.</summary>
 internal static class ApplicationHandlers
 {
-    /// <summary>Handlers that repeat what failed, by their names, for this library does not depend on their
-    /// packages.</summary>
+    /// <summary>The retry handlers, by type name, because this library does not reference their packages.</summary>
     private static readonly string[] Repeating =
     [
         "Microsoft.Extensions.Http.Resilience.ResilienceHandler",
         "Microsoft.Extensions.Http.PolicyHttpMessageHandler",
     ];
 
-    /// <summary>Not an option of the request: a handler on the way may send a copy.</summary>
+    /// <summary>Not a request option, because a handler in the chain may send a copy of the request.</summary>
     private static readonly AsyncLocal<bool> IsForLocks = new();
 
-    /// <summary>Leads the requests of locks around handlers that repeat them: to those the answer 408, "not acquired in
-    /// time", is a failure like any other, and after some of them they let nothing through. The client tries again by
-    /// itself. The handlers stay in the chain, which a factory shares with the application's own clients.</summary>
-    /// <param name="handler">The first handler.</param>
-    /// <returns>The handler for the requests of locks.</returns>
+    /// <summary>Routes lock requests around retry handlers. They treat 408, "not acquired in time", as a failure and
+    /// eventually open their circuit breaker; the lock client does its own retries. The handlers stay in the chain,
+    /// which a factory shares with the application's other clients.</summary>
+    /// <returns>The handler to use for lock requests.</returns>
     public static HttpMessageHandler Prepare(HttpMessageHandler handler)
     {
         HttpMessageHandler first = new Entrance(handler);
@@ -34,7 +32,7 @@ internal static class ApplicationHandlers
                 }
                 catch (InvalidOperationException)
                 {
-                    // The application has sent requests through it before, so it stays as it is.
+                    // The handler has already sent requests, so it can no longer be changed.
                 }
             }
         }
@@ -66,8 +64,8 @@ internal static class ApplicationHandlers
         return false;
     }
 
-    /// <summary>Each held request takes one of about a hundred places of an HTTP/2 connection. If there could be no
-    /// second connection, as by default, renewals would wait for a place.</summary>
+    /// <summary>Enables multiple HTTP/2 connections. Each long poll uses one of about 100 streams of a connection, so
+    /// with the default of one connection renewals could wait for a free stream.</summary>
     private static void MakeRoom(HttpMessageHandler last)
     {
         if (last is SocketsHttpHandler { EnableMultipleHttp2Connections: false } sockets)
@@ -78,14 +76,14 @@ internal static class ApplicationHandlers
             }
             catch (InvalidOperationException)
             {
-                // The application has sent requests through it before, so it stays as it is.
+                // The handler has already sent requests, so it can no longer be changed.
             }
         }
     }
 
     private sealed class Entrance(HttpMessageHandler first) : DelegatingHandler(first)
     {
-        // Asynchronous, so that the mark does not reach the caller.
+        // The method is async so that the AsyncLocal value does not leak to the caller.
         protected override async Task<HttpResponseMessage> SendAsync(
             HttpRequestMessage request, CancellationToken cancellationToken)
         {

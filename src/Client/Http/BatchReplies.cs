@@ -6,7 +6,7 @@ using LockActors.Wire;
 
 namespace LockActors.Client.Http;
 
-/// <summary>Reads the answers to a batch while they come in, until something else comes.</summary>
+/// <summary>Reads the replies to a batch as they stream in, and stops at the first invalid line.</summary>
 internal static class BatchReplies
 {
     private const int LongestLine = 64 * 1024;

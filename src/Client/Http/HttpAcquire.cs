@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace LockActors.Client.Http;
 
-/// <summary>A request to a server: each attempt is one call, which the server holds open while the request is
+/// <summary>An acquire over HTTP. Each attempt is one long poll, which the server holds open while the request is
 /// queued.</summary>
 internal sealed class HttpAcquire(
     HttpLockService service,
@@ -16,7 +16,7 @@ internal sealed class HttpAcquire(
     LockRequest request,
     TimeProvider time) : PendingAcquire(service, key, request, time)
 {
-    /// <summary>How a server of the first release refuses a name.</summary>
+    /// <summary>The error with which a server of the first release rejects a holder name.</summary>
     private const string NotAField = "holder is not a field of this request.";
 
     private HttpAnswer _last;
@@ -26,7 +26,7 @@ internal sealed class HttpAcquire(
 
     protected override RetryBackoff Pauses => new(options.ShortestRetry, options.LongestRetry);
 
-    // A process that ends after a cancelled acquire, as a command does, would take the undoing with it.
+    // A process that exits right after cancelling, as lockctl does, would abort a cancellation in the background.
     protected override bool UndoesBeforeItThrows => true;
 
     protected override bool MayTryAgain => _last.IsPassing;
@@ -60,7 +60,8 @@ internal sealed class HttpAcquire(
             Key, new() { Key = Key.Value, Acquire = sent }, held, cancellationToken);
     }
 
-    /// <summary>An older server locks what the path says, and a proxy has changed that.</summary>
+    /// <summary>Releases a lock that was granted under the wrong key: an older server trusts the path, which a proxy
+    /// changed.</summary>
     private async ValueTask<AcquireReply> GiveBackAsync(string locked, string? leaseId)
     {
         if (LockKey.TryParse(locked, out var other, out _) && LeaseId.TryParse(leaseId, out var lease))

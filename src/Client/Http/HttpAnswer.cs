@@ -4,11 +4,10 @@ using LockActors.Wire;
 
 namespace LockActors.Client.Http;
 
-/// <summary>What came back for a request: an answer, or the reason why there is none.</summary>
+/// <summary>An HTTP response, or the reason why none arrived.</summary>
 /// <param name="Sent">The monotonic time before the request was sent.</param>
-/// <param name="Status">The HTTP status; 0 when no answer came.</param>
-/// <param name="Body">The body.</param>
-/// <param name="Failure">Why no answer came, for people.</param>
+/// <param name="Status">The HTTP status; 0 if no response arrived.</param>
+/// <param name="Failure">A human-readable reason why no response arrived.</param>
 internal readonly record struct HttpAnswer(TimeSpan Sent, int Status, byte[] Body, string? Failure = null)
 {
     private const int BadRequest = 400;
@@ -17,13 +16,13 @@ internal readonly record struct HttpAnswer(TimeSpan Sent, int Status, byte[] Bod
     private const int TooManyRequests = 429;
     private const int ServerErrors = 500;
 
-    /// <summary>The answer as it was read already, when it came with others.</summary>
+    /// <summary>The already parsed reply, if it was part of a batch.</summary>
     public BatchReply? Part { get; init; }
 
-    /// <summary>Whether the same request may fare better a little later.</summary>
+    /// <summary>Whether the failure is transient, so that a retry may succeed.</summary>
     public bool IsPassing => Status is 0 or TooManyRequests or >= ServerErrors;
 
-    /// <summary>Reads the body; null when it is not what a lock server answers.</summary>
+    /// <summary>Deserializes the body, or returns null if it is not a lock server's response.</summary>
     public T? Read<T>(JsonTypeInfo<T> type)
         where T : class
     {
@@ -42,7 +41,7 @@ internal readonly record struct HttpAnswer(TimeSpan Sent, int Status, byte[] Bod
         }
     }
 
-    /// <summary>The limit that the request breaks, if that is the answer.</summary>
+    /// <summary>Returns the violated limit, if the response reports one.</summary>
     public LimitViolation? ReadViolation() =>
         Status is BadRequest or TooManyRequests
         && Read(WireJson.Default.WireProblem) is { Field: { } field } problem
@@ -50,7 +49,7 @@ internal readonly record struct HttpAnswer(TimeSpan Sent, int Status, byte[] Bod
             ? new LimitViolation(field, problem.Detail ?? $"{field} is not valid.")
             : null;
 
-    /// <summary>That the server does not let this client do it, if that is the answer.</summary>
+    /// <summary>Returns a violation if the response denies access to this client.</summary>
     public LimitViolation? ReadRefusal() => Status is Unauthorized or Forbidden
         ? new LimitViolation(
             "apiKey",
@@ -58,7 +57,7 @@ internal readonly record struct HttpAnswer(TimeSpan Sent, int Status, byte[] Bod
             + (Status == Unauthorized ? $" Set {nameof(HttpLockOptions)}.{nameof(HttpLockOptions.ApiKey)}." : ""))
         : null;
 
-    /// <summary>What is wrong with this answer, for people, without a stop at its end.</summary>
+    /// <summary>Describes the failure for a message, without a final period.</summary>
     public string Explain() => Failure?.TrimEnd('.') ?? $"HTTP {Status}{Why()}";
 
     private string Why()

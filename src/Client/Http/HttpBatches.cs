@@ -5,12 +5,11 @@ using LockActors.Wire;
 
 namespace LockActors.Client.Http;
 
-/// <summary>Sends acquires and releases, and in one request what is made at the same moment. No call waits until others
-/// come: it takes along what was made before a thread was free to send it.</summary>
+/// <summary>Sends acquires and releases, and combines concurrent ones into a batch request. No call waits for a batch
+/// to fill: a batch contains the calls made before a thread was free to send it.</summary>
 /// <param name="calls">Sends single requests.</param>
-/// <param name="options">How long an answer may take, and whether the application has a handler of its own: what that
-/// adds to a request may be of the call that it sends, so each goes by itself.</param>
-/// <param name="time">The clocks.</param>
+/// <param name="options">Provides the timeout. Batching is off if the application has its own handler, which may add
+/// call-specific data to each request.</param>
 internal sealed class HttpBatches(HttpCalls calls, HttpLockOptions options, TimeProvider time) : IThreadPoolWorkItem
 {
     private const int Accepted = 202;
@@ -23,11 +22,8 @@ internal sealed class HttpBatches(HttpCalls calls, HttpLockOptions options, Time
     private int _underWay;
     private int _isSending;
 
-    /// <summary>Sends a call, and waits for its answer.</summary>
-    /// <param name="key">The lock.</param>
-    /// <param name="call">The call.</param>
-    /// <param name="held">How long the server may hold an acquire open.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <summary>Sends a call and waits for its response.</summary>
+    /// <param name="held">The long-poll timeout of an acquire.</param>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<HttpAnswer> SendAsync(
         LockKey key, BatchCall call, TimeSpan held, CancellationToken cancellationToken)
@@ -35,7 +31,7 @@ internal sealed class HttpBatches(HttpCalls calls, HttpLockOptions options, Time
         var isOnlyOne = Interlocked.Increment(ref _underWay) == 1;
         try
         {
-            // A batch is not held open, so a request that has to wait for its turn does so by itself.
+            // A batch does not long-poll, so a request that was queued is repeated as a single request.
             if (!isOnlyOne && MayGather()
                 && await GatherAsync(call, cancellationToken).ConfigureAwait(false) is { } answer
                 && (answer.Status != Accepted || held <= TimeSpan.Zero))
@@ -51,7 +47,7 @@ internal sealed class HttpBatches(HttpCalls calls, HttpLockOptions options, Time
         }
     }
 
-    /// <summary>Sends what was made until now.</summary>
+    /// <summary>Sends the calls queued so far.</summary>
     void IThreadPoolWorkItem.Execute()
     {
         Volatile.Write(ref _isSending, 0);
@@ -76,8 +72,8 @@ internal sealed class HttpBatches(HttpCalls calls, HttpLockOptions options, Time
         }
     }
 
-    /// <summary>Whether a call may go with others. One whose trace is recorded goes by itself, or the server's part
-    /// would be missing there.</summary>
+    /// <summary>Whether a call may be batched. A call whose trace is recorded is sent alone, so that the trace includes
+    /// the server's span.</summary>
     private bool MayGather() => _isAllowed && Activity.Current is not { Recorded: true } && _batches.MayBeThere;
 
     private ValueTask<HttpAnswer> PostAsync(
@@ -89,7 +85,7 @@ internal sealed class HttpBatches(HttpCalls calls, HttpLockOptions options, Time
             : calls.PostAsync(key, "release", call.Release!, WireJson.Default.ReleaseBody, limit, cancellationToken);
     }
 
-    /// <summary>The answer to a call that went with others; null when it has to be sent by itself.</summary>
+    /// <summary>Adds a call to the next batch. Returns its response, or null if it must be sent alone.</summary>
     private Task<HttpAnswer?> GatherAsync(BatchCall call, CancellationToken cancellationToken)
     {
         var made = new Made(call);
@@ -114,8 +110,8 @@ internal sealed class HttpBatches(HttpCalls calls, HttpLockOptions options, Time
                 return;
             }
 
-            // A server of an earlier release has no batches, and what stands before it may answer anything. To repeat a
-            // call is safe, because it names its request.
+            // A server of an earlier release has no batch route, and a proxy in front of it may return anything.
+            // Repeating a call is safe, because it carries its request id.
             var mayPass = answer.Status is 0 or TooManyRequests or >= BadGateway;
             if (!mayPass)
             {
@@ -126,7 +122,7 @@ internal sealed class HttpBatches(HttpCalls calls, HttpLockOptions options, Time
         }
         catch (Exception)
         {
-            // Such as that this client is disposed of: each call finds that out by itself.
+            // For example, the client was disposed. Each call gets the error again when it is sent alone.
             batch.ForEach(static made => made.Answer.TrySetResult(null));
         }
 

@@ -8,14 +8,12 @@ using LockActors.Wire;
 
 namespace LockActors.Client.Http;
 
-/// <summary>Reads an answer while it comes in.</summary>
-/// <param name="body">The body.</param>
+/// <summary>Reads a response body as it streams in.</summary>
 /// <param name="sent">The monotonic time before the request was sent.</param>
-/// <param name="cancellationToken">Ends the reading.</param>
 internal delegate Task ReadWhileItComes(Stream body, TimeSpan sent, CancellationToken cancellationToken);
 
-/// <summary>Sends single requests. Whatever goes wrong on the way is an answer with a reason, not an
-/// exception.</summary>
+/// <summary>Sends single HTTP requests. A transport failure is returned as a response with a reason, not
+/// thrown.</summary>
 internal sealed class HttpCalls : IDisposable
 {
     private const int LargestAnswer = 32 * 1024 * 1024;
@@ -24,7 +22,7 @@ internal sealed class HttpCalls : IDisposable
     private static readonly MediaTypeHeaderValue Json = new("application/json");
     private static readonly TimeSpan ConnectionLifetime = TimeSpan.FromMinutes(5);
 
-    // The handler takes no less.
+    // The minimum that SocketsHttpHandler accepts.
     private static readonly TimeSpan ShortestPing = TimeSpan.FromSeconds(1);
 
     private readonly TimeProvider _time;
@@ -39,14 +37,15 @@ internal sealed class HttpCalls : IDisposable
         _time = time;
         Holders = new PeerFeature(time);
 
-        // With TLS the server chooses: HTTP/2 where it has it, HTTP/1.1 where not. Without TLS there is nothing to
-        // choose with, so HTTP/2 must be known to be there.
+        // With TLS, the HTTP version is negotiated. Without TLS there is no negotiation, so HTTP/2 must be configured
+        // explicitly.
         var mustBe2 = options.AssumeHttp2 && server.Scheme == Uri.UriSchemeHttp;
         var handler = options.CreateHandler is { } create
             ? ApplicationHandlers.Prepare(create())
             : CreateHandler(options);
 
-        // HttpClient would add a time limit, a token and a copy of the headers to each request; it has them from here.
+        // HttpClient would add a timeout, a token and a copy of the headers to each request; this class already
+        // provides them.
         _http = new HttpMessageInvoker(handler);
         _versionPolicy = mustBe2 ? HttpVersionPolicy.RequestVersionExact : HttpVersionPolicy.RequestVersionOrLower;
         _authorization = options.ApiKey is { } key ? new AuthenticationHeaderValue("Bearer", key) : null;
@@ -54,16 +53,16 @@ internal sealed class HttpCalls : IDisposable
 
     public string Server { get; }
 
-    /// <summary>What went wrong with the newest answer; null when nothing did.</summary>
+    /// <summary>The failure of the most recent request; null if it succeeded.</summary>
     public HttpFailure? LastFailure { get; private set; }
 
-    /// <summary>The names of holders, which a server of the first release refuses.</summary>
+    /// <summary>Whether the server accepts holder names. A server of the first release rejects them.</summary>
     public PeerFeature Holders { get; }
 
-    /// <summary>The path of a lock. Keys that look like steps of a path are escaped too.</summary>
+    /// <summary>Returns the URL path of a lock. The keys <c>.</c> and <c>..</c> are escaped too.</summary>
     public static string PathOf(LockKey key) => Locks + Escape(key);
 
-    /// <summary>Whether a proxy that tidies paths makes another key of this one.</summary>
+    /// <summary>Whether a proxy that normalizes paths would change this key.</summary>
     public static bool MayBeChanged(LockKey key) => key.Value.Split('/').Any(static step => step is "" or "." or "..");
 
     public ValueTask<HttpAnswer> PostAsync<T>(
@@ -78,7 +77,7 @@ internal sealed class HttpCalls : IDisposable
         string path, T body, JsonTypeInfo<T> type, TimeSpan limit, CancellationToken cancellationToken) =>
         SendAsync(HttpMethod.Post, path, ContentOf(body, type), limit, cancellationToken);
 
-    /// <summary>Sends a request whose answer is read while it comes in. The body of the answer is empty then.</summary>
+    /// <summary>Sends a request and streams its response to a callback. The returned body is then empty.</summary>
     public ValueTask<HttpAnswer> PostAsync<T>(
         string path, T body, JsonTypeInfo<T> type, TimeSpan limit, ReadWhileItComes read) =>
         SendAsync(
@@ -95,13 +94,9 @@ internal sealed class HttpCalls : IDisposable
         HttpMethod method, string path, HttpContent? content, TimeSpan limit, CancellationToken cancellationToken) =>
         SendAsync(method, Server + path, KeyIn(path), content, limit, cancellationToken);
 
-    /// <param name="method">The method.</param>
-    /// <param name="url">The whole address.</param>
-    /// <param name="key">The key in it, escaped; empty when it names no lock.</param>
-    /// <param name="content">The body.</param>
-    /// <param name="limit">How long the answer may take.</param>
-    /// <param name="cancellationToken">Ends the request.</param>
-    /// <param name="read">Reads the body of an answer that is no refusal. Default: it is in the answer.</param>
+    /// <param name="key">The escaped key in the URL; empty if the URL names no lock.</param>
+    /// <param name="read">Streams the body of a successful response. If null, the body is buffered and
+    /// returned.</param>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<HttpAnswer> SendAsync(
         HttpMethod method,
@@ -115,7 +110,7 @@ internal sealed class HttpCalls : IDisposable
         cancellationToken.ThrowIfCancellationRequested();
         ObjectDisposedException.ThrowIf(_closed.IsCancellationRequested, typeof(HttpLockService));
 
-        // As it stands: the usual tidying would take '%2E%2E' for the way up.
+        // Use the URL verbatim: canonicalization would treat '%2E%2E' as the parent directory.
         var target = new Uri(url, new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true });
         using var request = new HttpRequestMessage(method, target)
         {
@@ -150,7 +145,7 @@ internal sealed class HttpCalls : IDisposable
         catch (Exception error) when (
             error is not (InvariantViolationException or OutOfMemoryException or ObjectDisposedException))
         {
-            // A handler of the application may throw anything; whatever it is, no answer came.
+            // An application's handler may throw any exception; in every case no response arrived.
             cancellationToken.ThrowIfCancellationRequested();
             var isLate = end.IsCancellationRequested && !_closed.IsCancellationRequested;
             return Note(new HttpAnswer(sent, 0, [], isLate ? NothingWithin(limit) : HttpFailure.Explain(error)));
@@ -170,7 +165,7 @@ internal sealed class HttpCalls : IDisposable
         var value => Uri.EscapeDataString(value),
     };
 
-    /// <summary>The key in a path, as it stands there; empty when the path names no lock.</summary>
+    /// <summary>Returns the escaped key in a path, or an empty string if the path names no lock.</summary>
     private static string KeyIn(string path)
     {
         if (!path.StartsWith(Locks, StringComparison.Ordinal))
@@ -188,10 +183,10 @@ internal sealed class HttpCalls : IDisposable
         ? string.Create(CultureInfo.InvariantCulture, $"no answer in {limit.TotalMilliseconds:0} ms")
         : string.Create(CultureInfo.InvariantCulture, $"no answer in {limit.TotalSeconds:0.#} s");
 
-    /// <summary>Remembers whether something went wrong.</summary>
+    /// <summary>Updates <see cref="LastFailure"/> from a response.</summary>
     public HttpAnswer Note(in HttpAnswer answer)
     {
-        // A clean-up that the end of this process cuts off says nothing of the server.
+        // A request that was aborted by disposal says nothing about the server.
         LastFailure = _closed.IsCancellationRequested ? LastFailure : HttpFailure.Of(answer);
         return answer;
     }
@@ -201,8 +196,8 @@ internal sealed class HttpCalls : IDisposable
         var silence = options.Timeout > ShortestPing ? options.Timeout : ShortestPing;
         var handler = new SocketsHttpHandler
         {
-            // With HTTP/1.1 each waiting request keeps a connection of its own; with HTTP/2 about a hundred share one,
-            // so that one which died in silence must be noticed.
+            // With HTTP/1.1 each waiting request has its own connection. With HTTP/2 about 100 share one, so a silently
+            // dropped connection must be detected.
             MaxConnectionsPerServer = int.MaxValue,
             EnableMultipleHttp2Connections = true,
             KeepAlivePingDelay = silence,

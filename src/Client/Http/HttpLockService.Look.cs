@@ -41,10 +41,10 @@ public sealed partial class HttpLockService
         return Read(page, static page => page.ToPage());
     }
 
-    /// <summary>Asks whether a lock server answers at all.</summary>
-    /// <param name="cancellationToken">Ends waiting for the answer.</param>
-    /// <exception cref="LockUnavailableException">No answer came, or not from a lock server; the message says
-    /// which.</exception>
+    /// <summary>Checks that the lock server is reachable.</summary>
+    /// <param name="cancellationToken">Cancels the wait for the reply.</param>
+    /// <exception cref="LockUnavailableException">There was no response, or it did not come from a lock server; the
+    /// message says which.</exception>
     public async ValueTask PingAsync(CancellationToken cancellationToken = default) =>
         await LookAsync("/health/live", WireJson.Default.HealthAnswer, default, cancellationToken)
             .ConfigureAwait(false);
@@ -63,7 +63,7 @@ public sealed partial class HttpLockService
         return $"{state}{holder}{waiter}{held}{count}{store}";
     }
 
-    /// <summary>Makes what it says of an answer, which may come from anything that speaks JSON.</summary>
+    /// <summary>Converts a response, which may have come from any JSON server and so may be invalid.</summary>
     private TResult Read<T, TResult>(T answer, Func<T, TResult> read, LockKey key = default)
     {
         try
@@ -72,7 +72,7 @@ public sealed partial class HttpLockService
         }
         catch (Exception error) when (error is ArgumentException or NullReferenceException)
         {
-            // Names and numbers that are none, and nothing where something must be.
+            // The response has invalid names or numbers, or lacks a required value.
             throw new LockUnavailableException(key, $"the answer of {_calls.Server} cannot be read");
         }
     }

@@ -78,7 +78,7 @@ public sealed partial class HttpLockService
             key, "let-expire", body, WireJson.Default.ReleaseBody, _options.Timeout, cancellationToken)
             .ConfigureAwait(false);
 
-        // A server of an earlier release does not have the route, and a proxy may not let it through.
+        // A server of an earlier release does not have the route, and a proxy may block it.
         return answer.IsPassing
             ? LetExpireOutcome.Unavailable
             : answer.Read(WireJson.Default.LetExpireAnswer)?.ToOutcome() ?? LetExpireOutcome.Unsupported;
@@ -106,7 +106,7 @@ public sealed partial class HttpLockService
         RevokeAsync(key, token, body: null, cancellationToken);
 
     /// <inheritdoc/>
-    /// <remarks>Who revokes is known to the server by the login; only the reason is sent.</remarks>
+    /// <remarks>Only the reason is sent; the server identifies the caller by its login.</remarks>
     public ValueTask<RevokeOutcome> RevokeAsync(
         LockKey key, FencingToken? token, RevokeNote note, CancellationToken cancellationToken = default)
     {
@@ -120,7 +120,7 @@ public sealed partial class HttpLockService
     {
         if (HttpCalls.MayBeChanged(key))
         {
-            // An older server would end the lease of the lock that a proxy makes of this one.
+            // If a proxy changes this key, an older server would revoke a different lock.
             try
             {
                 await GetAsync(key, cancellationToken).ConfigureAwait(false);

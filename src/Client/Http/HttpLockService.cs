@@ -3,9 +3,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace LockActors.Client.Http;
 
-/// <summary>The lock service of a server, over HTTP. A request that waits is held open by the server for a while at a
-/// time, and goes on with the same request id when the connection breaks or the server starts again.</summary>
-/// <remarks>Validity is counted from before the request was sent that brought the answer.</remarks>
+/// <summary>The <see cref="ILockService"/> that calls a lock server over HTTP. A waiting request long-polls, and
+/// resumes with the same request id if the connection breaks or the server restarts.</summary>
+/// <remarks>A lease's validity is counted from before the request that returned it was sent.</remarks>
 public sealed partial class HttpLockService : ILockService, IDurabilityInfo, IDisposable
 {
     private readonly HttpLockOptions _options;
@@ -14,14 +14,15 @@ public sealed partial class HttpLockService : ILockService, IDurabilityInfo, IDi
     private readonly HttpCalls _calls;
     private readonly HttpBatches _batches;
 
-    /// <summary>Makes a transport.</summary>
-    /// <param name="server">Where the server listens, for example <c>http://127.0.0.1:8080</c>.</param>
-    /// <param name="options">How it works. Default: <see cref="HttpLockOptions"/> as it comes.</param>
-    /// <param name="time">The clocks; the lock client must use the same. Default: the system's.</param>
-    /// <param name="log">Where failures are logged. Default: nowhere.</param>
-    /// <exception cref="ArgumentException">The address is not an absolute HTTP or HTTPS one, or holds a user name or
+    /// <summary>Creates a lock service that calls a lock server.</summary>
+    /// <param name="server">The server's address, for example <c>http://127.0.0.1:8080</c>.</param>
+    /// <param name="options">The options. Default: the defaults of <see cref="HttpLockOptions"/>.</param>
+    /// <param name="time">The time provider; the lock client must use the same one. Default: the system's.</param>
+    /// <param name="log">The logger for failures. Default: none.</param>
+    /// <exception cref="ArgumentException">The address is not an absolute HTTP or HTTPS URL, or contains a user name or
     /// password.</exception>
-    /// <exception cref="ArgumentOutOfRangeException">An option is out of its range; the message names both.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">An option is out of range; the message states the value and the
+    /// range.</exception>
     public HttpLockService(
         Uri server,
         HttpLockOptions? options = null,
@@ -40,9 +41,9 @@ public sealed partial class HttpLockService : ILockService, IDurabilityInfo, IDi
 
     bool IDurabilityInfo.LeasesOutliveProcess => true;
 
-    /// <summary>What went wrong with the newest answer; null when nothing did.</summary>
+    /// <summary>The failure of the most recent request; null if it succeeded.</summary>
     internal HttpFailure? LastFailure => _calls.LastFailure;
 
-    /// <summary>Closes the connections. Requests that are in flight end without an answer.</summary>
+    /// <summary>Closes the connections and aborts the requests in flight.</summary>
     public void Dispose() => _calls.Dispose();
 }

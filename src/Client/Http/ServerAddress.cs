@@ -1,14 +1,13 @@
 namespace LockActors.Client.Http;
 
-/// <summary>Which addresses a lock server may have. Messages and logs show the address, so it holds no
-/// secret.</summary>
+/// <summary>Validates lock server addresses. They appear in messages and logs, so they must not contain
+/// credentials.</summary>
 internal static class ServerAddress
 {
-    /// <summary>What is wrong with an address, as the end of a sentence; null when nothing is. It does not repeat what
-    /// may be a password.</summary>
-    /// <param name="address">The address.</param>
-    /// <param name="isResolved">Whether a handler of the application may turn a name such as <c>https+http://locks</c>
-    /// into an address.</param>
+    /// <summary>Returns why an address is invalid, as the end of a sentence, or null if it is valid. It never quotes an
+    /// address that may contain a password.</summary>
+    /// <param name="isResolved">Whether the application's handler may resolve names such as
+    /// <c>https+http://locks</c>.</param>
     public static string? ProblemOf(string address, bool isResolved = false)
     {
         var isHttp = Uri.TryCreate(address, UriKind.Absolute, out var uri)
@@ -20,14 +19,13 @@ internal static class ServerAddress
             : $"'{address}' must be an address such as http://127.0.0.1:8080";
     }
 
-    /// <summary>Reads the address that a setting holds; where the setting is missing, the message shows what it should
-    /// hold.</summary>
-    /// <exception cref="ArgumentException">It is no address of a lock server.</exception>
+    /// <summary>Parses a configured address. If it is missing, the error shows an example.</summary>
+    /// <exception cref="ArgumentException">The address is invalid.</exception>
     public static Uri Parse(string? server) => ProblemOf(server ?? "", isResolved: true) is { } problem
         ? throw new ArgumentException($"The server {problem}.", nameof(server))
         : new Uri(server!);
 
-    /// <exception cref="ArgumentException">It is no address of a lock server.</exception>
+    /// <exception cref="ArgumentException">The address is invalid.</exception>
     public static void Require(Uri server, bool isResolved)
     {
         ArgumentNullException.ThrowIfNull(server);

@@ -38,10 +38,10 @@ internal static class ClientInstruments
     private static readonly ObservableGauge<int> Kept = Meter.CreateObservableGauge(
         "lockactors.kept", LeaseCache.CountIdle, "{lease}", "Leases that a client keeps now without a holder.");
 
-    /// <summary>Whether anybody wants to know about acquires.</summary>
+    /// <summary>Whether any listener records acquires.</summary>
     public static bool WatchesAcquires => AcquireDuration.Enabled || Source.HasListeners();
 
-    /// <summary>Exclusive locks have no mode among their tags, as it was before there were other modes.</summary>
+    /// <summary>Exclusive locks have no mode tag, for compatibility with earlier releases.</summary>
     public static Activity? StartAcquire(LockKey key, LockMode mode) =>
         Source.StartActivity("lockactors.acquire", ActivityKind.Client)?.SetTag("lock.key", key.Value)
             .SetTag(ModeTag, WireNames.UnlessExclusive(mode));

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace LockActors.Client;
 
-/// <summary>What the leases of one client share.</summary>
+/// <summary>The services and settings that all leases of one client share.</summary>
 internal sealed class ClientRuntime : IDisposable
 {
     private readonly CancellationTokenSource _closing = new();
@@ -40,15 +40,15 @@ internal sealed class ClientRuntime : IDisposable
 
     public DeadlineTimer<HeldLease> Watch { get; }
 
-    /// <summary>How long a deadlock must stand at least before a wait is given up for it.</summary>
+    /// <summary>The minimum time that a wait cycle must last before a wait is aborted as a deadlock.</summary>
     public TimeSpan DeadlockPatience { get; set; } = TimeSpan.FromMilliseconds(750);
 
     public LeaseCache Keeper { get; }
 
-    /// <summary>The most of <see cref="AcquireOptions.KeepIdle"/> that counts.</summary>
+    /// <summary>The cap on <see cref="AcquireOptions.KeepIdle"/>.</summary>
     public TimeSpan LongestIdle { get; }
 
-    /// <summary>How often a lease is passed on here while other clients may wait for it.</summary>
+    /// <summary>The maximum number of local hand-offs of a lease while other clients may be waiting.</summary>
     public int MaxHandoffs { get; }
 
     /// <summary>For how long after its grant a lease is handed off locally.</summary>
@@ -59,7 +59,7 @@ internal sealed class ClientRuntime : IDisposable
 
     public bool IsClosed => _closing.IsCancellationRequested;
 
-    /// <summary>Nothing is renewed any more. The leases that are still held are watched over until they are lost, for
-    /// their holders must be told.</summary>
+    /// <summary>Stops all renewals. Leases that are still held stay monitored until they expire, so that their holders
+    /// are notified.</summary>
     public void Dispose() => _ = _closing.CancelAsync();
 }

@@ -1,8 +1,8 @@
 namespace LockActors.Client;
 
-/// <summary>Raises the minimum of the thread pool by one while a synchronous call blocks one of its threads. Otherwise
-/// the pool makes up for about four threads a second, and gives each to what was queued first: to the next call that
-/// blocks, and not to the reply that would end the first.</summary>
+/// <summary>Raises the thread pool's minimum by one while a synchronous call blocks a pool thread. Otherwise the pool
+/// adds only about four threads a second, and gives each to the oldest queued work: the next blocking call, not the
+/// reply that would unblock the first.</summary>
 internal readonly struct ThreadPoolBoost : IDisposable
 {
     private static readonly Lock Gate = new();
@@ -32,7 +32,7 @@ internal readonly struct ThreadPoolBoost : IDisposable
             ThreadPool.GetMinThreads(out var minimum, out var forCompletions);
             if (minimum != _minimum)
             {
-                // The application has set it meanwhile, and what it chose is never lowered.
+                // The application has changed the minimum in the meantime; never go below its value.
                 _added = 0;
             }
 

@@ -5,17 +5,15 @@ using Microsoft.Extensions.Options;
 
 namespace LockActors.Client;
 
-/// <summary>Options that are checked when the application starts. Written out, because the attributes for it are not
-/// safe to trim.</summary>
+/// <summary>Registers options that are validated at startup. Written by hand, because attribute-based validation is not
+/// trim-safe.</summary>
 internal static class ValidatedOptions
 {
     private const DynamicallyAccessedMemberTypes Constructor =
         DynamicallyAccessedMemberTypes.PublicParameterlessConstructor;
 
-    /// <param name="services">The services of the application.</param>
-    /// <param name="name">The name of the options; null or empty for those without one.</param>
+    /// <param name="name">The name of the options; null or empty for the default options.</param>
     /// <param name="validate">Throws an <see cref="ArgumentException"/> that names the option and its range.</param>
-    /// <param name="configure">Changes the options. Default: as they come.</param>
     public static OptionsBuilder<T> AddCheckedOptions<[DynamicallyAccessedMembers(Constructor)] T>(
         this IServiceCollection services, string? name, Action<T> validate, Action<T>? configure)
         where T : class

@@ -1,21 +1,21 @@
 namespace LockActors.Client;
 
-/// <summary>Elects one leader among processes: the holder of a lock.</summary>
+/// <summary>Leader election among processes: the process that holds a lock is the leader.</summary>
 public static class ElectionExtensions
 {
-    /// <summary>Stands for election until the answer is disposed: tries once now, and goes on in the background. The
-    /// callbacks start on the caller's task scheduler or synchronization context.</summary>
-    /// <param name="client">The client.</param>
+    /// <summary>Joins a leader election until the result is disposed. It tries once now, and continues in the
+    /// background. The callbacks start on the caller's task scheduler or synchronization context.</summary>
+    /// <param name="client">The lock client.</param>
     /// <param name="key">The lock that the leader holds.</param>
-    /// <param name="gained">The leader's work. It gets the lock, with the fencing token of this term, and a token that
-    /// is cancelled when the lead is lost or resigned. When it returns, the lead is kept; when it throws, the lead is
-    /// given up, and tried for again after a pause.</param>
-    /// <param name="lost">Called after the lead was lost or resigned and the work has ended. Default: null.</param>
-    /// <param name="options">How to stand. Default: <see cref="ElectionOptions"/> as it comes.</param>
+    /// <param name="gained">The leader's work. It receives the lock handle, with the fencing token of this term, and a
+    /// cancellation token that fires when leadership is lost or resigned. If it returns, the process remains leader. If
+    /// it throws, the process resigns and tries again after a delay.</param>
+    /// <param name="lost">Called after leadership was lost or resigned and the work has ended. Default: null.</param>
+    /// <param name="options">The election options. Default: the defaults of <see cref="ElectionOptions"/>.</param>
     /// <param name="cancellationToken">Resigns, and ends the election.</param>
-    /// <returns>The election, when the first attempt was answered; dispose it to resign.</returns>
-    /// <exception cref="LockRejectedException">The options break a limit of the service.</exception>
-    /// <exception cref="ArgumentException">The pause is not more than zero.</exception>
+    /// <returns>The election, once the first attempt has completed; dispose it to resign.</returns>
+    /// <exception cref="LockRejectedException">The options violate a limit of the service.</exception>
+    /// <exception cref="ArgumentException"><see cref="ElectionOptions.RetryPause"/> is not positive.</exception>
     public static async ValueTask<LeaderElection> ElectLeaderAsync(
         this ILockClient client,
         LockKey key,

@@ -1,18 +1,18 @@
 namespace LockActors.Client;
 
-/// <summary>How to stand for election.</summary>
+/// <summary>Options for a leader election.</summary>
 public sealed record ElectionOptions
 {
-    /// <summary>How the lock of the leader is taken. Its time to live is how long candidates wait when a leader dies;
-    /// its wait is that of one attempt, and attempts follow each other. Default: <see cref="AcquireOptions"/> as it
-    /// comes.</summary>
+    /// <summary>The options for acquiring the leader's lock. The TTL is how long candidates wait after a leader
+    /// crashes. The wait applies to one attempt, and attempts are repeated. Default: the defaults of
+    /// <see cref="AcquireOptions"/>.</summary>
     public AcquireOptions Acquire { get; init; } = new();
 
-    /// <summary>The pause before another attempt when the service did not answer, or the leader's work failed. Default:
-    /// 1 s; more than zero.</summary>
+    /// <summary>The delay before the next attempt after the service was unavailable or the leader's work failed.
+    /// Default: 1 s; must be more than zero.</summary>
     public TimeSpan RetryPause { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Told of what the leader's work or the callbacks throw, and of attempts that failed. Must not throw.
+    /// <summary>Called with exceptions from the leader's work, the callbacks and failed attempts. It must not throw.
     /// Default: null.</summary>
     public Action<Exception>? OnError { get; init; }
 }

@@ -3,9 +3,10 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace LockActors.Client;
 
-/// <summary>An election that this process stands for; it leads while it holds the lock.</summary>
+/// <summary>This process's participation in a leader election. The process is the leader while it holds the
+/// lock.</summary>
 /// <remarks>Disposing resigns: it cancels the leader's work, waits for it, calls the lost callback and releases the
-/// lock. The work itself may dispose of the election too; it is not waited for then.</remarks>
+/// lock. The work itself may dispose the election; in that case it is not awaited.</remarks>
 public sealed class LeaderElection : IAsyncDisposable
 {
     /// <summary>The election whose callback is running.</summary>
@@ -41,8 +42,8 @@ public sealed class LeaderElection : IAsyncDisposable
         _time = (client as LockClient)?.Time ?? TimeProvider.System;
         _log = (client as LockClient)?.Log ?? NullLogger.Instance;
 
-        // A leader that is not told of its loss would go on for ever. An attempt that does not say how long it waits
-        // waits as the client does.
+        // A leader must always be notified of a loss, or it would run forever. An attempt without its own wait uses the
+        // client's.
         var acquire = options.Acquire.Over(LockSetExtensions.DefaultsOf(client)).ForCallerOf(client);
         _acquire = acquire with { LossPolicy = LossPolicy.Cancel, Wait = acquire.Wait };
         var activationEnded = CancellationToken.None;
@@ -59,10 +60,10 @@ public sealed class LeaderElection : IAsyncDisposable
     /// <summary>The lock that the leader holds.</summary>
     public LockKey Key { get; }
 
-    /// <summary>Whether this process leads at this moment, by its own clock.</summary>
+    /// <summary>Whether this process is currently the leader, by its own clock.</summary>
     public bool IsLeader => _term is { IsHeld: true };
 
-    /// <summary>The fencing token of the present term; null when this process does not lead.</summary>
+    /// <summary>The fencing token of the current leadership term; null if this process is not the leader.</summary>
     public FencingToken? Term => _term is { IsHeld: true } term ? term.Token : null;
 
     /// <inheritdoc/>
@@ -76,7 +77,7 @@ public sealed class LeaderElection : IAsyncDisposable
             }
             catch (AggregateException error)
             {
-                // Of a callback that the leader's work registered.
+                // Thrown by a cancellation callback that the leader's work registered.
                 await ReportAsync(error).ConfigureAwait(false);
             }
 
@@ -99,7 +100,7 @@ public sealed class LeaderElection : IAsyncDisposable
         }
         catch
         {
-            // The caller's token may live as long as the application.
+            // Unlink from the caller's token, which may live as long as the application.
             _stop.Dispose();
             throw;
         }
@@ -135,7 +136,7 @@ public sealed class LeaderElection : IAsyncDisposable
         }
     }
 
-    /// <summary>One term. False when the leader's work failed.</summary>
+    /// <summary>Runs one leadership term. Returns false if the leader's work failed.</summary>
     private async Task<bool> LeadAsync(ILockHandle handle)
     {
         _term = handle;
@@ -193,7 +194,7 @@ public sealed class LeaderElection : IAsyncDisposable
         }
     }
 
-    /// <summary>The application's listener may fail, too; the election goes on.</summary>
+    /// <summary>Calls the application's error callback. If that throws too, the election continues.</summary>
     private Task ReportAsync(Exception error) => _options.OnError is not { } listener
         ? Task.CompletedTask
         : _caller.RunAsync(() =>

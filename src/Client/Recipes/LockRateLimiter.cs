@@ -2,10 +2,10 @@ using System.Threading.RateLimiting;
 
 namespace LockActors.Client;
 
-/// <summary>A lock as a rate limiter of one permit, for everything that takes a <see cref="RateLimiter"/>: at most one
-/// caller at a time among all processes that use the same key.</summary>
-/// <remarks>Waiters are served first in, first out; the service bounds their number. A lease's metadata
-/// <see cref="Handle"/> is the lock, with its token and the sign of its loss.</remarks>
+/// <summary>Exposes a distributed lock as a <see cref="RateLimiter"/> with one permit: among all processes that use the
+/// same key, at most one caller proceeds at a time.</summary>
+/// <remarks>Waiters are served first in, first out; the service limits their number. A lease's <see cref="Handle"/>
+/// metadata is the lock handle, with its fencing token and its <see cref="ILockHandle.LostToken"/>.</remarks>
 public sealed class LockRateLimiter : RateLimiter
 {
     private readonly ILockClient _client;
@@ -17,29 +17,30 @@ public sealed class LockRateLimiter : RateLimiter
     private long _waiting;
     private long _held;
 
-    /// <summary>Makes a limiter.</summary>
-    /// <param name="client">The client. It stays the caller's.</param>
-    /// <param name="key">The lock.</param>
-    /// <param name="options">How to take it. Default: as the client takes locks.</param>
+    /// <summary>Creates a rate limiter for a lock.</summary>
+    /// <param name="client">The lock client. The limiter does not dispose it.</param>
+    /// <param name="key">The lock key.</param>
+    /// <param name="options">The acquire options. Default: the client's options.</param>
     public LockRateLimiter(ILockClient client, LockKey key, AcquireOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(client);
         _client = client;
         _key = key;
 
-        // A try without a wait of its own would not wait.
+        // Set the wait explicitly, because a try-acquire ignores the client's default wait.
         var usual = LockSetExtensions.DefaultsOf(client);
         options = options?.Over(usual) ?? usual;
         _options = options with { Wait = options.Wait };
     }
 
-    /// <summary>The lock of a lease.</summary>
+    /// <summary>The name of the lease metadata that contains the lock handle.</summary>
     public static MetadataName<ILockHandle> Handle { get; } = MetadataName.Create<ILockHandle>("LOCK_HANDLE");
 
-    /// <summary>Always null: a limiter without a lease costs nothing to keep.</summary>
+    /// <summary>Always null, because an idle limiter holds no resources.</summary>
     public override TimeSpan? IdleDuration => null;
 
-    /// <summary>What this process knows: the permit counts as available unless it is taken here.</summary>
+    /// <summary>Returns statistics for this process only: the permit counts as available unless this limiter holds
+    /// it.</summary>
     public override RateLimiterStatistics GetStatistics() => new()
     {
         CurrentAvailablePermits = Interlocked.Read(ref _held) > 0 ? 0 : 1,
@@ -48,9 +49,10 @@ public sealed class LockRateLimiter : RateLimiter
         TotalFailedLeases = Interlocked.Read(ref _refused),
     };
 
-    /// <summary>Tries without blocking: over a network, where no answer is there at once, the answer is no, and a grant
-    /// that comes later is given back.</summary>
-    /// <param name="permitCount">1; 0 asks whether the permit is free as far as this process knows.</param>
+    /// <summary>Tries to acquire the permit without blocking. Over a network the reply is never immediate, so the
+    /// attempt fails, and a later grant is released.</summary>
+    /// <param name="permitCount">1 to acquire; 0 to check whether the permit is free as far as this process
+    /// knows.</param>
     protected override RateLimitLease AttemptAcquireCore(int permitCount)
     {
         CheckCount(permitCount);
@@ -112,7 +114,7 @@ public sealed class LockRateLimiter : RateLimiter
         }
         catch (LockException)
         {
-            // The caller was told no, which stays true.
+            // The caller was already told that the attempt failed.
         }
     }
 
@@ -147,7 +149,7 @@ public sealed class LockRateLimiter : RateLimiter
             {
                 Interlocked.Decrement(ref limiter._held);
 
-                // Goes on in the background: a lease is disposed of without waiting.
+                // Release in the background, because Dispose must not block.
                 BackgroundWork.Run(() => handle.DisposeAsync().AsTask(), static _ => { });
             }
         }

@@ -2,8 +2,8 @@ using System.Text.Json.Serialization;
 
 namespace LockActors.Client;
 
-/// <summary>Several locks that are held together.</summary>
-/// <remarks>Disposing releases them all, never throws, and may be repeated.</remarks>
+/// <summary>A set of locks that were acquired together.</summary>
+/// <remarks>Disposing releases them all, never throws, and is idempotent.</remarks>
 [JsonConverter(typeof(HandleJsonGuard))]
 public sealed class LockSet : IAsyncDisposable
 {
@@ -16,15 +16,15 @@ public sealed class LockSet : IAsyncDisposable
         _lost = CancellationTokenSource.CreateLinkedTokenSource([.. handles.Select(static h => h.LostToken)]);
     }
 
-    /// <summary>The locks, in the order in which they were taken: by their keys, ordinally.</summary>
+    /// <summary>The lock handles in acquisition order, which is the ordinal order of their keys.</summary>
     public IReadOnlyList<ILockHandle> Handles => _handles;
 
-    /// <summary>Cancelled when one of the locks is lost.</summary>
+    /// <summary>A cancellation token that is cancelled when any of the locks is lost.</summary>
     public CancellationToken LostToken
     {
         get
         {
-            // What a handle knows by its clock may not have come here yet.
+            // A handle may have just detected its expiry, before the linked token was cancelled.
             if (_handles.Any(static handle => handle.LostToken.IsCancellationRequested))
             {
                 BackgroundWork.Run(_lost.CancelAsync, static _ => { });
@@ -37,22 +37,22 @@ public sealed class LockSet : IAsyncDisposable
     /// <summary>Whether every lock is held at this moment, by this process's clock.</summary>
     public bool IsHeld => ValidFor > TimeSpan.Zero;
 
-    /// <summary>How much longer all the locks are surely held without another renewal; zero when one is not
+    /// <summary>How much longer all the locks are guaranteed to be held without another renewal; zero if any is not
     /// held.</summary>
     public TimeSpan ValidFor => _handles.Min(static handle => handle.ValidFor);
 
-    /// <summary>One of the locks.</summary>
-    /// <param name="key">Its key.</param>
-    /// <exception cref="KeyNotFoundException">The key is not one of the set.</exception>
+    /// <summary>Gets the handle of one lock in the set.</summary>
+    /// <param name="key">The lock key.</param>
+    /// <exception cref="KeyNotFoundException">The key is not in the set.</exception>
     public ILockHandle this[LockKey key] => _handles.FirstOrDefault(handle => handle.Key == key)
         ?? throw new KeyNotFoundException($"Lock '{key}' is not one of this set.");
 
-    /// <summary>Releases every lock, the last taken first. Again, it does nothing.</summary>
-    /// <param name="cancellationToken">Ends waiting for the answers; the releases go on.</param>
+    /// <summary>Releases all locks in reverse acquisition order. Calling it again does nothing.</summary>
+    /// <param name="cancellationToken">Cancels the wait for the replies; the releases continue.</param>
     /// <returns>Whether every lock was still held when it was released.</returns>
     public async ValueTask<bool> ReleaseAsync(CancellationToken cancellationToken = default)
     {
-        // All at once, so that a slow one does not keep other locks blocked.
+        // Release concurrently, so that a slow release does not keep the other locks blocked.
         var releases = _handles.Reverse().Select(handle => handle.ReleaseAsync(CancellationToken.None).AsTask());
         var outcomes = await Task.WhenAll(releases).WaitAsync(cancellationToken).ConfigureAwait(false);
         return outcomes.All(static released => released);

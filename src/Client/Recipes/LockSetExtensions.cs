@@ -2,24 +2,24 @@ using System.Runtime.CompilerServices;
 
 namespace LockActors.Client;
 
-/// <summary>Takes several locks at once, all or none.</summary>
+/// <summary>Acquires several locks together, all or none.</summary>
 public static class LockSetExtensions
 {
-    /// <summary>How many keys one set takes at the most: 64.</summary>
+    /// <summary>The maximum number of keys in a set: 64.</summary>
     public const int MaxKeys = 64;
 
-    /// <summary>Takes several locks, all or none, waiting for them.</summary>
-    /// <remarks>They are taken one after the other, in the ordinal order of their keys, whatever order they are named
-    /// in: two sets never block each other for good. The same key twice counts once.</remarks>
-    /// <param name="client">The client.</param>
-    /// <param name="keys">The locks; 1 to <see cref="MaxKeys"/> different ones.</param>
-    /// <param name="options">How to take each; <see cref="AcquireOptions.Wait"/> is for all together. Default: as
-    /// the client takes locks.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="LockTimeoutException">Not all were acquired within the wait; none is held.</exception>
-    /// <exception cref="LockDeadlockException">One of them could never become free; none is held.</exception>
-    /// <exception cref="LockUnavailableException">One outcome is unknown; none is held, what may be left is cleaned
-    /// up.</exception>
+    /// <summary>Acquires several locks, all or none, waiting if necessary.</summary>
+    /// <remarks>The locks are acquired one at a time in the ordinal order of their keys, so two sets cannot deadlock
+    /// each other. Duplicate keys count once.</remarks>
+    /// <param name="client">The lock client.</param>
+    /// <param name="keys">The lock keys; 1 to <see cref="MaxKeys"/> distinct ones.</param>
+    /// <param name="options">The options for each lock; <see cref="AcquireOptions.Wait"/> is the total for all.
+    /// Default: the client's options.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="LockTimeoutException">Not all locks were acquired in time; none is held.</exception>
+    /// <exception cref="LockDeadlockException">Waiting for one of the locks deadlocked; none is held.</exception>
+    /// <exception cref="LockUnavailableException">The outcome for one lock is unknown; none is held, and any granted
+    /// lease is cleaned up.</exception>
     /// <exception cref="ArgumentException">There are no keys, or too many.</exception>
     [OverloadResolutionPriority(1)]
     public static ValueTask<LockSet> AcquireAllAsync(
@@ -29,12 +29,13 @@ public static class LockSetExtensions
         CancellationToken cancellationToken = default) =>
         AcquireAsync(client, how => Order(keys, how), options, Enter(client, options), cancellationToken);
 
-    /// <summary>Takes several locks, each in its mode, all or none, waiting for them.</summary>
-    /// <param name="client">The client.</param>
-    /// <param name="wishes">The locks; 1 to <see cref="MaxKeys"/> different ones, each in one mode.</param>
-    /// <param name="options">How to take each, but for its mode; the wait is for all together. Default: as the client
-    /// takes locks.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <summary>Acquires several locks, each in its own mode, all or none, waiting if necessary.</summary>
+    /// <param name="client">The lock client.</param>
+    /// <param name="wishes">The locks and their modes; 1 to <see cref="MaxKeys"/> distinct keys, each in one
+    /// mode.</param>
+    /// <param name="options">The options for each lock, except its mode; the wait is the total for all. Default: the
+    /// client's options.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     /// <inheritdoc cref="AcquireAllAsync(ILockClient, IEnumerable{LockKey}, AcquireOptions, CancellationToken)"/>
     public static ValueTask<LockSet> AcquireAllAsync(
         this ILockClient client,
@@ -43,15 +44,15 @@ public static class LockSetExtensions
         CancellationToken cancellationToken = default) =>
         AcquireAsync(client, how => Order(wishes, how), options, Enter(client, options), cancellationToken);
 
-    /// <summary>Takes several locks, all or none, if they are free or become free within
-    /// <see cref="AcquireOptions.Wait"/>, which is zero here unless the call's options set it.</summary>
-    /// <param name="client">The client.</param>
-    /// <param name="keys">The locks; 1 to <see cref="MaxKeys"/> different ones.</param>
-    /// <param name="options">How to take each; the wait is for all together. Default: without a wait.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <returns>The locks; null when certainly none is held.</returns>
-    /// <exception cref="LockUnavailableException">One outcome is unknown; none is held, what may be left is cleaned
-    /// up.</exception>
+    /// <summary>Tries to acquire several locks, all or none. It does not wait unless the call's options set
+    /// <see cref="AcquireOptions.Wait"/>.</summary>
+    /// <param name="client">The lock client.</param>
+    /// <param name="keys">The lock keys; 1 to <see cref="MaxKeys"/> distinct ones.</param>
+    /// <param name="options">The options for each lock; the wait is the total for all. Default: no wait.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>The locks, or null if they were not acquired.</returns>
+    /// <exception cref="LockUnavailableException">The outcome for one lock is unknown; none is held, and any granted
+    /// lease is cleaned up.</exception>
     /// <exception cref="ArgumentException">There are no keys, or too many.</exception>
     [OverloadResolutionPriority(1)]
     public static ValueTask<LockSet?> TryAcquireAllAsync(
@@ -61,13 +62,14 @@ public static class LockSetExtensions
         CancellationToken cancellationToken = default) =>
         TryAcquireAsync(client, how => Order(keys, how), options, Enter(client, options), cancellationToken);
 
-    /// <summary>Takes several locks, each in its mode, all or none, if they are free or become free within
-    /// <see cref="AcquireOptions.Wait"/>, which is zero here unless the call's options set it.</summary>
-    /// <param name="client">The client.</param>
-    /// <param name="wishes">The locks; 1 to <see cref="MaxKeys"/> different ones, each in one mode.</param>
-    /// <param name="options">How to take each, but for its mode; the wait is for all together. Default: without a
+    /// <summary>Tries to acquire several locks, each in its own mode, all or none. It does not wait unless the call's
+    /// options set <see cref="AcquireOptions.Wait"/>.</summary>
+    /// <param name="client">The lock client.</param>
+    /// <param name="wishes">The locks and their modes; 1 to <see cref="MaxKeys"/> distinct keys, each in one
+    /// mode.</param>
+    /// <param name="options">The options for each lock, except its mode; the wait is the total for all. Default: no
     /// wait.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     /// <inheritdoc cref="TryAcquireAllAsync(ILockClient, IEnumerable{LockKey}, AcquireOptions, CancellationToken)"/>
     public static ValueTask<LockSet?> TryAcquireAllAsync(
         this ILockClient client,
@@ -168,7 +170,7 @@ public static class LockSetExtensions
                 parameter);
     }
 
-    /// <returns>The locks; or the one that was not acquired, and what its acquire noted.</returns>
+    /// <returns>The locks; or the key that was not acquired, with the tracking node of its acquire.</returns>
     private static async ValueTask<(LockSet? Set, LockKey Missing, AmbientLocks? Asked)> TakeAllAsync(
         ILockClient client, Wanted[] all, AcquireOptions options, CancellationToken cancellationToken)
     {
@@ -184,7 +186,7 @@ public static class LockSetExtensions
                 {
                     var left = waitUntil - time.Monotonic();
 
-                    // A wait that is none is the service's to refuse.
+                    // Pass a negative wait on unchanged, so that it is rejected.
                     var least = options.Wait < TimeSpan.Zero ? options.Wait : TimeSpan.Zero;
                     var wait = how with { Wait = left > least ? left : least };
                     if (await client.TryAcquireAsync(key, wait, cancellationToken).ConfigureAwait(false) is not { } one)
@@ -195,7 +197,7 @@ public static class LockSetExtensions
                     taken.Add(one);
                 }
 
-                // The first may have been lost while the last was waited for.
+                // An earlier lock may have been lost while a later one was awaited.
                 complete = taken.TrueForAll(static handle => handle.IsHeld);
                 if (complete)
                 {

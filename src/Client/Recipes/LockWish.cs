@@ -1,14 +1,14 @@
 namespace LockActors.Client;
 
-/// <summary>One of several locks to take at once, with how to take it.</summary>
-/// <param name="Key">The lock.</param>
-/// <param name="Mode">Whether to hold it alone, or together with others. Default: alone.</param>
+/// <summary>A lock specification for acquiring several locks together: a key and the mode to acquire it in.</summary>
+/// <param name="Key">The lock key.</param>
+/// <param name="Mode">The lock mode. Default: exclusive.</param>
 public readonly record struct LockWish(LockKey Key, LockMode Mode = LockMode.Exclusive)
 {
-    /// <summary>How many permits the semaphore has. Default: 0, for the other modes.</summary>
+    /// <summary>The semaphore's total number of permits. Default: 0, for the other modes.</summary>
     public int Limit { get; init; }
 
-    /// <summary>How many permits to take. Default: 0, one.</summary>
+    /// <summary>The number of semaphore permits to acquire. Default: 0, which means one.</summary>
     public int Permits { get; init; }
 
     internal AcquireOptions Over(AcquireOptions options) => options with

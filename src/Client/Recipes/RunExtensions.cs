@@ -4,13 +4,13 @@ namespace LockActors.Client;
 /// may use the state of a grain.</summary>
 public static class RunExtensions
 {
-    /// <summary>Takes a lock, runs the work and releases the lock.</summary>
-    /// <param name="client">The client.</param>
-    /// <param name="key">The lock.</param>
+    /// <summary>Acquires a lock, runs the work and releases the lock.</summary>
+    /// <param name="client">The lock client.</param>
+    /// <param name="key">The lock key.</param>
     /// <param name="body">The work. Its token is cancelled when the lock is lost and when the caller cancels.</param>
-    /// <param name="options">How to take the lock. Default: the client's
+    /// <param name="options">The acquire options. Default: the client's
     /// <see cref="LockClientOptions.Acquire"/>.</param>
-    /// <param name="cancellationToken">Ends the wait for the lock, and cancels the work.</param>
+    /// <param name="cancellationToken">Cancels the wait for the lock, and the work.</param>
     /// <exception cref="LockTimeoutException">The lock was not acquired in time; the work did not begin.</exception>
     /// <exception cref="LockUnavailableException">The outcome of the acquire is unknown; the work did not
     /// begin.</exception>
@@ -34,14 +34,14 @@ public static class RunExtensions
             cancellationToken);
     }
 
-    /// <summary>Takes a lock, runs the work, releases the lock and returns what the work returned.</summary>
-    /// <typeparam name="TResult">What the work returns.</typeparam>
-    /// <param name="client">The client.</param>
-    /// <param name="key">The lock.</param>
+    /// <summary>Acquires a lock, runs the work, releases the lock and returns the work's result.</summary>
+    /// <typeparam name="TResult">The type of the work's result.</typeparam>
+    /// <param name="client">The lock client.</param>
+    /// <param name="key">The lock key.</param>
     /// <param name="body">The work. Its token is cancelled when the lock is lost and when the caller cancels.</param>
-    /// <param name="options">How to take the lock. Default: the client's
+    /// <param name="options">The acquire options. Default: the client's
     /// <see cref="LockClientOptions.Acquire"/>.</param>
-    /// <param name="cancellationToken">Ends the wait for the lock, and cancels the work.</param>
+    /// <param name="cancellationToken">Cancels the wait for the lock, and the work.</param>
     /// <exception cref="LockTimeoutException">The lock was not acquired in time; the work did not begin.</exception>
     /// <exception cref="LockUnavailableException">The outcome of the acquire is unknown; the work did not
     /// begin.</exception>

@@ -8,18 +8,20 @@ using Microsoft.Net.Http.Headers;
 
 namespace LockActors.Server.Api;
 
-/// <summary>Reads bodies: small, JSON, and nothing in them that is not known.</summary>
+/// <summary>Reads JSON request bodies, enforcing size limits and rejecting unknown fields.</summary>
 internal sealed class Bodies
 {
     public const int MaxBytes = 16 * 1024;
 
-    /// <summary>For bodies that carry as many leases as one may.</summary>
+    /// <summary>The size limit for bodies that contain a list of leases or calls.</summary>
     public const int MaxBytesOfMany = 4 * 1024 * 1024;
 
-    /// <summary>For all bodies under way together. Those up to <see cref="MaxBytes"/> always pass.</summary>
+    /// <summary>The limit for all bodies being read at the same time. Bodies up to <see cref="MaxBytes"/> are always
+    /// accepted.</summary>
     public const int MaxBytesUnderWay = 4 * MaxBytesOfMany;
 
-    /// <summary>Far more than a valid body has. A million empty objects take many times their bytes.</summary>
+    /// <summary>Far more than a valid body has. A million empty objects would take many times their size in
+    /// memory.</summary>
     private const int MaxTokens = 100_000;
 
     private const string Json = "application/json";
@@ -50,12 +52,12 @@ internal sealed class Bodies
         }
         catch (BadHttpRequestException error) when (error.StatusCode != StatusCodes.Status400BadRequest)
         {
-            // Such as a body that comes in too slowly.
+            // For example, the body arrived too slowly.
             return (null, new ApiError(error.StatusCode, error.Message));
         }
         catch (IOException)
         {
-            // Such as a chunk's size that is no number, or that no number holds.
+            // For example, a chunk size is invalid or too large.
             return (null, Malformed("The body does not match its headers.", null));
         }
     }
@@ -64,7 +66,7 @@ internal sealed class Bodies
         PipeReader reader, HttpRequest request, JsonTypeInfo<T> type, int maxBytes)
         where T : class
     {
-        // What has come counts, not what is announced: a slow client must not take the room of other clients.
+        // Count received bytes, not the announced length, so that a slow client cannot reserve other clients' capacity.
         long counted = 0;
         try
         {
@@ -94,7 +96,7 @@ internal sealed class Bodies
         }
     }
 
-    /// <returns>The bytes of all bodies under way.</returns>
+    /// <returns>The total bytes of all bodies being read.</returns>
     private long Count(long length, ref long counted)
     {
         var all = Interlocked.Add(ref _underWay, length - counted);
@@ -135,7 +137,7 @@ internal sealed class Bodies
         }
     }
 
-    /// <summary>Compression, or a byte order mark.</summary>
+    /// <summary>Returns an error if the body is compressed or has a byte order mark.</summary>
     private static ApiError? WhyNoText(HttpRequest request, ReadOnlySequence<byte> bytes) =>
         request.Headers.ContentEncoding is [not "identity", ..] || bytes.FirstSpan is [0x1F, 0x8B, ..]
             ? Malformed("The body must not be compressed.", null)

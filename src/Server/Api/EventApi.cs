@@ -84,7 +84,7 @@ internal sealed class EventApi(
         response.Headers.CacheControl = "no-store";
         response.Headers["X-Accel-Buffering"] = "no";
 
-        // How slow a reader may be is for this stream to say, which goes on after a gap, and not for the server.
+        // Disable Kestrel's minimum data rate: this stream has its own write timeout, and resumes after a gap.
         if (context.Features.Get<IHttpMinResponseDataRateFeature>() is { } rate)
         {
             rate.MinDataRate = null;
@@ -104,7 +104,8 @@ internal sealed class EventApi(
         }
     }
 
-    /// <summary>A browser that comes back names the last id in a header; others may use a parameter.</summary>
+    /// <summary>A reconnecting browser sends the last event id in a header; other clients may use a
+    /// parameter.</summary>
     private static LimitViolation? ReadPosition(HttpRequest request, out LockEventPosition? position)
     {
         position = null;

@@ -9,7 +9,7 @@ internal sealed record EventFilter(string Prefix, string Key, HashSet<LockEventK
 {
     public static EventFilter All { get; } = new("", "", []);
 
-    /// <summary>Who reads: nothing that its key does not cover is shown.</summary>
+    /// <summary>The reader's API key. Events outside its prefixes are hidden.</summary>
     public ApiKeyEntry Reader { get; init; } = KeyIdentity.Anyone;
 
     public bool Matches(LockEvent found) =>

@@ -5,7 +5,7 @@ using LockActors.Server.Security;
 
 namespace LockActors.Server.Api;
 
-/// <summary>An event in the form in which all streams send it.</summary>
+/// <summary>An event, serialized once for all streams.</summary>
 internal sealed class EventFrame
 {
     private byte[]? _forTenants;
@@ -27,7 +27,7 @@ internal sealed class EventFrame
 
     public byte[] Body { get; }
 
-    /// <summary>The body for keys with prefixes; made for the first of them.</summary>
+    /// <summary>The body for API keys with prefixes, created lazily.</summary>
     public byte[] BodyForTenants => _forTenants ??= Write(Event.ForTenants());
 
     private static byte[] Write(LockEvent found)

@@ -5,8 +5,8 @@ using Microsoft.Extensions.Options;
 
 namespace LockActors.Server.Api;
 
-/// <summary>Listens to the monitor once for all streams of this server. A stream reads at its own pace; one that is too
-/// slow finds that events are gone, and holds up no other.</summary>
+/// <summary>Subscribes to the monitor once for all event streams of this server. Each stream reads at its own pace; a
+/// slow one misses events, but delays no other stream.</summary>
 internal sealed class EventHub(
     ILockService service,
     IServiceProvider services,
@@ -17,7 +17,7 @@ internal sealed class EventHub(
 {
     public const int MaxTail = 1000;
 
-    /// <summary>How long the hub listens on after the last stream ended.</summary>
+    /// <summary>How long the hub stays subscribed after the last stream has ended.</summary>
     private static readonly TimeSpan Afterwards = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
 
@@ -37,14 +37,15 @@ internal sealed class EventHub(
 
     public ServerEvents Events { get; } = new();
 
-    /// <summary>Ends when there may be more to read, or a heartbeat to send. To be asked for before reading.</summary>
+    /// <summary>Completes when there may be new events or a heartbeat is due. Get it before reading, so that no signal
+    /// is missed.</summary>
     public Task More => Volatile.Read(ref _more).Task;
 
     /// <summary>How many streams are open.</summary>
     public int Streams => Volatile.Read(ref _streams);
 
-    /// <summary>A stream begins; the first one makes the hub listen.</summary>
-    /// <returns>Whether there was room.</returns>
+    /// <summary>Registers a stream; the first one starts the subscription.</summary>
+    /// <returns>False if too many streams are open.</returns>
     public async Task<bool> TryBeginAsync(CancellationToken cancellationToken)
     {
         Task begun;
@@ -73,7 +74,7 @@ internal sealed class EventHub(
         }
     }
 
-    /// <summary>A stream ends.</summary>
+    /// <summary>Unregisters a stream.</summary>
     public void End()
     {
         lock (_gate)
@@ -155,8 +156,8 @@ internal sealed class EventHub(
         }
     }
 
-    /// <summary>Wakes all streams now and then, so that none needs a timer, and stops when no reader has listened for a
-    /// while.</summary>
+    /// <summary>Wakes all streams periodically, so that none needs its own timer. Ends the subscription when there has
+    /// been no reader for a while.</summary>
     private async Task TickAsync(CancellationTokenSource stop)
     {
         using var timer = new PeriodicTimer(_tick, time);
@@ -177,7 +178,7 @@ internal sealed class EventHub(
         }
         catch (OperationCanceledException)
         {
-            // No reader listens, or the server stops.
+            // There are no readers, or the server is stopping.
         }
     }
 

@@ -17,7 +17,8 @@ internal sealed class EventStreamWriter(
     EventFilter filter,
     EncryptedEventIds positions)
 {
-    /// <summary>So many at once, that a stream which catches up lets others run.</summary>
+    /// <summary>Limits the events written at once, so that a stream that is catching up does not starve other
+    /// work.</summary>
     private const int BatchSize = 256;
 
     private static readonly EventFrame[] NoFrames = [];
@@ -39,7 +40,7 @@ internal sealed class EventStreamWriter(
         return FlushAsync(ended);
     }
 
-    /// <summary>Sends what is new, or a heartbeat that is due. False when there is nothing more now.</summary>
+    /// <summary>Sends new events, or a heartbeat if one is due. Returns false if the reader has caught up.</summary>
     public async ValueTask<bool> SendNewAsync(ServerEvents events, CancellationToken ended)
     {
         if (_buffer.Length == 0)
@@ -55,7 +56,7 @@ internal sealed class EventStreamWriter(
             wrote |= WriteFrame(_buffer[i]);
         }
 
-        // Streams mostly wait; what they read with is for others meanwhile.
+        // Streams are idle most of the time, so return the buffer to the pool.
         ArrayPool<EventFrame>.Shared.Return(_buffer, clearArray: true);
         _buffer = NoFrames;
         if (!wrote && cursor.AtEnd is { } position && time.Monotonic() - _lastWrite >= options.EventHeartbeat)
@@ -101,7 +102,7 @@ internal sealed class EventStreamWriter(
             return false;
         }
 
-        // How many happened to all locks is not for a tenant.
+        // A tenant must not learn the number of events of all locks.
         var missed = _isOfATenant ? 1 : cursor.Gone;
         Write(Encoding.UTF8.GetBytes(string.Create(
             CultureInfo.InvariantCulture, $"event: gap\ndata: {{\"missed\":{missed}}}\n\n")));

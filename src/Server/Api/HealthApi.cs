@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace LockActors.Server.Api;
 
-/// <summary>Whether this process runs, and whether it can serve locks.</summary>
+/// <summary>The liveness and readiness endpoints.</summary>
 internal sealed class HealthApi(Readiness readiness)
 {
     public static Task LiveAsync(HttpContext context) =>

@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace LockActors.Server.Api;
 
-/// <summary>Tells a client what is wrong with its JSON, without naming types of this program.</summary>
+/// <summary>Explains a JSON error to a client, without exposing .NET type names.</summary>
 internal static class JsonErrors
 {
     private static readonly Dictionary<string, string> Expected = new(StringComparer.Ordinal)
@@ -58,14 +58,13 @@ internal static class JsonErrors
             return Refuse($"{ApiError.Cut(error.Path!["$.".Length..])} appears in the body more than once.", field);
         }
 
-        // What is not JSON at all has the reader's error inside; what does not fit its type has not.
+        // A syntax error has the reader's exception as its inner exception; a type mismatch does not.
         if (error.InnerException is JsonException)
         {
             return Refuse($"The body is not valid JSON{PlaceOf(error)}.", null);
         }
 
-        // The one that is wrong may be inside of the field, as in calls[0].acquire.ttlMs. What a list holds is said of
-        // the list.
+        // The invalid value may be nested, as in calls[0].acquire.ttlMs. An invalid list item is reported for its list.
         var wrong = error.Path!["$.".Length..];
         if (wrong.Length > 1 && wrong[^1] == ']' && char.IsAsciiDigit(wrong[^2]))
         {
@@ -91,7 +90,7 @@ internal static class JsonErrors
             inside.ElementType is { } element ? type.Options.GetTypeInfo(element) : inside, steps[1..]);
     }
 
-    /// <summary>The name of a field without its place in a list.</summary>
+    /// <summary>Returns a field's name without its list index.</summary>
     private static string NameOf(string step)
     {
         var last = step[(step.LastIndexOf('.') + 1)..];

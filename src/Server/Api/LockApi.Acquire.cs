@@ -22,7 +22,7 @@ internal sealed partial class LockApi
         }
     }
 
-    /// <summary>Acquires a lock for a caller. When the caller has gone, the answer reaches no client.</summary>
+    /// <summary>Acquires a lock for a caller. If the caller has disconnected, the result is discarded.</summary>
     private async ValueTask<BatchReply> AcquireAsync(
         ApiKeyEntry caller, LockKey key, AcquireBody body, TimeSpan maxHold, CancellationToken aborted)
     {
@@ -38,7 +38,7 @@ internal sealed partial class LockApi
             ReentrancyScope = caller.Bind(asked.ReentrancyScope),
             Hold = (asked.Hold ?? asked.Wait) > maxHold ? maxHold : asked.Hold,
 
-            // A connection that broke is not a client that gave up, who would say so: it may come back.
+            // A broken connection is not a cancellation: the client may reconnect, and would cancel explicitly.
             OutlivesCall = true,
             AnswersWhenCancelled = true,
         };
@@ -111,10 +111,10 @@ internal sealed partial class LockApi
                 return await held.ConfigureAwait(false);
             }
 
-            // This server stops. The same request without a hold takes the place of the one that is held: the waiter
-            // keeps its place, learns that it is queued, and comes back to another server, or to this one when it is up
-            // again. The one that is held must not go on: it would ask for the lock after the client was granted it
-            // elsewhere and released it.
+            // This server is stopping. Replace the long poll with the same request without a hold: the waiter keeps its
+            // position, is told that it is queued, and retries at another server or after the restart. The long poll
+            // must be cancelled, or it could request the lock again after the client was granted it elsewhere and
+            // released it.
             await replaced.CancelAsync().ConfigureAwait(false);
             return await service.AcquireAsync(key, request with { Hold = TimeSpan.Zero }, CancellationToken.None)
                 .ConfigureAwait(false);

@@ -9,7 +9,7 @@ namespace LockActors.Server.Api;
 
 internal sealed partial class LockApi
 {
-    /// <summary>How long answers may wait for others, to be sent together.</summary>
+    /// <summary>How long replies are held back so that they can be sent together.</summary>
     private static readonly TimeSpan Together = TimeSpan.FromMilliseconds(10);
 
     public async Task RunBatchAsync(HttpContext context)
@@ -35,7 +35,7 @@ internal sealed partial class LockApi
             : Task.FromResult(Refuse(RequestLimit.Refusal(context))))]).ConfigureAwait(false);
     }
 
-    /// <summary>Sends each answer when it is known, and together what is known at the same moment.</summary>
+    /// <summary>Streams each reply when it is ready, and flushes replies that are ready together at once.</summary>
     private async Task AnswerEachAsync(HttpResponse response, Task<BatchReply>[] running)
     {
         response.ContentType = BatchReply.MediaType;
@@ -61,7 +61,7 @@ internal sealed partial class LockApi
         }
     }
 
-    /// <summary>One call of a batch. What goes wrong with it does not take other answers with it.</summary>
+    /// <summary>Runs one call of a batch. Its failure does not affect the other calls.</summary>
     private async Task<BatchReply> RunAsync(ApiKeyEntry caller, BatchCall call)
     {
         if (!LockKey.TryParse(call.Key, out var key, out var why))

@@ -111,7 +111,7 @@ internal sealed partial class LockApi
             .ConfigureAwait(false);
     }
 
-    /// <summary>Who revokes and why; null after refusing the request.</summary>
+    /// <summary>Reads who revokes and why. Returns null after writing an error response.</summary>
     private async ValueTask<RevokeNote?> ReadNoteAsync(HttpContext context)
     {
         if (await ReadBodyAsync(context, WireJson.Default.RevokeBody, Bodies.MaxBytes).ConfigureAwait(false)
@@ -138,7 +138,7 @@ internal sealed partial class LockApi
         token = null;
         if (Queries.UnknownIn(given, "token", "reason") is { } unknown)
         {
-            // Revoking whichever lease is held because the name of the token was misspelt would hit the wrong one.
+            // Ignoring a misspelled token parameter would revoke the current lease, which may be the wrong one.
             return unknown;
         }
 

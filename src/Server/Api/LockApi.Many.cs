@@ -9,7 +9,7 @@ internal sealed partial class LockApi
 {
     private static readonly RenewReply Unanswered = new(RenewOutcome.Unavailable);
 
-    /// <summary>How long the answers of all locks wait for one that does not answer.</summary>
+    /// <summary>How long the response waits for a slow renewal.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2.5);
 
     public async Task RenewManyAsync(HttpContext context)
@@ -46,8 +46,7 @@ internal sealed partial class LockApi
             .ConfigureAwait(false);
     }
 
-    /// <summary>The refusal of a list that names a lock outside the prefixes of the API key; null when none
-    /// is.</summary>
+    /// <summary>Returns an error if a list names a lock outside the API key's prefixes; otherwise null.</summary>
     private static ApiError? FindForeign(ApiKeyEntry caller, string field, LockKey[] keys)
     {
         var at = keys.TakeWhile(caller.Covers).Count();
@@ -55,7 +54,7 @@ internal sealed partial class LockApi
             StatusCodes.Status403Forbidden, $"The API key does not allow the lock of {field}[{at}].", field);
     }
 
-    /// <summary>One that goes wrong does not take other answers with it.</summary>
+    /// <summary>Renews one lease of a batch. Its failure does not affect the other renewals.</summary>
     private async Task<RenewReply> RenewOneAsync(ApiKeyEntry caller, LeaseRenewal renewal)
     {
         if (TenantLimits.CheckTtl(caller, renewal.Ttl) is { } violation)

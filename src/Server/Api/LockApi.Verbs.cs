@@ -15,7 +15,8 @@ internal sealed partial class LockApi
         }
     }
 
-    /// <summary>What clients of the first release ask for when they are told that their lease was forgotten.</summary>
+    /// <summary>Handles the reclaim request that clients of the first release send when told that their lease was
+    /// forgotten.</summary>
     public async Task ReclaimAsync(HttpContext context)
     {
         if (await ReadAsync(context, WireJson.Default.ReclaimBody).ConfigureAwait(false) is var (key, body))

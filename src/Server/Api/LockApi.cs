@@ -10,8 +10,8 @@ using Microsoft.Extensions.Options;
 
 namespace LockActors.Server.Api;
 
-/// <summary>The endpoints below <c>/v1/locks</c>. What a request wants is known before anything is asked of the
-/// service.</summary>
+/// <summary>The endpoints under <c>/v1/locks</c>. Each request is fully validated before the lock service is
+/// called.</summary>
 internal sealed partial class LockApi(
     ILockService service,
     TenantLimits tenants,
@@ -28,13 +28,13 @@ internal sealed partial class LockApi(
     private readonly TimeSpan _maxHold = options.Value.MaxHold;
     private readonly CancellationToken _stopping = lifetime?.ApplicationStopping ?? CancellationToken.None;
 
-    /// <summary>The id by which the lock service knows a request. Beside a server of the first release it is the one
-    /// that was sent, or a lock that one of them granted would stay held when the other one is asked to release
-    /// it.</summary>
+    /// <summary>Returns the request id to use with the lock service. While a server of the first release is running,
+    /// the id is passed unchanged; otherwise a lock granted through one server could not be released through the
+    /// other.</summary>
     private RequestId IdOf(ApiKeyEntry caller, RequestId sent) =>
         releases is { HaveFirst: true } ? sent : caller.Bind(sent);
 
-    /// <summary>The key of a request; null after refusing it.</summary>
+    /// <summary>Returns the request's lock key, or null after writing an error response.</summary>
     internal static async ValueTask<LockKey?> KeyOfAsync(HttpContext context)
     {
         var raw = KeyedRequest.KeyOf(context);
@@ -49,7 +49,7 @@ internal sealed partial class LockApi(
         return null;
     }
 
-    /// <summary>The key and the body of a request; null after refusing it.</summary>
+    /// <summary>Returns the request's lock key and body, or null after writing an error response.</summary>
     private async ValueTask<(LockKey Key, T Body)?> ReadAsync<T>(
         HttpContext context, JsonTypeInfo<T> type, int maxBytes = Bodies.MaxBytes)
         where T : class
@@ -58,7 +58,7 @@ internal sealed partial class LockApi(
             && await ReadBodyAsync(context, type, maxBytes).ConfigureAwait(false) is { } body ? (key, body) : null;
     }
 
-    /// <summary>The body of a request; null after refusing it.</summary>
+    /// <summary>Returns the request's body, or null after writing an error response.</summary>
     private async ValueTask<T?> ReadBodyAsync<T>(HttpContext context, JsonTypeInfo<T> type, int maxBytes)
         where T : class
     {

@@ -9,14 +9,13 @@ using Microsoft.Extensions.Logging;
 
 namespace LockActors.Server.Api;
 
-/// <summary>What operators see beyond locks: <c>/v1/overview</c>, <c>/v1/cluster</c> and the activity of a
-/// lock.</summary>
+/// <summary>The monitoring endpoints: <c>/v1/overview</c>, <c>/v1/cluster</c> and the activity of a lock.</summary>
 internal sealed class MonitorApi(
     ILockService service, IServiceProvider services, TenantOverviews tenants, ILogger<MonitorApi> log)
 {
     private readonly ILockMonitor? _monitor = Find(service, services);
 
-    /// <summary>The monitor of the application, or the lock service itself where it is one.</summary>
+    /// <summary>Returns the application's monitor, or else the lock service if it implements the interface.</summary>
     public static ILockMonitor? Find(ILockService service, IServiceProvider services) =>
         services.GetService<ILockMonitor>() ?? service as ILockMonitor;
 

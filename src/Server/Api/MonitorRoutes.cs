@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace LockActors.Server.Api;
 
-/// <summary>The routes that operators and orchestrators look at.</summary>
+/// <summary>The health, status and monitoring routes.</summary>
 internal static class MonitorRoutes
 {
     private const string Tag = "monitor";
@@ -47,7 +47,7 @@ internal static class MonitorRoutes
             .Describe("cluster", Tag, "The processes and the lease store of the service, for keys without prefixes.")
             .RequireAuthorization(Access.ReadAll);
 
-        // A stream has nothing but a body, so HEAD is not for it.
+        // HEAD is not mapped, because a stream has only a body.
         routes.Map([HttpMethods.Get], "/v1/events", events.StreamAsync).InDocument(events.StreamAsync)
             .Describe("events", Tag, "Events as they happen, as server-sent events.")
             .Takes(

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace LockActors.Server.Api;
 
-/// <summary>Reads what stands behind the question mark.</summary>
+/// <summary>Parses and validates query strings.</summary>
 internal static class Queries
 {
     public const string IncludeStore = "includeStore";

@@ -6,8 +6,7 @@ using Microsoft.Extensions.Options;
 
 namespace LockActors.Server.Api;
 
-/// <summary>Runs the health checks that decide whether this server is ready, and says why those fail that
-/// do.</summary>
+/// <summary>Runs the readiness health checks, and explains the failing ones.</summary>
 internal sealed class Readiness(
     HealthCheckService checks,
     IOptions<LockServerOptions> options,
@@ -22,7 +21,7 @@ internal sealed class Readiness(
 
     private readonly CancellationToken _stopping = lifetime?.ApplicationStopping ?? CancellationToken.None;
 
-    /// <summary>What fails, by the names of the checks; empty when the server is ready.</summary>
+    /// <summary>Returns the failing checks; empty if the server is ready.</summary>
     public async Task<IReadOnlyList<ServiceProblem>> FailingAsync(CancellationToken cancellationToken)
     {
         if (_stopping.IsCancellationRequested)
@@ -33,7 +32,7 @@ internal sealed class Readiness(
         var report = await checks.CheckHealthAsync(LockServerHealthChecks.IsOurs, cancellationToken)
             .ConfigureAwait(false);
 
-        // What fails once the server stops is no fault.
+        // Checks that fail during shutdown are not faults.
         if (_stopping.IsCancellationRequested)
         {
             return [Draining];
@@ -47,8 +46,8 @@ internal sealed class Readiness(
         ];
     }
 
-    /// <summary>What a check that threw says is for the log: messages of libraries may hold more than is meant for
-    /// readers of the page.</summary>
+    /// <summary>Exception messages go only to the log, because a library's message may reveal more than dashboard users
+    /// should see.</summary>
     private string ReasonOf(string name, HealthReportEntry entry)
     {
         if (name != LockServerHealthChecks.Draining)

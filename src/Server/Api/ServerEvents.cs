@@ -2,8 +2,8 @@ using LockActors.Monitoring;
 
 namespace LockActors.Server.Api;
 
-/// <summary>The last events that this server heard of. A reader has a number in it; what it comes too late for is
-/// gone.</summary>
+/// <summary>A ring buffer of the most recent events that this server received. Each reader has a cursor; a reader that
+/// falls too far behind misses events.</summary>
 internal sealed class ServerEvents
 {
     private const int MostFloors = 256;
@@ -11,7 +11,7 @@ internal sealed class ServerEvents
     private readonly Lock _gate = new();
     private readonly SequencedRingBuffer<EventFrame> _frames = new();
 
-    /// <summary>For each process the number up to which its events are not here.</summary>
+    /// <summary>For each process, the highest sequence number that is no longer, or was never, in the buffer.</summary>
     private readonly Dictionary<string, long> _floors = new(StringComparer.Ordinal);
 
     private LockEventPosition _position = LockEventPosition.Start;
@@ -52,10 +52,10 @@ internal sealed class ServerEvents
         }
     }
 
-    /// <summary>A place to read from.</summary>
-    /// <param name="after">What the reader has seen; null for nothing yet.</param>
-    /// <param name="tail">How many earlier events a reader wants that has seen nothing yet.</param>
-    /// <param name="filter">Which events count for that.</param>
+    /// <summary>Creates a cursor.</summary>
+    /// <param name="after">The position to resume from; null for a new reader.</param>
+    /// <param name="tail">How many past events a new reader wants.</param>
+    /// <param name="filter">Which events count towards the tail.</param>
     public EventCursor Open(LockEventPosition? after, int tail, EventFilter filter)
     {
         lock (_gate)
@@ -81,8 +81,8 @@ internal sealed class ServerEvents
         }
     }
 
-    /// <summary>Takes what is new for a reader.</summary>
-    /// <returns>How many frames were put into the buffer.</returns>
+    /// <summary>Copies a reader's new events into a buffer.</summary>
+    /// <returns>The number of frames copied.</returns>
     public int Read(EventCursor cursor, EventFrame[] buffer)
     {
         lock (_gate)
@@ -102,7 +102,7 @@ internal sealed class ServerEvents
         }
     }
 
-    /// <summary>Forgets the processes that are gone and of which no event is left.</summary>
+    /// <summary>Removes departed processes that have no buffered events left.</summary>
     private void ForgetTheDead()
     {
         var left = _position.Sources.Keys.ToHashSet(StringComparer.Ordinal);

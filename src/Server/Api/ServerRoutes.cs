@@ -7,8 +7,8 @@ using Microsoft.AspNetCore.Routing.Patterns;
 
 namespace LockActors.Server.Api;
 
-/// <summary>Maps the routes of one lock server. What the server says of a wrong method or path it says by endpoints
-/// of its own, so that the application's other answers are left alone.</summary>
+/// <summary>Maps the routes of one lock server. Its 404 and 405 responses come from endpoints of its own, so the
+/// application's other responses are not affected.</summary>
 internal sealed class ServerRoutes(RouteGroupBuilder all)
 {
     private readonly Dictionary<string, SortedSet<string>> _methods = new(StringComparer.Ordinal);
@@ -34,7 +34,7 @@ internal sealed class ServerRoutes(RouteGroupBuilder all)
         return Mark(all.MapMethods(path, methods, WithHeaders(handle)), path);
     }
 
-    /// <summary>Refuses what the routes so far do not take.</summary>
+    /// <summary>Maps a 405 response for the unsupported methods of the routes mapped so far.</summary>
     public void RefuseOtherMethods()
     {
         foreach (var (path, methods) in _methods)
@@ -43,7 +43,7 @@ internal sealed class ServerRoutes(RouteGroupBuilder all)
         }
     }
 
-    /// <summary>Says of each path below one that nothing is there, unless there is.</summary>
+    /// <summary>Maps a 404 response for all otherwise unmapped paths under a prefix.</summary>
     public static IEndpointConventionBuilder RefuseOtherPaths(IEndpointRouteBuilder endpoints, string below)
     {
         var path = below + "/{**rest}";

@@ -3,8 +3,8 @@ using LockActors.Wire;
 
 namespace LockActors.Server.Api;
 
-/// <summary>What is wrong with the service: checks of this server that fail, silos that are dead or silent, and masters
-/// without a vote. Looking tries a write in the lease store, so one look serves all readers for a while.</summary>
+/// <summary>Finds the service's current problems: failing checks, dead or unresponsive silos, and masters without a
+/// vote. Checking attempts a write in the lease store, so the result is cached briefly for all readers.</summary>
 internal sealed class ServiceProblems(
     Readiness readiness, ILockService service, IServiceProvider services, TimeProvider time)
 {
@@ -36,7 +36,7 @@ internal sealed class ServiceProblems(
         var cluster = await ClusterAsync().ConfigureAwait(false);
         var found = await failing.ConfigureAwait(false);
 
-        // What fails in the store as a whole names its masters already.
+        // A failing store check already names its masters.
         var masters = found.Any(static problem => problem.Check == LockServerHealthChecks.Store)
             ? [] : cluster?.Masters ?? [];
         return
@@ -55,12 +55,13 @@ internal sealed class ServiceProblems(
         }
         catch (LockUnavailableException)
         {
-            // The check of the locks fails too, and says so.
+            // The locks check fails too, and reports this.
             return null;
         }
     }
 
-    /// <summary>A silo that came back under its name is no longer missed.</summary>
+    /// <summary>Describes dead and unresponsive silos. A dead silo that has restarted under the same name is
+    /// omitted.</summary>
     private static IEnumerable<string> Silos(IReadOnlyList<LockMember> members)
     {
         var active = members.Where(static member => member.Status == "Active").ToList();

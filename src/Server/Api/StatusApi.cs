@@ -7,7 +7,7 @@ using Microsoft.Extensions.Options;
 
 namespace LockActors.Server.Api;
 
-/// <summary>What an operator asks first: which version runs, which limits it keeps, and what is wrong.</summary>
+/// <summary>The <c>/v1/status</c> endpoint: the server's version, limits and current problems.</summary>
 internal sealed class StatusApi(
     ServiceProblems problems, IOptions<LockServerOptions> options, ILogger<StatusApi> log)
 {

@@ -18,8 +18,8 @@ internal sealed class DashboardAssets
 
     private readonly Dictionary<string, Asset> _assets = Load();
 
-    /// <summary>The page, whose links are relative, so that it works below any path; that path ends in a slash
-    /// therefore.</summary>
+    /// <summary>Serves the dashboard's page. Its links are relative so that it works under any path, which must
+    /// therefore end in a slash.</summary>
     public Task IndexAsync(HttpContext context)
     {
         var request = context.Request;

@@ -13,12 +13,12 @@ using Microsoft.OpenApi;
 
 namespace LockActors.Server.OpenApi;
 
-/// <summary>Makes the OpenAPI document of what <see cref="RouteDescriptions"/> says.</summary>
+/// <summary>Generates the OpenAPI document from the metadata that <see cref="RouteDescriptions"/> adds.</summary>
 internal static class DocumentSetup
 {
     public const string Path = "/openapi/v1.json";
 
-    /// <summary>A name of its own, since applications name theirs <c>v1</c>.</summary>
+    /// <summary>A distinct document name, because applications usually name theirs <c>v1</c>.</summary>
     public const string Name = "lockactors";
 
     private const string Bearer = "apiKey";
@@ -70,7 +70,7 @@ internal static class DocumentSetup
             Description = "Locks over HTTP. Keys are percent-encoded in the path, with slashes as / or %2F.",
         };
 
-        // The address is wherever this was read from.
+        // Without a server list, clients use the address that they read the document from.
         document.Servers?.Clear();
         document.Components ??= new OpenApiComponents();
         document.Components.SecuritySchemes = new Dictionary<string, IOpenApiSecurityScheme>
@@ -86,8 +86,8 @@ internal static class DocumentSetup
         return Task.CompletedTask;
     }
 
-    /// <summary>What the description of a field calls required a client must send, and the body with it; what it says
-    /// is always there a server sends.</summary>
+    /// <summary>Marks a field as required if its description says "Required." or "Always there.", and a request body as
+    /// required if it has such a field.</summary>
     private static void Require(OpenApiDocument document)
     {
         var schemas = document.Components?.Schemas ?? new Dictionary<string, IOpenApiSchema>();
@@ -125,7 +125,7 @@ internal static class DocumentSetup
             operation.Parameters.Insert(1, KeyAsSent());
         }
 
-        // The framework does not take these over for handlers that return a task alone.
+        // The framework does not copy these descriptions for handlers that return a plain Task.
         foreach (var answer in metadata.OfType<IProducesResponseTypeMetadata>())
         {
             if (answer.Description is { } text && operation.Responses?[$"{answer.StatusCode}"] is OpenApiResponse known)
@@ -157,7 +157,7 @@ internal static class DocumentSetup
         return Task.CompletedTask;
     }
 
-    /// <summary>Numbers are numbers here, not texts with digits, times are milliseconds, kinds are named, and
+    /// <summary>Adjusts a schema: numbers are not strings, durations are milliseconds, enums are names, and
     /// descriptions are one line.</summary>
     private static Task Tidy(OpenApiSchema schema, JsonTypeInfo written)
     {

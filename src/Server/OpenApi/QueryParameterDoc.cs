@@ -4,18 +4,18 @@ using Microsoft.OpenApi;
 
 namespace LockActors.Server.OpenApi;
 
-/// <summary>A parameter of a query.</summary>
+/// <summary>The OpenAPI description of a query parameter.</summary>
 internal sealed record QueryParameterDoc(string Name, string Description, JsonSchemaType Type = JsonSchemaType.String)
 {
-    /// <summary>The least and the greatest of a whole number; without them it is none.</summary>
+    /// <summary>The minimum and maximum of an integer parameter; null for other types.</summary>
     public (long Least, long Greatest)? Range { get; init; }
 
     public JsonNode? Default { get; init; }
 
-    /// <summary>The only values that there are.</summary>
+    /// <summary>The allowed values, if they are enumerated.</summary>
     public IReadOnlyList<string> Values { get; init; } = [];
 
-    /// <summary>A whole number.</summary>
+    /// <summary>Describes an integer parameter.</summary>
     public static QueryParameterDoc Number(
         string name, string description, long least, long greatest, int? usual = null) =>
         new(name, description, JsonSchemaType.Integer) { Range = (least, greatest), Default = usual };

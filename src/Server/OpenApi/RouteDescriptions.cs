@@ -5,8 +5,8 @@ using Microsoft.AspNetCore.Http.Metadata;
 
 namespace LockActors.Server.OpenApi;
 
-/// <summary>Says of a route what the OpenAPI document shows, by the metadata of ASP.NET Core. Handlers take the whole
-/// request, so the framework cannot tell it from their parameters.</summary>
+/// <summary>Adds OpenAPI metadata to routes. Handlers take only the HttpContext, so the framework cannot infer it from
+/// their parameters.</summary>
 internal static class RouteDescriptions
 {
     private const string Json = "application/json";
@@ -14,8 +14,8 @@ internal static class RouteDescriptions
     public static IEndpointConventionBuilder InDocument(this IEndpointConventionBuilder route, Delegate handler) =>
         route.WithGroupName(DocumentSetup.Name).WithMetadata(handler.Method);
 
-    /// <summary>Describes the operation. Its id is no name of the endpoint: an application may have a route of that
-    /// name.</summary>
+    /// <summary>Describes the operation. Its id is not used as the endpoint name, because the application may have a
+    /// route of that name.</summary>
     public static IEndpointConventionBuilder Describe(
         this IEndpointConventionBuilder route, string id, string tag, string summary) =>
         route.WithTags(tag).WithSummary(summary).AddOpenApiOperationTransformer((operation, _, _) =>
@@ -24,8 +24,8 @@ internal static class RouteDescriptions
             return Task.CompletedTask;
         });
 
-    /// <summary>The body, which may be left out. Without media types routing leaves the choice alone: what is no JSON
-    /// is refused when it is read.</summary>
+    /// <summary>Declares an optional request body. It lists no media types, so that routing does not filter by them; a
+    /// non-JSON body is rejected when it is read.</summary>
     public static IEndpointConventionBuilder Takes<TBody>(this IEndpointConventionBuilder route) =>
         route.WithMetadata(new AcceptsMetadata([], typeof(TBody), isOptional: true));
 
@@ -47,7 +47,7 @@ internal static class RouteDescriptions
         route.WithMetadata(
             new ProducesResponseTypeMetadata(status, typeof(TAnswer), [media]) { Description = description });
 
-    /// <summary>The statuses that are answered by problem documents.</summary>
+    /// <summary>Declares the statuses that are returned as problem details.</summary>
     public static IEndpointConventionBuilder Refuses(
         this IEndpointConventionBuilder route, params IEnumerable<int> statuses)
     {

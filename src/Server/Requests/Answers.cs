@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace LockActors.Server.Requests;
 
-/// <summary>Writes answers.</summary>
+/// <summary>Writes JSON and problem details responses.</summary>
 internal static class Answers
 {
     public static Task WriteAsync<T>(this HttpResponse response, int status, T body, JsonTypeInfo<T> type) =>
@@ -19,7 +19,7 @@ internal static class Answers
 
     public static Task WriteProblemAsync(this HttpResponse response, WireProblem problem)
     {
-        // Some are refused before an endpoint of this server adds them.
+        // Some requests are rejected before an endpoint of this server has added the headers.
         SecurityHeaders.Add(response.HttpContext);
         if (problem.Status == StatusCodes.Status429TooManyRequests && response.Headers.RetryAfter.Count == 0)
         {
@@ -38,7 +38,7 @@ internal static class Answers
         response.ContentType = mediaType;
         response.ContentLength = bytes.Length;
 
-        // Answers tell the state of a moment, and some carry a secret.
+        // Responses are snapshots, and some contain a secret.
         response.Headers.CacheControl = "no-store";
         await response.BodyWriter.WriteAsync(bytes).ConfigureAwait(false);
     }

@@ -3,10 +3,9 @@ using Microsoft.AspNetCore.Http;
 
 namespace LockActors.Server.Requests;
 
-/// <summary>Why a request is refused before anything changed.</summary>
-/// <param name="Status">The HTTP status.</param>
-/// <param name="Detail">What is wrong, with the limit, in one sentence.</param>
-/// <param name="Field">The field that is wrong, if it is one.</param>
+/// <summary>An error response for a request that was rejected without changing anything.</summary>
+/// <param name="Detail">One sentence that states the problem and the limit.</param>
+/// <param name="Field">The invalid field, if any.</param>
 internal sealed record ApiError(int Status, string Detail, string? Field = null)
 {
     public static ApiError Of(LimitViolation violation) => new(
@@ -14,7 +13,7 @@ internal sealed record ApiError(int Status, string Detail, string? Field = null)
         violation.Message,
         violation.Field);
 
-    /// <summary>A name that a caller sent, short enough to be sent back.</summary>
+    /// <summary>Truncates a name from the request, so that it can be quoted in a response.</summary>
     public static string Cut(string name) => name.Length > 64 ? $"{name[..64]}..." : name;
 
     public WireProblem ToProblem() => new()

@@ -5,7 +5,8 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace LockActors.Server.Requests;
 
-/// <summary>Goes before routing for requests that may name a lock. It changes no other request.</summary>
+/// <summary>Adds middleware before routing that extracts the lock key from requests that may name a lock. Other
+/// requests are not affected.</summary>
 internal sealed class KeyStartupFilter : IStartupFilter
 {
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app =>

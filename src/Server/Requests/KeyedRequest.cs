@@ -4,9 +4,9 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace LockActors.Server.Requests;
 
-/// <summary>A request whose path is routed with a dash for the key, while the key itself is read from the request
-/// target. Which part of the target is the key shows only when the application has said what its path base is, so
-/// the path follows the path base.</summary>
+/// <summary>Wraps a request so that routing sees a dash in place of the lock key, which is read from the raw request
+/// target. The key's position depends on the application's path base, so the path is recomputed whenever that
+/// changes.</summary>
 internal sealed class KeyedRequest : IHttpRequestFeature
 {
     private readonly IHttpRequestFeature _sent;
@@ -27,7 +27,7 @@ internal sealed class KeyedRequest : IHttpRequestFeature
     /// <summary>The key, when the request names a lock of a mapped server.</summary>
     public RawKey? Key { get; private set; }
 
-    /// <summary>What the path says after the key, with its slash; empty when it ends with the key.</summary>
+    /// <summary>The part of the path after the key, with its slash; empty if the path ends with the key.</summary>
     public string Verb { get; private set; } = "";
 
     public string Path
@@ -106,7 +106,7 @@ internal sealed class KeyedRequest : IHttpRequestFeature
         context.Features.Set(keyed);
     }
 
-    /// <summary>Whether a request looks at the lock that health checks look at, which every key may.</summary>
+    /// <summary>Whether a request reads the health probe lock, which every API key may do.</summary>
     public static bool IsHealthProbe(HttpContext context) =>
         context.Features.Get<KeyedRequest>() is { Verb: "", Key: { Error: null } raw }
         && raw.Key == LockKey.HealthProbe;
@@ -136,8 +136,8 @@ internal sealed class KeyedRequest : IHttpRequestFeature
         }
     }
 
-    /// <summary>Whether the application has put another path in the place of the one that was sent. Moving a part of
-    /// it to the path base is not that, nor is putting back what it read here.</summary>
+    /// <summary>Whether the application has rewritten the path. Moving a part of it to the path base does not count,
+    /// nor does restoring the value that it read here.</summary>
     private bool IsRewritten() =>
         _sent.Path != _original.Path
         && _sent.PathBase + _sent.Path != _original.Base + _original.Path

@@ -1,4 +1,4 @@
 namespace LockActors.Server.Requests;
 
-/// <summary>Marks the endpoint of a server below whose path the keys stand.</summary>
+/// <summary>Marks a server's <c>/v1/locks</c> endpoint, under whose path the lock keys appear.</summary>
 internal sealed record LockListEndpointMarker;

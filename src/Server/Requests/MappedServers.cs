@@ -10,7 +10,7 @@ internal sealed class MappedServers(EndpointDataSource endpoints)
 {
     private (IReadOnlyList<Endpoint>? Of, RoutePattern[] Patterns) _known = (null, []);
 
-    /// <summary>The place of the key; -1 when the path names no lock of a server.</summary>
+    /// <summary>Returns the index of the key in a path, or -1 if the path names no lock.</summary>
     /// <param name="path">The path as it was sent.</param>
     /// <param name="pathBase">The path base of the application, decoded.</param>
     /// <param name="start">Where the path begins below the path base.</param>
@@ -22,7 +22,7 @@ internal sealed class MappedServers(EndpointDataSource endpoints)
             return below;
         }
 
-        // A proxy may have taken the path base off before.
+        // A proxy may already have removed the path base.
         start = 0;
         return KeyFrom(path, start);
     }
@@ -49,7 +49,7 @@ internal sealed class MappedServers(EndpointDataSource endpoints)
 
     private RoutePattern[] Patterns()
     {
-        // The list is another one after a change.
+        // The data source returns a new list after a change.
         var now = endpoints.Endpoints;
         if (_known.Of != now)
         {
@@ -71,10 +71,9 @@ internal sealed class MappedServers(EndpointDataSource endpoints)
         return at;
     }
 
-    /// <summary>Where a segment of the path ends; -1 when it is not the one that is wanted.</summary>
-    /// <param name="path">The path.</param>
-    /// <param name="at">Where the slash before the segment should be.</param>
-    /// <param name="wanted">What the segment says, decoded; null for anything.</param>
+    /// <summary>Returns the end of a path segment, or -1 if it does not match.</summary>
+    /// <param name="at">The index of the slash before the segment.</param>
+    /// <param name="wanted">The expected segment, decoded; null for any.</param>
     private static int AfterSegment(string path, int at, string? wanted)
     {
         if (at >= path.Length || path[at] != '/')

@@ -1,10 +1,10 @@
 namespace LockActors.Server.Requests;
 
-/// <summary>What proxies such as nginx make of a path that they decode: slashes in a row become one, and the steps
-/// <c>.</c> and <c>..</c> are gone.</summary>
+/// <summary>Models how proxies such as nginx normalize a decoded path: repeated slashes are merged, and <c>.</c> and
+/// <c>..</c> segments are resolved.</summary>
 internal static class ProxyNormalizedPath
 {
-    /// <summary>Whether a path arrived as it was sent, or tidied.</summary>
+    /// <summary>Whether a path arrived as it was sent, or merely normalized.</summary>
     /// <param name="arrived">The end of the path, decoded.</param>
     /// <param name="sent">The same end as it was sent, decoded.</param>
     public static bool IsOf(string arrived, string sent) => arrived == sent || arrived == Tidy(sent);
@@ -19,7 +19,7 @@ internal static class ProxyNormalizedPath
             {
                 if (steps.Count == 0)
                 {
-                    // It leads out of the locks.
+                    // The path leaves /v1/locks.
                     return null;
                 }
 

@@ -6,11 +6,11 @@ using Microsoft.Extensions.Primitives;
 
 namespace LockActors.Server.Requests;
 
-/// <summary>The lock key of a request, read from the request target as the client sent it. Keys may hold anything, and
-/// the path that a web server shows was already changed: escapes undone, save <c>%2F</c>, and <c>..</c> read as the
-/// way up. A proxy may have changed the target itself, but not <see cref="KeyHeader"/>.</summary>
-/// <remarks>The key stands between <c>/v1/locks/</c> and, where there is one, the verb at the end. Routing sees a dash
-/// in its place (<see cref="KeyedRequest"/>).</remarks>
+/// <summary>A request's lock key, read from the raw request target. A key may contain any character, and the web
+/// server's parsed path has already been altered: escapes other than <c>%2F</c> are decoded, and <c>..</c> is resolved.
+/// A proxy may have altered the target too, but not <see cref="KeyHeader"/>.</summary>
+/// <remarks>The key lies between <c>/v1/locks/</c> and the final verb, if there is one. Routing sees a dash in its
+/// place (<see cref="KeyedRequest"/>).</remarks>
 internal sealed class RawKey
 {
     public const string Root = "/v1/locks";
@@ -35,9 +35,8 @@ internal sealed class RawKey
 
     /// <summary>Reads the key of a request; null when the request names no lock.</summary>
     /// <param name="rest">The path as it arrived, after <see cref="Root"/> and a slash.</param>
-    /// <param name="method">The method of the request.</param>
     /// <param name="named">The key that <see cref="KeyHeader"/> names, if any.</param>
-    /// <param name="verb">What stands after the key, with its slash.</param>
+    /// <param name="verb">The part of the path after the key, with its slash.</param>
     public static RawKey? Find(ReadOnlySpan<char> rest, string method, StringValues named, out string verb)
     {
         var found = Find(rest, method, out verb);
@@ -54,7 +53,7 @@ internal sealed class RawKey
         {
             if (rest.EndsWith(ActivityVerb))
             {
-                // A key that ends so is asked for with its slash escaped.
+                // To read a key that itself ends in "/activity", escape its slash.
                 verb = ActivityVerb;
                 rest = rest[..^ActivityVerb.Length];
             }
@@ -74,8 +73,8 @@ internal sealed class RawKey
         return Decode(rest);
     }
 
-    /// <summary>The key as it was sent, when the path is what a proxy makes of it. Any other path is refused: a proxy
-    /// may let in some paths only.</summary>
+    /// <summary>Returns the key from the header if the path is its normalized form. Any other path is rejected, because
+    /// a proxy may restrict access by path.</summary>
     private static RawKey Restore(string named, LockKey inPath, ref string verb)
     {
         var sent = Decode(named);
@@ -84,7 +83,7 @@ internal sealed class RawKey
             return new(default, $"{KeyHeader.Name}: {sent.Error}");
         }
 
-        // A key that ends with the verb of a look has lost the escape that told the two apart.
+        // For a key that ends in "/activity", the proxy removed the escape that distinguished it from the verb.
         var path = inPath.Value + verb;
         foreach (var possible in verb == ActivityVerb ? [verb, ""] : new[] { verb })
         {

@@ -2,11 +2,10 @@ using Microsoft.AspNetCore.Http;
 
 namespace LockActors.Server.Requests;
 
-/// <summary>What every answer of a lock server tells browsers.</summary>
+/// <summary>Adds the browser security headers of every lock server response.</summary>
 internal static class SecurityHeaders
 {
-    /// <summary>Pages use what comes from this server and nothing else; nothing inline, and no frame around
-    /// them.</summary>
+    /// <summary>Allows only resources from this server, no inline code, and no framing.</summary>
     private const string Policy = "default-src 'self'; object-src 'none'; base-uri 'none'; form-action 'self'; "
         + "frame-ancestors 'none'";
 
@@ -17,13 +16,13 @@ internal static class SecurityHeaders
         headers.XContentTypeOptions = "nosniff";
         headers.XFrameOptions = "DENY";
 
-        // Other sites learn nothing. With "no-referrer" browsers would send forms, such as the login, with an Origin of
-        // "null", which is refused as any foreign one.
+        // Other sites get no referrer. With "no-referrer", browsers would submit forms such as the login with the
+        // Origin "null", which is rejected.
         headers["Referrer-Policy"] = "same-origin";
         headers["Cross-Origin-Opener-Policy"] = "same-origin";
         headers["Cross-Origin-Resource-Policy"] = "same-origin";
 
-        // Answers tell the state of a moment, and some carry a secret. What may be kept says so itself.
+        // Responses are snapshots, and some contain a secret. Cacheable responses override this.
         headers.CacheControl = "no-store";
     }
 }

@@ -2,11 +2,12 @@ using Microsoft.AspNetCore.Http;
 
 namespace LockActors.Server.Requests;
 
-/// <summary>Marks an endpoint of a lock server, and tells below which path the server is mapped.</summary>
-/// <param name="PrefixSegments">How many segments of the path stand before the server's own.</param>
+/// <summary>Endpoint metadata that marks a lock server's endpoint, and locates the path prefix under which the server
+/// is mapped.</summary>
+/// <param name="PrefixSegments">The number of path segments in the prefix.</param>
 internal sealed record ServerRoot(int PrefixSegments)
 {
-    /// <summary>The name under which a session, and each of its requests, has the path of its cookies.</summary>
+    /// <summary>The key under which a session and its requests store the cookie path.</summary>
     public const string CookiePath = "lockactors-cookie-path";
 
     /// <summary>The path below which the server of a request is mapped, with the application's path base; empty at the
@@ -17,8 +18,8 @@ internal sealed record ServerRoot(int PrefixSegments)
     public static PathString RestOf(HttpContext context) =>
         new(context.Request.Path.Value?[(PrefixOf(context).Value?.Length ?? 0)..]);
 
-    /// <summary>The path for cookies, which other pages of the host do not get. If a proxy took off a prefix, the page
-    /// of the login still has it, and the session remembers it.</summary>
+    /// <summary>Returns the cookie path, which keeps the cookies from the host's other pages. If a proxy removed a
+    /// prefix, it is recovered from the login page's URL and stored in the session.</summary>
     public static string CookiePathOf(HttpContext context)
     {
         if (context.Items[CookiePath] is string ofSession)
@@ -38,15 +39,15 @@ internal sealed record ServerRoot(int PrefixSegments)
         return path.Length > 0 ? path : "/";
     }
 
-    /// <summary>The way from the page that is asked for to the first page of the server, as a relative URL: a proxy may
-    /// have taken off a prefix that browsers see.</summary>
+    /// <summary>Returns the relative URL from the requested page to the server's root. It is relative because a proxy
+    /// may have removed a prefix that the browser sees.</summary>
     public static string WayFrom(HttpContext context)
     {
         var steps = RestOf(context).Value?.Count(static letter => letter == '/') ?? 0;
         var root = Of(context).ToUriComponent();
         return steps switch
         {
-            // Without its slash at the end, the server's own path is a page of the folder above.
+            // Without a trailing slash, the browser treats the server's root as a page in the parent folder.
             0 => $"./{root[(root.LastIndexOf('/') + 1)..]}/",
             1 => "./",
             _ => string.Concat(Enumerable.Repeat("../", steps - 1)),

@@ -3,14 +3,14 @@ using Microsoft.AspNetCore.Authorization;
 
 namespace LockActors.Server.Security;
 
-/// <summary>What an endpoint requires of its caller.</summary>
+/// <summary>The authorization requirement of an endpoint: a minimum role, and optionally access to all locks.</summary>
 internal sealed class Access(ApiRole role, bool ofAllLocks = false) : IAuthorizationRequirement
 {
     public const string Read = "LockActors.Read";
     public const string Lock = "LockActors.Lock";
     public const string Admin = "LockActors.Admin";
 
-    /// <summary>For what tells of all locks, which keys with prefixes may not read.</summary>
+    /// <summary>The policy for data about all locks, which API keys with prefixes may not read.</summary>
     public const string ReadAll = "LockActors.ReadAll";
 
     public ApiRole Role { get; } = role;

@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Authorization;
 
 namespace LockActors.Server.Security;
 
-/// <summary>Why a known caller may not do what it asked for.</summary>
+/// <summary>Why an authenticated caller is denied access.</summary>
 internal sealed class AccessFailure(IAuthorizationHandler handler, string detail, string field)
     : AuthorizationFailureReason(handler, detail)
 {

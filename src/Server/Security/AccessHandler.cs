@@ -5,7 +5,8 @@ using Microsoft.AspNetCore.Http;
 
 namespace LockActors.Server.Security;
 
-/// <summary>Judges a request by the role and the prefixes of its key, and by where a browser sent it from.</summary>
+/// <summary>Authorizes a request by its API key's role and prefixes, and by its origin if it comes from a
+/// browser.</summary>
 internal sealed class AccessHandler(Csrf csrf, Origins origins) : AuthorizationHandler<Access>
 {
     public const string ForeignKey = "The API key does not allow this lock: it is outside the prefixes of the key.";

@@ -6,10 +6,9 @@ using Microsoft.Extensions.Options;
 
 namespace LockActors.Server.Security;
 
-/// <summary>Knows requests by the API key or the session that they carry, and tells those without one what is
-/// missing.</summary>
-/// <remarks>The base class of ASP.NET Core would log up to five lines for each refusal, and not whose it is, and make
-/// options, events and a logger for each request.</remarks>
+/// <summary>Authenticates requests by API key or session, and challenges requests that have neither.</summary>
+/// <remarks>It does not derive from ASP.NET Core's base class, which would log up to five lines for each rejection
+/// without naming the caller, and create options, events and a logger for each request.</remarks>
 internal sealed class ApiKeyHandler(ILogger<ApiKeyHandler> log, KeyRing ring, IOptions<LockServerOptions> server)
     : IAuthenticationHandler
 {
@@ -48,7 +47,7 @@ internal sealed class ApiKeyHandler(ILogger<ApiKeyHandler> log, KeyRing ring, IO
 
         if (AsksForAPage())
         {
-            // From the login, which stands beside the first page.
+            // The return URL is relative to the login page, which is in the server's root folder.
             var back = $".{ServerRoot.RestOf(_context).ToUriComponent()}{Request.QueryString}";
             SecurityHeaders.Add(_context);
             Response.Redirect(
@@ -68,7 +67,7 @@ internal sealed class ApiKeyHandler(ILogger<ApiKeyHandler> log, KeyRing ring, IO
             new ApiError(StatusCodes.Status401Unauthorized, failure ?? Missing, "Authorization"));
     }
 
-    /// <summary>Says why, where <see cref="AccessHandler"/> said no.</summary>
+    /// <summary>Writes the reason for which <see cref="AccessHandler"/> denied access.</summary>
     public Task ForbidAsync(AuthenticationProperties? properties)
     {
         var why = _context.Features.Get<AccessFailure>();
@@ -76,8 +75,8 @@ internal sealed class ApiKeyHandler(ILogger<ApiKeyHandler> log, KeyRing ring, IO
             StatusCodes.Status403Forbidden, why?.Message ?? "The application does not allow this.", why?.Field));
     }
 
-    /// <summary>A key that is sent counts, whatever cookies a browser adds; a server without keys looks at
-    /// neither.</summary>
+    /// <summary>An Authorization header takes precedence over cookies. A server without API keys ignores
+    /// both.</summary>
     private bool HasSession() => _takesSessions && !ring.HasNoKeys
         && Request.Headers.Authorization.Count == 0
         && Request.Cookies.ContainsKey(SecurityServices.CookieName);

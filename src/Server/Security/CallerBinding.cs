@@ -4,9 +4,9 @@ using LockActors.Wire;
 
 namespace LockActors.Server.Security;
 
-/// <summary>Makes request ids and re-entrancy scopes those of the API key that sends them: the lock service is given a
-/// hash of the id and the key's name. So no key repeats, cancels or re-enters what another one asked for, whatever it
-/// reads, and what the service shows or stores is no id that a client could send.</summary>
+/// <summary>Binds request ids and re-entrancy scopes to the API key that sends them: the lock service receives a hash
+/// of the id and the key's name. So one API key cannot repeat, cancel or re-enter another's request, and the ids that
+/// the service shows or stores are useless to clients.</summary>
 internal static class CallerBinding
 {
     private const byte OfRequest = 1;
@@ -18,8 +18,8 @@ internal static class CallerBinding
     public static ReentrancyScope Bind(this ApiKeyEntry caller, ReentrancyScope scope) =>
         scope.IsNone ? scope : ReentrancyScope.FromBits(Hash(caller, OfScope, scope.ToBits()));
 
-    /// <summary>The beginning of the SHA-256 hash of what it is, the id, and the name, which comes last because it may
-    /// have any length.</summary>
+    /// <summary>Returns the first 16 bytes of the SHA-256 hash of the kind, the id and the name. The name comes last
+    /// because its length varies.</summary>
     private static Guid Hash(ApiKeyEntry caller, byte kind, Guid id)
     {
         const int IdBytes = 16;

@@ -2,7 +2,8 @@ using LockActors.Wire;
 
 namespace LockActors.Server.Security;
 
-/// <summary>Keys of one name that may do the same are those of one caller, which is how a key is rotated.</summary>
+/// <summary>Decides which API keys belong to the same caller: keys with the same name, role and prefixes, as during key
+/// rotation.</summary>
 internal static class CallerEquality
 {
     /// <summary>The names that several callers have.</summary>
@@ -11,7 +12,7 @@ internal static class CallerEquality
         .Where(static same => same.DistinctBy(Of).Count() > 1)
         .Select(static same => same.Key);
 
-    /// <summary>The caller that a key belongs to: for what is kept or counted for each.</summary>
+    /// <summary>Returns the identity of a key's caller, for per-caller state and counters.</summary>
     public static string Of(ApiKeyEntry key)
     {
         var prefixes = key.Prefixes.Distinct().Order(StringComparer.Ordinal).Select(Uri.EscapeDataString);
@@ -19,7 +20,7 @@ internal static class CallerEquality
         return $"{name} {key.Role} {string.Join(' ', prefixes)}";
     }
 
-    /// <summary>The caller by its name alone where that tells it apart: so it stays the same when its role or prefixes
-    /// change, and on servers of earlier releases.</summary>
+    /// <summary>Returns just the caller's name if that is unambiguous, so that the identity survives a change of role
+    /// or prefixes and matches servers of earlier releases.</summary>
     public static string NameOf(ApiKeyEntry key) => key.HasAmbiguousName ? $"\0{Of(key)}" : key.Name;
 }

@@ -7,8 +7,8 @@ using Microsoft.Extensions.Logging;
 
 namespace LockActors.Server.Security;
 
-/// <summary>What proves that a page of this server sent a request in the name of a session: a cookie that only such a
-/// page can read, sent again in a header. The application's own antiforgery keeps its names and cookies.</summary>
+/// <summary>Protects sessions against cross-site request forgery: a cookie that only this server's pages can read must
+/// be repeated in a header. It is separate from the application's own antiforgery names and cookies.</summary>
 internal sealed class Csrf(IDataProtectionProvider protection, ILoggerFactory logs) : IDisposable
 {
     public const string CookieName = "lockactors-csrf";
@@ -31,7 +31,7 @@ internal sealed class Csrf(IDataProtectionProvider protection, ILoggerFactory lo
 
     public Task<bool> IsValidAsync(HttpContext context) => Antiforgery.IsRequestValidAsync(context);
 
-    /// <summary>Gives the session of a request its cookie.</summary>
+    /// <summary>Issues the antiforgery cookie for a request's session.</summary>
     public void Issue(HttpContext context) => context.Response.Cookies.Append(
         CookieName,
         Antiforgery.GetAndStoreTokens(context).RequestToken!,

@@ -6,15 +6,17 @@ using Microsoft.Extensions.Options;
 
 namespace LockActors.Server.Security;
 
-/// <summary>Ids of events for keys with prefixes. A position counts the events of all locks, so it is encrypted, with
-/// what every server of a cluster knows and no tenant does: the hashes of all API keys.</summary>
-/// <remarks>A server that cannot read such an id, of an earlier release or with other keys, takes it for the position
-/// of a process that is gone: it says that events may be missing, and sends all that it has.</remarks>
+/// <summary>Encrypts event ids for API keys with prefixes, because a position reveals event counts of all locks. The
+/// encryption key is derived from the hashes of all API keys, which every server of a cluster knows and no tenant
+/// does.</summary>
+/// <remarks>A server that cannot decrypt an id, because it runs an earlier release or has other keys, treats it as the
+/// position of a departed process: it reports a possible gap, and sends all buffered events.</remarks>
 internal sealed class EncryptedEventIds(IOptions<LockServerOptions> options)
 {
     private const char Mark = '~';
 
-    /// <summary>The length of an id tells no more than about how many processes there are.</summary>
+    /// <summary>Padding to this size keeps an id's length from revealing more than the approximate number of
+    /// processes.</summary>
     private const int Block = 64;
 
     private static readonly int NonceSize = AesGcm.NonceByteSizes.MaxSize;
@@ -29,7 +31,7 @@ internal sealed class EncryptedEventIds(IOptions<LockServerOptions> options)
 
     public string Seal(LockEventPosition position)
     {
-        // Empty parts of a position count for nothing.
+        // Pad with semicolons, because empty parts of a position are ignored.
         var text = position.ToString();
         var plain = Encoding.UTF8.GetBytes(text);
         var length = plain.Length;
@@ -44,7 +46,7 @@ internal sealed class EncryptedEventIds(IOptions<LockServerOptions> options)
         return $"{Mark}{Base64Url.EncodeToString(bytes)}=1";
     }
 
-    /// <summary>The position that an id stands for; one that is not sealed stands for itself.</summary>
+    /// <summary>Decrypts an event id. An id that is not encrypted is returned unchanged.</summary>
     public LockEventPosition Open(LockEventPosition id)
     {
         if (id.Sources.Count != 1 || id.Sources.Keys.First() is not [Mark, .. var text] || !Base64Url.IsValid(text))

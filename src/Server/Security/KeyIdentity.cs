@@ -3,16 +3,16 @@ using LockActors.Wire;
 
 namespace LockActors.Server.Security;
 
-/// <summary>Who sends a request: the entry of its API key, or of the key that a session was opened with.</summary>
+/// <summary>The caller's identity: the entry of its API key, or of the key with which its session was opened.</summary>
 internal sealed class KeyIdentity : ClaimsIdentity
 {
-    /// <summary>The hash of the key, which finds its entry again.</summary>
+    /// <summary>The claim with the API key's hash, which is used to look up its entry.</summary>
     public const string HashClaim = "lockactors/key";
 
-    /// <summary>A random name of the session.</summary>
+    /// <summary>The claim with the session's random id.</summary>
     public const string SessionClaim = "lockactors/session";
 
-    /// <summary>A caller that is let in by a server without keys.</summary>
+    /// <summary>The identity of all callers on a server without API keys.</summary>
     public static readonly ApiKeyEntry Anyone = new() { Name = "anyone", Role = ApiRole.Admin };
 
     public KeyIdentity(ApiKeyEntry entry, string scheme, string? session = null)
@@ -35,7 +35,7 @@ internal sealed class KeyIdentity : ClaimsIdentity
         yield return new Claim(HashClaim, Convert.ToHexStringLower(entry.Hash.AsSpan()));
         if (session is not null)
         {
-            // What antiforgery tokens are bound to.
+            // Antiforgery tokens are bound to this claim.
             yield return new Claim(ClaimTypes.NameIdentifier, session);
             yield return new Claim(SessionClaim, session);
         }

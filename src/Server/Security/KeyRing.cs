@@ -11,15 +11,16 @@ internal sealed class KeyRing(IOptions<LockServerOptions> options, ILogger<KeyRi
     private readonly (ApiKeyEntry Entry, ClaimsPrincipal Principal)[] _keys =
         [.. TellApart(options.Value, log).Select(static entry => (entry, PrincipalOf(entry)))];
 
-    /// <summary>Whether there is no key: then callers on this machine may do everything, and others only where
-    /// <see cref="LockServerOptions.Open"/> says so.</summary>
+    /// <summary>Whether no API key is configured. Local callers then have full access, and remote callers only if
+    /// <see cref="LockServerOptions.Open"/> is set.</summary>
     public bool HasNoKeys => _keys.Length == 0;
 
     public ClaimsPrincipal Anyone { get; } = PrincipalOf(KeyIdentity.Anyone);
 
     public ClaimsPrincipal? Find(string secret) => Find(ApiKeyEntry.HashOf(secret));
 
-    /// <summary>Looks at every key, so that the time does not tell which one it is.</summary>
+    /// <summary>Finds a key by its hash. It compares every key, so that timing does not reveal which one
+    /// matched.</summary>
     public ClaimsPrincipal? Find(ReadOnlySpan<byte> hash)
     {
         ClaimsPrincipal? found = null;

@@ -3,9 +3,9 @@ using Microsoft.AspNetCore.Http;
 
 namespace LockActors.Server.Security;
 
-/// <summary>Whether a request comes from this machine: all that a server without API keys serves, however it is
-/// packaged. The connection tells, at both its ends; where the server listens is no proof, for other endpoints may be
-/// configured, and a proxy may stand in front.</summary>
+/// <summary>Decides whether a request comes from this machine, which is all that a server without API keys serves. It
+/// checks both ends of the connection. The listen address is not enough, because other endpoints may be configured and
+/// a proxy may be in front.</summary>
 internal static class LocalCaller
 {
     private const string NoKeys = "This server has no API keys, so it accepts only requests from its own machine. ";
@@ -13,8 +13,7 @@ internal static class LocalCaller
     private const string Help = "Configure API keys (Auth:KeyFile, LockServerOptions.Keys), or allow every client "
         + "(Auth:Open, --open, LockServerOptions.Open).";
 
-    /// <summary>What proxies add to the requests of others. The last ones are what the middleware for forwarded headers
-    /// leaves of them.</summary>
+    /// <summary>Headers that proxies add. The last is what the forwarded headers middleware leaves behind.</summary>
     private static readonly string[] OfProxies =
         ["X-Forwarded-", "Forwarded", "Via", "X-Real-IP", "CF-Connecting-IP", "X-Original-"];
 
@@ -42,15 +41,15 @@ internal static class LocalCaller
                 + $"pages. {Help}";
     }
 
-    /// <summary>Without any address it is a Unix socket, or a server within the process.</summary>
+    /// <summary>A connection without addresses is a Unix socket or an in-process server.</summary>
     private static bool IsThisMachine(IPAddress? local, IPAddress? remote) =>
         local is null || remote is null ? local == remote : IsLoopback(local) && IsLoopback(remote);
 
     private static bool IsLoopback(IPAddress address) =>
         IPAddress.IsLoopback(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address);
 
-    /// <summary>The name by which a header of proxies is known here, for what was sent is not repeated; null for any
-    /// other header.</summary>
+    /// <summary>Returns the canonical name of a proxy header, so that client input is not echoed; null for any other
+    /// header.</summary>
     private static string? KnownAs(string header)
     {
         foreach (var known in OfProxies)

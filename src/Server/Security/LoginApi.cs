@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace LockActors.Server.Security;
 
-/// <summary>Opens and ends sessions for people with a browser.</summary>
+/// <summary>The login and logout endpoints for browser sessions.</summary>
 internal sealed class LoginApi(KeyRing ring, Sessions sessions, Origins origins, Csrf csrf)
 {
     private const int MaxFormBytes = 4096;
@@ -95,13 +95,13 @@ internal sealed class LoginApi(KeyRing ring, Sessions sessions, Origins origins,
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
-    /// <summary>Who is calling, for pages that show only what their reader may do.</summary>
+    /// <summary>Returns the caller's identity, so that the dashboard shows only permitted actions.</summary>
     public Task WhoAsync(HttpContext context)
     {
         var caller = KeyIdentity.Of(context.User)!;
         if (caller.Session is not null)
         {
-            // The cookie may have gone while the session lives on: browsers drop them apart.
+            // Reissue the cookie, because a browser may drop it while the session cookie lives on.
             csrf.Issue(context);
         }
 
@@ -123,8 +123,8 @@ internal sealed class LoginApi(KeyRing ring, Sessions sessions, Origins origins,
         return context.Response.WriteAsync(LoginPage.Style);
     }
 
-    /// <summary>Whether a way back leads to this server: a path, none that browsers take for another host, and as a
-    /// header can hold it. One that begins with <c>./</c> counts from the login.</summary>
+    /// <summary>Whether a return URL is safe: a local path that browsers cannot mistake for another host, and that is
+    /// valid in a header. A path that starts with <c>./</c> is relative to the login page.</summary>
     internal static bool IsLocal(string url) =>
         (url is "/" or ['.', '/', ..] || url is ['/', not ('/' or '\\'), ..])
         && url.All(static letter => char.IsAscii(letter) && !char.IsControl(letter));

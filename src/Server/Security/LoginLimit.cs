@@ -5,7 +5,7 @@ using Microsoft.Extensions.Options;
 
 namespace LockActors.Server.Security;
 
-/// <summary>How often one address may try to log in.</summary>
+/// <summary>The rate limit on login attempts from one address.</summary>
 internal sealed class LoginLimit(IOptions<LockServerOptions> options) : IRateLimiterPolicy<string>
 {
     public const string Name = "LockActors.Login";

@@ -2,7 +2,8 @@ using Microsoft.AspNetCore.Http;
 
 namespace LockActors.Server.Security;
 
-/// <summary>The page that asks for an API key. Without scripts it works too, and leads to the first page.</summary>
+/// <summary>The login page, which asks for an API key. It also works without scripts, and then leads to the dashboard's
+/// start page.</summary>
 internal static class LoginPage
 {
     public const string StylePath = "/login.css";
@@ -26,13 +27,13 @@ internal static class LoginPage
         [role=alert]:not(:empty) { margin: 0 0 1rem; padding: .5rem; border-left: 4px solid #c62828; }
         """;
 
-    /// <summary>Whether a client shows pages, as browsers do.</summary>
+    /// <summary>Whether the client accepts HTML, as browsers do.</summary>
     public static bool IsFor(HttpRequest request) =>
         request.Headers.Accept.ToString().Contains("text/html", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>The page.</summary>
-    /// <param name="returnUrl">Where to go afterwards, as HTML.</param>
-    /// <param name="error">What is wrong, as HTML.</param>
+    /// <summary>Renders the page.</summary>
+    /// <param name="returnUrl">The HTML-encoded URL to return to.</param>
+    /// <param name="error">The HTML-encoded error message.</param>
     public static string Of(string returnUrl, string error) => $"""
         <!doctype html>
         <html lang="en">

@@ -3,10 +3,12 @@ using Microsoft.Extensions.Options;
 
 namespace LockActors.Server.Security;
 
-/// <summary>The sites whose pages may change something here: this one, and sites that are allowed by name.</summary>
+/// <summary>Checks the Origin header of state-changing requests against this server's own origin and the allowed
+/// ones.</summary>
 internal sealed class Origins(IOptions<LockServerOptions> options)
 {
-    /// <summary>Whether a request may come from where its browser says. Other programs do not say.</summary>
+    /// <summary>Whether a request's origin is allowed. Clients other than browsers send none, and are
+    /// allowed.</summary>
     public bool Allow(HttpRequest request)
     {
         var origin = request.Headers.Origin;

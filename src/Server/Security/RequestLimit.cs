@@ -10,11 +10,11 @@ using Microsoft.AspNetCore.RateLimiting;
 
 namespace LockActors.Server.Security;
 
-/// <summary>How many requests a second one caller may send. A request that is held counts once, when it comes. What
-/// keeps or ends a lock does not count: refusing it would cost held locks, and make waiters ask for longer.</summary>
+/// <summary>The rate limit on each caller's requests per second. A long poll counts once, on arrival. Requests that
+/// renew or end a lease are exempt: rejecting them would lose held locks and make waiters poll for longer.</summary>
 internal static class RequestLimit
 {
-    /// <summary>Marks the endpoints that keep or end locks.</summary>
+    /// <summary>Endpoint metadata that exempts renewals and releases from the limit.</summary>
     public static readonly object Passes = new();
 
     private const int Network = 8;
@@ -36,12 +36,12 @@ internal static class RequestLimit
     /// <returns>How many of them may run.</returns>
     public static int Admit(PartitionedRateLimiter<HttpContext>? limiter, HttpContext context, int acquires)
     {
-        // The limiter of an application has counted the batch itself.
+        // An application's own limiter has already counted the batch as one request.
         var counted = limiter is null || context.Items.ContainsKey(Passes) ? 0 : 1;
         return counted + TakeMore(limiter, context, acquires - counted);
     }
 
-    /// <summary>Once for a request, and only for a caller that may hold locks.</summary>
+    /// <summary>Exempts a request once, and only if its caller may hold locks.</summary>
     private static bool TryPass(HttpContext context) =>
         context.GetEndpoint()?.Metadata.Contains(Passes) == true
         && KeyIdentity.Of(context.User) is { Entry.Role: >= ApiRole.Lock }
@@ -79,14 +79,15 @@ internal static class RequestLimit
         return new ValueTask(response.WriteProblemAsync(Refusal(rejected.HttpContext, seconds)));
     }
 
-    /// <summary>Refuses what exceeds the limit.</summary>
+    /// <summary>Counts a rate-limited request, and returns its error.</summary>
     public static ApiError Refusal(HttpContext context, long seconds = 1)
     {
         Limited.Add(1, KeyValuePair.Create<string, object?>("lock.caller", KeyIdentity.Of(context.User)?.Entry.Name));
         return new(StatusCodes.Status429TooManyRequests, $"Too many requests; retry in {seconds} s.");
     }
 
-    /// <summary>The address of a caller, of which IPv6 gives each a whole network.</summary>
+    /// <summary>Returns the caller's address. For IPv6 it is the /64 network, because each host gets a whole
+    /// one.</summary>
     public static string AddressOf(HttpContext context)
     {
         var address = context.Connection.RemoteIpAddress ?? IPAddress.None;

@@ -2,20 +2,20 @@ using Microsoft.AspNetCore.Authentication;
 
 namespace LockActors.Server.Security;
 
-/// <summary>The names of the ways in which a request says who sends it.</summary>
+/// <summary>The names of the authentication schemes.</summary>
 internal static class Schemes
 {
-    /// <summary>Either of the two below.</summary>
+    /// <summary>Accepts either a bearer key or a session.</summary>
     public const string Any = "LockActors";
 
-    /// <summary><c>Authorization: Bearer KEY</c>. For policies of applications that name it.</summary>
+    /// <summary><c>Authorization: Bearer KEY</c>, for application policies that name this scheme.</summary>
     public const string Bearer = "LockActors.Bearer";
 
     /// <summary>The cookie of a session.</summary>
     public const string Session = "LockActors.Session";
 
-    /// <summary>ASP.NET Core takes the only scheme of an application for its default one. With those of the lock server
-    /// there would be several, so the application's only one is named as its default.</summary>
+    /// <summary>ASP.NET Core uses an application's only scheme as its default. The lock server's schemes would break
+    /// that, so the application's only scheme is set as the default explicitly.</summary>
     public static void KeepDefault(AuthenticationOptions options)
     {
         var others = options.Schemes.Where(static scheme => scheme.Name is not (Any or Bearer or Session)).ToList();

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Options;
 
 namespace LockActors.Server.Security;
 
-/// <summary>Adds who may do what.</summary>
+/// <summary>Registers authentication and authorization for the lock server.</summary>
 internal static class SecurityServices
 {
     public const string CookieName = "lockactors-session";
@@ -17,7 +17,7 @@ internal static class SecurityServices
     {
         if (services.Any(static service => service.ServiceType == typeof(KeyRing)))
         {
-            // Schemes take no second registration.
+            // Authentication schemes cannot be registered twice.
             return services;
         }
 

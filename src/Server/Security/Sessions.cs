@@ -10,8 +10,8 @@ using Microsoft.Extensions.Options;
 
 namespace LockActors.Server.Security;
 
-/// <summary>Sessions of the dashboard. What a session may do stands in its cookie, encrypted; what is kept here is only
-/// which ones were ended before their time.</summary>
+/// <summary>Manages dashboard sessions. A session's identity is in its encrypted cookie; this class stores only the
+/// sessions that were ended early.</summary>
 internal sealed class Sessions(KeyRing ring, IOptions<LockServerOptions> options, TimeProvider time)
 {
     private const string Remedy = "the servers at one address need the same session keys (Auth:SessionKeys), or a "
@@ -43,8 +43,8 @@ internal sealed class Sessions(KeyRing ring, IOptions<LockServerOptions> options
         }
     }
 
-    /// <summary>Tells whether the session that a request came in is over, for answers that outlast it: ended, or
-    /// expired as its cookie said. Never for a request without a session.</summary>
+    /// <summary>Returns a function that reports whether a request's session has ended or expired, for long-running
+    /// responses. It always returns false for a request without a session.</summary>
     public Func<bool> Watch(HttpContext context)
     {
         if (KeyIdentity.Of(context.User)?.Session is not { } session)
@@ -56,8 +56,8 @@ internal sealed class Sessions(KeyRing ring, IOptions<LockServerOptions> options
         return () => _ended.ContainsKey(session) || time.GetUtcNow() >= expires;
     }
 
-    /// <summary>Turns a cookie's content into what its key may do now; refuses it when the key is no longer
-    /// known.</summary>
+    /// <summary>Resolves a session cookie to its API key's current permissions, and rejects it if the key was
+    /// removed.</summary>
     public Task ValidateAsync(CookieValidatePrincipalContext context)
     {
         var hash = context.Principal?.FindFirst(KeyIdentity.HashClaim)?.Value;
@@ -76,8 +76,8 @@ internal sealed class Sessions(KeyRing ring, IOptions<LockServerOptions> options
         return Task.CompletedTask;
     }
 
-    /// <summary>Why a browser that has a session is asked for a key again, where the reason may be that several servers
-    /// share an address and no keys. Null when it is another one.</summary>
+    /// <summary>Explains why a browser with a session is asked to log in again, if the cause may be that servers behind
+    /// one address do not share session keys. Otherwise returns null.</summary>
     public static async Task<string?> WhyAskedAgainAsync(HttpContext context)
     {
         var cookies = context.RequestServices.GetRequiredService<IOptionsMonitor<CookieAuthenticationOptions>>()
@@ -93,7 +93,7 @@ internal sealed class Sessions(KeyRing ring, IOptions<LockServerOptions> options
                 + $"asked again and again, {Remedy}";
         }
 
-        // The page that led here may have been refused by another server.
+        // Another server may have rejected the request that redirected here.
         var session = await context.AuthenticateAsync(Schemes.Session).ConfigureAwait(false);
         return session.Succeeded ? $"You are logged in. If you are asked for the key all the same, {Remedy}" : null;
     }

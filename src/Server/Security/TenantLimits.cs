@@ -3,9 +3,9 @@ using LockActors.Wire;
 
 namespace LockActors.Server.Security;
 
-/// <summary>The limits of single API keys: locks, waiters and time to live below their prefixes.</summary>
-/// <remarks>Several servers count for themselves what happened within the last second, so together they may let in a
-/// few more.</remarks>
+/// <summary>Enforces the quotas of individual API keys: locks, waiters and TTL under their prefixes.</summary>
+/// <remarks>Each server counts the last second's requests separately, so several servers together may admit slightly
+/// more.</remarks>
 internal sealed class TenantLimits(ILockService service, TimeProvider time)
 {
     private readonly ConcurrentDictionary<string, TenantUsage> _usages = new(StringComparer.Ordinal);

@@ -2,8 +2,8 @@ using LockActors.Wire;
 
 namespace LockActors.Server.Security;
 
-/// <summary>What is held and waited for below the prefixes of an API key. Counting looks at every lock below them, so
-/// the counts serve every client with that key for a second.</summary>
+/// <summary>Counts the held locks and waiters under an API key's prefixes. Counting reads every such lock, so the
+/// result is cached for a second for all clients of that key.</summary>
 internal sealed class TenantOverviews(ILockService service, TimeProvider time)
 {
     private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(1);
@@ -21,7 +21,7 @@ internal sealed class TenantOverviews(ILockService service, TimeProvider time)
             if (!_counts.TryGetValue(name, out var known)
                 || (known.Answer.IsCompleted && (now - known.Asked >= Fresh || known.Answer.IsFaulted)))
             {
-                // For all who ask meanwhile, so it does not end with the one who asked first.
+                // The count is shared by concurrent callers, so it is not cancelled with the first one.
                 known = (now, Task.Run(() => CountAsync(caller), CancellationToken.None));
                 _counts[name] = known;
             }

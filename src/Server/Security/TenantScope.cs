@@ -4,11 +4,11 @@ using LockActors.Wire;
 
 namespace LockActors.Server.Security;
 
-/// <summary>Lists only what an API key may know of.</summary>
+/// <summary>Restricts lock lists to an API key's prefixes.</summary>
 internal static class TenantScope
 {
-    /// <summary>The prefixes to look below, so that all that is asked for and may be known is found once, in the order
-    /// of keys; none when the two have nothing in common.</summary>
+    /// <summary>Intersects a requested prefix with an API key's prefixes. The result is sorted and free of overlaps,
+    /// and empty if they have nothing in common.</summary>
     public static ImmutableArray<string> Narrow(ApiKeyEntry entry, string prefix)
     {
         if (entry.Prefixes.IsEmpty || entry.Prefixes.Any(own => prefix.StartsWith(own, StringComparison.Ordinal)))
@@ -22,7 +22,7 @@ internal static class TenantScope
             && own.StartsWith(other, StringComparison.Ordinal)))];
     }
 
-    /// <summary>One page of what lies below several prefixes.</summary>
+    /// <summary>Lists one page of the locks under several prefixes.</summary>
     public static async ValueTask<LockPage> ListAsync(
         this ILockService service,
         LockQuery query,
@@ -52,7 +52,7 @@ internal static class TenantScope
         return page! with { Total = total };
     }
 
-    /// <summary>All pages of what an API key may know of.</summary>
+    /// <summary>Lists all pages of the locks that an API key may see.</summary>
     public static async IAsyncEnumerable<LockPage> PagesAsync(
         this ILockService service,
         ApiKeyEntry entry,
@@ -77,7 +77,7 @@ internal static class TenantScope
     {
         (not null, _) => page,
 
-        // A full page; there may be one lock more, and then there is a next page.
+        // The page is full. If there is one more lock, there is a next page.
         (_, 0) => page with { Next = more.Locks.Count > 0 ? page.Locks[^1].Key.Value : null },
         _ => more with
         {

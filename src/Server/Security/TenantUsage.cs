@@ -2,13 +2,13 @@ using LockActors.Wire;
 
 namespace LockActors.Server.Security;
 
-/// <summary>What is in use below the prefixes of one API key: as the service listed it lately, and what this server did
-/// since.</summary>
+/// <summary>Tracks the locks and waiters under one API key's prefixes: the service's latest listing, plus the requests
+/// that this server has admitted since.</summary>
 internal sealed class TenantUsage(ApiKeyEntry entry, ILockService service, TimeProvider time)
 {
     private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(1);
 
-    /// <summary>Longer than a request is ever held open; who waits comes back sooner.</summary>
+    /// <summary>Longer than any long poll, so an active waiter always returns sooner.</summary>
     private static readonly TimeSpan Remembered = TimeSpan.FromMinutes(2);
 
     private readonly SemaphoreSlim _reading = new(1);
@@ -16,20 +16,17 @@ internal sealed class TenantUsage(ApiKeyEntry entry, ILockService service, TimeP
     private readonly Dictionary<(LockKey, RequestId), (TimeSpan First, TimeSpan Last, bool Waits)> _waiting = [];
     private HashSet<LockKey> _keys = [];
 
-    /// <summary>When the last listing began: what came before is in it.</summary>
+    /// <summary>When the last listing started. It includes everything before that time.</summary>
     private TimeSpan _askedAt = TimeSpan.MinValue;
 
-    /// <summary>When it was there. It may have taken long.</summary>
+    /// <summary>When the last listing finished, which may be much later.</summary>
     private TimeSpan _readAt = TimeSpan.MinValue;
     private TimeSpan _endedAt = TimeSpan.MinValue;
     private int _listed;
 
-    /// <summary>Makes room for a request, or says why there is none. A request that waits already keeps its
-    /// room.</summary>
-    /// <param name="caller">The API key, which may be another one of the same name, with limits of its own.</param>
-    /// <param name="key">The lock.</param>
-    /// <param name="request">The request.</param>
-    /// <param name="cancellationToken">Ends the wait for a listing.</param>
+    /// <summary>Admits a request within the quotas, or returns why it cannot. A request that is already waiting stays
+    /// admitted.</summary>
+    /// <param name="caller">The API key, which may be another key of the same name with its own limits.</param>
     public async ValueTask<string?> TakeAsync(
         ApiKeyEntry caller, LockKey key, LockRequest request, CancellationToken cancellationToken)
     {
@@ -39,7 +36,7 @@ internal sealed class TenantUsage(ApiKeyEntry entry, ILockService service, TimeP
             return null;
         }
 
-        // Something may have ended since, and no client is refused by an old listing.
+        // Locks may have been released since; never reject a client on a stale listing.
         await RefreshAsync(HasAllEnds, cancellationToken).ConfigureAwait(false);
         return Take(caller, key, request);
     }
@@ -74,7 +71,7 @@ internal sealed class TenantUsage(ApiKeyEntry entry, ILockService service, TimeP
         }
     }
 
-    /// <summary>A request that was let in is answered.</summary>
+    /// <summary>Records the outcome of an admitted request.</summary>
     public void Conclude(LockKey key, RequestId request, LockOutcome outcome)
     {
         lock (_turn)
@@ -90,13 +87,13 @@ internal sealed class TenantUsage(ApiKeyEntry entry, ILockService service, TimeP
 
             if (outcome is not (LockOutcome.Granted or LockOutcome.Queued))
             {
-                // Whether the lock is in use is for the next listing to say.
+                // The next listing will show whether the lock is in use.
                 _endedAt = time.Monotonic();
             }
         }
     }
 
-    /// <summary>A lease ended, so the last listing has too much.</summary>
+    /// <summary>Records that a lease ended, so the last listing may overcount.</summary>
     public void OnEnded()
     {
         lock (_turn)
@@ -105,7 +102,7 @@ internal sealed class TenantUsage(ApiKeyEntry entry, ILockService service, TimeP
         }
     }
 
-    /// <summary>A request was given up.</summary>
+    /// <summary>Records that a request was cancelled.</summary>
     public void OnCancelled(LockKey key, RequestId request) => Conclude(key, request, LockOutcome.Ended);
 
     private async ValueTask RefreshAsync(Func<bool> isGood, CancellationToken cancellationToken)
@@ -173,7 +170,7 @@ internal sealed class TenantUsage(ApiKeyEntry entry, ILockService service, TimeP
                 }
                 else if (seen.First >= asked)
                 {
-                    // Let in while the listing was made, so perhaps not in it.
+                    // Admitted while the listing was in progress, so it may be missing from it.
                     _keys.Add(request.Item1);
                 }
             }

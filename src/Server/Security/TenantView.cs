@@ -3,8 +3,8 @@ using LockActors.Wire;
 
 namespace LockActors.Server.Security;
 
-/// <summary>Answers as keys with prefixes get them: without what names the servers, or counts the locks of
-/// others.</summary>
+/// <summary>Redacts responses for API keys with prefixes, removing server names and data about other tenants'
+/// locks.</summary>
 internal static class TenantView
 {
     private const string Silo = "a silo";
@@ -37,9 +37,9 @@ internal static class TenantView
     public static LockUnavailableException For(this LockUnavailableException error, ApiKeyEntry reader) =>
         reader.Prefixes.IsEmpty ? error : new LockUnavailableException(error.Key, Cause);
 
-    /// <summary>An event without its place among those of all locks.</summary>
+    /// <summary>Removes an event's source and sequence number, which reveal activity on other locks.</summary>
     public static LockEvent ForTenants(this LockEvent found) => found with { Source = "", Sequence = 0 };
 
-    /// <summary>That some silos did not answer, without their names.</summary>
+    /// <summary>Replaces the names of unreachable silos with a placeholder.</summary>
     public static IReadOnlyList<string> Hide(IReadOnlyCollection<string> silos) => silos.Count == 0 ? [] : [Silo];
 }

@@ -3,8 +3,8 @@ using Microsoft.AspNetCore.Builder;
 
 namespace LockActors.Server.Security;
 
-/// <summary>Pages that others made, as the Orleans Dashboard, have styles in their text and fonts in their style
-/// sheets. Scripts still come from this server alone.</summary>
+/// <summary>Relaxes the content security policy for third-party pages such as the Orleans Dashboard, which use inline
+/// styles and embedded fonts. Scripts are still restricted to this server.</summary>
 internal static class ThirdPartyPages
 {
     private const string Policy = "default-src 'self'; style-src 'self' 'unsafe-inline'; font-src 'self' data:; "

@@ -8,14 +8,15 @@ using Orleans.Configuration;
 
 namespace LockActors.Silo.Cluster;
 
-/// <summary>Makes a silo what its settings say.</summary>
+/// <summary>Configures a silo's clustering, endpoints and membership from the settings.</summary>
 internal static class ClusterSetup
 {
-    /// <summary>How long clients have to turn to other gateways before grains leave a silo that stops.</summary>
+    /// <summary>How long clients get to switch to other gateways before grains leave a stopping silo.</summary>
     private static readonly TimeSpan GatewayNotice = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>A call among silos that got lost with a silo that died holds up its key for this long; 30 s, the usual,
-    /// is longer than an application waits. All calls are short, but for moving a thousand keys at once.</summary>
+    /// <summary>The timeout of calls between silos. A call that is lost with a crashed silo blocks its key for this
+    /// long, and the default of 30 s is longer than applications wait. All calls are short, except for migrating a
+    /// thousand grains at once.</summary>
     private static readonly TimeSpan CallLimit = TimeSpan.FromSeconds(7);
 
     /// <summary>Waiters poll once a second, and learn from the answer where their grain went.</summary>
@@ -88,8 +89,8 @@ internal static class ClusterSetup
         services.AddHostedService(static provider => provider.GetRequiredService<MembershipWatch>());
     }
 
-    /// <summary>A silo is ready when it is an active member and its store answers. Whether other silos answer is not
-    /// asked: one that died must not make other silos unready.</summary>
+    /// <summary>Adds the silo's readiness checks: it is an active member and its store responds. Other silos are not
+    /// checked, so that one dead silo does not make the rest unready.</summary>
     public static void AddSiloHealth(this IServiceCollection services)
     {
         services.AddHealthChecks().AddCheck<MembershipHealthCheck>(
@@ -103,26 +104,26 @@ internal static class ClusterSetup
 
     private static void SetMembership(ClusterMembershipOptions membership, SiloSettings settings)
     {
-        // Orleans would stretch the timeout to four times when answers are slow; it means what it says here, so that
-        // an operator can tell how long a crash takes to be seen.
+        // Orleans would stretch the timeout up to fourfold when replies are slow. It is fixed here, so that an operator
+        // can predict how long detecting a crash takes.
         membership.ProbeTimeout = settings.ProbeTimeout;
         membership.MinProbeTimeout = settings.ProbeTimeout;
         membership.MaxProbeTimeout = settings.ProbeTimeout;
         membership.NumMissedProbesLimit = settings.MissedProbes;
         membership.TableRefreshTimeout = settings.TableRefresh;
 
-        // A silo that hangs is asked for by way of another, and that one (seen on Orleans 10.2) waits as long for the
-        // answer as it is itself waited for: its "no" comes too late to count, and on a busy machine a silo that
-        // hung was a member for more than a minute. Two silos that ask it directly settle the matter.
+        // An indirect probe of a hung silo waits as long as its own caller does (seen on Orleans 10.2), so its negative
+        // result arrives too late to count. On a busy machine a hung silo stayed a member for over a minute. Direct
+        // probes from two silos settle it.
         membership.EnableIndirectProbes = false;
 
-        // After the whole cluster died, silos that come back elsewhere find members in the table that no silo can
-        // vote out. They give up, are started again, and then see that the signs of life of those members are old.
+        // After the whole cluster has crashed, silos that restart at other addresses find members in the table that no
+        // silo can vote out. They give up, are restarted, and then see that those members' heartbeats are stale.
         membership.IAmAliveTablePublishTimeout = settings.TableRefresh / 2;
         membership.MaxJoinAttemptTime = settings.TableRefresh * 3;
 
-        // By default a silo that takes longer to start than that is declared dead, by itself too: on a very busy
-        // machine none came up (seen on 10.4.2). Silos that are active are watched as before.
+        // By default a silo that takes longer than that to start is declared dead, even by itself: on a very busy
+        // machine none came up (seen on 10.4.2). Active silos are still monitored.
         membership.EvictWhenMaxJoinAttemptTimeExceeded = false;
     }
 }

@@ -5,14 +5,14 @@ using Orleans.Connections.Security;
 
 namespace LockActors.Silo.Cluster;
 
-/// <summary>TLS between silos, and between silos and clients of the cluster: one certificate for this silo, and one
-/// authority whose certificates are trusted, whatever the host's own store trusts.</summary>
-/// <remarks>Names are not compared: silos call each other by IP address, and only members get a certificate of this
+/// <summary>TLS between silos, and between silos and Orleans clients. The silo has one certificate, and trusts only the
+/// configured certificate authority, regardless of the host's trust store.</summary>
+/// <remarks>Host names are not checked: silos connect by IP address, and only members get a certificate from this
 /// authority.</remarks>
 internal sealed class ClusterTls(X509Certificate2 certificate, X509Certificate2Collection authorities, bool mutual)
 {
     /// <summary>Reads the files that the settings name.</summary>
-    /// <exception cref="CertificateProblem">They do not hold what they should.</exception>
+    /// <exception cref="CertificateProblem">A file is invalid.</exception>
     public static ClusterTls Load(ClusterTlsSettings settings) =>
         new(settings.Load().Certificate, settings.LoadAuthorities(), settings.Mutual ?? true);
 

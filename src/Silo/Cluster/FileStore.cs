@@ -4,7 +4,7 @@ using LockActors.Sqlite;
 
 namespace LockActors.Silo.Cluster;
 
-/// <summary>Leases in a file, which has one server.</summary>
+/// <summary>Registers the SQLite lease file, which only one server may use.</summary>
 internal static partial class FileStore
 {
     public static void AddFileStore(this IServiceCollection services, StoreSettings settings)
@@ -46,9 +46,9 @@ internal static partial class FileStore
         }
     }
 
-    /// <summary>Two servers would take over each other's readers. The system frees the claim of one that is
-    /// killed. The claim in the lease file cannot be deleted; release 3357a895 and systems other than Linux know only
-    /// the one in the <c>-server</c> file.</summary>
+    /// <summary>Takes exclusive ownership of the file, because two servers would take over each other's read locks. The
+    /// operating system frees the claim if the server is killed. The claim inside the lease file cannot be deleted; an
+    /// earlier release and systems other than Linux use only the one on the <c>-server</c> file.</summary>
     private static FileStream Claim(string path, FileLeaseStore store)
     {
         try

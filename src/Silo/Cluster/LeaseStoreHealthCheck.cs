@@ -3,7 +3,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace LockActors.Silo.Cluster;
 
-/// <summary>Whether the lease store can do what a grant needs; a quorum must answer for Redlock.</summary>
+/// <summary>Checks that the lease store could grant a lock. For Redlock, a quorum must respond.</summary>
 internal sealed class LeaseStoreHealthCheck(ILeaseStore store) : IHealthCheck
 {
     private static readonly LockKey Spare = LockKey.Parse("lockactors/health");

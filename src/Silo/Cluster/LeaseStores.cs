@@ -7,7 +7,7 @@ using LockActors.Silo.Settings;
 
 namespace LockActors.Silo.Cluster;
 
-/// <summary>Makes the lease store that the settings ask for.</summary>
+/// <summary>Registers the lease store that the settings select.</summary>
 internal static partial class LeaseStores
 {
     private const int OwnMasters = 3;
@@ -28,7 +28,7 @@ internal static partial class LeaseStores
             LockServerHealthChecks.Store, tags: [LockServerHealthChecks.Tag]);
         if (settings.Store.EffectiveKind == LeaseStoreKind.Postgres)
         {
-            // It is the silo's own storage: SiloComposition adds it.
+            // PostgreSQL is used as grain storage, which SiloComposition adds.
             return;
         }
 
@@ -67,7 +67,7 @@ internal static partial class LeaseStores
     private static void AddOwnRedis(
         this IServiceCollection services, OwnRedisServers servers, RedisLeaseOptions options)
     {
-        // They are as young as the service itself, so they cannot have forgotten anything.
+        // These servers start with the service, so they cannot have lost any leases.
         options = options with { Masters = servers.EndPoints, YoungMasters = YoungMasters.Allow };
         services.AddSingleton(_ => servers);
         services.AddSingleton(provider =>

@@ -5,14 +5,14 @@ using StackExchange.Redis;
 
 namespace LockActors.Silo.Cluster;
 
-/// <summary>Says which Redis keeps a silo from starting. StackExchange.Redis names neither its address nor the setting
-/// that gave it.</summary>
+/// <summary>Explains which Redis kept a silo from starting. StackExchange.Redis names neither its address nor the
+/// setting.</summary>
 internal static class MembershipFailure
 {
-    /// <summary>What StackExchange.Redis says where it gives no cause.</summary>
+    /// <summary>The generic message that StackExchange.Redis uses when it has no cause.</summary>
     private const string NoCause = "Error connecting right now";
 
-    /// <summary>What to tell the operator; null when the failure is another one.</summary>
+    /// <summary>Returns an error for the operator, or null if the failure has another cause.</summary>
     public static ServerHostException? Explain(Exception failure, SiloSettings cluster)
     {
         if (cluster.Clustering != ClusteringKind.Redis || !Causes(failure).Any(IsOfRedis))

@@ -6,7 +6,7 @@ using StackExchange.Redis;
 
 namespace LockActors.Silo.Cluster;
 
-/// <summary>Asks the membership table in Redis for what Orleans does not tell.</summary>
+/// <summary>Reads the membership table in Redis directly, for details that Orleans does not expose.</summary>
 internal sealed class MembershipListing(
     IMembershipTable table,
     ISiloStatusOracle oracle,
@@ -27,7 +27,7 @@ internal sealed class MembershipListing(
     /// <summary>The name of the table.</summary>
     public string Table => redis.Value.CreateRedisKey(cluster.Value).ToString();
 
-    /// <summary>Whether it has this silo.</summary>
+    /// <summary>Whether the table lists this silo.</summary>
     public async Task<bool> HasThisSiloAsync()
     {
         try
@@ -36,7 +36,7 @@ internal sealed class MembershipListing(
         }
         catch (RedisClusteringException)
         {
-            // This is also what Orleans says of a table that is not there at all.
+            // Orleans also throws this if the table does not exist.
             if (await ReadAsync(static (database, table) => database.KeyExistsAsync(table)).ConfigureAwait(false))
             {
                 throw;

@@ -1,14 +1,12 @@
 namespace LockActors.Silo.Cluster;
 
-/// <summary>Ends this silo when the membership table has forgotten it, because the table was emptied.</summary>
-/// <remarks>Orleans would go on: each silo is a member in its own eyes, but no client finds a gateway, and nothing
-/// works until all silos are started again. So each ends as one does that was declared dead, and joins anew when its
-/// orchestrator starts it again.</remarks>
+/// <summary>Terminates this silo if the membership table no longer lists it, because the table was emptied.</summary>
+/// <remarks>Orleans would keep running: each silo still considers itself a member, but clients find no gateway until
+/// all silos are restarted. So each silo exits as if it had been declared dead, and rejoins when its orchestrator
+/// restarts it.</remarks>
 /// <param name="isActive">Whether this silo counts itself as an active member.</param>
-/// <param name="isListed">Asks the table whether it has this silo.</param>
-/// <param name="end">Ends the process, with a message.</param>
-/// <param name="time">The clock.</param>
-/// <param name="log">The log.</param>
+/// <param name="isListed">Reads whether the table lists this silo.</param>
+/// <param name="end">Terminates the process with a message.</param>
 internal sealed partial class MembershipWatch(
     Func<bool> isActive,
     Func<Task<bool>> isListed,
@@ -16,17 +14,17 @@ internal sealed partial class MembershipWatch(
     TimeProvider time,
     ILogger<MembershipWatch> log) : BackgroundService
 {
-    /// <summary>So many looks in a row must miss this silo.</summary>
+    /// <summary>How many consecutive checks must fail to find this silo.</summary>
     private const int LooksNeeded = 2;
 
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(2.5);
 
     private int _missed;
 
-    /// <summary>Whether the table missed this silo when it was last read.</summary>
+    /// <summary>Whether this silo was missing from the table at the last check.</summary>
     public bool IsForgotten => Volatile.Read(ref _missed) > 0;
 
-    /// <summary>Looks once. True when it ended the silo.</summary>
+    /// <summary>Checks the table once. Returns true if it terminated the silo.</summary>
     public async Task<bool> LookAsync()
     {
         if (!isActive())
@@ -44,7 +42,7 @@ internal sealed partial class MembershipWatch(
         }
         catch (Exception error)
         {
-            // A table that does not answer has not forgotten anything, whatever keeps it from answering.
+            // An unreadable table is no evidence that the silo was removed.
             LogUnread(error.Message);
             return false;
         }
@@ -71,7 +69,7 @@ internal sealed partial class MembershipWatch(
         while (await timer.WaitForNextTickAsync(stoppingToken).ConfigureAwait(false)
             && !await LookAsync().ConfigureAwait(false))
         {
-            // The next look follows.
+            // The loop condition does the work.
         }
     }
 

@@ -3,10 +3,10 @@ using Npgsql;
 
 namespace LockActors.Silo.Cluster;
 
-/// <summary>The connections to PostgreSQL. Whether they lead through a pooler such as PgBouncer is found out at the
-/// start: it may refuse or drop the schema that they ask for, and keep no prepared statements.</summary>
+/// <summary>The data source for PostgreSQL. It detects a pooler such as PgBouncer at startup, because a pooler may
+/// reject or drop the search path and may not support prepared statements.</summary>
 /// <param name="given">The connection string, with the schema as its <c>Search Path</c>.</param>
-/// <param name="mayPrepare">Whether statements are prepared through a pooler too. Default: no.</param>
+/// <param name="mayPrepare">Whether to prepare statements even through a pooler.</param>
 internal sealed class PostgresConnections(string given, bool mayPrepare = false) : DbDataSource
 {
     private volatile string _used = given;
@@ -17,10 +17,10 @@ internal sealed class PostgresConnections(string given, bool mayPrepare = false)
     /// <summary>Whether a pooler is in between; known once the first connection was opened.</summary>
     public bool ArePooled { get; private set; }
 
-    /// <summary>For people: without the password.</summary>
+    /// <summary>The connection string for display, without the password.</summary>
     public override string ConnectionString => Changed(static connection => connection.Password = null);
 
-    /// <summary>Opens a connection and adapts the later ones to what it leads through.</summary>
+    /// <summary>Opens the first connection, and adapts later ones if it goes through a pooler.</summary>
     public async Task<NpgsqlConnection> OpenFirstAsync(CancellationToken cancellationToken)
     {
         var connection = await OpenAsync(cancellationToken);
@@ -53,14 +53,14 @@ internal sealed class PostgresConnections(string given, bool mayPrepare = false)
         catch (PostgresException error) when (error.SqlState == PostgresErrorCodes.ProtocolViolation
             && error.MessageText.Contains("search_path", StringComparison.Ordinal))
         {
-            // The role's own setting counts then.
+            // Fall back to the role's own search path.
             _used = Changed(static connection => connection.SearchPath = null);
             return (NpgsqlConnection)await OpenConnectionAsync(cancellationToken);
         }
     }
 
-    /// <summary>Each statement may go to another connection of PostgreSQL, which has neither what was prepared before
-    /// nor anything to reset.</summary>
+    /// <summary>Each statement may use a different server connection, which has no prepared statements and needs no
+    /// reset.</summary>
     private static void ForPooler(NpgsqlConnectionStringBuilder connection)
     {
         connection.MaxAutoPrepare = 0;

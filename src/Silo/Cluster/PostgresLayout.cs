@@ -3,13 +3,11 @@ using Npgsql;
 
 namespace LockActors.Silo.Cluster;
 
-/// <summary>Where a database has tables of leases, and which of them a connection reaches. Silos that use different
-/// ones grant the same lock.</summary>
-/// <param name="WithTables">The schemas that have them.</param>
+/// <summary>Describes which schemas of a database have lease tables, and which of them a connection reaches. Silos that
+/// used different schemas would grant the same lock.</summary>
+/// <param name="WithTables">The schemas that have lease tables.</param>
 /// <param name="Searched">The schemas of the connection's search path that exist, in its order.</param>
-/// <param name="Path">The search path as it is set.</param>
-/// <param name="Role">The connection's role.</param>
-/// <param name="Database">Its database.</param>
+/// <param name="Path">The configured search path.</param>
 internal sealed record PostgresLayout(string[] WithTables, string[] Searched, string Path, string Role, string Database)
 {
     private const string Question =
@@ -40,8 +38,8 @@ internal sealed record PostgresLayout(string[] WithTables, string[] Searched, st
 
     public static string Quote(string name) => $"\"{name.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
 
-    /// <summary>The schema whose tables hold the leases, or are to be made. Behind a pooler that drops the search path,
-    /// earlier releases made them where the role's own path leads.</summary>
+    /// <summary>Chooses the schema whose tables hold the leases, or in which to create them. Behind a pooler that drops
+    /// the search path, earlier releases created them in the role's default schema.</summary>
     /// <param name="named">The schema that the connection string asks for.</param>
     /// <exception cref="ServerHostException">Other silos may use other tables.</exception>
     public string Choose(string named)
@@ -66,7 +64,7 @@ internal sealed record PostgresLayout(string[] WithTables, string[] Searched, st
             $"PostgreSQL would not keep leases in the schema '{named}': a pooler such as PgBouncer does not pass on "
             + $"the search_path. To set it, {AlterRole(named)}");
 
-        // Services that name a schema each may share a database.
+        // Several services may share a database if each names its own schema.
         bool MayBeOurs(string schema) =>
             schema == "public" || schema == Role || named == PostgresConnectionString.Schema;
     }

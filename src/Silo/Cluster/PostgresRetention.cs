@@ -2,28 +2,26 @@ using Npgsql;
 
 namespace LockActors.Silo.Cluster;
 
-/// <summary>Deletes rows that were not written for long: once a minute, in batches.</summary>
-/// <remarks>How old a row is only the database's clock tells, which may step. So a row with a lease goes only when this
-/// silo has seen the same version of it for as long, and for twice its own time to live. Servers on one database may
-/// differ in their retention, so each records its own there, and the longest one applies.</remarks>
-/// <param name="connections">Where.</param>
-/// <param name="retention">How long a row stays after its last write: longer than any lease lasts.</param>
-/// <param name="time">The clocks.</param>
-/// <param name="log">Where failures are logged.</param>
+/// <summary>Deletes rows that have not been written for a long time, once a minute and in batches.</summary>
+/// <remarks>A row's age comes from the database's clock, which may jump. So a row with a lease is deleted only after
+/// this silo has seen the same version of it for the whole retention, and for twice the lease's TTL. Servers on one
+/// database may have different retentions, so each records its own there, and the longest applies.</remarks>
+/// <param name="retention">How long a row is retained after its last write; longer than any lease.</param>
 internal sealed class PostgresRetention(
     PostgresConnections connections, TimeSpan retention, TimeProvider time, ILogger<PostgresRetention> log)
     : BackgroundService
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMinutes(1);
 
-    /// <summary>A row of no service, whose version is the retention in seconds.</summary>
+    /// <summary>Writes a row that belongs to no service, and whose version is the retention in seconds.</summary>
     private const string RecordRetention =
         """
         INSERT INTO lease (service, kind, lock, version) VALUES ('', 'retention', CAST(@seconds AS text), @seconds)
         ON CONFLICT (service, kind, lock) DO UPDATE SET modified = now()
         """;
 
-    /// <summary>A record counts until the last rows of its server may go, and is renewed at each sweep.</summary>
+    /// <summary>A retention record is renewed at each sweep, and applies until its server's last rows may be
+    /// deleted.</summary>
     private const string FindLongestRetention =
         """
         SELECT coalesce(max(version), 0) FROM lease
@@ -38,7 +36,7 @@ internal sealed class PostgresRetention(
             LIMIT @batch FOR UPDATE SKIP LOCKED))
         """;
 
-    /// <summary>The oldest first, so that each sweep sees the same ones until they go.</summary>
+    /// <summary>Oldest first, so that each sweep sees the same rows until they are deleted.</summary>
     private const string FindLeases =
         """
         SELECT service, kind, lock, version,
@@ -53,7 +51,7 @@ internal sealed class PostgresRetention(
 
     private Dictionary<Row, TimeSpan> _leases = [];
 
-    /// <summary>How many rows one statement takes.</summary>
+    /// <summary>The maximum number of rows for one statement.</summary>
     internal int Batch { get; init; } = 10_000;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -154,8 +152,8 @@ internal sealed class PostgresRetention(
 
     private readonly record struct Row(string Service, string Kind, string Lock, int Version, TimeSpan Ttl)
     {
-        /// <summary>Servers of releases up to 3357a895 record no retention, so the lease's own time counts as well.
-        /// </summary>
+        /// <summary>Servers of earlier releases record no retention, so the lease's own TTL is checked as
+        /// well.</summary>
         public bool IsOver(TimeSpan unchangedFor, TimeSpan retention) =>
             unchangedFor >= retention && unchangedFor >= 2 * Ttl;
     }

@@ -2,12 +2,11 @@ using Npgsql;
 
 namespace LockActors.Silo.Cluster;
 
-/// <summary>Creates the tables of <c>--store postgres</c> where they are missing, before the storage asks for
+/// <summary>Creates the tables for <c>--store postgres</c> if they are missing, before grain storage uses
 /// them.</summary>
-/// <param name="connections">Where.</param>
 internal sealed class PostgresSchema(PostgresConnections connections) : ILifecycleParticipant<ISiloLifecycle>
 {
-    /// <summary>Silos that start together do not create the same twice. Any number will do.</summary>
+    /// <summary>An arbitrary advisory lock id, which serializes silos that start at the same time.</summary>
     private const long Turn = 0x10C4AC70;
 
     public void Participate(ISiloLifecycle lifecycle) => lifecycle.Subscribe(
@@ -35,8 +34,8 @@ internal sealed class PostgresSchema(PostgresConnections connections) : ILifecyc
         await transaction.CommitAsync(cancellationToken);
     }
 
-    /// <summary>Those of earlier releases do not name their schema, and a pooler may have connections that look for it
-    /// elsewhere.</summary>
+    /// <summary>Updates the stored SQL statements. Those of earlier releases do not name their schema, and a pooler may
+    /// have connections with another search path.</summary>
     private static async Task RenewStatementsAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
         try
@@ -45,7 +44,7 @@ internal sealed class PostgresSchema(PostgresConnections connections) : ILifecyc
         }
         catch (PostgresException error) when (error.SqlState == PostgresErrorCodes.InsufficientPrivilege)
         {
-            // What another role has set up works as long as the pooler has no such connections.
+            // Tables that another role set up still work, as long as the pooler has no such connections.
         }
     }
 

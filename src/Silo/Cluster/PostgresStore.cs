@@ -4,7 +4,7 @@ using Npgsql;
 
 namespace LockActors.Silo.Cluster;
 
-/// <summary>Leases in PostgreSQL, by Orleans' grain storage for ADO.NET.</summary>
+/// <summary>Stores leases in PostgreSQL, through Orleans' ADO.NET grain storage.</summary>
 internal static class PostgresStore
 {
     private const string Name = "postgres";
@@ -38,8 +38,8 @@ internal static class PostgresStore
             services.GetRequiredService<ILogger<PostgresRetention>>()));
     }
 
-    /// <summary>How long a row stays after its last write. A lease that no silo has renewed for twice the longest time
-    /// to live is over.</summary>
+    /// <summary>Returns how long a row is retained after its last write: at least twice the maximum TTL, by which time
+    /// its lease has certainly expired.</summary>
     internal static TimeSpan RetentionOf(ServerSettings settings)
     {
         var retention = settings.Store.FenceRetention ?? FenceRetention;

@@ -5,8 +5,8 @@ using LockActors.Wire;
 
 namespace LockActors.Silo.Cluster;
 
-/// <summary>Tells monitoring which checks fail, also while no client asks for a lock. A gauge cannot wait, so each
-/// reading starts the checks for the next one.</summary>
+/// <summary>Publishes the failing readiness checks as a metric, even when no client is active. A gauge callback cannot
+/// await, so each reading starts the checks for the next one.</summary>
 internal sealed class ReadinessGauge(Readiness readiness) : IHostedService, IDisposable
 {
     private static readonly string[] Checks = [LockServerHealthChecks.Store, LockServerHealthChecks.Membership];

@@ -7,7 +7,7 @@ using Orleans.Dashboard;
 
 namespace LockActors.Silo.Cluster;
 
-/// <summary>What makes a lock server a silo: Orleans, the lock grains and the service over them.</summary>
+/// <summary>Composes the lock server's silo: Orleans, the lock grains, and the lock service on top of them.</summary>
 internal static class SiloComposition
 {
     public static void Compose(WebApplicationBuilder builder, ServerSettings settings)
@@ -15,19 +15,19 @@ internal static class SiloComposition
         var cluster = ReservePorts(builder.Services, settings.Silo);
         builder.Logging.AddFilter("Orleans", LogLevel.Warning);
 
-        // Its first look warns of a deadlock since the machine was booted (seen on 10.4.2).
+        // Its first check warns of a stall since the machine booted (seen on 10.4.2).
         builder.Logging.AddFilter("Orleans.Runtime.Watchdog", LogLevel.Error);
 
-        // It warns of each of its own turns that took a second, which on a busy machine are those of every start.
+        // It warns of every turn that takes a second, which happens at every start on a busy machine.
         builder.Logging.AddFilter("Orleans.Runtime.Scheduler", LogLevel.Error);
 
-        // Orleans places grains by way of Polly, which would write lines about each.
+        // Orleans uses Polly for grain placement, which would log each placement.
         builder.Logging.AddFilter("Polly", LogLevel.Warning);
 
-        // The lease store tells of each failure once, and then of its end.
+        // The lease store logs each outage and its end once.
         builder.Logging.AddFilter("Orleans.Storage", LogLevel.None);
 
-        // A start that fails is told in one line, not by the silo and its lifecycle as well.
+        // A failed start is reported in one line, not also by the silo and its lifecycle.
         builder.Logging.AddFilter("Orleans.Runtime.Silo", LogLevel.None);
         Telemetry.Add(builder);
         builder.Services.AddLeaseStore(settings);
@@ -62,7 +62,7 @@ internal static class SiloComposition
         }
     }
 
-    /// <summary>The dashboard of Orleans and the metrics, for clients that may read everything.</summary>
+    /// <summary>Maps the Orleans Dashboard and the metrics endpoint, for clients that may read all locks.</summary>
     public static void MapPages(WebApplication app)
     {
         var pages = app.MapGroup("").RequireAuthorization(Access.ReadAll).WithForeignPages();
@@ -70,8 +70,8 @@ internal static class SiloComposition
         pages.MapPrometheusScrapingEndpoint();
     }
 
-    /// <summary>Made ready by its first request, because that compresses its files, which would take a quarter of a
-    /// silo's start.</summary>
+    /// <summary>Initializes the Orleans Dashboard on its first request, because compressing its files would take a
+    /// quarter of the silo's startup time.</summary>
     private static RequestDelegate OrleansDashboard(IServiceProvider services)
     {
         var pages = new Lazy<RequestDelegate>(() =>
@@ -89,7 +89,7 @@ internal static class SiloComposition
         };
     }
 
-    /// <summary>Why a silo did not start, where the exception alone would not tell what to do.</summary>
+    /// <summary>Explains a startup failure whose exception alone would not tell the operator what to do.</summary>
     public static ServerHostException? Explain(Exception failure, SiloSettings cluster) => failure switch
     {
         AddressInUseException => new(SiloPorts.InUse(cluster)),
@@ -98,7 +98,7 @@ internal static class SiloComposition
         _ => MembershipFailure.Explain(failure, cluster),
     };
 
-    /// <summary>Whether another program took a port between its choice and its use.</summary>
+    /// <summary>Whether another program took a port between its reservation and its use.</summary>
     public static bool LostItsPorts(Exception failure, SiloSettings cluster) =>
         cluster.MayMovePorts && failure is AddressInUseException;
 

@@ -1,12 +1,12 @@
 
 namespace LockActors.Silo.Cluster;
 
-/// <summary>Ends a start that Orleans would abort. It tells two silos of one address apart by the second in which each
-/// started, so one whose clock was ahead counts as the later one until that second has come.</summary>
+/// <summary>Fails a start that Orleans would abort, with a clear message. Orleans orders silos at the same address by
+/// start time, so an earlier silo whose clock was ahead counts as the newer one until that time has passed.</summary>
 internal sealed class SiloGenerationCheck(MembershipListing table, ILocalSiloDetails silo)
     : ILifecycleParticipant<ISiloLifecycle>
 {
-    /// <summary>Generations of silos are seconds since then.</summary>
+    /// <summary>A silo's generation is the number of seconds since this date.</summary>
     private static readonly DateTime Epoch = new(2022, 1, 1, 0, 0, 0, DateTimeKind.Utc);
 
     public void Participate(ISiloLifecycle lifecycle) =>

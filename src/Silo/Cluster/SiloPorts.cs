@@ -4,13 +4,13 @@ using LockActors.Silo.Settings;
 
 namespace LockActors.Silo.Cluster;
 
-/// <summary>The ports of a silo. They are occupied from the choice on, so that no other silo of this machine
-/// shares them, whichever starts first.</summary>
-/// <remarks>Orleans itself would not notice a port that another silo uses: it listens with <c>SO_REUSEPORT</c>, and the
-/// kernel then hands each connection to either of the two.</remarks>
+/// <summary>Reserves a silo's ports from the moment they are chosen, so that no other silo on this machine shares
+/// them.</summary>
+/// <remarks>Orleans would not notice that another silo uses a port: it listens with <c>SO_REUSEPORT</c>, and the kernel
+/// then gives each connection to either silo.</remarks>
 internal sealed partial class SiloPorts : ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
-    /// <summary>How many pairs of ports a silo tries that may choose, each one above the last.</summary>
+    /// <summary>How many consecutive port pairs a silo tries if it may choose its ports.</summary>
     private const int Pairs = 100;
 
     /// <summary>Orleans listens one stage later.</summary>
@@ -60,7 +60,7 @@ internal sealed partial class SiloPorts : ILifecycleParticipant<ISiloLifecycle>,
         throw new ServerHostException(InUse(settings));
     }
 
-    /// <summary>Says that the ports are in use, and what to do.</summary>
+    /// <summary>Returns the error message for ports that are in use.</summary>
     public static string InUse(SiloSettings settings) => settings.MayMovePorts
         ? $"no pair of ports is free on {settings.AdvertisedAddress}, from {settings.SiloPort} and "
             + $"{settings.GatewayPort} to {settings.SiloPort + Pairs - 1} and {settings.GatewayPort + Pairs - 1}; "
@@ -102,8 +102,8 @@ internal sealed partial class SiloPorts : ILifecycleParticipant<ISiloLifecycle>,
 
     public void Dispose() => Free();
 
-    /// <summary>Binds a socket beside the one of Orleans, and takes back its consent to share the port. Linux then
-    /// refuses the port to other programs. Null where that cannot be done.</summary>
+    /// <summary>Binds a second socket to Orleans' port and then turns off port sharing on it, so that Linux refuses the
+    /// port to other programs. Returns null if that is not possible.</summary>
     private Socket? Guard(int port)
     {
         if (port == 0 || !OperatingSystem.IsLinux())
@@ -118,7 +118,7 @@ internal sealed partial class SiloPorts : ILifecycleParticipant<ISiloLifecycle>,
             guard.Bind(new IPEndPoint(_address, port));
             guard.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, false);
 
-            // Linux remembers that all sockets of the port consented, until one binds it that does not.
+            // Linux caches that all sockets on the port allow sharing, until one that does not allow it is bound.
             using var other = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
             other.Bind(new IPEndPoint(new IPAddress([127, 0, 0, 254]), port));
             return guard;
@@ -135,7 +135,7 @@ internal sealed partial class SiloPorts : ILifecycleParticipant<ISiloLifecycle>,
         reserved = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            // A socket that is bound and does not listen would not keep others away.
+            // A socket that is bound but not listening would not block other programs.
             reserved.Bind(new IPEndPoint(address, port));
             reserved.Listen();
             return true;

@@ -2,8 +2,8 @@ using LockActors.Server.Api;
 
 namespace LockActors.Silo.Cluster;
 
-/// <summary>Looks once, when the server has started, whether it can serve locks: a lease store that cannot be used
-/// stands in the log before the first request needs it. The server goes on either way.</summary>
+/// <summary>Runs the readiness checks once after startup, so that an unusable lease store is logged before the first
+/// request needs it. The server keeps running either way.</summary>
 internal sealed class StartupCheck(Readiness readiness, IHostApplicationLifetime lifetime) : IHostedService
 {
     public Task StartAsync(CancellationToken cancellationToken)

@@ -3,8 +3,8 @@ using Microsoft.Win32.SafeHandles;
 
 namespace LockActors.Silo.Hosting;
 
-/// <summary>A file that is only appended to, and that another program may rotate: when it was moved, replaced or
-/// deleted, the next write opens the path anew. Not for use by several threads at once.</summary>
+/// <summary>An append-only file that another program may rotate. If it was moved, replaced or deleted, the next write
+/// reopens the path. Not thread-safe.</summary>
 internal sealed class AppendedFile : IDisposable
 {
     private const int AppendFlags = 0x1 | 0x40 | 0x400 | 0x80000; // O_WRONLY, O_CREAT, O_APPEND, O_CLOEXEC of Linux
@@ -24,9 +24,9 @@ internal sealed class AppendedFile : IDisposable
 
     public bool IsClosed => _handle.IsClosed;
 
-    /// <summary>Writes a line at the end of the file at the path. Where that one cannot be opened the last file takes
-    /// it, before the exception is thrown.</summary>
-    /// <exception cref="IOException">The path cannot be opened, or the file takes no more.</exception>
+    /// <summary>Appends a line to the file at the path. If the path cannot be reopened, the line goes to the previous
+    /// file before the exception is thrown.</summary>
+    /// <exception cref="IOException">The path cannot be opened, or the write failed.</exception>
     public void Append(ReadOnlySpan<byte> bytes)
     {
         try
@@ -48,7 +48,7 @@ internal sealed class AppendedFile : IDisposable
         }
     }
 
-    /// <summary>Opens the path, and lets go of the last file.</summary>
+    /// <summary>Reopens the path, and closes the previous file.</summary>
     /// <exception cref="IOException">The file cannot be opened or made; the last one stays open.</exception>
     public void Reopen()
     {
@@ -60,7 +60,8 @@ internal sealed class AppendedFile : IDisposable
 
     public void Dispose() => _handle.Dispose();
 
-    /// <summary>A full disk takes a part of a line, perhaps from an earlier process.</summary>
+    /// <summary>Whether the file ends with a partial line, as after a full disk, possibly from an earlier
+    /// process.</summary>
     private bool EndsWithinALine()
     {
         try
@@ -81,8 +82,8 @@ internal sealed class AppendedFile : IDisposable
         }
     }
 
-    /// <summary>Where an open file is now: Linux says so, also that it was moved or deleted. Null elsewhere, where the
-    /// path is opened for each write.</summary>
+    /// <summary>Returns the current path of an open file, which on Linux reflects moves and deletion. Returns null on
+    /// other systems, where the path is reopened for each write.</summary>
     private static string? PlaceOf(SafeFileHandle handle) => OperatingSystem.IsLinux()
         ? new FileInfo($"/proc/self/fd/{handle.DangerousGetHandle()}").LinkTarget
         : null;

@@ -5,9 +5,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace LockActors.Silo.Hosting;
 
-/// <summary>Writes the audit log to a file too, one JSON object a line, each line at once. Another program may rotate
-/// the file. One that takes no more ends neither requests nor the server: the log itself has the lines, and standard
-/// error says so once.</summary>
+/// <summary>Also writes the audit log to a file, one JSON object per line, without buffering. Another program may
+/// rotate the file. A write failure affects neither requests nor the server: the normal log still has the lines, and
+/// the failure is reported once on standard error.</summary>
 internal sealed class AuditFile(string path, TimeProvider time, Notices notices) : ILoggerProvider
 {
     private const string Template = "{OriginalFormat}";
@@ -29,7 +29,7 @@ internal sealed class AuditFile(string path, TimeProvider time, Notices notices)
         }
     }
 
-    /// <summary>Opens the path anew, at once.</summary>
+    /// <summary>Reopens the file now.</summary>
     public void Reopen() => Use(static file => file.Reopen());
 
     private void Write(EventId id, IEnumerable<KeyValuePair<string, object?>> fields)

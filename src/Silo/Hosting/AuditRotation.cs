@@ -2,8 +2,8 @@ using System.Runtime.InteropServices;
 
 namespace LockActors.Silo.Hosting;
 
-/// <summary>Opens the audit file anew on SIGHUP, by which programs that rotate logs say that they moved it. The signal
-/// ends no server that has an audit file.</summary>
+/// <summary>Reopens the audit file on SIGHUP, which log rotation tools send after moving it. With an audit file, that
+/// signal does not stop the server.</summary>
 internal sealed class AuditRotation(AuditFile file) : IHostedService, IDisposable
 {
     private PosixSignalRegistration? _registration;

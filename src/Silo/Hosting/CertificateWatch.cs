@@ -5,17 +5,14 @@ using LockActors.Silo.Settings;
 
 namespace LockActors.Silo.Hosting;
 
-/// <summary>Measures how long the certificates of this server are still valid, and warns at the start of the ones
-/// that silos show each other.</summary>
-/// <param name="settings">Names the certificates.</param>
-/// <param name="time">The clock.</param>
-/// <param name="log">The log.</param>
+/// <summary>Publishes the remaining validity of the server's certificates as a metric, and warns at startup about
+/// expiring cluster certificates.</summary>
 /// <param name="shown">The certificate of the HTTP port; null without TLS there.</param>
 internal sealed class CertificateWatch(
     ServerSettings settings, TimeProvider time, ILogger<CertificateWatch> log, ServerCertificate? shown = null)
     : IHostedService, IDisposable
 {
-    /// <summary>How long before its end a certificate is worth a warning at the start.</summary>
+    /// <summary>How long before its expiry a certificate causes a warning at startup.</summary>
     public static readonly TimeSpan Notice = TimeSpan.FromDays(30);
 
     private readonly Meter _meter = new(LockActorsTelemetry.MeterName);
@@ -36,7 +33,7 @@ internal sealed class CertificateWatch(
         }
     }
 
-    /// <summary>A time of a certificate, which .NET gives in the machine's zone, as the log has times.</summary>
+    /// <summary>Formats a certificate's local time in UTC, like other times in the log.</summary>
     public static string Show(DateTime time) =>
         time.ToUniversalTime().ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
@@ -52,7 +49,7 @@ internal sealed class CertificateWatch(
         {
             Add("silo", cluster.Certificate, cluster.Load().Certificate);
 
-            // The file may still hold an authority that another one replaced.
+            // The file may still contain an older authority.
             Add("authority", cluster.Authority, cluster.LoadAuthorities().MaxBy(static one => one.NotAfter)!);
         }
 

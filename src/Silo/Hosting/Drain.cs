@@ -1,6 +1,6 @@
 namespace LockActors.Silo.Hosting;
 
-/// <summary>Whether this process was told to stop.</summary>
+/// <summary>Records whether this process has begun its graceful shutdown.</summary>
 internal sealed class Drain
 {
     private volatile bool _began;

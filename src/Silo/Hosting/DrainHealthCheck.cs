@@ -2,7 +2,8 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace LockActors.Silo.Hosting;
 
-/// <summary>A server that was told to stop is not ready, though it serves until its delay is over.</summary>
+/// <summary>Reports a server as not ready once it has begun to shut down, although it serves requests until the drain
+/// delay has elapsed.</summary>
 internal sealed class DrainHealthCheck(Drain drain) : IHealthCheck
 {
     public Task<HealthCheckResult> CheckHealthAsync(

@@ -3,8 +3,8 @@ using LockActors.Silo.Settings;
 
 namespace LockActors.Silo.Hosting;
 
-/// <summary>Stops the process in order on SIGTERM and ctrl-C: readiness goes first, then, after a delay that lets load
-/// balancers notice, the server. A second ctrl-C ends the process at once.</summary>
+/// <summary>Shuts down gracefully on SIGTERM and Ctrl-C: readiness fails first, and the server stops after a delay that
+/// lets load balancers notice. A second Ctrl-C exits at once.</summary>
 internal sealed class DrainLifetime(
     Drain drain,
     ServerSettings settings,

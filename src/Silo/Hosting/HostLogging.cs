@@ -4,13 +4,13 @@ using Microsoft.Extensions.Options;
 
 namespace LockActors.Silo.Hosting;
 
-/// <summary>The log of a server: on standard error, one line an event, with its time.</summary>
+/// <summary>Configures the server's log: standard error, one timestamped line for each event.</summary>
 internal static class HostLogging
 {
     /// <summary>ISO 8601, in UTC.</summary>
     public const string TimeFormat = "yyyy-MM-dd'T'HH:mm:ss.fff'Z'";
 
-    /// <summary>What is logged, and where to.</summary>
+    /// <summary>Configures log filters and the console output.</summary>
     public static void Add(ILoggingBuilder logging, LogFormat format)
     {
         var mute = new LogSuppressor();
@@ -19,20 +19,20 @@ internal static class HostLogging
         logging.Services.AddSingleton<IPostConfigureOptions<LoggerFilterOptions>>(mute);
         logging.AddFilter("Microsoft", LogLevel.Warning);
 
-        // Its keys are for sessions alone, which live in memory, or in the folder that Auth:SessionKeys names. It warns
-        // all the same that the ones on disk, which it makes and this server does not use, are not encrypted.
+        // Data protection keys are only used for sessions, and are kept in memory or in Auth:SessionKeys. It still
+        // warns about unencrypted keys on disk, which it creates and this server does not use.
         logging.AddFilter("Microsoft.AspNetCore.DataProtection", LogLevel.Error);
 
-        // At each login it warns that it forbids caching, which every answer of this server does.
+        // At each login it warns that it disables caching, which every response of this server does anyway.
         logging.AddFilter("Microsoft.AspNetCore.Antiforgery", LogLevel.Error);
 
-        // A start that fails is told in one line by ServerHost; a check that fails, by ServerLog.NotReady.
+        // ServerHost reports a failed start in one line, and ServerLog.NotReady reports a failing check.
         logging.AddFilter("Microsoft.Extensions.Hosting.Internal.Host", LogLevel.Critical);
         logging.AddFilter("Microsoft.Extensions.Diagnostics.HealthChecks", LogLevel.None);
         AddConsole(logging, format);
     }
 
-    /// <summary>Where the log goes, and how its lines look.</summary>
+    /// <summary>Configures the console logger and its format.</summary>
     public static void AddConsole(ILoggingBuilder logging, LogFormat format)
     {
         if (format == LogFormat.Json)
@@ -51,7 +51,7 @@ internal static class HostLogging
         logging.Services.PostConfigure<JsonConsoleFormatterOptions>(SetTime);
     }
 
-    /// <summary>Variables of .NET (<c>Logging__Console__FormatterOptions__...</c>) may ask for another one.</summary>
+    /// <summary>Sets the timestamp format, unless <c>Logging__Console__FormatterOptions__...</c> has set one.</summary>
     private static void SetTime(ConsoleFormatterOptions options)
     {
         if (options.TimestampFormat is null)

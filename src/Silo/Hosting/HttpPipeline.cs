@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.DataProtection;
 
 namespace LockActors.Silo.Hosting;
 
-/// <summary>What every request to a lock server passes before it reaches the API.</summary>
+/// <summary>Configures the middleware that every request passes through before it reaches the API.</summary>
 internal static class HttpPipeline
 {
     private static readonly TimeSpan HstsTime = TimeSpan.FromDays(365);
@@ -24,7 +24,7 @@ internal static class HttpPipeline
             protection.UseEphemeralDataProtectionProvider();
         }
 
-        // The policies name their scheme. Only the limit of requests asks before them who is calling.
+        // The policies name their own scheme. Only the rate limiter needs the caller's identity before they run.
         services.AddAuthentication(options =>
             options.DefaultScheme = settings.Http.RequestsPerSecond > 0 ? Schemes.Any : null);
         services.AddAuthorizationBuilder().SetFallbackPolicy(
@@ -40,8 +40,7 @@ internal static class HttpPipeline
         });
         services.AddHostFiltering(hosts =>
         {
-            // Which name a caller without a key may use is judged with all else that it needs (LocalCaller), and says
-            // what to do.
+            // LocalCaller checks the host name for callers without an API key, and gives a more helpful error.
             hosts.AllowedHosts = ["*"];
             hosts.AllowEmptyHosts = false;
         });

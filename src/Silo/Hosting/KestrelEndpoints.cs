@@ -5,18 +5,18 @@ using Microsoft.Extensions.Configuration.Json;
 
 namespace LockActors.Silo.Hosting;
 
-/// <summary>A lock server listens where its own settings say, and nowhere else.</summary>
+/// <summary>Makes Kestrel listen only on the endpoint in the server's own settings.</summary>
 internal static class KestrelEndpoints
 {
     private const string Endpoints = "Kestrel:Endpoints";
     private const int MaxHeaderBytes = 16 * 1024;
     private const int MaxHeaders = 64;
 
-    // A page of a list names two keys and a holder, each letter of them nine bytes when it is escaped.
+    // A list request contains two keys and a holder name, and each character can take nine bytes when escaped.
     private const int MaxLineBytes = 16 * 1024;
     private const int BytesPerSecond = 240;
 
-    /// <summary>Shuts the ways in which ASP.NET Core would add or move endpoints by itself.</summary>
+    /// <summary>Disables the ways in which ASP.NET Core would add or change endpoints on its own.</summary>
     /// <exception cref="ServerHostException">The environment asks for another endpoint.</exception>
     public static void KeepToSettings(WebApplicationBuilder builder)
     {

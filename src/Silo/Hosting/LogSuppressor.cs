@@ -3,8 +3,8 @@ using Microsoft.Extensions.Primitives;
 
 namespace LockActors.Silo.Hosting;
 
-/// <summary>Silences the log of a server whose start has failed: why it failed is told in one line, and what falls
-/// apart afterwards would bury it.</summary>
+/// <summary>Silences the log after a failed start. The cause is reported in one line, which the follow-on errors would
+/// bury.</summary>
 internal sealed class LogSuppressor
     : IOptionsChangeTokenSource<LoggerFilterOptions>, IPostConfigureOptions<LoggerFilterOptions>
 {
@@ -12,7 +12,7 @@ internal sealed class LogSuppressor
 
     public string? Name => Options.DefaultName;
 
-    /// <summary>A token that has fired already would make its listener ask for the next one for ever.</summary>
+    /// <summary>Returning an already cancelled token would make its listener loop forever.</summary>
     public IChangeToken GetChangeToken() =>
         new CancellationChangeToken(_muted.IsCancellationRequested ? CancellationToken.None : _muted.Token);
 

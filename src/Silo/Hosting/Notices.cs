@@ -3,16 +3,16 @@ using LockActors.Silo.Settings;
 
 namespace LockActors.Silo.Hosting;
 
-/// <summary>What a server has to say where it has no log: before its start, when it ends early, and of the log
+/// <summary>Prints messages when the normal log is unavailable: before startup, on an early exit, and about the log
 /// itself.</summary>
 internal sealed class Notices
 {
-    /// <summary>The form of the log, once the settings are read.</summary>
+    /// <summary>The log format, once the settings have been read.</summary>
     public LogFormat Format { get; set; }
 
     public void Warn(string line) => Say(line, static (log, text) => log.Notice(text));
 
-    /// <summary>Says why the server ends.</summary>
+    /// <summary>Prints why the server exits.</summary>
     /// <returns>The exit code.</returns>
     public int Fail(IEnumerable<string> errors, int exitCode)
     {
@@ -28,13 +28,13 @@ internal sealed class Notices
     {
         if (Format == LogFormat.Json)
         {
-            // It is written when the factory is disposed of.
+            // The line is flushed when the factory is disposed.
             using var logs = LoggerFactory.Create(static logging => HostLogging.AddConsole(logging, LogFormat.Json));
             write(logs.CreateLogger("LockActors.Silo"), line);
             return;
         }
 
-        // An operator at a terminal has just typed the command.
+        // On a terminal no timestamp is needed, because the operator has just typed the command.
         var time = Console.IsErrorRedirected
             ? TimeProvider.System.GetUtcNow().ToString(HostLogging.TimeFormat, CultureInfo.InvariantCulture) + " "
             : "";

@@ -4,10 +4,10 @@ using LockActors.Silo.Settings;
 
 namespace LockActors.Silo.Hosting;
 
-/// <summary>The certificate that the server shows. Its files are looked at when a connection begins, and read anew when
-/// they changed; files that cannot be read leave the last certificate in place.</summary>
-/// <remarks>Kestrel's own reload closes the port for five seconds and cuts held requests: a short lease would be lost
-/// by that.</remarks>
+/// <summary>The server's TLS certificate. Its files are checked when a connection begins, and reloaded if they changed.
+/// If they cannot be read, the previous certificate stays in use.</summary>
+/// <remarks>Kestrel's own reload closes the port for five seconds and aborts long polls, which could lose a short
+/// lease.</remarks>
 internal sealed class ServerCertificate
 {
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(1);
@@ -21,7 +21,7 @@ internal sealed class ServerCertificate
     private (DateTime Certificate, DateTime Key) _changed;
     private long _lookedAt;
 
-    /// <exception cref="CryptographicException">The files do not hold what they should.</exception>
+    /// <exception cref="CryptographicException">A file is invalid.</exception>
     public ServerCertificate(TlsSettings settings, TimeProvider time, ILogger<ServerCertificate> log)
     {
         _settings = settings;
@@ -32,7 +32,7 @@ internal sealed class ServerCertificate
         _current = Read(CertificateWatch.Notice);
     }
 
-    /// <summary>What to show now.</summary>
+    /// <summary>Returns the TLS options with the current certificate.</summary>
     public SslServerAuthenticationOptions Current()
     {
         lock (_turn)
@@ -57,10 +57,10 @@ internal sealed class ServerCertificate
                 return;
             }
 
-            // Once for each change: one file may be in place before the other.
+            // Try once for each change, because one file may be replaced before the other.
             _changed = changed;
 
-            // One that is replaced by itself may be made for a few days only.
+            // No early expiry warning: an automatically renewed certificate may be valid for only a few days.
             _current = Read(notice: TimeSpan.Zero);
             _log.CertificateReplaced(
                 _settings.Certificate, CertificateWatch.Show(_current.TargetCertificate.NotAfter));
@@ -75,7 +75,8 @@ internal sealed class ServerCertificate
         }
     }
 
-    /// <summary>A link counts as the file that it leads to, as tools that renew certificates exchange links.</summary>
+    /// <summary>Returns the files' modification times. Symbolic links are followed, because renewal tools replace
+    /// links.</summary>
     private (DateTime Certificate, DateTime Key) LastChange() =>
         (LastChange(_settings.Certificate), LastChange(_settings.Key));
 

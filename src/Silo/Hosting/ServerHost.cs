@@ -6,18 +6,17 @@ using Microsoft.AspNetCore.Connections;
 
 namespace LockActors.Silo.Hosting;
 
-/// <summary>Runs the server: settings, one line that says where it listens, errors that say what to do, and an orderly
-/// end on SIGINT and SIGTERM.</summary>
+/// <summary>Runs the server: reads the settings, prints the address that it listens on, explains startup errors, and
+/// shuts down gracefully on SIGINT and SIGTERM.</summary>
 internal static class ServerHost
 {
     private const int MaxStarts = 10;
 
-    /// <summary>How long the host may go on after the time of a drain.</summary>
+    /// <summary>How long the host may keep running after the drain timeout.</summary>
     private static readonly TimeSpan LongestEnd = TimeSpan.FromSeconds(2);
 
-    /// <summary>Runs the server until it is told to stop.</summary>
-    /// <param name="args">The command line.</param>
-    /// <returns>The exit code; 0 after an orderly stop.</returns>
+    /// <summary>Runs the server until it is stopped.</summary>
+    /// <returns>The exit code; 0 after a graceful shutdown.</returns>
     public static async Task<int> RunAsync(IReadOnlyList<string> args)
     {
         var notices = new Notices();
@@ -56,9 +55,8 @@ internal static class ServerHost
         }
     }
 
-    /// <summary>Puts a lock server together without starting it.</summary>
-    /// <param name="settings">The settings.</param>
-    /// <param name="compose">Adds the <see cref="ILockService"/> and what belongs to it.</param>
+    /// <summary>Builds a lock server without starting it.</summary>
+    /// <param name="compose">Registers the <see cref="ILockService"/> and its dependencies.</param>
     public static WebApplication Build(ServerSettings settings, Action<WebApplicationBuilder> compose)
     {
         ArgumentNullException.ThrowIfNull(settings);
@@ -121,10 +119,7 @@ internal static class ServerHost
     }
 
     /// <summary>Builds a server and starts it.</summary>
-    /// <param name="settings">The settings.</param>
-    /// <param name="build">Builds it.</param>
-    /// <param name="startsAgain">Whether it is built and started once more after this failure; at most ten
-    /// times.</param>
+    /// <param name="startsAgain">Whether to build and start it again after this failure; at most ten starts.</param>
     public static async Task<WebApplication> StartAsync(
         ServerSettings settings, Func<WebApplication> build, Func<Exception, bool> startsAgain)
     {
@@ -174,7 +169,8 @@ internal static class ServerHost
                 ServerHostException.DrainCutExitCode);
             if (!stopped.IsCompleted)
             {
-                // Orleans does not heed the end of its time while the membership table is away, nor when disposed of.
+                // Orleans ignores the shutdown timeout while the membership table is unreachable, and so does its
+                // disposal.
                 Environment.Exit(notices.Fail([cutOff.Message], cutOff.ExitCode));
             }
 

@@ -4,8 +4,8 @@ using System.Net.Sockets;
 
 namespace LockActors.Silo.OwnRedis;
 
-/// <summary>redis-server processes of a server's own, on free loopback ports, without persistence: to try things out.
-/// They end with the process that started them.</summary>
+/// <summary>Starts redis-server child processes on free loopback ports, without persistence, for trying out the server.
+/// They end with this process.</summary>
 internal sealed class OwnRedisServers : IDisposable
 {
     private static readonly string LoopbackAddress = IPAddress.Loopback.ToString();
@@ -18,8 +18,7 @@ internal sealed class OwnRedisServers : IDisposable
     /// <summary>Where they listen, as <c>host:port</c>.</summary>
     public IReadOnlyList<string> EndPoints { get; private set; } = [];
 
-    /// <summary>Starts some servers. They answer a moment later.</summary>
-    /// <param name="count">How many.</param>
+    /// <summary>Starts the servers. They accept connections a moment later.</summary>
     /// <exception cref="System.ComponentModel.Win32Exception">There is no redis-server on the path.</exception>
     public static OwnRedisServers Start(int count)
     {
@@ -36,7 +35,7 @@ internal sealed class OwnRedisServers : IDisposable
         }
     }
 
-    /// <summary>Ends the servers; what they held is gone.</summary>
+    /// <summary>Kills the servers, and discards their data.</summary>
     public void Dispose()
     {
         AppDomain.CurrentDomain.ProcessExit -= OnExit;

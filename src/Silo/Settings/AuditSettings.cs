@@ -2,7 +2,7 @@ using System.ComponentModel.DataAnnotations;
 
 namespace LockActors.Silo.Settings;
 
-/// <summary>Where the audit log goes beside the log.</summary>
+/// <summary>The settings of the audit file, which is written in addition to the log.</summary>
 internal sealed record AuditSettings : IValidatableObject
 {
     /// <summary>The file that the audit log is appended to, one JSON object a line. Default: none, the log

@@ -4,14 +4,14 @@ using LockActors.Wire;
 
 namespace LockActors.Silo.Settings;
 
-/// <summary>Which clients may use a server.</summary>
+/// <summary>The authentication settings: which clients may use the server.</summary>
 internal sealed record AuthSettings : IValidatableObject
 {
     /// <summary>The API keys, by their hashes: lines of <c>lockctl key new</c>. Default: none.</summary>
     [Redact]
     public IReadOnlyList<string> Keys { get; init; } = [];
 
-    /// <summary>A file with more such lines, or all that the command prints. Default: none.</summary>
+    /// <summary>A file with more such lines, or with that command's whole output. Default: none.</summary>
     public string KeyFile { get; init; } = "";
 
     /// <summary>Whether a server without keys may listen on addresses that other machines reach, and serves them.
@@ -23,7 +23,7 @@ internal sealed record AuthSettings : IValidatableObject
     [Range(typeof(TimeSpan), "00:01:00", "7.00:00:00")]
     public TimeSpan SessionTime { get; init; } = TimeSpan.FromHours(8);
 
-    /// <summary>The folder for the keys that encrypt sessions, so that they outlive a restart and hold on several
+    /// <summary>The folder for the keys that encrypt sessions, so that sessions survive a restart and work on several
     /// servers. Default: none, in memory.</summary>
     public string? SessionKeys { get; init; }
 
@@ -56,8 +56,8 @@ internal sealed record AuthSettings : IValidatableObject
         return problems;
     }
 
-    /// <summary>A user who cannot write there is told now, and not each visitor at the login. Keys of another server
-    /// will do.</summary>
+    /// <summary>Checks write access now, so that it does not fail at every login. Existing keys from another server are
+    /// sufficient.</summary>
     private void TryFolder()
     {
         var folder = Directory.CreateDirectory(SessionKeys!);
@@ -80,7 +80,7 @@ internal sealed record AuthSettings : IValidatableObject
             }
             else
             {
-                // Without the line, which may be a key that was put here by mistake.
+                // Do not quote the line: it may be an API key that was put here by mistake.
                 problems.Add(new($"takes lines of 'lockctl key new'; one is not valid: {error}", [nameof(Keys)]));
             }
         }
@@ -106,7 +106,7 @@ internal sealed record AuthSettings : IValidatableObject
         var hasSecret = false;
         foreach (var (number, line) in lines.Index().Where(static line => line.Item.Trim() is not ("" or ['#', ..])))
         {
-            // All that 'lockctl key new' prints may stand here, the key too.
+            // The file may contain the whole output of 'lockctl key new', including the key.
             if (ApiKeyEntry.IsSecret(line.Trim()))
             {
                 hasSecret = true;

@@ -4,9 +4,8 @@ using System.Text;
 
 namespace LockActors.Silo.Settings;
 
-/// <summary>What stands in a file: certificates, a private key, or both, as PEM, DER or PFX.</summary>
+/// <summary>The contents of a certificate file: certificates, a private key, or both, as PEM, DER or PFX.</summary>
 /// <param name="setting">The setting that names the file.</param>
-/// <param name="path">The file.</param>
 internal sealed class CertificateContent(string setting, string path)
 {
     private const int MaxBytes = 1024 * 1024;
@@ -14,7 +13,7 @@ internal sealed class CertificateContent(string setting, string path)
 
     private readonly byte[] _bytes = Read(setting, path);
 
-    /// <summary>The file as text, also where an editor saved it as UTF-16; null when it is none.</summary>
+    /// <summary>The file's PEM text, even if it was saved as UTF-16; null if it is not PEM.</summary>
     private string? Pem
     {
         get
@@ -75,7 +74,7 @@ internal sealed class CertificateContent(string setting, string path)
         }
     }
 
-    /// <summary>What is wrong with the file.</summary>
+    /// <summary>Creates an exception that describes a problem with the file.</summary>
     /// <param name="problem">A relative clause.</param>
     public CertificateProblem Problem(string problem) => new(setting, $"names '{path}', {problem}");
 

@@ -5,11 +5,9 @@ namespace LockActors.Silo.Settings;
 /// <summary>Reads the certificate of a server.</summary>
 internal static class CertificateFile
 {
-    /// <summary>Reads a certificate with its private key. The one of several that the key belongs to is the
-    /// server's.</summary>
-    /// <param name="settings">Names the files.</param>
-    /// <exception cref="CertificateProblem">The files do not hold what they should, or the password is
-    /// wrong.</exception>
+    /// <summary>Reads a certificate with its private key. If the file has several certificates, the one that matches
+    /// the key is the server's.</summary>
+    /// <exception cref="CertificateProblem">A file is invalid, or the password is wrong.</exception>
     public static LoadedCertificate Load(TlsSettings settings)
     {
         var file = new CertificateContent(nameof(TlsSettings.Certificate), settings.Certificate);
@@ -51,7 +49,7 @@ internal static class CertificateFile
                 {
                     certificates.Remove(certificate);
 
-                    // Not every platform's TLS takes a key that was never in a PKCS #12 file.
+                    // On some platforms TLS only accepts a key that was loaded from PKCS #12.
                     return new(
                         X509CertificateLoader.LoadPkcs12(joined.Export(X509ContentType.Pkcs12), null), certificates);
                 }

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 
 namespace LockActors.Silo.Settings;
 
-/// <summary>What is wrong with a file of a certificate, and which setting names it.</summary>
+/// <summary>Thrown when a certificate file is invalid. It names the setting that refers to the file.</summary>
 /// <param name="setting">The setting, without its section.</param>
 /// <param name="problem">The end of a sentence that begins with the setting.</param>
 internal sealed class CertificateProblem(string setting, string problem)

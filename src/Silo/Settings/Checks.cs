@@ -2,13 +2,12 @@ using System.ComponentModel.DataAnnotations;
 
 namespace LockActors.Silo.Settings;
 
-/// <summary>Turns what a check throws into a line about a setting.</summary>
+/// <summary>Helpers that turn failed checks into validation errors for settings.</summary>
 internal static class Checks
 {
-    /// <summary>Runs a check that throws <see cref="ArgumentException"/> with a sentence that begins with the name of a
-    /// setting. Null when it passes.</summary>
+    /// <summary>Runs a check that throws an <see cref="ArgumentException"/> whose message starts with a setting's name.
+    /// Returns null if it passes.</summary>
     /// <param name="section">The section of that setting.</param>
-    /// <param name="check">The check.</param>
     public static ValidationResult? Range(string section, Action check)
     {
         try
@@ -18,18 +17,16 @@ internal static class Checks
         }
         catch (ArgumentException error)
         {
-            // Without the parameter's name that .NET adds in brackets, and the second line of some.
+            // Remove the parameter name that .NET appends, and any second line.
             var sentence = error.Message.Split(" (Parameter ", 2)[0].Split('\n', 2)[0].TrimEnd().TrimEnd('.');
             var words = sentence.Split(' ', 2);
             return new(words[^1], [$"{section}:{words[0]}"]);
         }
     }
 
-    /// <summary>Opens a file or folder. Null when that works.</summary>
+    /// <summary>Checks that a file or folder can be opened. Returns null if it can.</summary>
     /// <param name="member">The setting that names it.</param>
-    /// <param name="value">Its value.</param>
-    /// <param name="limit">What it must be.</param>
-    /// <param name="open">Opens it.</param>
+    /// <param name="limit">What the setting must name.</param>
     public static ValidationResult? Opens(string member, string value, string limit, Action open)
     {
         try

@@ -1,6 +1,6 @@
 namespace LockActors.Silo.Settings;
 
-/// <summary>How silos find each other.</summary>
+/// <summary>How silos discover each other: where the membership table is stored.</summary>
 internal enum ClusteringKind
 {
     /// <summary>One silo keeps the table in memory: for one machine and for development.</summary>

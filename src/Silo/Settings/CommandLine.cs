@@ -58,7 +58,8 @@ internal sealed class CommandLine
 
     public Dictionary<string, string?> Settings { get; } = new(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Reads a command line; null when it asked for the help or the version, which was printed.</summary>
+    /// <summary>Parses a command line. Returns null if it asked for help or the version, which has then been
+    /// printed.</summary>
     /// <exception cref="ServerHostException">An argument is not known, or its value is missing.</exception>
     public static CommandLine? Read(IReadOnlyList<string> args)
     {
@@ -119,7 +120,7 @@ internal sealed class CommandLine
             var name = equals < 0 ? argument : argument[..equals];
             if (!name.StartsWith("--", StringComparison.Ordinal) || !name.Contains(':', StringComparison.Ordinal))
             {
-                // What follows may be a part of a connection string that was not quoted.
+                // The argument may be part of an unquoted connection string.
                 var shown = ConnectionStrings.IsShowable(name) ? name : "(not shown)";
                 throw Usage($"unknown argument '{shown}'");
             }

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 
 namespace LockActors.Silo.Settings;
 
-/// <summary>The address of this machine, or container, that others reach.</summary>
+/// <summary>Finds the externally reachable address of this machine or Docker container.</summary>
 internal static class HostAddress
 {
     /// <summary>The first IPv4 address of an interface that is up and is no loopback; loopback when there is

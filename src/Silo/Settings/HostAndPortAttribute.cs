@@ -3,12 +3,12 @@ using LockActors.Redis;
 
 namespace LockActors.Silo.Settings;
 
-/// <summary>A text that begins with <c>HOST:PORT</c>, a host alone (the port of Redis is meant) or a URL of Redis, as a
-/// connection string must, or no text. What is wrong with a URL is said later.</summary>
+/// <summary>Validates that a string is empty or starts like a Redis connection string: <c>HOST:PORT</c>, a host with
+/// the default port, or a Redis URL. URLs are validated in detail later.</summary>
 [AttributeUsage(AttributeTargets.Property)]
 internal sealed class HostAndPortAttribute : ValidationAttribute
 {
-    /// <summary>Whether a text is an address for certain, and not a piece of a password.</summary>
+    /// <summary>Whether a string is definitely an address, and not a fragment of a password.</summary>
     public static bool HasPort(string text) =>
         ConnectionUrl.IsUrl(text) || ConnectionStrings.IsHostAndPort(text.Split(',')[0]);
 

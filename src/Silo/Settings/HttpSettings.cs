@@ -3,7 +3,7 @@ using System.Net;
 
 namespace LockActors.Silo.Settings;
 
-/// <summary>What a server takes over HTTP.</summary>
+/// <summary>The settings of the HTTP endpoint.</summary>
 internal sealed record HttpSettings
 {
     private const string Origin = @"^https?://(\[[0-9A-Fa-f:.]+\]|[^/\s:\[\]@?#]+)(:\d{1,5})?$";
@@ -15,8 +15,8 @@ internal sealed record HttpSettings
     [Range(0, ushort.MaxValue)]
     public int Port { get; init; } = 8080;
 
-    /// <summary>How long a request may be held open while it waits for a lock. Default: 55 s; range: 0 to 10
-    /// minutes.</summary>
+    /// <summary>The maximum long-poll timeout: how long a request may stay open while it waits for a lock. Default: 55
+    /// s; range: 0 to 10 minutes.</summary>
     [Range(typeof(TimeSpan), "00:00:00", "00:10:00")]
     public TimeSpan MaxHold { get; init; } = TimeSpan.FromSeconds(55);
 
@@ -24,10 +24,10 @@ internal sealed record HttpSettings
     [Range(typeof(TimeSpan), "00:00:00.010", "00:01:00")]
     public TimeSpan ReadyTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>The certificate to show. It is read anew when its file changes.</summary>
+    /// <summary>The TLS certificate. It is reloaded when its file changes.</summary>
     public TlsSettings Tls { get; init; } = new();
 
-    /// <summary>The sites whose pages may use the API. Default: none.</summary>
+    /// <summary>The origins whose web pages may call the API. Default: none.</summary>
     [RegularExpression(Origin, ErrorMessage = "https://HOST or https://HOST:PORT, several separated by commas")]
     public IReadOnlyList<string> AllowedOrigins { get; init; } = [];
 

@@ -1,11 +1,11 @@
 namespace LockActors.Silo.Settings;
 
-/// <summary>How a line of the log looks.</summary>
+/// <summary>The format of log lines.</summary>
 internal enum LogFormat
 {
-    /// <summary>For people.</summary>
+    /// <summary>Plain text.</summary>
     Text,
 
-    /// <summary>An object of JSON, for programs that collect logs.</summary>
+    /// <summary>One JSON object per line, for log collectors.</summary>
     Json,
 }

@@ -1,8 +1,8 @@
 namespace LockActors.Silo.Settings;
 
-/// <summary>What the log looks like.</summary>
+/// <summary>The logging settings.</summary>
 internal sealed record LogSettings
 {
-    /// <summary>The form of its lines. Default: text.</summary>
+    /// <summary>The format of log lines. Default: text.</summary>
     public LogFormat Format { get; init; }
 }

@@ -1,8 +1,8 @@
 namespace LockActors.Silo.Settings;
 
-/// <summary>What the metrics of the server tell.</summary>
+/// <summary>The metrics settings.</summary>
 internal sealed record MetricsSettings
 {
-    /// <summary>What the keys begin with whose locks are held for long on purpose. Default: none.</summary>
+    /// <summary>The key prefixes of locks that are intentionally held for a long time. Default: none.</summary>
     public IReadOnlyList<string> LongHeld { get; init; } = [];
 }

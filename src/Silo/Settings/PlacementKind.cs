@@ -1,6 +1,6 @@
 namespace LockActors.Silo.Settings;
 
-/// <summary>On which silo a key's grain starts.</summary>
+/// <summary>The placement strategy for lock grains.</summary>
 internal enum PlacementKind
 {
     /// <summary>On the silo that is asked first; for an Orleans client that is the key's gateway.</summary>
@@ -9,7 +9,7 @@ internal enum PlacementKind
     /// <summary>Where memory and processor are least used; Orleans' default.</summary>
     Resources = 1,
 
-    /// <summary>Anywhere.</summary>
+    /// <summary>On a random silo.</summary>
     Random = 2,
 
     /// <summary>By the hash of the key.</summary>

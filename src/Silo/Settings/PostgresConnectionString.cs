@@ -9,10 +9,10 @@ internal static class PostgresConnectionString
     /// <summary>Where the tables are unless <c>Search Path</c> says otherwise.</summary>
     public const string Schema = "lockactors";
 
-    /// <summary>Three silos of so many fit into the 100 connections that PostgreSQL takes by default.</summary>
+    /// <summary>Three silos with this pool size fit within PostgreSQL's default of 100 connections.</summary>
     private const int MostConnections = 30;
 
-    /// <summary>What is wrong with a connection string, without any of its text; null when Npgsql takes it.</summary>
+    /// <summary>Returns why a connection string is invalid, without quoting it; null if Npgsql accepts it.</summary>
     public static string? ProblemOf(string text)
     {
         NpgsqlConnectionStringBuilder connection;
@@ -33,7 +33,7 @@ internal static class PostgresConnectionString
 
         try
         {
-            // Looks at the options together, and connects to nothing.
+            // Validates the combination of options without connecting.
             new NpgsqlDataSourceBuilder(connection.ConnectionString).Build().Dispose();
             return null;
         }
@@ -45,12 +45,12 @@ internal static class PostgresConnectionString
         }
     }
 
-    /// <summary>Whether a connection string says something of an option.</summary>
+    /// <summary>Whether a connection string sets an option.</summary>
     public static bool Names(string connection, string option) =>
         new DbConnectionStringBuilder { ConnectionString = connection }.Keys.Cast<string>().Any(name =>
             name.Replace(" ", "", StringComparison.Ordinal).Equals(option, StringComparison.OrdinalIgnoreCase));
 
-    /// <summary>The connection string, with what the server wants where it says nothing.</summary>
+    /// <summary>Parses a connection string, and applies the server's defaults for unset options.</summary>
     public static NpgsqlConnectionStringBuilder Read(string text, TimeSpan callTimeout)
     {
         var seconds = (int)Math.Ceiling(callTimeout.TotalSeconds);

@@ -47,7 +47,7 @@ internal static class PrivateKeys
             ?? Import(ECDsa.Create, key => key.ImportECPrivateKey(der, out _));
     }
 
-    /// <summary>A certificate with its key; null when the key is another one's.</summary>
+    /// <summary>Combines a certificate with its private key. Returns null if the key does not match.</summary>
     public static X509Certificate2? Join(X509Certificate2 certificate, AsymmetricAlgorithm key)
     {
         try
@@ -76,7 +76,8 @@ internal static class PrivateKeys
         }
     }
 
-    /// <summary>Whether it is a key of PKCS #8 that needs a password: an algorithm, and what it made.</summary>
+    /// <summary>Whether the data is an encrypted PKCS #8 key: an algorithm identifier followed by the
+    /// ciphertext.</summary>
     private static bool IsEncrypted(byte[] der)
     {
         try

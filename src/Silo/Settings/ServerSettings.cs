@@ -6,7 +6,7 @@ namespace LockActors.Silo.Settings;
 /// <summary>All settings of the server. docs/OPERATIONS.md lists them.</summary>
 internal sealed record ServerSettings : IValidatableObject
 {
-    /// <summary>What is taken over HTTP.</summary>
+    /// <summary>The HTTP endpoint.</summary>
     public HttpSettings Http { get; init; } = new();
 
     /// <summary>Which clients may use the server.</summary>
@@ -29,7 +29,7 @@ internal sealed record ServerSettings : IValidatableObject
     /// <summary>How this silo takes part in its cluster.</summary>
     public SiloSettings Silo { get; init; } = new();
 
-    /// <summary>Whether a few clients contend for a few locks, so that there is something to look at. Default:
+    /// <summary>Whether to run demo clients that contend for a few locks, to populate the dashboard. Default:
     /// false.</summary>
     public bool Demo { get; init; }
 
@@ -66,7 +66,7 @@ internal sealed record ServerSettings : IValidatableObject
             && !primary.Equals(new IPEndPoint(Silo.AdvertisedAddress, Silo.SiloPort));
         if (Store.EffectiveKind is LeaseStoreKind.None or LeaseStoreKind.File && isAnotherSilosPartner)
         {
-            // Each would grant what the other one has granted.
+            // Without a shared store, two silos could grant the same lock.
             yield return new(
                 "makes this one of several silos, which need a store (--store redis --redis HOST:PORT)",
                 ["Silo:Primary"]);

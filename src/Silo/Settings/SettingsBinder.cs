@@ -8,8 +8,8 @@ using LockActors.Redis;
 
 namespace LockActors.Silo.Settings;
 
-/// <summary>Binds the settings by the configuration binder and validates them by their annotations. What is wrong is
-/// told in one line each, with the argument, variable or place in the file that it came from.</summary>
+/// <summary>Binds the settings with the configuration binder, and validates them with their annotations. Each error is
+/// one line that names the argument, variable or file entry that caused it.</summary>
 internal sealed class SettingsBinder
 {
     private const string NotShown = "(not shown)";
@@ -27,9 +27,8 @@ internal sealed class SettingsBinder
     private SettingsBinder(SettingsSources sources) => _sources = sources;
 
     /// <summary>Reads all settings.</summary>
-    /// <param name="sources">Where they come from.</param>
-    /// <param name="settings">The settings; of use when there are no errors.</param>
-    /// <returns>What is wrong, one line each.</returns>
+    /// <param name="settings">The settings; valid only if there are no errors.</param>
+    /// <returns>The errors, one line each.</returns>
     public static IReadOnlyList<string> Bind(SettingsSources sources, out ServerSettings settings)
     {
         var binder = new SettingsBinder(sources);
@@ -41,7 +40,7 @@ internal sealed class SettingsBinder
             binder.CheckRanges(path, section);
         }
 
-        // Settings that are wrong each by itself would make a second line here.
+        // Cross-check only if each setting is valid alone, so that one mistake is not reported twice.
         if (binder._errors.Count == 0)
         {
             foreach (var (path, section) in Sections(settings, ""))
@@ -54,7 +53,7 @@ internal sealed class SettingsBinder
         return binder._errors;
     }
 
-    /// <summary>What was set and has no effect, one line each.</summary>
+    /// <summary>Returns a warning for each value that is set but has no effect.</summary>
     public static IEnumerable<string> Ignored(SettingsSources sources)
     {
         var known = Known();
@@ -72,7 +71,8 @@ internal sealed class SettingsBinder
         && !_values.ContainsKey($"{nameof(ServerSettings.Silo)}:{nameof(SiloSettings.SiloPort)}")
         && !_values.ContainsKey($"{nameof(ServerSettings.Silo)}:{nameof(SiloSettings.GatewayPort)}");
 
-    /// <summary>Takes each setting from the source that overrides all other ones. Lists are taken whole.</summary>
+    /// <summary>Takes each setting from the source with the highest priority. Lists are not merged across
+    /// sources.</summary>
     private void Collect()
     {
         var known = Known();
@@ -118,12 +118,9 @@ internal sealed class SettingsBinder
         list.IsDefined(typeof(HostAndPortAttribute)) ? ConnectionStrings.Split
             : static text => text.Split(',', StringSplitOptions.TrimEntries);
 
-    /// <param name="path">The setting.</param>
-    /// <param name="property">Its property.</param>
-    /// <param name="value">Its value.</param>
-    /// <param name="origin">What gave it.</param>
-    /// <param name="isHidden">Whether the value may be a piece of a password.</param>
-    /// <param name="isRest">Whether it may be so because both stand in one text.</param>
+    /// <param name="origin">The argument, variable or file entry that set the value.</param>
+    /// <param name="isHidden">Whether the value may be a fragment of a password.</param>
+    /// <param name="isRest">Whether that is because it was split from the same string as the previous item.</param>
     private void Take(
         string path,
         PropertyInfo property,
@@ -175,7 +172,7 @@ internal sealed class SettingsBinder
 
     private void Refuse(PropertyInfo property, string value, string origin, bool isHidden = false)
     {
-        // A number without its unit may well lie in the range.
+        // Mention the unit, because a bare number may look as if it is within the range.
         var needsUnit = TypeOf(property) == typeof(TimeSpan)
             && Times.Parse(value) is null && value is [.., >= '0' and <= '9'];
         var limit = (needsUnit ? "a time with its unit, " : "") + LimitOf(property);
@@ -183,7 +180,7 @@ internal sealed class SettingsBinder
         _errors.Add($"{origin} is '{shown}'; it must be {limit}.");
     }
 
-    /// <summary>Of a connection string, what stands before its options.</summary>
+    /// <summary>Returns the part of a connection string before its options, if that is safe to show.</summary>
     private static string WithoutSecrets(string value) =>
         value.Split(',')[0] is var first && ConnectionStrings.IsShowable(first) ? first : NotShown;
 

@@ -5,9 +5,9 @@ using Microsoft.Extensions.Configuration.Memory;
 
 namespace LockActors.Silo.Settings;
 
-/// <summary>Where settings come from, later ones first: the command line, the environment (<c>LOCKACTORS_...</c>), and
-/// the section <c>LockActors</c> of the JSON file that the command line names. No file is read unasked: one that lies
-/// in the working directory may be another program's.</summary>
+/// <summary>The sources of settings, in order of priority: the command line, the environment (<c>LOCKACTORS_...</c>),
+/// and the <c>LockActors</c> section of the JSON file that the command line names. No file is read implicitly, because
+/// one in the working directory may belong to another program.</summary>
 internal sealed class SettingsSources
 {
     public const string Section = "LockActors";
@@ -19,7 +19,8 @@ internal sealed class SettingsSources
     private readonly bool _hasUndecodedBytes;
     private readonly IConfigurationRoot _root;
 
-    /// <summary>What is unknown there is no error: it may be for a client in another program.</summary>
+    /// <summary>Unknown names in this source are not errors, because they may be meant for a client in another
+    /// program.</summary>
     private readonly IConfigurationProvider _usualVariables;
 
     /// <exception cref="ServerHostException">The JSON file is missing or is no JSON.</exception>
@@ -38,7 +39,7 @@ internal sealed class SettingsSources
         _usualVariables = _root.Providers.First(static one => one is EnvironmentVariablesConfigurationProvider);
     }
 
-    /// <summary>The value of a setting and what gave it, if anything did.</summary>
+    /// <summary>Returns a setting's value and its origin, or null if it is not set.</summary>
     /// <exception cref="ServerHostException">The value is in the file, and is not UTF-8.</exception>
     public (string Value, string Origin)? Find(string path)
     {
@@ -53,9 +54,8 @@ internal sealed class SettingsSources
         return null;
     }
 
-    /// <summary>The values of a setting that is a list, from the source that counts most: one text, or one value for
-    /// each item.</summary>
-    /// <param name="path">The setting.</param>
+    /// <summary>Returns the items of a list setting from the source with the highest priority, given as one string or
+    /// as separate items.</summary>
     /// <param name="split">Splits one text into the items.</param>
     /// <exception cref="ServerHostException">A value is in the file, and is not UTF-8.</exception>
     public IReadOnlyList<(string Value, string Origin)>? FindList(
@@ -79,8 +79,8 @@ internal sealed class SettingsSources
         return null;
     }
 
-    /// <summary>Everything that was set, with what set it. Names of the environment that belong to no section may be
-    /// another program's.</summary>
+    /// <summary>Returns every setting that was set, with its origin. Environment variables outside any section are
+    /// skipped, because they may belong to another program.</summary>
     /// <param name="isSection">Whether a name is that of a section.</param>
     public IEnumerable<(string Path, string Origin)> All(Func<string, bool> isSection) =>
         from provider in _root.Providers
@@ -127,8 +127,8 @@ internal sealed class SettingsSources
         _ => $"{Section}:{path} in {Path.GetFileName(_file)}",
     };
 
-    /// <summary>Says that a file with settings lies in the working directory and is not read, or that the one that is
-    /// read has none; null where neither is so.</summary>
+    /// <summary>Returns a warning if a settings file in the working directory is not read, or if the named file has no
+    /// settings; otherwise null.</summary>
     public string? Overlooked()
     {
         if (_file is not null)

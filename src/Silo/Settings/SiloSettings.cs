@@ -67,8 +67,8 @@ internal sealed record SiloSettings : IValidatableObject
         var text => IPAddress.TryParse(text, out var address) ? address : IPAddress.Loopback,
     };
 
-    /// <summary>Whether other free ports may be taken when <see cref="SiloPort"/> or <see cref="GatewayPort"/> is in
-    /// use. Other silos and clients look for a member of a cluster at the ports that they were told.</summary>
+    /// <summary>Whether other ports may be used if <see cref="SiloPort"/> or <see cref="GatewayPort"/> is in use. They
+    /// may not in a cluster, where other silos and clients expect the configured ports.</summary>
     internal bool MayMovePorts { get; init; }
 
     public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)

@@ -26,19 +26,18 @@ internal sealed record StoreSettings : IValidatableObject
     /// <c>locks.db</c>.</summary>
     public string Path { get; init; } = "";
 
-    /// <summary>Whether Redlock masters that started recently have a vote. Default: exclude.</summary>
+    /// <summary>Whether recently restarted Redlock masters may vote. Default: exclude.</summary>
     public YoungMasterVote YoungMasters { get; init; }
 
-    /// <summary>What the names of all keys begin with. Default: the store's own.</summary>
+    /// <summary>The prefix of all Redis keys. Default: the store's own.</summary>
     public string? KeyPrefix { get; init; }
 
-    /// <summary>How long one Redis has for one command, or PostgreSQL for one call. Default: the store's own; range: 10
-    /// ms to 30 s.</summary>
+    /// <summary>The timeout of one Redis command or PostgreSQL call. Default: the store's own; range: 10 ms to 30
+    /// s.</summary>
     [Range(typeof(TimeSpan), "00:00:00.010", "00:00:30")]
     public TimeSpan? CommandTimeout { get; init; }
 
-    /// <summary>How long one master of a quorum has for its vote. Default: the store's own; range: 5 ms to 5
-    /// s.</summary>
+    /// <summary>The timeout of one quorum master's vote. Default: the store's own; range: 5 ms to 5 s.</summary>
     [Range(typeof(TimeSpan), "00:00:00.005", "00:00:05")]
     public TimeSpan? NodeTimeout { get; init; }
 
@@ -47,7 +46,8 @@ internal sealed record StoreSettings : IValidatableObject
     [Range(typeof(TimeSpan), "00:00:00.010", "30.00:00:00")]
     public TimeSpan? FenceRetention { get; init; }
 
-    /// <summary>Whether the fence of a lock that is used once ends a minute after its lease. Default: false.</summary>
+    /// <summary>Whether the fencing counter of a lock that is used once expires a minute after its lease. Default:
+    /// false.</summary>
     public bool ShortFences { get; init; }
 
     /// <summary>How long the removal of a released lease is deferred for a key that is acquired in a loop. Default:
@@ -55,13 +55,13 @@ internal sealed record StoreSettings : IValidatableObject
     [Range(typeof(TimeSpan), "00:00:00", "00:00:01")]
     public TimeSpan? Linger { get; init; }
 
-    /// <summary>How many replicas of one Redis must have a grant or a renewal before it counts. Default: 0; range: 0 to
+    /// <summary>How many replicas of a single Redis must acknowledge a grant or renewal. Default: 0; range: 0 to
     /// 15.</summary>
     [Range(0, RedisLeaseOptions.MaxReplicas)]
     public int Replicas { get; init; }
 
-    /// <summary>How long one Redis that restarted, or a replica that took over, places no new lease. Default: the
-    /// store's own; range: 0 to 1 day.</summary>
+    /// <summary>How long no new lease is granted after a single Redis restarts or fails over. Default: the store's own;
+    /// range: 0 to 1 day.</summary>
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00")]
     public TimeSpan? GracePeriod { get; init; }
 

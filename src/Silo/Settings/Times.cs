@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace LockActors.Silo.Settings;
 
-/// <summary>Reads and shows times as settings have them: <c>500ms</c>, <c>10s</c>, <c>5m</c>, <c>2h</c>, <c>1d</c> or
+/// <summary>Converts the durations in settings: <c>500ms</c>, <c>10s</c>, <c>5m</c>, <c>2h</c>, <c>1d</c> or
 /// <c>hh:mm:ss</c>.</summary>
 /// <remarks>A bare number is refused: .NET would read it as days.</remarks>
 internal sealed class Times : TypeConverter

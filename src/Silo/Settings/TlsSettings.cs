@@ -2,28 +2,28 @@ using System.ComponentModel.DataAnnotations;
 
 namespace LockActors.Silo.Settings;
 
-/// <summary>A certificate with its key.</summary>
+/// <summary>The settings of a TLS certificate and its private key.</summary>
 internal record TlsSettings : IValidatableObject
 {
-    /// <summary>A file in the form of PEM, DER or PFX, with the certificates between after its own. Default: none, no
-    /// TLS.</summary>
+    /// <summary>A PEM, DER or PFX file with the certificate, followed by any intermediate certificates. Default: none,
+    /// no TLS.</summary>
     public string Certificate { get; init; } = "";
 
     /// <summary>The file of the key, as PEM or DER. Default: none, the key is in the file of the
     /// certificate.</summary>
     public string Key { get; init; } = "";
 
-    /// <summary>Opens the files. Default: none.</summary>
+    /// <summary>The password of the files. Default: none.</summary>
     [Redact]
     public string? Password { get; init; }
 
     public bool IsOn => Certificate.Length > 0;
 
-    /// <summary>Where these settings stand.</summary>
+    /// <summary>The configuration section of these settings.</summary>
     internal virtual string Section => "Http:Tls";
 
     /// <summary>Reads the files.</summary>
-    /// <exception cref="CertificateProblem">They do not hold what they should.</exception>
+    /// <exception cref="CertificateProblem">A file is invalid.</exception>
     public LoadedCertificate Load() => CertificateFile.Load(this);
 
     public virtual IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
@@ -54,7 +54,7 @@ internal record TlsSettings : IValidatableObject
         }
     }
 
-    /// <summary>A setting that is of no use without a certificate.</summary>
+    /// <summary>Returns the name of a setting that is set although it needs a certificate, or null.</summary>
     protected virtual string? Orphan() =>
         Key.Length > 0 ? nameof(Key) : Password is not null ? nameof(Password) : null;
 }

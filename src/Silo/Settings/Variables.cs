@@ -2,24 +2,21 @@ using System.Collections;
 
 namespace LockActors.Silo.Settings;
 
-/// <summary>The variables of the environment that give settings: <c>LOCKACTORS_STORE__KIND</c>, or in .NET's usual form
-/// <c>LockActors__Store__Kind</c>. Letter case does not count.</summary>
+/// <summary>The environment variables that provide settings: <c>LOCKACTORS_STORE__KIND</c>, or .NET's usual form
+/// <c>LockActors__Store__Kind</c>. Names are case-insensitive.</summary>
 internal static class Variables
 {
     public const string Prefix = "LOCKACTORS_";
     public const string UsualPrefix = "LOCKACTORS__";
 
-    /// <summary>The variable that gives a setting, as it was written.</summary>
-    /// <param name="prefix">One of the two.</param>
-    /// <param name="path">The setting.</param>
+    /// <summary>Returns the name of a setting's variable, as it is spelled in the environment.</summary>
     public static string NameOf(string prefix, string path)
     {
         var name = prefix + path.Replace(":", "__", StringComparison.Ordinal).ToUpperInvariant();
         return All().FirstOrDefault(one => name.Equals(one.Name, StringComparison.OrdinalIgnoreCase)).Name ?? name;
     }
 
-    /// <summary>Variables that look like settings and are none, one line each.</summary>
-    /// <param name="settings">The settings that there are.</param>
+    /// <summary>Returns a warning for each variable that looks like a setting but is not one.</summary>
     /// <param name="isKnown">Whether a name is that of a setting, or of an item of a list.</param>
     public static IEnumerable<string> Ignored(IReadOnlyCollection<string> settings, Func<string, bool> isKnown)
     {
@@ -28,7 +25,8 @@ internal static class Variables
             var isUsual = name.StartsWith(UsualPrefix, StringComparison.OrdinalIgnoreCase);
             var path = name[(isUsual ? UsualPrefix : Prefix).Length..].Replace("__", ":", StringComparison.Ordinal);
 
-            // Other names with one underscore are for lockctl, or Kubernetes' for a service: LOCKACTORS_HTTP_PORT.
+            // Other names with a single underscore belong to lockctl, or are Kubernetes service variables such as
+            // LOCKACTORS_HTTP_PORT.
             var isMeant = isUsual || (!path.Contains(':') && !value.Contains("://", StringComparison.Ordinal));
             var setting = settings.FirstOrDefault(one => IsMeantBy(path, one))
                 ?? CommandLine.SettingsOfFlags().FirstOrDefault(one => IsMeantBy(path, one.Flag)).Setting;

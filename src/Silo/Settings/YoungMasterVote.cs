@@ -1,11 +1,11 @@
 namespace LockActors.Silo.Settings;
 
-/// <summary>Whether a Redlock master that started recently has a vote.</summary>
+/// <summary>Whether a recently restarted Redlock master may vote.</summary>
 internal enum YoungMasterVote
 {
-    /// <summary>No: it may have forgotten leases.</summary>
+    /// <summary>It may not vote, because it may have lost leases.</summary>
     Exclude = 0,
 
-    /// <summary>Yes: it writes every change to disk first, or losing leases is accepted.</summary>
+    /// <summary>It may vote, because it persists every write or losing leases is acceptable.</summary>
     Allow = 1,
 }

@@ -3,7 +3,7 @@ using LockActors.Contracts;
 
 namespace Company.Silo1;
 
-/// <summary>Of all orders for one item, on all silos, one is placed at a time.</summary>
+/// <summary>Places orders. Across all silos, only one order for an item is placed at a time.</summary>
 public sealed class OrderGrain(ILogger<OrderGrain> logger) : Grain, IOrderGrain
 {
     /// <summary>Below Orleans' response timeout of 30 s, so that the caller gets a LockTimeoutException.</summary>

@@ -2,7 +2,7 @@ using LockActors.Jobs;
 
 namespace Company.Worker1;
 
-/// <summary>One instance runs it at each time of the schedule in appsettings.json.</summary>
+/// <summary>A scheduled job. Each occurrence of the schedule in appsettings.json runs on one instance.</summary>
 internal sealed class Job(ILogger<Job> logger) : ILockedJob
 {
     public Task RunAsync(JobRun run, CancellationToken cancellationToken)

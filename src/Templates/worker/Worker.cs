@@ -3,7 +3,8 @@ using LockActors.Hosting;
 
 namespace Company.Worker1;
 
-/// <summary>One instance works at a time. When it stops, dies or loses the lock, the next one goes on.</summary>
+/// <summary>Only one instance works at a time. If it stops, crashes or loses the lock, another one takes
+/// over.</summary>
 internal sealed class Worker(ILockClient locks, ILogger<Worker> logger)
     : LockBackgroundService(locks, "Company.Worker1")
 {
@@ -11,7 +12,7 @@ internal sealed class Worker(ILockClient locks, ILogger<Worker> logger)
     {
         while (true)
         {
-            // Give the token to what you write to, so that it can refuse a write that comes too late.
+            // Pass the fencing token with every write, so that the resource can reject a stale lock holder.
             logger.LogInformation("Working, with the fencing token {Token}.", handle.Token);
             await Task.Delay(TimeSpan.FromSeconds(10), cancellationToken);
         }

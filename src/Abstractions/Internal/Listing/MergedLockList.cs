@@ -1,14 +1,11 @@
 namespace LockActors;
 
-/// <summary>Combines the locks that a service knows with those in its lease store. The service knows its own holders
-/// and waiters in detail. Only the store knows what other processes do.</summary>
+/// <summary>Merges the locks that a service knows with the locks in its lease store. The service knows its own holders
+/// and waiters in detail; only the store knows about other processes.</summary>
 internal static class MergedLockList
 {
-    /// <summary>Answers a query with <see cref="LockQuery.IncludeStore"/>.</summary>
-    /// <param name="service">The service. It is asked without that option.</param>
-    /// <param name="store">Its store.</param>
-    /// <param name="query">The query.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <summary>Runs a query that has <see cref="LockQuery.IncludeStore"/> set. The service is queried without that
+    /// option.</summary>
     public static async ValueTask<LockPage> ListAsync(
         ILockService service, IStoreReader store, LockQuery query, CancellationToken cancellationToken)
     {
@@ -121,7 +118,8 @@ internal static class MergedLockList
         return stored with { Member = own.Member, Waiters = own.Waiters };
     }
 
-    /// <summary>Reads a page of each side, and combines them as far as both reach.</summary>
+    /// <summary>Reads a page from the service and one from the store, and merges the key range that both
+    /// cover.</summary>
     private static async ValueTask<LockPage> ReadRangeAsync(
         ILockService service, IStoreReader store, LockQuery range, CancellationToken cancellationToken)
     {

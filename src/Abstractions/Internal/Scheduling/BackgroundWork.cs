@@ -1,11 +1,10 @@
 namespace LockActors;
 
-/// <summary>Work that no caller waits for. Its failure is reported and never ends the process.</summary>
+/// <summary>Runs fire-and-forget work. A failure is reported to a callback and never crashes the process.</summary>
 internal static class BackgroundWork
 {
-    /// <summary>Begins some work on this thread and watches it to its end.</summary>
-    /// <param name="work">Begins the work.</param>
-    /// <param name="onFailure">Told of a failure, whether it came at once or later.</param>
+    /// <summary>Starts work on this thread and observes it until it completes.</summary>
+    /// <param name="onFailure">Called if the work fails, synchronously or later.</param>
     public static void Run(Func<Task> work, Action<Exception> onFailure)
     {
         try
@@ -18,10 +17,8 @@ internal static class BackgroundWork
         }
     }
 
-    /// <summary>Begins what outlives the call that needed it first, such as a connection, a timer or a loop: it belongs
-    /// to no request, neither to its trace nor to its logging scope.</summary>
-    /// <param name="begin">Begins it.</param>
-    /// <returns>What that returned.</returns>
+    /// <summary>Starts something that outlives the current call, such as a connection, timer or loop, without flowing
+    /// the execution context. It therefore inherits neither the request's trace nor its logging scope.</summary>
     public static T Detach<T>(Func<T> begin)
     {
         if (ExecutionContext.IsFlowSuppressed())
@@ -35,9 +32,7 @@ internal static class BackgroundWork
         }
     }
 
-    /// <summary>Watches work that has begun.</summary>
-    /// <param name="work">The work.</param>
-    /// <param name="onFailure">Told of its failure.</param>
+    /// <summary>Observes a running task and reports its failure.</summary>
     public static void Watch(Task work, Action<Exception> onFailure)
     {
         if (work.IsCompletedSuccessfully)
@@ -53,9 +48,8 @@ internal static class BackgroundWork
             TaskScheduler.Default);
     }
 
-    /// <summary>Calls back from a timer or a thread of the pool, where an exception would end the process.</summary>
-    /// <param name="callback">The callback.</param>
-    /// <param name="onFailure">Told of its failure.</param>
+    /// <summary>Runs a callback on a timer or thread pool thread, where an unhandled exception would crash the
+    /// process.</summary>
     public static void Guard(Action callback, Action<Exception> onFailure)
     {
         try
@@ -68,7 +62,7 @@ internal static class BackgroundWork
         }
     }
 
-    /// <summary>Reports a failure where nothing may throw.</summary>
+    /// <summary>Reports a failure, and never throws.</summary>
     public static void Report(Exception error, Action<Exception> onFailure)
     {
         try
@@ -77,12 +71,12 @@ internal static class BackgroundWork
         }
         catch (Exception)
         {
-            // A log that fails has no other place to tell of it.
+            // If logging itself fails, there is nowhere left to report it.
         }
     }
 
-    /// <summary>Lets the work go first that waits for a thread of the pool. A forced yield would go on at once on this
-    /// thread, before it.</summary>
+    /// <summary>Yields to the work that is already queued on the thread pool. A forced yield would resume at once on
+    /// this thread, ahead of that work.</summary>
     public static Task YieldAsync() => Task.Factory.StartNew(
         static () => { }, CancellationToken.None, TaskCreationOptions.PreferFairness, TaskScheduler.Default);
 }

@@ -2,14 +2,13 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace LockActors;
 
-/// <summary>A binary heap of deadlines, the earliest first, in which each owner knows its place: so one that is no
-/// longer needed is taken out at once. <see cref="PriorityQueue{TElement, TPriority}"/> would have to search for
-/// it.</summary>
-/// <typeparam name="T">Whose deadlines they are.</typeparam>
+/// <summary>A binary min-heap of deadlines. Each owner stores its own index, so a deadline can be removed without the
+/// search that <see cref="PriorityQueue{TElement, TPriority}"/> would need.</summary>
+/// <typeparam name="T">The type of the deadlines' owners.</typeparam>
 internal sealed class DeadlineHeap<T>
     where T : class, IDeadlineOwner
 {
-    // Places count from 1, so that 0 is none.
+    // Indexes start at 1, so that 0 means "not in the heap".
     private Entry[] _entries = new Entry[16];
 
     public int Count { get; private set; }
@@ -62,7 +61,7 @@ internal sealed class DeadlineHeap<T>
         }
     }
 
-    /// <summary>Puts an entry at a place, or where it belongs above or below.</summary>
+    /// <summary>Stores an entry at an index, then sifts it up or down to restore the heap order.</summary>
     private void Settle(Entry entry, int place)
     {
         while (place > 1 && entry.Due < _entries[place / 2].Due)

@@ -2,9 +2,9 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace LockActors;
 
-/// <summary>Many deadlines on one timer, one for each owner. An owner that needs its deadline no more takes it out, so
-/// that nothing is kept alive for the moment that it waited for.</summary>
-/// <typeparam name="T">Whose deadlines they are.</typeparam>
+/// <summary>Multiplexes many deadlines, one for each owner, onto one timer. An owner removes a deadline that it no
+/// longer needs, so that the timer does not keep it alive.</summary>
+/// <typeparam name="T">The type of the deadlines' owners.</typeparam>
 internal sealed class DeadlineTimer<T> : IDisposable
     where T : class, IDeadlineOwner
 {
@@ -19,12 +19,10 @@ internal sealed class DeadlineTimer<T> : IDisposable
     private TimeSpan _setFor = TimeSpan.MaxValue;
     private bool _disposed;
 
-    /// <param name="time">The clocks.</param>
-    /// <param name="reach">Called at or after a deadline, outside any lock; must not block. The owner may have set
-    /// another one meanwhile.</param>
-    /// <param name="onFailure">Told of a callback that threw; later ones are called all the same.</param>
-    /// <param name="reachedAll">Called when all that were due have been reached; must not block. Default:
-    /// null.</param>
+    /// <param name="reach">Called at or after a deadline, outside any lock; must not block. The owner may have set a
+    /// new deadline in the meantime.</param>
+    /// <param name="onFailure">Called if a callback throws; the remaining callbacks still run.</param>
+    /// <param name="reachedAll">Called after all due deadlines have been handled; must not block.</param>
     public DeadlineTimer(
         TimeProvider time, Action<T, TimeSpan> reach, Action<Exception> onFailure, Action? reachedAll = null)
     {
@@ -46,7 +44,7 @@ internal sealed class DeadlineTimer<T> : IDisposable
         }
     }
 
-    /// <summary>Sets the deadline of an owner, in place of the one that it had.</summary>
+    /// <summary>Sets or replaces an owner's deadline.</summary>
     public void Set(T owner, TimeSpan due)
     {
         lock (_gate)
@@ -59,7 +57,7 @@ internal sealed class DeadlineTimer<T> : IDisposable
         }
     }
 
-    /// <summary>Takes out the deadline of an owner, if it has one.</summary>
+    /// <summary>Removes an owner's deadline, if it has one.</summary>
     public void Remove(T owner)
     {
         lock (_gate)
@@ -94,7 +92,7 @@ internal sealed class DeadlineTimer<T> : IDisposable
             _setFor = TimeSpan.MaxValue;
         }
 
-        // On a timer's thread: a callback that throws must cost neither the process nor the deadlines after it.
+        // This runs on a timer thread: a callback that throws must not crash the process or skip the later deadlines.
         while (TakeDue(out var owner, out var due))
         {
             try
@@ -143,15 +141,16 @@ internal sealed class DeadlineTimer<T> : IDisposable
         _setFor = due;
         var wait = due - _time.Monotonic();
 
-        // System timers cut off parts of a millisecond and would fire too early.
+        // System timers truncate fractions of a millisecond and would fire too early.
         var milliseconds = Math.Clamp(Math.Ceiling(wait.TotalMilliseconds), 0, int.MaxValue);
         _timer.Change(TimeSpan.FromMilliseconds(milliseconds), Timeout.InfiniteTimeSpan);
     }
 }
 
-/// <summary>What can have a deadline in one <see cref="DeadlineTimer{T}"/>.</summary>
+/// <summary>An object that can have one deadline in one <see cref="DeadlineTimer{T}"/>.</summary>
 internal interface IDeadlineOwner
 {
-    /// <summary>Where the deadline stands; zero for none. Belongs to the deadlines, under their lock.</summary>
+    /// <summary>The index of the deadline in the heap; zero for none. Only the timer accesses it, under its
+    /// lock.</summary>
     int DeadlinePlace { get; set; }
 }

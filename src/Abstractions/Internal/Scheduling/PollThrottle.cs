@@ -19,7 +19,7 @@ internal sealed class PollThrottle(TimeProvider time)
     private bool _isBatchAnswered;
 
     /// <summary>Waits until the key's next poll may start. <see cref="Exit"/> must follow that poll.</summary>
-    /// <returns>Null to start it; otherwise it must not start, and this is why the store does not answer.</returns>
+    /// <returns>Null if the poll may start; otherwise the reason why the store is unavailable.</returns>
     public ValueTask<string?> EnterAsync(Ticket ticket)
     {
         lock (_lock)
@@ -45,7 +45,6 @@ internal sealed class PollThrottle(TimeProvider time)
 
     /// <summary>Ends a poll. If a whole batch fails, the queued polls fail too: one timeout after the other would keep
     /// the last of them from learning that the store is down.</summary>
-    /// <param name="ticket">The key.</param>
     /// <param name="failure">Why the store did not answer; null if it did.</param>
     public void Exit(Ticket ticket, string? failure)
     {
@@ -78,7 +77,8 @@ internal sealed class PollThrottle(TimeProvider time)
         _ = StartNextBatchAsync();
     }
 
-    /// <summary>The key may be free: its queued poll starts now, or else its next poll skips the queue.</summary>
+    /// <summary>Call when the key may be free: starts its queued poll now, or lets its next poll skip the
+    /// queue.</summary>
     public void Expedite(Ticket ticket)
     {
         lock (_lock)

@@ -1,17 +1,15 @@
 namespace LockActors;
 
-/// <summary>One thread of the process that calls back when its timers are due. The system's timers call back on the
-/// thread pool: an application that blocks all threads of the pool would hold up renewals, and the end of leases as
-/// well.</summary>
+/// <summary>A dedicated thread that runs timer callbacks. System timers use the thread pool, so an application that
+/// starves the pool would delay both renewals and the detection of expired leases.</summary>
 internal static class TimerThread
 {
     private static readonly object Gate = new();
     private static readonly List<OneShot> Armed = [];
     private static bool _started;
 
-    /// <summary>A timer that is not set yet, and fires once each time it is set.</summary>
-    /// <param name="callback">Called on the thread; must not block and must not throw.</param>
-    /// <param name="state">What it is called with.</param>
+    /// <summary>Creates a one-shot timer that is not started yet. It can be set repeatedly.</summary>
+    /// <param name="callback">Runs on the timer thread; must not block or throw.</param>
     public static ITimer CreateTimer(TimerCallback callback, object state) => new OneShot(callback, state);
 
     private static void Start()
@@ -45,7 +43,8 @@ internal static class TimerThread
                     return first;
                 }
 
-                // Woken when a timer is set; a part of a millisecond too early, it would go round once more.
+                // Setting a timer wakes this wait. Round up, because waking a fraction of a millisecond early costs
+                // another iteration.
                 Monitor.Wait(Gate, first is null
                     ? Timeout.Infinite
                     : (int)Math.Min(int.MaxValue, Math.Ceiling(wait.TotalMilliseconds)));

@@ -1,7 +1,7 @@
 namespace LockActors;
 
-/// <summary>When a request is made again, and until when. Pure policy: it takes the time and starts
-/// nothing.</summary>
+/// <summary>Decides when an acquire is retried and when it gives up. It is pure policy: it is given the time, and
+/// starts no timers.</summary>
 internal struct AcquireSchedule
 {
     private static readonly TimeSpan Shortest = TimeSpan.FromMilliseconds(1);
@@ -18,9 +18,8 @@ internal struct AcquireSchedule
     private TimeSpan _hold;
     private TimeSpan _retry;
 
-    /// <param name="request">The request.</param>
-    /// <param name="longestHold">How long one attempt may be held open by the service.</param>
-    /// <param name="pauses">The pauses after failures.</param>
+    /// <param name="longestHold">The maximum long-poll timeout of one attempt.</param>
+    /// <param name="pauses">The backoff after failures.</param>
     /// <param name="start">The time of the first attempt.</param>
     public AcquireSchedule(LockRequest request, TimeSpan longestHold, RetryBackoff pauses, TimeSpan start)
     {
@@ -33,8 +32,7 @@ internal struct AcquireSchedule
         _holdUntil = request.Hold is { } hold && hold < request.Wait ? start + hold : _waitUntil;
     }
 
-    /// <summary>The times of the next attempt.</summary>
-    /// <param name="now">The time.</param>
+    /// <summary>Returns the timing of the next attempt.</summary>
     public AttemptTimes Next(TimeSpan now)
     {
         _sent = now;
@@ -42,32 +40,28 @@ internal struct AcquireSchedule
         var first = !_begun;
         _begun = true;
 
-        // What the caller asked for is judged by the service as it is, limits and all.
+        // Pass an invalid value on unchanged, so that the service rejects it.
         return first && _request.Hold is { } asked && asked < TimeSpan.Zero
             ? new AttemptTimes(_request.WaitedFor, asked)
             : new AttemptTimes(WaitedFor(now), _hold);
     }
 
-    /// <summary>Whether the caller has waited long enough.</summary>
-    /// <param name="now">The time.</param>
+    /// <summary>Whether the wait timeout has elapsed.</summary>
     public readonly bool IsOver(TimeSpan now) => now >= _waitUntil;
 
-    /// <summary>Whether the caller wants to know now that the request is queued.</summary>
-    /// <param name="now">The time.</param>
+    /// <summary>Whether the long-poll timeout has elapsed, so that "queued" is returned to the caller.</summary>
     public readonly bool IsHoldOver(TimeSpan now) => now >= _holdUntil;
 
-    /// <summary>The pause after "queued": none, unless the service did not hold the attempt for the time it was asked
-    /// to.</summary>
-    /// <param name="now">The time.</param>
+    /// <summary>Returns the delay after a "queued" reply: zero, unless the service replied well before the long-poll
+    /// timeout.</summary>
     public TimeSpan PauseAfterQueued(TimeSpan now)
     {
         _retry = _pauses.Shortest;
         return now - _sent < _hold / 2 ? _pauses.Shortest : TimeSpan.Zero;
     }
 
-    /// <summary>The pause after a failure; null when there is no time to try again.</summary>
-    /// <param name="now">The time.</param>
-    /// <param name="spread">A random part of 0 to 1, so that many clients do not come back at once.</param>
+    /// <summary>Returns the delay after a failure, or null if no time is left for a retry.</summary>
+    /// <param name="spread">Random jitter from 0 to 1, so that clients do not all retry at once.</param>
     public TimeSpan? PauseAfterFailure(TimeSpan now, double spread)
     {
         var pause = (_retry / 2) + (_retry / 2 * spread);
@@ -75,8 +69,8 @@ internal struct AcquireSchedule
         return now + pause < Smaller(_waitUntil, _holdUntil) ? pause : null;
     }
 
-    /// <summary>How much of the wait is over; never all of it, so that the service still has something to wait
-    /// for.</summary>
+    /// <summary>Returns the time waited so far, capped just below the wait timeout so that the service still queues the
+    /// request.</summary>
     private readonly TimeSpan WaitedFor(TimeSpan now)
     {
         var waited = _request.WaitedFor + (now - _start);
@@ -88,13 +82,11 @@ internal struct AcquireSchedule
     private static TimeSpan Larger(TimeSpan a, TimeSpan b) => a > b ? a : b;
 }
 
-/// <summary>The times of one attempt of a request.</summary>
-/// <param name="WaitedFor">How long the request has waited already, so that the service waits for what is
-/// left.</param>
-/// <param name="Hold">How long the attempt may be held open while the request is queued.</param>
+/// <summary>The timing of one acquire attempt.</summary>
+/// <param name="WaitedFor">How long the request has already waited, so that the service waits only for the
+/// remainder.</param>
+/// <param name="Hold">The long-poll timeout of the attempt.</param>
 internal readonly record struct AttemptTimes(TimeSpan WaitedFor, TimeSpan Hold);
 
-/// <summary>The pauses before an attempt that failed is made again; each is twice the one before.</summary>
-/// <param name="Shortest">The first.</param>
-/// <param name="Longest">The longest.</param>
+/// <summary>Exponential backoff: each delay before a retry is twice the previous one.</summary>
 internal readonly record struct RetryBackoff(TimeSpan Shortest, TimeSpan Longest);

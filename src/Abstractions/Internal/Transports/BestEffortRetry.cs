@@ -1,19 +1,19 @@
 namespace LockActors;
 
-/// <summary>Tries to give something back until an answer comes or the time for it is over. The lease's end does the
-/// rest.</summary>
+/// <summary>Retries a release or cancellation until it gets a reply or times out. After that, the lease's TTL cleans
+/// up.</summary>
 internal sealed class BestEffortRetry(TimeProvider time, TimeSpan timeout)
 {
-    /// <summary>How long a caller that wants to go on is kept waiting for the answer.</summary>
+    /// <summary>How long a caller is blocked waiting for a best-effort call.</summary>
     public static readonly TimeSpan Courtesy = TimeSpan.FromMilliseconds(250);
 
     private static readonly TimeSpan FirstRetry = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>How long it goes on.</summary>
+    /// <summary>How long retries continue.</summary>
     public TimeSpan Timeout => timeout;
 
-    /// <param name="attempt">One attempt: whether an answer came.</param>
-    /// <param name="onError">Told of an attempt that threw, or was not answered at all.</param>
+    /// <param name="attempt">Makes one attempt and returns whether it got a reply.</param>
+    /// <param name="onError">Called if an attempt throws or times out.</param>
     public async Task<bool> RunAsync(Func<Task<bool>> attempt, Action<Exception> onError)
     {
         var begun = time.Monotonic();
@@ -21,9 +21,9 @@ internal sealed class BestEffortRetry(TimeProvider time, TimeSpan timeout)
             || await GoOnAsync(attempt, onError, begun).ConfigureAwait(false);
     }
 
-    /// <summary>Goes on after a first attempt that got no answer.</summary>
-    /// <param name="attempt">One attempt: whether an answer came.</param>
-    /// <param name="onError">Told of an attempt that threw, or was not answered at all.</param>
+    /// <summary>Continues retrying after a first attempt that got no reply.</summary>
+    /// <param name="attempt">Makes one attempt and returns whether it got a reply.</param>
+    /// <param name="onError">Called if an attempt throws or times out.</param>
     /// <param name="begun">When the first attempt was made.</param>
     public async Task<bool> GoOnAsync(Func<Task<bool>> attempt, Action<Exception> onError, TimeSpan begun)
     {
@@ -45,7 +45,7 @@ internal sealed class BestEffortRetry(TimeProvider time, TimeSpan timeout)
     {
         try
         {
-            // The pause may have taken longer than what was left.
+            // The delay may have overrun the remaining time.
             var left = giveUpAt - time.Monotonic();
             return await attempt().WaitAsync(left > FirstRetry ? left : FirstRetry, time).ConfigureAwait(false);
         }

@@ -1,11 +1,11 @@
 namespace LockActors;
 
-/// <summary>The first eight digits of a lease id. For a lease that its client may cache, they are a marker and the
-/// address at which that process receives recalls. A hint only: any id may look so by chance.</summary>
-/// <param name="Bits">The digits.</param>
+/// <summary>The first eight hexadecimal digits of a lease id. For a lease that its client may cache, they contain a
+/// marker and the address at which that process receives recalls. This is only a hint: a random id can match by
+/// chance.</summary>
 internal readonly record struct CacheTag(uint Bits)
 {
-    // 0x5eaf is reserved: 3357a895 marks other leases with it.
+    // 0x5eaf is reserved: an earlier release marks other leases with it.
     private const uint Cached = 0x5eb0;
 
     public ushort Address => (ushort)Bits;

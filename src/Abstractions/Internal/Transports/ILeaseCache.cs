@@ -1,10 +1,9 @@
 namespace LockActors;
 
-/// <summary>A client that keeps leases.</summary>
+/// <summary>A client that caches leases and can be asked to release them.</summary>
 internal interface ILeaseCache
 {
-    /// <summary>Another client wants a lease: it is given back as soon as its holder is done. May come twice, late, or
-    /// before the grant, and for a lease that another client has.</summary>
-    /// <param name="lease">The lease.</param>
+    /// <summary>Asks the client to release a lease as soon as its holder is done, because another client wants the
+    /// lock. A recall may arrive twice, late, before the grant, or for another client's lease.</summary>
     void Recall(LeaseId lease);
 }

@@ -1,8 +1,9 @@
 namespace LockActors;
 
-/// <summary>Which releases serve the same locks beside this one, while a cluster is upgraded.</summary>
+/// <summary>Reports which releases serve the same locks during a rolling upgrade.</summary>
 internal interface IPeerVersions
 {
-    /// <summary>Whether a server of the first release does. It passes request ids on as clients send them.</summary>
+    /// <summary>Whether a server of the first release is running. Such a server forwards clients' request ids
+    /// unchanged.</summary>
     bool HaveFirst { get; }
 }

@@ -1,16 +1,16 @@
 namespace LockActors;
 
-/// <summary>Something that the other side has since a later release. One without it is asked again after a minute,
-/// for it may have been replaced.</summary>
+/// <summary>Tracks whether the remote peer supports a feature that earlier releases lack. A peer without it is tried
+/// again after a minute, because it may have been upgraded.</summary>
 internal sealed class PeerFeature(TimeProvider time)
 {
     private static readonly TimeSpan AskAgainAfter = TimeSpan.FromMinutes(1);
 
     private long _missingUntil = long.MinValue;
 
-    /// <summary>Whether to ask for it.</summary>
+    /// <summary>Whether the feature is worth trying.</summary>
     public bool MayBeThere => time.Monotonic().Ticks >= Volatile.Read(ref _missingUntil);
 
-    /// <summary>The other side does not know it.</summary>
+    /// <summary>Records that the peer does not support the feature.</summary>
     public void IsMissing() => Volatile.Write(ref _missingUntil, (time.Monotonic() + AskAgainAfter).Ticks);
 }

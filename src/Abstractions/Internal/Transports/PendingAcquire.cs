@@ -2,16 +2,13 @@ using System.Runtime.CompilerServices;
 
 namespace LockActors;
 
-/// <summary>One request, from its first attempt until its outcome is certain or its time is over. The one place that
-/// tries again, takes back what a request left, and confirms a grant; a transport makes single attempts.</summary>
+/// <summary>Drives one acquire from its first attempt until its outcome is definite or it times out. All retrying,
+/// cancelling and confirming happens here; a transport only makes single attempts.</summary>
 /// <remarks>Every attempt carries the same request id, so that the request is never granted twice.</remarks>
-/// <param name="service">Confirms and cancels, by single attempts.</param>
-/// <param name="key">The lock.</param>
-/// <param name="request">The request.</param>
-/// <param name="time">The clocks.</param>
+/// <param name="service">Makes single attempts to confirm and cancel.</param>
 internal abstract class PendingAcquire(ILockService service, LockKey key, LockRequest request, TimeProvider time)
 {
-    // What a request left ends by itself; until then it may hold up other clients.
+    // An abandoned request eventually expires, but until then it can delay other clients.
     private static readonly TimeSpan UndoTimeout = TimeSpan.FromSeconds(5);
 
     private AcquireSchedule _schedule;
@@ -27,35 +24,35 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
     /// <summary>When the request was first made. Default: now.</summary>
     protected virtual TimeSpan Start => time.Monotonic();
 
-    /// <summary>How long one attempt may be held open while the request is queued. Default: as long as it
-    /// waits.</summary>
+    /// <summary>The maximum long-poll timeout of one attempt. Default: the whole wait.</summary>
     protected virtual TimeSpan LongestHold => TimeSpan.MaxValue;
 
-    /// <summary>The pauses after failures. Default: 100 ms to 2 s.</summary>
+    /// <summary>The backoff after failures. Default: 100 ms to 2 s.</summary>
     protected virtual RetryBackoff Pauses => new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(2));
 
-    /// <summary>Whether a caller that cancels is told so only when the request is taken back, or that takes longer than
-    /// 250 ms. Default: no, it is taken back in the background.</summary>
+    /// <summary>Whether cancellation waits, for up to 250 ms, until the request is undone before it throws. Default:
+    /// false, the request is undone in the background.</summary>
     protected virtual bool UndoesBeforeItThrows => false;
 
-    /// <summary>Whether an attempt that failed may have left a place or a grant. Default: yes; an actor that answers
-    /// "unavailable" has seen to it.</summary>
+    /// <summary>Whether a failed attempt may have left a queue entry or a lease. Default: true. An actor that replies
+    /// "unavailable" has already cleaned up.</summary>
     protected virtual bool MayHaveLeftSomething => true;
 
-    /// <summary>Whether the failure of the last attempt may pass. Default: yes.</summary>
+    /// <summary>Whether the last attempt's failure may be transient. Default: true.</summary>
     protected virtual bool MayTryAgain => true;
 
-    /// <summary>Whether the answer to an attempt may be the answer to the request as it is.</summary>
+    /// <summary>Whether an attempt's reply can be returned to the caller unchanged.</summary>
     public static bool IsFinal(LockRequest request, in AcquireReply reply, TimeSpan now) =>
         reply.IsGranted
             ? !MustConfirm(request, reply.Grant, now)
             : reply.Outcome != LockOutcome.Unavailable && !MayPass(request, reply);
 
-    /// <summary>Whether the request is refused for now. A caller that comes back by itself is told at once.</summary>
+    /// <summary>Whether a rejection is transient and should be retried. A caller that polls by itself gets the
+    /// rejection at once.</summary>
     public static bool MayPass(LockRequest request, in AcquireReply reply) =>
         reply.Violation is { MayPass: true } && !request.OutlivesCall && request.Wait > TimeSpan.Zero;
 
-    /// <summary>What a grant is after the answer to its confirmation.</summary>
+    /// <summary>Combines a grant with the reply to its confirmation.</summary>
     public static AcquireReply Confirmed(LockGrant grant, in RenewReply confirm) => confirm.Outcome switch
     {
         RenewOutcome.Renewed => new AcquireReply(LockOutcome.Granted, grant with
@@ -68,8 +65,8 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
         _ => new AcquireReply(LockOutcome.Unavailable),
     };
 
-    /// <summary>Makes the request, and waits for its turn or the end of an outage.</summary>
-    /// <param name="cancellationToken">Ends the wait; the request is taken back, unless it outlives its call.</param>
+    /// <summary>Sends the request, and waits for the grant or the end of an outage.</summary>
+    /// <param name="cancellationToken">Cancels the wait. The request is undone, unless it outlives its call.</param>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<AcquireReply> RunAsync(CancellationToken cancellationToken)
     {
@@ -128,38 +125,37 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
         }
     }
 
-    /// <summary>Makes one attempt. Whatever fails on the way is answered as unavailable.</summary>
-    /// <param name="times">How long the request has waited, and how long the attempt may be held open.</param>
-    /// <param name="cancellationToken">Ends the attempt, not the request.</param>
+    /// <summary>Makes one attempt. Any transport failure is returned as unavailable.</summary>
+    /// <param name="cancellationToken">Cancels the attempt, not the request.</param>
     protected abstract ValueTask<AcquireReply> AttemptAsync(AttemptTimes times, CancellationToken cancellationToken);
 
-    /// <summary>Lets some time pass before the next attempt, or less where that may already bring the
-    /// grant.</summary>
+    /// <summary>Waits before the next attempt. An override may return early if the grant may have arrived.</summary>
     protected virtual Task PauseAsync(TimeSpan pause, CancellationToken cancellationToken) =>
         Task.Delay(pause, time, cancellationToken);
 
-    /// <summary>Tells that no client listens to this request for now.</summary>
+    /// <summary>Notifies the service that no client is currently listening for this request.</summary>
     protected virtual void Detach()
     {
     }
 
-    /// <summary>The request is over.</summary>
+    /// <summary>Called when the request has finished.</summary>
     protected virtual void End()
     {
     }
 
-    /// <summary>An attempt failed.</summary>
-    /// <param name="again">Whether another one follows.</param>
+    /// <summary>Called when an attempt has failed.</summary>
+    /// <param name="again">Whether it will be retried.</param>
     protected virtual void OnUnavailable(bool again)
     {
     }
 
-    /// <summary>The request could not be taken back.</summary>
+    /// <summary>Called when the request could not be cancelled at the service.</summary>
     protected virtual void OnNotUndone()
     {
     }
 
-    /// <summary>Whether the caller has gone, and wants no exception for that.</summary>
+    /// <summary>Whether the caller has cancelled and wants a reply instead of an exception. If so, detaches the
+    /// request.</summary>
     private bool IsLeft(CancellationToken cancellationToken)
     {
         var isLeft = request.AnswersWhenCancelled && cancellationToken.IsCancellationRequested;
@@ -171,7 +167,7 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
         return isLeft;
     }
 
-    /// <summary>How long to pause before the next attempt; null when there is no other.</summary>
+    /// <summary>Returns the delay before the next attempt, or null if this was the last one.</summary>
     private TimeSpan? PauseAfter(in AcquireReply reply)
     {
         var now = time.Monotonic();
@@ -190,7 +186,7 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
         }
     }
 
-    /// <summary>Makes the answer to the last attempt the answer to the request.</summary>
+    /// <summary>Turns the last attempt's reply into the result of the request.</summary>
     private ValueTask<AcquireReply> ConcludeAsync(in AcquireReply reply) => reply.Outcome switch
     {
         LockOutcome.Queued when _schedule.IsOver(time.Monotonic()) => GiveUpAsync(reply.Cause),
@@ -199,16 +195,16 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
         _ => new(reply),
     };
 
-    /// <summary>A grant is confirmed before a caller that does not confirm relies on it. One whose answer took long has
-    /// little validity left, so it is confirmed for every caller: that tells how much there really is.</summary>
+    /// <summary>A provisional grant is confirmed here unless the caller confirms it itself. A grant that arrived late
+    /// has little validity left, so it is always confirmed, which returns its actual validity.</summary>
     private static bool MustConfirm(LockRequest request, LockGrant grant, TimeSpan now)
     {
         var isLate = grant.ValidUntil - now < grant.ValidFor / 2;
         return isLate || !(grant.Confirmed || request.NeedsConfirm);
     }
 
-    /// <summary>Confirms again while the grant is valid: a silo that leaves answers no more, and another one
-    /// does.</summary>
+    /// <summary>Confirms a grant, and retries while it is valid: if a silo is leaving, another silo replies to the
+    /// retry.</summary>
     private async ValueTask<AcquireReply> ConfirmAsync(LockGrant grant)
     {
         while (true)
@@ -230,8 +226,8 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
         }
     }
 
-    /// <summary>The wait has ended: takes the request back, so that "timed out" is certain.</summary>
-    /// <param name="cause">Why the lock was granted to no client at last; null when another one had it.</param>
+    /// <summary>Cancels the request after the wait timeout, so that "timed out" is definite.</summary>
+    /// <param name="cause">Why the lock could not be granted to any client; null if another client held it.</param>
     private async ValueTask<AcquireReply> GiveUpAsync(string? cause)
     {
         var undo = UndoAsync();
@@ -240,14 +236,14 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
             return new(await undo.ConfigureAwait(false) ? LockOutcome.TimedOut : LockOutcome.Unavailable);
         }
 
-        // The answer is the same whatever comes of it, and must reach a caller that has a time limit of its own.
+        // The result does not depend on the cancellation, and must reach a caller that has its own timeout.
         await ((Task)undo).WaitAsync(BestEffortRetry.Courtesy, time, CancellationToken.None)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return new(LockOutcome.Unavailable, Cause: cause);
     }
 
-    /// <summary>An answer that leaves the outcome unknown: what the request may have left is taken back, unless its
-    /// caller comes back for it.</summary>
+    /// <summary>Handles an unknown outcome: cancels the request in the background, unless its caller will repeat
+    /// it.</summary>
     private AcquireReply TakeBack(AcquireReply reply)
     {
         if (!request.OutlivesCall)
@@ -258,8 +254,8 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
         return reply;
     }
 
-    /// <summary>Takes back whatever the request may have left, on its own time.</summary>
-    /// <returns>Whether that is certain. Never fails.</returns>
+    /// <summary>Cancels the request at the service, with a timeout of its own.</summary>
+    /// <returns>Whether the service acknowledged the cancellation. Never throws.</returns>
     private async Task<bool> UndoAsync()
     {
         var isUndone = await new BestEffortRetry(time, UndoTimeout).RunAsync(

@@ -1,15 +1,16 @@
 namespace LockActors;
 
-/// <summary>Renews leases one by one while the other side of a service knows no renewals of many.</summary>
+/// <summary>Renews leases individually while the remote peer does not support batch renewal.</summary>
 internal sealed class RenewalFallback(ILockService service, TimeProvider time)
 {
     private readonly PeerFeature _many = new(time);
 
-    /// <summary>How many leases one request takes now.</summary>
-    /// <param name="most">How many it takes where the other side knows renewals of many.</param>
+    /// <summary>Returns the current batch size.</summary>
+    /// <param name="most">The batch size if the peer supports batch renewal.</param>
     public int Limit(int most) => _many.MayBeThere ? most : 1;
 
-    /// <summary>The other side does not know them: renews each by a request of its own, all at once.</summary>
+    /// <summary>Records that the peer lacks batch renewal, and renews the leases concurrently, one request
+    /// each.</summary>
     public async ValueTask<IReadOnlyList<RenewReply>> RenewAsync(
         IReadOnlyList<LeaseRenewal> renewals, CancellationToken cancellationToken)
     {

@@ -3,15 +3,15 @@ using System.Text;
 
 namespace LockActors;
 
-/// <summary>Texts of others, as people are shown them: what cannot be seen, or moves the cursor of a terminal, is
-/// written as <c>\u001B</c>.</summary>
+/// <summary>Escapes untrusted text for display. Invisible characters and terminal control characters are written as
+/// <c>\u001B</c>.</summary>
 internal static class DisplayText
 {
-    /// <summary>A text in one line.</summary>
+    /// <summary>Escapes text so that it fits on one line.</summary>
     public static string Line(string? text) => Show(text ?? "", static (_, _, letter) => IsSeen(letter));
 
-    /// <summary>A name, so that it differs from every other one: blanks of another kind than the usual one are written
-    /// out too, and usual ones at an end or beside another.</summary>
+    /// <summary>Escapes a name so that it cannot be mistaken for another. Unusual white space is escaped too, as are
+    /// leading, trailing and repeated spaces.</summary>
     public static string Name(string? name) => Show(name ?? "", static (text, at, letter) => letter.Value switch
     {
         ' ' => at > 0 && at < text.Length - 1 && text[at - 1] != ' ',

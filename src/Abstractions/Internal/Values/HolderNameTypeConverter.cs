@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace LockActors;
 
-/// <summary>Lets a configuration file name a holder.</summary>
+/// <summary>Lets configuration binding convert a string to a holder name.</summary>
 internal sealed class HolderNameTypeConverter : TypeConverter
 {
     public override bool CanConvertFrom(ITypeDescriptorContext? context, Type sourceType) =>

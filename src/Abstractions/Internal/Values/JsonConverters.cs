@@ -4,7 +4,7 @@ using System.Text.Json.Serialization;
 
 namespace LockActors;
 
-/// <summary>A fencing token is a number in JSON.</summary>
+/// <summary>Serializes a fencing token as a JSON number.</summary>
 internal sealed class FencingTokenConverter : JsonConverter<FencingToken>
 {
     public override FencingToken Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
@@ -28,7 +28,7 @@ internal sealed class FencingTokenConverter : JsonConverter<FencingToken>
         new($"A fencing token must be a whole number, 0 to {FencingToken.Highest}.");
 }
 
-/// <summary>The key of a lock is a text in JSON.</summary>
+/// <summary>Serializes a lock key as a JSON string.</summary>
 internal sealed class LockKeyConverter : JsonConverter<LockKey>
 {
     public override LockKey Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>

@@ -1,7 +1,7 @@
 namespace LockActors;
 
-/// <summary>A name in a log. A line for people shows it as <see cref="DisplayText.Name"/> does; what reads the value
-/// itself, as the audit file and structured logs do, gets it as it is.</summary>
+/// <summary>A name passed to a logger. Formatted messages escape it with <see cref="DisplayText.Name"/>; the audit file
+/// and structured logs get the raw value.</summary>
 internal readonly record struct LoggedName(string Value) : IFormattable
 {
     public static implicit operator LoggedName(LockKey key) => new(key.Value);

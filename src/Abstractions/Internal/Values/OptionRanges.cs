@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace LockActors;
 
-/// <summary>Options that have a range.</summary>
+/// <summary>Validates that options are within their ranges.</summary>
 internal static class OptionRanges
 {
     public static readonly (string Name, TimeSpan Span)[] Units =
@@ -11,7 +11,8 @@ internal static class OptionRanges
         ("h", TimeSpan.FromHours(1)), ("d", TimeSpan.FromDays(1)),
     ];
 
-    /// <exception cref="ArgumentOutOfRangeException">It is out of its range; the message names both.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The value is out of range; the message states the value and the
+    /// range.</exception>
     public static void Require<T>(T value, T lowest, T highest, string name)
         where T : IComparable<T>
     {
@@ -21,14 +22,14 @@ internal static class OptionRanges
         }
     }
 
-    /// <summary>Names a value that is out of its range, and the range; null when it is within.</summary>
+    /// <summary>Returns an error message if the value is out of range; otherwise null.</summary>
     public static string? ProblemOf<T>(T value, T lowest, T highest, string name)
         where T : IComparable<T> =>
         value.CompareTo(lowest) < 0 || value.CompareTo(highest) > 0
             ? $"{name} is {Show(value)}; it must be {Show(lowest)} to {Show(highest)}."
             : null;
 
-    /// <summary>A time in the largest unit that divides it, such as <c>500ms</c> or <c>10m</c>.</summary>
+    /// <summary>Formats a duration in the largest unit that divides it, such as <c>500ms</c> or <c>10m</c>.</summary>
     public static string Show(TimeSpan time)
     {
         var (name, span) = Units.LastOrDefault(

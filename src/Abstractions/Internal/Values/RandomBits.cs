@@ -2,8 +2,9 @@ using System.Security.Cryptography;
 
 namespace LockActors;
 
-/// <summary>128 unguessable bits at a time, from the cryptographic generator of the system.</summary>
-/// <remarks>Drawn 64 at a time on each thread: one call of the generator costs half as much as a lock.</remarks>
+/// <summary>Generates 128 random bits at a time with the system's cryptographic generator.</summary>
+/// <remarks>Each thread generates 64 values at once, because one call of the generator costs half as much as acquiring
+/// a lock.</remarks>
 internal static class RandomBits
 {
     private const int Size = 16;

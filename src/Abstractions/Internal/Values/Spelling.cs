@@ -1,10 +1,10 @@
 namespace LockActors;
 
-/// <summary>How far a misspelt name is from the one that was meant.</summary>
+/// <summary>Computes the edit distance between names, to suggest corrections for typos.</summary>
 internal static class Spelling
 {
-    /// <summary>How many letters must be added, left out, replaced or swapped with the next one. Source: the optimal
-    /// string alignment distance, after F. Damerau (1964).</summary>
+    /// <summary>Returns the number of insertions, deletions, substitutions and adjacent transpositions. Source: the
+    /// optimal string alignment distance, after F. Damerau (1964).</summary>
     public static int Distance(string from, string to)
     {
         var costs = new int[from.Length + 1, to.Length + 1];

@@ -3,8 +3,8 @@ using System.Text;
 
 namespace LockActors;
 
-/// <summary>The one rule for texts that name things: bounded, well-formed, and read as they are. Characters that are
-/// not seen could make one name look like another, or turn around what stands beside it.</summary>
+/// <summary>Validates keys and names: limited length, well-formed Unicode, and no invisible characters. Those could
+/// make one name look like another, or reverse the direction of adjacent text.</summary>
 internal static class TextValidation
 {
     public static string? Explain(string field, string? value, int maxLength)
@@ -50,9 +50,8 @@ internal static class TextValidation
         return isBlank ? $"{field} must not be only white space." : null;
     }
 
-    /// <summary>The first letters of a text that names may have.</summary>
-    /// <param name="text">Any text.</param>
-    /// <param name="maxLength">How many UTF-16 code units the answer has at the most.</param>
+    /// <summary>Returns a prefix of a string, without the characters that names may not contain.</summary>
+    /// <param name="maxLength">The maximum length of the result, in UTF-16 code units.</param>
     public static string Readable(string text, int maxLength)
     {
         var readable = new StringBuilder(maxLength);
@@ -72,10 +71,10 @@ internal static class TextValidation
         return readable.ToString();
     }
 
-    /// <summary>Format characters (marks of direction, joiners, the byte order mark, tags), separators of lines and
-    /// paragraphs, code points without a meaning of their own (private, not assigned), variation selectors, and the
-    /// letters that Unicode has for no ink at all. Source: the categories Cf, Zl, Zp, Co and Cn of the Unicode
-    /// Character Database, and its Default_Ignorable_Code_Points.</summary>
+    /// <summary>Whether a character is a format character (directional mark, joiner, byte order mark, tag), a line or
+    /// paragraph separator, a private-use or unassigned code point, a variation selector, or a blank filler. Source:
+    /// the categories Cf, Zl, Zp, Co and Cn of the Unicode Character Database, and its
+    /// Default_Ignorable_Code_Points.</summary>
     internal static bool IsInvisible(Rune letter) =>
         Rune.GetUnicodeCategory(letter) is UnicodeCategory.Format
             or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator

@@ -4,11 +4,11 @@ namespace LockActors.Client;
 /// only the calling thread knows the grain.</summary>
 internal static class ActivationOptions
 {
-    /// <summary>The activation that calls a client now; null outside a grain.</summary>
+    /// <summary>Returns the calling grain activation, or null outside a grain.</summary>
     public static CallerActivation? CurrentActivation(this ILockClient client) =>
         ((client as LockClient)?.Service as IActivationAware)?.CurrentActivation;
 
-    /// <summary>These options, with the calling activation if they have none yet.</summary>
+    /// <summary>Returns these options with the calling activation added, unless they already have one.</summary>
     public static AcquireOptions ForCallerOf(this AcquireOptions options, ILockClient client) =>
         options.Activation is null && client.CurrentActivation() is { } activation
             ? options with { Activation = activation }

@@ -6,7 +6,7 @@ internal sealed class CallerActivation(HolderName name) : IDisposable
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _ended = new();
 
-    // Not the handles: one that the grain drops must still be found by the garbage collector.
+    // Stores leases, not handles, so that a handle that the grain drops can still be garbage collected.
     private List<(HeldLease Lease, int Turn)>? _holds = [];
 
     /// <summary>The id of the grain.</summary>
@@ -14,14 +14,15 @@ internal sealed class CallerActivation(HolderName name) : IDisposable
 
     public CancellationToken Ended => _ended.Token;
 
-    /// <summary>Releases a lock when the activation ends, or at once if it has ended.</summary>
+    /// <summary>Registers a lock to be released when the activation ends, or releases it now if it has already
+    /// ended.</summary>
     public void Own(LockHandle handle)
     {
         lock (_gate)
         {
             if (_holds is not null)
             {
-                // Only when the list is full, so that a grain with many locks does not search it each time.
+                // Prune only when the list is full, so that a grain with many locks does not scan it every time.
                 if (_holds.Count == _holds.Capacity)
                 {
                     _holds.RemoveAll(static hold => !hold.Lease.IsHeldIn(hold.Turn));
@@ -36,7 +37,7 @@ internal sealed class CallerActivation(HolderName name) : IDisposable
         handle.Lease.EndWithActivation(handle.Turn, name);
     }
 
-    /// <summary>The activation has ended.</summary>
+    /// <summary>Releases the registered locks. Called when the activation ends.</summary>
     public void Dispose()
     {
         List<(HeldLease Lease, int Turn)>? holds;

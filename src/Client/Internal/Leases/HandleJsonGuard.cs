@@ -3,8 +3,8 @@ using System.Text.Json.Serialization;
 
 namespace LockActors.Client;
 
-/// <summary>Refuses to write a handle as JSON, and says what to write instead: an endpoint that returns one would
-/// show the handle's state at some moment, while the lock is released behind it.</summary>
+/// <summary>Throws a helpful error if a handle is serialized to JSON. An endpoint that returned a handle would show a
+/// snapshot of a lock that is released right afterwards.</summary>
 internal sealed class HandleJsonGuard : JsonConverterFactory
 {
     public override bool CanConvert(Type typeToConvert) => true;

@@ -1,10 +1,10 @@
 namespace LockActors.Client;
 
-/// <summary>The handle of the turn that goes on. One that is no longer reachable will never be released, so its lease
-/// is not renewed for ever.</summary>
+/// <summary>A weak reference to the current holder's handle. An unreachable handle will never be released, so this
+/// keeps its lease from being renewed forever.</summary>
 internal struct HandleReference
 {
-    /// <summary>A new weak reference for each lease is work for the garbage collector.</summary>
+    /// <summary>Reused, because allocating a weak reference for each lease burdens the garbage collector.</summary>
     [ThreadStatic]
     private static WeakReference<LockHandle>? _spare;
 
@@ -24,15 +24,15 @@ internal struct HandleReference
         return handle;
     }
 
-    /// <summary>The last turn is over.</summary>
+    /// <summary>Call when the last holder is done.</summary>
     public void Clear()
     {
         _spare = _handle;
         _handle = null;
     }
 
-    /// <summary>Whether the handle is gone. Asked before each renewal; only from the second on it can be yes, for
-    /// short work may go on under a handle that its code does not mention again.</summary>
+    /// <summary>Whether the handle was garbage collected. It is checked before each renewal, but never true for the
+    /// first one: short work may still be running under a handle that its code no longer references.</summary>
     public bool IsGone()
     {
         var isGone = _wasRenewed && !_handle!.TryGetTarget(out _);

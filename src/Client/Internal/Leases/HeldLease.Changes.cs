@@ -1,15 +1,16 @@
 namespace LockActors.Client;
 
-/// <summary>What changes a lease: time, answers of the service, the end of a turn.</summary>
+/// <summary>The state transitions of a lease: on timers, on replies from the service, and at the end of a
+/// tenure.</summary>
 internal sealed partial class HeldLease
 {
-    /// <summary>Whether a turn goes on, as far as its client knows. Without the lease's lock, for this moment
-    /// only.</summary>
+    /// <summary>Whether a tenure is current, as far as the client knows. It takes no lock, so the result may be stale
+    /// at once.</summary>
     public bool IsHeldIn(int turn) => _state == State.Held && turn == _turn;
 
-    /// <summary>The code that has this turn waits for another lock: from now on the lease stands for it alone, and is
-    /// not handed over. Null when the turn is over, and for a wait at another service, which must not know its
-    /// id.</summary>
+    /// <summary>Pins the lease to its current holder, which is waiting for another lock: the lease then identifies that
+    /// holder in deadlock queries, and is not handed off. Returns null if the tenure has ended, or if the wait is at
+    /// another service, which must not learn the lease id.</summary>
     public HeldLock? Claim(int turn, DeadlockDetector watch)
     {
         lock (_gate)
@@ -24,7 +25,7 @@ internal sealed partial class HeldLease
         }
     }
 
-    /// <summary>Does what is due: renews in the background, or tells that the lock is lost.</summary>
+    /// <summary>Handles the lease's timer: starts a background renewal, or signals that the lock is lost.</summary>
     public void OnDue(TimeSpan due)
     {
         int turn;
@@ -56,7 +57,7 @@ internal sealed partial class HeldLease
             abandoned = isDue && !confirms && _state == State.Held && _handle.IsGone();
             if (abandoned)
             {
-                // The application may have kept the token alone.
+                // The application may still hold the LostToken without the handle.
                 SignalLost_NeedsLock();
             }
             else if (isDue && !wasIdle)
@@ -72,7 +73,7 @@ internal sealed partial class HeldLease
             WatchNext_NeedsLock();
         }
 
-        // Not under the lock: the beginning of a call runs here, and who looks at the handle meanwhile must not wait.
+        // Outside the lock: the calls start synchronously, and must not block threads that read the handle.
         if (wasIdle)
         {
             GiveBack();
@@ -90,7 +91,8 @@ internal sealed partial class HeldLease
         }
     }
 
-    /// <summary>Releases a turn whose grain activation has ended. Code that still uses the handle is told.</summary>
+    /// <summary>Releases a tenure whose grain activation has ended, and signals the loss to code that still uses the
+    /// handle.</summary>
     public void EndWithActivation(int turn, HolderName grain)
     {
         lock (_gate)
@@ -100,7 +102,7 @@ internal sealed partial class HeldLease
                 return;
             }
 
-            // Made now, so that code which first asks for it before the release gets one that fires.
+            // Create the token now, so that code that first reads it before the release gets one that fires.
             _ = _lost.Token(isOver: false);
             SignalLost_NeedsLock();
         }
@@ -110,7 +112,8 @@ internal sealed partial class HeldLease
         _runtime.Log.ReleasedWithActivation(Key, grain.Value);
     }
 
-    /// <summary>Before a renewal that may have had to wait is sent: whether it is still of use.</summary>
+    /// <summary>Call just before sending a renewal that may have been throttled. Returns false if it is no longer
+    /// needed.</summary>
     public bool TryBeginRenewal()
     {
         lock (_gate)
@@ -126,7 +129,7 @@ internal sealed partial class HeldLease
         }
     }
 
-    /// <summary>Takes the answer to a renewal or a confirmation.</summary>
+    /// <summary>Applies the reply to a renewal or a confirmation.</summary>
     public void Apply(in RenewReply reply)
     {
         ApplyTimes(reply);
@@ -168,7 +171,8 @@ internal sealed partial class HeldLease
         }
     }
 
-    /// <summary>Once for all attempts until one succeeds: they come ever sooner.</summary>
+    /// <summary>Logs only the first failure until a renewal succeeds, because retries become more and more
+    /// frequent.</summary>
     private void TellFailure_NeedsLock(in RenewReply reply, TimeSpan now)
     {
         if (!_renewalFailed)
@@ -185,9 +189,9 @@ internal sealed partial class HeldLease
         _watch.MoveTo(_state == State.Idle && _idleUntil < due ? _idleUntil : due, this, _runtime.Watch);
     }
 
-    /// <summary>Ends the last turn.</summary>
-    /// <returns>Whether the service must be told. A lock that was lost by this process's own clock may still stand
-    /// there, and after one that the store lost, the service grants nothing until its holder is done.</returns>
+    /// <summary>Ends the last tenure.</summary>
+    /// <returns>Whether a release must be sent. A lease that expired by this process's clock may still exist at the
+    /// service; and after the store loses a lease, the service grants nothing until its holder is done.</returns>
     private bool End_NeedsLock(TimeSpan now)
     {
         var wasLost = _state == State.Lost;
@@ -203,11 +207,11 @@ internal sealed partial class HeldLease
         return !wasLost || _reason is EndReason.Expired or EndReason.Lost or EndReason.None;
     }
 
-    /// <summary>Leaves the lease to its holder's <see cref="AcquireOptions.MinHold"/>. Its time to live covers that,
-    /// except where the grant is not confirmed yet, and in a scope, whose first hold chose the time to live.</summary>
+    /// <summary>Defers the release until <see cref="AcquireOptions.MinHold"/> has elapsed. The TTL already covers that
+    /// time, except for an unconfirmed grant, and in a re-entrancy scope, whose first hold chose the TTL.</summary>
     private async ValueTask<bool> ReleaseLateAsync(bool isHeld)
     {
-        // The service takes these two in either order, so they share the time of one round trip.
+        // The service accepts these two calls in either order, so they are sent concurrently.
         var extended = isHeld && (_schedule.NeedsConfirm || _hold is not null)
             ? MinHoldRelease.ExtendAsync(_runtime, _grant, Ttl)
             : Task.CompletedTask;
@@ -235,10 +239,10 @@ internal sealed partial class HeldLease
         ForgetKept();
         _schedule.MarkLost(now);
 
-        // The holder first: a log or a listener may fail.
+        // Signal the holder first, because a logger or a listener may throw.
         SignalLost_NeedsLock();
 
-        // The next local waiter asks the service by itself.
+        // The next local waiter sends its own request to the service.
         var queue = _queue;
         _queue = null;
         queue?.PassOn();

@@ -1,24 +1,25 @@
 namespace LockActors.Client;
 
-/// <summary>A lease that stays here when its last holder is done: the next caller takes it without a message, unless
-/// another client wanted it first.</summary>
+/// <summary>Lease caching: the lease stays in this client after its last holder is done, so that the next caller gets
+/// it without a round trip, unless another client has recalled it.</summary>
 internal sealed partial class HeldLease
 {
     private TimeSpan _idleUntil;
 
-    /// <summary>Of a lease that was idle, and is on its way back.</summary>
+    /// <summary>Completes when an idle lease has been released to the service.</summary>
     private TaskCompletionSource? _givenBack;
 
-    /// <summary>Whether it has a holder here, and a request to the service would recall it.</summary>
+    /// <summary>Whether the lease is cacheable and has a holder here, so that a request to the service would recall
+    /// it.</summary>
     public bool IsHeldAndKept => _state == State.Held && _grant.MayKeep;
 
     public bool IsIdle => _state == State.Idle;
 
     private bool IsAlive => _state is State.Held or State.Idle;
 
-    /// <summary>Begins another turn, if the lease is still surely held: the clock is asked under the lease's lock, for
-    /// this process may have stood still since anything was due.</summary>
-    /// <returns>Null when the service must be asked; then the lease is on its way back.</returns>
+    /// <summary>Starts a new tenure on an idle lease if it is still safely valid. The clock is read under the lease's
+    /// lock, because the process may have been paused past a deadline.</summary>
+    /// <returns>Null if the caller must ask the service; the lease is then being released.</returns>
     public ILockHandle? TryTakeAgain(AcquireOptions options)
     {
         lock (_gate)
@@ -37,9 +38,9 @@ internal sealed partial class HeldLease
         return null;
     }
 
-    /// <summary>The lease may be kept no longer: another client wants it, the service does not say that none does, or
-    /// this client ends.</summary>
-    /// <returns>Completes when a lease that was idle is given back.</returns>
+    /// <summary>Stops caching the lease: another client wants it, the service no longer allows caching, or this client
+    /// is closing.</summary>
+    /// <returns>Completes when an idle lease has been released.</returns>
     public ValueTask RecallAsync()
     {
         lock (_gate)
@@ -57,7 +58,7 @@ internal sealed partial class HeldLease
 
     private void GiveBack() => BackgroundWork.Watch(GiveBackAsync().AsTask(), _runtime.Log.BackgroundWorkFailed);
 
-    /// <summary>Gives the lease back if it is idle.</summary>
+    /// <summary>Releases the lease to the service if it is idle.</summary>
     private async ValueTask GiveBackAsync()
     {
         LocalQueue? queue;
@@ -77,15 +78,16 @@ internal sealed partial class HeldLease
 
         var release = LeaseRelease.SendAsync(_runtime, _grant, _hold);
 
-        // Only now, so that the next caller finds the lock free, or stands in line with the other waiters.
+        // Only after the release is sent, so that the next caller finds the lock free or queues behind the other
+        // waiters.
         queue?.EndIdle(this);
         await release.ConfigureAwait(false);
         ForgetKept();
         _givenBack.SetResult();
     }
 
-    /// <summary>Gives the lease to the next local waiter, or lets it stay for one that may come; then this turn is
-    /// over. False when it must go back to the service.</summary>
+    /// <summary>Ends the current tenure by handing the lease off to the next local waiter, or by caching it. Returns
+    /// false if the lease must be released to the service instead.</summary>
     private bool TryStay_NeedsLock(TimeSpan now)
     {
         if (_claimedBy is not null || _queue is null || !_stay.MayGoOn(_turn, now) || !_schedule.IsFreshAt(now))

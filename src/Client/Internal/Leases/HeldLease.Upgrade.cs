@@ -1,6 +1,6 @@
 namespace LockActors.Client;
 
-/// <summary>A reader that becomes the writer.</summary>
+/// <summary>Upgrading a read lock to a write lock.</summary>
 internal sealed partial class HeldLease
 {
     public async ValueTask<bool> TryUpgradeAsync(
@@ -36,7 +36,8 @@ internal sealed partial class HeldLease
                     throw new LockRejectedException(Key, reply.Violation!);
                 case LockOutcome.Rejected:
                 case LockOutcome.Ended when until > Now():
-                    // The lease is over, or its service has changed and does not know it yet. A renewal tells which.
+                    // Either the lease has ended, or a new service instance does not know it yet. A renewal shows
+                    // which.
                     await RenewAsync(turn, cancellationToken).ConfigureAwait(false);
                     isSure = true;
                     break;
@@ -51,7 +52,7 @@ internal sealed partial class HeldLease
         }
     }
 
-    /// <summary>Waits as one that holds the lock already.</summary>
+    /// <summary>Sends the upgrade request, with deadlock detection for a caller that already holds the lock.</summary>
     private ValueTask<AcquireReply> AskUpgradeAsync(
         TimeSpan wait, AcquireOptions how, AmbientLocks flow, CancellationToken cancellationToken) =>
         DeadlockDetector.AcquireAsync(

@@ -2,31 +2,31 @@ using System.Runtime.CompilerServices;
 
 namespace LockActors.Client;
 
-/// <summary>A lease of this client: renewed and watched over as one. Its holders take turns; the
-/// number of the turn is the epoch that keeps out holders whose turn is over.</summary>
-/// <remarks>Its state is Held, then Lost or Released, once and for all: an answer that comes later changes
-/// nothing. Between two turns it may be Idle.</remarks>
+/// <summary>A lease that this client holds, renews and monitors. Several local holders may use it in succession. Each
+/// has a numbered tenure, and a handle whose tenure has ended can no longer affect the lease.</summary>
+/// <remarks>The state goes from Held to Lost or Released, and a late reply never reverses that. Between two tenures it
+/// may be Idle.</remarks>
 internal sealed partial class HeldLease : IDeadlineOwner
 {
     private readonly Lock _gate = new();
     private readonly ClientRuntime _runtime;
     private readonly LockGrant _grant;
 
-    // Null outside a re-entrancy scope: the lease id proves the one hold there is, whatever id a server that was
-    // replaced meanwhile had given the request.
+    // Null outside a re-entrancy scope: there is only one hold, and the lease id identifies it even if a replacement
+    // server gave the request another id.
     private readonly RequestId? _hold;
     private readonly RenewalSchedule _schedule;
-    // A lease that is released before stays until then.
+    // The end of MinHold. An earlier release is deferred until then.
     private readonly TimeSpan _keepUntil;
     private readonly TimeSpan _ttl;
 
     private FencingToken _token;
 
-    // Null once no turn can follow.
+    // Null once no further tenure can follow.
     private LocalQueue? _queue;
     private LeaseReusePolicy _stay;
 
-    // Of the turn that goes on, or comes next.
+    // The state of the current tenure, or of the next one while the lease is idle.
     private int _turn;
     private AcquireOptions _options;
     private TimeSpan _since;
@@ -73,12 +73,12 @@ internal sealed partial class HeldLease : IDeadlineOwner
 
     public LeaseId Id => _grant.LeaseId;
 
-    /// <summary>What a renewal asks for.</summary>
+    /// <summary>The TTL that the next renewal requests.</summary>
     public TimeSpan Ttl
     {
         get
         {
-            // A lease that may be kept is short; a holder who stays gets what he asked for.
+            // A cacheable lease has a short TTL. It is extended to the full TTL only for a long-running holder.
             var now = Now();
             var isBrief = _state == State.Idle || now - _since < (now - _schedule.CountedFrom) / 2;
             var ttl = _stay.MayKeep && isBrief ? _grant.Ttl : _ttl;
@@ -112,7 +112,8 @@ internal sealed partial class HeldLease : IDeadlineOwner
                 return new CancellationToken(canceled: true);
             }
 
-            // A token that is asked for after the release is over at once: its holder would wait for ever.
+            // A token that is first read after the release is already cancelled; otherwise its reader could wait
+            // forever.
             var isOver = _state == State.Released || (_state == State.Lost && CancelsWhenLost);
             return _lost.Token(isOver);
         }
@@ -126,7 +127,7 @@ internal sealed partial class HeldLease : IDeadlineOwner
         }
     }
 
-    /// <summary>Begins to watch over the lease.</summary>
+    /// <summary>Starts monitoring the lease, and returns the first holder's handle.</summary>
     public ILockHandle Begin()
     {
         ILockHandle handle;
@@ -145,7 +146,7 @@ internal sealed partial class HeldLease : IDeadlineOwner
         return handle;
     }
 
-    /// <summary>Renews now, for a holder that asks for it.</summary>
+    /// <summary>Renews the lease now, at the holder's request.</summary>
     public async ValueTask RenewAsync(int turn, CancellationToken cancellationToken)
     {
         ThrowIfOver(turn);
@@ -164,11 +165,11 @@ internal sealed partial class HeldLease : IDeadlineOwner
         }
     }
 
-    /// <summary>Ends a turn: the lease goes to the next local waiter, or back to the service.</summary>
-    /// <param name="turn">The turn.</param>
-    /// <param name="cancellationToken">Ends waiting for the answer.</param>
-    /// <param name="unused">Whether no caller ever worked under the lock: then it is free at once.</param>
-    /// <param name="verifies">Whether the answer is worth a look into a store that other processes change.</param>
+    /// <summary>Ends a tenure: the lease is handed off to the next local waiter, cached, or released to the
+    /// service.</summary>
+    /// <param name="unused">Whether no work was done under the lock, so that MinHold does not apply.</param>
+    /// <param name="verifies">Whether to first check a shared store, where another process may have ended the
+    /// lease.</param>
     /// <returns>Whether the lock was still held.</returns>
     public ValueTask<bool> ReleaseAsync(
         int turn, CancellationToken cancellationToken, bool unused = false, bool verifies = false)
@@ -207,7 +208,8 @@ internal sealed partial class HeldLease : IDeadlineOwner
             : verifies && needsAnswer ? LeaseRelease.VerifyAndSendAsync(_runtime, _grant, _hold)
             : LeaseRelease.SendAsync(_runtime, _grant, _hold);
 
-        // Only now, so that the next local waiter finds the lock free, or stands in line with the other waiters.
+        // Only after the release is sent, so that the next local waiter finds the lock free or queues behind the other
+        // waiters.
         queue?.PassOn();
         if (!needsAnswer)
         {
@@ -219,8 +221,8 @@ internal sealed partial class HeldLease : IDeadlineOwner
         return cancellationToken.CanBeCanceled ? new(finished.AsTask().WaitAsync(cancellationToken)) : finished;
     }
 
-    /// <summary>Ends a turn, and waits until the lock is free, for <see cref="LockClientOptions.CleanupTimeout"/> at
-    /// most.</summary>
+    /// <summary>Ends a tenure, and waits for at most <see cref="LockClientOptions.CleanupTimeout"/> until the lock is
+    /// free.</summary>
     public ValueTask DisposeAsync(int turn, bool unused = false)
     {
         var release = ReleaseAsync(turn, CancellationToken.None, unused);

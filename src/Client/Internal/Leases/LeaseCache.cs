@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 
 namespace LockActors.Client;
 
-/// <summary>The leases that a client may keep. Hears which of them other clients want.</summary>
+/// <summary>Tracks the cacheable leases of a client, and dispatches recalls to them.</summary>
 internal sealed class LeaseCache : ILeaseCache
 {
     private const int Remembered = 64;
@@ -14,13 +14,14 @@ internal sealed class LeaseCache : ILeaseCache
     private readonly ILockService _service;
     private readonly Action<Exception> _onFailure;
 
-    // The last recalls: one may overtake the grant of its lease.
+    // The most recent recalls, because a recall can arrive before the grant of its lease.
     private readonly Lock _gate = new();
     private readonly LeaseId[] _recalled = new LeaseId[Remembered];
     private int _next;
     private volatile bool _isClosed;
 
-    /// <summary>A program that has released its locks may end without disposing anything.</summary>
+    /// <summary>Releases cached leases at process exit, because a program may exit without disposing its
+    /// client.</summary>
     static LeaseCache() => AppDomain.CurrentDomain.ProcessExit += static (_, _) => CloseAll(null);
 
     public LeaseCache(ILockService service, Action<Exception> onFailure)
@@ -30,13 +31,13 @@ internal sealed class LeaseCache : ILeaseCache
         Keepers.Add(this, null);
     }
 
-    /// <summary>How many leases this process keeps now without a holder.</summary>
+    /// <summary>The number of idle cached leases in this process.</summary>
     public static int CountIdle() =>
         Keepers.Sum(static keeper => keeper.Key._leases.Values.Count(static lease => lease.IsIdle));
 
-    /// <summary>Gives back what is idle while that is still possible, and blocks for a second at most. No keeper is
-    /// waited for twice.</summary>
-    /// <param name="service">The service that is about to end; null for all.</param>
+    /// <summary>Releases idle leases while that is still possible, blocking for at most a second. No cache is waited
+    /// for twice.</summary>
+    /// <param name="service">The service that is shutting down; null for all.</param>
     public static void CloseAll(ILockService? service)
     {
         var ending = Keepers.Select(static each => each.Key)
@@ -70,8 +71,8 @@ internal sealed class LeaseCache : ILeaseCache
         }
     }
 
-    /// <summary>Gives back what is idle, and keeps nothing any more.</summary>
-    /// <returns>Completes with the service's answers.</returns>
+    /// <summary>Releases idle leases and stops caching.</summary>
+    /// <returns>Completes when the service has replied.</returns>
     public Task CloseAsync()
     {
         _isClosed = true;

@@ -2,16 +2,15 @@ using System.Runtime.CompilerServices;
 
 namespace LockActors.Client;
 
-/// <summary>Gives a lease back to the service, again and again until an answer comes or the time for it is
-/// over.</summary>
+/// <summary>Releases a lease to the service, retrying until it gets a reply or times out.</summary>
 internal static class LeaseRelease
 {
-    /// <summary>How often a release is repeated at most after its caller has stopped waiting.</summary>
+    /// <summary>The maximum number of background retries after the caller has stopped waiting.</summary>
     private const int LateAttempts = 15;
 
     private static readonly TimeSpan ShortestLatePause = TimeSpan.FromSeconds(1);
 
-    /// <returns>Whether the lock was still held. What the service throws counts as no answer.</returns>
+    /// <returns>Whether the lock was still held. An exception from the service counts as no reply.</returns>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public static async ValueTask<bool> SendAsync(ClientRuntime runtime, LockGrant grant, RequestId? hold)
     {
@@ -20,7 +19,7 @@ internal static class LeaseRelease
         Task<ReleaseReply>? late = null;
         try
         {
-            // In process the answer is there at once.
+            // An in-process service completes synchronously.
             var first = AttemptAsync(runtime, grant, hold);
             if (first.IsCompleted)
             {
@@ -34,7 +33,7 @@ internal static class LeaseRelease
         }
         catch (TimeoutException) when (late is { IsCompleted: false })
         {
-            // It may be lost, with the server that it went to, or only slow.
+            // The call may be lost with its server, or merely slow.
         }
         catch (Exception error)
         {
@@ -47,8 +46,8 @@ internal static class LeaseRelease
             : await RetryAsync(runtime, grant, hold, late, begun).ConfigureAwait(false) || wasHeld;
     }
 
-    /// <summary>The same for a caller that reads the answer. It asks the store first, where another process may have
-    /// revoked the lease.</summary>
+    /// <summary>Releases a lease for a caller that needs an accurate result. It first checks the store, where another
+    /// process may have revoked the lease.</summary>
     public static async ValueTask<bool> VerifyAndSendAsync(ClientRuntime runtime, LockGrant grant, RequestId? hold)
     {
         if (runtime.Service is ISharesLeaseStore service)
@@ -90,7 +89,8 @@ internal static class LeaseRelease
         return wasHeld;
     }
 
-    /// <summary>The service may be back long before the lease expires, as after the crash of a silo.</summary>
+    /// <summary>Keeps retrying in the background, because the service may recover long before the lease expires, as
+    /// after a silo crash.</summary>
     private static async Task RepeatUntilExpiryAsync(
         ClientRuntime runtime, LockGrant grant, RequestId? hold, TimeSpan expiry)
     {
@@ -118,7 +118,7 @@ internal static class LeaseRelease
             }
             catch (Exception)
             {
-                // The warning about this release has been logged.
+                // A warning about this release has already been logged.
                 return new(ReleaseOutcome.Unavailable);
             }
         }

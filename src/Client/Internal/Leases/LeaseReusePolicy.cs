@@ -1,8 +1,9 @@
 namespace LockActors.Client;
 
-/// <summary>How many more turns a lease may stay in its client, and until when. Pure policy.</summary>
-/// <remarks>While other clients may wait, that is a few turns of callers who wait here. A lease that may be kept goes
-/// on until it is recalled, and then to the callers who waited here at that moment, for they were first.</remarks>
+/// <summary>Decides how often and until when a lease may be reused within its client. It is pure policy.</summary>
+/// <remarks>While other clients may be waiting, the lease is handed off to a few local waiters only. A cacheable lease
+/// is reused until it is recalled, and then serves the local waiters that were already queued, because they came
+/// first.</remarks>
 internal struct LeaseReusePolicy
 {
     private readonly int _mostHandoffs;
@@ -21,24 +22,22 @@ internal struct LeaseReusePolicy
         Until = now + (MayKeep ? CachedLease.Longest : _handoffTime);
     }
 
-    /// <summary>Whether the lease may stay here without a holder until it is recalled.</summary>
+    /// <summary>Whether the lease may be cached without a holder until it is recalled.</summary>
     public bool MayKeep { get; private set; }
 
-    /// <summary>Until then turns may follow.</summary>
+    /// <summary>No tenure may start after this time.</summary>
     public TimeSpan Until { get; private set; }
 
-    /// <summary>Whether another turn may follow this one.</summary>
+    /// <summary>Whether another tenure may follow this one.</summary>
     public readonly bool MayGoOn(int turn, TimeSpan now) => turn < _lastTurn && now < Until;
 
-    /// <summary>Until when the lease may stay without a holder; not after now where it may not. One that is kept and
-    /// was renewed for longer would keep others waiting for longer, if this process died.</summary>
+    /// <summary>Returns until when the lease may be idle; <c>now</c> if it may not. A lease that was renewed to a long
+    /// TTL is not cached, because it would block other clients for that long if this process crashed.</summary>
     public readonly TimeSpan IdleUntil(TimeSpan keepIdle, TimeSpan validUntil, TimeSpan now) =>
         MayKeep && validUntil - now <= CachedLease.Ttl ? Shorter(now + Shorter(keepIdle, _longestIdle), Until) : now;
 
-    /// <summary>Another client wants the lease.</summary>
-    /// <param name="turn">The turn that goes on.</param>
-    /// <param name="waiting">How many wait here already.</param>
-    /// <param name="now">The time.</param>
+    /// <summary>Ends caching because another client wants the lease.</summary>
+    /// <param name="waiting">The number of local waiters.</param>
     public void Recall(int turn, int waiting, TimeSpan now)
     {
         MayKeep = false;

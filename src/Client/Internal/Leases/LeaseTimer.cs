@@ -1,14 +1,14 @@
 namespace LockActors.Client;
 
-/// <summary>The moment at which a lease is looked at next, on the one timer of its client.</summary>
+/// <summary>A lease's next deadline on its client's shared timer.</summary>
 internal struct LeaseTimer
 {
     private TimeSpan _due;
 
-    /// <summary>No moment.</summary>
+    /// <summary>No deadline.</summary>
     public static LeaseTimer None => new() { _due = TimeSpan.MaxValue };
 
-    /// <summary>The moment has come. False when another one took its place.</summary>
+    /// <summary>Consumes a deadline that has been reached. Returns false if another deadline has replaced it.</summary>
     public bool TryReach(TimeSpan due)
     {
         if (_due != due)
@@ -20,7 +20,7 @@ internal struct LeaseTimer
         return true;
     }
 
-    /// <summary>Looks at the lease earlier, if it is earlier.</summary>
+    /// <summary>Moves the deadline, but only to an earlier time.</summary>
     public void MoveTo(TimeSpan due, HeldLease lease, DeadlineTimer<HeldLease> deadlines)
     {
         if (due < _due)

@@ -2,12 +2,12 @@ using System.Text.Json.Serialization;
 
 namespace LockActors.Client;
 
-/// <summary>One holder's turn on a lease. When the turn is over the handle can do nothing to the lease any
-/// more.</summary>
+/// <summary>The handle for one holder's tenure on a lease. After the tenure ends, the handle can no longer affect the
+/// lease.</summary>
 [JsonConverter(typeof(HandleJsonGuard))]
 internal sealed class LockHandle(HeldLease lease, int turn) : ILockHandle
 {
-    /// <summary>The lease, and which of its turns this is.</summary>
+    /// <summary>The lease, which later tenures may share.</summary>
     public HeldLease Lease => lease;
 
     public int Turn => turn;
@@ -37,14 +37,13 @@ internal sealed class LockHandle(HeldLease lease, int turn) : ILockHandle
     public ValueTask<bool> ReleaseAsync(CancellationToken cancellationToken = default) =>
         lease.ReleaseAsync(turn, cancellationToken, verifies: true);
 
-    /// <summary>Releases a lock that no caller worked under, whatever its
-    /// <see cref="AcquireOptions.MinHold"/>.</summary>
+    /// <summary>Releases a lock under which no work was done, ignoring <see cref="AcquireOptions.MinHold"/>.</summary>
     public static ValueTask GiveBackAsync(ILockHandle handle) =>
         handle is LockHandle own ? own.GiveBackAsync() : handle.DisposeAsync();
 
     public ValueTask DisposeAsync() => lease.DisposeAsync(turn);
 
-    /// <summary>The same, and waits for the answer.</summary>
+    /// <summary>Releases a lock under which no work was done, and returns whether it was still held.</summary>
     public ValueTask<bool> ReleaseUnusedAsync() => lease.ReleaseAsync(turn, CancellationToken.None, unused: true);
 
     private ValueTask GiveBackAsync() => lease.DisposeAsync(turn, unused: true);

@@ -1,18 +1,16 @@
 namespace LockActors.Client;
 
-/// <summary>Runs what applications registered with a <see cref="ILockHandle.LostToken"/>, away from the thread pool:
-/// callbacks that block there would keep the renewals of other locks from their threads.</summary>
+/// <summary>Runs the callbacks of a <see cref="ILockHandle.LostToken"/> on dedicated threads. On the thread pool,
+/// blocking callbacks could starve the renewals of other locks.</summary>
 internal static class LossCallbackDispatcher
 {
-    /// <summary>When more locks than that are lost at once, and their callbacks block, the rest takes threads of the
-    /// pool.</summary>
+    /// <summary>The maximum number of dedicated threads. Further callbacks run on the thread pool.</summary>
     private const int Most = 64;
 
     private static int _busy;
 
-    /// <summary>Cancels at once; callbacks run elsewhere.</summary>
-    /// <param name="source">What to cancel.</param>
-    /// <param name="onFailure">Told of a callback that threw.</param>
+    /// <summary>Cancels a token source immediately, and runs its callbacks on another thread.</summary>
+    /// <param name="onFailure">Called if a callback throws.</param>
     public static void Cancel(CancellationTokenSource source, Action<Exception> onFailure)
     {
         if (Interlocked.Increment(ref _busy) > Most)
@@ -33,7 +31,7 @@ internal static class LossCallbackDispatcher
         };
         thread.Start();
 
-        // It is cancelled when this returns, as a holder expects that looks at its token instead of listening.
+        // The token must be cancelled on return, for a holder that polls it instead of registering a callback.
         SpinWait.SpinUntil(() => source.IsCancellationRequested);
     }
 }

@@ -1,12 +1,12 @@
 namespace LockActors.Client;
 
-/// <summary>Tells a holder that its lock is lost. Made only for a holder that asks for it.</summary>
+/// <summary>The source of a holder's LostToken, allocated only if the holder reads the token.</summary>
 internal struct LostSignal
 {
     private CancellationTokenSource? _source;
 
-    /// <summary>The token.</summary>
-    /// <param name="isOver">Whether it has fired already if no holder asked for it before.</param>
+    /// <summary>Returns the token.</summary>
+    /// <param name="isOver">Whether to return a cancelled token if none was created before.</param>
     public CancellationToken Token(bool isOver)
     {
         if (_source is null && isOver)
@@ -17,8 +17,8 @@ internal struct LostSignal
         return (_source ??= new CancellationTokenSource()).Token;
     }
 
-    /// <summary>Fires the token. Its callbacks are the application's and run elsewhere.</summary>
-    /// <param name="onFailure">Told of a callback that threw.</param>
+    /// <summary>Cancels the token. The application's callbacks run on another thread.</summary>
+    /// <param name="onFailure">Called if a callback throws.</param>
     public readonly void Fire(Action<Exception> onFailure)
     {
         if (_source is { } source)

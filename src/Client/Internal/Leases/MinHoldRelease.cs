@@ -1,17 +1,17 @@
 namespace LockActors.Client;
 
-/// <summary>Keeps a lease that its holder has released, until <see cref="AcquireOptions.MinHold"/> is over.</summary>
+/// <summary>Defers the release of a lease until <see cref="AcquireOptions.MinHold"/> has elapsed.</summary>
 internal static class MinHoldRelease
 {
-    /// <summary>Gives the lease the time that it needs, should this process end.</summary>
+    /// <summary>Extends the lease so that it covers MinHold even if this process exits.</summary>
     public static Task ExtendAsync(ClientRuntime runtime, LockGrant grant, TimeSpan ttl) =>
         runtime.BestEffortRetry.RunAsync(
             async () => (await runtime.Service.RenewAsync(grant.Key, grant.LeaseId, ttl).ConfigureAwait(false))
                 .Outcome != RenewOutcome.Unavailable,
             error => runtime.Log.RenewalThrew(error, grant.Key));
 
-    /// <summary>Tells the service that the holder is done, so that the end of the lease is not reported as a loss. A
-    /// failure costs only that report, so it is no warning.</summary>
+    /// <summary>Notifies the service that the holder is done, so that the lease's expiry is not reported as a loss. A
+    /// failure only affects that report, so it is not logged as a warning.</summary>
     public static Task AnnounceAsync(ClientRuntime runtime, LockGrant grant, RequestId? hold) =>
         runtime.BestEffortRetry.RunAsync(
             async () =>
@@ -29,8 +29,8 @@ internal static class MinHoldRelease
             },
             error => runtime.Log.LetExpireFailed(error, grant.Key));
 
-    /// <summary>Releases the lease when the time has come. A client that is disposed of before leaves it to its end,
-    /// for no release may come too soon.</summary>
+    /// <summary>Releases the lease when MinHold has elapsed. If the client is disposed first, the lease is left to
+    /// expire, because it must not be released early.</summary>
     public static async Task SendAsync(ClientRuntime runtime, LockGrant grant, RequestId? hold, TimeSpan until)
     {
         var left = until - runtime.Time.Monotonic();

@@ -3,13 +3,13 @@ namespace LockActors.Client;
 /// <summary>Sends renewals and confirmations of single leases.</summary>
 internal static class LeaseRenewer
 {
-    /// <summary>Asks for a renewal.</summary>
+    /// <summary>Sends one renewal.</summary>
     public static ValueTask<RenewReply> RenewAsync(
         ClientRuntime runtime, HeldLease lease, CancellationToken cancellationToken) =>
         runtime.Service.RenewAsync(lease.Key, lease.Id, lease.Ttl, cancellationToken);
 
-    /// <summary>Renews or confirms in the background, when there is room for it. What the service throws counts as no
-    /// answer.</summary>
+    /// <summary>Renews or confirms a lease in the background, subject to the throttle. An exception from the service
+    /// counts as no reply.</summary>
     public static async Task RunAsync(ClientRuntime runtime, HeldLease lease, bool confirm)
     {
         RenewReply? reply;
@@ -36,7 +36,7 @@ internal static class LeaseRenewer
         lease.Apply(answer);
     }
 
-    /// <summary>Null when the lease was given up before there was room.</summary>
+    /// <summary>Returns null if the lease ended while the renewal was throttled.</summary>
     private static async Task<RenewReply?> SendAsync(ClientRuntime runtime, HeldLease lease, bool confirm)
     {
         if (!lease.TryBeginRenewal())

@@ -1,6 +1,6 @@
 namespace LockActors.Client;
 
-/// <summary>Renewals that fall due together travel together, as many in one request as the service takes.</summary>
+/// <summary>Batches renewals that are due at the same time, up to the service's maximum batch size.</summary>
 internal sealed class RenewalBatch(ClientRuntime runtime)
 {
     private readonly Lock _gate = new();
@@ -44,7 +44,7 @@ internal sealed class RenewalBatch(ClientRuntime runtime)
         {
             replies = await runtime.Throttle.RunAsync(() =>
             {
-                // A lease that was released while it waited must not be asked for.
+                // Skip the leases that were released while the batch was throttled.
                 leases = Array.FindAll(leases, static lease => lease.TryBeginRenewal());
                 return RenewManyAsync(leases);
             }).ConfigureAwait(false);

@@ -1,9 +1,9 @@
 namespace LockActors.Client;
 
-/// <summary>When to renew a lease and when its validity ends. Pure policy: it takes the time and starts
-/// nothing.</summary>
-/// <remarks>A lease is renewed each time a third of its time has passed; after a failure again, ever sooner, until
-/// its validity ends.</remarks>
+/// <summary>Decides when a lease is renewed and when its validity ends. It is pure policy: it is given the time, and
+/// starts no timers.</summary>
+/// <remarks>A lease is renewed after a third of its TTL. After a failure it is retried at shrinking intervals until its
+/// validity ends.</remarks>
 internal sealed class RenewalSchedule
 {
     private const int RenewAfterPart = 3;
@@ -25,7 +25,8 @@ internal sealed class RenewalSchedule
     {
         _auto = options.Renewal == Renewal.Auto;
 
-        // A first lease that lasts for long must not keep its holder from hearing of a loss.
+        // Renew at the normal rate even if MinHold made the first lease long, so that the holder learns of a loss in
+        // time.
         _longest = options.MinHold > options.Ttl ? options.Ttl : TimeSpan.MaxValue;
         _renewUntil = grant.CountedFrom.After(options.MaxHoldOrMaxValue);
         _countedFrom = grant.CountedFrom;
@@ -35,10 +36,10 @@ internal sealed class RenewalSchedule
         NextAttempt = NeedsConfirm ? grant.CountedFrom : RenewAt();
     }
 
-    /// <summary>The moment from which the validity counts: before the last call that gave it was sent.</summary>
+    /// <summary>The start of the validity: just before the last successful call was sent.</summary>
     public TimeSpan CountedFrom => _countedFrom;
 
-    /// <summary>The holder's validity ends here, and not a tick later.</summary>
+    /// <summary>The exact end of the holder's validity.</summary>
     public TimeSpan ValidUntil { get; private set; }
 
     /// <summary>Whether the next attempt confirms a pushed grant instead of renewing the lease.</summary>
@@ -47,28 +48,28 @@ internal sealed class RenewalSchedule
     /// <summary>When to renew next.</summary>
     public TimeSpan NextAttempt { get; private set; }
 
-    /// <summary>When something is to be done next: renew, or tell that it is lost.</summary>
+    /// <summary>The time of the next action: a renewal, or signalling the loss.</summary>
     public TimeSpan NextDue => NextAttempt < ValidUntil ? NextAttempt : ValidUntil;
 
     public bool IsValidAt(TimeSpan now) => now < ValidUntil;
 
-    /// <summary>Whether at least half of what the service gave is left, so that a new holder can begin with
-    /// it.</summary>
+    /// <summary>Whether at least half of the granted validity remains, so that a new holder may use the
+    /// lease.</summary>
     public bool IsFreshAt(TimeSpan now) => ValidUntil - now >= _validFor / 2;
 
     public bool IsAttemptDueAt(TimeSpan now) => NextAttempt <= now && IsValidAt(now);
 
-    /// <summary>An attempt is about to be made: none other before it is sent.</summary>
+    /// <summary>Records that an attempt is pending. No other attempt starts until it is sent.</summary>
     public void MarkAttempt()
     {
         _attempting = true;
         NextAttempt = TimeSpan.MaxValue;
     }
 
-    /// <summary>The attempt is sent. Without an answer it is made again, as after a failure.</summary>
+    /// <summary>Records that the attempt was sent. Without a reply it is retried, as after a failure.</summary>
     public void MarkSent(TimeSpan now) => NextAttempt = RetryAt(now);
 
-    /// <summary>Another holder takes over the lease, with its own bound on the hold.</summary>
+    /// <summary>Starts a new holder's tenure, with that holder's MaxHold.</summary>
     public void BeginTurn(AcquireOptions options, TimeSpan now)
     {
         _renewUntil = now.After(options.MaxHoldOrMaxValue);
@@ -78,8 +79,8 @@ internal sealed class RenewalSchedule
         }
     }
 
-    /// <summary>The service gave the lease more time. A late answer never shortens the validity, nor revives what
-    /// is over.</summary>
+    /// <summary>Records a successful renewal. A late reply never shortens the validity or revives an expired
+    /// lease.</summary>
     public void MarkRenewed(in RenewReply reply, TimeSpan now)
     {
         if (!IsValidAt(now))
@@ -99,14 +100,14 @@ internal sealed class RenewalSchedule
         }
     }
 
-    /// <summary>No answer came: the validity stays as it was, and there is less time to try again.</summary>
+    /// <summary>Records a failed attempt. The validity is unchanged, so less time remains for retries.</summary>
     public void MarkFailed(TimeSpan now)
     {
         _attempting = false;
         NextAttempt = RetryAt(now);
     }
 
-    /// <summary>Nothing is attempted any more; the lease runs out.</summary>
+    /// <summary>Stops all attempts, so that the lease expires.</summary>
     public void MarkClosed()
     {
         NextAttempt = TimeSpan.MaxValue;
@@ -114,7 +115,7 @@ internal sealed class RenewalSchedule
         NeedsConfirm = false;
     }
 
-    /// <summary>The lease is certainly over.</summary>
+    /// <summary>Records that the lease has definitely ended.</summary>
     public void MarkLost(TimeSpan now)
     {
         ValidUntil = now < ValidUntil ? now : ValidUntil;
@@ -123,7 +124,7 @@ internal sealed class RenewalSchedule
 
     private TimeSpan RenewAt()
     {
-        // On a grid, so that renewals that are due about the same time are due together.
+        // Round down to a grid, so that renewals that are due at about the same time can be batched.
         var span = _validFor < _longest ? _validFor : _longest;
         var window = span / WindowPart < LargestWindow ? span / WindowPart : LargestWindow;
         var at = _countedFrom + (span / RenewAfterPart);

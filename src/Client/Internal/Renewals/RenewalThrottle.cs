@@ -1,17 +1,16 @@
 namespace LockActors.Client;
 
-/// <summary>Bounds how many renewals are under way at once.</summary>
+/// <summary>Limits the number of renewals in flight.</summary>
 internal sealed class RenewalThrottle(int count, TimeProvider time)
 {
-    // Silence, of one silo for example, must not use up the slots that the other leases need: a thousand silent
-    // leases delay other ones by less than a second. An answer that is to come takes a few milliseconds.
+    // An unresponsive silo must not use up the slots that other leases need: with this limit, 1,000 unanswered renewals
+    // delay the rest by less than a second. A normal reply takes a few milliseconds.
     private static readonly TimeSpan LongestUse = TimeSpan.FromMilliseconds(50);
 
     private readonly SemaphoreSlim _free = new(count);
 
-    /// <summary>Makes a call when there is a slot for it. A call that takes long gives its slot back early; its answer
-    /// counts whenever it comes.</summary>
-    /// <param name="call">Begins the call.</param>
+    /// <summary>Makes a call when a slot is free. A slow call frees its slot early, but its reply is still
+    /// returned.</summary>
     public async Task<T> RunAsync<T>(Func<Task<T>> call)
     {
         await _free.WaitAsync().ConfigureAwait(false);

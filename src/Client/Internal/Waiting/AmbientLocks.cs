@@ -1,13 +1,13 @@
 namespace LockActors.Client;
 
-/// <summary>A lock that a flow of asynchronous code acquires, and behind it the ones that it acquired before. Code that
-/// holds a lock while it waits for another one keeps the first until the wait ends: that is what deadlocks are made
-/// of.</summary>
-/// <remarks>Code sees what its own method acquired before, and the methods that called it. What an asynchronous method
-/// notes is gone for its caller, so <c>Enter</c> is called by methods that are not asynchronous.</remarks>
+/// <summary>Tracks the locks that an async flow has acquired, for deadlock detection. Each node is one acquire, linked
+/// to the earlier ones. A flow that waits for a lock keeps holding its earlier locks, which is how deadlocks
+/// arise.</summary>
+/// <remarks>Code sees the locks acquired by its own method and by its callers. An AsyncLocal value set in an async
+/// method is not visible to its caller, so <c>Enter</c> must be called from non-async methods.</remarks>
 internal sealed class AmbientLocks
 {
-    /// <summary>How many of the earlier locks each acquire looks at, to leave out the released ones.</summary>
+    /// <summary>How many earlier nodes each acquire examines to prune released locks.</summary>
     private const int Tidied = 4;
 
     private static readonly AsyncLocal<AmbientLocks?> Newest = new();
@@ -16,17 +16,18 @@ internal sealed class AmbientLocks
     private LockKey _key;
     private AcquireOptions? _options;
 
-    // Not the handle itself: one that the application forgets must be found out.
+    // Stores the lease, not the handle, so that a handle that the application leaks can be garbage collected and
+    // detected.
     private HeldLease? _lease;
     private int _turn;
     private volatile bool _isEnded;
 
     private AmbientLocks(AmbientLocks? before) => _before = before;
 
-    /// <summary>What the calling code acquired or asked for last.</summary>
+    /// <summary>The calling flow's most recent acquire.</summary>
     public static AmbientLocks? Last => Newest.Value;
 
-    /// <summary>The deadlock that ended the acquire; null when none did.</summary>
+    /// <summary>The deadlock that aborted the acquire, if any.</summary>
     public IReadOnlyList<DeadlockLink>? Deadlock { get; set; }
 
     private bool IsHeld => _isEnded && _lease is { } lease && lease.IsHeldIn(_turn);
@@ -36,9 +37,8 @@ internal sealed class AmbientLocks
     /// <summary>Whether the lock was released, or not acquired.</summary>
     private bool IsOver => _isEnded && !IsHeld;
 
-    /// <summary>The calling code begins to acquire a lock. One that takes no part in deadlocks is not noted.</summary>
-    /// <param name="options">How it is acquired.</param>
-    /// <param name="key">The lock. Default: several.</param>
+    /// <summary>Records that the calling flow starts an acquire, unless deadlock detection is off for it.</summary>
+    /// <param name="key">The lock key; the default value for a set of locks.</param>
     public static AmbientLocks Enter(AcquireOptions options, LockKey key = default)
     {
         var flow = new AmbientLocks(Tidy(Newest.Value)) { _key = key, _options = options };
@@ -50,14 +50,14 @@ internal sealed class AmbientLocks
         return flow;
     }
 
-    /// <summary>The calling method holds a lock that another one acquired for it.</summary>
+    /// <summary>Records that the calling method holds a lock that another method acquired for it.</summary>
     public static void Note(ILockHandle handle)
     {
         Newest.Value = new AmbientLocks(Tidy(Newest.Value));
         Newest.Value.End(handle);
     }
 
-    /// <summary>The calling code begins to wait for more of a lock that it holds.</summary>
+    /// <summary>Creates the node for an upgrade of a lock that the calling flow holds.</summary>
     public static AmbientLocks Of(ILockHandle handle)
     {
         var held = new AmbientLocks(Newest.Value);
@@ -65,7 +65,7 @@ internal sealed class AmbientLocks
         return new AmbientLocks(held);
     }
 
-    /// <summary>The acquire has ended, with the lock or without it.</summary>
+    /// <summary>Records the end of the acquire, with a handle or without one.</summary>
     public void End(ILockHandle? handle)
     {
         if (handle is LockHandle own)
@@ -78,7 +78,7 @@ internal sealed class AmbientLocks
         _isEnded = true;
     }
 
-    /// <summary>The acquire of several locks has ended.</summary>
+    /// <summary>Records the end of an acquire of several locks.</summary>
     public void End(IReadOnlyList<ILockHandle> handles)
     {
         foreach (var handle in handles.Skip(1))
@@ -90,8 +90,8 @@ internal sealed class AmbientLocks
         End(handles.FirstOrDefault());
     }
 
-    /// <summary>The locks that the code holds now, of the last that it acquired before this one. They are not handed
-    /// over any more: their leases stand for this code alone.</summary>
+    /// <summary>Returns the most recent locks that the flow acquired before this one and still holds. Their leases are
+    /// pinned to this flow, and are no longer handed off.</summary>
     public List<HeldLock> Claim(DeadlockDetector watch)
     {
         var claimed = new List<HeldLock>();
@@ -106,8 +106,8 @@ internal sealed class AmbientLocks
         return claimed;
     }
 
-    /// <summary>What to tell code that waited to hold a lock alone which it holds already; null for other
-    /// code.</summary>
+    /// <summary>Returns advice for a flow that waited for an exclusive lock that it already holds; otherwise
+    /// null.</summary>
     public string? AdviceFor(LockKey key)
     {
         var one = Mode == LockMode.Exclusive ? _before : null;
@@ -126,8 +126,8 @@ internal sealed class AmbientLocks
         };
     }
 
-    /// <summary>Whether a wait may be part of a deadlock: the code holds other locks, or shares this
-    /// one.</summary>
+    /// <summary>Whether a wait could be part of a deadlock: the flow holds other locks, or holds this one in a shared
+    /// mode.</summary>
     public bool MayDeadlock(LockKey key, AcquireOptions options)
     {
         if (!options.DetectDeadlocks || options.WaitOrMaxValue <= DeadlockDetector.FirstLook)
@@ -144,7 +144,8 @@ internal sealed class AmbientLocks
         return one is not null;
     }
 
-    /// <summary>Leaves out what is released, for good: a loop must not make a chain of all that it ever held.</summary>
+    /// <summary>Unlinks released locks, so that a loop does not build a chain of every lock that it ever
+    /// held.</summary>
     private static AmbientLocks? Tidy(AmbientLocks? first)
     {
         while (first is { IsOver: true })

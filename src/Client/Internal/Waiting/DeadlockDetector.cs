@@ -1,18 +1,18 @@
 namespace LockActors.Client;
 
-/// <summary>Watches over a request whose caller holds other locks: asks now and then whether it is part of a deadlock,
-/// and gives it up if it is the one to do so.</summary>
+/// <summary>Monitors a waiting request whose caller holds other locks. It periodically queries for a deadlock, and
+/// cancels the request if it is the victim.</summary>
 internal sealed class DeadlockDetector : IDisposable
 {
-    /// <summary>A wait that is over sooner costs nothing: most are.</summary>
+    /// <summary>The delay before the first query. Most waits end sooner, and so cost nothing.</summary>
     public static readonly TimeSpan FirstLook = TimeSpan.FromMilliseconds(250);
 
-    // Who asked last finds a deadlock by its first looks. Later ones are for answers that got lost, for locks that
-    // moved to another silo, and for clocks that differ.
+    // The newest request finds a deadlock with its first queries. Later queries cover lost replies, migrated grains and
+    // clock skew.
     private static readonly TimeSpan UsualPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(10);
 
-    // Timers take less for no pause at all.
+    // Timers treat a shorter delay as zero.
     private static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(1);
 
     private readonly ClientRuntime _runtime;
@@ -34,16 +34,12 @@ internal sealed class DeadlockDetector : IDisposable
         _begun = runtime.Time.Monotonic();
     }
 
-    /// <summary>Where the lock is waited for.</summary>
+    /// <summary>The service at which the request waits.</summary>
     public ILockService Service => _runtime.Service;
 
-    /// <summary>Asks for a lock. A wait that is given up because of a deadlock has timed out.</summary>
-    /// <param name="runtime">What the client's leases share.</param>
-    /// <param name="key">The lock.</param>
-    /// <param name="request">What is asked for.</param>
-    /// <param name="options">How the caller wants to wait.</param>
-    /// <param name="flow">What the caller holds; is told of the deadlock.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <summary>Acquires a lock with deadlock detection. A wait that is aborted because of a deadlock returns "timed
+    /// out".</summary>
+    /// <param name="flow">The caller's held locks; receives the deadlock cycle.</param>
     public static ValueTask<AcquireReply> AcquireAsync(
         ClientRuntime runtime,
         LockKey key,
@@ -84,8 +80,8 @@ internal sealed class DeadlockDetector : IDisposable
 
     public void Dispose() => _over.Cancel();
 
-    /// <summary>A lock was released while the code that acquired it waited: other code does so, and the wait kept none
-    /// waiting. In such a program a deadlock must stand for longer.</summary>
+    /// <summary>Called if a held lock is released during this wait. Other code released it, so the wait was not
+    /// blocking it. In such a program a cycle must last longer before it counts as a deadlock.</summary>
     public void OnReleased()
     {
         var waited = _runtime.Time.Monotonic() - _begun;
@@ -101,7 +97,7 @@ internal sealed class DeadlockDetector : IDisposable
         var asked = _runtime.Time.GetUtcNow();
         var pause = FirstLook;
 
-        // A request may be in several cycles, of which each look finds one.
+        // A request may be in several cycles, and each query finds only one.
         var firstSeen = new Dictionary<string, TimeSpan>(StringComparer.Ordinal);
         while (await WaitAsync(pause, token).ConfigureAwait(false))
         {
@@ -163,14 +159,14 @@ internal sealed class DeadlockDetector : IDisposable
 
         try
         {
-            // One look may get lost.
+            // Long enough to survive one lost query.
             var memory = (pause * 2) + UsualPause;
             var query = new DeadlockQuery { Request = _request, AskedAt = asked, RememberFor = memory, Held = held };
             return await _runtime.Service.FindDeadlockAsync(_key, query, token).ConfigureAwait(false);
         }
         catch (Exception)
         {
-            // The next look may be answered.
+            // The next query may succeed.
             return [];
         }
     }

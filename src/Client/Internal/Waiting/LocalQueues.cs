@@ -1,7 +1,7 @@
 namespace LockActors.Client;
 
-/// <summary>The lines of one client, by key, time to live and holder's name: only who wants the same lease can take it
-/// over.</summary>
+/// <summary>The local wait queues of one client, by key, TTL and holder name. A lease is only handed off between
+/// callers that want an identical lease.</summary>
 internal sealed class LocalQueues
 {
     private const int ShelfCount = 16;
@@ -10,10 +10,8 @@ internal sealed class LocalQueues
 
     private volatile bool _isClosed;
 
-    /// <summary>Takes the turn when it is free, and the lease that is kept for it; joins the line otherwise, unless the
-    /// caller does not want to wait.</summary>
-    /// <param name="key">The lock.</param>
-    /// <param name="options">How to take it.</param>
+    /// <summary>If the queue has no active caller, this caller becomes active and gets any cached lease. Otherwise it
+    /// is enqueued, unless it does not want to wait.</summary>
     public LocalQueueEntry Enter(LockKey key, AcquireOptions options)
     {
         var shelf = _shelves[(uint)key.GetHashCode() % ShelfCount];
@@ -27,7 +25,7 @@ internal sealed class LocalQueues
         }
     }
 
-    /// <summary>No caller waits any more, nor begins to.</summary>
+    /// <summary>Fails all local waiters, and rejects new ones.</summary>
     public void Close()
     {
         _isClosed = true;
@@ -43,10 +41,10 @@ internal sealed class LocalQueues
         }
     }
 
-    /// <summary>What a lease must be to serve all who stand in one line.</summary>
+    /// <summary>The properties that all callers in one queue want their lease to have.</summary>
     internal readonly record struct WantedLease(LockKey Key, TimeSpan Ttl, HolderName Holder);
 
-    /// <summary>The lines of some keys, under one lock.</summary>
+    /// <summary>One shard of the queues, with its own lock.</summary>
     internal sealed class Shelf
     {
         public Lock Gate { get; } = new();
@@ -55,26 +53,25 @@ internal sealed class LocalQueues
     }
 }
 
-/// <summary>Where a caller stands that wants a lock.</summary>
-/// <param name="Queue">The line; null for a caller that does not want to wait, and found another with the
-/// turn.</param>
-/// <param name="Waiter">The place in the line; null for who has the turn.</param>
-/// <param name="Lease">The lease that the one with the turn has, or may take again.</param>
+/// <summary>The result of entering a local queue.</summary>
+/// <param name="Queue">The queue; null if another caller is active and this one does not want to wait.</param>
+/// <param name="Waiter">The caller's queue entry; null if it is the active caller.</param>
+/// <param name="Lease">The lease that the active caller holds or may reuse.</param>
 internal readonly record struct LocalQueueEntry(LocalQueue? Queue, LocalWaiter? Waiter = null, HeldLease? Lease = null);
 
-/// <summary>The line of one client before one key. Exactly one caller has the turn: it asks the service or
-/// holds the lease. All other callers wait in the order in which they came. Between two callers an idle lease may have
-/// the turn.</summary>
-/// <remarks>The line ends when no caller has the turn any more; a later caller begins another.</remarks>
+/// <summary>One client's local wait queue for one key. Exactly one caller is active: it requests the lock from the
+/// service or holds the lease. All other callers wait in FIFO order. Between two callers, an idle cached lease may take
+/// the active role.</summary>
+/// <remarks>The queue is removed when nothing is active; a later caller creates a new one.</remarks>
 internal sealed class LocalQueue(LocalQueues.Shelf shelf, LocalQueues.WantedLease lease)
 {
     private LinkedList<LocalWaiter>? _waiting;
 
-    // The lease that may stay here from caller to caller, and whether it has no holder.
+    // The cacheable lease, and whether it currently has no holder.
     private HeldLease? _lease;
     private bool _isIdle;
 
-    /// <summary>How many wait.</summary>
+    /// <summary>The number of local waiters.</summary>
     public int Count
     {
         get
@@ -86,7 +83,7 @@ internal sealed class LocalQueue(LocalQueues.Shelf shelf, LocalQueues.WantedLeas
         }
     }
 
-    /// <summary>Takes the turn with the lease that is idle, or joins the line.</summary>
+    /// <summary>Makes the caller active with the idle lease, or enqueues it.</summary>
     public LocalQueueEntry Enter_NeedsLock(AcquireOptions options)
     {
         if (_isIdle)
@@ -105,7 +102,7 @@ internal sealed class LocalQueue(LocalQueues.Shelf shelf, LocalQueues.WantedLeas
         return new LocalQueueEntry(this, waiter);
     }
 
-    /// <summary>The caller that has the turn holds a lease that may stay here.</summary>
+    /// <summary>Records that the active caller holds a cacheable lease.</summary>
     public void Hold(HeldLease lease)
     {
         lock (shelf.Gate)
@@ -114,9 +111,9 @@ internal sealed class LocalQueue(LocalQueues.Shelf shelf, LocalQueues.WantedLeas
         }
     }
 
-    /// <summary>Takes the first waiter out, to give the lease to it. Without waiters, the caller that has the turn
-    /// keeps it, or leaves it to the lease.</summary>
-    /// <param name="mayStay">Whether the lease stays here without a holder.</param>
+    /// <summary>Dequeues the first waiter for a hand-off. Without waiters, the active caller stays active or the lease
+    /// becomes idle.</summary>
+    /// <param name="mayStay">Whether the lease may be cached without a holder.</param>
     public LocalWaiter? TakeNext(bool mayStay)
     {
         lock (shelf.Gate)
@@ -127,7 +124,8 @@ internal sealed class LocalQueue(LocalQueues.Shelf shelf, LocalQueues.WantedLeas
         }
     }
 
-    /// <summary>A lease that had the turn went back. A caller that has taken the turn since asks the service.</summary>
+    /// <summary>Removes the queue after its idle lease was released. A caller that has become active since then asks
+    /// the service instead.</summary>
     public void EndIdle(HeldLease lease)
     {
         lock (shelf.Gate)
@@ -139,7 +137,8 @@ internal sealed class LocalQueue(LocalQueues.Shelf shelf, LocalQueues.WantedLeas
         }
     }
 
-    /// <summary>Gives up the turn: the first waiter asks the service, or the line ends.</summary>
+    /// <summary>Ends the active caller's role: the first waiter becomes active and asks the service, or the queue is
+    /// removed.</summary>
     public void PassOn()
     {
         LocalWaiter? next;
@@ -156,7 +155,7 @@ internal sealed class LocalQueue(LocalQueues.Shelf shelf, LocalQueues.WantedLeas
         next?.LetAsk();
     }
 
-    /// <summary>Leaves the line. False when the turn has come already.</summary>
+    /// <summary>Removes a waiter. Returns false if it has already been dequeued.</summary>
     public bool TryLeave(LocalWaiter waiter)
     {
         lock (shelf.Gate)
@@ -171,7 +170,7 @@ internal sealed class LocalQueue(LocalQueues.Shelf shelf, LocalQueues.WantedLeas
         }
     }
 
-    /// <summary>Ends the waiting of all in the line. Who has the turn keeps it.</summary>
+    /// <summary>Fails all waiters. The active caller is not affected.</summary>
     public void SendAway_NeedsLock()
     {
         while (Take_NeedsLock() is { } waiter)

@@ -1,6 +1,7 @@
 namespace LockActors.Client;
 
-/// <summary>One who waits in this process for a key that another of this process holds or asks for.</summary>
+/// <summary>A caller that waits in a local queue while another caller in this process holds or requests the same
+/// key.</summary>
 internal sealed class LocalWaiter
 {
     private readonly TaskCompletionSource<ILockHandle?> _turn = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -13,10 +14,11 @@ internal sealed class LocalWaiter
 
     public AcquireOptions Options { get; }
 
-    /// <summary>The place in the line; in no list once the turn has come or was given up.</summary>
+    /// <summary>The waiter's node in the queue; unlinked once it is dequeued or gives up.</summary>
     public LinkedListNode<LocalWaiter> Node { get; }
 
-    /// <summary>Ends with a handle, or with null when it is this waiter's turn to ask the service.</summary>
+    /// <summary>Completes with a handle on a hand-off, or with null when this waiter must ask the service
+    /// itself.</summary>
     public Task<ILockHandle?> Task => _turn.Task;
 
     public void Grant(ILockHandle handle) => _turn.SetResult(handle);

@@ -12,7 +12,7 @@ internal sealed class ColocatedPlacementDirector(DirectoryRing ring, IClusterMem
     {
         var compatible = context.GetCompatibleSilos(target);
 
-        // A migration names its target by a hint.
+        // A migration specifies its target with a placement hint.
         var silo = IPlacementDirector.GetPlacementHint(target.RequestContextData, compatible)
             ?? ring.OwnerOf(membership.CurrentSnapshot, target.GrainIdentity);
         return Task.FromResult(silo is not null && compatible.Contains(silo)

@@ -13,7 +13,7 @@ internal sealed class DirectoryAgreement(
 {
     private const string ColocatedPrefix = "Colocated_";
 
-    /// <summary>The runtime has the membership table, and has not yet written that this silo joins.</summary>
+    /// <summary>At this stage the membership table is available, but this silo has not yet announced itself.</summary>
     private const int BeforeJoining = ServiceLifecycleStage.RuntimeGrainServices + 1;
 
     public static string NewColocatedName() => ColocatedPrefix + Guid.NewGuid().ToString("N")[..5];

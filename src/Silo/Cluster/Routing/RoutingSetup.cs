@@ -27,8 +27,8 @@ internal static class RoutingSetup
         {
             silo.AddDistributedGrainDirectory();
 
-            // By default the keys of a silo that crashed are held back for 30 s, in case it still runs. Here two
-            // activations do no harm, so no client waits for it.
+            // By default a crashed silo's directory range is blocked for 30 s, in case it is still running. Duplicate
+            // lock activations are harmless, so clients need not wait for that.
             silo.Configure<GrainDirectoryOptions>(static directory => directory.RangeLeaseDuration = TimeSpan.Zero);
         }
 
