@@ -97,17 +97,32 @@ public sealed partial record LockLimits
         var limit = request.Limit;
         var permits = request.Permits;
         var hasPermits = mode == LockMode.Semaphore;
-        return !hasPermits && mode is not (LockMode.Exclusive or LockMode.Shared or LockMode.Upgradeable)
-            ? new("mode", $"mode {(int)mode} is unknown; the modes are: {WireNames.Modes}.")
-            : !hasPermits && (limit != 0 || permits != 1)
-                ? new(limit != 0 ? "limit" : "permits", "limit and permits are for mode semaphore.")
-            : hasPermits && limit is < 1 or > MostPermits
-                ? new("limit", $"limit is {limit}; it must be 1 to {MostPermits}.")
-            : !request.Raises.IsNone && mode != LockMode.Upgradeable
-                ? new("raises", "raises is for mode upgradeable.")
-            : permits < 1 || permits > Math.Min(hasPermits ? limit : 1, MostAtOnce)
-                ? new("permits", $"permits is {permits}; it must be 1 to limit ({limit}), and at most {MostAtOnce}.")
-            : null;
+        if (!hasPermits && mode is not (LockMode.Exclusive or LockMode.Shared or LockMode.Upgradeable))
+        {
+            return new("mode", $"mode {(int)mode} is unknown; the modes are: {WireNames.Modes}.");
+        }
+
+        if (!hasPermits && (limit != 0 || permits != 1))
+        {
+            return new(limit != 0 ? "limit" : "permits", "limit and permits are for mode semaphore.");
+        }
+
+        if (hasPermits && limit is < 1 or > MostPermits)
+        {
+            return new("limit", $"limit is {limit}; it must be 1 to {MostPermits}.");
+        }
+
+        if (!request.Raises.IsNone && mode != LockMode.Upgradeable)
+        {
+            return new("raises", "raises is for mode upgradeable.");
+        }
+
+        if (permits < 1 || permits > Math.Min(hasPermits ? limit : 1, MostAtOnce))
+        {
+            return new("permits", $"permits is {permits}; it must be 1 to limit ({limit}), and at most {MostAtOnce}.");
+        }
+
+        return null;
     }
 
     /// <summary>Validates a TTL. Returns the violated limit, or null if the TTL is valid.</summary>

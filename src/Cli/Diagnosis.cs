@@ -31,11 +31,20 @@ internal static class Diagnosis
 
     /// <summary>Classifies a server by its liveness response. Returns null for a lock server, or if it is
     /// unknown.</summary>
-    public static async ValueTask<string?> FindAsync(string server, HttpAnswer live, TimeProvider time) =>
-        live.Status == Ok && live.Read(WireJson.Default.HealthAnswer) is not null
-            ? null
-            : await FindHttpsAsync(server, new(live.Status, live.Explain()), time).ConfigureAwait(false)
-                ?? (live.Status == 0 ? null : $"not a lock server: {live.Explain()}");
+    public static async ValueTask<string?> FindAsync(string server, HttpAnswer live, TimeProvider time)
+    {
+        if (live.Status == Ok && live.Read(WireJson.Default.HealthAnswer) is not null)
+        {
+            return null;
+        }
+
+        if (await FindHttpsAsync(server, new(live.Status, live.Explain()), time).ConfigureAwait(false) is { } hint)
+        {
+            return hint;
+        }
+
+        return live.Status == 0 ? null : $"not a lock server: {live.Explain()}";
+    }
 
     /// <summary>Returns a hint if a server that was given as <c>http://</c> uses HTTPS; otherwise null.</summary>
     public static async ValueTask<string?> FindHttpsAsync(string server, HttpFailure failure, TimeProvider time)

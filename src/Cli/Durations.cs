@@ -31,11 +31,15 @@ internal static class Durations
             NumberStyles.AllowDecimalPoint,
             CultureInfo.InvariantCulture,
             out var number);
+        if (!isNumber)
+        {
+            duration = default;
+            return false;
+        }
+
         var ticks = Math.Round(number * length.Ticks);
-        duration = !isNumber ? default
-            : ticks >= TimeSpan.MaxValue.Ticks ? TimeSpan.MaxValue
-            : new TimeSpan((long)ticks);
-        return isNumber;
+        duration = ticks >= TimeSpan.MaxValue.Ticks ? TimeSpan.MaxValue : new TimeSpan((long)ticks);
+        return true;
     }
 
     /// <summary>Formats a duration for display, in its two largest units.</summary>

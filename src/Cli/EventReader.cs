@@ -79,8 +79,12 @@ internal sealed class EventReader : IDisposable
 
     private static string Describe(LockEvent found)
     {
-        var time = found.WaitedFor is { } waited ? $" after waiting {Durations.Show(waited)}"
-            : found.HeldFor is { } held ? $" after {Durations.Show(held)}" : "";
+        var time = found switch
+        {
+            { WaitedFor: { } waited } => $" after waiting {Durations.Show(waited)}",
+            { HeldFor: { } held } => $" after {Durations.Show(held)}",
+            _ => "",
+        };
         var mode = found.Mode is null ? "" : $" mode {DisplayText.Line(found.Mode)}";
         var token = found.Token == 0 ? "" : $" token {found.Token}";
         var by = found.By is null ? "" : $" by {DisplayText.Name(found.By)}";

@@ -111,9 +111,13 @@ internal sealed class Session
     public string NameOf(string? option)
     {
         var named = option ?? (Variable(ServerVariable) is { Length: > 0 } text ? text : DefaultServer);
-        return Opened = option is null && Check(named) is { } error
-            ? throw new UsageException($"{ServerVariable}: {error}")
-            : named;
+        if (option is null && Check(named) is { } error)
+        {
+            throw new UsageException($"{ServerVariable}: {error}");
+        }
+
+        Opened = named;
+        return named;
     }
 
     /// <summary>Returns why a server address is invalid, or null.</summary>

@@ -30,14 +30,15 @@ internal static class Suggestions
         // After a misspelled command, do not report errors for the following words.
         var verb = parsed.UnmatchedTokens.FirstOrDefault(static word => !word.StartsWith('-'));
         var words = command is RootCommand ? "lockctl" : $"lockctl {command.Name}";
-        var meant = verb is null ? null : Nearest(verb, names);
-        return verb is null && parsed.UnmatchedTokens.Count > 0
+        if (verb is not null)
+        {
+            var hint = Nearest(verb, names) is { } meant ? $"; did you mean '{meant}'?" : "";
+            return [$"'{verb}' is not a command of {words}{hint}"];
+        }
+
+        return parsed.UnmatchedTokens.Count > 0
             ? parsed.Errors.Skip(1).Select(error => AddTo(error.Message, parsed))
-            : [
-                verb is null ? $"{words} needs a command: {string.Join(", ", names)}"
-                : meant is null ? $"'{verb}' is not a command of {words}"
-                : $"'{verb}' is not a command of {words}; did you mean '{meant}'?",
-            ];
+            : [$"{words} needs a command: {string.Join(", ", names)}"];
     }
 
     /// <summary>The name that is nearest to a misspelt one, or null when none is near.</summary>

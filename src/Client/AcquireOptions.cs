@@ -166,22 +166,35 @@ public sealed partial record AcquireOptions
     private LossPolicy? GivenLossPolicy { get; init; }
 
     /// <summary>Validates the options, independently of the service's limits. Returns null if they are valid.</summary>
-    internal LimitViolation? FindViolation() =>
-        MaxHoldOrMaxValue <= TimeSpan.Zero
-            ? new(
+    internal LimitViolation? FindViolation()
+    {
+        if (MaxHoldOrMaxValue <= TimeSpan.Zero)
+        {
+            return new(
                 "maxHold",
                 $"{nameof(MaxHold)} is {OptionRanges.Show(MaxHoldOrMaxValue)}; it must be more than zero, or "
-                + "Timeout.InfiniteTimeSpan.")
-        : OptionRanges.ProblemOf(MinHold, TimeSpan.Zero, LockLimits.HighestTtl, nameof(MinHold)) is { } problem
-            ? new("minHold", problem)
-        : OptionRanges.ProblemOf(KeepIdle, TimeSpan.Zero, CachedLease.Longest, nameof(KeepIdle)) is { } tooLong
-            ? new("keepIdle", tooLong)
-        : Wait < TimeSpan.Zero && Wait != Timeout.InfiniteTimeSpan
-            ? new(
+                + "Timeout.InfiniteTimeSpan.");
+        }
+
+        if (OptionRanges.ProblemOf(MinHold, TimeSpan.Zero, LockLimits.HighestTtl, nameof(MinHold)) is { } problem)
+        {
+            return new("minHold", problem);
+        }
+
+        if (OptionRanges.ProblemOf(KeepIdle, TimeSpan.Zero, CachedLease.Longest, nameof(KeepIdle)) is { } tooLong)
+        {
+            return new("keepIdle", tooLong);
+        }
+
+        if (Wait < TimeSpan.Zero && Wait != Timeout.InfiniteTimeSpan)
+        {
+            return new(
                 "waitMs",
-                $"{nameof(Wait)} is {OptionRanges.Show(Wait)}; it must be 0 or more, or Timeout.InfiniteTimeSpan.")
-        : Limit == 0 && GivenPermits is null or 1 ? null
-        : FindViolationOfSemaphore();
+                $"{nameof(Wait)} is {OptionRanges.Show(Wait)}; it must be 0 or more, or Timeout.InfiniteTimeSpan.");
+        }
+
+        return Limit == 0 && GivenPermits is null or 1 ? null : FindViolationOfSemaphore();
+    }
 
     /// <summary>Rephrases a violation from the service's API in terms of these options.</summary>
     internal LimitViolation Explain(LockKey key, LimitViolation violation) => violation.Field switch
@@ -197,16 +210,22 @@ public sealed partial record AcquireOptions
     {
         if (Mode != LockMode.Semaphore)
         {
-            return Limit != 0 ? new("limit", $"{nameof(Limit)} is for a semaphore, but {nameof(Mode)} is {Mode}.")
-                : Permits != 1 ? new("permits", $"{nameof(Permits)} is for a semaphore; set {nameof(Limit)} too.")
-                : null;
+            return this switch
+            {
+                { Limit: not 0 } => new("limit", $"{nameof(Limit)} is for a semaphore, but {nameof(Mode)} is {Mode}."),
+                { Permits: not 1 } => new("permits", $"{nameof(Permits)} is for a semaphore; set {nameof(Limit)} too."),
+                _ => null,
+            };
         }
 
-        return OptionRanges.ProblemOf(Limit, 1, LockLimits.MostPermits, nameof(Limit)) is { } ofLimit
-            ? new("limit", ofLimit)
-            : OptionRanges.ProblemOf(Permits, 1, Math.Min(Limit, LockLimits.MostAtOnce), nameof(Permits))
-                is { } ofPermits
-                ? new("permits", ofPermits)
+        if (OptionRanges.ProblemOf(Limit, 1, LockLimits.MostPermits, nameof(Limit)) is { } limitProblem)
+        {
+            return new("limit", limitProblem);
+        }
+
+        var maxPermits = Math.Min(Limit, LockLimits.MostAtOnce);
+        return OptionRanges.ProblemOf(Permits, 1, maxPermits, nameof(Permits)) is { } permitsProblem
+            ? new("permits", permitsProblem)
             : null;
     }
 

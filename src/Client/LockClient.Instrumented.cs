@@ -11,10 +11,13 @@ public sealed partial class LockClient
         try
         {
             var handle = await AcquireCoreAsync(key, options, begun, flow, cancellationToken).ConfigureAwait(false);
-            outcome = handle is not null ? "granted"
-                : flow.Deadlock is not null ? "deadlock"
-                : options.Wait <= TimeSpan.Zero ? "busy"
-                : "timedOut";
+            outcome = handle switch
+            {
+                not null => "granted",
+                _ when flow.Deadlock is not null => "deadlock",
+                _ when options.Wait <= TimeSpan.Zero => "busy",
+                _ => "timedOut",
+            };
             activity?.SetTag("lock.token", handle?.Token.Value);
             return handle;
         }

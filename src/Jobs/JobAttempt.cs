@@ -129,9 +129,17 @@ internal sealed class JobAttempt(
         try
         {
             // Check the time after the grant: the process may have been paused until another instance's claim expired.
-            return IsLate ? new(isResumed ? JobOutcome.Interrupted : JobOutcome.Missed)
-                : await IsOvertakenAsync().ConfigureAwait(false) ? Overtaken
-                : await TryRunAsync(open, claim).ConfigureAwait(false);
+            if (IsLate)
+            {
+                return new(isResumed ? JobOutcome.Interrupted : JobOutcome.Missed);
+            }
+
+            if (await IsOvertakenAsync().ConfigureAwait(false))
+            {
+                return Overtaken;
+            }
+
+            return await TryRunAsync(open, claim).ConfigureAwait(false);
         }
         finally
         {

@@ -52,7 +52,8 @@ internal sealed class JobClock(JobSchedule schedule, DateTimeOffset start, TimeP
             if (Next <= now)
             {
                 var due = Take(Next, now);
-                onPlanned(Next = schedule.After(now));
+                Next = schedule.After(now);
+                onPlanned(Next);
                 return due;
             }
 

@@ -44,10 +44,13 @@ internal sealed class JobRunner(
             log.JobThrew(error!, job.Name, run.DueAt);
         }
 
-        var outcome = lost.IsCancellationRequested ? JobOutcome.Lost
-            : hasFailed ? JobOutcome.Failed
-            : error is null ? JobOutcome.Succeeded
-            : JobOutcome.Cancelled;
+        var outcome = error switch
+        {
+            _ when lost.IsCancellationRequested => JobOutcome.Lost,
+            null => JobOutcome.Succeeded,
+            _ when hasFailed => JobOutcome.Failed,
+            _ => JobOutcome.Cancelled,
+        };
         var duration = time.GetElapsedTime(begun);
         log.JobEnded(job.Name, run.DueAt, outcome, duration);
         return new(outcome) { Run = (begunAt, duration), WasCancelled = wasCancelled, Error = error };

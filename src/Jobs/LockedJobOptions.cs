@@ -24,11 +24,19 @@ public sealed record LockedJobOptions
     public string TimeZoneId
     {
         get => TimeZone.Id;
-        init => TimeZone = value == TimeZone.Id ? TimeZone
-            : TimeZoneInfo.TryFindSystemTimeZoneById(value, out var zone) ? zone
-            : throw new ArgumentException(
-                $"TimeZone is '{DisplayText.Name(value)}', which this system does not know. Use an "
-                + "id like Europe/Berlin.");
+        init
+        {
+            if (value == TimeZone.Id)
+            {
+                return;
+            }
+
+            TimeZone = TimeZoneInfo.TryFindSystemTimeZoneById(value, out var zone)
+                ? zone
+                : throw new ArgumentException(
+                    $"TimeZone is '{DisplayText.Name(value)}', which this system does not know. Use an "
+                    + "id like Europe/Berlin.");
+        }
     }
 
     /// <summary>How late a run may start, for example after an outage or a restart. An occurrence that is later than

@@ -18,9 +18,16 @@ internal sealed class MissedOccurrenceObserver(Occurrence occurrence, JobLocks l
         }
 
         var hasBegun = sightings > 1 || await locks.IsMarkedAsync(occurrence.OpenKey).ConfigureAwait(false);
-        return !hasBegun ? null
-            : await locks.IsMarkedAsync(occurrence.DoneKey).ConfigureAwait(false) ? JobOutcome.Elsewhere
-            : await locks.IsMarkedAsync(occurrence.TurnKey).ConfigureAwait(false) ? null
-            : JobOutcome.Interrupted;
+        if (!hasBegun)
+        {
+            return null;
+        }
+
+        if (await locks.IsMarkedAsync(occurrence.DoneKey).ConfigureAwait(false))
+        {
+            return JobOutcome.Elsewhere;
+        }
+
+        return await locks.IsMarkedAsync(occurrence.TurnKey).ConfigureAwait(false) ? null : JobOutcome.Interrupted;
     }
 }

@@ -67,9 +67,19 @@ public class LockTimeoutException : LockException
         }
     }
 
-    private static string Says(HolderSnapshot? holder, TimeSpan? outside) =>
-        holder is not null ? $": '{holder.Name}' holds it, for {holder.HeldFor.TotalSeconds:0.#} s so far"
-        : outside is not { } left ? ""
-        : ": a Redis client outside this service holds it"
+    private static string Says(HolderSnapshot? holder, TimeSpan? outside)
+    {
+        if (holder is not null)
+        {
+            return $": '{holder.Name}' holds it, for {holder.HeldFor.TotalSeconds:0.#} s so far";
+        }
+
+        if (outside is not { } left)
+        {
+            return "";
+        }
+
+        return ": a Redis client outside this service holds it"
             + (left == TimeSpan.MaxValue ? ", without an expiry" : $", for another {left.TotalSeconds:0.#} s");
+    }
 }

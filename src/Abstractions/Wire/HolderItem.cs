@@ -92,7 +92,12 @@ public sealed record HolderItem
     /// last renewal.</summary>
     private static TimeSpan SinceRenewal(HolderSnapshot holder)
     {
-        var gone = Drift.GrantorDeadline(TimeSpan.Zero, holder.Ttl) - holder.ExpiresIn;
-        return gone < TimeSpan.Zero ? TimeSpan.Zero : gone < holder.HeldFor ? gone : holder.HeldFor;
+        var elapsed = Drift.GrantorDeadline(TimeSpan.Zero, holder.Ttl) - holder.ExpiresIn;
+        if (elapsed < TimeSpan.Zero)
+        {
+            return TimeSpan.Zero;
+        }
+
+        return elapsed < holder.HeldFor ? elapsed : holder.HeldFor;
     }
 }

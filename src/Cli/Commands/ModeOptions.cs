@@ -32,9 +32,12 @@ internal sealed class ModeOptions
     public (LockMode Mode, int Limit, int Permits) Read(ParseResult parsed)
     {
         var limit = parsed.GetValue(_limit);
-        var mode = limit > 0 ? LockMode.Semaphore
-            : parsed.GetValue(_shared) ? LockMode.Shared
-            : LockMode.Exclusive;
+        var mode = limit switch
+        {
+            > 0 => LockMode.Semaphore,
+            _ when parsed.GetValue(_shared) => LockMode.Shared,
+            _ => LockMode.Exclusive,
+        };
         return (mode, limit, Math.Max(1, parsed.GetValue(_permits)));
     }
 

@@ -28,11 +28,13 @@ internal static class Executable
     }
 
     /// <summary>Explains an exit code of <see cref="TryFind"/>, with a hint for fixing it.</summary>
-    public static string Explain(string name, int code) =>
-        code == ExitCodes.CannotExecute ? $"permission denied: it is not executable; chmod +x {name} makes it so"
-        : !name.Contains('/', StringComparison.Ordinal) && File.Exists(name)
-            ? $"command not found on PATH; ./{name} is the file in this folder"
-        : "command not found";
+    public static string Explain(string name, int code) => code switch
+    {
+        ExitCodes.CannotExecute => $"permission denied: it is not executable; chmod +x {name} makes it so",
+        _ when !name.Contains('/', StringComparison.Ordinal) && File.Exists(name) =>
+            $"command not found on PATH; ./{name} is the file in this folder",
+        _ => "command not found",
+    };
 
     /// <summary>The files that a command may mean on Windows, in the order of cmd.exe: folder by folder, and in each
     /// by the order of PATHEXT. Files without such an extension come last, because tools like npm install a shell

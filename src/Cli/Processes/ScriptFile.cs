@@ -37,10 +37,13 @@ internal static class ScriptFile
         // env looks for the program that its first argument names.
         var named = rest is [var program] && Path.GetFileName(interpreter) == "env" ? program : interpreter;
         var isThere = File.Exists(interpreter);
-        return named.EndsWith('\r') && (!isThere || named != interpreter)
-            ? $"its lines end as on Windows (CR LF), so '{named.TrimEnd('\r')}' is not found; "
-                + $"sed -i 's/\\r$//' {path} converts it"
-            : isThere ? null : $"its first line names '{interpreter}', which does not exist";
+        if (named.EndsWith('\r') && (!isThere || named != interpreter))
+        {
+            return $"its lines end as on Windows (CR LF), so '{named.TrimEnd('\r')}' is not found; "
+                + $"sed -i 's/\\r$//' {path} converts it";
+        }
+
+        return isThere ? null : $"its first line names '{interpreter}', which does not exist";
     }
 
     /// <summary>Whether a file that the system refused to execute should be run by the shell.</summary>

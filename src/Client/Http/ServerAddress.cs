@@ -13,9 +13,13 @@ internal static class ServerAddress
         var isHttp = Uri.TryCreate(address, UriKind.Absolute, out var uri)
             && uri.Scheme.Split('+', isResolved ? int.MaxValue : 1).All(static scheme =>
                 scheme == Uri.UriSchemeHttp || scheme == Uri.UriSchemeHttps);
-        return isHttp && uri!.UserInfo.Length == 0 ? null
-            : address.Contains('@')
-                ? "must be an address without a user name and password, which logs would show; use an API key"
+        if (isHttp && uri!.UserInfo.Length == 0)
+        {
+            return null;
+        }
+
+        return address.Contains('@')
+            ? "must be an address without a user name and password, which logs would show; use an API key"
             : $"'{address}' must be an address such as http://127.0.0.1:8080";
     }
 

@@ -74,9 +74,16 @@ internal sealed class Bodies
             {
                 var result = await reader.ReadAsync(request.HttpContext.RequestAborted).ConfigureAwait(false);
                 var bytes = result.Buffer;
-                var refusal = bytes.Length > maxBytes ? TooLarge(maxBytes)
-                    : bytes.Length > MaxBytes && Count(bytes.Length, ref counted) > MaxBytesUnderWay ? NoRoom
-                    : null;
+                ApiError? refusal = null;
+                if (bytes.Length > maxBytes)
+                {
+                    refusal = TooLarge(maxBytes);
+                }
+                else if (bytes.Length > MaxBytes && Count(bytes.Length, ref counted) > MaxBytesUnderWay)
+                {
+                    refusal = NoRoom;
+                }
+
                 if (refusal is not null || result.IsCompleted)
                 {
                     var read = refusal is null ? Parse(request, bytes, type) : (null, refusal);
@@ -138,12 +145,17 @@ internal sealed class Bodies
     }
 
     /// <summary>Returns an error if the body is compressed or has a byte order mark.</summary>
-    private static ApiError? WhyNoText(HttpRequest request, ReadOnlySequence<byte> bytes) =>
-        request.Headers.ContentEncoding is [not "identity", ..] || bytes.FirstSpan is [0x1F, 0x8B, ..]
-            ? Malformed("The body must not be compressed.", null)
-        : bytes.FirstSpan is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] or [0xEF, 0xBB, 0xBF, ..]
+    private static ApiError? WhyNoText(HttpRequest request, ReadOnlySequence<byte> bytes)
+    {
+        if (request.Headers.ContentEncoding is [not "identity", ..] || bytes.FirstSpan is [0x1F, 0x8B, ..])
+        {
+            return Malformed("The body must not be compressed.", null);
+        }
+
+        return bytes.FirstSpan is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] or [0xEF, 0xBB, 0xBF, ..]
             ? Malformed("The body must be a JSON object in UTF-8 without a byte order mark (BOM).", null)
-        : null;
+            : null;
+    }
 
     private static bool HasTooManyTokens(Utf8JsonReader reader)
     {

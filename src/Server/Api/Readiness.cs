@@ -55,9 +55,12 @@ internal sealed class Readiness(
             log.NotReady(entry.Exception, name, entry.Description);
         }
 
-        return entry.Exception is OperationCanceledException
-            ? $"no answer in {OptionRanges.Show(options.Value.ReadyTimeout)}"
-            : string.IsNullOrEmpty(entry.Description) || entry.Description == entry.Exception?.Message
+        if (entry.Exception is OperationCanceledException)
+        {
+            return $"no answer in {OptionRanges.Show(options.Value.ReadyTimeout)}";
+        }
+
+        return string.IsNullOrEmpty(entry.Description) || entry.Description == entry.Exception?.Message
             ? "the check fails; see the log for the cause"
             : entry.Description;
     }

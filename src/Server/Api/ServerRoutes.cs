@@ -27,7 +27,8 @@ internal sealed class ServerRoutes(RouteGroupBuilder all)
     {
         if (!_methods.TryGetValue(path, out var known))
         {
-            _methods[path] = known = new(StringComparer.Ordinal);
+            known = new(StringComparer.Ordinal);
+            _methods[path] = known;
         }
 
         known.UnionWith(methods);

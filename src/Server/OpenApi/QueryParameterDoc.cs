@@ -31,7 +31,12 @@ internal sealed record QueryParameterDoc(string Name, string Description, JsonSc
     private OpenApiSchema ToSchema() => new()
     {
         Type = Type,
-        Format = Range is null ? null : Range.Value.Greatest > int.MaxValue ? "int64" : "int32",
+        Format = Range?.Greatest switch
+        {
+            null => null,
+            > int.MaxValue => "int64",
+            _ => "int32",
+        },
         Minimum = Range?.Least.ToString(CultureInfo.InvariantCulture),
         Maximum = Range?.Greatest.ToString(CultureInfo.InvariantCulture),
         Default = Default,

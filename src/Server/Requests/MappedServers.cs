@@ -84,7 +84,8 @@ internal sealed class MappedServers(EndpointDataSource endpoints)
         var slash = path.IndexOf('/', at + 1);
         var end = slash < 0 ? path.Length : slash;
         var segment = path.AsSpan((at + 1)..end);
-        return (wanted is null ? segment.Length > 0 : Says(segment, wanted)) ? end : -1;
+        var matches = wanted is null ? segment.Length > 0 : Says(segment, wanted);
+        return matches ? end : -1;
     }
 
     private static bool Says(ReadOnlySpan<char> segment, string wanted) =>

@@ -7,9 +7,11 @@ internal sealed class MembershipHealthCheck(ISiloStatusOracle oracle, Membership
 {
     public Task<HealthCheckResult> CheckHealthAsync(
         HealthCheckContext context, CancellationToken cancellationToken = default) =>
-        Task.FromResult(oracle.CurrentStatus != SiloStatus.Active
-            ? HealthCheckResult.Unhealthy($"the silo is {oracle.CurrentStatus}")
-            : watch is { IsForgotten: true }
-            ? HealthCheckResult.Unhealthy("the membership table does not list this silo")
-            : HealthCheckResult.Healthy());
+        Task.FromResult(oracle.CurrentStatus switch
+        {
+            not SiloStatus.Active and var status => HealthCheckResult.Unhealthy($"the silo is {status}"),
+            _ when watch is { IsForgotten: true } =>
+                HealthCheckResult.Unhealthy("the membership table does not list this silo"),
+            _ => HealthCheckResult.Healthy(),
+        });
 }

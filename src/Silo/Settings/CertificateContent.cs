@@ -96,9 +96,12 @@ internal sealed class CertificateContent(string setting, string path)
 
     private static byte[] Read(string setting, string path)
     {
-        var problem = Directory.Exists(path) ? "which is a folder"
-            : !File.Exists(path) ? "which does not exist"
-            : null;
+        var problem = path switch
+        {
+            _ when Directory.Exists(path) => "which is a folder",
+            _ when !File.Exists(path) => "which does not exist",
+            _ => null,
+        };
         try
         {
             if (problem is null)
@@ -106,7 +109,12 @@ internal sealed class CertificateContent(string setting, string path)
                 using var file = File.OpenRead(path);
                 var bytes = new byte[MaxBytes + 1];
                 var length = file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
-                problem = length == 0 ? "which is empty" : length > MaxBytes ? "which is larger than 1 MiB" : null;
+                problem = length switch
+                {
+                    0 => "which is empty",
+                    > MaxBytes => "which is larger than 1 MiB",
+                    _ => null,
+                };
                 if (problem is null)
                 {
                     return bytes[..length];

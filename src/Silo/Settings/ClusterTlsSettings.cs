@@ -34,6 +34,10 @@ internal sealed record ClusterTlsSettings : TlsSettings
         return [.. base.Validate(validationContext), .. authority is null ? [] : new[] { authority }];
     }
 
-    protected override string? Orphan() => base.Orphan()
-        ?? (Authority.Length > 0 ? nameof(Authority) : Mutual is not null ? nameof(Mutual) : null);
+    protected override string? Orphan() => base.Orphan() ?? this switch
+    {
+        { Authority.Length: > 0 } => nameof(Authority),
+        { Mutual: not null } => nameof(Mutual),
+        _ => null,
+    };
 }

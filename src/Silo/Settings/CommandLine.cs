@@ -125,9 +125,16 @@ internal sealed class CommandLine
                 throw Usage($"unknown argument '{shown}'");
             }
 
-            var value = equals >= 0 ? argument[(equals + 1)..]
-                : rest.TryDequeue(out var next) ? next
-                : throw Usage($"{name} needs a value");
+            string? value;
+            if (equals >= 0)
+            {
+                value = argument[(equals + 1)..];
+            }
+            else if (!rest.TryDequeue(out value))
+            {
+                throw Usage($"{name} needs a value");
+            }
+
             Set(name[2..], name, value);
         }
     }

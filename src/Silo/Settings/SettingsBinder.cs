@@ -176,7 +176,12 @@ internal sealed class SettingsBinder
         var needsUnit = TypeOf(property) == typeof(TimeSpan)
             && Times.Parse(value) is null && value is [.., >= '0' and <= '9'];
         var limit = (needsUnit ? "a time with its unit, " : "") + LimitOf(property);
-        var shown = isHidden ? NotShown : property.IsDefined(typeof(RedactAttribute)) ? WithoutSecrets(value) : value;
+        var shown = value switch
+        {
+            _ when isHidden => NotShown,
+            _ when property.IsDefined(typeof(RedactAttribute)) => WithoutSecrets(value),
+            _ => value,
+        };
         _errors.Add($"{origin} is '{shown}'; it must be {limit}.");
     }
 

@@ -55,6 +55,10 @@ internal record TlsSettings : IValidatableObject
     }
 
     /// <summary>Returns the name of a setting that is set although it needs a certificate, or null.</summary>
-    protected virtual string? Orphan() =>
-        Key.Length > 0 ? nameof(Key) : Password is not null ? nameof(Password) : null;
+    protected virtual string? Orphan() => this switch
+    {
+        { Key.Length: > 0 } => nameof(Key),
+        { Password: not null } => nameof(Password),
+        _ => null,
+    };
 }

@@ -82,9 +82,12 @@ internal sealed class DeadlineHeap<T>
     private int EarlierChildOf(int place)
     {
         var child = 2 * place;
-        return child > Count ? 0
-            : child < Count && _entries[child + 1].Due < _entries[child].Due ? child + 1
-            : child;
+        if (child > Count)
+        {
+            return 0;
+        }
+
+        return child < Count && _entries[child + 1].Due < _entries[child].Due ? child + 1 : child;
     }
 
     private void Put(in Entry entry, int place)

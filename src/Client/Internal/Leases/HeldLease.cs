@@ -204,9 +204,19 @@ internal sealed partial class HeldLease : IDeadlineOwner
             _release.IsInFlight = needsAnswer;
         }
 
-        var release = now < _keepUntil && !unused ? ReleaseLateAsync(needsAnswer)
-            : verifies && needsAnswer ? LeaseRelease.VerifyAndSendAsync(_runtime, _grant, _hold)
-            : LeaseRelease.SendAsync(_runtime, _grant, _hold);
+        ValueTask<bool> release;
+        if (now < _keepUntil && !unused)
+        {
+            release = ReleaseLateAsync(needsAnswer);
+        }
+        else if (verifies && needsAnswer)
+        {
+            release = LeaseRelease.VerifyAndSendAsync(_runtime, _grant, _hold);
+        }
+        else
+        {
+            release = LeaseRelease.SendAsync(_runtime, _grant, _hold);
+        }
 
         // Only after the release is sent, so that the next local waiter finds the lock free or queues behind the other
         // waiters.

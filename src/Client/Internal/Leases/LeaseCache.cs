@@ -61,7 +61,8 @@ internal sealed class LeaseCache : ILeaseCache
     {
         lock (_gate)
         {
-            _recalled[_next = (_next + 1) % Remembered] = lease;
+            _next = (_next + 1) % Remembered;
+            _recalled[_next] = lease;
         }
 
         if (_leases.TryGetValue(lease, out var kept))

@@ -41,9 +41,12 @@ internal static class LeaseRelease
         }
 
         var wasHeld = reply.Outcome == ReleaseOutcome.Released;
-        return IsFinal(reply)
-            ? wasHeld
-            : await RetryAsync(runtime, grant, hold, late, begun).ConfigureAwait(false) || wasHeld;
+        if (!IsFinal(reply))
+        {
+            wasHeld |= await RetryAsync(runtime, grant, hold, late, begun).ConfigureAwait(false);
+        }
+
+        return wasHeld;
     }
 
     /// <summary>Releases a lease for a caller that needs an accurate result. It first checks the store, where another

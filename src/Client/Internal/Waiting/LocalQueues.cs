@@ -19,9 +19,14 @@ internal sealed class LocalQueues
         {
             ObjectDisposedException.ThrowIf(_isClosed, typeof(LockClient));
             var lease = new WantedLease(key, options.Ttl, options.Holder);
-            return shelf.Lines.TryGetValue(lease, out var line)
-                ? line.Enter_NeedsLock(options)
-                : new LocalQueueEntry(shelf.Lines[lease] = new LocalQueue(shelf, lease));
+            if (shelf.Lines.TryGetValue(lease, out var line))
+            {
+                return line.Enter_NeedsLock(options);
+            }
+
+            line = new LocalQueue(shelf, lease);
+            shelf.Lines[lease] = line;
+            return new LocalQueueEntry(line);
         }
     }
 
