@@ -38,7 +38,7 @@ internal sealed class IdleTimeoutStream(Stream inner, TimeSpan silence, TimeProv
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new IOException($"nothing came for {silence.TotalSeconds:0.#} s");
+            throw new IOException($"no data arrived for {silence.TotalSeconds:0.#} s");
         }
     }
 

@@ -200,9 +200,9 @@ public sealed partial record AcquireOptions
     internal LimitViolation Explain(LockKey key, LimitViolation violation) => violation.Field switch
     {
         "ttlMs" when MinHold > Ttl =>
-            new("minHold", $"{nameof(MinHold)} is longer than a lease may be. {violation.Message}"),
+            new("minHold", $"{nameof(MinHold)} exceeds the maximum TTL. {violation.Message}"),
         "limit" => FindViolationOfSemaphore()
-            ?? new("limit", $"{nameof(Limit)} is refused for '{key}': {violation.Message}"),
+            ?? new("limit", $"{nameof(Limit)} is rejected for '{key}': {violation.Message}"),
         _ => violation,
     };
 

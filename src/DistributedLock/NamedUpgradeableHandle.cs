@@ -20,7 +20,7 @@ internal sealed class NamedUpgradeableHandle(ILockHandle handle)
         var held = Handle;
         if (held.Mode != LockMode.Upgradeable)
         {
-            throw new InvalidOperationException($"'{held.Key}' is upgraded already.");
+            throw new InvalidOperationException($"'{held.Key}' has already been upgraded.");
         }
 
         return cancellationToken.IsCancellationRequested
@@ -41,9 +41,9 @@ internal sealed class NamedUpgradeableHandle(ILockHandle handle)
             // An infinite wait only ends early because of a deadlock.
             throw wait == Timeout.InfiniteTimeSpan
                 ? new DeadlockException(
-                    $"Another reader of '{Handle.Key}' waits for a lock that this caller holds. It is held as before.")
+                    $"Another reader of '{Handle.Key}' waits for a lock that this caller holds. The read lock is kept.")
                 : new TimeoutException(
-                    $"'{Handle.Key}' still had other readers after {wait}. It is held as before.");
+                    $"'{Handle.Key}' still had other readers after {wait}. The read lock is kept.");
         }
     }
 }

@@ -43,8 +43,8 @@ internal sealed class FenceInterceptor(FenceTable table) : DbTransactionIntercep
             && (Transaction.Current ?? context.Database.GetEnlistedTransaction()) is not null)
         {
             throw new InvalidOperationException(
-                $"{context.GetType().Name} works under a lock, but its fence is not checked within a TransactionScope. "
-                + "Begin a transaction of the context instead.");
+                $"{context.GetType().Name} uses a lock, but its fencing token is not checked in a TransactionScope. "
+                + "Begin a transaction on the context instead.");
         }
     }
 

@@ -92,7 +92,7 @@ internal sealed class CronSchedule : JobSchedule
             var format = fields == FieldsWithSeconds ? CronFormat.IncludeSeconds : CronFormat.Standard;
             var expression = CronExpression.Parse(cron, format);
             return expression.GetNextOccurrence(DateTime.UnixEpoch) is null
-                ? throw new ArgumentException($"'{cron}' names a day that no year has.", nameof(cron))
+                ? throw new ArgumentException($"'{cron}' specifies a date that never occurs.", nameof(cron))
                 : expression;
         }
         catch (Exception error) when (error is FormatException or MissingSeedException)

@@ -33,7 +33,7 @@ internal static class JobSettings
             if (!Readers.TryGetValue(setting.Key, out var read))
             {
                 throw new ArgumentException(
-                    $"{setting.Path} is no setting of a job. They are {string.Join(", ", Readers.Keys)}.");
+                    $"{setting.Path} is not a job setting. The settings are {string.Join(", ", Readers.Keys)}.");
             }
 
             options = string.IsNullOrEmpty(setting.Value) ? options : At(setting, text => read(options, text));
@@ -41,7 +41,7 @@ internal static class JobSettings
 
         var schedule = section.GetSection(Schedule);
         return string.IsNullOrWhiteSpace(schedule.Value)
-            ? throw new ArgumentException($"{schedule.Path} is missing: a cron expression, or an interval as 00:05:00.")
+            ? throw new ArgumentException($"{schedule.Path} is missing: a cron expression, or an interval (00:05:00).")
             : (At(schedule, text => ScheduleOf(text, options.TimeZone)), options);
     }
 
@@ -71,6 +71,6 @@ internal static class JobSettings
         text.Count(static letter => letter == ':') == 2
         && TimeSpan.TryParseExact(text, "c", CultureInfo.InvariantCulture, out var span)
             ? span
-            : throw new ArgumentException($"'{DisplayText.Name(text)}' must be a time as 00:05:00, "
-                + "or with days 1.00:00:00.");
+            : throw new ArgumentException($"'{DisplayText.Name(text)}' must be a time such as 00:05:00, "
+                + "or 1.00:00:00 with days.");
 }

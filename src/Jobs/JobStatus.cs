@@ -24,14 +24,14 @@ internal sealed class JobStatus : IHealthCheck, IDisposable
     {
         _probe = probe;
         _name = new("job.name", name);
-        _runs = _meter.CreateCounter<long>("lockactors.job.runs", "{run}", "Times at which a job was due.");
+        _runs = _meter.CreateCounter<long>("lockactors.job.runs", "{run}", "Occurrences of a job.");
         _duration = _meter.CreateHistogram<double>(
             "lockactors.job.duration",
             "s",
             "How long a job ran.",
             advice: new() { HistogramBucketBoundaries = [0.1, 1, 10, 60, 300, 900, 3600, 14400] });
-        _meter.CreateObservableGauge("lockactors.job.last", () => Measure(LastRun), "s", "When a job last began.");
-        _meter.CreateObservableGauge("lockactors.job.next", () => Measure(NextRun), "s", "When a job is due.");
+        _meter.CreateObservableGauge("lockactors.job.last", () => Measure(LastRun), "s", "When a job last started.");
+        _meter.CreateObservableGauge("lockactors.job.next", () => Measure(NextRun), "s", "When a job is next due.");
     }
 
     /// <summary>The number of problems so far. A success only clears problems that occurred before its attempt

@@ -65,8 +65,8 @@ public static class LockServerEndpointRouteBuilderExtensions
             .AllowAnonymous().RequireRateLimiting(LoginLimit.Name);
         routes.Map([HttpMethods.Post], "/logout", login.LogoutAsync).RequireAuthorization(Access.Read);
         routes.Api(HttpMethods.Get, "/v1/session", login.WhoAsync)
-            .Describe("session", "sessions", "Who is calling: the name, role and prefixes of the key.")
-            .Answers<SessionAnswer>(200, "Who is calling.")
+            .Describe("session", "sessions", "The caller's identity: the name, role and prefixes of its API key.")
+            .Answers<SessionAnswer>(200, "The caller's identity.")
             .RequireAuthorization(Access.Read);
     }
 }

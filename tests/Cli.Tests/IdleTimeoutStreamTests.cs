@@ -22,7 +22,7 @@ public sealed class IdleTimeoutStreamTests
         _clock.Advance(1);
 
         var error = await Assert.ThrowsAsync<IOException>(() => read.Soon());
-        Assert.Equal("nothing came for 60 s", error.Message);
+        Assert.Equal("no data arrived for 60 s", error.Message);
     }
 
     [Fact]

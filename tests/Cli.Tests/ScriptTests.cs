@@ -24,10 +24,10 @@ public sealed class ScriptTests(SharedServer shared) : IClassFixture<SharedServe
     }
 
     [Theory]
-    [InlineData("#!/bin/sh\r\necho a\r\n", @"its lines end as on Windows (CR LF), so '/bin/sh' is not found; sed -i")]
-    [InlineData("#!/usr/bin/env bash\r\necho a\r\n", "its lines end as on Windows (CR LF), so 'bash' is not found")]
+    [InlineData("#!/bin/sh\r\necho a\r\n", @"it has Windows line endings (CR LF), so '/bin/sh' is not found; sed -i")]
+    [InlineData("#!/usr/bin/env bash\r\necho a\r\n", "it has Windows line endings (CR LF), so 'bash' is not found")]
     [InlineData("#! /no/such/python -u\n", "its first line names '/no/such/python', which does not exist")]
-    [InlineData("\ufeff#!/bin/sh\necho a\n", "a byte-order mark stands before its '#!'; save it without one")]
+    [InlineData("\ufeff#!/bin/sh\necho a\n", "there is a byte-order mark before its '#!'; save it without one")]
     public async Task Script_ThatCannotBeRun_IsToldBeforeTheWait(string text, string problem)
     {
         Write(text, Executable);
@@ -47,7 +47,7 @@ public sealed class ScriptTests(SharedServer shared) : IClassFixture<SharedServe
 
         Assert.Equal(ExitCodes.CannotExecute, code);
         Assert.Equal(
-            $"lockctl: {_script}: permission denied: it is not executable; chmod +x {_script} makes it so\n", error);
+            $"lockctl: {_script}: permission denied: it is not executable; run chmod +x {_script}\n", error);
     }
 
     private void Write(string text, UnixFileMode mode)

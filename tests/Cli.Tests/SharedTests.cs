@@ -98,7 +98,7 @@ public sealed class SharedTests(SharedServer shared) : IClassFixture<SharedServe
 
         Assert.Equal(
             (ExitCodes.Usage,
-                "lockctl: --at-least is longer than a lease may be. The time to live (ttlMs) is 11m; "
+                "lockctl: --at-least exceeds the maximum TTL. The time to live (ttlMs) is 11m; "
                 + "it must be 100ms to 10m.\n"),
             (run.Code, run.Error));
         Assert.Equal(LockState.Free, (await _server.Service.GetAsync(_key)).State);

@@ -143,7 +143,8 @@ public sealed class ShellTests(SharedServer shared) : IClassFixture<SharedServer
         var own = await Called.Begin(_server.Address, [command, "leased"], variables: variables).EndAsync();
 
         Assert.Equal(
-            (ExitCodes.Usage, "", "lockctl: LOCK_LEASE is the lease of 'leased'; name that of 'a1' with --lease\n"),
+            (ExitCodes.Usage, "",
+                "lockctl: LOCK_LEASE is the lease of 'leased'; give the lease of 'a1' with --lease\n"),
             other);
         Assert.Equal((ExitCodes.Ok, ""), (own.Code, own.Error));
     }

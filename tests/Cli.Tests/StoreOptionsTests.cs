@@ -11,7 +11,7 @@ public sealed class StoreOptionsTests
     [InlineData("watch needs a lock server, and --store names a store", "watch", "--store", Nowhere)]
     [InlineData("acquire needs a lock server", "acquire", "k", "--store", Nowhere)]
     [InlineData("bench needs a lock server", "bench", "--store", Nowhere)]
-    [InlineData("--server and --store exclude each other", "ls", "--store", Nowhere, "--server", "http://a")]
+    [InlineData("--server and --store cannot be combined", "ls", "--store", Nowhere, "--server", "http://a")]
     [InlineData("--key-prefix needs --store", "ls", "--key-prefix", "x")]
     [InlineData("write redis://cache for a Redis, or ./cache for", "run", "--store", "cache", "k", "true")]
     [InlineData("--store takes redis://HOST:PORT", "ls", "--store", "postgres://a:hush@b")]

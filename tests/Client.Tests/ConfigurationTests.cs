@@ -81,7 +81,7 @@ public sealed class ConfigurationTests
     [InlineData(0, 2, "Permits is for a semaphore; set Limit too.")]
     [InlineData(null, 2, "Permits is for a semaphore; set Limit too.")]
     [InlineData(3, 4, "Permits is 4; it must be 1 to 3.")]
-    [InlineData(4, 1, "Limit is refused for 'exports': limit is 3 here; 4 was asked for.")]
+    [InlineData(4, 1, "Limit is rejected for 'exports': limit is 3 here; 4 was asked for.")]
     public async Task Semaphore_ThatIsRefused_IsExplainedByItsOptions(int? limit, int permits, string expected)
     {
         using var service = new LocalLockService();

@@ -55,7 +55,7 @@ public class DeadlockTests : DeadlockTestBase
         Clock.Advance(6);
 
         var error = await Assert.ThrowsAsync<LockTimeoutException>(() => again.Soon());
-        Assert.Contains("The calling code holds it already", error.Message, StringComparison.Ordinal);
+        Assert.Contains("The caller already holds this lock", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -66,7 +66,7 @@ public class DeadlockTests : DeadlockTestBase
         var error = await Assert.ThrowsAsync<LockTimeoutException>(
             async () => await First.AcquireAsync("a", new() { Wait = TimeSpan.Zero }));
 
-        Assert.Contains("The calling code reads it", error.Message, StringComparison.Ordinal);
+        Assert.Contains("The caller holds a read lock on it", error.Message, StringComparison.Ordinal);
         Assert.Contains(nameof(LockMode.Upgradeable), error.Message, StringComparison.Ordinal);
         Assert.DoesNotContain(nameof(ReentrancyScope), error.Message, StringComparison.Ordinal);
     }

@@ -69,7 +69,7 @@ public abstract partial class FencingSuite
         var error = await Assert.ThrowsAsync<InvalidOperationException>(async () =>
             _ = synchronous ? shop.SaveChanges() : await shop.SaveChangesAsync());
 
-        Assert.StartsWith("Shop works under a lock, but its fence", error.Message, StringComparison.Ordinal);
+        Assert.StartsWith("Shop uses a lock, but its fencing token", error.Message, StringComparison.Ordinal);
         Assert.Equal(
             error.Message,
             (await Assert.ThrowsAsync<InvalidOperationException>(() => shop.FenceAsync(handle))).Message);

@@ -199,7 +199,7 @@ public sealed class CauseTests
         var cause = "";
         await Poll.UntilAsync(
             async () => (cause = await store.CheckAsync(Spare) ?? "")
-                .Split("started recently and may have forgotten leases, so it votes in 9 min ").Length == 4,
+                .Split("started recently and may have lost leases, so it votes in 9 min ").Length == 4,
             () => $"three young masters; the cause is '{cause}'",
             LockRequests.Patience);
 

@@ -59,7 +59,7 @@ public sealed class StatusTests
                 "silo: silo-2 (S2:1) does not answer; its locks are missing",
                 "master: redis-2:6379 does not answer, so it has no vote",
                 "master: redis-3:6379 refuses writes, because it is a replica, so it has no vote",
-                "master: redis-4:6379 started recently and may have forgotten leases, so it votes in 1 min 35 s",
+                "master: redis-4:6379 started recently and may have lost leases, so it votes in 1 min 35 s",
             ],
             await ProblemsAsync(server));
     }

@@ -24,7 +24,7 @@ public sealed class FileStoreTests
 
         using var beside = new ChildProcess(Executables.OfThisBuild("LockActors.Silo", Arguments(FreePorts.Find(3))));
         await beside.Process.WaitForExitAsync().Soon();
-        Assert.Contains(beside.Lines, static line => line.Contains("another server has this file"));
+        Assert.Contains(beside.Lines, static line => line.Contains("another server uses this file"));
 
         killed.Process.Kill();
         await killed.Process.WaitForExitAsync();

@@ -129,7 +129,7 @@ public sealed class PostgresTests(PostgresFixture fixture) : IClassFixture<Postg
 
         var told = SiloComposition.Explain(error, new SiloSettings())!;
         Assert.Equal(
-            $"PostgreSQL cannot keep leases: 42501: permission denied for database {Postgres.Database}", told.Message);
+            $"PostgreSQL cannot store leases: 42501: permission denied for database {Postgres.Database}", told.Message);
     }
 
     [PostgresFact]

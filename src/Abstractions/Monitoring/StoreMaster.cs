@@ -35,7 +35,7 @@ public sealed record StoreMaster
     internal static string DescribeYoung(string endPoint, TimeSpan votesIn)
     {
         var left = TimeSpan.FromSeconds(Math.Ceiling(votesIn.TotalSeconds));
-        return $"{endPoint} started recently and may have forgotten leases, so it votes in "
+        return $"{endPoint} started recently and may have lost leases, so it votes in "
             + $"{(int)left.TotalMinutes} min {left.Seconds} s";
     }
 }

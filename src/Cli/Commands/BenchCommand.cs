@@ -38,7 +38,10 @@ internal static class BenchCommand
             HelpName = "TEXT",
             DefaultValueFactory = static _ => "bench/",
         };
-        var command = new Command("bench", "Measures pairs of acquire and release.") { workers, time, hot, prefix };
+        var command = new Command("bench", "Measures the throughput of acquire and release.")
+        {
+            workers, time, hot, prefix,
+        };
         command.SetAction((parsed, cancelled) => RunAsync(
             common.Session,
             common.Target.ServerOf(parsed),

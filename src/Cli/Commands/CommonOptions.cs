@@ -48,8 +48,8 @@ internal sealed class CommonOptions
     /// <summary>The option for additional locks.</summary>
     public static Option<LockKey[]> And() => new("--and")
     {
-        Description = "One more lock to hold; may be repeated. All are taken, or none. LOCK_TOKENS has the tokens of "
-            + "KEY and of these, in this order.",
+        Description = "An additional lock to hold; may be repeated. All are acquired, or none. LOCK_TOKENS lists the "
+            + "fencing tokens of KEY and of these locks, in order.",
         HelpName = "KEY",
         DefaultValueFactory = static _ => [],
         CustomParser = static result => [.. result.Tokens.Select(word => ReadKey(result, word.Value, "--and: "))],
@@ -57,7 +57,7 @@ internal sealed class CommonOptions
 
     public static Option<HolderName> Holder() => new("--holder", "--owner")
     {
-        Description = "The name of the holder, for people to read (default: lockctl@HOST/PID and four letters).",
+        Description = "The holder's display name (default: lockctl@HOST/PID and four letters).",
         HelpName = "NAME",
         DefaultValueFactory = static _ => HolderName.OfProcess("lockctl"),
         CustomParser = static result =>
@@ -99,7 +99,8 @@ internal sealed class CommonOptions
             && Session.Variable(KeyVariable) is { Length: > 0 } other
             && other != key.Value)
         {
-            throw new UsageException($"{LeaseVariable} is the lease of '{other}'; name that of '{key}' with --lease");
+            throw new UsageException(
+                $"{LeaseVariable} is the lease of '{other}'; give the lease of '{key}' with --lease");
         }
 
         return parsed.GetValue(option);
@@ -153,17 +154,20 @@ internal sealed class CommonOptions
         };
 
     public static Option<TimeSpan> Ttl() => Duration(
-        "--ttl", "How long the lock outlives a holder that crashes", LockRequest.DefaultTtl, LongestOfAServer);
+        "--ttl",
+        "The lease's TTL: how long the lock outlives a crashed holder",
+        LockRequest.DefaultTtl,
+        LongestOfAServer);
 
     public static Option<TimeSpan> Wait() => Duration(
         "--wait",
-        "How long to wait for the lock, 0 not at all. If you set it, an unreachable server or store is waited for too",
+        "How long to wait for the lock; 0 does not wait. If set, an unreachable server or store is retried too",
         TimeSpan.FromHours(1),
         LongestOfAServer);
 
     public static Option<TimeSpan> AtLeast() => Duration(
         "--at-least",
-        "How long the lock stays taken at least, so that a short command runs once on machines whose clocks differ; "
+        "The minimum time to hold the lock, so that a short command runs only once on machines with skewed clocks; "
         + "lockctl returns only after this time",
         TimeSpan.Zero,
         LongestOfAServer,

@@ -20,7 +20,7 @@ internal static class CompleteKeysCommand
             Description = "What the shell replaces, which may be the end of the last word (default: the last word).",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        var command = new Command(Name, "Prints the keys that may stand at the end of a command line.")
+        var command = new Command(Name, "Prints the lock keys that complete a command line.")
         {
             line, word,
         };

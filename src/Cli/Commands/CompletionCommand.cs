@@ -19,7 +19,7 @@ internal static class CompletionCommand
         shell.AcceptOnlyFromAmong("bash", "zsh", "fish");
         var command = new Command(
             "completion",
-            "Prints a script for a shell, which completes keys too: eval \"$(lockctl completion bash)\".")
+            "Prints a shell completion script, which also completes keys: eval \"$(lockctl completion bash)\".")
         {
             shell,
         };

@@ -12,7 +12,7 @@ internal static class HelpCommand
             Description = "The command (default: lockctl itself).",
             Arity = ArgumentArity.ZeroOrMore,
         };
-        var command = new Command("help", "Shows this help, or that of a command.") { words };
+        var command = new Command("help", "Shows this help, or a command's help.") { words };
         command.SetAction(parsed => Show(session, root, parsed, parsed.GetValue(words) ?? []));
         return command;
     }

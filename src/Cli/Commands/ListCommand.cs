@@ -29,7 +29,7 @@ internal static class ListCommand
         };
         var owner = new Option<string>("--owner", "--holder")
         {
-            Description = "Only locks with this text in their holder's name, in any case (default: all).",
+            Description = "Only locks with this text in their holder's name, ignoring case (default: all).",
             HelpName = "TEXT",
             DefaultValueFactory = static _ => "",
             Validators =

@@ -51,7 +51,7 @@ internal sealed class ModeOptions
 
         if (hasLimit && result.GetValue(_shared))
         {
-            result.AddError("--limit and --shared exclude each other");
+            result.AddError("--limit and --shared cannot be combined");
         }
     }
 

@@ -10,7 +10,7 @@ internal static class ReleaseCommand
     {
         var key = CommonOptions.Key();
         var lease = common.Lease();
-        var command = new Command("release", "Releases a lock that acquire took.") { key, lease };
+        var command = new Command("release", "Releases a lock from lockctl acquire.") { key, lease };
         command.SetAction((parsed, cancelled) => RunAsync(
             common.Session,
             common.Target.ServerOf(parsed),

@@ -42,7 +42,7 @@ internal static class RevokeCommand
         };
         var command = new Command(
             "revoke",
-            "Ends another client's lease. The holder learns of it at its next renewal. Until then, only resources "
+            "Revokes another client's lease. The holder notices at its next renewal. Until then, only resources "
             + "that check fencing tokens are protected.")
         {
             key, token, reason, thirdParty,

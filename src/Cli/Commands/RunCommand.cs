@@ -14,7 +14,7 @@ internal static class RunCommand
         var key = CommonOptions.Key();
         var words = new Argument<string[]>("COMMAND")
         {
-            Description = "The command and its arguments, best after '--'.",
+            Description = "The command and its arguments, preferably after '--'.",
             Arity = ArgumentArity.OneOrMore,
         };
         var and = CommonOptions.And();
@@ -33,8 +33,8 @@ internal static class RunCommand
         var command = new Command(
             "run",
             "Runs a command while the lock is held, with LOCK_KEY and LOCK_TOKEN in its environment. "
-            + "A signal is sent to the command and its child processes; the lock is released when they have ended. "
-            + "When the command ends by itself, the lock is released at once; what it left in the background runs on. "
+            + "Signals are forwarded to the command and its child processes; the lock is released when they exit. "
+            + "If the command exits on its own, the lock is released at once; its background processes keep running. "
             + "Exit codes: the command's own; 75 not acquired in time, 74 lock lost, 69 no server or store, 64 usage, "
             + "126 and 127 no such command.")
         {
@@ -47,7 +47,7 @@ internal static class RunCommand
             if (!parsed.GetValue(scope).IsNone && common.Target.NamesStore(parsed))
             {
                 throw new UsageException(
-                    "--scope and LOCK_SCOPE need a lock server: in a store, a scope ends at its process");
+                    "--scope and LOCK_SCOPE need a lock server: with a store, a scope is limited to one process");
             }
 
             return RunAsync(

@@ -25,7 +25,7 @@ internal sealed class TargetOptions(Session session)
 
     private readonly Option<string?> _keyPrefix = new("--key-prefix")
     {
-        Description = "With --store: what the names of locks in Redis begin with (default: lock:). DistributedLock "
+        Description = "With --store: the prefix of lock keys in Redis (default: lock:). DistributedLock "
             + "uses '', and RedLock.net redlock:.",
         HelpName = "TEXT",
         Recursive = true,
@@ -67,7 +67,7 @@ internal sealed class TargetOptions(Session session)
     public string? ServerOf(ParseResult parsed) => StoreOf(parsed) is { } store
         ? throw new UsageException(
             $"{parsed.CommandResult.Command.Name} needs a lock server, and {store.Source} names a store; name a "
-            + "server with --server. Without one there are run, ls, show, revoke and status")
+            + "server with --server. Only run, ls, show, revoke and status work without one")
         : parsed.GetValue(Server);
 
     /// <summary>The store of a command; null if it uses a server.</summary>
@@ -99,7 +99,7 @@ internal sealed class TargetOptions(Session session)
     {
         var option = CommonOptions.Duration(
             "--max-ttl",
-            "With --store: the longest TTL of a lease. On a quorum it must be that of all other processes",
+            "With --store: the longest TTL of a lease. On a quorum all processes must use the same value",
             LockLimits.Default.MaxTtl,
             CommonOptions.LongestOfAServer);
         option.Recursive = true;
@@ -126,7 +126,7 @@ internal sealed class TargetOptions(Session session)
         if (IsGiven(parsed, _store))
         {
             return IsGiven(parsed, Server)
-                ? throw new UsageException("--server and --store exclude each other")
+                ? throw new UsageException("--server and --store cannot be combined")
                 : new NamedStore(_store.Name, parsed.GetValue(_store)!);
         }
 

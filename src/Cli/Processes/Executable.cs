@@ -30,7 +30,7 @@ internal static class Executable
     /// <summary>Explains an exit code of <see cref="TryFind"/>, with a hint for fixing it.</summary>
     public static string Explain(string name, int code) => code switch
     {
-        ExitCodes.CannotExecute => $"permission denied: it is not executable; chmod +x {name} makes it so",
+        ExitCodes.CannotExecute => $"permission denied: it is not executable; run chmod +x {name}",
         _ when !name.Contains('/', StringComparison.Ordinal) && File.Exists(name) =>
             $"command not found on PATH; ./{name} is the file in this folder",
         _ => "command not found",

@@ -23,7 +23,7 @@ internal static class ScriptFile
         var line = OperatingSystem.IsWindows() ? "" : BeginningOf(path).Split('\n', 2)[0];
         if (line.StartsWith($"{Mark}#!", StringComparison.Ordinal))
         {
-            return "a byte-order mark stands before its '#!'; save it without one (UTF-8 without BOM)";
+            return "there is a byte-order mark before its '#!'; save it without one (UTF-8 without BOM)";
         }
 
         var words = line.StartsWith("#!", StringComparison.Ordinal)
@@ -39,7 +39,7 @@ internal static class ScriptFile
         var isThere = File.Exists(interpreter);
         if (named.EndsWith('\r') && (!isThere || named != interpreter))
         {
-            return $"its lines end as on Windows (CR LF), so '{named.TrimEnd('\r')}' is not found; "
+            return $"it has Windows line endings (CR LF), so '{named.TrimEnd('\r')}' is not found; "
                 + $"sed -i 's/\\r$//' {path} converts it";
         }
 

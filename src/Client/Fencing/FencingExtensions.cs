@@ -34,6 +34,6 @@ public static class FencingExtensions
     internal static FencingToken TokenThatFences(this ILockHandle handle) => handle.Mode != LockMode.Semaphore
         ? handle.Token
         : throw new InvalidOperationException(
-            $"'{handle.Key}' is held as a semaphore, whose tokens cannot fence: holders at the same time would keep "
-            + "each other out. Take a lock for the writes.");
+            $"'{handle.Key}' is held as a semaphore, whose tokens cannot fence: concurrent holders would reject "
+            + "each other's writes. Use an exclusive lock for the writes.");
 }

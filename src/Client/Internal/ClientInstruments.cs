@@ -27,16 +27,16 @@ internal static class ClientInstruments
         "lockactors.hold.duration", "s", "How long a client held a lock.", advice: Buckets);
 
     private static readonly Counter<long> Renewals = Meter.CreateCounter<long>(
-        "lockactors.renewals", "{renewal}", "Renewals that a client asked for.");
+        "lockactors.renewals", "{renewal}", "Lease renewals that a client sent.");
 
     private static readonly Counter<long> TakenAgain = Meter.CreateCounter<long>(
-        "lockactors.kept.taken", "{lease}", "Leases that a client kept and took again, without a message.");
+        "lockactors.kept.taken", "{lease}", "Cached leases that a client reused without a round trip.");
 
     private static readonly Counter<long> Recalled = Meter.CreateCounter<long>(
-        "lockactors.kept.recalled", "{lease}", "Leases that others wanted while a client might keep them.");
+        "lockactors.kept.recalled", "{lease}", "Cacheable leases that were recalled for another client.");
 
     private static readonly ObservableGauge<int> Kept = Meter.CreateObservableGauge(
-        "lockactors.kept", LeaseCache.CountIdle, "{lease}", "Leases that a client keeps now without a holder.");
+        "lockactors.kept", LeaseCache.CountIdle, "{lease}", "Cached leases that currently have no holder.");
 
     /// <summary>Whether any listener records acquires.</summary>
     public static bool WatchesAcquires => AcquireDuration.Enabled || Source.HasListeners();

@@ -45,7 +45,7 @@ public sealed class LockSet : IAsyncDisposable
     /// <param name="key">The lock key.</param>
     /// <exception cref="KeyNotFoundException">The key is not in the set.</exception>
     public ILockHandle this[LockKey key] => _handles.FirstOrDefault(handle => handle.Key == key)
-        ?? throw new KeyNotFoundException($"Lock '{key}' is not one of this set.");
+        ?? throw new KeyNotFoundException($"Lock '{key}' is not in this set.");
 
     /// <summary>Releases all locks in reverse acquisition order. Calling it again does nothing.</summary>
     /// <param name="cancellationToken">Cancels the wait for the replies; the releases continue.</param>

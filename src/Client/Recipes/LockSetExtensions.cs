@@ -151,8 +151,8 @@ public static class LockSetExtensions
         return twice is null
             ? Order(different.Select(wish => new Wanted(wish.Key, wish.Over(options))))
             : throw new ArgumentException(
-                $"'{twice.Key}' is there as {string.Join(" and ", twice.Select(static wish => wish.Mode))}; one set "
-                + "takes a lock in one way.",
+                $"'{twice.Key}' is listed as {string.Join(" and ", twice.Select(static wish => wish.Mode))}; a set "
+                + "acquires each lock in only one mode.",
                 nameof(wishes));
     }
 

@@ -32,7 +32,7 @@ internal sealed class Bodies
 
     private static readonly ApiError NoRoom = new(
         StatusCodes.Status503ServiceUnavailable,
-        $"Too many large bodies are under way; the limit is {MaxBytesUnderWay} bytes for all. Retry, or send less.");
+        $"Too many large bodies are in flight; the limit is {MaxBytesUnderWay} bytes in total. Retry, or send less.");
 
     private long _underWay;
 

@@ -39,7 +39,7 @@ internal static class LockRoutes
             .Describe("listLocks", Tag, "Lists the locks in use, in pages, ordered by key.")
             .Takes(
                 new("prefix", "Only keys that begin with this text."),
-                new("after", "Only keys after this one: next of the previous page."),
+                new("after", "Only keys after this one; pass the previous page's next."),
                 QueryParameterDoc.Number(
                     "limit", "The maximum number of locks.", 1, LockQuery.MaxLimit, new LockQuery().Limit),
                 new("state", "Only locks in this state.") { Values = Queries.StateNames },
@@ -79,13 +79,13 @@ internal static class LockRoutes
             .Refuses(400, 503)
             .RequireAuthorization(Access.Read);
         routes.Api(HttpMethods.Delete, RawKey.Pattern, locks.RevokeAsync)
-            .Describe("revokeLock", Tag, "Ends another client's lease.")
+            .Describe("revokeLock", Tag, "Revokes (force-releases) another client's lease.")
             .Takes<RevokeBody>()
             .WithMetadata(RequestLimit.Passes)
             .Takes(
                 QueryParameterDoc.Number(
                     "token",
-                    "The fencing token of the lease to end, so that no later one is revoked. Default: the current one.",
+                    "The fencing token of the lease to revoke, so that a later one is safe. Default: the current one.",
                     1,
                     long.MaxValue),
                 new("reason", "The reason, for a caller that sends no body; at most 500 characters."))
@@ -117,9 +117,9 @@ internal static class LockRoutes
             "/reclaim", locks.ReclaimAsync, "reclaimLock", "The same as renew, for clients of the first release.");
         MapLease<ConfirmBody>(
             "/confirm", locks.ConfirmAsync, "confirmLock",
-            "Confirms a grant that had to wait, which gives it its full time to live.");
+            "Confirms a provisional grant, which extends its lease to the full TTL.");
         routes.Api(HttpMethods.Post, RawKey.Pattern + "/release", locks.ReleaseAsync)
-            .Describe("releaseLock", Tag, "Releases one hold of a lease; the last frees the lock.")
+            .Describe("releaseLock", Tag, "Releases one hold of a lease; the last one frees the lock.")
             .Takes<ReleaseBody>()
             .WithMetadata(RequestLimit.Passes)
             .Answers<ReleaseAnswer>(200, "Released.")
@@ -130,7 +130,7 @@ internal static class LockRoutes
         routes.Api(HttpMethods.Post, RawKey.Pattern + "/let-expire", locks.LetExpireAsync)
             .Describe(
                 "letLockExpire", Tag,
-                "Marks one hold as done. The lock stays taken, and the expiry of its lease counts as a release.")
+                "Marks one hold as finished. The lock stays held, and the expiry of its lease counts as a release.")
             .Takes<ReleaseBody>()
             .WithMetadata(RequestLimit.Passes)
             .Answers<LetExpireAnswer>(200, "Noted; or unsupported, while a silo of an earlier release has the lock.")
@@ -157,17 +157,17 @@ internal static class LockRoutes
             .Describe("cancelAcquire", Tag, "Cancels an acquire request, whether it waits or was granted.")
             .Takes<CancelBody>()
             .WithMetadata(RequestLimit.Passes)
-            .Answers<CancelAnswer>(200, "Cancelled; it holds no lock and no place in the queue.")
+            .Answers<CancelAnswer>(200, "Cancelled; the request holds no lock and has left the queue.")
             .Answers<CancelAnswer>(503, Unknown)
             .Refuses(BadBody)
             .RequireAuthorization(Access.Lock);
         routes.Api(HttpMethods.Post, RawKey.Pattern + "/deadlock", locks.FindDeadlockAsync)
             .Describe(
                 "findDeadlock", Tag,
-                "Tells what a waiting caller holds meanwhile, and whether its request should be cancelled to end a "
+                "Reports the locks that a waiting caller holds, and returns whether to cancel its request to break a "
                 + "deadlock.")
             .Takes<DeadlockBody>()
-            .Answers<DeadlockAnswer>(200, "The locks of the deadlock; none when the request should go on waiting.")
+            .Answers<DeadlockAnswer>(200, "The deadlock cycle; empty if the request should keep waiting.")
             .Refuses(BadBody)
             .RequireAuthorization(Access.Lock);
     }

@@ -18,12 +18,12 @@ internal static class MonitorRoutes
     {
         routes.Api(HttpMethods.Get, "/health/live", HealthApi.LiveAsync)
             .Describe("live", HealthTag, "Whether the process is running.")
-            .Answers<HealthAnswer>(200, "It runs.")
+            .Answers<HealthAnswer>(200, "The process is running.")
             .AllowAnonymous()
             .DisableRateLimiting();
         routes.Api(HttpMethods.Get, "/health/ready", health.ReadyAsync)
             .Describe("ready", HealthTag, "Whether the server can serve locks.")
-            .Answers<HealthAnswer>(200, "It can.")
+            .Answers<HealthAnswer>(200, "The server is ready.")
             .Answers<HealthAnswer>(503, "Not ready; failing names the failing checks, and reasons say why.")
             .AllowAnonymous()
             .DisableRateLimiting();
@@ -32,7 +32,7 @@ internal static class MonitorRoutes
     public static void MapStatus(ServerRoutes routes, StatusApi status) =>
         routes.Api(HttpMethods.Get, "/v1/status", status.StatusAsync)
             .Describe("status", Tag, "The version, the limits and the problems, for keys without prefixes.")
-            .Answers<StatusAnswer>(200, "The state now.")
+            .Answers<StatusAnswer>(200, "The current state.")
             .Refuses(400)
             .RequireAuthorization(Access.ReadAll);
 
@@ -41,7 +41,7 @@ internal static class MonitorRoutes
         Look<OverviewAnswer>("/v1/overview", monitor.OverviewAsync)
             .Describe(
                 "overview", Tag,
-                "The service in numbers; for keys with prefixes, only of the locks below them.")
+                "Statistics of the service; for API keys with prefixes, only of the locks under them.")
             .RequireAuthorization(Access.Read);
         Look<LockCluster>("/v1/cluster", monitor.ClusterAsync)
             .Describe("cluster", Tag, "The processes and the lease store of the service, for keys without prefixes.")
@@ -49,7 +49,7 @@ internal static class MonitorRoutes
 
         // HEAD is not mapped, because a stream has only a body.
         routes.Map([HttpMethods.Get], "/v1/events", events.StreamAsync).InDocument(events.StreamAsync)
-            .Describe("events", Tag, "Events as they happen, as server-sent events.")
+            .Describe("events", Tag, "Streams lock events as server-sent events.")
             .Takes(
                 new("prefix", "Only locks that begin with this text."),
                 new("key", "Only this lock."),
@@ -64,6 +64,8 @@ internal static class MonitorRoutes
             .RequireAuthorization(Access.Read);
 
         IEndpointConventionBuilder Look<TAnswer>(string path, RequestDelegate handle) =>
-            routes.Api(HttpMethods.Get, path, handle).Answers<TAnswer>(200, "The state now.").Refuses(400, 404, 503);
+            routes.Api(HttpMethods.Get, path, handle)
+                .Answers<TAnswer>(200, "The current state.")
+                .Refuses(400, 404, 503);
     }
 }

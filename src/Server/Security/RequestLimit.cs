@@ -20,7 +20,7 @@ internal static class RequestLimit
     private const int Network = 8;
 
     private static readonly Counter<long> Limited = new Meter(LockActorsTelemetry.MeterName).CreateCounter<long>(
-        "lockactors.requests.limited", "{request}", "Requests above the rate of their caller.");
+        "lockactors.requests.limited", "{request}", "Requests rejected by their caller's rate limit.");
 
     public static PartitionedRateLimiter<HttpContext> Create(int perSecond) =>
         PartitionedRateLimiter.Create<HttpContext, string>(context => TryPass(context)

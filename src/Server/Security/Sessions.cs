@@ -89,13 +89,13 @@ internal sealed class Sessions(KeyRing ring, IOptions<LockServerOptions> options
 
         if (cookies.TicketDataFormat.Unprotect(cookie) is null)
         {
-            return "This server does not know your login: it restarted, or another server took the login. If you are "
+            return "This server does not know your login: it restarted, or another server handled it. If you are "
                 + $"asked again and again, {Remedy}";
         }
 
         // Another server may have rejected the request that redirected here.
         var session = await context.AuthenticateAsync(Schemes.Session).ConfigureAwait(false);
-        return session.Succeeded ? $"You are logged in. If you are asked for the key all the same, {Remedy}" : null;
+        return session.Succeeded ? $"You are logged in. If you are still asked for the key, {Remedy}" : null;
     }
 
     private static ClaimsPrincipal PrincipalOf(ClaimsPrincipal known, string session) =>

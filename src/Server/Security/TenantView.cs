@@ -8,7 +8,7 @@ namespace LockActors.Server.Security;
 internal static class TenantView
 {
     private const string Silo = "a silo";
-    private const string Cause = "the log of the server has the cause";
+    private const string Cause = "see the server's log for the cause";
 
     public static LockSnapshot For(this LockSnapshot found, ApiKeyEntry reader) =>
         reader.Prefixes.IsEmpty ? found : found with

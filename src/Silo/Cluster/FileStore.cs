@@ -65,7 +65,7 @@ internal static partial class FileStore
         {
             store.Dispose();
             throw new ServerHostException(
-                $"Store:Path {path}: another server has this file; stop it, or name another file. ({error.Message})");
+                $"Store:Path {path}: another server uses this file; stop it, or name another file. ({error.Message})");
         }
     }
 }

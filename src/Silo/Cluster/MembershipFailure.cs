@@ -24,7 +24,7 @@ internal static class MembershipFailure
         var said = failure.GetBaseException().Message.Split('\n', 2)[0].TrimEnd('.');
         var cause = said.Contains(NoCause, StringComparison.Ordinal) ? "it does not answer" : said;
         return new(
-            $"Silo:Redis (--cluster-redis) names {addresses}, which cannot keep the membership table: {cause}.");
+            $"Silo:Redis (--cluster-redis) names {addresses}, which cannot store the membership table: {cause}.");
     }
 
     private static bool IsOfRedis(Exception error) =>

@@ -47,7 +47,7 @@ internal sealed record PostgresLayout(string[] WithTables, string[] Searched, st
         if (Searched.FirstOrDefault(WithTables.Contains) is { } reached)
         {
             return reached == named || !WithTables.Contains(named) ? reached : throw new ServerHostException(
-                $"PostgreSQL has tables of leases in the schemas '{named}' and '{reached}', and a pooler such as "
+                $"PostgreSQL has lease tables in the schemas '{named}' and '{reached}', and a pooler such as "
                 + $"PgBouncer leads to '{reached}'. If all silos use that one, set Search Path="
                 + $"{QuoteIfNeeded(reached)} in each connection string. If all use '{named}', {AlterRole(named)}");
         }
@@ -55,7 +55,7 @@ internal sealed record PostgresLayout(string[] WithTables, string[] Searched, st
         if (!WithTables.Contains(named) && WithTables.FirstOrDefault(MayBeOurs) is { } other)
         {
             throw new ServerHostException(
-                $"PostgreSQL has tables of leases in the schema '{other}', and new ones in '{named}' would grant held "
+                $"PostgreSQL has lease tables in the schema '{other}', and new ones in '{named}' would grant held "
                 + $"locks again. Set Search Path={QuoteIfNeeded(other)} in the connection string. Behind a pooler, "
                 + $"also {AlterRole(other)} If they belong to another service, run postgres.sql in '{named}'.");
         }

@@ -94,7 +94,7 @@ internal static class SiloComposition
     {
         AddressInUseException => new(SiloPorts.InUse(cluster)),
         OrleansConfigurationException => new(failure.Message, ServerHostException.UsageExitCode),
-        NpgsqlException => new($"PostgreSQL cannot keep leases: {failure.Message}"),
+        NpgsqlException => new($"PostgreSQL cannot store leases: {failure.Message}"),
         _ => MembershipFailure.Explain(failure, cluster),
     };
 

@@ -23,7 +23,7 @@ internal static class CertificateFile
             using var named = keyFile.Key(settings.Password) ?? throw keyFile.Problem("which holds no private key");
             return Join(certificates, named)
                 ?? throw keyFile.Problem(
-                    $"whose private key is not that of the certificate in '{settings.Certificate}'");
+                    $"whose private key does not match the certificate in '{settings.Certificate}'");
         }
 
         if (certificates.FirstOrDefault(static one => one.HasPrivateKey) is { } complete)
@@ -35,7 +35,7 @@ internal static class CertificateFile
         using var key = file.Key(settings.Password) ?? throw file.Problem(
             $"which holds no private key; name the file of the key in {settings.Section}:Key");
         return Join(certificates, key)
-            ?? throw file.Problem("whose private key is not that of its certificate");
+            ?? throw file.Problem("whose private key does not match its certificate");
     }
 
     private static LoadedCertificate? Join(

@@ -33,7 +33,7 @@ internal sealed class CommandLine
             "whether masters that started recently may vote (default exclude)"), "Store:YoungMasters"),
         (Text("--key-file", "FILE", "the API keys, one line of 'lockctl key new' each"), "Auth:KeyFile"),
         (Switch("--open", "accept requests from other machines without an API key"), "Auth:Open"),
-        (Text("--log-format", "text|json", "the form of the log's lines (default text)"), "Log:Format"),
+        (Text("--log-format", "text|json", "the log format (default text)"), "Log:Format"),
         (Switch("--demo", "run a few clients that contend for a few locks, to try out the dashboard"), "Demo"),
         (Text("--cluster-id", "NAME", "the cluster to join (default lockactors)"), "Silo:ClusterId"),
         (Text("--silo-port", "N", "the port for other silos (default 11111, or free)"), "Silo:SiloPort"),

@@ -24,7 +24,7 @@ internal static class PrivateKeys
             if (rest[found.Label].EndsWith("PRIVATE KEY", StringComparison.Ordinal))
             {
                 return OfDer(Convert.FromBase64String(rest[found.Base64Data].ToString()), password)
-                    ?? throw new CryptographicException("it is neither of RSA nor of ECDSA");
+                    ?? throw new CryptographicException("it is neither an RSA nor an ECDSA key");
             }
         }
 

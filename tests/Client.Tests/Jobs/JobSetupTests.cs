@@ -36,12 +36,12 @@ public sealed class JobSetupTests : JobTestBase, IDisposable
     [Theory]
     [InlineData("""{ "Name": "n" }""", "Job:Schedule is missing")]
     [InlineData("""{ "Schedule": "0 25 * * *" }""", "Job:Schedule: '0 25 * * *' must be")]
-    [InlineData("""{ "Schedule": "5m" }""", "Job:Schedule: '5m' must be a time as 00:05:00")]
+    [InlineData("""{ "Schedule": "5m" }""", "Job:Schedule: '5m' must be a time such as 00:05:00")]
     [InlineData("""{ "Schedule": "24:00:00" }""", "Job:Schedule: '24:00:00' must be a time")]
     [InlineData("""{ "Schedule": "@daily", "TimeZone": "Mars" }""", "Job:TimeZone: TimeZone is 'Mars'")]
     [InlineData("""{ "Schedule": "@daily", "Enabled": "no" }""", "Job:Enabled: 'no' must be true or false")]
     [InlineData("""{ "Schedule": "@daily", "MinHold": "60" }""", "Job:MinHold: '60' must be a time")]
-    [InlineData("""{ "Schedule": "@daily", "Zone": "UTC" }""", "Job:Zone is no setting")]
+    [InlineData("""{ "Schedule": "@daily", "Zone": "UTC" }""", "Job:Zone is not a job setting")]
     public void Job_FromAWrongSection_NamesTheSetting(string json, string expected)
     {
         var error = Assert.ThrowsAny<ArgumentException>(

@@ -157,7 +157,7 @@ public sealed class LockedJobTests : JobTestBase
     {
         var services = new ServiceCollection();
         Refused("5 fields", () => services.AddLockedJob<JobInstance.Job>("k", "0 25 * * *"));
-        Refused("no year", () => services.AddLockedJob<JobInstance.Job>("k", "0 0 30 2 *"));
+        Refused("never occurs", () => services.AddLockedJob<JobInstance.Job>("k", "0 0 30 2 *"));
         Refused("1s to 366d", () => services.AddLockedJob<JobInstance.Job>("k", TimeSpan.Zero));
         Refused("whole seconds", () => services.AddLockedJob<JobInstance.Job>("k", TimeSpan.FromSeconds(1.5)));
         Refused("1 to 491", () => services.AddLockedJob<JobInstance.Job>(new string('k', 492), "@daily"));

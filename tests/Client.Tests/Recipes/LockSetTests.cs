@@ -54,7 +54,7 @@ public sealed class LockSetTests : LocalTestBase
         var error = await Assert.ThrowsAsync<ArgumentException>(async () => await First.AcquireAllAsync(
             [new LockWish("a", LockMode.Shared), new LockWish("a"), new LockWish("b")]));
 
-        Assert.Contains("'a' is there as Shared and Exclusive", error.Message, StringComparison.Ordinal);
+        Assert.Contains("'a' is listed as Shared and Exclusive", error.Message, StringComparison.Ordinal);
         Assert.NotNull(await Second.TryAcquireAllAsync(["a", "b"]));
     }
 

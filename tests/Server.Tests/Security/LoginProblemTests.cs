@@ -63,7 +63,7 @@ public sealed class LoginProblemTests
         using var login = await browser.LogInAsync(_keys.Reader);
 
         Assert.Contains("You are logged in. If you are asked", await AskedAgainAsync(first), StringComparison.Ordinal);
-        Assert.Contains("another server took the login", await AskedAgainAsync(second), StringComparison.Ordinal);
+        Assert.Contains("another server handled it", await AskedAgainAsync(second), StringComparison.Ordinal);
 
         async Task<string> AskedAgainAsync(RunningServer server)
         {

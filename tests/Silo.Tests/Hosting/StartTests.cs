@@ -51,7 +51,7 @@ public sealed class StartTests
         var failure = await Assert.ThrowsAsync<ServerHostException>(() => RunningSilo.StartAsync(cluster));
 
         Assert.Equal(
-            "Silo:Redis (--cluster-redis) names 127.0.0.1:1, which cannot keep the membership table: it does not "
+            "Silo:Redis (--cluster-redis) names 127.0.0.1:1, which cannot store the membership table: it does not "
             + "answer.",
             failure.Message);
         Assert.Equal(ServerHostException.UnavailableExitCode, failure.ExitCode);

@@ -49,13 +49,13 @@ public sealed class CertificateSettingsTests(CertificateFiles files) : IClassFix
         "--Http:Tls:Certificate names 'server.der', which holds no private key; name the file of the key in "
         + "Http:Tls:Key.")]
     [InlineData("--Http:Tls:Certificate mixed.pem",
-        "--Http:Tls:Certificate names 'mixed.pem', whose private key is not that of its certificate.")]
+        "--Http:Tls:Certificate names 'mixed.pem', whose private key does not match its certificate.")]
     [InlineData("--Http:Tls:Certificate server.pem --Http:Tls:Key none.key",
         "--Http:Tls:Key names 'none.key', which does not exist.")]
     [InlineData("--Http:Tls:Certificate server.pem --Http:Tls:Key server.pem",
         "--Http:Tls:Key names 'server.pem', which holds no private key.")]
     [InlineData("--Http:Tls:Certificate server.pem --Http:Tls:Key other.key",
-        "--Http:Tls:Key names 'other.key', whose private key is not that of the certificate in 'server.pem'.")]
+        "--Http:Tls:Key names 'other.key', whose private key does not match the certificate in 'server.pem'.")]
     [InlineData("--Http:Tls:Certificate server.pem --Http:Tls:Key old.key",
         "--Http:Tls:Key names 'old.key', whose private key cannot be read: it is encrypted in an old form, which "
         + "'openssl pkcs8 -topk8' turns into the new one.")]

@@ -10,7 +10,7 @@ internal sealed partial class HeldLease
         if (Mode != LockMode.Upgradeable)
         {
             throw new InvalidOperationException(
-                $"'{Key}' is held in mode {Mode}; only one that is taken with {nameof(LockMode)}."
+                $"'{Key}' is held in mode {Mode}; only a lock acquired with {nameof(LockMode)}."
                 + $"{nameof(LockMode.Upgradeable)} can be upgraded.");
         }
 

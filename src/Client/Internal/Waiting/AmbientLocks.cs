@@ -119,9 +119,9 @@ internal sealed class AmbientLocks
         return one?.Mode switch
         {
             LockMode.Exclusive when _options is { ReentrancyScope.IsNone: true } =>
-                "The calling code holds it already; with a ReentrancyScope it may hold it twice.",
+                "The caller already holds this lock; use a ReentrancyScope to acquire it again.",
             LockMode.Shared or LockMode.Upgradeable =>
-                "The calling code reads it; release it first, or read with LockMode.Upgradeable and upgrade.",
+                "The caller holds a read lock on it; release that first, or use LockMode.Upgradeable and upgrade.",
             _ => null,
         };
     }
