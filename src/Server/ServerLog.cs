@@ -6,7 +6,7 @@ namespace LockActors.Server;
 internal static partial class ServerLog
 {
     [LoggerMessage(6001, LogLevel.Debug,
-        "The client of {Request} for lock {Key} disconnected; its place is kept for a while.",
+        "The client of {Request} for lock {Key} disconnected; its queue position is kept for a while.",
         EventName = nameof(WaiterGone))]
     public static partial void WaiterGone(this ILogger log, LoggedName key, RequestId request);
 
@@ -38,7 +38,7 @@ internal static partial class ServerLog
     public static partial void KeyRefused(this ILogger log, IPAddress? address);
 
     [LoggerMessage(6011, LogLevel.Error,
-        "A call for lock {Key} that came with others failed.", EventName = nameof(CallFailed))]
+        "A batched call for lock {Key} failed.", EventName = nameof(CallFailed))]
     public static partial void CallFailed(this ILogger log, Exception error, LoggedName key);
 
     [LoggerMessage(6012, LogLevel.Warning,

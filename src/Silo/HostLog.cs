@@ -33,7 +33,7 @@ internal static partial class HostLog
     public static partial void RetentionFailed(this ILogger log, string cause);
 
     [LoggerMessage(4011, LogLevel.Warning,
-        "The certificate of {File} expires in {Days} days, at {NotAfter}. Replace it before.",
+        "The certificate of {File} expires in {Days} days, at {NotAfter}. Replace it before then.",
         EventName = nameof(CertificateEnds))]
     public static partial void CertificateEnds(this ILogger log, string file, int days, string notAfter);
 

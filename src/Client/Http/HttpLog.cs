@@ -18,7 +18,7 @@ internal static partial class HttpLog
     public static partial void NotALockServer(this ILogger log, string server, LoggedName key, string failure);
 
     [LoggerMessage(3104, LogLevel.Warning,
-        "{Server} did not answer the cancellation of {Request} for lock {Key}; what it granted expires by itself.",
+        "{Server} did not answer the cancellation of {Request} for lock {Key}; any lease that it granted will expire.",
         EventName = nameof(NotUndone))]
     public static partial void NotUndone(this ILogger log, string server, LoggedName key, RequestId request);
 

@@ -32,7 +32,7 @@ internal static partial class ClientLog
     public static partial void HandleAbandoned(this ILogger log, LoggedName key, FencingToken token);
 
     [LoggerMessage(3008, LogLevel.Warning,
-        "Waiting for lock {Key} was given up, because of a deadlock: {Cycle}.", EventName = nameof(DeadlockFound))]
+        "The wait for lock {Key} was aborted because of a deadlock: {Cycle}.", EventName = nameof(DeadlockFound))]
     public static partial void DeadlockFound(this ILogger log, LoggedName key, string cycle);
 
     [LoggerMessage(3009, LogLevel.Debug,
@@ -41,7 +41,7 @@ internal static partial class ClientLog
     public static partial void ReleasedWithActivation(this ILogger log, LoggedName key, string grain);
 
     [LoggerMessage(3010, LogLevel.Debug,
-        "Telling the service that the holder of lock {Key} is done failed; it may report the lease as expired.",
+        "Could not notify the service that the holder of lock {Key} is done; it may report the lease as expired.",
         EventName = nameof(LetExpireFailed))]
     public static partial void LetExpireFailed(this ILogger log, Exception error, LoggedName key);
 
