@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using LockActors.Monitoring;
 
 namespace LockActors;
@@ -65,6 +66,7 @@ public interface ILockService
     /// <param name="ttl">The new time to live, within <see cref="LockLimits"/>.</param>
     /// <param name="cancellationToken">Cancels the wait for the reply.</param>
     [Obsolete("Use RenewAsync.")]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     ValueTask<RenewReply> ReclaimAsync(
         LockKey key, LeaseClaim claim, TimeSpan ttl, CancellationToken cancellationToken = default)
     {

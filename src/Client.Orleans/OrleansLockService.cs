@@ -69,12 +69,6 @@ public sealed partial class OrleansLockService
         return result is null ? new(RenewOutcome.Unavailable, Cause: cause) : Read(result, sent);
     }
 
-    /// <inheritdoc cref="ILockService.ReclaimAsync"/>
-    [Obsolete("Use RenewAsync.")]
-    public ValueTask<RenewReply> ReclaimAsync(
-        LockKey key, LeaseClaim claim, TimeSpan ttl, CancellationToken cancellationToken = default) =>
-        RenewAsync(key, claim.LeaseId, ttl, cancellationToken);
-
     /// <inheritdoc/>
     public async ValueTask<ReleaseReply> ReleaseAsync(
         LockKey key, LeaseId lease, RequestId? hold = null, CancellationToken cancellationToken = default)

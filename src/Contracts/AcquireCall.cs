@@ -22,6 +22,7 @@ public sealed record AcquireCall
 
     /// <summary>Obsolete. The former name of <see cref="Holder"/>.</summary>
     [Obsolete("Use Holder. A name makes no lock re-entrant; Scope does.")]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public string? Owner
     {
         get => Holder;

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace LockActors.Contracts;
 
 /// <summary>The serializable form of <see cref="HolderSnapshot"/>, for grain calls.</summary>
@@ -11,6 +13,7 @@ public sealed record HolderView
 
     /// <summary>Obsolete. The former name of <see cref="Name"/>.</summary>
     [Obsolete("Use Name.")]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public string Owner
     {
         get => Name;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Orleans.Concurrency;
 
 namespace LockActors.Contracts;
@@ -31,6 +32,7 @@ public interface ILockGrain : IGrainWithStringKey
     /// crash.</summary>
     /// <param name="claim">The granted lease.</param>
     [Obsolete("Use RenewAsync.")]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [Alias("Reclaim")]
     ValueTask<RenewResult> ReclaimAsync(ClaimCall claim) => RenewAsync(claim.LeaseId, claim.Ttl);
 

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace LockActors.Contracts;
 
 /// <summary>The serializable form of <see cref="LockQuery"/>, for listing the locks of a silo.</summary>
@@ -27,6 +29,7 @@ public sealed record LockQueryView
 
     /// <summary>Obsolete. The former name of <see cref="Holder"/>.</summary>
     [Obsolete("Use Holder.")]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public string Owner
     {
         get => Holder;

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace LockActors.Contracts;
 
 /// <summary>The serializable form of <see cref="WaiterSnapshot"/>, for grain calls.</summary>
@@ -15,6 +17,7 @@ public sealed record WaiterView
 
     /// <summary>Obsolete. The former name of <see cref="Name"/>.</summary>
     [Obsolete("Use Name.")]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public string Owner
     {
         get => Name;

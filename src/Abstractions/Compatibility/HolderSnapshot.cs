@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace LockActors;
 
 public sealed partial record HolderSnapshot
 {
     /// <summary>Obsolete. The former name of <see cref="Name"/>.</summary>
     [Obsolete("Use Name.")]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public string Owner
     {
         get => Name;

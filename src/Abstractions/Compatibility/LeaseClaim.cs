@@ -1,7 +1,10 @@
+using System.ComponentModel;
+
 namespace LockActors;
 
 /// <summary>Obsolete. Describes a granted lease for <see cref="ILockService.ReclaimAsync"/>.</summary>
 [Obsolete("Leases are renewed, not claimed.")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LeaseClaim
 {
     /// <summary>The lease id.</summary>

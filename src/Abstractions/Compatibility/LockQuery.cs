@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace LockActors;
 
 public sealed partial record LockQuery
 {
     /// <summary>Obsolete. The former name of <see cref="Holder"/>.</summary>
     [Obsolete("Use Holder.")]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public string Owner
     {
         get => Holder;

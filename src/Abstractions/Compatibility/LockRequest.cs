@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace LockActors;
 
 public sealed partial record LockRequest
 {
     /// <summary>Obsolete. The former name of <see cref="Holder"/>.</summary>
     [Obsolete("Use Holder. A name makes no lock re-entrant; ReentrancyScope does.")]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public OwnerId Owner
     {
         get => Holder;

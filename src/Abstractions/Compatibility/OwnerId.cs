@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 
 namespace LockActors;
@@ -6,6 +7,7 @@ namespace LockActors;
 /// re-entrant: <see cref="ReentrancyScope"/> does.</summary>
 /// <remarks>The same rules apply as for a <see cref="HolderName"/>.</remarks>
 [Obsolete("Use HolderName, and ReentrancyScope where the same owner takes a lock again.")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct OwnerId
 {
     /// <summary>The maximum length of a name, in UTF-16 code units: 128.</summary>

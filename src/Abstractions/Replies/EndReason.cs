@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace LockActors;
 
 /// <summary>Why a lease or a request ended.</summary>
@@ -30,5 +32,6 @@ public enum EndReason
     /// <summary>Obsolete. The process that stored the lease crashed. Only the first release, whose clusters could store
     /// leases in memory, returned this.</summary>
     [Obsolete("No service returns this reason.")]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     Forgotten = 8,
 }

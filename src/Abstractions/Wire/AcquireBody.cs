@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Serialization;
 
 namespace LockActors.Wire;
@@ -12,6 +13,7 @@ public sealed record AcquireBody
     /// <summary>Obsolete. The former name of <c>holder</c>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWriting)]
     [Obsolete("Use Holder.")]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public string? Owner
     {
         get => Holder;

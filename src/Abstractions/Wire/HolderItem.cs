@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace LockActors.Wire;
 
 /// <summary>A lock's holder in HTTP responses. It does not contain the secret lease id.</summary>
@@ -8,6 +10,7 @@ public sealed record HolderItem
 
     /// <summary>Obsolete. The former name of <c>name</c>. Always there.</summary>
     [Obsolete("Use Name.")]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public string Owner
     {
         get => Name;

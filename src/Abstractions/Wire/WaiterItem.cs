@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace LockActors.Wire;
 
 /// <summary>A request that waits for a lock, in HTTP responses.</summary>
@@ -11,6 +13,7 @@ public sealed record WaiterItem
 
     /// <summary>Obsolete. The former name of <c>name</c>. Always there.</summary>
     [Obsolete("Use Name.")]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public string Owner
     {
         get => Name;

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace LockActors.Client;
 
 public sealed partial record AcquireOptions
 {
     /// <summary>Obsolete. The former name of <see cref="Holder"/>.</summary>
     [Obsolete("Use Holder. A name makes no lock re-entrant; ReentrancyScope does.")]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public OwnerId Owner
     {
         get => Holder;

@@ -37,12 +37,6 @@ public sealed partial class HttpLockService
         return ReadRenew(answer);
     }
 
-    /// <inheritdoc cref="ILockService.ReclaimAsync"/>
-    [Obsolete("Use RenewAsync.")]
-    public ValueTask<RenewReply> ReclaimAsync(
-        LockKey key, LeaseClaim claim, TimeSpan ttl, CancellationToken cancellationToken = default) =>
-        RenewAsync(key, claim.LeaseId, ttl, cancellationToken);
-
     /// <inheritdoc/>
     public async ValueTask<ReleaseReply> ReleaseAsync(
         LockKey key, LeaseId lease, RequestId? hold = null, CancellationToken cancellationToken = default)

@@ -1,7 +1,10 @@
+using System.ComponentModel;
+
 namespace LockActors.Contracts;
 
 /// <summary>Obsolete. The lease that a client of the first release reclaims after a silo crash.</summary>
 [Obsolete("Renew the lease.")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 [GenerateSerializer, Immutable]
 [Alias("LockActors.ClaimCall")]
 public sealed record ClaimCall
