@@ -40,8 +40,8 @@ internal static class LockCtl
     /// <summary>Runs a command line, and returns its exit code.</summary>
     public static async Task<int> RunAsync(string[] args, Session session)
     {
-        var parsed = Arguments.Parse(CreateRoot(session), args.Length == 0 ? ["help"] : args);
-        if (Suggestions.Explain(parsed).ToArray() is [_, ..] errors)
+        var parsed = ArgumentParser.Parse(CreateRoot(session), args.Length == 0 ? ["help"] : args);
+        if (UsageHints.Explain(parsed).ToArray() is [_, ..] errors)
         {
             foreach (var error in errors)
             {
@@ -64,7 +64,7 @@ internal static class LockCtl
         }
         catch (LockException error)
         {
-            session.Say(await Diagnosis.ExplainAsync(session, error).ConfigureAwait(false));
+            session.Say(await ServerDiagnosis.ExplainAsync(session, error).ConfigureAwait(false));
             return CodeOf(error);
         }
         catch (UsageException error)

@@ -26,15 +26,15 @@ internal static class UnknownOptions
         }
 
         var mayBeOption = LooksLikeOption(key.Value) && !FollowsSeparator(parsed, key);
-        if (mayBeOption && Suggestions.ForOption(key.Value, parsed) is { } suggestion)
+        if (mayBeOption && UsageHints.ForOption(key.Value, parsed) is { } suggestion)
         {
             return ExplainKey(key.Value, result.Command, $"; {suggestion}");
         }
 
         if (command is [var name, ..] && LooksLikeOption(name.Value) && !IsCommand(name))
         {
-            return $"{Suggestions.NameOf(name.Value)} is neither an option of lockctl run nor a command"
-                + (Suggestions.ForOption(name.Value, parsed) is { } meant ? $"; {meant}" : "");
+            return $"{UsageHints.NameOf(name.Value)} is neither an option of lockctl run nor a command"
+                + (UsageHints.ForOption(name.Value, parsed) is { } meant ? $"; {meant}" : "");
         }
 
         return mayBeOption && HasAnotherKey(parsed, command) ? ExplainKey(key.Value, result.Command, ".") : null;
@@ -61,7 +61,7 @@ internal static class UnknownOptions
     }
 
     private static string ExplainKey(string word, Command command, string ending) =>
-        $"{Suggestions.NameOf(word)} is not an option of lockctl {command.Name}{ending} "
+        $"{UsageHints.NameOf(word)} is not an option of lockctl {command.Name}{ending} "
         + $"Put a key that begins with a dash after '--': lockctl {command.Name} -- "
         + string.Join(' ', command.Arguments.Select(static argument => argument.Name));
 

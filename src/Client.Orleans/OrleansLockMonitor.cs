@@ -16,7 +16,7 @@ public sealed partial class OrleansLockMonitor(IGrainFactory grains, TimeProvide
     private const int AskedForMasters = 2;
 
     private readonly TimeProvider _time = time ?? TimeProvider.System;
-    private readonly Silos _silos = new(grains, time ?? TimeProvider.System);
+    private readonly ClusterSilos _silos = new(grains, time ?? TimeProvider.System);
 
     /// <inheritdoc/>
     public async ValueTask<LockOverview> OverviewAsync(CancellationToken cancellationToken = default)
@@ -26,7 +26,7 @@ public sealed partial class OrleansLockMonitor(IGrainFactory grains, TimeProvide
             silo, static grain => grain.OverviewAsync(), MonitorJson.Default.LockOverview, cancellationToken)))
             .ConfigureAwait(false);
         var unreachable = silos.Where((_, at) => answers[at] is null).Select(silo => silo.ToString()).ToList();
-        return Overviews.Merge([.. answers.OfType<LockOverview>()], unreachable, _time.GetUtcNow());
+        return OverviewMerger.Merge([.. answers.OfType<LockOverview>()], unreachable, _time.GetUtcNow());
     }
 
     /// <inheritdoc/>
@@ -38,9 +38,9 @@ public sealed partial class OrleansLockMonitor(IGrainFactory grains, TimeProvide
                 .WaitAsync(cancellationToken).ConfigureAwait(false);
             return JsonSerializer.Deserialize(bytes, MonitorJson.Default.LockActivity)!;
         }
-        catch (Exception error) when (Failures.IsOperating(error, cancellationToken))
+        catch (Exception error) when (GrainFailures.IsTransient(error, cancellationToken))
         {
-            throw new LockUnavailableException(key, Failures.CauseOf(error));
+            throw new LockUnavailableException(key, GrainFailures.CauseOf(error));
         }
     }
 

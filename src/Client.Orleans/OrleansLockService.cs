@@ -13,7 +13,7 @@ public sealed partial class OrleansLockService
 {
     private readonly OrleansTransport _transport;
     private readonly TimeProvider _time;
-    private readonly Silos _silos;
+    private readonly ClusterSilos _silos;
     private bool _isAttached;
     private ILocalSilo? _localSilo;
     private IGrainContextAccessor? _contexts;
@@ -30,7 +30,7 @@ public sealed partial class OrleansLockService
         options.Validate();
         _time = time ?? TimeProvider.System;
         _single = new RenewalFallback(this, _time);
-        _silos = new Silos(grains, _time);
+        _silos = new ClusterSilos(grains, _time);
         _transport = new OrleansTransport(grains, options, _time);
     }
 
@@ -104,7 +104,7 @@ public sealed partial class OrleansLockService
             return await _transport.GrainOf(key).CancelAsync(request.Value).AsTask().WaitAsync(cancellationToken)
                 .ConfigureAwait(false);
         }
-        catch (Exception error) when (Failures.IsOperating(error, cancellationToken) || Failures.LacksGrains(error))
+        catch (Exception error) when (GrainFailures.IsTransient(error, cancellationToken) || GrainFailures.LacksGrains(error))
         {
             return CancelOutcome.Unavailable;
         }
@@ -125,7 +125,7 @@ public sealed partial class OrleansLockService
             return await _transport.GrainOf(key).RevokeAsync(token?.Value, note.By, note.Reason).AsTask()
                 .WaitAsync(cancellationToken).ConfigureAwait(false);
         }
-        catch (Exception error) when (Failures.IsOperating(error, cancellationToken))
+        catch (Exception error) when (GrainFailures.IsTransient(error, cancellationToken))
         {
             return RevokeOutcome.Unavailable;
         }

@@ -87,9 +87,9 @@ internal sealed class OrleansTransport : IDisposable
                 : await answer.ConfigureAwait(false);
             return (result, null);
         }
-        catch (Exception error) when (Failures.IsOperating(error, cancellationToken) || Failures.LacksGrains(error))
+        catch (Exception error) when (GrainFailures.IsTransient(error, cancellationToken) || GrainFailures.LacksGrains(error))
         {
-            return (null, Failures.CauseOf(error));
+            return (null, GrainFailures.CauseOf(error));
         }
     }
 }

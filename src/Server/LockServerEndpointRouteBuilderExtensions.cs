@@ -29,13 +29,13 @@ public static class LockServerEndpointRouteBuilderExtensions
         var routes = new ServerRoutes(all);
         MapPages(routes, services.GetRequiredService<DashboardAssets>());
         MonitorRoutes.MapHealth(routes, services.GetRequiredService<HealthApi>());
-        routes.Get(DocumentSetup.Path, DocumentSetup.WriteAsync).AllowAnonymous();
+        routes.Get(OpenApiSetup.Path, OpenApiSetup.WriteAsync).AllowAnonymous();
         MapLogin(routes, services.GetRequiredService<LoginApi>());
         LockRoutes.Map(routes, services.GetRequiredService<LockApi>());
         MonitorRoutes.MapStatus(routes, services.GetRequiredService<StatusApi>());
         MonitorRoutes.Map(routes, services.GetRequiredService<MonitorApi>(), services.GetRequiredService<EventApi>());
         routes.RefuseOtherMethods();
-        ServerRoutes.RefuseOtherPaths(all, RawKey.Root);
+        ServerRoutes.RefuseOtherPaths(all, RawLockKey.Root);
         return all;
     }
 
@@ -52,7 +52,7 @@ public static class LockServerEndpointRouteBuilderExtensions
     {
         // An application often has its own page at "/" through an MVC route, which would otherwise have a lower
         // priority.
-        routes.Get("/", dashboard.IndexAsync).RequireAuthorization(Access.Read)
+        routes.Get("/", dashboard.IndexAsync).RequireAuthorization(AccessRule.Read)
             .Add(static endpoint => ((RouteEndpointBuilder)endpoint).Order = int.MaxValue - 1);
         routes.Get("/app/{**path}", dashboard.FileAsync).AllowAnonymous().DisableRateLimiting();
     }
@@ -62,11 +62,11 @@ public static class LockServerEndpointRouteBuilderExtensions
         routes.Get(ApiKeyHandler.LoginPath, login.PageAsync).AllowAnonymous();
         routes.Get(LoginPage.StylePath, LoginApi.StyleAsync).AllowAnonymous();
         routes.Map([HttpMethods.Post], ApiKeyHandler.LoginPath, login.LoginAsync)
-            .AllowAnonymous().RequireRateLimiting(LoginLimit.Name);
-        routes.Map([HttpMethods.Post], "/logout", login.LogoutAsync).RequireAuthorization(Access.Read);
+            .AllowAnonymous().RequireRateLimiting(LoginRateLimit.Name);
+        routes.Map([HttpMethods.Post], "/logout", login.LogoutAsync).RequireAuthorization(AccessRule.Read);
         routes.Api(HttpMethods.Get, "/v1/session", login.WhoAsync)
             .Describe("session", "sessions", "The caller's identity: the name, role and prefixes of its API key.")
             .Answers<SessionAnswer>(200, "The caller's identity.")
-            .RequireAuthorization(Access.Read);
+            .RequireAuthorization(AccessRule.Read);
     }
 }

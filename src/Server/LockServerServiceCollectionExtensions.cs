@@ -35,22 +35,22 @@ public static class LockServerServiceCollectionExtensions
         if (services.All(static service => service.ServiceType != typeof(LockApi)))
         {
             // Register only once, because each call would add the document's transformers again.
-            DocumentSetup.AddDocument(services);
+            OpenApiSetup.AddDocument(services);
         }
 
         services.TryAddSingleton(TimeProvider.System);
-        services.TryAddSingleton<Bodies>();
+        services.TryAddSingleton<BodyReader>();
         services.TryAddSingleton<LockApi>();
         services.TryAddSingleton<Readiness>();
-        services.TryAddSingleton<ServiceProblems>();
+        services.TryAddSingleton<ServiceProblemFinder>();
         services.TryAddSingleton<HealthApi>();
         services.TryAddSingleton<StatusApi>();
         services.TryAddSingleton<MonitorApi>();
         services.TryAddSingleton<DashboardAssets>();
         services.TryAddSingleton<EventApi>();
         services.TryAddSingleton<EventHub>();
-        services.TryAddSingleton<MappedServers>();
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, KeyStartupFilter>());
+        services.TryAddSingleton<LockKeyLocator>();
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, LockKeyStartupFilter>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<MatcherPolicy, ApplicationRoutePrecedence>());
         return services;
     }

@@ -242,9 +242,9 @@ public sealed class OperateTests(SharedServer shared) : IClassFixture<SharedServ
 
         Assert.Equal(
             "lock 'k': place 2 of 3, 5.0s, held by other for 1m01s",
-            Progress.Describe(found, "me", TimeSpan.FromSeconds(5)));
+            WaitProgress.Describe(found, "me", TimeSpan.FromSeconds(5)));
         Assert.StartsWith(
-            "lock 'k': waiting, 5.0s", Progress.Describe(found, "?", TimeSpan.FromSeconds(5)),
+            "lock 'k': waiting, 5.0s", WaitProgress.Describe(found, "?", TimeSpan.FromSeconds(5)),
             StringComparison.Ordinal);
     }
 

@@ -73,7 +73,7 @@ internal sealed class Server : IAsyncDisposable
         async () => (await Service.GetAsync(key)).State == LockState.Held, "a holder", Started.Patience);
 
     /// <summary>From now on the server says that it is stopping, and goes on.</summary>
-    public void Drain() => _app.Services.GetRequiredService<Drain>().Begin();
+    public void Drain() => _app.Services.GetRequiredService<DrainState>().Begin();
 
     /// <summary>Ends at once: connections break, and no other is taken.</summary>
     public Task KillAsync() => _app.StopAsync(new CancellationToken(canceled: true));

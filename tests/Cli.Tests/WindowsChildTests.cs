@@ -16,7 +16,7 @@ public sealed class WindowsChildTests : IDisposable
         new ProcessStartInfo("cat") { RedirectStandardInput = true, RedirectStandardOutput = true })!;
 
     private readonly Signals _signals = new();
-    private readonly Child _child;
+    private readonly CommandProcess _child;
 
     public WindowsChildTests() => _child = _signals.Start(() => new WindowsChild(_process))!;
 

@@ -18,14 +18,14 @@ public sealed class AuditTests
         try
         {
             var log = LoggerFactory.Create(logging =>
-                logging.AddProvider(new AuditFile(file + ".losses", TimeProvider.System, new Notices())));
+                logging.AddProvider(new AuditFile(file + ".losses", TimeProvider.System, new ConsoleNotices())));
             using var service = new LocalLockService(
                 new LocalLockOptions { Audit = log.CreateLogger(LockAudit.Category) });
             await using (var server = await RunningServer.StartAsync(
                 service,
                 settings: new ServerSettings { Audit = new AuditSettings { File = file } },
                 services: services => services.AddSingleton<ILoggerProvider>(
-                    new AuditFile(file, TimeProvider.System, new Notices()))))
+                    new AuditFile(file, TimeProvider.System, new ConsoleNotices()))))
             {
                 await server.Service.AcquireAsync(
                     "k", new LockRequest { Id = RequestId.New(), Holder = HolderName.Parse("me") });
@@ -60,7 +60,7 @@ public sealed class AuditTests
     [Fact]
     public async Task Revoke_IsAnswered_ThoughTheFileTakesNoMore()
     {
-        using var full = new AuditFile("/dev/full", TimeProvider.System, new Notices());
+        using var full = new AuditFile("/dev/full", TimeProvider.System, new ConsoleNotices());
         await using var server = await RunningServer.StartAsync(
             services: services => services.AddSingleton<ILoggerProvider>(full));
         await server.Service.AcquireAsync("k", new LockRequest { Id = RequestId.New() });
@@ -90,7 +90,7 @@ public sealed class AuditTests
     {
         var path = Path.GetTempFileName();
         using var log = new LogLines(LogLevel.Warning);
-        using (var file = new AuditFile(path, TimeProvider.System, new Notices()))
+        using (var file = new AuditFile(path, TimeProvider.System, new ConsoleNotices()))
         {
             await using var server = await RunningServer.StartAsync(services: services => services
                 .AddSingleton<ILoggerProvider>(log).AddSingleton<ILoggerProvider>(file));

@@ -74,14 +74,14 @@ public sealed class BodyTests
     [Fact]
     public async Task Bodies_AboveTheLimitOfAll_AreRefusedUntilOthersHaveCome()
     {
-        var bodies = new Bodies();
-        var open = Enumerable.Range(0, Bodies.MaxBytesUnderWay / Bodies.MaxBytesOfMany)
-            .Select(_ => Begin(Bodies.MaxBytesOfMany)).ToList();
+        var bodies = new BodyReader();
+        var open = Enumerable.Range(0, BodyReader.MaxBytesUnderWay / BodyReader.MaxBytesOfMany)
+            .Select(_ => Begin(BodyReader.MaxBytesOfMany)).ToList();
 
-        Assert.Equal(503, (await Begin(Bodies.MaxBytes + 1)())?.Status);
-        Assert.Null(await Begin(Bodies.MaxBytes)());
+        Assert.Equal(503, (await Begin(BodyReader.MaxBytes + 1)())?.Status);
+        Assert.Null(await Begin(BodyReader.MaxBytes)());
         await Assert.AllAsync(open, static async end => Assert.Null(await end()));
-        Assert.Null(await Begin(Bodies.MaxBytesOfMany)());
+        Assert.Null(await Begin(BodyReader.MaxBytesOfMany)());
 
         Func<Task<Requests.ApiError?>> Begin(int length)
         {
@@ -89,7 +89,7 @@ public sealed class BodyTests
             Assert.True(pipe.Writer.WriteAsync(Encoding.UTF8.GetBytes("{}".PadRight(length))).AsTask().IsCompleted);
             var request = new DefaultHttpContext().Request;
             (request.Body, request.ContentType) = (pipe.Reader.AsStream(), "application/json");
-            var reading = bodies.ReadAsync(request, WireJson.Default.BatchBody, Bodies.MaxBytesOfMany).AsTask();
+            var reading = bodies.ReadAsync(request, WireJson.Default.BatchBody, BodyReader.MaxBytesOfMany).AsTask();
             return async () =>
             {
                 await pipe.Writer.CompleteAsync();

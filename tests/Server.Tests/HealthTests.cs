@@ -65,7 +65,7 @@ public sealed class HealthTests
         await using var server = await RunningServer.StartAsync(
             services: services => services.AddSingleton<ILoggerProvider>(log));
 
-        server.Services.GetRequiredService<Drain>().Begin();
+        server.Services.GetRequiredService<DrainState>().Begin();
 
         Assert.Equal(
             (HttpStatusCode.ServiceUnavailable, NotReady("draining", "the server is shutting down")),

@@ -29,6 +29,6 @@ public sealed class PostgresSettingsTests
             FenceRetention = asked is null ? null : TimeSpan.Parse(asked, CultureInfo.InvariantCulture),
         };
 
-        Assert.Equal(kept, PostgresStore.RetentionOf(new ServerSettings { Store = store }).ToString("c"));
+        Assert.Equal(kept, PostgresStoreSetup.RetentionOf(new ServerSettings { Store = store }).ToString("c"));
     }
 }

@@ -148,7 +148,7 @@ public sealed class PostgresTests(PostgresFixture fixture) : IClassFixture<Postg
             """);
         using var retention = new PostgresRetention(
             connections,
-            PostgresStore.RetentionOf(new ServerSettings()),
+            PostgresStoreSetup.RetentionOf(new ServerSettings()),
             TimeProvider.System,
             NullLogger<PostgresRetention>.Instance);
 
@@ -220,7 +220,7 @@ public sealed class PostgresTests(PostgresFixture fixture) : IClassFixture<Postg
         var held = (await AcquireAsync(silo, "held")).Grant!;
         await AcquireAsync(silo, "abandoned");
         var clock = new SimClock();
-        var kept = PostgresStore.RetentionOf(new ServerSettings());
+        var kept = PostgresStoreSetup.RetentionOf(new ServerSettings());
         using var retention = new PostgresRetention(
             new PostgresConnections($"{Postgres.Connection};Search Path=lockactors"),
             kept,

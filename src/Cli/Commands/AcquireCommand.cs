@@ -65,7 +65,7 @@ internal static class AcquireCommand
             {
                 Wait = await target.ConnectAsync(request.Wait, isWaitAsked, signals.Ended).ConfigureAwait(false),
             };
-            using var progress = Progress.Begin(session, target, () => key, request.Holder, request.Wait);
+            using var progress = WaitProgress.Begin(session, target, () => key, request.Holder, request.Wait);
             reply = await service.AcquireAsync(key, request, signals.Ended).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (signals.Ended.IsCancellationRequested)

@@ -45,7 +45,7 @@ internal static class CompleteKeysCommand
             return ExitCodes.Ok;
         }
 
-        var parsed = root.Parse(words, Arguments.Configuration);
+        var parsed = root.Parse(words, ArgumentParser.Configuration);
         if (!IsKey(parsed.CommandResult, words) || common.Target.NamesStore(parsed))
         {
             return ExitCodes.Ok;

@@ -25,7 +25,7 @@ internal static class HelpCommand
             var names = command.Subcommands.Select(static child => child.Name);
             if (command.Subcommands.FirstOrDefault(child => child.Name == word) is not { } found)
             {
-                var meant = Suggestions.Nearest(word, names) is { } name ? $"; did you mean '{name}'?" : "";
+                var meant = UsageHints.Nearest(word, names) is { } name ? $"; did you mean '{name}'?" : "";
                 session.Say($"'{word}' is not a command of {(command == root ? "lockctl" : command.Name)}{meant}");
                 return ExitCodes.Usage;
             }

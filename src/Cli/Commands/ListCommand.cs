@@ -176,7 +176,7 @@ internal static class ListCommand
     private static string TimeLeftOf(LockSnapshot found) => found switch
     {
         { Holder: { } holder } => Durations.Show(holder.TimeLeft()),
-        { HeldOutsideFor: { } left } => Holders.ShowOutside(left),
+        { HeldOutsideFor: { } left } => HolderText.ShowOutside(left),
         _ => "-",
     };
 

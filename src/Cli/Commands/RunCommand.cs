@@ -54,7 +54,7 @@ internal static class RunCommand
                 common.Session,
                 () => common.Target.Open(parsed, parsed.GetValue(wait)),
                 ReadKeys(parsed, key, and),
-                [.. parsed.GetValue(words)!.Select(Arguments.Unmask)],
+                [.. parsed.GetValue(words)!.Select(ArgumentParser.Unmask)],
                 new AcquireOptions
                 {
                     Ttl = parsed.GetValue(ttl),
@@ -100,13 +100,13 @@ internal static class RunCommand
         var signals = session.Signals;
         var target = open();
         await using var disposal = target.ConfigureAwait(false);
-        var locks = new RunService(target.Service);
+        var locks = new TrackingLockService(target.Service);
         using var client = new LockClient(locks, time: session.Time, log: session.Log<LockClient>());
         LockSet held;
         try
         {
             var wait = await target.ConnectAsync(options.Wait, isWaitAsked, signals.Ended).ConfigureAwait(false);
-            using var progress = Progress.Begin(session, target, () => locks.Asked, options.Holder, wait);
+            using var progress = WaitProgress.Begin(session, target, () => locks.Asked, options.Holder, wait);
             held = await client.AcquireAllAsync(keys, options with { Wait = wait }, signals.Ended)
                 .ConfigureAwait(false);
         }
@@ -201,7 +201,7 @@ internal static class RunCommand
         TimeSpan grace)
     {
         var signals = session.Signals;
-        using var child = signals.Start(() => Child.Start(path, words, variables, session.Say));
+        using var child = signals.Start(() => CommandProcess.Start(path, words, variables, session.Say));
         if (child is null)
         {
             await Task.WhenAll(held.Handles.Select(static one => ((LockHandle)one).ReleaseUnusedAsync().AsTask()))

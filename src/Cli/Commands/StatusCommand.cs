@@ -33,12 +33,12 @@ internal static class StatusCommand
 
     private static async Task<ServerStatus> ReadAsync(Session session, string? server)
     {
-        using var calls = new HttpCalls(new Uri(session.NameOf(server)), session.HttpOptions(), session.Time);
+        using var calls = new HttpSender(new Uri(session.NameOf(server)), session.HttpOptions(), session.Time);
         var status = new ServerStatus { Server = calls.Server };
         var live = await GetAsync(calls, "/health/live").ConfigureAwait(false);
         if (live.Status != Ok || live.Read(WireJson.Default.HealthAnswer) is null)
         {
-            var found = await Diagnosis.FindAsync(calls.Server, live, session.Time).ConfigureAwait(false);
+            var found = await ServerDiagnosis.FindAsync(calls.Server, live, session.Time).ConfigureAwait(false);
             return status with { Problem = found ?? live.Explain() };
         }
 
@@ -63,15 +63,15 @@ internal static class StatusCommand
         };
     }
 
-    private static Task<HttpAnswer> GetAsync(HttpCalls calls, string path) =>
+    private static Task<HttpResult> GetAsync(HttpSender calls, string path) =>
         calls.SendAsync(HttpMethod.Get, path, null, Timeout, CancellationToken.None).AsTask();
 
-    private static T? Read<T>(in HttpAnswer answer, JsonTypeInfo<T> type)
+    private static T? Read<T>(in HttpResult answer, JsonTypeInfo<T> type)
         where T : class => answer.Status == Ok ? answer.Read(type) : null;
 
     /// <summary>Returns why the server refused to report its locks. A server without a monitor (404) is not an
     /// error.</summary>
-    private static string? RefusalOf(in HttpAnswer answer, bool hasKey) => answer.Status switch
+    private static string? RefusalOf(in HttpResult answer, bool hasKey) => answer.Status switch
     {
         Ok or 404 => null,
         401 => $"the API key is {(hasKey ? "wrong" : "missing")} ({answer.Explain()})",

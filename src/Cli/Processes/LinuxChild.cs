@@ -9,7 +9,7 @@ namespace LockActors.Cli.Processes;
 /// shell manages the groups there: a command in another group could not read from the terminal, and Ctrl-C would no
 /// longer reach the scripts and pipelines that lockctl is part of.</remarks>
 [SupportedOSPlatform("linux")]
-internal sealed class LinuxChild : Child
+internal sealed class LinuxChild : CommandProcess
 {
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(20);
 
@@ -17,13 +17,13 @@ internal sealed class LinuxChild : Child
     private readonly TaskCompletionSource _gone = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly int _id;
     private readonly int? _group;
-    private readonly Guard? _guard;
+    private readonly CommandWatchdog? _guard;
     private readonly Action<string> _say;
     private readonly ManualResetEventSlim _stopped = new();
     private volatile bool _isTold;
     private volatile bool _endedBySignal;
 
-    private LinuxChild(int id, int? group, Guard? guard, Action<string> say)
+    private LinuxChild(int id, int? group, CommandWatchdog? guard, Action<string> say)
     {
         _id = id;
         _group = group;
@@ -38,7 +38,7 @@ internal sealed class LinuxChild : Child
 
     public override bool IsWholeTree => true;
 
-    /// <inheritdoc cref="Child.Start"/>
+    /// <inheritdoc cref="CommandProcess.Start"/>
     public static new LinuxChild? Start(
         string path, string[] words, IReadOnlyDictionary<string, string> environment, Action<string> say)
     {
@@ -46,7 +46,7 @@ internal sealed class LinuxChild : Child
         Native.SetDefault(Native.SigChild);
         Native.AdoptOrphans();
         var isAlone = !Terminal.IsAttached;
-        var guard = Guard.Start();
+        var guard = CommandWatchdog.Start();
         var id = Run([path, .. words.Skip(1)], out var error);
         if (id is null && ScriptFile.IsForShell(path, error))
         {
@@ -63,8 +63,8 @@ internal sealed class LinuxChild : Child
         guard?.Watch(isAlone ? -command : command);
         return new LinuxChild(command, isAlone ? command : null, guard, say);
 
-        int? Run(string[] all, out int error) => Spawn.Start(
-            all[0], all, environment, isAlone ? Spawn.NewGroup : (short)0, SignalSet.ReadInherited(), out error);
+        int? Run(string[] all, out int error) => PosixSpawn.Start(
+            all[0], all, environment, isAlone ? PosixSpawn.NewGroup : (short)0, SignalSet.ReadInherited(), out error);
     }
 
     public override void Send(int signal)

@@ -24,7 +24,7 @@ internal sealed class Signals
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _ended = new();
     private readonly CancellationTokenSource _terminated = new();
-    private Child? _child;
+    private CommandProcess? _child;
 
     /// <summary>Registers the signal handlers of this process.</summary>
     public static Signals OfThisProcess()
@@ -81,7 +81,7 @@ internal sealed class Signals
 
     /// <summary>Starts the command and forwards signals to it from then on, including one that arrived just
     /// before.</summary>
-    public Child? Start(Func<Child?> start)
+    public CommandProcess? Start(Func<CommandProcess?> start)
     {
         lock (_gate)
         {
@@ -170,7 +170,7 @@ internal sealed class Signals
         }
     }
 
-    private void Forward(Child child, int signal)
+    private void Forward(CommandProcess child, int signal)
     {
         AskedToEnd |= signal is SigHup or SigInt or SigQuit or Native.SigTerm;
         child.Send(signal);

@@ -4,7 +4,7 @@ namespace LockActors.Cli.Processes;
 
 /// <summary>A command on Windows, where lockctl cannot ask one process to end. Only the console can, with Ctrl-C or
 /// Ctrl-Break, so only these are followed by a grace period.</summary>
-internal sealed class WindowsChild(Process process) : PlainChild(process)
+internal sealed class WindowsChild(Process process) : PortableChild(process)
 {
     /// <summary>STATUS_CONTROL_C_EXIT, the exit code of a process that does not handle Ctrl-C.</summary>
     private const int ControlCExit = unchecked((int)0xC000013A);

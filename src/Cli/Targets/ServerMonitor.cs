@@ -5,7 +5,7 @@ namespace LockActors.Cli.Targets;
 
 /// <summary>Asks a server about a wait. It makes calls of its own, so that their failures are not mixed up with those
 /// of the request for the lock.</summary>
-internal sealed class ServerMonitor(HttpCalls calls) : IWaitMonitor
+internal sealed class ServerMonitor(HttpSender calls) : IWaitMonitor
 {
     private const int ServerErrors = 500;
     private static readonly TimeSpan Timeout = new HttpLockOptions().Timeout;
@@ -15,7 +15,7 @@ internal sealed class ServerMonitor(HttpCalls calls) : IWaitMonitor
     public async Task<(LockSnapshot? Found, bool SuspectsStore)> ReadAsync(
         LockKey key, CancellationToken cancellationToken)
     {
-        var answer = await GetAsync(HttpCalls.PathOf(key), cancellationToken).ConfigureAwait(false);
+        var answer = await GetAsync(HttpSender.PathOf(key), cancellationToken).ConfigureAwait(false);
         return answer.Read(WireJson.Default.LockItem)?.ToSnapshot() is { } found
             ? (found, found.State is LockState.Paused or LockState.Granting)
             : (null, answer.Status >= ServerErrors);
@@ -31,6 +31,6 @@ internal sealed class ServerMonitor(HttpCalls calls) : IWaitMonitor
 
     public void Dispose() => calls.Dispose();
 
-    private ValueTask<HttpAnswer> GetAsync(string path, CancellationToken cancellationToken) =>
+    private ValueTask<HttpResult> GetAsync(string path, CancellationToken cancellationToken) =>
         calls.SendAsync(HttpMethod.Get, path, null, Timeout, cancellationToken);
 }

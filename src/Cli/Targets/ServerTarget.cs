@@ -34,7 +34,7 @@ internal sealed class ServerTarget : ILockTarget
         catch (LockUnavailableException) when (isAsked && _session.LastFailure is { MayPass: true })
         {
             // Do not retry a server that uses HTTPS: that will not change.
-            if (await Diagnosis.FindHttpsAsync(Name, _session.LastFailure, time).ConfigureAwait(false) is not null)
+            if (await ServerDiagnosis.FindHttpsAsync(Name, _session.LastFailure, time).ConfigureAwait(false) is not null)
             {
                 throw;
             }
@@ -51,7 +51,7 @@ internal sealed class ServerTarget : ILockTarget
     }
 
     public IWaitMonitor CreateMonitor() =>
-        new ServerMonitor(new HttpCalls(new Uri(Name), _session.HttpOptions(), _session.Time));
+        new ServerMonitor(new HttpSender(new Uri(Name), _session.HttpOptions(), _session.Time));
 
     public ValueTask<LockSnapshot> GetAsync(LockKey key) => _service.GetAsync(key);
 

@@ -8,8 +8,8 @@ namespace LockActors.Client.Http;
 /// queued.</summary>
 internal sealed class HttpAcquire(
     HttpLockService service,
-    HttpCalls calls,
-    HttpBatches batches,
+    HttpSender calls,
+    HttpBatcher batches,
     HttpLockOptions options,
     ILogger log,
     LockKey key,
@@ -19,7 +19,7 @@ internal sealed class HttpAcquire(
     /// <summary>The error with which a server of the first release rejects a holder name.</summary>
     private const string NotAField = "holder is not a field of this request.";
 
-    private HttpAnswer _last;
+    private HttpResult _last;
     private bool _reported;
 
     protected override TimeSpan LongestHold => options.HoldFor;
@@ -56,7 +56,7 @@ internal sealed class HttpAcquire(
             : answer?.ToReply(Key, _last.Sent)
                 ?? new AcquireReply(LockOutcome.Unavailable, Cause: _last.Explain());
 
-        ValueTask<HttpAnswer> PostAsync(AcquireBody sent) => batches.SendAsync(
+        ValueTask<HttpResult> PostAsync(AcquireBody sent) => batches.SendAsync(
             Key, new() { Key = Key.Value, Acquire = sent }, held, cancellationToken);
     }
 

@@ -12,11 +12,11 @@ internal sealed record HttpFailure(int Status, string Reason)
 
     /// <summary>Whether the failure may be transient. An untrusted certificate and denied access are
     /// permanent.</summary>
-    public bool MayPass => new HttpAnswer(default, Status, []).IsPassing
+    public bool MayPass => new HttpResult(default, Status, []).IsPassing
         && !Reason.StartsWith(Tls, StringComparison.Ordinal);
 
     /// <summary>Returns the failure that a response represents, or null.</summary>
-    public static HttpFailure? Of(in HttpAnswer answer) =>
+    public static HttpFailure? Of(in HttpResult answer) =>
         answer.IsPassing || answer.ReadRefusal() is not null ? new(answer.Status, answer.Explain()) : null;
 
     /// <summary>Describes why a request failed, using the innermost useful exception.</summary>

@@ -11,8 +11,8 @@ public sealed partial class HttpLockService : ILockService, IDurabilityInfo, IDi
     private readonly HttpLockOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
-    private readonly HttpCalls _calls;
-    private readonly HttpBatches _batches;
+    private readonly HttpSender _calls;
+    private readonly HttpBatcher _batches;
 
     /// <summary>Creates a lock service that calls a lock server.</summary>
     /// <param name="server">The server's address, for example <c>http://127.0.0.1:8080</c>.</param>
@@ -35,8 +35,8 @@ public sealed partial class HttpLockService : ILockService, IDurabilityInfo, IDi
         _time = time ?? TimeProvider.System;
         _single = new RenewalFallback(this, _time);
         _log = log ?? NullLogger<HttpLockService>.Instance;
-        _calls = new HttpCalls(server, _options, _time);
-        _batches = new HttpBatches(_calls, _options, _time);
+        _calls = new HttpSender(server, _options, _time);
+        _batches = new HttpBatcher(_calls, _options, _time);
     }
 
     bool IDurabilityInfo.LeasesOutliveProcess => true;

@@ -91,7 +91,7 @@ public static class LockSetExtensions
 
     private static async ValueTask<LockSet> AcquireAsync(
         ILockClient client,
-        Func<AcquireOptions, Wanted[]> order,
+        Func<AcquireOptions, LockSpec[]> order,
         AcquireOptions? options,
         AmbientLocks flow,
         CancellationToken cancellationToken)
@@ -106,7 +106,7 @@ public static class LockSetExtensions
 
     private static async ValueTask<LockSet?> TryAcquireAsync(
         ILockClient client,
-        Func<AcquireOptions, Wanted[]> order,
+        Func<AcquireOptions, LockSpec[]> order,
         AcquireOptions? options,
         AmbientLocks flow,
         CancellationToken cancellationToken)
@@ -118,7 +118,7 @@ public static class LockSetExtensions
 
     private static async ValueTask<(LockSet? Set, LockKey Missing, AmbientLocks? Asked)> TakeInFlowAsync(
         ILockClient client,
-        Func<AcquireOptions, Wanted[]> order,
+        Func<AcquireOptions, LockSpec[]> order,
         AcquireOptions options,
         AmbientLocks flow,
         CancellationToken cancellationToken)
@@ -137,26 +137,26 @@ public static class LockSetExtensions
         }
     }
 
-    private static Wanted[] Order(IEnumerable<LockKey> keys, AcquireOptions options)
+    private static LockSpec[] Order(IEnumerable<LockKey> keys, AcquireOptions options)
     {
         ArgumentNullException.ThrowIfNull(keys);
-        return Order(DistinctUpToLimit(keys, nameof(keys)).Select(key => new Wanted(key, options)));
+        return Order(DistinctUpToLimit(keys, nameof(keys)).Select(key => new LockSpec(key, options)));
     }
 
-    private static Wanted[] Order(IEnumerable<LockWish> wishes, AcquireOptions options)
+    private static LockSpec[] Order(IEnumerable<LockWish> wishes, AcquireOptions options)
     {
         ArgumentNullException.ThrowIfNull(wishes);
         var different = DistinctUpToLimit(wishes, nameof(wishes));
         var twice = different.GroupBy(static wish => wish.Key).FirstOrDefault(static same => same.Count() > 1);
         return twice is null
-            ? Order(different.Select(wish => new Wanted(wish.Key, wish.Over(options))))
+            ? Order(different.Select(wish => new LockSpec(wish.Key, wish.Over(options))))
             : throw new ArgumentException(
                 $"'{twice.Key}' is listed as {string.Join(" and ", twice.Select(static wish => wish.Mode))}; a set "
                 + "acquires each lock in only one mode.",
                 nameof(wishes));
     }
 
-    private static Wanted[] Order(IEnumerable<Wanted> all) =>
+    private static LockSpec[] Order(IEnumerable<LockSpec> all) =>
         [.. all.OrderBy(static one => one.Key.Value, StringComparer.Ordinal)];
 
     /// <summary>Stops reading at the first item too many, because the sequence may be huge or endless.</summary>
@@ -172,7 +172,7 @@ public static class LockSetExtensions
 
     /// <returns>The locks; or the key that was not acquired, with the tracking node of its acquire.</returns>
     private static async ValueTask<(LockSet? Set, LockKey Missing, AmbientLocks? Asked)> TakeAllAsync(
-        ILockClient client, Wanted[] all, AcquireOptions options, CancellationToken cancellationToken)
+        ILockClient client, LockSpec[] all, AcquireOptions options, CancellationToken cancellationToken)
     {
         var time = (client as LockClient)?.Time ?? TimeProvider.System;
         var waitUntil = time.Monotonic().After(options.WaitOrMaxValue);
@@ -220,5 +220,5 @@ public static class LockSetExtensions
         }
     }
 
-    private readonly record struct Wanted(LockKey Key, AcquireOptions Options);
+    private readonly record struct LockSpec(LockKey Key, AcquireOptions Options);
 }

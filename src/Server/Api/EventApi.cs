@@ -12,7 +12,7 @@ namespace LockActors.Server.Api;
 /// <summary><c>GET /v1/events</c>: events as they happen, as server-sent events.</summary>
 internal sealed class EventApi(
     EventHub hub,
-    Sessions sessions,
+    SessionStore sessions,
     EncryptedEventIds positions,
     TimeProvider time,
     IOptions<LockServerOptions> options,
@@ -29,7 +29,7 @@ internal sealed class EventApi(
             return;
         }
 
-        var violation = Queries.ReadEvents(context.Request.Query, out var filter, out var tail)
+        var violation = QueryParser.ReadEvents(context.Request.Query, out var filter, out var tail)
             ?? ReadPosition(context.Request, out _);
         if (violation is not null)
         {
@@ -38,7 +38,7 @@ internal sealed class EventApi(
         }
 
         ReadPosition(context.Request, out var after);
-        filter = filter with { Reader = KeyIdentity.Of(context.User)!.Entry };
+        filter = filter with { Reader = CallerIdentity.Of(context.User)!.Entry };
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, _stopping);
         try
         {

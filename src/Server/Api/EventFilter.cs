@@ -10,7 +10,7 @@ internal sealed record EventFilter(string Prefix, string Key, HashSet<LockEventK
     public static EventFilter All { get; } = new("", "", []);
 
     /// <summary>The reader's API key. Events outside its prefixes are hidden.</summary>
-    public ApiKeyEntry Reader { get; init; } = KeyIdentity.Anyone;
+    public ApiKeyEntry Reader { get; init; } = CallerIdentity.Anyone;
 
     public bool Matches(LockEvent found) =>
         (Kinds.Count == 0 || Kinds.Contains(found.Kind))

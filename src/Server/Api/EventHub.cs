@@ -35,7 +35,7 @@ internal sealed class EventHub(
 
     public bool HasMonitor => _monitor is not null;
 
-    public ServerEvents Events { get; } = new();
+    public EventBuffer Events { get; } = new();
 
     /// <summary>Completes when there may be new events or a heartbeat is due. Get it before reading, so that no signal
     /// is missed.</summary>

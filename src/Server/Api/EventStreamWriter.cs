@@ -41,7 +41,7 @@ internal sealed class EventStreamWriter(
     }
 
     /// <summary>Sends new events, or a heartbeat if one is due. Returns false if the reader has caught up.</summary>
-    public async ValueTask<bool> SendNewAsync(ServerEvents events, CancellationToken ended)
+    public async ValueTask<bool> SendNewAsync(EventBuffer events, CancellationToken ended)
     {
         if (_buffer.Length == 0)
         {

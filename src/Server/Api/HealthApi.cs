@@ -36,8 +36,8 @@ internal sealed class HealthApi(Readiness readiness)
     /// <c>/v1/cluster</c>.</summary>
     private static async Task<bool> MayReadReasonsAsync(HttpContext context)
     {
-        var known = await context.AuthenticateAsync(Schemes.Any).ConfigureAwait(false);
-        return known.Principal is { } user && KeyIdentity.Of(user) is { Entry.Prefixes.IsEmpty: true };
+        var known = await context.AuthenticateAsync(AuthSchemes.Any).ConfigureAwait(false);
+        return known.Principal is { } user && CallerIdentity.Of(user) is { Entry.Prefixes.IsEmpty: true };
     }
 
     private static Task WriteAsync(HttpContext context, int status, HealthAnswer answer) =>

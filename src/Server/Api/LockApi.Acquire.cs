@@ -14,7 +14,7 @@ internal sealed partial class LockApi
             return;
         }
 
-        var caller = KeyIdentity.Of(context.User)!.Entry;
+        var caller = CallerIdentity.Of(context.User)!.Entry;
         var reply = await AcquireAsync(caller, key, body, _maxHold, context.RequestAborted).ConfigureAwait(false);
         if (!context.RequestAborted.IsCancellationRequested)
         {
@@ -34,7 +34,7 @@ internal sealed partial class LockApi
         var request = asked with
         {
             Id = IdOf(caller, asked.Id),
-            ApiKeyName = caller == KeyIdentity.Anyone ? null : caller.Name,
+            ApiKeyName = caller == CallerIdentity.Anyone ? null : caller.Name,
             ReentrancyScope = caller.Bind(asked.ReentrancyScope),
             Hold = (asked.Hold ?? asked.Wait) > maxHold ? maxHold : asked.Hold,
 

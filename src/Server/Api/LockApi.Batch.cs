@@ -14,7 +14,7 @@ internal sealed partial class LockApi
 
     public async Task RunBatchAsync(HttpContext context)
     {
-        if (await ReadBodyAsync(context, WireJson.Default.BatchBody, Bodies.MaxBytesOfMany).ConfigureAwait(false)
+        if (await ReadBodyAsync(context, WireJson.Default.BatchBody, BodyReader.MaxBytesOfMany).ConfigureAwait(false)
             is not { } body)
         {
             return;
@@ -27,12 +27,12 @@ internal sealed partial class LockApi
         }
 
         var calls = body.Calls!;
-        var caller = KeyIdentity.Of(context.User)!.Entry;
-        var let = RequestLimit.Admit(
+        var caller = CallerIdentity.Of(context.User)!.Entry;
+        var let = RequestRateLimit.Admit(
             rate.Value.GlobalLimiter, context, calls.Count(static call => call.Acquire is not null));
         await AnswerEachAsync(context.Response, [.. calls.Select(call => call.Acquire is null || let-- > 0
             ? RunAsync(caller, call)
-            : Task.FromResult(Refuse(RequestLimit.Refusal(context))))]).ConfigureAwait(false);
+            : Task.FromResult(Refuse(RequestRateLimit.Refusal(context))))]).ConfigureAwait(false);
     }
 
     /// <summary>Streams each reply when it is ready, and flushes replies that are ready together at once.</summary>

@@ -9,7 +9,7 @@ internal sealed partial class LockApi
 {
     public async Task FindDeadlockAsync(HttpContext context)
     {
-        if (await ReadAsync(context, WireJson.Default.DeadlockBody, Bodies.MaxBytesOfMany).ConfigureAwait(false)
+        if (await ReadAsync(context, WireJson.Default.DeadlockBody, BodyReader.MaxBytesOfMany).ConfigureAwait(false)
             is not var (key, body))
         {
             return;
@@ -21,7 +21,7 @@ internal sealed partial class LockApi
             return;
         }
 
-        var caller = KeyIdentity.Of(context.User)!.Entry;
+        var caller = CallerIdentity.Of(context.User)!.Entry;
         if (FindForeign(caller, "held", [.. query.Held.Select(static one => one.Key)]) is { } foreign)
         {
             await context.Response.WriteProblemAsync(foreign).ConfigureAwait(false);

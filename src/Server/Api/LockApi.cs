@@ -15,7 +15,7 @@ namespace LockActors.Server.Api;
 internal sealed partial class LockApi(
     ILockService service,
     TenantLimits tenants,
-    Bodies bodies,
+    BodyReader bodies,
     TimeProvider time,
     IOptions<LockServerOptions> options,
     IOptions<RateLimiterOptions> rate,
@@ -37,7 +37,7 @@ internal sealed partial class LockApi(
     /// <summary>Returns the request's lock key, or null after writing an error response.</summary>
     internal static async ValueTask<LockKey?> KeyOfAsync(HttpContext context)
     {
-        var raw = KeyedRequest.KeyOf(context);
+        var raw = LockKeyFeature.KeyOf(context);
         if (raw is { Error: null })
         {
             return raw.Key;
@@ -51,7 +51,7 @@ internal sealed partial class LockApi(
 
     /// <summary>Returns the request's lock key and body, or null after writing an error response.</summary>
     private async ValueTask<(LockKey Key, T Body)?> ReadAsync<T>(
-        HttpContext context, JsonTypeInfo<T> type, int maxBytes = Bodies.MaxBytes)
+        HttpContext context, JsonTypeInfo<T> type, int maxBytes = BodyReader.MaxBytes)
         where T : class
     {
         return await KeyOfAsync(context).ConfigureAwait(false) is { } key

@@ -9,7 +9,7 @@ using Microsoft.OpenApi;
 namespace LockActors.Server.Api;
 
 /// <summary>The routes of <see cref="LockApi"/>. The key itself comes from the request target: see
-/// <see cref="RawKey"/>.</summary>
+/// <see cref="RawLockKey"/>.</summary>
 internal static class LockRoutes
 {
     private const string Tag = "locks";
@@ -31,18 +31,18 @@ internal static class LockRoutes
     }
 
     private static QueryParameterDoc IncludeStore(string description) =>
-        new(Queries.IncludeStore, description, JsonSchemaType.Boolean) { Default = false };
+        new(QueryParser.IncludeStore, description, JsonSchemaType.Boolean) { Default = false };
 
     private static void MapMany(ServerRoutes routes, LockApi locks)
     {
-        routes.Api(HttpMethods.Get, RawKey.Root, locks.ListAsync)
+        routes.Api(HttpMethods.Get, RawLockKey.Root, locks.ListAsync)
             .Describe("listLocks", Tag, "Lists the locks in use, in pages, ordered by key.")
             .Takes(
                 new("prefix", "Only keys that begin with this text."),
                 new("after", "Only keys after this one; pass the previous page's next."),
                 QueryParameterDoc.Number(
                     "limit", "The maximum number of locks.", 1, LockQuery.MaxLimit, new LockQuery().Limit),
-                new("state", "Only locks in this state.") { Values = Queries.StateNames },
+                new("state", "Only locks in this state.") { Values = QueryParser.StateNames },
                 new("holder", "Only locks whose holder's name contains this text."),
                 new("owner", "The same as holder."),
                 new("waiter", "Only locks with a waiter whose name contains this text; the answer has those waiters."),
@@ -52,36 +52,36 @@ internal static class LockRoutes
                 IncludeStore("Whether to also list the locks that other processes hold in the lease store."))
             .Answers<LockItemPage>(200, "A page.")
             .Refuses(400, 503)
-            .RequireAuthorization(Access.Read)
+            .RequireAuthorization(AccessRule.Read)
             .WithMetadata(new LockListEndpointMarker());
         routes.Api(HttpMethods.Post, "/v1/batch", locks.RunBatchAsync)
             .Describe("batch", Tag, "Runs several acquires and releases at the same time; each gets its own answer.")
             .Takes<BatchBody>()
-            .WithMetadata(RequestLimit.Passes)
+            .WithMetadata(RequestRateLimit.Passes)
             .Answers<BatchReply>(200, "A line of JSON for each call, as soon as it is answered.", BatchReply.MediaType)
             .Refuses([.. BadBody, 503])
-            .RequireAuthorization(Access.Lock);
+            .RequireAuthorization(AccessRule.Lock);
         routes.Api(HttpMethods.Post, "/v1/renew", locks.RenewManyAsync)
             .Describe("renewMany", Tag, "Renews several leases; each gets its own answer.")
             .Takes<RenewManyBody>()
-            .WithMetadata(RequestLimit.Passes)
+            .WithMetadata(RequestRateLimit.Passes)
             .Answers<RenewManyAnswer>(200, "One answer per lease, in the same order.")
             .Refuses([.. BadBody, 503])
-            .RequireAuthorization(Access.Lock);
+            .RequireAuthorization(AccessRule.Lock);
     }
 
     private static void MapLook(ServerRoutes routes, LockApi locks)
     {
-        routes.Api(HttpMethods.Get, RawKey.Pattern, locks.GetAsync)
+        routes.Api(HttpMethods.Get, RawLockKey.Pattern, locks.GetAsync)
             .Describe("getLock", Tag, "One lock with its holder and its waiters.")
             .Takes(IncludeStore("Whether to also count the other processes that wait in the lease store."))
             .Answers<LockItem>(200, "The lock; one that is not in use is free.")
             .Refuses(400, 503)
-            .RequireAuthorization(Access.Read);
-        routes.Api(HttpMethods.Delete, RawKey.Pattern, locks.RevokeAsync)
+            .RequireAuthorization(AccessRule.Read);
+        routes.Api(HttpMethods.Delete, RawLockKey.Pattern, locks.RevokeAsync)
             .Describe("revokeLock", Tag, "Revokes (force-releases) another client's lease.")
             .Takes<RevokeBody>()
-            .WithMetadata(RequestLimit.Passes)
+            .WithMetadata(RequestRateLimit.Passes)
             .Takes(
                 QueryParameterDoc.Number(
                     "token",
@@ -93,12 +93,12 @@ internal static class LockRoutes
             .Answers<RevokeAnswer>(409, "The lock is not held, or is held with another token.")
             .Answers<RevokeAnswer>(503, Unknown)
             .Refuses(BadBody)
-            .RequireAuthorization(Access.Admin);
+            .RequireAuthorization(AccessRule.Admin);
     }
 
     private static void MapAcquire(ServerRoutes routes, LockApi locks)
     {
-        routes.Api(HttpMethods.Post, RawKey.Pattern + "/acquire", locks.AcquireAsync)
+        routes.Api(HttpMethods.Post, RawLockKey.Pattern + "/acquire", locks.AcquireAsync)
             .Describe("acquireLock", Tag, "Acquires a lock, and waits for it for up to waitMs.")
             .Takes<AcquireBody>()
             .Answers<AcquireAnswer>(200, "Granted.")
@@ -107,7 +107,7 @@ internal static class LockRoutes
             .Answers<AcquireAnswer>(409, "Held by another client, or the request was cancelled.")
             .Answers<AcquireAnswer>(503, "The outcome is unknown; a lease that was granted expires by itself.")
             .Refuses(BadBody)
-            .RequireAuthorization(Access.Lock);
+            .RequireAuthorization(AccessRule.Lock);
     }
 
     private static void MapLeases(ServerRoutes routes, LockApi locks)
@@ -118,50 +118,50 @@ internal static class LockRoutes
         MapLease<ConfirmBody>(
             "/confirm", locks.ConfirmAsync, "confirmLock",
             "Confirms a provisional grant, which extends its lease to the full TTL.");
-        routes.Api(HttpMethods.Post, RawKey.Pattern + "/release", locks.ReleaseAsync)
+        routes.Api(HttpMethods.Post, RawLockKey.Pattern + "/release", locks.ReleaseAsync)
             .Describe("releaseLock", Tag, "Releases one hold of a lease; the last one frees the lock.")
             .Takes<ReleaseBody>()
-            .WithMetadata(RequestLimit.Passes)
+            .WithMetadata(RequestRateLimit.Passes)
             .Answers<ReleaseAnswer>(200, "Released.")
             .Answers<ReleaseAnswer>(410, "Not held by this lease.")
             .Answers<ReleaseAnswer>(503, Unknown)
             .Refuses(BadBody)
-            .RequireAuthorization(Access.Lock);
-        routes.Api(HttpMethods.Post, RawKey.Pattern + "/let-expire", locks.LetExpireAsync)
+            .RequireAuthorization(AccessRule.Lock);
+        routes.Api(HttpMethods.Post, RawLockKey.Pattern + "/let-expire", locks.LetExpireAsync)
             .Describe(
                 "letLockExpire", Tag,
                 "Marks one hold as finished. The lock stays held, and the expiry of its lease counts as a release.")
             .Takes<ReleaseBody>()
-            .WithMetadata(RequestLimit.Passes)
+            .WithMetadata(RequestRateLimit.Passes)
             .Answers<LetExpireAnswer>(200, "Noted; or unsupported, while a silo of an earlier release has the lock.")
             .Answers<LetExpireAnswer>(410, "Not held by this lease.")
             .Answers<LetExpireAnswer>(503, Unknown)
             .Refuses(BadBody)
-            .RequireAuthorization(Access.Lock);
+            .RequireAuthorization(AccessRule.Lock);
 
         void MapLease<TBody>(string verb, RequestDelegate handle, string id, string summary) =>
-            routes.Api(HttpMethods.Post, RawKey.Pattern + verb, handle)
+            routes.Api(HttpMethods.Post, RawLockKey.Pattern + verb, handle)
                 .Describe(id, Tag, summary)
                 .Takes<TBody>()
-                .WithMetadata(RequestLimit.Passes)
+                .WithMetadata(RequestRateLimit.Passes)
                 .Answers<RenewAnswer>(200, "Renewed; validMs counts from when the request was sent.")
                 .Answers<RenewAnswer>(410, "The lease is lost; reason says why.")
                 .Answers<RenewAnswer>(503, Unknown)
                 .Refuses(BadBody)
-                .RequireAuthorization(Access.Lock);
+                .RequireAuthorization(AccessRule.Lock);
     }
 
     private static void MapCancel(ServerRoutes routes, LockApi locks)
     {
-        routes.Api(HttpMethods.Post, RawKey.Pattern + "/cancel", locks.CancelAsync)
+        routes.Api(HttpMethods.Post, RawLockKey.Pattern + "/cancel", locks.CancelAsync)
             .Describe("cancelAcquire", Tag, "Cancels an acquire request, whether it waits or was granted.")
             .Takes<CancelBody>()
-            .WithMetadata(RequestLimit.Passes)
+            .WithMetadata(RequestRateLimit.Passes)
             .Answers<CancelAnswer>(200, "Cancelled; the request holds no lock and has left the queue.")
             .Answers<CancelAnswer>(503, Unknown)
             .Refuses(BadBody)
-            .RequireAuthorization(Access.Lock);
-        routes.Api(HttpMethods.Post, RawKey.Pattern + "/deadlock", locks.FindDeadlockAsync)
+            .RequireAuthorization(AccessRule.Lock);
+        routes.Api(HttpMethods.Post, RawLockKey.Pattern + "/deadlock", locks.FindDeadlockAsync)
             .Describe(
                 "findDeadlock", Tag,
                 "Reports the locks that a waiting caller holds, and returns whether to cancel its request to break a "
@@ -169,6 +169,6 @@ internal static class LockRoutes
             .Takes<DeadlockBody>()
             .Answers<DeadlockAnswer>(200, "The deadlock cycle; empty if the request should keep waiting.")
             .Refuses(BadBody)
-            .RequireAuthorization(Access.Lock);
+            .RequireAuthorization(AccessRule.Lock);
     }
 }

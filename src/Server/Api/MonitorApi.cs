@@ -24,7 +24,7 @@ internal sealed class MonitorApi(
 
     public Task OverviewAsync(HttpContext context)
     {
-        var caller = KeyIdentity.Of(context.User)!.Entry;
+        var caller = CallerIdentity.Of(context.User)!.Entry;
         return AnswerAsync(
             context,
             async (monitor, _, aborted) => caller.Prefixes.IsEmpty
@@ -60,7 +60,7 @@ internal sealed class MonitorApi(
             return;
         }
 
-        if (Queries.UnknownIn(context.Request.Query) is { } violation)
+        if (QueryParser.UnknownIn(context.Request.Query) is { } violation)
         {
             await context.Response.WriteProblemAsync(violation).ConfigureAwait(false);
             return;
@@ -75,7 +75,7 @@ internal sealed class MonitorApi(
         {
             await context.Response
                 .WriteProblemAsync(new ApiError(
-                    StatusCodes.Status503ServiceUnavailable, error.For(KeyIdentity.Of(context.User)!.Entry).Message))
+                    StatusCodes.Status503ServiceUnavailable, error.For(CallerIdentity.Of(context.User)!.Entry).Message))
                 .ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested)

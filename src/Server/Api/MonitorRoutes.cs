@@ -34,7 +34,7 @@ internal static class MonitorRoutes
             .Describe("status", Tag, "The version, the limits and the problems, for keys without prefixes.")
             .Answers<StatusAnswer>(200, "The current state.")
             .Refuses(400)
-            .RequireAuthorization(Access.ReadAll);
+            .RequireAuthorization(AccessRule.ReadAll);
 
     public static void Map(ServerRoutes routes, MonitorApi monitor, EventApi events)
     {
@@ -42,10 +42,10 @@ internal static class MonitorRoutes
             .Describe(
                 "overview", Tag,
                 "Statistics of the service; for API keys with prefixes, only of the locks under them.")
-            .RequireAuthorization(Access.Read);
+            .RequireAuthorization(AccessRule.Read);
         Look<LockCluster>("/v1/cluster", monitor.ClusterAsync)
             .Describe("cluster", Tag, "The processes and the lease store of the service, for keys without prefixes.")
-            .RequireAuthorization(Access.ReadAll);
+            .RequireAuthorization(AccessRule.ReadAll);
 
         // HEAD is not mapped, because a stream has only a body.
         routes.Map([HttpMethods.Get], "/v1/events", events.StreamAsync).InDocument(events.StreamAsync)
@@ -58,10 +58,10 @@ internal static class MonitorRoutes
                 QueryParameterDoc.Number("tail", "How many past events to begin with.", 0, EventHub.MaxTail, 0))
             .Answers<string>(200, "A stream that does not end.", "text/event-stream")
             .Refuses(400, 404, 503)
-            .RequireAuthorization(Access.Read);
-        Look<LockActivity>(RawKey.Pattern + RawKey.ActivityVerb, monitor.ActivityAsync)
+            .RequireAuthorization(AccessRule.Read);
+        Look<LockActivity>(RawLockKey.Pattern + RawLockKey.ActivityVerb, monitor.ActivityAsync)
             .Describe("lockActivity", Tag, "Recent events of a lock, and how long it is held.")
-            .RequireAuthorization(Access.Read);
+            .RequireAuthorization(AccessRule.Read);
 
         IEndpointConventionBuilder Look<TAnswer>(string path, RequestDelegate handle) =>
             routes.Api(HttpMethods.Get, path, handle)

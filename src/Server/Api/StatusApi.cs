@@ -9,14 +9,14 @@ namespace LockActors.Server.Api;
 
 /// <summary>The <c>/v1/status</c> endpoint: the server's version, limits and current problems.</summary>
 internal sealed class StatusApi(
-    ServiceProblems problems, IOptions<LockServerOptions> options, ILogger<StatusApi> log)
+    ServiceProblemFinder problems, IOptions<LockServerOptions> options, ILogger<StatusApi> log)
 {
     private static readonly string Version = typeof(StatusApi).Assembly
         .GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion;
 
     public async Task StatusAsync(HttpContext context)
     {
-        if (Queries.UnknownIn(context.Request.Query) is { } violation)
+        if (QueryParser.UnknownIn(context.Request.Query) is { } violation)
         {
             await context.Response.WriteProblemAsync(violation).ConfigureAwait(false);
             return;

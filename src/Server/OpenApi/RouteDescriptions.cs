@@ -12,7 +12,7 @@ internal static class RouteDescriptions
     private const string Json = "application/json";
 
     public static IEndpointConventionBuilder InDocument(this IEndpointConventionBuilder route, Delegate handler) =>
-        route.WithGroupName(DocumentSetup.Name).WithMetadata(handler.Method);
+        route.WithGroupName(OpenApiSetup.Name).WithMetadata(handler.Method);
 
     /// <summary>Describes the operation. Its id is not used as the endpoint name, because the application may have a
     /// route of that name.</summary>

@@ -7,13 +7,13 @@ namespace LockActors.Server.Security;
 
 /// <summary>Authorizes a request by its API key's role and prefixes, and by its origin if it comes from a
 /// browser.</summary>
-internal sealed class AccessHandler(Csrf csrf, Origins origins) : AuthorizationHandler<Access>
+internal sealed class AccessHandler(Csrf csrf, OriginPolicy origins) : AuthorizationHandler<AccessRule>
 {
     public const string ForeignKey = "The API key does not allow this lock: it is outside the prefixes of the key.";
 
-    protected override async Task HandleRequirementAsync(AuthorizationHandlerContext context, Access requirement)
+    protected override async Task HandleRequirementAsync(AuthorizationHandlerContext context, AccessRule requirement)
     {
-        if (context.Resource is not HttpContext http || KeyIdentity.Of(context.User) is not { } caller)
+        if (context.Resource is not HttpContext http || CallerIdentity.Of(context.User) is not { } caller)
         {
             return;
         }
@@ -31,7 +31,7 @@ internal sealed class AccessHandler(Csrf csrf, Origins origins) : AuthorizationH
     }
 
     private async ValueTask<(string Detail, string Field)?> JudgeAsync(
-        HttpContext http, KeyIdentity caller, Access access)
+        HttpContext http, CallerIdentity caller, AccessRule access)
     {
         if (caller.Entry.Role < access.Role)
         {
@@ -45,9 +45,9 @@ internal sealed class AccessHandler(Csrf csrf, Origins origins) : AuthorizationH
         }
 
         var isSafe = IsSafe(http.Request.Method);
-        if (KeyedRequest.KeyOf(http) is { Error: null } raw
+        if (LockKeyFeature.KeyOf(http) is { Error: null } raw
             && !caller.Entry.Covers(raw.Key)
-            && !(isSafe && KeyedRequest.IsHealthProbe(http)))
+            && !(isSafe && LockKeyFeature.IsHealthProbe(http)))
         {
             return (ForeignKey, "key");
         }
@@ -59,7 +59,7 @@ internal sealed class AccessHandler(Csrf csrf, Origins origins) : AuthorizationH
 
         if (!origins.Allow(http.Request))
         {
-            return (Origins.WhyNot(http.Request), "Origin");
+            return (OriginPolicy.WhyNot(http.Request), "Origin");
         }
 
         return caller.Session is null || await csrf.IsValidAsync(http).ConfigureAwait(false)

@@ -29,12 +29,12 @@ internal sealed class ApiKeyHandler(ILogger<ApiKeyHandler> log, KeyRing ring, IO
     public Task InitializeAsync(AuthenticationScheme scheme, HttpContext context)
     {
         _context = context;
-        _takesSessions = scheme.Name == Schemes.Any;
+        _takesSessions = scheme.Name == AuthSchemes.Any;
         return Task.CompletedTask;
     }
 
     public Task<AuthenticateResult> AuthenticateAsync() =>
-        HasSession() ? _context.AuthenticateAsync(Schemes.Session) : _judged ??= Task.FromResult(Judge());
+        HasSession() ? _context.AuthenticateAsync(AuthSchemes.Session) : _judged ??= Task.FromResult(Judge());
 
     public Task ChallengeAsync(AuthenticationProperties? properties)
     {
@@ -106,7 +106,7 @@ internal sealed class ApiKeyHandler(ILogger<ApiKeyHandler> log, KeyRing ring, IO
     }
 
     private AuthenticateResult Success(System.Security.Claims.ClaimsPrincipal principal) =>
-        AuthenticateResult.Success(new AuthenticationTicket(principal, Schemes.Any));
+        AuthenticateResult.Success(new AuthenticationTicket(principal, AuthSchemes.Any));
 
     private bool AsksForAPage() => HttpMethods.IsGet(Request.Method)
         && !ServerRoot.RestOf(_context).StartsWithSegments("/v1", StringComparison.Ordinal)

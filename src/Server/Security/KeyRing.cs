@@ -15,7 +15,7 @@ internal sealed class KeyRing(IOptions<LockServerOptions> options, ILogger<KeyRi
     /// <see cref="LockServerOptions.Open"/> is set.</summary>
     public bool HasNoKeys => _keys.Length == 0;
 
-    public ClaimsPrincipal Anyone { get; } = PrincipalOf(KeyIdentity.Anyone);
+    public ClaimsPrincipal Anyone { get; } = PrincipalOf(CallerIdentity.Anyone);
 
     public ClaimsPrincipal? Find(string secret) => Find(ApiKeyEntry.HashOf(secret));
 
@@ -42,5 +42,5 @@ internal sealed class KeyRing(IOptions<LockServerOptions> options, ILogger<KeyRi
         return options.Keys.Select(key => key with { HasAmbiguousName = ambiguous.Contains(key.Name) });
     }
 
-    private static ClaimsPrincipal PrincipalOf(ApiKeyEntry entry) => new(new KeyIdentity(entry, Schemes.Bearer));
+    private static ClaimsPrincipal PrincipalOf(ApiKeyEntry entry) => new(new CallerIdentity(entry, AuthSchemes.Bearer));
 }

@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Http;
 namespace LockActors.Server.Security;
 
 /// <summary>The login and logout endpoints for browser sessions.</summary>
-internal sealed class LoginApi(KeyRing ring, Sessions sessions, Origins origins, Csrf csrf)
+internal sealed class LoginApi(KeyRing ring, SessionStore sessions, OriginPolicy origins, Csrf csrf)
 {
     private const int MaxFormBytes = 4096;
 
@@ -28,7 +28,7 @@ internal sealed class LoginApi(KeyRing ring, Sessions sessions, Origins origins,
             return;
         }
 
-        var problem = await Sessions.WhyAskedAgainAsync(context).ConfigureAwait(false);
+        var problem = await SessionStore.WhyAskedAgainAsync(context).ConfigureAwait(false);
         await WritePageAsync(
             context, StatusCodes.Status200OK, context.Request.Query["returnUrl"].ToString(), problem ?? "")
             .ConfigureAwait(false);
@@ -40,7 +40,7 @@ internal sealed class LoginApi(KeyRing ring, Sessions sessions, Origins origins,
         if (!origins.Allow(request))
         {
             const int Status = StatusCodes.Status403Forbidden;
-            var why = Origins.WhyNot(request);
+            var why = OriginPolicy.WhyNot(request);
             await (LoginPage.IsFor(request)
                 ? WritePageAsync(context, Status, "", why)
                 : context.Response.WriteProblemAsync(new ApiError(Status, why, "Origin"))).ConfigureAwait(false);
@@ -85,10 +85,10 @@ internal sealed class LoginApi(KeyRing ring, Sessions sessions, Origins origins,
 
     public async Task LogoutAsync(HttpContext context)
     {
-        if (KeyIdentity.Of(context.User)?.Session is { } session)
+        if (CallerIdentity.Of(context.User)?.Session is { } session)
         {
             sessions.End(session);
-            await context.SignOutAsync(Schemes.Session).ConfigureAwait(false);
+            await context.SignOutAsync(AuthSchemes.Session).ConfigureAwait(false);
             Csrf.Withdraw(context);
         }
 
@@ -98,7 +98,7 @@ internal sealed class LoginApi(KeyRing ring, Sessions sessions, Origins origins,
     /// <summary>Returns the caller's identity, so that the dashboard shows only permitted actions.</summary>
     public Task WhoAsync(HttpContext context)
     {
-        var caller = KeyIdentity.Of(context.User)!;
+        var caller = CallerIdentity.Of(context.User)!;
         if (caller.Session is not null)
         {
             // Reissue the cookie, because a browser may drop it while the session cookie lives on.
@@ -143,7 +143,7 @@ internal sealed class LoginApi(KeyRing ring, Sessions sessions, Origins origins,
             }
         }
 
-        return context.SignInAsync(Schemes.Session, principal, new() { Items = { [ServerRoot.CookiePath] = path } });
+        return context.SignInAsync(AuthSchemes.Session, principal, new() { Items = { [ServerRoot.CookiePath] = path } });
     }
 
     private static async ValueTask<IFormCollection?> ReadFormAsync(HttpRequest request)

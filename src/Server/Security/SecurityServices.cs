@@ -22,32 +22,32 @@ internal static class SecurityServices
         }
 
         services.AddSingleton<KeyRing>();
-        services.TryAddSingleton<Sessions>();
+        services.TryAddSingleton<SessionStore>();
         services.TryAddSingleton<EncryptedEventIds>();
         services.TryAddSingleton<TenantLimits>();
         services.TryAddSingleton<TenantOverviews>();
-        services.TryAddSingleton<Origins>();
+        services.TryAddSingleton<OriginPolicy>();
         services.TryAddSingleton<LoginApi>();
         services.AddTransient<ApiKeyHandler>();
         services.Configure<AuthenticationOptions>(static options =>
         {
-            options.AddScheme<ApiKeyHandler>(Schemes.Any, displayName: null);
-            options.AddScheme<ApiKeyHandler>(Schemes.Bearer, displayName: null);
+            options.AddScheme<ApiKeyHandler>(AuthSchemes.Any, displayName: null);
+            options.AddScheme<ApiKeyHandler>(AuthSchemes.Bearer, displayName: null);
         });
-        services.AddAuthentication().AddCookie(Schemes.Session);
-        services.PostConfigure<AuthenticationOptions>(Schemes.KeepDefault);
-        services.AddOptions<CookieAuthenticationOptions>(Schemes.Session)
-            .Configure<IOptions<LockServerOptions>, Sessions>(SetUpCookie);
+        services.AddAuthentication().AddCookie(AuthSchemes.Session);
+        services.PostConfigure<AuthenticationOptions>(AuthSchemes.KeepDefault);
+        services.AddOptions<CookieAuthenticationOptions>(AuthSchemes.Session)
+            .Configure<IOptions<LockServerOptions>, SessionStore>(SetUpCookie);
         services.AddDataProtection();
         services.TryAddSingleton<Csrf>();
-        services.AddAuthorization(Access.AddPolicies);
-        services.AddRateLimiter(static limits => limits.AddPolicy<string, LoginLimit>(LoginLimit.Name));
+        services.AddAuthorization(AccessRule.AddPolicies);
+        services.AddRateLimiter(static limits => limits.AddPolicy<string, LoginRateLimit>(LoginRateLimit.Name));
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IAuthorizationHandler, AccessHandler>());
         return services;
     }
 
     private static void SetUpCookie(
-        CookieAuthenticationOptions cookie, IOptions<LockServerOptions> server, Sessions sessions)
+        CookieAuthenticationOptions cookie, IOptions<LockServerOptions> server, SessionStore sessions)
     {
         cookie.Cookie = new ServerCookie { Name = CookieName, HttpOnly = true };
         cookie.ExpireTimeSpan = server.Value.SessionTime;

@@ -51,7 +51,7 @@ internal sealed class TenantOverviews(ILockService service, TimeProvider time)
             Held = held,
             Waiting = waiting,
             Contended = contended,
-            Unreachable = unreachable.Count == 0 ? null : TenantView.Hide(unreachable),
+            Unreachable = unreachable.Count == 0 ? null : TenantRedaction.Hide(unreachable),
         };
     }
 }

@@ -74,14 +74,14 @@ internal static class ClusterSetup
 
     public static void AddMembershipWatch(this IServiceCollection services)
     {
-        services.AddSingleton<MembershipListing>();
+        services.AddSingleton<RedisMembershipReader>();
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, SiloGenerationCheck>();
         services.AddSingleton(provider =>
         {
             var oracle = provider.GetRequiredService<ISiloStatusOracle>();
             return new MembershipWatch(
                 () => oracle.CurrentStatus == SiloStatus.Active,
-                provider.GetRequiredService<MembershipListing>().HasThisSiloAsync,
+                provider.GetRequiredService<RedisMembershipReader>().HasThisSiloAsync,
                 Environment.FailFast,
                 TimeProvider.System,
                 provider.GetRequiredService<ILogger<MembershipWatch>>());

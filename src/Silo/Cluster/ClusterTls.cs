@@ -12,7 +12,7 @@ namespace LockActors.Silo.Cluster;
 internal sealed class ClusterTls(X509Certificate2 certificate, X509Certificate2Collection authorities, bool mutual)
 {
     /// <summary>Reads the files that the settings name.</summary>
-    /// <exception cref="CertificateProblem">A file is invalid.</exception>
+    /// <exception cref="CertificateFileException">A file is invalid.</exception>
     public static ClusterTls Load(ClusterTlsSettings settings) =>
         new(settings.Load().Certificate, settings.LoadAuthorities(), settings.Mutual ?? true);
 

@@ -43,7 +43,7 @@ internal static class SiloComposition
                 });
             if (settings.Store.EffectiveKind == LeaseStoreKind.Postgres)
             {
-                PostgresStore.Use(grains, settings);
+                PostgresStoreSetup.Use(grains, settings);
             }
 
             silo.AddDashboard().AddOutgoingGrainCallFilter<DashboardPolling>();
@@ -65,7 +65,7 @@ internal static class SiloComposition
     /// <summary>Maps the Orleans Dashboard and the metrics endpoint, for clients that may read all locks.</summary>
     public static void MapPages(WebApplication app)
     {
-        var pages = app.MapGroup("").RequireAuthorization(Access.ReadAll).WithForeignPages();
+        var pages = app.MapGroup("").RequireAuthorization(AccessRule.ReadAll).WithForeignPages();
         pages.Map("/orleans/{**path}", OrleansDashboard(app.Services));
         pages.MapPrometheusScrapingEndpoint();
     }

@@ -3,7 +3,7 @@ namespace LockActors.Silo.Cluster;
 
 /// <summary>Fails a start that Orleans would abort, with a clear message. Orleans orders silos at the same address by
 /// start time, so an earlier silo whose clock was ahead counts as the newer one until that time has passed.</summary>
-internal sealed class SiloGenerationCheck(MembershipListing table, ILocalSiloDetails silo)
+internal sealed class SiloGenerationCheck(RedisMembershipReader table, ILocalSiloDetails silo)
     : ILifecycleParticipant<ISiloLifecycle>
 {
     /// <summary>A silo's generation is the number of seconds since this date.</summary>

@@ -8,14 +8,14 @@ namespace LockActors.Silo.Hosting;
 /// <summary>Also writes the audit log to a file, one JSON object per line, without buffering. Another program may
 /// rotate the file. A write failure affects neither requests nor the server: the normal log still has the lines, and
 /// the failure is reported once on standard error.</summary>
-internal sealed class AuditFile(string path, TimeProvider time, Notices notices) : ILoggerProvider
+internal sealed class AuditFile(string path, TimeProvider time, ConsoleNotices notices) : ILoggerProvider
 {
     private const string Template = "{OriginalFormat}";
 
     private static readonly JsonWriterOptions Options = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     private readonly Lock _turn = new();
-    private readonly AppendedFile _file = new(path);
+    private readonly AppendOnlyFile _file = new(path);
     private bool _fails;
 
     public ILogger CreateLogger(string categoryName) =>
@@ -54,7 +54,7 @@ internal sealed class AuditFile(string path, TimeProvider time, Notices notices)
         Use(file => file.Append(bytes));
     }
 
-    private void Use(Action<AppendedFile> action)
+    private void Use(Action<AppendOnlyFile> action)
     {
         lock (_turn)
         {

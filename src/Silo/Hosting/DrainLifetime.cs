@@ -6,7 +6,7 @@ namespace LockActors.Silo.Hosting;
 /// <summary>Shuts down gracefully on SIGTERM and Ctrl-C: readiness fails first, and the server stops after a delay that
 /// lets load balancers notice. A second Ctrl-C exits at once.</summary>
 internal sealed class DrainLifetime(
-    Drain drain,
+    DrainState drain,
     ServerSettings settings,
     IHostApplicationLifetime application,
     TimeProvider time,

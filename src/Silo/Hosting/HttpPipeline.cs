@@ -26,16 +26,16 @@ internal static class HttpPipeline
 
         // The policies name their own scheme. Only the rate limiter needs the caller's identity before they run.
         services.AddAuthentication(options =>
-            options.DefaultScheme = settings.Http.RequestsPerSecond > 0 ? Schemes.Any : null);
+            options.DefaultScheme = settings.Http.RequestsPerSecond > 0 ? AuthSchemes.Any : null);
         services.AddAuthorizationBuilder().SetFallbackPolicy(
-            new AuthorizationPolicyBuilder(Schemes.Any).AddRequirements(new Access(ApiRole.Read)).Build());
+            new AuthorizationPolicyBuilder(AuthSchemes.Any).AddRequirements(new AccessRule(ApiRole.Read)).Build());
         services.AddHsts(static hsts => hsts.MaxAge = HstsTime);
         services.AddCors(cors => cors.AddDefaultPolicy(policy => SetOrigins(policy, settings.Http.AllowedOrigins)));
         services.AddRateLimiter(limits =>
         {
-            limits.OnRejected = RequestLimit.WriteProblemAsync;
+            limits.OnRejected = RequestRateLimit.WriteProblemAsync;
             limits.GlobalLimiter = settings.Http.RequestsPerSecond is > 0 and var most
-                ? RequestLimit.Create(most)
+                ? RequestRateLimit.Create(most)
                 : null;
         });
         services.AddHostFiltering(hosts =>

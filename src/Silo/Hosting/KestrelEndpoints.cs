@@ -45,7 +45,7 @@ internal static class KestrelEndpoints
         kestrel.AddServerHeader = false;
         var limits = kestrel.Limits;
         limits.MaxConcurrentConnections = http.MaxConnections;
-        limits.MaxRequestBodySize = Server.Api.Bodies.MaxBytesOfMany;
+        limits.MaxRequestBodySize = Server.Api.BodyReader.MaxBytesOfMany;
         limits.MaxRequestHeaderCount = MaxHeaders;
         limits.MaxRequestHeadersTotalSize = MaxHeaderBytes;
         limits.MaxRequestLineSize = MaxLineBytes;

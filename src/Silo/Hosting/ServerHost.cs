@@ -19,7 +19,7 @@ internal static class ServerHost
     /// <returns>The exit code; 0 after a graceful shutdown.</returns>
     public static async Task<int> RunAsync(IReadOnlyList<string> args)
     {
-        var notices = new Notices();
+        var notices = new ConsoleNotices();
         try
         {
             if (CommandLine.Read(args) is not { } line)
@@ -70,7 +70,7 @@ internal static class ServerHost
         builder.Services.AddSingleton(settings);
         if (settings.Audit.File is { Length: > 0 } audit)
         {
-            var notices = new Notices { Format = settings.Log.Format };
+            var notices = new ConsoleNotices { Format = settings.Log.Format };
             builder.Services.AddSingleton(
                 provider => new AuditFile(audit, provider.GetRequiredService<TimeProvider>(), notices));
             builder.Services.AddSingleton<ILoggerProvider>(
@@ -89,7 +89,7 @@ internal static class ServerHost
             builder.Services.AddHostedService<CertificateWatch>();
         }
 
-        builder.Services.AddSingleton<Drain>();
+        builder.Services.AddSingleton<DrainState>();
         builder.Services.AddHealthChecks().AddCheck<DrainHealthCheck>(
             LockServerHealthChecks.Draining, tags: [LockServerHealthChecks.Tag]);
         builder.Services.AddSingleton<IHostLifetime, DrainLifetime>();
@@ -151,7 +151,7 @@ internal static class ServerHost
         return app;
     }
 
-    private static async Task<int> ServeAsync(ServerSettings settings, WebApplication app, Notices notices)
+    private static async Task<int> ServeAsync(ServerSettings settings, WebApplication app, ConsoleNotices notices)
     {
         var time = app.Services.GetRequiredService<TimeProvider>();
         var stops = new TaskCompletionSource<long>(TaskCreationOptions.RunContinuationsAsynchronously);

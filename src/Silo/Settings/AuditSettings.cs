@@ -12,7 +12,7 @@ internal sealed record AuditSettings : IValidatableObject
     public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
     {
         if (File.Length > 0
-            && Checks.Opens(nameof(File), File, "a file that can be written to", Append) is { } problem)
+            && SettingChecks.Opens(nameof(File), File, "a file that can be written to", Append) is { } problem)
         {
             yield return problem;
         }

@@ -46,7 +46,7 @@ internal sealed record AuthSettings : IValidatableObject
             problems.Add(new($"has two keys named {name} whose roles or prefixes differ", [nameof(Keys)]));
         }
 
-        if (SessionKeys is not null && Checks.Opens(
+        if (SessionKeys is not null && SettingChecks.Opens(
             nameof(SessionKeys), SessionKeys, "a folder that can be written to", TryFolder) is { } noFolder)
         {
             problems.Add(noFolder);
@@ -92,7 +92,7 @@ internal sealed record AuthSettings : IValidatableObject
     {
         var entries = new List<ApiKeyEntry>();
         string[] lines = [];
-        if (Checks.Opens(
+        if (SettingChecks.Opens(
             nameof(KeyFile),
             KeyFile,
             "a file that can be read",
@@ -111,7 +111,7 @@ internal sealed record AuthSettings : IValidatableObject
             {
                 hasSecret = true;
             }
-            else if (Checks.Undecoded(line, number) is { } undecoded)
+            else if (SettingChecks.Undecoded(line, number) is { } undecoded)
             {
                 problems.Add(new($"names a file that {undecoded}", [nameof(KeyFile)]));
             }

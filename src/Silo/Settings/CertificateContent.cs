@@ -25,7 +25,7 @@ internal sealed class CertificateContent(string setting, string path)
     }
 
     /// <summary>The certificates, those of a PFX file with their keys.</summary>
-    /// <exception cref="CertificateProblem">The file cannot be read.</exception>
+    /// <exception cref="CertificateFileException">The file cannot be read.</exception>
     public X509Certificate2Collection Certificates(string? password)
     {
         var found = new X509Certificate2Collection();
@@ -57,7 +57,7 @@ internal sealed class CertificateContent(string setting, string path)
     }
 
     /// <summary>The private key; null when there is none.</summary>
-    /// <exception cref="CertificateProblem">There is one that cannot be read.</exception>
+    /// <exception cref="CertificateFileException">There is one that cannot be read.</exception>
     public AsymmetricAlgorithm? Key(string? password)
     {
         try
@@ -76,9 +76,9 @@ internal sealed class CertificateContent(string setting, string path)
 
     /// <summary>Creates an exception that describes a problem with the file.</summary>
     /// <param name="problem">A relative clause.</param>
-    public CertificateProblem Problem(string problem) => new(setting, $"names '{path}', {problem}");
+    public CertificateFileException Problem(string problem) => new(setting, $"names '{path}', {problem}");
 
-    private CertificateProblem NotOpened(string? password) => new(
+    private CertificateFileException NotOpened(string? password) => new(
         nameof(TlsSettings.Password),
         password is null ? $"is missing: '{path}' needs one" : $"does not open '{path}'");
 
@@ -130,6 +130,6 @@ internal sealed class CertificateContent(string setting, string path)
             problem = $"which cannot be read: {error.Message.TrimEnd('.')}";
         }
 
-        throw new CertificateProblem(setting, $"names '{path}', {problem}");
+        throw new CertificateFileException(setting, $"names '{path}', {problem}");
     }
 }

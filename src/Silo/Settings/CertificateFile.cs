@@ -7,7 +7,7 @@ internal static class CertificateFile
 {
     /// <summary>Reads a certificate with its private key. If the file has several certificates, the one that matches
     /// the key is the server's.</summary>
-    /// <exception cref="CertificateProblem">A file is invalid, or the password is wrong.</exception>
+    /// <exception cref="CertificateFileException">A file is invalid, or the password is wrong.</exception>
     public static LoadedCertificate Load(TlsSettings settings)
     {
         var file = new CertificateContent(nameof(TlsSettings.Certificate), settings.Certificate);

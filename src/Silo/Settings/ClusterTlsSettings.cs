@@ -15,7 +15,7 @@ internal sealed record ClusterTlsSettings : TlsSettings
     public bool? Mutual { get; init; }
 
     /// <summary>Reads the certificates that are trusted.</summary>
-    /// <exception cref="CertificateProblem">The file holds none.</exception>
+    /// <exception cref="CertificateFileException">The file holds none.</exception>
     public X509Certificate2Collection LoadAuthorities()
     {
         var file = new CertificateContent(nameof(Authority), Authority);

@@ -35,11 +35,11 @@ internal sealed record ServerSettings : IValidatableObject
 
     public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
     {
-        if (Checks.Range("Limits", Limits.Validate) is { } limits)
+        if (SettingChecks.Range("Limits", Limits.Validate) is { } limits)
         {
             yield return limits;
         }
-        else if (Store.Masters.Count > 0 && Checks.Range("Store", Store.ToRedisOptions(Limits).Validate) is { } store)
+        else if (Store.Masters.Count > 0 && SettingChecks.Range("Store", Store.ToRedisOptions(Limits).Validate) is { } store)
         {
             yield return store;
         }

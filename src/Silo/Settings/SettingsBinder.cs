@@ -20,7 +20,7 @@ internal sealed class SettingsBinder
 
     static SettingsBinder()
     {
-        TypeDescriptor.AddAttributes(typeof(TimeSpan), new TypeConverterAttribute(typeof(Times)));
+        TypeDescriptor.AddAttributes(typeof(TimeSpan), new TypeConverterAttribute(typeof(DurationConverter)));
         TypeDescriptor.AddAttributes(typeof(IPAddress), new TypeConverterAttribute(typeof(AddressConverter)));
     }
 
@@ -64,7 +64,7 @@ internal sealed class SettingsBinder
             let found = sources.Find(leaf.Key)
             where found is not null
             select $"{found.Value.Origin} is ignored. {reason}";
-        return withdrawn.Concat(Variables.Ignored(known.Keys, path => IsKnown(path, known)));
+        return withdrawn.Concat(SettingVariables.Ignored(known.Keys, path => IsKnown(path, known)));
     }
 
     private bool MayMovePorts(SiloSettings silo) => silo.IsAlone
@@ -174,7 +174,7 @@ internal sealed class SettingsBinder
     {
         // Mention the unit, because a bare number may look as if it is within the range.
         var needsUnit = TypeOf(property) == typeof(TimeSpan)
-            && Times.Parse(value) is null && value is [.., >= '0' and <= '9'];
+            && DurationConverter.Parse(value) is null && value is [.., >= '0' and <= '9'];
         var limit = (needsUnit ? "a time with its unit, " : "") + LimitOf(property);
         var shown = value switch
         {
@@ -210,7 +210,7 @@ internal sealed class SettingsBinder
     }
 
     private static string Show(object bound) => Convert.ToString(bound, CultureInfo.InvariantCulture) is { } text
-        && Times.Parse(text) is { } time ? OptionRanges.Show(time) : $"{bound}";
+        && DurationConverter.Parse(text) is { } time ? OptionRanges.Show(time) : $"{bound}";
 
     private static string OneOf(string[] words) => $"{string.Join(", ", words[..^1])} or {words[^1]}";
 

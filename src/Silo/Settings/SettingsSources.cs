@@ -32,8 +32,8 @@ internal sealed class SettingsSources
         _isFileEmpty = section is not null && !section.Exists();
         _root = new ConfigurationBuilder()
             .AddConfiguration(section ?? (IConfiguration)new ConfigurationBuilder().Build())
-            .AddEnvironmentVariables(Variables.UsualPrefix)
-            .AddEnvironmentVariables(Variables.Prefix)
+            .AddEnvironmentVariables(SettingVariables.UsualPrefix)
+            .AddEnvironmentVariables(SettingVariables.Prefix)
             .AddInMemoryCollection(line.Settings)
             .Build();
         _usualVariables = _root.Providers.First(static one => one is EnvironmentVariablesConfigurationProvider);
@@ -114,7 +114,7 @@ internal sealed class SettingsSources
     private (string Value, string Origin) Checked(IConfigurationProvider provider, string path, string value)
     {
         var origin = OriginOf(provider, path);
-        return _hasUndecodedBytes && provider is ChainedConfigurationProvider && Checks.HasUndecodedBytes(value)
+        return _hasUndecodedBytes && provider is ChainedConfigurationProvider && SettingChecks.HasUndecodedBytes(value)
             ? throw Refuse($"{origin} is not UTF-8; save the file as UTF-8.")
             : (value, origin);
     }
@@ -123,7 +123,7 @@ internal sealed class SettingsSources
     {
         MemoryConfigurationProvider => _line.OriginOf(path),
         EnvironmentVariablesConfigurationProvider =>
-            Variables.NameOf(provider == _usualVariables ? Variables.UsualPrefix : Variables.Prefix, path),
+            SettingVariables.NameOf(provider == _usualVariables ? SettingVariables.UsualPrefix : SettingVariables.Prefix, path),
         _ => $"{Section}:{path} in {Path.GetFileName(_file)}",
     };
 
@@ -157,7 +157,7 @@ internal sealed class SettingsSources
         try
         {
             var text = File.ReadAllText(file);
-            hasUndecodedBytes = Checks.HasUndecodedBytes(text);
+            hasUndecodedBytes = SettingChecks.HasUndecodedBytes(text);
             return new ConfigurationBuilder().AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(text))).Build();
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

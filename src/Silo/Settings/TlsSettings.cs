@@ -23,7 +23,7 @@ internal record TlsSettings : IValidatableObject
     internal virtual string Section => "Http:Tls";
 
     /// <summary>Reads the files.</summary>
-    /// <exception cref="CertificateProblem">A file is invalid.</exception>
+    /// <exception cref="CertificateFileException">A file is invalid.</exception>
     public LoadedCertificate Load() => CertificateFile.Load(this);
 
     public virtual IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
@@ -48,7 +48,7 @@ internal record TlsSettings : IValidatableObject
             load();
             return null;
         }
-        catch (CertificateProblem error)
+        catch (CertificateFileException error)
         {
             return new(error.Problem, [error.Setting]);
         }

@@ -108,13 +108,13 @@ public sealed class GatheredCallsTests : IAsyncLifetime
     [Fact]
     public async Task Failure_OfACallThatWentWithOthers_IsRemembered()
     {
-        using var calls = new HttpCalls(_server.Address, PatientHttp.Options, _clock);
+        using var calls = new HttpSender(_server.Address, PatientHttp.Options, _clock);
         var body = new BatchBody { Calls = [new() { Key = "a", Acquire = new() }] };
 
         await calls.PostAsync(
             "/v1/batch", body, WireJson.Default.BatchBody, PatientHttp.Timeout, (_, sent, _) =>
             {
-                calls.Note(new HttpAnswer(sent, StatusCodes.Status503ServiceUnavailable, []));
+                calls.Note(new HttpResult(sent, StatusCodes.Status503ServiceUnavailable, []));
                 return Task.CompletedTask;
             });
 

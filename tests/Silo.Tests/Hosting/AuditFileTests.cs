@@ -23,7 +23,7 @@ public sealed class AuditFileTests : IDisposable
     [Fact]
     public void Write_AfterTheFileIsMoved_GoesToANewOne()
     {
-        using var file = new AuditFile(Current, TimeProvider.System, new Notices());
+        using var file = new AuditFile(Current, TimeProvider.System, new ConsoleNotices());
         Write(file, "before");
 
         File.Move(Current, Rotated);
@@ -37,7 +37,7 @@ public sealed class AuditFileTests : IDisposable
     [Fact]
     public void Write_AfterHalfALine_BeginsANewOne()
     {
-        using var file = new AuditFile(Current, TimeProvider.System, new Notices());
+        using var file = new AuditFile(Current, TimeProvider.System, new ConsoleNotices());
         File.WriteAllText(Current, "{\"at");
 
         Write(file, "after");
@@ -50,7 +50,7 @@ public sealed class AuditFileTests : IDisposable
     [Fact]
     public void Write_AfterTheFileIsReplacedOrDeleted_GoesToTheOneAtThePath()
     {
-        using var file = new AuditFile(Current, TimeProvider.System, new Notices());
+        using var file = new AuditFile(Current, TimeProvider.System, new ConsoleNotices());
         Write(file, "before");
 
         File.WriteAllText(Rotated, "");
@@ -66,7 +66,7 @@ public sealed class AuditFileTests : IDisposable
     [Fact]
     public void Write_AfterTheFileIsCopiedAndTruncated_BeginsAtItsStart()
     {
-        using var file = new AuditFile(Current, TimeProvider.System, new Notices());
+        using var file = new AuditFile(Current, TimeProvider.System, new ConsoleNotices());
         Write(file, "before");
 
         File.Copy(Current, Rotated);
@@ -81,7 +81,7 @@ public sealed class AuditFileTests : IDisposable
     [Fact]
     public void Write_WhileTheFolderIsAway_IsLostAndGoesOnWhenItIsBack()
     {
-        using var file = new AuditFile(Current, TimeProvider.System, new Notices());
+        using var file = new AuditFile(Current, TimeProvider.System, new ConsoleNotices());
         _folder.Delete(recursive: true);
 
         Write(file, "lost");

@@ -31,7 +31,7 @@ internal sealed partial class HeldLease : IDeadlineOwner
     private AcquireOptions _options;
     private TimeSpan _since;
     private LostSignal _lost;
-    private HandleReference _handle;
+    private WeakHandleReference _handle;
 
     private LeaseTimer _watch;
     private ReleaseInFlight _release;

@@ -4,9 +4,9 @@ namespace LockActors.Client;
 /// callers that want an identical lease.</summary>
 internal sealed class LocalQueues
 {
-    private const int ShelfCount = 16;
+    private const int ShardCount = 16;
 
-    private readonly Shelf[] _shelves = [.. Enumerable.Range(0, ShelfCount).Select(static _ => new Shelf())];
+    private readonly Shard[] _shards = [.. Enumerable.Range(0, ShardCount).Select(static _ => new Shard())];
 
     private volatile bool _isClosed;
 
@@ -14,18 +14,18 @@ internal sealed class LocalQueues
     /// is enqueued, unless it does not want to wait.</summary>
     public LocalQueueEntry Enter(LockKey key, AcquireOptions options)
     {
-        var shelf = _shelves[(uint)key.GetHashCode() % ShelfCount];
-        lock (shelf.Gate)
+        var shard = _shards[(uint)key.GetHashCode() % ShardCount];
+        lock (shard.Gate)
         {
             ObjectDisposedException.ThrowIf(_isClosed, typeof(LockClient));
-            var lease = new WantedLease(key, options.Ttl, options.Holder);
-            if (shelf.Lines.TryGetValue(lease, out var line))
+            var lease = new QueueKey(key, options.Ttl, options.Holder);
+            if (shard.Lines.TryGetValue(lease, out var line))
             {
                 return line.Enter_NeedsLock(options);
             }
 
-            line = new LocalQueue(shelf, lease);
-            shelf.Lines[lease] = line;
+            line = new LocalQueue(shard, lease);
+            shard.Lines[lease] = line;
             return new LocalQueueEntry(line);
         }
     }
@@ -34,11 +34,11 @@ internal sealed class LocalQueues
     public void Close()
     {
         _isClosed = true;
-        foreach (var shelf in _shelves)
+        foreach (var shard in _shards)
         {
-            lock (shelf.Gate)
+            lock (shard.Gate)
             {
-                foreach (var line in shelf.Lines.Values)
+                foreach (var line in shard.Lines.Values)
                 {
                     line.SendAway_NeedsLock();
                 }
@@ -47,14 +47,14 @@ internal sealed class LocalQueues
     }
 
     /// <summary>The properties that all callers in one queue want their lease to have.</summary>
-    internal readonly record struct WantedLease(LockKey Key, TimeSpan Ttl, HolderName Holder);
+    internal readonly record struct QueueKey(LockKey Key, TimeSpan Ttl, HolderName Holder);
 
     /// <summary>One shard of the queues, with its own lock.</summary>
-    internal sealed class Shelf
+    internal sealed class Shard
     {
         public Lock Gate { get; } = new();
 
-        public Dictionary<WantedLease, LocalQueue> Lines { get; } = [];
+        public Dictionary<QueueKey, LocalQueue> Lines { get; } = [];
     }
 }
 
@@ -68,7 +68,7 @@ internal readonly record struct LocalQueueEntry(LocalQueue? Queue, LocalWaiter? 
 /// service or holds the lease. All other callers wait in FIFO order. Between two callers, an idle cached lease may take
 /// the active role.</summary>
 /// <remarks>The queue is removed when nothing is active; a later caller creates a new one.</remarks>
-internal sealed class LocalQueue(LocalQueues.Shelf shelf, LocalQueues.WantedLease lease)
+internal sealed class LocalQueue(LocalQueues.Shard shard, LocalQueues.QueueKey lease)
 {
     private LinkedList<LocalWaiter>? _waiting;
 
@@ -81,7 +81,7 @@ internal sealed class LocalQueue(LocalQueues.Shelf shelf, LocalQueues.WantedLeas
     {
         get
         {
-            lock (shelf.Gate)
+            lock (shard.Gate)
             {
                 return _waiting?.Count ?? 0;
             }
@@ -110,7 +110,7 @@ internal sealed class LocalQueue(LocalQueues.Shelf shelf, LocalQueues.WantedLeas
     /// <summary>Records that the active caller holds a cacheable lease.</summary>
     public void Hold(HeldLease lease)
     {
-        lock (shelf.Gate)
+        lock (shard.Gate)
         {
             _lease = lease;
         }
@@ -121,7 +121,7 @@ internal sealed class LocalQueue(LocalQueues.Shelf shelf, LocalQueues.WantedLeas
     /// <param name="mayStay">Whether the lease may be cached without a holder.</param>
     public LocalWaiter? TakeNext(bool mayStay)
     {
-        lock (shelf.Gate)
+        lock (shard.Gate)
         {
             var next = Take_NeedsLock();
             _isIdle = next is null && mayStay;
@@ -133,7 +133,7 @@ internal sealed class LocalQueue(LocalQueues.Shelf shelf, LocalQueues.WantedLeas
     /// the service instead.</summary>
     public void EndIdle(HeldLease lease)
     {
-        lock (shelf.Gate)
+        lock (shard.Gate)
         {
             if (_isIdle && _lease == lease)
             {
@@ -147,7 +147,7 @@ internal sealed class LocalQueue(LocalQueues.Shelf shelf, LocalQueues.WantedLeas
     public void PassOn()
     {
         LocalWaiter? next;
-        lock (shelf.Gate)
+        lock (shard.Gate)
         {
             next = Take_NeedsLock();
             _lease = null;
@@ -163,7 +163,7 @@ internal sealed class LocalQueue(LocalQueues.Shelf shelf, LocalQueues.WantedLeas
     /// <summary>Removes a waiter. Returns false if it has already been dequeued.</summary>
     public bool TryLeave(LocalWaiter waiter)
     {
-        lock (shelf.Gate)
+        lock (shard.Gate)
         {
             if (waiter.Node.List is null)
             {
@@ -184,7 +184,7 @@ internal sealed class LocalQueue(LocalQueues.Shelf shelf, LocalQueues.WantedLeas
         }
     }
 
-    private void End_NeedsLock() => Invariant.Require(shelf.Lines.Remove(lease));
+    private void End_NeedsLock() => Invariant.Require(shard.Lines.Remove(lease));
 
     private LocalWaiter? Take_NeedsLock()
     {

@@ -20,7 +20,7 @@ internal static class RoutingSetup
         silo.Configure<GrainDirectoryOptions>(static directory => directory.CacheSize = CachedLocations);
         if (!settings.IsAlone)
         {
-            silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, DirectoryAgreement>();
+            silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, DirectoryKindCheck>();
         }
 
         if (settings.Directory != DirectoryKind.Local)
@@ -54,7 +54,7 @@ internal static class RoutingSetup
     private static void UseColocation(ISiloBuilder silo)
     {
         silo.Configure<GrainDirectoryOptions>(static directory => directory.PartitionsPerSilo = ColocatedPartitions);
-        silo.Configure<SiloOptions>(static options => options.SiloName = DirectoryAgreement.NewColocatedName());
+        silo.Configure<SiloOptions>(static options => options.SiloName = DirectoryKindCheck.NewColocatedName());
         silo.Services.AddSingleton<DirectoryRing>();
         silo.Services.AddSingleton<PlacementStrategy, ColocatedPlacement>();
         silo.AddPlacementDirector<ColocatedPlacement, ColocatedPlacementDirector>();

@@ -1,0 +1,138 @@
+using LockActors.Cli.Targets;
+
+namespace LockActors.Cli.Commands;
+
+/// <summary>Reports progress while a command waits for a lock. It says once why no lock can be granted, for example
+/// that the lease store is unreachable. On a terminal it also shows the queue position and the elapsed time. It does
+/// not affect the request.</summary>
+internal sealed class WaitProgress : IDisposable
+{
+    private const string Clear = "\r\u001b[K";
+    private static readonly TimeSpan Step = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan StoreStep = TimeSpan.FromSeconds(5);
+
+    private readonly Session _session;
+    private readonly string _target;
+    private readonly IWaitMonitor _monitor;
+    private readonly CancellationTokenSource _end = new();
+    private readonly Lock _turn = new();
+    private bool _shown;
+    private bool _ended;
+
+    private WaitProgress(Session session, ILockTarget target)
+    {
+        _session = session;
+        _target = target.Name;
+        _monitor = target.CreateMonitor();
+    }
+
+    /// <summary>Starts reporting.</summary>
+    /// <param name="key">Returns the lock that is currently awaited.</param>
+    /// <param name="wait">The remaining wait time.</param>
+    public static WaitProgress Begin(
+        Session session, ILockTarget target, Func<LockKey> key, HolderName holder, TimeSpan wait)
+    {
+        var progress = new WaitProgress(session, target);
+        _ = progress.LookAsync(key, holder.Value, wait);
+        return progress;
+    }
+
+    /// <summary>Formats the progress line for an awaited lock.</summary>
+    public static string Describe(LockSnapshot found, string name, TimeSpan waited)
+    {
+        var place = found.Waiters.FirstOrDefault(waiter => waiter.Name == name)?.Position;
+        var queue = place is null ? "waiting" : $"place {place} of {found.WaiterCount}";
+        var holder = found.Holder is { } held
+            ? $", held by {DisplayText.Name(held.Name)} for {Durations.Show(held.HeldFor)}"
+            : "";
+        return $"lock '{found.Key}': {queue}, {Durations.Show(waited)}{holder}";
+    }
+
+    public void Dispose()
+    {
+        lock (_turn)
+        {
+            _ended = true;
+            Hide_NeedsTurn();
+        }
+
+        _end.Cancel();
+        _end.Dispose();
+        _monitor.Dispose();
+    }
+
+    private async Task LookAsync(Func<LockKey> key, string name, TimeSpan wait)
+    {
+        var time = _session.Time;
+        var end = _end.Token;
+        var isTerminal = _session.IsErrorTerminal;
+        var period = isTerminal ? Step : StoreStep;
+        var looksForStore = (int)(StoreStep / period);
+        var begun = time.GetTimestamp();
+        var isStoreTold = false;
+        using var timer = new PeriodicTimer(Step, time);
+        try
+        {
+            for (var look = 0; isTerminal || !isStoreTold; look++)
+            {
+                await timer.WaitForNextTickAsync(end).ConfigureAwait(false);
+                timer.Period = period;
+                var (found, suspectsStore) = await _monitor.ReadAsync(key(), end).ConfigureAwait(false);
+                if (isTerminal && found is not null)
+                {
+                    Show(Describe(found, name, time.GetElapsedTime(begun)));
+                }
+
+                // Read the lock first, because the readiness check attempts a write in the store.
+                if (!isStoreTold && look % looksForStore == 0 && suspectsStore
+                    && await _monitor.WhyNotReadyAsync(end).ConfigureAwait(false) is { } why)
+                {
+                    isStoreTold = true;
+                    SayNotReady(why, wait - time.GetElapsedTime(begun));
+                }
+            }
+        }
+        catch (Exception error) when (error is OperationCanceledException or ObjectDisposedException)
+        {
+            // The wait is over.
+        }
+        catch (Exception error) when (error is ArgumentException or NullReferenceException)
+        {
+            // The response is not a lock server's. The lock request reports that itself.
+        }
+    }
+
+    private void SayNotReady(string why, TimeSpan left)
+    {
+        lock (_turn)
+        {
+            if (!_ended)
+            {
+                Hide_NeedsTurn();
+                _session.Say($"{_target} is not ready: {why}; {Durations.Retrying(left)}");
+            }
+        }
+    }
+
+    private void Show(string line)
+    {
+        lock (_turn)
+        {
+            if (!_ended)
+            {
+                _shown = true;
+                _session.Error.Write(Clear + DisplayText.Line(line));
+            }
+        }
+    }
+
+    /// <summary>Clears the progress line, to make room for a permanent message.</summary>
+    private void Hide_NeedsTurn()
+    {
+        if (_shown)
+        {
+            _shown = false;
+            _session.Error.Write(Clear);
+        }
+    }
+}

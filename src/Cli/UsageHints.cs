@@ -1,0 +1,88 @@
+using System.CommandLine;
+
+namespace LockActors.Cli;
+
+/// <summary>Explains command line errors, with "did you mean" suggestions.</summary>
+internal static class UsageHints
+{
+    /// <summary>What is wrong with a command line, one line a fault; empty if it is correct.</summary>
+    public static IEnumerable<string> Explain(ParseResult parsed)
+    {
+        // An unknown option shifts the following words, so the parser's errors would blame the wrong ones.
+        if (UnknownOptions.Explain(parsed) is { } unknown)
+        {
+            return [unknown];
+        }
+
+        if (parsed.Errors.Count == 0)
+        {
+            return [];
+        }
+
+        var command = parsed.CommandResult.Command;
+        var names = command.Subcommands.Where(static child => !child.Hidden).Select(static child => child.Name)
+            .ToArray();
+        if (names.Length == 0)
+        {
+            return parsed.Errors.Select(error => AddTo(error.Message, parsed));
+        }
+
+        // After a misspelled command, do not report errors for the following words.
+        var verb = parsed.UnmatchedTokens.FirstOrDefault(static word => !word.StartsWith('-'));
+        var words = command is RootCommand ? "lockctl" : $"lockctl {command.Name}";
+        if (verb is not null)
+        {
+            var hint = Nearest(verb, names) is { } meant ? $"; did you mean '{meant}'?" : "";
+            return [$"'{verb}' is not a command of {words}{hint}"];
+        }
+
+        return parsed.UnmatchedTokens.Count > 0
+            ? parsed.Errors.Skip(1).Select(error => AddTo(error.Message, parsed))
+            : [$"{words} needs a command: {string.Join(", ", names)}"];
+    }
+
+    /// <summary>The name that is nearest to a misspelt one, or null when none is near.</summary>
+    public static string? Nearest(string word, IEnumerable<string> names) => names
+        .Select(name => (Name: name, Distance: Spelling.Distance(word, name)))
+        .Where(found => found.Distance <= Math.Max(1, Math.Min(word.Length, found.Name.Length) / 3))
+        .OrderBy(static found => found.Distance)
+        .Select(static found => found.Name)
+        .FirstOrDefault();
+
+    /// <summary>A sentence that says what to write instead of an unknown option, or null if no option of the command
+    /// is similar.</summary>
+    public static string? ForOption(string word, ParseResult parsed)
+    {
+        var name = NameOf(word);
+        string[] options =
+        [
+            .. parsed.CommandResult.Command.Options.Concat(parsed.RootCommandResult.Command.Options)
+                .Select(static option => option.Name),
+        ];
+        if (EquivalentOfFlock(name) is { } equivalent && options.Contains(equivalent.Split(' ')[0]))
+        {
+            return $"use '{equivalent}' for flock's {name}.";
+        }
+
+        return Nearest(name, options) is { } meant ? $"did you mean '{meant}'?" : null;
+    }
+
+    /// <summary>An option without its <c>=value</c>, which may be a secret.</summary>
+    public static string NameOf(string option) => option.Split('=', 2)[0];
+
+    private static string? EquivalentOfFlock(string option) => option switch
+    {
+        "-n" or "--nb" or "--nonblock" or "--nonblocking" => "--wait 0",
+        "-w" or "--timeout" => "--wait TIME",
+        "-s" => "--shared",
+        _ => null,
+    };
+
+    private static string AddTo(string error, ParseResult parsed)
+    {
+        var unknown = parsed.UnmatchedTokens.FirstOrDefault(word =>
+            UnknownOptions.LooksLikeOption(word) && error.Contains($"'{word}'", StringComparison.Ordinal));
+        var suggestion = unknown is null ? null : ForOption(unknown, parsed);
+        return suggestion is null ? error : $"{error.TrimEnd('.')}; {suggestion}";
+    }
+}

@@ -1,0 +1,85 @@
+using Orleans.Runtime.Placement;
+
+namespace LockActors.Client.Orleans;
+
+/// <summary>Lists the silos of a cluster and calls their per-silo grains. The management grain may be activated on a
+/// hung silo, so it is tried under several keys, which are placed independently.</summary>
+internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
+{
+    /// <summary>How many keys of the management grain are tried.</summary>
+    private const int Keys = 4;
+
+    /// <summary>The timeout of one call to the management grain.</summary>
+    private static readonly TimeSpan ManagementPatience = TimeSpan.FromSeconds(1);
+
+    /// <summary>A silo that takes longer than this is reported as unreachable.</summary>
+    private static readonly TimeSpan SiloPatience = TimeSpan.FromSeconds(2);
+
+    private int _answeredLast;
+
+    public async ValueTask<IReadOnlyList<SiloAddress>> ActiveAsync(CancellationToken cancellationToken)
+    {
+        var hosts = await CallManagementAsync(
+            static management => management.GetHosts(onlyActive: true), cancellationToken).ConfigureAwait(false);
+        return [.. hosts.Keys.Order()];
+    }
+
+    /// <summary>Returns the newest membership entry for each endpoint, including stopping and dead silos. A silo that
+    /// shut down gracefully, and so declared itself dead, is omitted.</summary>
+    public async ValueTask<IReadOnlyList<MembershipEntry>> AllAsync(CancellationToken cancellationToken)
+    {
+        var hosts = await CallManagementAsync(static management => management.GetDetailedHosts(), cancellationToken)
+            .ConfigureAwait(false);
+        return
+        [
+            .. hosts.GroupBy(host => host.SiloAddress.Endpoint)
+                .Select(same => same.MaxBy(host => host.SiloAddress.Generation)!)
+                .Where(static host => host is not { Status: SiloStatus.Dead, SuspectTimes: [.., var last] }
+                    || !last.Item1.Equals(host.SiloAddress)),
+        ];
+    }
+
+    /// <summary>Calls a per-silo grain on its silo. Returns null if it does not respond in time.</summary>
+    public async Task<T?> CallAsync<TGrain, T>(
+        SiloAddress silo, Func<TGrain, ValueTask<T?>> ask, CancellationToken cancellationToken)
+        where TGrain : IGrainWithStringKey
+        where T : class
+    {
+        try
+        {
+            // The placement hint flows only with the calls of this method.
+            RequestContext.Set(IPlacementDirector.PlacementHintKey, silo);
+            return await ask(grains.GetGrain<TGrain>(silo.ToParsableString())).AsTask()
+                .WaitAsync(SiloPatience, time, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception error) when (GrainFailures.IsTransient(error, cancellationToken))
+        {
+            return null;
+        }
+    }
+
+    private async Task<T> CallManagementAsync<T>(
+        Func<IManagementGrain, Task<T>> ask, CancellationToken cancellationToken)
+    {
+        var first = Volatile.Read(ref _answeredLast);
+        var cause = "";
+        for (var i = 0; i < Keys; i++)
+        {
+            var key = (first + i) % Keys;
+            try
+            {
+                var answer = await ask(grains.GetGrain<IManagementGrain>(key))
+                    .WaitAsync(ManagementPatience, time, cancellationToken).ConfigureAwait(false);
+                Volatile.Write(ref _answeredLast, key);
+                return answer;
+            }
+            catch (Exception error) when (GrainFailures.IsTransient(error, cancellationToken))
+            {
+                // The next key is probably placed on another silo.
+                cause = GrainFailures.CauseOf(error);
+            }
+        }
+
+        throw new LockUnavailableException(default, $"the cluster did not list its silos: {cause}");
+    }
+}

@@ -1,0 +1,75 @@
+using LockActors.Server.Requests;
+using LockActors.Server.Security;
+using LockActors.Wire;
+using Microsoft.AspNetCore.Http;
+
+namespace LockActors.Server.Api;
+
+internal sealed partial class LockApi
+{
+    private static readonly RenewReply Unanswered = new(RenewOutcome.Unavailable);
+
+    /// <summary>How long the response waits for a slow renewal.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2.5);
+
+    public async Task RenewManyAsync(HttpContext context)
+    {
+        if (await ReadBodyAsync(context, WireJson.Default.RenewManyBody, BodyReader.MaxBytesOfMany).ConfigureAwait(false)
+            is not { } body)
+        {
+            return;
+        }
+
+        if (body.Read(out var renewals) is { } violation)
+        {
+            await context.Response.WriteProblemAsync(violation).ConfigureAwait(false);
+            return;
+        }
+
+        var caller = CallerIdentity.Of(context.User)!.Entry;
+        if (FindForeign(caller, "renewals", [.. renewals.Select(static one => one.Key)]) is { } foreign)
+        {
+            await context.Response.WriteProblemAsync(foreign).ConfigureAwait(false);
+            return;
+        }
+
+        Task<RenewReply>[] running = [.. renewals.Select(one => RenewOneAsync(caller, one))];
+        await ((Task)Task.WhenAll(running)).WaitAsync(Patience, time)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var replies = running.Select(static one => one.IsCompleted ? one.Result : Unanswered);
+        var now = time.Monotonic();
+        var answer = new RenewManyAnswer
+        {
+            Replies = [.. replies.Select(reply => RenewAnswer.Of(reply.For(caller), now))],
+        };
+        await context.Response.WriteAsync(StatusCodes.Status200OK, answer, WireJson.Default.RenewManyAnswer)
+            .ConfigureAwait(false);
+    }
+
+    /// <summary>Returns an error if a list names a lock outside the API key's prefixes; otherwise null.</summary>
+    private static ApiError? FindForeign(ApiKeyEntry caller, string field, LockKey[] keys)
+    {
+        var at = keys.TakeWhile(caller.Covers).Count();
+        return at == keys.Length ? null : new ApiError(
+            StatusCodes.Status403Forbidden, $"The API key does not allow the lock of {field}[{at}].", field);
+    }
+
+    /// <summary>Renews one lease of a batch. Its failure does not affect the other renewals.</summary>
+    private async Task<RenewReply> RenewOneAsync(ApiKeyEntry caller, LeaseRenewal renewal)
+    {
+        if (TenantLimits.CheckTtl(caller, renewal.Ttl) is { } violation)
+        {
+            return new RenewReply(RenewOutcome.Rejected, Violation: violation);
+        }
+
+        try
+        {
+            return await service.RenewAsync(renewal.Key, renewal.Lease, renewal.Ttl).ConfigureAwait(false);
+        }
+        catch (Exception error)
+        {
+            log.CallFailed(error, renewal.Key);
+            return Unanswered;
+        }
+    }
+}

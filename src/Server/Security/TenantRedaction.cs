@@ -1,0 +1,45 @@
+using LockActors.Monitoring;
+using LockActors.Wire;
+
+namespace LockActors.Server.Security;
+
+/// <summary>Redacts responses for API keys with prefixes, removing server names and data about other tenants'
+/// locks.</summary>
+internal static class TenantRedaction
+{
+    private const string Silo = "a silo";
+    private const string Cause = "see the server's log for the cause";
+
+    public static LockSnapshot For(this LockSnapshot found, ApiKeyEntry reader) =>
+        reader.Prefixes.IsEmpty ? found : found with
+        {
+            Member = null,
+            Holder = found.Holder?.For(reader),
+            Holders = [.. found.Holders.Select(holder => holder.For(reader))],
+        };
+
+    private static HolderSnapshot For(this HolderSnapshot holder, ApiKeyEntry reader) =>
+        holder with { ApiKeyName = null, WaitsFor = [.. holder.WaitsFor.Where(reader.Covers)] };
+
+    public static LockPage For(this LockPage page, ApiKeyEntry reader) => reader.Prefixes.IsEmpty ? page : page with
+    {
+        Locks = [.. page.Locks.Select(found => found.For(reader))],
+        Unreachable = Hide(page.Unreachable),
+        StoreProblem = page.StoreProblem is null ? null : "the lease store could not be read completely",
+    };
+
+    public static AcquireReply For(this AcquireReply reply, ApiKeyEntry reader) =>
+        reader.Prefixes.IsEmpty || reply.Cause is null ? reply : reply with { Cause = Cause };
+
+    public static RenewReply For(this RenewReply reply, ApiKeyEntry reader) =>
+        reader.Prefixes.IsEmpty || reply.Cause is null ? reply : reply with { Cause = Cause };
+
+    public static LockUnavailableException For(this LockUnavailableException error, ApiKeyEntry reader) =>
+        reader.Prefixes.IsEmpty ? error : new LockUnavailableException(error.Key, Cause);
+
+    /// <summary>Removes an event's source and sequence number, which reveal activity on other locks.</summary>
+    public static LockEvent ForTenants(this LockEvent found) => found with { Source = "", Sequence = 0 };
+
+    /// <summary>Replaces the names of unreachable silos with a placeholder.</summary>
+    public static IReadOnlyList<string> Hide(IReadOnlyCollection<string> silos) => silos.Count == 0 ? [] : [Silo];
+}
