@@ -94,12 +94,12 @@ public static class LockActorsClientExtensions
     private static HttpLockService Connect(
         IServiceProvider provider, LockActorsClientSettings settings, string connectionName)
     {
-        var places = $"ConnectionStrings:{connectionName}, or Endpoint in the section {Section}:{connectionName} or "
+        var sources = $"ConnectionStrings:{connectionName}, or Endpoint in the section {Section}:{connectionName} or "
             + Section;
         if (settings.Endpoint is null)
         {
             throw new InvalidOperationException(
-                $"The lock client has no server: set {places}. An app host sets the first by WithReference(...).");
+                $"The lock client has no server: set {sources}. An app host sets the first by WithReference(...).");
         }
 
         try
@@ -112,7 +112,7 @@ public static class LockActorsClientExtensions
         }
         catch (ArgumentException error)
         {
-            throw new InvalidOperationException($"{error.Message} It was read from {places}.", error);
+            throw new InvalidOperationException($"{error.Message} It was read from {sources}.", error);
         }
     }
 

@@ -130,7 +130,7 @@ internal sealed class EventReader : IDisposable
                 }
 
                 // For example, the server or its proxy is not ready yet after a restart.
-                TellOnce(why);
+                ReportOutageOnce(why);
                 return null;
             }
         }
@@ -142,7 +142,7 @@ internal sealed class EventReader : IDisposable
                 throw Refuse(new HttpFailure(0, HttpFailure.Explain(error)));
             }
 
-            TellOnce(HttpFailure.Explain(error));
+            ReportOutageOnce(HttpFailure.Explain(error));
             return null;
         }
     }
@@ -154,7 +154,7 @@ internal sealed class EventReader : IDisposable
     }
 
     /// <summary>Reports an outage once, when it begins.</summary>
-    private void TellOnce(string why)
+    private void ReportOutageOnce(string why)
     {
         if (!_isDown)
         {

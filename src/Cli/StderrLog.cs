@@ -12,7 +12,7 @@ internal sealed class StderrLog<T>(
     : ILogger<T>
 {
     private readonly TimeSpan _begun = time.Monotonic();
-    private readonly Lock _turn = new();
+    private readonly Lock _gate = new();
     private bool _triesAgain;
     private bool _isLost;
 
@@ -20,7 +20,7 @@ internal sealed class StderrLog<T>(
     public void SayTryingAgain(string server, string? failure)
     {
         string line;
-        lock (_turn)
+        lock (_gate)
         {
             line = DescribeOutage(server, failure);
         }
@@ -51,7 +51,7 @@ internal sealed class StderrLog<T>(
         var values = (state as IEnumerable<KeyValuePair<string, object?>> ?? [])
             .ToDictionary(static value => value.Key, static value => value.Value);
         string line;
-        lock (_turn)
+        lock (_gate)
         {
             line = Describe(eventId.Name, values) ?? formatter(state, exception);
         }

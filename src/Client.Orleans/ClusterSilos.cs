@@ -10,10 +10,10 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
     private const int Keys = 4;
 
     /// <summary>The timeout of one call to the management grain.</summary>
-    private static readonly TimeSpan ManagementPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ManagementTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>A silo that takes longer than this is reported as unreachable.</summary>
-    private static readonly TimeSpan SiloPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan SiloTimeout = TimeSpan.FromSeconds(2);
 
     private int _answeredLast;
 
@@ -50,7 +50,7 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
             // The placement hint flows only with the calls of this method.
             RequestContext.Set(IPlacementDirector.PlacementHintKey, silo);
             return await ask(grains.GetGrain<TGrain>(silo.ToParsableString())).AsTask()
-                .WaitAsync(SiloPatience, time, cancellationToken).ConfigureAwait(false);
+                .WaitAsync(SiloTimeout, time, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception error) when (GrainFailures.IsTransient(error, cancellationToken))
         {
@@ -69,7 +69,7 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
             try
             {
                 var answer = await ask(grains.GetGrain<IManagementGrain>(key))
-                    .WaitAsync(ManagementPatience, time, cancellationToken).ConfigureAwait(false);
+                    .WaitAsync(ManagementTimeout, time, cancellationToken).ConfigureAwait(false);
                 Volatile.Write(ref _answeredLast, key);
                 return answer;
             }

@@ -11,7 +11,7 @@ internal sealed class GrantObserver : ILockObserver
     private readonly ConcurrentDictionary<Guid, OrleansAcquire> _waiting = new();
 
     // One entry for each lock client, held weakly.
-    private readonly ConditionalWeakTable<ILeaseCache, object?> _keepers = [];
+    private readonly ConditionalWeakTable<ILeaseCache, object?> _caches = [];
 
     public ValueTask OnGrantedAsync(GrantNotice notice)
     {
@@ -26,20 +26,20 @@ internal sealed class GrantObserver : ILockObserver
 
     public ValueTask OnRecalledAsync(Guid leaseId)
     {
-        foreach (var (keeper, _) in _keepers)
+        foreach (var (cache, _) in _caches)
         {
-            keeper.Recall(LeaseId.FromBits(leaseId));
+            cache.Recall(LeaseId.FromBits(leaseId));
         }
 
         return ValueTask.CompletedTask;
     }
 
     /// <summary>Subscribes a client's lease cache to recalls.</summary>
-    public void Know(ILeaseCache keeper)
+    public void Subscribe(ILeaseCache cache)
     {
-        if (!_keepers.TryGetValue(keeper, out _))
+        if (!_caches.TryGetValue(cache, out _))
         {
-            _keepers.AddOrUpdate(keeper, null);
+            _caches.AddOrUpdate(cache, null);
         }
     }
 

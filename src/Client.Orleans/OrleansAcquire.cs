@@ -51,9 +51,9 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
             MayKeep = request is { MayKeep: true, Keeper: not null },
             Ask = Random.Shared.NextInt64(1, long.MaxValue),
         };
-        if (request is { MayKeep: true, Keeper: { } keeper })
+        if (request is { MayKeep: true, Keeper: { } cache })
         {
-            transport.Grants.Know(keeper);
+            transport.Grants.Subscribe(cache);
             _mayBeRecalled = true;
         }
     }

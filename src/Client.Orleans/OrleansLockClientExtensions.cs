@@ -58,7 +58,7 @@ public static class OrleansLockClientExtensions
                 provider.GetRequiredService<IGrainFactory>(), provider.GetRequiredService<TimeProvider>()));
         }
 
-        LeaveDeadGatewaysSoon(services, transport);
+        ShortenGatewayRefresh(services, transport);
         return builder.UseService(transport, provider =>
         {
             var service = new OrleansLockService(
@@ -70,7 +70,7 @@ public static class OrleansLockClientExtensions
 
     /// <summary>Shortens the gateway list refresh period. A client keeps routing calls to a hung silo with open
     /// connections until the next refresh, by default for a minute.</summary>
-    private static void LeaveDeadGatewaysSoon(IServiceCollection services, string transport)
+    private static void ShortenGatewayRefresh(IServiceCollection services, string transport)
     {
         try
         {

@@ -8,10 +8,10 @@ namespace LockActors.Client.Orleans;
 public sealed partial class OrleansLockMonitor
 {
     private static readonly TimeSpan EventTick = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan LookForSilosEvery = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan SiloRefreshInterval = TimeSpan.FromSeconds(2);
 
     /// <summary>The maximum number of departed silos that a position retains.</summary>
-    private const int MostSources = 32;
+    private const int MaxSources = 32;
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<LockEventBatch> EventsAsync(
@@ -19,14 +19,14 @@ public sealed partial class OrleansLockMonitor
     {
         IReadOnlyList<SiloAddress> silos = [];
         var position = after ?? LockEventPosition.Start;
-        var lookAt = TimeSpan.MinValue;
+        var refreshAt = TimeSpan.MinValue;
         for (var first = true; ; first = false)
         {
-            if (_time.Monotonic() >= lookAt)
+            if (_time.Monotonic() >= refreshAt)
             {
                 silos = await _silos.ActiveAsync(cancellationToken).ConfigureAwait(false);
-                position = WithoutTheDead(position, silos);
-                lookAt = _time.Monotonic() + LookForSilosEvery;
+                position = WithoutDepartedSilos(position, silos);
+                refreshAt = _time.Monotonic() + SiloRefreshInterval;
             }
 
             // A silo that joins later is read from its start, because it has no earlier events.
@@ -52,8 +52,9 @@ public sealed partial class OrleansLockMonitor
 
     /// <summary>Removes departed silos from a position. Every silo start adds a source, and a position's string form
     /// has a maximum length.</summary>
-    private static LockEventPosition WithoutTheDead(LockEventPosition position, IReadOnlyList<SiloAddress> silos) =>
-        position.Sources.Count > MostSources + silos.Count
+    private static LockEventPosition WithoutDepartedSilos(
+        LockEventPosition position, IReadOnlyList<SiloAddress> silos) =>
+        position.Sources.Count > MaxSources + silos.Count
             ? position.Only(silos.Select(static silo => silo.ToParsableString()).ToHashSet())
             : position;
 

@@ -104,7 +104,8 @@ public sealed partial class OrleansLockService
             return await _transport.GrainOf(key).CancelAsync(request.Value).AsTask().WaitAsync(cancellationToken)
                 .ConfigureAwait(false);
         }
-        catch (Exception error) when (GrainFailures.IsTransient(error, cancellationToken) || GrainFailures.LacksGrains(error))
+        catch (Exception error) when (
+            GrainFailures.IsTransient(error, cancellationToken) || GrainFailures.LacksGrains(error))
         {
             return CancelOutcome.Unavailable;
         }

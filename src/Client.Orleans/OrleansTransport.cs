@@ -87,7 +87,8 @@ internal sealed class OrleansTransport : IDisposable
                 : await answer.ConfigureAwait(false);
             return (result, null);
         }
-        catch (Exception error) when (GrainFailures.IsTransient(error, cancellationToken) || GrainFailures.LacksGrains(error))
+        catch (Exception error) when (
+            GrainFailures.IsTransient(error, cancellationToken) || GrainFailures.LacksGrains(error))
         {
             return (null, GrainFailures.CauseOf(error));
         }

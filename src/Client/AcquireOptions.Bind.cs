@@ -14,7 +14,7 @@ public sealed partial record AcquireOptions
     private static string? _readName;
 
     /// <summary>Returns the default of an unset property, and records the read.</summary>
-    private T Usual<T>(T value, [CallerMemberName] string name = "")
+    private T DefaultOf<T>(T value, [CallerMemberName] string name = "")
     {
         _readFrom = this;
         _readName = name;
@@ -22,11 +22,11 @@ public sealed partial record AcquireOptions
     }
 
     /// <summary>Returns the value to store: null if the binder is only writing back the default.</summary>
-    private T? Given<T>(T value, T usual, [CallerMemberName] string name = "")
+    private T? Given<T>(T value, T defaultValue, [CallerMemberName] string name = "")
         where T : struct
     {
         var isWrittenBack = ReferenceEquals(_readFrom, this) && _readName == name;
         _readFrom = null;
-        return isWrittenBack && value.Equals(usual) ? null : value;
+        return isWrittenBack && value.Equals(defaultValue) ? null : value;
     }
 }

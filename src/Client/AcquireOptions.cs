@@ -5,8 +5,8 @@ namespace LockActors.Client;
 /// applies.</summary>
 public sealed partial record AcquireOptions
 {
-    private static readonly TimeSpan UsualWait = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan UsualPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan DefaultWait = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan DefaultPatience = TimeSpan.FromSeconds(10);
     private static readonly AcquireOptions NothingSet = new();
 
     /// <summary>How long to wait for the lock. Default: 30 s; for <see cref="ILockClient.TryAcquireAsync"/> zero,
@@ -14,8 +14,8 @@ public sealed partial record AcquireOptions
     /// wait until the lock is acquired or the call is cancelled.</summary>
     public TimeSpan Wait
     {
-        get => GivenWait ?? Usual(UsualWait);
-        init => GivenWait = Given(value, UsualWait);
+        get => GivenWait ?? DefaultOf(DefaultWait);
+        init => GivenWait = Given(value, DefaultWait);
     }
 
     /// <summary>How long the lease lasts without a renewal. Default: 30 s, or the <c>MaxTtl</c> of a service in
@@ -23,7 +23,7 @@ public sealed partial record AcquireOptions
     /// </summary>
     public TimeSpan Ttl
     {
-        get => GivenTtl ?? Usual(LockRequest.DefaultTtl);
+        get => GivenTtl ?? DefaultOf(LockRequest.DefaultTtl);
         init => GivenTtl = Given(value, LockRequest.DefaultTtl);
     }
 
@@ -31,8 +31,8 @@ public sealed partial record AcquireOptions
     /// <see cref="LockMode.Semaphore"/> if <see cref="Limit"/> is set.</summary>
     public LockMode Mode
     {
-        get => GivenMode ?? Usual(UsualMode);
-        init => GivenMode = Given(value, UsualMode);
+        get => GivenMode ?? DefaultOf(DefaultMode);
+        init => GivenMode = Given(value, DefaultMode);
     }
 
     /// <summary>Makes the lock a semaphore with this many permits. All concurrent users must specify the same number.
@@ -43,7 +43,7 @@ public sealed partial record AcquireOptions
     /// 100.</summary>
     public int Permits
     {
-        get => GivenPermits ?? Usual(1);
+        get => GivenPermits ?? DefaultOf(1);
         init => GivenPermits = Given(value, 1);
     }
 
@@ -60,7 +60,7 @@ public sealed partial record AcquireOptions
     /// <summary>Whether the client renews the lease automatically. Default: <see cref="Renewal.Auto"/>.</summary>
     public Renewal Renewal
     {
-        get => GivenRenewal ?? Usual(Renewal.Auto);
+        get => GivenRenewal ?? DefaultOf(Renewal.Auto);
         init => GivenRenewal = Given(value, Renewal.Auto);
     }
 
@@ -76,7 +76,7 @@ public sealed partial record AcquireOptions
     /// the meantime. Default: zero; range: 0 to the service's <see cref="LockLimits.MaxTtl"/>.</summary>
     public TimeSpan MinHold
     {
-        get => GivenMinHold ?? Usual(TimeSpan.Zero);
+        get => GivenMinHold ?? DefaultOf(TimeSpan.Zero);
         init => GivenMinHold = Given(value, TimeSpan.Zero);
     }
 
@@ -87,7 +87,7 @@ public sealed partial record AcquireOptions
     /// capped at 1 s; elsewhere it is ignored. Default: zero; range: 0 to 10 s.</summary>
     public TimeSpan KeepIdle
     {
-        get => GivenKeepIdle ?? Usual(TimeSpan.Zero);
+        get => GivenKeepIdle ?? DefaultOf(TimeSpan.Zero);
         init => GivenKeepIdle = Given(value, TimeSpan.Zero);
     }
 
@@ -99,7 +99,7 @@ public sealed partial record AcquireOptions
     /// either.</summary>
     public bool DetectDeadlocks
     {
-        get => GivenDetectDeadlocks ?? Usual(true);
+        get => GivenDetectDeadlocks ?? DefaultOf(true);
         init => GivenDetectDeadlocks = Given(value, true);
     }
 
@@ -107,7 +107,7 @@ public sealed partial record AcquireOptions
     /// <see cref="LossPolicy.Cancel"/>.</summary>
     public LossPolicy LossPolicy
     {
-        get => GivenLossPolicy ?? Usual(LossPolicy.Cancel);
+        get => GivenLossPolicy ?? DefaultOf(LossPolicy.Cancel);
         init => GivenLossPolicy = Given(value, LossPolicy.Cancel);
     }
 
@@ -115,7 +115,7 @@ public sealed partial record AcquireOptions
     /// false; it is released then, and its <see cref="ILockHandle.LostToken"/> fires.</summary>
     public bool OutlivesActivation
     {
-        get => GivenOutlivesActivation ?? Usual(false);
+        get => GivenOutlivesActivation ?? DefaultOf(false);
         init => GivenOutlivesActivation = Given(value, false);
     }
 
@@ -137,9 +137,9 @@ public sealed partial record AcquireOptions
     /// <summary>How long a wait cycle must last before this caller treats it as a deadlock.</summary>
     internal TimeSpan DeadlockPatience => GivenDetectDeadlocks is true
         ? TimeSpan.Zero
-        : TimeSpan.FromTicks(Math.Min(WaitOrMaxValue.Ticks / 3, UsualPatience.Ticks));
+        : TimeSpan.FromTicks(Math.Min(WaitOrMaxValue.Ticks / 3, DefaultPatience.Ticks));
 
-    private LockMode UsualMode => Limit == 0 ? LockMode.Exclusive : LockMode.Semaphore;
+    private LockMode DefaultMode => Limit == 0 ? LockMode.Exclusive : LockMode.Semaphore;
 
     private TimeSpan? GivenWait { get; init; }
 

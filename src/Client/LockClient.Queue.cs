@@ -7,48 +7,48 @@ public sealed partial class LockClient
     // System timers accept at most 49 days.
     private static readonly TimeSpan LongestTimer = TimeSpan.FromDays(30);
 
-    private const int TurnsAtOnce = 64;
+    private const int YieldInterval = 64;
 
     // A zero wait would turn the request into a try-acquire.
     private static readonly TimeSpan ShortestWait = TimeSpan.FromMilliseconds(1);
 
     /// <summary>Acquires through the local queue: one caller at a time asks the service, and the lease is handed off
     /// among the local waiters.</summary>
-    private ValueTask<ILockHandle?> TakeTurnAsync(
+    private ValueTask<ILockHandle?> AcquireViaQueueAsync(
         LockKey key, AcquireOptions options, TimeSpan waitUntil, AmbientLocks flow, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        var place = _queues.Enter(key, options);
-        return place is { Queue: { } queue, Waiter: null, Lease: null }
+        var entry = _queues.Enter(key, options);
+        return entry is { Queue: { } queue, Waiter: null, Lease: null }
             ? AcquireFromServiceAsync(key, options, options.WaitOrMaxValue, waitUntil, queue, flow, cancellationToken)
-            : TakeTurnAfterOthersAsync(key, options, place, waitUntil, flow, cancellationToken);
+            : AcquireContendedAsync(key, options, entry, waitUntil, flow, cancellationToken);
     }
 
     /// <summary>The slow path, for when this client already holds the key, is requesting it, or has cached its
     /// lease.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<ILockHandle?> TakeTurnAfterOthersAsync(
+    private async ValueTask<ILockHandle?> AcquireContendedAsync(
         LockKey key,
         AcquireOptions options,
-        LocalQueueEntry place,
+        LocalQueueEntry entry,
         TimeSpan waitUntil,
         AmbientLocks flow,
         CancellationToken cancellationToken)
     {
         var wait = options.WaitOrMaxValue;
-        var (queue, waiter, lease) = place;
+        var (queue, waiter, lease) = entry;
         if (queue is null)
         {
             // Asking the service would only recall this client's own lease.
-            return lease is { IsHeldAndKept: true }
+            return lease is { IsHeldAndCacheable: true }
                 ? null
                 : await AcquireFromServiceAsync(key, options, wait, waitUntil, null, flow, cancellationToken)
                     .ConfigureAwait(false);
         }
 
-        if (lease?.TryTakeAgain(options) is { } again)
+        if (lease?.TryReuseIdle(options) is { } again)
         {
-            if (again.Token.Value % TurnsAtOnce == 0)
+            if (again.Token.Value % YieldInterval == 0)
             {
                 // Yield periodically: a loop that never waits would starve other work on its thread, including
                 // renewals.
@@ -61,8 +61,9 @@ public sealed partial class LockClient
         if (waiter is not null)
         {
             var (handle, asks) = flow.MayDeadlock(key, options)
-                ? await WaitBothWaysAsync(key, queue, waiter, waitUntil, flow, cancellationToken).ConfigureAwait(false)
-                : await WaitHereAsync(queue, waiter, cancellationToken).ConfigureAwait(false);
+                ? await WaitInBothQueuesAsync(key, queue, waiter, waitUntil, flow, cancellationToken)
+                    .ConfigureAwait(false)
+                : await WaitLocallyAsync(queue, waiter, cancellationToken).ConfigureAwait(false);
             wait = waitUntil - _time.Monotonic();
             if (!asks)
             {
@@ -72,7 +73,7 @@ public sealed partial class LockClient
 
         if (cancellationToken.IsCancellationRequested || (wait <= TimeSpan.Zero && waiter is not null))
         {
-            queue.PassOn();
+            queue.ActivateNext();
             cancellationToken.ThrowIfCancellationRequested();
             return null;
         }
@@ -83,12 +84,12 @@ public sealed partial class LockClient
 
     /// <summary>Waits in the local queue. Returns the handle, if any, and whether the caller must now ask the
     /// service.</summary>
-    private async ValueTask<(ILockHandle? Handle, bool Asks)> WaitHereAsync(
+    private async ValueTask<(ILockHandle? Handle, bool Asks)> WaitLocallyAsync(
         LocalQueue queue, LocalWaiter waiter, CancellationToken cancellationToken)
     {
         try
         {
-            var handle = await waiter.Task.WaitAsync(PatienceOf(waiter.Options), _time, cancellationToken)
+            var handle = await waiter.Task.WaitAsync(TimeoutOf(waiter.Options), _time, cancellationToken)
                 .ConfigureAwait(false);
             return (handle, handle is null);
         }
@@ -107,7 +108,7 @@ public sealed partial class LockClient
         {
             if (!queue.TryLeave(waiter))
             {
-                BackgroundWork.Watch(GiveOnAsync(queue, waiter), _log.BackgroundWorkFailed);
+                BackgroundWork.Watch(PassToNextAsync(queue, waiter), _log.BackgroundWorkFailed);
             }
 
             throw;
@@ -115,8 +116,8 @@ public sealed partial class LockClient
     }
 
     /// <summary>Waits in the local queue, and after a short time also at the service, which must see every waiter to
-    /// detect deadlocks. The result is as for <see cref="WaitHereAsync"/>.</summary>
-    private async ValueTask<(ILockHandle? Handle, bool Asks)> WaitBothWaysAsync(
+    /// detect deadlocks. The result is as for <see cref="WaitLocallyAsync"/>.</summary>
+    private async ValueTask<(ILockHandle? Handle, bool Asks)> WaitInBothQueuesAsync(
         LockKey key,
         LocalQueue queue,
         LocalWaiter waiter,
@@ -124,11 +125,11 @@ public sealed partial class LockClient
         AmbientLocks flow,
         CancellationToken cancellationToken)
     {
-        await ((Task)waiter.Task).WaitAsync(DeadlockDetector.FirstLook, _time, cancellationToken)
+        await ((Task)waiter.Task).WaitAsync(DeadlockDetector.FirstCheck, _time, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (waiter.Task.IsCompleted || cancellationToken.IsCancellationRequested)
         {
-            return await WaitHereAsync(queue, waiter, cancellationToken).ConfigureAwait(false);
+            return await WaitLocallyAsync(queue, waiter, cancellationToken).ConfigureAwait(false);
         }
 
         using var ask = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -139,7 +140,7 @@ public sealed partial class LockClient
         {
             if (!queue.TryLeave(waiter))
             {
-                BackgroundWork.Watch(GiveOnAsync(queue, waiter), _log.BackgroundWorkFailed);
+                BackgroundWork.Watch(PassToNextAsync(queue, waiter), _log.BackgroundWorkFailed);
             }
         }
         else if (await waiter.Task.ConfigureAwait(false) is { } handle)
@@ -151,7 +152,7 @@ public sealed partial class LockClient
         else
         {
             // This waiter already has its own request queued at the service.
-            queue.PassOn();
+            queue.ActivateNext();
         }
 
         return (await asked.ConfigureAwait(false), false);
@@ -167,11 +168,11 @@ public sealed partial class LockClient
         }
     }
 
-    private static TimeSpan PatienceOf(AcquireOptions options) =>
+    private static TimeSpan TimeoutOf(AcquireOptions options) =>
         options.Wait < LongestTimer ? options.Wait : Timeout.InfiniteTimeSpan;
 
     /// <summary>Passes on the lease or the active role that a waiter received after it was cancelled.</summary>
-    private static async Task GiveOnAsync(LocalQueue queue, LocalWaiter waiter)
+    private static async Task PassToNextAsync(LocalQueue queue, LocalWaiter waiter)
     {
         try
         {
@@ -181,7 +182,7 @@ public sealed partial class LockClient
             }
             else
             {
-                queue.PassOn();
+                queue.ActivateNext();
             }
         }
         catch (ObjectDisposedException)

@@ -71,7 +71,7 @@ public sealed partial class LockClient
         {
             if (handle is null)
             {
-                queue?.PassOn();
+                queue?.ActivateNext();
             }
         }
     }
@@ -93,7 +93,7 @@ public sealed partial class LockClient
             : _options.MaxLocalHandoffs + 1,
         NeedsConfirm = true,
         MayKeep = queue is not null && options.KeepIdle > TimeSpan.Zero,
-        Keeper = queue is not null && options.KeepIdle > TimeSpan.Zero ? _runtime.Keeper : null,
+        Keeper = queue is not null && options.KeepIdle > TimeSpan.Zero ? _runtime.Cache : null,
         IsInProcess = true,
     };
 

@@ -108,12 +108,12 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
     {
         _runtime.Dispose();
         _queues.Close();
-        return StopKeepingAsync();
+        return StopCachingAsync();
     }
 
     /// <summary>Releases idle leases and stops caching. Called when the application is stopping, because its
     /// connections may close before this client is disposed.</summary>
-    internal Task StopKeepingAsync() => _runtime.Keeper.CloseAsync();
+    internal Task StopCachingAsync() => _runtime.Cache.CloseAsync();
 
     private static void TieToActivation(ILockHandle? handle, AcquireOptions options)
     {
@@ -180,13 +180,13 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
 
         // Some acquires bypass the local queue: the service counts re-entrant and shared holds, a holder that renews
         // manually needs a full TTL, and a lock with MinHold must not be handed off.
-        var mayStay = options.KeepIdle > TimeSpan.Zero
+        var mayReuse = options.KeepIdle > TimeSpan.Zero
             || (_options.MaxLocalHandoffs > 0 && options.Wait != TimeSpan.Zero);
-        var alone = !mayStay || _blocksRefused || options.Mode != LockMode.Exclusive
+        var bypassesQueue = !mayReuse || _blocksRefused || options.Mode != LockMode.Exclusive
             || !options.ReentrancyScope.IsNone || options.Renewal != Renewal.Auto
             || options.MinHold > TimeSpan.Zero;
-        return alone
+        return bypassesQueue
             ? AcquireFromServiceAsync(key, options, wait, waitUntil, null, flow, cancellationToken)
-            : TakeTurnAsync(key, options, waitUntil, flow, cancellationToken);
+            : AcquireViaQueueAsync(key, options, waitUntil, flow, cancellationToken);
     }
 }

@@ -58,7 +58,7 @@ public static class LockClientServiceCollectionExtensions
             provider.GetRequiredService<TimeProvider>(),
             provider.GetService<ILogger<LockClient>>());
         provider.GetService<IHostApplicationLifetime>()?.ApplicationStopping.Register(
-            () => _ = client.StopKeepingAsync());
+            () => _ = client.StopCachingAsync());
         return client;
     }
 }

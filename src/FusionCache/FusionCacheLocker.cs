@@ -13,7 +13,7 @@ public sealed class FusionCacheLocker(ILockClient client) : IFusionCacheDistribu
 {
     // FusionCache's default timeout is infinite. With an infinite wait the client would retry through an outage while
     // the cache has no value, so the wait is split into attempts of this length.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(2);
 
     private readonly ILockClient _client = client ?? throw new ArgumentNullException(nameof(client));
 
@@ -29,7 +29,7 @@ public sealed class FusionCacheLocker(ILockClient client) : IFusionCacheDistribu
         CancellationToken token)
     {
         var isEndless = timeout == Timeout.InfiniteTimeSpan;
-        var options = new AcquireOptions { Wait = isEndless ? Patience : timeout, Renewal = Renewal.Auto };
+        var options = new AcquireOptions { Wait = isEndless ? AttemptTimeout : timeout, Renewal = Renewal.Auto };
         ILockHandle? handle;
         do
         {

@@ -64,7 +64,7 @@ internal sealed class JobAttempt(
             finally
             {
                 // The marker is kept after a failure too, because a claim may have been left behind.
-                await KeepAsync(open).ConfigureAwait(false);
+                await RetainAsync(open).ConfigureAwait(false);
             }
         }
     }
@@ -74,7 +74,7 @@ internal sealed class JobAttempt(
 
     /// <summary>Disposes a marker's handle. The marker stays held for its
     /// <see cref="AcquireOptions.MinHold"/>.</summary>
-    private static Task KeepAsync(ILockHandle? marker) => ReleaseAsync(marker);
+    private static Task RetainAsync(ILockHandle? marker) => ReleaseAsync(marker);
 
     private static Task ReleaseAsync(ILockHandle? handle) => handle?.DisposeAsync().AsTask() ?? Task.CompletedTask;
 
@@ -178,7 +178,7 @@ internal sealed class JobAttempt(
                 log.JobReruns(job.Name, occurrence.Due);
             }
 
-            var kept = Task.WhenAll(KeepAsync(open), KeepAsync(claim));
+            var kept = Task.WhenAll(RetainAsync(open), RetainAsync(claim));
             var result = handle is null
                 ? Skip()
                 : await runner.RunAsync(new JobRun(handle, occurrence.Due)).ConfigureAwait(false);
@@ -228,7 +228,7 @@ internal sealed class JobAttempt(
             var until = time.GetUtcNow() + Locks.RunTtlOf(occurrence);
             var done = await RetryAsync(() => Locks.TryMarkAsync(occurrence.DoneKey, occurrence, _scope), until)
                 .ConfigureAwait(false);
-            await KeepAsync(done).ConfigureAwait(false);
+            await RetainAsync(done).ConfigureAwait(false);
         }
         catch (Exception error) when (error is LockException or OperationCanceledException or ObjectDisposedException)
         {

@@ -35,7 +35,7 @@ internal sealed class JobClock(JobSchedule schedule, DateTimeOffset start, TimeP
 
     /// <summary>Waits until an occurrence is due. There are several if the process was paused, or the clock was set
     /// forward.</summary>
-    public async Task<DueOccurrences> WaitAsync(Action<DateTimeOffset> onPlanned, CancellationToken stop)
+    public async Task<DueOccurrences> WaitAsync(Action<DateTimeOffset> onPlanned, CancellationToken stoppingToken)
     {
         while (true)
         {
@@ -58,7 +58,7 @@ internal sealed class JobClock(JobSchedule schedule, DateTimeOffset start, TimeP
             }
 
             onPlanned(Next);
-            await SleepAsync(Next - now, stop).ConfigureAwait(false);
+            await SleepAsync(Next - now, stoppingToken).ConfigureAwait(false);
         }
     }
 
@@ -75,9 +75,9 @@ internal sealed class JobClock(JobSchedule schedule, DateTimeOffset start, TimeP
         return new(first, last, count);
     }
 
-    private async Task SleepAsync(TimeSpan left, CancellationToken stop)
+    private async Task SleepAsync(TimeSpan left, CancellationToken stoppingToken)
     {
-        using var timer = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        using var timer = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken);
         var milliseconds = Math.Ceiling(Math.Min(left.TotalMilliseconds, LongestSleep.TotalMilliseconds));
         var sleep = Task.Delay(TimeSpan.FromMilliseconds(milliseconds), time, timer.Token);
 
@@ -88,7 +88,7 @@ internal sealed class JobClock(JobSchedule schedule, DateTimeOffset start, TimeP
         }
 
         await sleep.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        stop.ThrowIfCancellationRequested();
+        stoppingToken.ThrowIfCancellationRequested();
     }
 }
 

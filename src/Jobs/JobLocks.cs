@@ -49,11 +49,12 @@ internal sealed class JobLocks(JobDefinition job, ILockClient client)
 
     /// <summary>Makes a trial acquire at startup, so that rejected options fail now rather than at the first
     /// occurrence.</summary>
-    public async Task CheckAsync(CancellationToken stop)
+    public async Task CheckAsync(CancellationToken stoppingToken)
     {
         var isChosen = job.Options is not { MinHold: null, MisfireThreshold: null };
         var options = isChosen ? Alone with { MinHold = job.Options.ShortestHold } : Alone;
-        if (await client.TryAcquireAsync($"{job.Key.Value}@start", options, stop).ConfigureAwait(false) is { } handle)
+        var key = $"{job.Key.Value}@start";
+        if (await client.TryAcquireAsync(key, options, stoppingToken).ConfigureAwait(false) is { } handle)
         {
             await LockHandle.GiveBackAsync(handle).ConfigureAwait(false);
         }

@@ -14,7 +14,7 @@ internal sealed class JobRunner(
     TimeProvider time,
     ILogger<JobService> log) : IDisposable
 {
-    private readonly CancellationTokenSource _stop = new();
+    private readonly CancellationTokenSource _stopping = new();
     private int _running;
 
     public JobLocks Locks => locks;
@@ -23,7 +23,7 @@ internal sealed class JobRunner(
     public bool IsRunning => Volatile.Read(ref _running) > 0;
 
     /// <summary>Cancels the current run and all later ones.</summary>
-    public void Dispose() => _ = _stop.CancelAsync();
+    public void Dispose() => _ = _stopping.CancelAsync();
 
     /// <summary>Runs the job. It never throws: the result contains the job's exception.</summary>
     public async Task<JobResult> RunAsync(JobRun run, CancellationToken cancellationToken = default)
@@ -31,7 +31,7 @@ internal sealed class JobRunner(
         var begunAt = time.GetUtcNow();
         var begun = time.GetTimestamp();
         var lost = run.Handle.LostToken;
-        using var any = CancellationTokenSource.CreateLinkedTokenSource(lost, _stop.Token, cancellationToken);
+        using var any = CancellationTokenSource.CreateLinkedTokenSource(lost, _stopping.Token, cancellationToken);
         Interlocked.Increment(ref _running);
 
         // On the thread pool, because a job may block before its first await.
@@ -59,7 +59,7 @@ internal sealed class JobRunner(
     /// <inheritdoc cref="ILockedJobRunner.TryRunAsync"/>
     public async Task<bool> TryRunNowAsync(CancellationToken cancellationToken)
     {
-        _stop.Token.ThrowIfCancellationRequested();
+        _stopping.Token.ThrowIfCancellationRequested();
         var now = time.GetUtcNow();
         var known = status.Problems;
         var next = new Occurrence(job, job.Schedule.After(now));

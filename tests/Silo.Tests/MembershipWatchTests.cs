@@ -20,8 +20,8 @@ public sealed class MembershipWatchTests : IDisposable
     [Fact]
     public async Task Look_WhileTheTableHasTheSilo_LetsItLive()
     {
-        Assert.False(await _watch.LookAsync());
-        Assert.False(await _watch.LookAsync());
+        Assert.False(await _watch.CheckAsync());
+        Assert.False(await _watch.CheckAsync());
         Assert.False(_watch.IsForgotten);
         Assert.Empty(_ends);
     }
@@ -30,11 +30,11 @@ public sealed class MembershipWatchTests : IDisposable
     public async Task Look_ThatMissesTheSiloTwice_EndsIt()
     {
         _table = static () => false;
-        Assert.False(await _watch.LookAsync());
+        Assert.False(await _watch.CheckAsync());
         Assert.True(_watch.IsForgotten);
         Assert.Empty(_ends);
 
-        Assert.True(await _watch.LookAsync());
+        Assert.True(await _watch.CheckAsync());
         Assert.Contains("does not list", Assert.Single(_ends));
     }
 
@@ -42,13 +42,13 @@ public sealed class MembershipWatchTests : IDisposable
     public async Task Look_ThatFindsTheSiloAgain_BeginsAnew()
     {
         _table = static () => false;
-        await _watch.LookAsync();
+        await _watch.CheckAsync();
         _table = static () => true;
-        await _watch.LookAsync();
+        await _watch.CheckAsync();
         Assert.False(_watch.IsForgotten);
 
         _table = static () => false;
-        Assert.False(await _watch.LookAsync());
+        Assert.False(await _watch.CheckAsync());
         Assert.Empty(_ends);
     }
 
@@ -56,8 +56,8 @@ public sealed class MembershipWatchTests : IDisposable
     public async Task Look_AtATableThatDoesNotAnswer_SaysNothing()
     {
         _table = static () => throw new IOException("down");
-        Assert.False(await _watch.LookAsync());
-        Assert.False(await _watch.LookAsync());
+        Assert.False(await _watch.CheckAsync());
+        Assert.False(await _watch.CheckAsync());
         Assert.False(_watch.IsForgotten);
     }
 
@@ -65,8 +65,8 @@ public sealed class MembershipWatchTests : IDisposable
     public async Task Look_OfASiloThatHasNotJoinedOrLeaves_SaysNothing()
     {
         (_isActive, _table) = (false, static () => false);
-        Assert.False(await _watch.LookAsync());
-        Assert.False(await _watch.LookAsync());
+        Assert.False(await _watch.CheckAsync());
+        Assert.False(await _watch.CheckAsync());
         Assert.False(_watch.IsForgotten);
     }
 

@@ -13,7 +13,7 @@ internal sealed class DeadlockSearch(
     IWaitGraph graph, AwaitedLock origin, RequestId request, CancellationToken cancellationToken)
 {
     /// <summary>The maximum number of requests visited. A larger deadlock ends in a timeout instead.</summary>
-    private const int MostSteps = 100;
+    private const int MaxSteps = 100;
 
     /// <summary>Records the wait at each lock that the caller holds, then searches for a cycle.</summary>
     /// <returns>The cycle that cancelling this request would break; empty if there is none.</returns>
@@ -31,16 +31,16 @@ internal sealed class DeadlockSearch(
 
     private async ValueTask<IReadOnlyList<DeadlockLink>> RunAsync()
     {
-        var way = new List<Step>();
+        var cycle = new List<Step>();
         for (var step = await FindAsync().ConfigureAwait(false); step is not null; step = step.Before)
         {
-            way.Insert(0, step);
+            cycle.Insert(0, step);
         }
 
-        var stands = await Task.WhenAll(way.Select((step, at) =>
-            StandsAsync(step, at + 1 < way.Count ? way[at + 1].Awaited : origin))).ConfigureAwait(false);
-        return stands.All(static still => still)
-            ? [.. way.Select(static step => new DeadlockLink(step.Awaited.Key, step.By.Name))]
+        var verified = await Task.WhenAll(cycle.Select((step, at) =>
+            VerifyAsync(step, at + 1 < cycle.Count ? cycle[at + 1].Awaited : origin))).ConfigureAwait(false);
+        return verified.All(static still => still)
+            ? [.. cycle.Select(static step => new DeadlockLink(step.Awaited.Key, step.By.Name))]
             : [];
     }
 
@@ -61,7 +61,7 @@ internal sealed class DeadlockSearch(
 
                 foreach (var other in by.Awaits)
                 {
-                    if (other.IsOlderThan(origin) && seen.Count < MostSteps && seen.Add(other))
+                    if (other.IsOlderThan(origin) && seen.Count < MaxSteps && seen.Add(other))
                     {
                         open.Enqueue((other, step));
                     }
@@ -74,7 +74,7 @@ internal sealed class DeadlockSearch(
 
     /// <summary>Verifies that the request still waits for the same lease, and that its holder still waits for the next
     /// lock.</summary>
-    private async Task<bool> StandsAsync(Step step, AwaitedLock next)
+    private async Task<bool> VerifyAsync(Step step, AwaitedLock next)
     {
         var blockers = await BlockersOfAsync(step.Awaited).ConfigureAwait(false);
         return blockers.Any(by => by.Token == step.By.Token && by.Awaits.Contains(next));

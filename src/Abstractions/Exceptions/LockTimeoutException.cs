@@ -28,7 +28,8 @@ public class LockTimeoutException : LockException
         : this(
             key,
             waited,
-            $"Lock '{key}' was not acquired within {waited.TotalSeconds:0.###} s{Says(holder, heldOutsideFor)}."
+            $"Lock '{key}' was not acquired within {waited.TotalSeconds:0.###} s"
+            + $"{DescribeHolder(holder, heldOutsideFor)}."
             + (advice is null ? "" : $" {advice}"))
     {
         Holder = holder;
@@ -57,9 +58,9 @@ public class LockTimeoutException : LockException
     {
         try
         {
-            var look = await service.GetAsync(key, CancellationToken.None).AsTask()
+            var snapshot = await service.GetAsync(key, CancellationToken.None).AsTask()
                 .WaitAsync(BestEffortRetry.Courtesy, time).ConfigureAwait(false);
-            return new(key, waited, look.Holder, look.HeldOutsideFor, look.Holder is null ? null : advice);
+            return new(key, waited, snapshot.Holder, snapshot.HeldOutsideFor, snapshot.Holder is null ? null : advice);
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
@@ -67,7 +68,7 @@ public class LockTimeoutException : LockException
         }
     }
 
-    private static string Says(HolderSnapshot? holder, TimeSpan? outside)
+    private static string DescribeHolder(HolderSnapshot? holder, TimeSpan? outside)
     {
         if (holder is not null)
         {

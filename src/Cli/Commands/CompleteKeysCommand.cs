@@ -10,7 +10,7 @@ internal static class CompleteKeysCommand
 {
     public const string Name = "complete-keys";
     private const int Most = 200;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(1);
 
     public static Command Create(RootCommand root, CommonOptions common)
     {
@@ -75,7 +75,7 @@ internal static class CompleteKeysCommand
         try
         {
             var options = session.HttpOptions();
-            options.Timeout = Patience;
+            options.Timeout = RequestTimeout;
             using var service = new HttpLockService(new Uri(session.NameOf(server)), options);
             var page = await service.ListAsync(new LockQuery { Prefix = prefix, Limit = Most }).ConfigureAwait(false);
             return page.Locks.Select(static found => found.Key.Value).Where(static key => key.All(IsPlain));

@@ -49,9 +49,9 @@ internal static class KeyCommand
 
     private static int New(Session session, bool json, string name, ApiRole role, IEnumerable<string> prefixes)
     {
-        var nobodys = new string('0', 64);
+        var placeholderHash = new string('0', 64);
         var words = string.Join(' ', prefixes.Select(static prefix => $"prefix={Uri.EscapeDataString(prefix)}"));
-        if (!ApiKeyEntry.TryParse($"{name} sha256={nobodys} {words}", out var asked, out var error))
+        if (!ApiKeyEntry.TryParse($"{name} sha256={placeholderHash} {words}", out var asked, out var error))
         {
             session.Say($"the key cannot be created: {error}");
             return ExitCodes.Usage;

@@ -7,7 +7,7 @@ namespace LockActors.Cli.Commands;
 internal static class ModeText
 {
     /// <summary>Formats a holder's or waiter's mode as a suffix for its name. Empty for an exclusive lock.</summary>
-    public static string Behind(LockMode mode, int permits = 0) => (mode, permits) switch
+    public static string SuffixOf(LockMode mode, int permits = 0) => (mode, permits) switch
     {
         (LockMode.Exclusive, _) => "",
         (_, 0) => $", {WireNames.Of(mode)}",

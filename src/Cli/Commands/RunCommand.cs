@@ -134,7 +134,7 @@ internal static class RunCommand
             left = options.MinHold - session.Time.GetElapsedTime(since);
             if (left > TimeSpan.Zero && held.IsHeld && !signals.AskedToEnd)
             {
-                lost = await StayAsync(session, held, left).ConfigureAwait(false);
+                lost = await HoldForMinimumAsync(session, held, left).ConfigureAwait(false);
             }
         }
 
@@ -170,14 +170,14 @@ internal static class RunCommand
     /// instead, a server of an earlier release would count them as lost.</summary>
     /// <returns>A lock that was lost while the command ran. A renewal checks that now, because the release comes too
     /// late.</returns>
-    private static async Task<LockKey?> StayAsync(Session session, LockSet held, TimeSpan left)
+    private static async Task<LockKey?> HoldForMinimumAsync(Session session, LockSet held, TimeSpan left)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(held.LostToken, session.Signals.Ended);
-        var stay = Task.Delay(left, session.Time, end.Token);
+        var delay = Task.Delay(left, session.Time, end.Token);
         await Task.WhenAll(held.Handles.Select(one => one.RenewAsync(session.Signals.Ended).AsTask()))
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var lost = held.Handles.FirstOrDefault(static one => !one.IsHeld)?.Key;
-        await stay.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await delay.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return lost;
     }
 

@@ -70,7 +70,7 @@ internal static class ShowCommand
                 rows.AddRange(found.Holders.Skip(1).Select(static other => new[]
                 {
                     "",
-                    DisplayText.Name(other.Name) + ModeText.Behind(other.Mode, other.Permits)
+                    DisplayText.Name(other.Name) + ModeText.SuffixOf(other.Mode, other.Permits)
                         + $", since {Durations.Show(other.HeldFor)}"
                         + (other.WaitsFor.Count > 0 ? $", waits for {NamesOf(other.WaitsFor)}" : ""),
                 }));
@@ -96,7 +96,7 @@ internal static class ShowCommand
         rows.Add(["waiting", found.WaiterCount.ToString(CultureInfo.InvariantCulture)]);
         foreach (var waiter in found.Waiters)
         {
-            var name = DisplayText.Name(waiter.Name) + ModeText.Behind(waiter.Mode, waiter.Permits);
+            var name = DisplayText.Name(waiter.Name) + ModeText.SuffixOf(waiter.Mode, waiter.Permits);
             rows.Add([$"  {waiter.Position}.", $"{name}, since {Durations.Show(waiter.WaitedFor)}"]);
         }
 

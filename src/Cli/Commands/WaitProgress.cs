@@ -15,7 +15,7 @@ internal sealed class WaitProgress : IDisposable
     private readonly string _target;
     private readonly IWaitMonitor _monitor;
     private readonly CancellationTokenSource _end = new();
-    private readonly Lock _turn = new();
+    private readonly Lock _gate = new();
     private bool _shown;
     private bool _ended;
 
@@ -33,15 +33,15 @@ internal sealed class WaitProgress : IDisposable
         Session session, ILockTarget target, Func<LockKey> key, HolderName holder, TimeSpan wait)
     {
         var progress = new WaitProgress(session, target);
-        _ = progress.LookAsync(key, holder.Value, wait);
+        _ = progress.PollAsync(key, holder.Value, wait);
         return progress;
     }
 
     /// <summary>Formats the progress line for an awaited lock.</summary>
     public static string Describe(LockSnapshot found, string name, TimeSpan waited)
     {
-        var place = found.Waiters.FirstOrDefault(waiter => waiter.Name == name)?.Position;
-        var queue = place is null ? "waiting" : $"place {place} of {found.WaiterCount}";
+        var position = found.Waiters.FirstOrDefault(waiter => waiter.Name == name)?.Position;
+        var queue = position is null ? "waiting" : $"place {position} of {found.WaiterCount}";
         var holder = found.Holder is { } held
             ? $", held by {DisplayText.Name(held.Name)} for {Durations.Show(held.HeldFor)}"
             : "";
@@ -50,10 +50,10 @@ internal sealed class WaitProgress : IDisposable
 
     public void Dispose()
     {
-        lock (_turn)
+        lock (_gate)
         {
             _ended = true;
-            Hide_NeedsTurn();
+            Hide_NeedsLock();
         }
 
         _end.Cancel();
@@ -61,19 +61,19 @@ internal sealed class WaitProgress : IDisposable
         _monitor.Dispose();
     }
 
-    private async Task LookAsync(Func<LockKey> key, string name, TimeSpan wait)
+    private async Task PollAsync(Func<LockKey> key, string name, TimeSpan wait)
     {
         var time = _session.Time;
         var end = _end.Token;
         var isTerminal = _session.IsErrorTerminal;
         var period = isTerminal ? Step : StoreStep;
-        var looksForStore = (int)(StoreStep / period);
+        var pollsPerStoreCheck = (int)(StoreStep / period);
         var begun = time.GetTimestamp();
-        var isStoreTold = false;
+        var isStoreReported = false;
         using var timer = new PeriodicTimer(Step, time);
         try
         {
-            for (var look = 0; isTerminal || !isStoreTold; look++)
+            for (var poll = 0; isTerminal || !isStoreReported; poll++)
             {
                 await timer.WaitForNextTickAsync(end).ConfigureAwait(false);
                 timer.Period = period;
@@ -84,10 +84,10 @@ internal sealed class WaitProgress : IDisposable
                 }
 
                 // Read the lock first, because the readiness check attempts a write in the store.
-                if (!isStoreTold && look % looksForStore == 0 && suspectsStore
+                if (!isStoreReported && poll % pollsPerStoreCheck == 0 && suspectsStore
                     && await _monitor.WhyNotReadyAsync(end).ConfigureAwait(false) is { } why)
                 {
-                    isStoreTold = true;
+                    isStoreReported = true;
                     SayNotReady(why, wait - time.GetElapsedTime(begun));
                 }
             }
@@ -104,11 +104,11 @@ internal sealed class WaitProgress : IDisposable
 
     private void SayNotReady(string why, TimeSpan left)
     {
-        lock (_turn)
+        lock (_gate)
         {
             if (!_ended)
             {
-                Hide_NeedsTurn();
+                Hide_NeedsLock();
                 _session.Say($"{_target} is not ready: {why}; {Durations.Retrying(left)}");
             }
         }
@@ -116,7 +116,7 @@ internal sealed class WaitProgress : IDisposable
 
     private void Show(string line)
     {
-        lock (_turn)
+        lock (_gate)
         {
             if (!_ended)
             {
@@ -127,7 +127,7 @@ internal sealed class WaitProgress : IDisposable
     }
 
     /// <summary>Clears the progress line, to make room for a permanent message.</summary>
-    private void Hide_NeedsTurn()
+    private void Hide_NeedsLock()
     {
         if (_shown)
         {

@@ -13,14 +13,14 @@ internal static class Executable
     /// <summary>The path of a command, or the exit code that says why there is none.</summary>
     public static bool TryFind(string name, [NotNullWhen(true)] out string? path, out int code)
     {
-        string[] places = name.AsSpan().IndexOfAny(Path.DirectorySeparatorChar, Path.AltDirectorySeparatorChar) >= 0
+        string[] paths = name.AsSpan().IndexOfAny(Path.DirectorySeparatorChar, Path.AltDirectorySeparatorChar) >= 0
             ? [Path.GetFullPath(name)]
             : [.. (Environment.GetEnvironmentVariable("PATH") ?? "")
                 .Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
                 .Select(folder => Path.GetFullPath(Path.Combine(folder, name)))];
         var candidates = OperatingSystem.IsWindows()
-            ? CandidatesOnWindows(places, Environment.GetEnvironmentVariable("PATHEXT"))
-            : places;
+            ? CandidatesOnWindows(paths, Environment.GetEnvironmentVariable("PATHEXT"))
+            : paths;
         var files = name.Length == 0 ? [] : candidates.Where(File.Exists).ToArray();
         path = files.FirstOrDefault(IsExecutable);
         code = files.Length == 0 ? ExitCodes.CommandNotFound : ExitCodes.CannotExecute;
@@ -39,16 +39,16 @@ internal static class Executable
     /// <summary>The files that a command may mean on Windows, in the order of cmd.exe: folder by folder, and in each
     /// by the order of PATHEXT. Files without such an extension come last, because tools like npm install a shell
     /// script of the same name beside their .cmd file.</summary>
-    /// <param name="places">The name of the command in each folder to search.</param>
+    /// <param name="paths">The name of the command in each folder to search.</param>
     /// <param name="pathExt">The value of PATHEXT.</param>
-    public static string[] CandidatesOnWindows(string[] places, string? pathExt)
+    public static string[] CandidatesOnWindows(string[] paths, string? pathExt)
     {
         var extensions = (string.IsNullOrWhiteSpace(pathExt) ? DefaultExtensions : pathExt)
             .Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         return
         [
-            .. places
-                .SelectMany(place => extensions.Select(extension => place + extension).Prepend(place))
+            .. paths
+                .SelectMany(basePath => extensions.Select(extension => basePath + extension).Prepend(basePath))
                 .OrderBy(file => !extensions.Contains(Path.GetExtension(file), StringComparer.OrdinalIgnoreCase)),
         ];
     }

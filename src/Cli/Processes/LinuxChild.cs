@@ -11,23 +11,23 @@ namespace LockActors.Cli.Processes;
 [SupportedOSPlatform("linux")]
 internal sealed class LinuxChild : CommandProcess
 {
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly TaskCompletionSource<int> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly TaskCompletionSource _gone = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _treeEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly int _id;
     private readonly int? _group;
-    private readonly CommandWatchdog? _guard;
+    private readonly CommandWatchdog? _watchdog;
     private readonly Action<string> _say;
     private readonly ManualResetEventSlim _stopped = new();
-    private volatile bool _isTold;
+    private volatile bool _isTermSent;
     private volatile bool _endedBySignal;
 
-    private LinuxChild(int id, int? group, CommandWatchdog? guard, Action<string> say)
+    private LinuxChild(int id, int? group, CommandWatchdog? watchdog, Action<string> say)
     {
         _id = id;
         _group = group;
-        _guard = guard;
+        _watchdog = watchdog;
         _say = say;
         new Thread(Reap) { IsBackground = true, Name = nameof(LinuxChild) }.Start();
     }
@@ -46,7 +46,7 @@ internal sealed class LinuxChild : CommandProcess
         Native.SetDefault(Native.SigChild);
         Native.AdoptOrphans();
         var isAlone = !Terminal.IsAttached;
-        var guard = CommandWatchdog.Start();
+        var watchdog = CommandWatchdog.Start();
         var id = Run([path, .. words.Skip(1)], out var error);
         if (id is null && ScriptFile.IsForShell(path, error))
         {
@@ -55,13 +55,13 @@ internal sealed class LinuxChild : CommandProcess
 
         if (id is not { } command)
         {
-            guard?.Dismiss();
+            watchdog?.Dismiss();
             say($"{words[0]}: {ScriptFile.Explain(path, error)}");
             return null;
         }
 
-        guard?.Watch(isAlone ? -command : command);
-        return new LinuxChild(command, isAlone ? command : null, guard, say);
+        watchdog?.Watch(isAlone ? -command : command);
+        return new LinuxChild(command, isAlone ? command : null, watchdog, say);
 
         int? Run(string[] all, out int error) => PosixSpawn.Start(
             all[0], all, environment, isAlone ? PosixSpawn.NewGroup : (short)0, SignalSet.ReadInherited(), out error);
@@ -69,7 +69,7 @@ internal sealed class LinuxChild : CommandProcess
 
     public override void Send(int signal)
     {
-        _isTold |= signal == Native.SigTerm;
+        _isTermSent |= signal == Native.SigTerm;
         if (signal == Native.SigContinue)
         {
             _stopped.Reset();
@@ -93,7 +93,7 @@ internal sealed class LinuxChild : CommandProcess
     {
         var time = TimeProvider.System;
         var killAt = time.Monotonic() + grace;
-        if (!_isTold)
+        if (!_isTermSent)
         {
             Send(Native.SigTerm);
         }
@@ -103,24 +103,24 @@ internal sealed class LinuxChild : CommandProcess
             member.Wake();
         }
 
-        while (!_gone.Task.IsCompleted)
+        while (!_treeEnded.Task.IsCompleted)
         {
             if (Tree().Count == 0)
             {
-                _guard?.Dismiss();
+                _watchdog?.Dismiss();
             }
             else if (time.Monotonic() >= killAt)
             {
                 Send(Native.SigKill);
             }
 
-            await Task.WhenAny(_gone.Task, Task.Delay(Look, time)).ConfigureAwait(false);
+            await Task.WhenAny(_treeEnded.Task, Task.Delay(PollInterval, time)).ConfigureAwait(false);
         }
     }
 
-    public override void Dispose() => _guard?.Dismiss();
+    public override void Dispose() => _watchdog?.Dismiss();
 
-    private IReadOnlyList<ProcessTree.Member> Tree() => ProcessTree.Below(Environment.ProcessId, _guard?.Id);
+    private IReadOnlyList<ProcessTree.Member> Tree() => ProcessTree.Below(Environment.ProcessId, _watchdog?.Id);
 
     /// <summary>Reaps all children, including adopted orphans, until none is left.</summary>
     private void Reap()
@@ -144,6 +144,6 @@ internal sealed class LinuxChild : CommandProcess
             }
         }
 
-        _gone.TrySetResult();
+        _treeEnded.TrySetResult();
     }
 }

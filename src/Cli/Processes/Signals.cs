@@ -13,7 +13,7 @@ internal sealed class Signals
     private static readonly List<PosixSignalRegistration> Registrations = [];
 
     /// <summary>How long to wait for the command to be suspended. A command that ignores the signal never is.</summary>
-    private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan SuspendTimeout = TimeSpan.FromSeconds(2);
 
     private const int SigHup = 1;
     private const int SigInt = 2;
@@ -129,7 +129,7 @@ internal sealed class Signals
                 Pass(SigTerminalStop);
 
                 // Wait now, because the wait status is lost once the command continues.
-                _child?.AwaitStop(StopPatience);
+                _child?.AwaitStop(SuspendTimeout);
                 Native.Send(Environment.ProcessId, SigStop);
             }),
             PosixSignalRegistration.Create(PosixSignal.SIGCONT, _ => Pass(Native.SigContinue)),

@@ -34,7 +34,8 @@ internal sealed class ServerTarget : ILockTarget
         catch (LockUnavailableException) when (isAsked && _session.LastFailure is { MayPass: true })
         {
             // Do not retry a server that uses HTTPS: that will not change.
-            if (await ServerDiagnosis.FindHttpsAsync(Name, _session.LastFailure, time).ConfigureAwait(false) is not null)
+            var hint = await ServerDiagnosis.FindHttpsAsync(Name, _session.LastFailure, time).ConfigureAwait(false);
+            if (hint is not null)
             {
                 throw;
             }

@@ -59,7 +59,7 @@ public sealed partial class FenceTable
         catch (DbException)
         {
             // If two sessions create the table at the same time, PostgreSQL fails one of them, but the table exists.
-            if (!await IsThereAsync(create, cancellationToken).ConfigureAwait(false))
+            if (!await ExistsAsync(create, cancellationToken).ConfigureAwait(false))
             {
                 throw;
             }
@@ -117,12 +117,12 @@ public sealed partial class FenceTable
         }
     }
 
-    private async Task<bool> IsThereAsync(DbCommand look, CancellationToken cancellationToken)
+    private async Task<bool> ExistsAsync(DbCommand probe, CancellationToken cancellationToken)
     {
-        look.CommandText = $"SELECT token FROM {Name} WHERE 1 = 0";
+        probe.CommandText = $"SELECT token FROM {Name} WHERE 1 = 0";
         try
         {
-            await look.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
+            await probe.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
             return true;
         }
         catch (DbException)

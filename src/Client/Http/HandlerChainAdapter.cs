@@ -92,7 +92,8 @@ internal static class HandlerChainAdapter
         }
     }
 
-    private sealed class RetryBypass(HttpMessageHandler retrying, HttpMessageInvoker behind) : DelegatingHandler(retrying)
+    private sealed class RetryBypass(HttpMessageHandler retrying, HttpMessageInvoker behind)
+        : DelegatingHandler(retrying)
     {
         protected override Task<HttpResponseMessage> SendAsync(
             HttpRequestMessage request, CancellationToken cancellationToken) => IsForLocks.Value

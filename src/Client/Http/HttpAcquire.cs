@@ -29,7 +29,7 @@ internal sealed class HttpAcquire(
     // A process that exits right after cancelling, as lockctl does, would abort a cancellation in the background.
     protected override bool UndoesBeforeItThrows => true;
 
-    protected override bool MayTryAgain => _last.IsPassing;
+    protected override bool MayTryAgain => _last.IsTransient;
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     protected override async ValueTask<AcquireReply> AttemptAsync(
@@ -77,7 +77,7 @@ internal sealed class HttpAcquire(
 
     protected override void OnUnavailable(bool again)
     {
-        if (!_last.IsPassing)
+        if (!_last.IsTransient)
         {
             log.NotALockServer(calls.Server, Key, _last.Explain());
         }

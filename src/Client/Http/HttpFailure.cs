@@ -12,12 +12,12 @@ internal sealed record HttpFailure(int Status, string Reason)
 
     /// <summary>Whether the failure may be transient. An untrusted certificate and denied access are
     /// permanent.</summary>
-    public bool MayPass => new HttpResult(default, Status, []).IsPassing
+    public bool MayPass => new HttpResult(default, Status, []).IsTransient
         && !Reason.StartsWith(Tls, StringComparison.Ordinal);
 
     /// <summary>Returns the failure that a response represents, or null.</summary>
     public static HttpFailure? Of(in HttpResult answer) =>
-        answer.IsPassing || answer.ReadRefusal() is not null ? new(answer.Status, answer.Explain()) : null;
+        answer.IsTransient || answer.ReadRefusal() is not null ? new(answer.Status, answer.Explain()) : null;
 
     /// <summary>Describes why a request failed, using the innermost useful exception.</summary>
     public static string Explain(Exception error)

@@ -73,7 +73,7 @@ public sealed partial class HttpLockService
             .ConfigureAwait(false);
 
         // A server of an earlier release does not have the route, and a proxy may block it.
-        return answer.IsPassing
+        return answer.IsTransient
             ? LetExpireOutcome.Unavailable
             : answer.Read(WireJson.Default.LetExpireAnswer)?.ToOutcome() ?? LetExpireOutcome.Unsupported;
     }

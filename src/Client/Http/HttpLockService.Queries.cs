@@ -14,7 +14,7 @@ public sealed partial class HttpLockService
     /// <inheritdoc/>
     public async ValueTask<LockSnapshot> GetAsync(LockKey key, CancellationToken cancellationToken = default)
     {
-        var item = await LookAsync(
+        var item = await GetJsonAsync(
             HttpSender.PathOf(key), WireJson.Default.LockItem, key, cancellationToken).ConfigureAwait(false);
         return item.Key == key.Value
             ? Read(item, static item => item.ToSnapshot(), key)
@@ -36,7 +36,7 @@ public sealed partial class HttpLockService
             CultureInfo.InvariantCulture,
             $"/v1/locks?limit={query.Limit}&prefix={prefix}&after={after}{FiltersOf(query)}");
         var timeout = query.IncludeStore && _options.Timeout < ScanTimeout ? ScanTimeout : _options.Timeout;
-        var page = await LookAsync(path, WireJson.Default.LockItemPage, default, cancellationToken, timeout)
+        var page = await GetJsonAsync(path, WireJson.Default.LockItemPage, default, cancellationToken, timeout)
             .ConfigureAwait(false);
         return Read(page, static page => page.ToPage());
     }
@@ -46,7 +46,7 @@ public sealed partial class HttpLockService
     /// <exception cref="LockUnavailableException">There was no response, or it did not come from a lock server; the
     /// message says which.</exception>
     public async ValueTask PingAsync(CancellationToken cancellationToken = default) =>
-        await LookAsync("/health/live", WireJson.Default.HealthAnswer, default, cancellationToken)
+        await GetJsonAsync("/health/live", WireJson.Default.HealthAnswer, default, cancellationToken)
             .ConfigureAwait(false);
 
     private static string FiltersOf(LockQuery query)
@@ -77,7 +77,7 @@ public sealed partial class HttpLockService
         }
     }
 
-    private async ValueTask<T> LookAsync<T>(
+    private async ValueTask<T> GetJsonAsync<T>(
         string path, JsonTypeInfo<T> type, LockKey key, CancellationToken cancellationToken, TimeSpan? timeout = null)
         where T : class
     {

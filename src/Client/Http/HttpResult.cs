@@ -20,7 +20,7 @@ internal readonly record struct HttpResult(TimeSpan Sent, int Status, byte[] Bod
     public BatchReply? Part { get; init; }
 
     /// <summary>Whether the failure is transient, so that a retry may succeed.</summary>
-    public bool IsPassing => Status is 0 or TooManyRequests or >= ServerErrors;
+    public bool IsTransient => Status is 0 or TooManyRequests or >= ServerErrors;
 
     /// <summary>Deserializes the body, or returns null if it is not a lock server's response.</summary>
     public T? Read<T>(JsonTypeInfo<T> type)

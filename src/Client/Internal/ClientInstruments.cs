@@ -29,7 +29,7 @@ internal static class ClientInstruments
     private static readonly Counter<long> Renewals = Meter.CreateCounter<long>(
         "lockactors.renewals", "{renewal}", "Lease renewals that a client sent.");
 
-    private static readonly Counter<long> TakenAgain = Meter.CreateCounter<long>(
+    private static readonly Counter<long> Reused = Meter.CreateCounter<long>(
         "lockactors.kept.taken", "{lease}", "Cached leases that a client reused without a round trip.");
 
     private static readonly Counter<long> Recalled = Meter.CreateCounter<long>(
@@ -63,7 +63,7 @@ internal static class ClientInstruments
         }
     }
 
-    public static void OnTakenAgain() => TakenAgain.Add(1);
+    public static void OnReused() => Reused.Add(1);
 
     public static void OnRecalled() => Recalled.Add(1);
 

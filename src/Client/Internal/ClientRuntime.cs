@@ -17,9 +17,9 @@ internal sealed class ClientRuntime : IDisposable
         BestEffortRetry = new BestEffortRetry(time, options.CleanupTimeout);
         Throttle = new RenewalThrottle(options.MaxConcurrentRenewals, time);
         Batch = new RenewalBatch(this);
-        Keeper = new LeaseCache(service, log.BackgroundWorkFailed);
+        Cache = new LeaseCache(service, log.BackgroundWorkFailed);
         LongestIdle = service is ISharesLeaseStore ? CachedLease.LongestIdleInSharedStore : CachedLease.Longest;
-        Watch = new DeadlineTimer<HeldLease>(
+        Timer = new DeadlineTimer<HeldLease>(
             time,
             static (lease, due) => lease.OnDue(due),
             log.BackgroundWorkFailed,
@@ -38,12 +38,12 @@ internal sealed class ClientRuntime : IDisposable
 
     public RenewalBatch Batch { get; }
 
-    public DeadlineTimer<HeldLease> Watch { get; }
+    public DeadlineTimer<HeldLease> Timer { get; }
 
     /// <summary>The minimum time that a wait cycle must last before a wait is aborted as a deadlock.</summary>
     public TimeSpan DeadlockPatience { get; set; } = TimeSpan.FromMilliseconds(750);
 
-    public LeaseCache Keeper { get; }
+    public LeaseCache Cache { get; }
 
     /// <summary>The cap on <see cref="AcquireOptions.KeepIdle"/>.</summary>
     public TimeSpan LongestIdle { get; }

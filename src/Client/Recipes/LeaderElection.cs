@@ -19,7 +19,7 @@ public sealed class LeaderElection : IAsyncDisposable
     private readonly AcquireOptions _acquire;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
-    private readonly CancellationTokenSource _stop;
+    private readonly CancellationTokenSource _resign;
     private readonly CallerScheduler _caller = new();
 
     private volatile ILockHandle? _term;
@@ -54,7 +54,7 @@ public sealed class LeaderElection : IAsyncDisposable
             _acquire = _acquire with { OutlivesActivation = true };
         }
 
-        _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, activationEnded);
+        _resign = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, activationEnded);
     }
 
     /// <summary>The lock that the leader holds.</summary>
@@ -73,7 +73,7 @@ public sealed class LeaderElection : IAsyncDisposable
         {
             try
             {
-                await _stop.CancelAsync().ConfigureAwait(false);
+                await _resign.CancelAsync().ConfigureAwait(false);
             }
             catch (AggregateException error)
             {
@@ -86,7 +86,7 @@ public sealed class LeaderElection : IAsyncDisposable
         if (Inside.Value != this)
         {
             await _running.ConfigureAwait(false);
-            _stop.Dispose();
+            _resign.Dispose();
         }
     }
 
@@ -96,17 +96,17 @@ public sealed class LeaderElection : IAsyncDisposable
         {
             var first = await TryAsync(_acquire with { Wait = TimeSpan.Zero }, mayThrow: true).ConfigureAwait(false);
             _term = first.Handle;
-            _running = Task.Run(() => StandAsync(first));
+            _running = Task.Run(() => CampaignAsync(first));
         }
         catch
         {
             // Unlink from the caller's token, which may live as long as the application.
-            _stop.Dispose();
+            _resign.Dispose();
             throw;
         }
     }
 
-    private async Task StandAsync(Attempt attempt)
+    private async Task CampaignAsync(Attempt attempt)
     {
         try
         {
@@ -118,16 +118,16 @@ public sealed class LeaderElection : IAsyncDisposable
                     failed = !await LeadAsync(handle).ConfigureAwait(false);
                 }
 
-                _stop.Token.ThrowIfCancellationRequested();
+                _resign.Token.ThrowIfCancellationRequested();
                 if (failed || (attempt.Handle is null && _acquire.Wait == TimeSpan.Zero))
                 {
-                    await Task.Delay(_options.RetryPause, _time, _stop.Token).ConfigureAwait(false);
+                    await Task.Delay(_options.RetryPause, _time, _resign.Token).ConfigureAwait(false);
                 }
 
                 attempt = await TryAsync(_acquire, mayThrow: false).ConfigureAwait(false);
             }
         }
-        catch (Exception error) when (_stop.IsCancellationRequested || error is ObjectDisposedException)
+        catch (Exception error) when (_resign.IsCancellationRequested || error is ObjectDisposedException)
         {
             if (error is not OperationCanceledException)
             {
@@ -145,7 +145,7 @@ public sealed class LeaderElection : IAsyncDisposable
         var worked = false;
         await using (handle.ConfigureAwait(false))
         {
-            using var over = CancellationTokenSource.CreateLinkedTokenSource(handle.LostToken, _stop.Token);
+            using var over = CancellationTokenSource.CreateLinkedTokenSource(handle.LostToken, _resign.Token);
             try
             {
                 await _caller.RunAsync(() => _gained(handle, over.Token)).ConfigureAwait(false);
@@ -160,14 +160,14 @@ public sealed class LeaderElection : IAsyncDisposable
                 await ReportAsync(error).ConfigureAwait(false);
             }
 
-            await TellLostAsync().ConfigureAwait(false);
+            await NotifyLostAsync().ConfigureAwait(false);
             _term = null;
         }
 
         return worked;
     }
 
-    private async Task TellLostAsync()
+    private async Task NotifyLostAsync()
     {
         try
         {
@@ -183,9 +183,9 @@ public sealed class LeaderElection : IAsyncDisposable
     {
         try
         {
-            return new(await _client.TryAcquireAsync(Key, acquire, _stop.Token).ConfigureAwait(false), false);
+            return new(await _client.TryAcquireAsync(Key, acquire, _resign.Token).ConfigureAwait(false), false);
         }
-        catch (Exception error) when (!_stop.IsCancellationRequested
+        catch (Exception error) when (!_resign.IsCancellationRequested
             && error is not ObjectDisposedException
             && !(mayThrow && error is LockRejectedException))
         {

@@ -34,7 +34,7 @@ internal sealed class BodyReader
         StatusCodes.Status503ServiceUnavailable,
         $"Too many large bodies are in flight; the limit is {MaxBytesUnderWay} bytes in total. Retry, or send less.");
 
-    private long _underWay;
+    private long _inFlight;
 
     /// <summary>Reads a body; an empty one counts as <c>{}</c>.</summary>
     public async ValueTask<(T? Body, ApiError? ApiError)> ReadAsync<T>(
@@ -106,7 +106,7 @@ internal sealed class BodyReader
     /// <returns>The total bytes of all bodies being read.</returns>
     private long Count(long length, ref long counted)
     {
-        var all = Interlocked.Add(ref _underWay, length - counted);
+        var all = Interlocked.Add(ref _inFlight, length - counted);
         counted = length;
         return all;
     }
@@ -140,12 +140,12 @@ internal sealed class BodyReader
         }
         catch (JsonException error)
         {
-            return (null, WhyNoText(request, bytes) ?? JsonErrors.Explain(error, type));
+            return (null, EncodingErrorOf(request, bytes) ?? JsonErrors.Explain(error, type));
         }
     }
 
     /// <summary>Returns an error if the body is compressed or has a byte order mark.</summary>
-    private static ApiError? WhyNoText(HttpRequest request, ReadOnlySequence<byte> bytes)
+    private static ApiError? EncodingErrorOf(HttpRequest request, ReadOnlySequence<byte> bytes)
     {
         if (request.Headers.ContentEncoding is [not "identity", ..] || bytes.FirstSpan is [0x1F, 0x8B, ..])
         {

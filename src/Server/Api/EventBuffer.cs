@@ -47,7 +47,7 @@ internal sealed class EventBuffer
             _position = batch.Position;
             if (_floors.Count > MostFloors)
             {
-                ForgetTheDead();
+                RemoveDeparted();
             }
         }
     }
@@ -65,7 +65,7 @@ internal sealed class EventBuffer
             if (after is not null)
             {
                 cursor.Next = oldest;
-                cursor.Gone = after.Sources.Sum(seen =>
+                cursor.UnreportedMisses = after.Sources.Sum(seen =>
                     _floors.TryGetValue(seen.Key, out var floor) ? Math.Max(0, floor - seen.Value) : 1);
                 return cursor;
             }
@@ -89,11 +89,11 @@ internal sealed class EventBuffer
         {
             if (cursor.Next < _frames.Oldest)
             {
-                cursor.Gone += _frames.Oldest - cursor.Next;
+                cursor.UnreportedMisses += _frames.Oldest - cursor.Next;
                 cursor.Next = _frames.Oldest;
             }
 
-            cursor.Gone += _missed - cursor.SeenMissed;
+            cursor.UnreportedMisses += _missed - cursor.SeenMissed;
             cursor.SeenMissed = _missed;
             var count = _frames.CopyTo(cursor.Next, buffer);
             cursor.Next += count;
@@ -103,7 +103,7 @@ internal sealed class EventBuffer
     }
 
     /// <summary>Removes departed processes that have no buffered events left.</summary>
-    private void ForgetTheDead()
+    private void RemoveDeparted()
     {
         var left = _position.Sources.Keys.ToHashSet(StringComparer.Ordinal);
         for (var number = _frames.Oldest; number <= _frames.Last; number++)
@@ -132,9 +132,9 @@ internal sealed class EventBuffer
 
         _floors.TryAdd(found.Source, found.Sequence - 1);
         _position = _position.With(found.Source, found.Sequence);
-        if (_frames.Add(new EventFrame(found, _position), out var gone))
+        if (_frames.Add(new EventFrame(found, _position), out var overwritten))
         {
-            _floors[gone.Event.Source] = Math.Max(_floors[gone.Event.Source], gone.Event.Sequence);
+            _floors[overwritten.Event.Source] = Math.Max(_floors[overwritten.Event.Source], overwritten.Event.Sequence);
         }
     }
 }

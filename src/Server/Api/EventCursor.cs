@@ -13,7 +13,7 @@ internal sealed class EventCursor
     public long SeenMissed { get; set; }
 
     /// <summary>The number of missed events that have not been reported to the reader yet.</summary>
-    public long Gone { get; set; }
+    public long UnreportedMisses { get; set; }
 
     /// <summary>The position that the reader resumed from; null once the buffer has advanced past it.</summary>
     public LockEventPosition? After { get; set; }

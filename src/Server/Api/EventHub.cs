@@ -18,7 +18,7 @@ internal sealed class EventHub(
     public const int MaxTail = 1000;
 
     /// <summary>How long the hub stays subscribed after the last stream has ended.</summary>
-    private static readonly TimeSpan Afterwards = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
 
     private readonly ILockMonitor? _monitor = MonitorApi.Find(service, services);
@@ -30,7 +30,7 @@ internal sealed class EventHub(
     private TaskCompletionSource _begun = NewSignal();
     private int _streams;
     private TimeSpan _until = TimeSpan.MaxValue;
-    private CancellationTokenSource? _stop;
+    private CancellationTokenSource? _subscription;
     private Task _loop = Task.CompletedTask;
 
     public bool HasMonitor => _monitor is not null;
@@ -81,7 +81,7 @@ internal sealed class EventHub(
         {
             if (--_streams == 0)
             {
-                _until = time.Monotonic() + Afterwards;
+                _until = time.Monotonic() + IdleTimeout;
             }
         }
     }
@@ -91,7 +91,7 @@ internal sealed class EventHub(
         Task loop;
         lock (_gate)
         {
-            _stop?.Cancel();
+            _subscription?.Cancel();
             loop = _loop;
         }
 
@@ -102,42 +102,43 @@ internal sealed class EventHub(
 
     private void Listen()
     {
-        if (_stop is not null)
+        if (_subscription is not null)
         {
             return;
         }
 
         // All streams end when the server begins to stop, and a silo that is leaving cannot poll the cluster.
-        _stop = CancellationTokenSource.CreateLinkedTokenSource(_stopping);
+        _subscription = CancellationTokenSource.CreateLinkedTokenSource(_stopping);
         _begun = NewSignal();
         var before = _loop;
         var begun = _begun;
-        var stop = _stop;
-        _loop = BackgroundWork.Detach(() => Task.Run(() => RunAsync(before, begun, stop), CancellationToken.None));
+        var subscription = _subscription;
+        _loop = BackgroundWork.Detach(
+            () => Task.Run(() => RunAsync(before, begun, subscription), CancellationToken.None));
     }
 
-    private async Task RunAsync(Task before, TaskCompletionSource begun, CancellationTokenSource stop)
+    private async Task RunAsync(Task before, TaskCompletionSource begun, CancellationTokenSource subscription)
     {
         await before.ConfigureAwait(false);
-        await Task.WhenAll(ReceiveAsync(begun, stop.Token), TickAsync(stop)).ConfigureAwait(false);
+        await Task.WhenAll(ReceiveAsync(begun, subscription.Token), TickAsync(subscription)).ConfigureAwait(false);
         lock (_gate)
         {
-            if (_stop == stop)
+            if (_subscription == subscription)
             {
-                _stop = null;
+                _subscription = null;
             }
         }
 
-        stop.Dispose();
+        subscription.Dispose();
     }
 
-    private async Task ReceiveAsync(TaskCompletionSource begun, CancellationToken stop)
+    private async Task ReceiveAsync(TaskCompletionSource begun, CancellationToken subscription)
     {
-        while (!stop.IsCancellationRequested)
+        while (!subscription.IsCancellationRequested)
         {
             try
             {
-                await foreach (var batch in _monitor!.EventsAsync(Events.Position, stop).ConfigureAwait(false))
+                await foreach (var batch in _monitor!.EventsAsync(Events.Position, subscription).ConfigureAwait(false))
                 {
                     Events.Add(batch);
                     begun.TrySetResult();
@@ -146,10 +147,10 @@ internal sealed class EventHub(
             }
             catch (Exception error)
             {
-                if (!stop.IsCancellationRequested)
+                if (!subscription.IsCancellationRequested)
                 {
                     log.EventsFail(error);
-                    await Task.Delay(RetryPause, time, stop)
+                    await Task.Delay(RetryPause, time, subscription)
                         .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 }
             }
@@ -158,20 +159,20 @@ internal sealed class EventHub(
 
     /// <summary>Wakes all streams periodically, so that none needs its own timer. Ends the subscription when there has
     /// been no reader for a while.</summary>
-    private async Task TickAsync(CancellationTokenSource stop)
+    private async Task TickAsync(CancellationTokenSource subscription)
     {
         using var timer = new PeriodicTimer(_tick, time);
         try
         {
-            while (await timer.WaitForNextTickAsync(stop.Token).ConfigureAwait(false))
+            while (await timer.WaitForNextTickAsync(subscription.Token).ConfigureAwait(false))
             {
                 Pulse();
                 lock (_gate)
                 {
                     if (_streams == 0 && time.Monotonic() >= _until)
                     {
-                        _stop = null;
-                        stop.Cancel();
+                        _subscription = null;
+                        subscription.Cancel();
                     }
                 }
             }

@@ -97,16 +97,16 @@ internal sealed class EventStreamWriter(
 
     private bool WriteGap()
     {
-        if (cursor.Gone == 0)
+        if (cursor.UnreportedMisses == 0)
         {
             return false;
         }
 
         // A tenant must not learn the number of events of all locks.
-        var missed = _isOfATenant ? 1 : cursor.Gone;
+        var missed = _isOfATenant ? 1 : cursor.UnreportedMisses;
         Write(Encoding.UTF8.GetBytes(string.Create(
             CultureInfo.InvariantCulture, $"event: gap\ndata: {{\"missed\":{missed}}}\n\n")));
-        cursor.Gone = 0;
+        cursor.UnreportedMisses = 0;
         return true;
     }
 

@@ -50,7 +50,7 @@ internal static class JsonErrors
         var field = FieldOf(error.Path);
         if (field is null)
         {
-            return Refuse($"The body is not a valid JSON object{PlaceOf(error)}.", null);
+            return Refuse($"The body is not a valid JSON object{LocationOf(error)}.", null);
         }
 
         if (error.Message.StartsWith("Duplicate", StringComparison.Ordinal))
@@ -61,7 +61,7 @@ internal static class JsonErrors
         // A syntax error has the reader's exception as its inner exception; a type mismatch does not.
         if (error.InnerException is JsonException)
         {
-            return Refuse($"The body is not valid JSON{PlaceOf(error)}.", null);
+            return Refuse($"The body is not valid JSON{LocationOf(error)}.", null);
         }
 
         // The invalid value may be nested, as in calls[0].acquire.ttlMs. An invalid list item is reported for its list.
@@ -112,7 +112,7 @@ internal static class JsonErrors
         return ApiError.Cut(end < 0 ? path[2..] : path[2..end]);
     }
 
-    private static string PlaceOf(JsonException error) => error.LineNumber is { } line
+    private static string LocationOf(JsonException error) => error.LineNumber is { } line
         ? string.Create(
             CultureInfo.InvariantCulture, $": line {line + 1}, byte {(error.BytePositionInLine ?? 0) + 1}")
         : "";

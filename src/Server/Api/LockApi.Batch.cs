@@ -10,7 +10,7 @@ namespace LockActors.Server.Api;
 internal sealed partial class LockApi
 {
     /// <summary>How long replies are held back so that they can be sent together.</summary>
-    private static readonly TimeSpan Together = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan FlushDelay = TimeSpan.FromMilliseconds(10);
 
     public async Task RunBatchAsync(HttpContext context)
     {
@@ -28,9 +28,9 @@ internal sealed partial class LockApi
 
         var calls = body.Calls!;
         var caller = CallerIdentity.Of(context.User)!.Entry;
-        var let = RequestRateLimit.Admit(
+        var admitted = RequestRateLimit.Admit(
             rate.Value.GlobalLimiter, context, calls.Count(static call => call.Acquire is not null));
-        await AnswerEachAsync(context.Response, [.. calls.Select(call => call.Acquire is null || let-- > 0
+        await AnswerEachAsync(context.Response, [.. calls.Select(call => call.Acquire is null || admitted-- > 0
             ? RunAsync(caller, call)
             : Task.FromResult(Refuse(RequestRateLimit.Refusal(context))))]).ConfigureAwait(false);
     }
@@ -40,7 +40,7 @@ internal sealed partial class LockApi
     {
         response.ContentType = BatchReply.MediaType;
         response.Headers["X-Accel-Buffering"] = "no";
-        await ((Task)Task.WhenAll(running)).WaitAsync(Together, time)
+        await ((Task)Task.WhenAll(running)).WaitAsync(FlushDelay, time)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         var writer = response.BodyWriter;

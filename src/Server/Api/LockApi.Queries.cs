@@ -16,7 +16,8 @@ internal sealed partial class LockApi
             return;
         }
 
-        if (QueryParser.ReadFlag(context.Request.Query, QueryParser.IncludeStore, out var includeStore) is { } violation)
+        if (QueryParser.ReadFlag(context.Request.Query, QueryParser.IncludeStore, out var includeStore)
+            is { } violation)
         {
             await context.Response.WriteProblemAsync(violation).ConfigureAwait(false);
             return;

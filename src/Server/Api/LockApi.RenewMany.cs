@@ -10,12 +10,12 @@ internal sealed partial class LockApi
     private static readonly RenewReply Unanswered = new(RenewOutcome.Unavailable);
 
     /// <summary>How long the response waits for a slow renewal.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2.5);
+    private static readonly TimeSpan RenewTimeout = TimeSpan.FromSeconds(2.5);
 
     public async Task RenewManyAsync(HttpContext context)
     {
-        if (await ReadBodyAsync(context, WireJson.Default.RenewManyBody, BodyReader.MaxBytesOfMany).ConfigureAwait(false)
-            is not { } body)
+        if (await ReadBodyAsync(context, WireJson.Default.RenewManyBody, BodyReader.MaxBytesOfMany)
+            .ConfigureAwait(false) is not { } body)
         {
             return;
         }
@@ -34,7 +34,7 @@ internal sealed partial class LockApi
         }
 
         Task<RenewReply>[] running = [.. renewals.Select(one => RenewOneAsync(caller, one))];
-        await ((Task)Task.WhenAll(running)).WaitAsync(Patience, time)
+        await ((Task)Task.WhenAll(running)).WaitAsync(RenewTimeout, time)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var replies = running.Select(static one => one.IsCompleted ? one.Result : Unanswered);
         var now = time.Monotonic();

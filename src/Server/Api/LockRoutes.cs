@@ -24,7 +24,7 @@ internal static class LockRoutes
     public static void Map(ServerRoutes routes, LockApi locks)
     {
         MapMany(routes, locks);
-        MapLook(routes, locks);
+        MapSingleLock(routes, locks);
         MapAcquire(routes, locks);
         MapLeases(routes, locks);
         MapCancel(routes, locks);
@@ -57,20 +57,20 @@ internal static class LockRoutes
         routes.Api(HttpMethods.Post, "/v1/batch", locks.RunBatchAsync)
             .Describe("batch", Tag, "Runs several acquires and releases at the same time; each gets its own answer.")
             .Takes<BatchBody>()
-            .WithMetadata(RequestRateLimit.Passes)
+            .WithMetadata(RequestRateLimit.Exempt)
             .Answers<BatchReply>(200, "A line of JSON for each call, as soon as it is answered.", BatchReply.MediaType)
             .Refuses([.. BadBody, 503])
             .RequireAuthorization(AccessRule.Lock);
         routes.Api(HttpMethods.Post, "/v1/renew", locks.RenewManyAsync)
             .Describe("renewMany", Tag, "Renews several leases; each gets its own answer.")
             .Takes<RenewManyBody>()
-            .WithMetadata(RequestRateLimit.Passes)
+            .WithMetadata(RequestRateLimit.Exempt)
             .Answers<RenewManyAnswer>(200, "One answer per lease, in the same order.")
             .Refuses([.. BadBody, 503])
             .RequireAuthorization(AccessRule.Lock);
     }
 
-    private static void MapLook(ServerRoutes routes, LockApi locks)
+    private static void MapSingleLock(ServerRoutes routes, LockApi locks)
     {
         routes.Api(HttpMethods.Get, RawLockKey.Pattern, locks.GetAsync)
             .Describe("getLock", Tag, "One lock with its holder and its waiters.")
@@ -81,7 +81,7 @@ internal static class LockRoutes
         routes.Api(HttpMethods.Delete, RawLockKey.Pattern, locks.RevokeAsync)
             .Describe("revokeLock", Tag, "Revokes (force-releases) another client's lease.")
             .Takes<RevokeBody>()
-            .WithMetadata(RequestRateLimit.Passes)
+            .WithMetadata(RequestRateLimit.Exempt)
             .Takes(
                 QueryParameterDoc.Number(
                     "token",
@@ -121,7 +121,7 @@ internal static class LockRoutes
         routes.Api(HttpMethods.Post, RawLockKey.Pattern + "/release", locks.ReleaseAsync)
             .Describe("releaseLock", Tag, "Releases one hold of a lease; the last one frees the lock.")
             .Takes<ReleaseBody>()
-            .WithMetadata(RequestRateLimit.Passes)
+            .WithMetadata(RequestRateLimit.Exempt)
             .Answers<ReleaseAnswer>(200, "Released.")
             .Answers<ReleaseAnswer>(410, "Not held by this lease.")
             .Answers<ReleaseAnswer>(503, Unknown)
@@ -132,7 +132,7 @@ internal static class LockRoutes
                 "letLockExpire", Tag,
                 "Marks one hold as finished. The lock stays held, and the expiry of its lease counts as a release.")
             .Takes<ReleaseBody>()
-            .WithMetadata(RequestRateLimit.Passes)
+            .WithMetadata(RequestRateLimit.Exempt)
             .Answers<LetExpireAnswer>(200, "Noted; or unsupported, while a silo of an earlier release has the lock.")
             .Answers<LetExpireAnswer>(410, "Not held by this lease.")
             .Answers<LetExpireAnswer>(503, Unknown)
@@ -143,7 +143,7 @@ internal static class LockRoutes
             routes.Api(HttpMethods.Post, RawLockKey.Pattern + verb, handle)
                 .Describe(id, Tag, summary)
                 .Takes<TBody>()
-                .WithMetadata(RequestRateLimit.Passes)
+                .WithMetadata(RequestRateLimit.Exempt)
                 .Answers<RenewAnswer>(200, "Renewed; validMs counts from when the request was sent.")
                 .Answers<RenewAnswer>(410, "The lease is lost; reason says why.")
                 .Answers<RenewAnswer>(503, Unknown)
@@ -156,7 +156,7 @@ internal static class LockRoutes
         routes.Api(HttpMethods.Post, RawLockKey.Pattern + "/cancel", locks.CancelAsync)
             .Describe("cancelAcquire", Tag, "Cancels an acquire request, whether it waits or was granted.")
             .Takes<CancelBody>()
-            .WithMetadata(RequestRateLimit.Passes)
+            .WithMetadata(RequestRateLimit.Exempt)
             .Answers<CancelAnswer>(200, "Cancelled; the request holds no lock and has left the queue.")
             .Answers<CancelAnswer>(503, Unknown)
             .Refuses(BadBody)

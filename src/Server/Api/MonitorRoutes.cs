@@ -38,12 +38,12 @@ internal static class MonitorRoutes
 
     public static void Map(ServerRoutes routes, MonitorApi monitor, EventApi events)
     {
-        Look<OverviewAnswer>("/v1/overview", monitor.OverviewAsync)
+        MapQuery<OverviewAnswer>("/v1/overview", monitor.OverviewAsync)
             .Describe(
                 "overview", Tag,
                 "Statistics of the service; for API keys with prefixes, only of the locks under them.")
             .RequireAuthorization(AccessRule.Read);
-        Look<LockCluster>("/v1/cluster", monitor.ClusterAsync)
+        MapQuery<LockCluster>("/v1/cluster", monitor.ClusterAsync)
             .Describe("cluster", Tag, "The processes and the lease store of the service, for keys without prefixes.")
             .RequireAuthorization(AccessRule.ReadAll);
 
@@ -59,11 +59,11 @@ internal static class MonitorRoutes
             .Answers<string>(200, "A stream that does not end.", "text/event-stream")
             .Refuses(400, 404, 503)
             .RequireAuthorization(AccessRule.Read);
-        Look<LockActivity>(RawLockKey.Pattern + RawLockKey.ActivityVerb, monitor.ActivityAsync)
+        MapQuery<LockActivity>(RawLockKey.Pattern + RawLockKey.ActivityVerb, monitor.ActivityAsync)
             .Describe("lockActivity", Tag, "Recent events of a lock, and how long it is held.")
             .RequireAuthorization(AccessRule.Read);
 
-        IEndpointConventionBuilder Look<TAnswer>(string path, RequestDelegate handle) =>
+        IEndpointConventionBuilder MapQuery<TAnswer>(string path, RequestDelegate handle) =>
             routes.Api(HttpMethods.Get, path, handle)
                 .Answers<TAnswer>(200, "The current state.")
                 .Refuses(400, 404, 503);

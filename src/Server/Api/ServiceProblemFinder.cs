@@ -11,26 +11,26 @@ internal sealed class ServiceProblemFinder(
     private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(5);
 
     private readonly ILockMonitor? _monitor = MonitorApi.Find(service, services);
-    private readonly Lock _turn = new();
+    private readonly Lock _gate = new();
     private Task<IReadOnlyList<ServiceProblem>>? _last;
-    private TimeSpan _lookedAt;
+    private TimeSpan _checkedAt;
 
     public Task<IReadOnlyList<ServiceProblem>> FindAsync(CancellationToken cancellationToken)
     {
-        lock (_turn)
+        lock (_gate)
         {
             var now = time.Monotonic();
-            if (_last is null || (_last.IsCompleted && (now - _lookedAt >= Fresh || _last.IsFaulted)))
+            if (_last is null || (_last.IsCompleted && (now - _checkedAt >= Fresh || _last.IsFaulted)))
             {
-                _lookedAt = now;
-                _last = BackgroundWork.Detach(() => Task.Run(LookAsync, CancellationToken.None));
+                _checkedAt = now;
+                _last = BackgroundWork.Detach(() => Task.Run(CheckAsync, CancellationToken.None));
             }
 
             return _last.WaitAsync(cancellationToken);
         }
     }
 
-    private async Task<IReadOnlyList<ServiceProblem>> LookAsync()
+    private async Task<IReadOnlyList<ServiceProblem>> CheckAsync()
     {
         var failing = readiness.FailingAsync(CancellationToken.None);
         var cluster = await ClusterAsync().ConfigureAwait(false);

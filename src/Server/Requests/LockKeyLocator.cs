@@ -84,11 +84,11 @@ internal sealed class LockKeyLocator(EndpointDataSource endpoints)
         var slash = path.IndexOf('/', at + 1);
         var end = slash < 0 ? path.Length : slash;
         var segment = path.AsSpan((at + 1)..end);
-        var matches = wanted is null ? segment.Length > 0 : Says(segment, wanted);
+        var matches = wanted is null ? segment.Length > 0 : Matches(segment, wanted);
         return matches ? end : -1;
     }
 
-    private static bool Says(ReadOnlySpan<char> segment, string wanted) =>
+    private static bool Matches(ReadOnlySpan<char> segment, string wanted) =>
         (segment.Contains('%') ? Uri.UnescapeDataString(segment) : segment)
             .Equals(wanted, StringComparison.OrdinalIgnoreCase);
 }

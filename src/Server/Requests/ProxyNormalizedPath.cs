@@ -7,9 +7,9 @@ internal static class ProxyNormalizedPath
     /// <summary>Whether a path arrived as it was sent, or merely normalized.</summary>
     /// <param name="arrived">The end of the path, decoded.</param>
     /// <param name="sent">The same end as it was sent, decoded.</param>
-    public static bool IsOf(string arrived, string sent) => arrived == sent || arrived == Tidy(sent);
+    public static bool IsOf(string arrived, string sent) => arrived == sent || arrived == Normalize(sent);
 
-    private static string? Tidy(string path)
+    private static string? Normalize(string path)
     {
         var steps = new List<string>();
         var sent = path.Split('/');

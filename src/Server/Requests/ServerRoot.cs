@@ -41,7 +41,7 @@ internal sealed record ServerRoot(int PrefixSegments)
 
     /// <summary>Returns the relative URL from the requested page to the server's root. It is relative because a proxy
     /// may have removed a prefix that the browser sees.</summary>
-    public static string WayFrom(HttpContext context)
+    public static string RelativeRootOf(HttpContext context)
     {
         var steps = RestOf(context).Value?.Count(static letter => letter == '/') ?? 0;
         var root = Of(context).ToUriComponent();

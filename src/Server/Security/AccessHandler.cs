@@ -18,7 +18,7 @@ internal sealed class AccessHandler(Csrf csrf, OriginPolicy origins) : Authoriza
             return;
         }
 
-        if (await JudgeAsync(http, caller, requirement).ConfigureAwait(false) is var (detail, field))
+        if (await FindDenialAsync(http, caller, requirement).ConfigureAwait(false) is var (detail, field))
         {
             var failure = new AccessFailure(this, detail, field);
             http.Features.Set(failure);
@@ -30,7 +30,7 @@ internal sealed class AccessHandler(Csrf csrf, OriginPolicy origins) : Authoriza
         }
     }
 
-    private async ValueTask<(string Detail, string Field)?> JudgeAsync(
+    private async ValueTask<(string Detail, string Field)?> FindDenialAsync(
         HttpContext http, CallerIdentity caller, AccessRule access)
     {
         if (caller.Entry.Role < access.Role)

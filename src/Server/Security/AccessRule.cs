@@ -26,6 +26,7 @@ internal sealed class AccessRule(ApiRole role, bool ofAllLocks = false) : IAutho
 
         void Add(string name, ApiRole role, bool ofAllLocks = false) => options.AddPolicy(
             name,
-            policy => policy.AddAuthenticationSchemes(AuthSchemes.Any).AddRequirements(new AccessRule(role, ofAllLocks)));
+            policy => policy.AddAuthenticationSchemes(AuthSchemes.Any)
+                .AddRequirements(new AccessRule(role, ofAllLocks)));
     }
 }

@@ -20,7 +20,7 @@ internal sealed class ApiKeyHandler(ILogger<ApiKeyHandler> log, KeyRing ring, IO
 
     private HttpContext _context = null!;
     private bool _takesSessions;
-    private Task<AuthenticateResult>? _judged;
+    private Task<AuthenticateResult>? _result;
 
     private HttpRequest Request => _context.Request;
 
@@ -34,7 +34,7 @@ internal sealed class ApiKeyHandler(ILogger<ApiKeyHandler> log, KeyRing ring, IO
     }
 
     public Task<AuthenticateResult> AuthenticateAsync() =>
-        HasSession() ? _context.AuthenticateAsync(AuthSchemes.Session) : _judged ??= Task.FromResult(Judge());
+        HasSession() ? _context.AuthenticateAsync(AuthSchemes.Session) : _result ??= Task.FromResult(Authenticate());
 
     public Task ChallengeAsync(AuthenticationProperties? properties)
     {
@@ -51,11 +51,11 @@ internal sealed class ApiKeyHandler(ILogger<ApiKeyHandler> log, KeyRing ring, IO
             var back = $".{ServerRoot.RestOf(_context).ToUriComponent()}{Request.QueryString}";
             SecurityHeaders.Add(_context);
             Response.Redirect(
-                $"{ServerRoot.WayFrom(_context)}{LoginPath[1..]}?returnUrl={Uri.EscapeDataString(back)}");
+                $"{ServerRoot.RelativeRootOf(_context)}{LoginPath[1..]}?returnUrl={Uri.EscapeDataString(back)}");
             return Task.CompletedTask;
         }
 
-        var failure = Judge().Failure?.Message;
+        var failure = Authenticate().Failure?.Message;
         if (failure == Unknown)
         {
             log.KeyRefused(_context.Connection.RemoteIpAddress);
@@ -81,7 +81,7 @@ internal sealed class ApiKeyHandler(ILogger<ApiKeyHandler> log, KeyRing ring, IO
         && Request.Headers.Authorization.Count == 0
         && Request.Cookies.ContainsKey(SecurityServices.CookieName);
 
-    private AuthenticateResult Judge()
+    private AuthenticateResult Authenticate()
     {
         if (ring.HasNoKeys)
         {

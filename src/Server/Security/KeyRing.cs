@@ -9,7 +9,7 @@ namespace LockActors.Server.Security;
 internal sealed class KeyRing(IOptions<LockServerOptions> options, ILogger<KeyRing> log)
 {
     private readonly (ApiKeyEntry Entry, ClaimsPrincipal Principal)[] _keys =
-        [.. TellApart(options.Value, log).Select(static entry => (entry, PrincipalOf(entry)))];
+        [.. MarkAmbiguous(options.Value, log).Select(static entry => (entry, PrincipalOf(entry)))];
 
     /// <summary>Whether no API key is configured. Local callers then have full access, and remote callers only if
     /// <see cref="LockServerOptions.Open"/> is set.</summary>
@@ -35,7 +35,7 @@ internal sealed class KeyRing(IOptions<LockServerOptions> options, ILogger<KeyRi
         return found;
     }
 
-    private static IEnumerable<ApiKeyEntry> TellApart(LockServerOptions options, ILogger log)
+    private static IEnumerable<ApiKeyEntry> MarkAmbiguous(LockServerOptions options, ILogger log)
     {
         var ambiguous = CallerEquality.AmbiguousNames(options.Keys).ToList();
         ambiguous.ForEach(log.KeyNameAmbiguous);

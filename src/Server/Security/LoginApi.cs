@@ -16,7 +16,7 @@ internal sealed class LoginApi(KeyRing ring, SessionStore sessions, OriginPolicy
     {
         if (ring.HasNoKeys)
         {
-            context.Response.Redirect(ServerRoot.WayFrom(context));
+            context.Response.Redirect(ServerRoot.RelativeRootOf(context));
             return;
         }
 
@@ -24,7 +24,7 @@ internal sealed class LoginApi(KeyRing ring, SessionStore sessions, OriginPolicy
         {
             // The links of the page are relative.
             context.Response.Redirect(
-                $"{ServerRoot.WayFrom(context)}{ApiKeyHandler.LoginPath[1..]}{context.Request.QueryString}");
+                $"{ServerRoot.RelativeRootOf(context)}{ApiKeyHandler.LoginPath[1..]}{context.Request.QueryString}");
             return;
         }
 
@@ -66,14 +66,14 @@ internal sealed class LoginApi(KeyRing ring, SessionStore sessions, OriginPolicy
         var returnUrl = form["returnUrl"].ToString();
         if (ring.HasNoKeys)
         {
-            context.Response.Redirect(ServerRoot.WayFrom(context));
+            context.Response.Redirect(ServerRoot.RelativeRootOf(context));
         }
         else if (sessions.Open(form["key"].ToString().Trim()) is { } principal)
         {
             await SignInAsync(context, principal).ConfigureAwait(false);
             context.User = principal;
             csrf.Issue(context);
-            context.Response.Redirect(IsLocal(returnUrl) ? returnUrl : ServerRoot.WayFrom(context));
+            context.Response.Redirect(IsLocal(returnUrl) ? returnUrl : ServerRoot.RelativeRootOf(context));
         }
         else
         {
@@ -143,7 +143,8 @@ internal sealed class LoginApi(KeyRing ring, SessionStore sessions, OriginPolicy
             }
         }
 
-        return context.SignInAsync(AuthSchemes.Session, principal, new() { Items = { [ServerRoot.CookiePath] = path } });
+        return context.SignInAsync(
+            AuthSchemes.Session, principal, new() { Items = { [ServerRoot.CookiePath] = path } });
     }
 
     private static async ValueTask<IFormCollection?> ReadFormAsync(HttpRequest request)
@@ -163,7 +164,7 @@ internal sealed class LoginApi(KeyRing ring, SessionStore sessions, OriginPolicy
         context.Response.StatusCode = status;
         context.Response.ContentType = "text/html; charset=utf-8";
         return context.Response.WriteAsync(LoginPage.Of(
-            HtmlEncoder.Default.Encode(IsLocal(returnUrl) ? returnUrl : ServerRoot.WayFrom(context)),
+            HtmlEncoder.Default.Encode(IsLocal(returnUrl) ? returnUrl : ServerRoot.RelativeRootOf(context)),
             HtmlEncoder.Default.Encode(error)));
     }
 }

@@ -15,7 +15,7 @@ namespace LockActors.Server.Security;
 internal static class RequestRateLimit
 {
     /// <summary>Endpoint metadata that exempts renewals and releases from the limit.</summary>
-    public static readonly object Passes = new();
+    public static readonly object Exempt = new();
 
     private const int Network = 8;
 
@@ -23,7 +23,7 @@ internal static class RequestRateLimit
         "lockactors.requests.limited", "{request}", "Requests rejected by their caller's rate limit.");
 
     public static PartitionedRateLimiter<HttpContext> Create(int perSecond) =>
-        PartitionedRateLimiter.Create<HttpContext, string>(context => TryPass(context)
+        PartitionedRateLimiter.Create<HttpContext, string>(context => TryExempt(context)
             ? RateLimitPartition.GetNoLimiter("")
             : RateLimitPartition.GetTokenBucketLimiter(CallerOf(context), _ => new TokenBucketRateLimiterOptions
             {
@@ -37,15 +37,15 @@ internal static class RequestRateLimit
     public static int Admit(PartitionedRateLimiter<HttpContext>? limiter, HttpContext context, int acquires)
     {
         // An application's own limiter has already counted the batch as one request.
-        var counted = limiter is null || context.Items.ContainsKey(Passes) ? 0 : 1;
+        var counted = limiter is null || context.Items.ContainsKey(Exempt) ? 0 : 1;
         return counted + TakeMore(limiter, context, acquires - counted);
     }
 
     /// <summary>Exempts a request once, and only if its caller may hold locks.</summary>
-    private static bool TryPass(HttpContext context) =>
-        context.GetEndpoint()?.Metadata.Contains(Passes) == true
+    private static bool TryExempt(HttpContext context) =>
+        context.GetEndpoint()?.Metadata.Contains(Exempt) == true
         && CallerIdentity.Of(context.User) is { Entry.Role: >= ApiRole.Lock }
-        && context.Items.TryAdd(Passes, null);
+        && context.Items.TryAdd(Exempt, null);
 
     private static int TakeMore(PartitionedRateLimiter<HttpContext>? limiter, HttpContext context, int more)
     {
@@ -82,7 +82,8 @@ internal static class RequestRateLimit
     /// <summary>Counts a rate-limited request, and returns its error.</summary>
     public static ApiError Refusal(HttpContext context, long seconds = 1)
     {
-        Limited.Add(1, KeyValuePair.Create<string, object?>("lock.caller", CallerIdentity.Of(context.User)?.Entry.Name));
+        var caller = CallerIdentity.Of(context.User)?.Entry.Name;
+        Limited.Add(1, KeyValuePair.Create<string, object?>("lock.caller", caller));
         return new(StatusCodes.Status429TooManyRequests, $"Too many requests; retry in {seconds} s.");
     }
 

@@ -8,14 +8,14 @@ internal sealed class TenantOverviews(ILockService service, TimeProvider time)
 {
     private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(1);
 
-    private readonly Lock _turn = new();
+    private readonly Lock _gate = new();
     private readonly Dictionary<string, (TimeSpan Asked, Task<OverviewAnswer> Answer)> _counts =
         new(StringComparer.Ordinal);
 
     public Task<OverviewAnswer> OfAsync(ApiKeyEntry caller, CancellationToken cancellationToken)
     {
         var name = CallerEquality.Of(caller);
-        lock (_turn)
+        lock (_gate)
         {
             var now = time.Monotonic();
             if (!_counts.TryGetValue(name, out var known)

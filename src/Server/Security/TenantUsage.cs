@@ -12,7 +12,7 @@ internal sealed class TenantUsage(ApiKeyEntry entry, ILockService service, TimeP
     private static readonly TimeSpan Remembered = TimeSpan.FromMinutes(2);
 
     private readonly SemaphoreSlim _reading = new(1);
-    private readonly Lock _turn = new();
+    private readonly Lock _gate = new();
     private readonly Dictionary<(LockKey, RequestId), (TimeSpan First, TimeSpan Last, bool Waits)> _waiting = [];
     private HashSet<LockKey> _keys = [];
 
@@ -43,7 +43,7 @@ internal sealed class TenantUsage(ApiKeyEntry entry, ILockService service, TimeP
 
     private string? Take(ApiKeyEntry caller, LockKey key, LockRequest request)
     {
-        lock (_turn)
+        lock (_gate)
         {
             var now = time.Monotonic();
             if (_waiting.TryGetValue((key, request.Id), out var known) && now - known.Last <= Remembered)
@@ -74,7 +74,7 @@ internal sealed class TenantUsage(ApiKeyEntry entry, ILockService service, TimeP
     /// <summary>Records the outcome of an admitted request.</summary>
     public void Conclude(LockKey key, RequestId request, LockOutcome outcome)
     {
-        lock (_turn)
+        lock (_gate)
         {
             if (outcome != LockOutcome.Queued)
             {
@@ -96,7 +96,7 @@ internal sealed class TenantUsage(ApiKeyEntry entry, ILockService service, TimeP
     /// <summary>Records that a lease ended, so the last listing may overcount.</summary>
     public void OnEnded()
     {
-        lock (_turn)
+        lock (_gate)
         {
             _endedAt = time.Monotonic();
         }
@@ -128,7 +128,7 @@ internal sealed class TenantUsage(ApiKeyEntry entry, ILockService service, TimeP
 
     private bool IsFresh()
     {
-        lock (_turn)
+        lock (_gate)
         {
             return _readAt > TimeSpan.MinValue && time.Monotonic() - _readAt < Fresh;
         }
@@ -136,7 +136,7 @@ internal sealed class TenantUsage(ApiKeyEntry entry, ILockService service, TimeP
 
     private bool HasAllEnds()
     {
-        lock (_turn)
+        lock (_gate)
         {
             return _askedAt > _endedAt;
         }
@@ -156,7 +156,7 @@ internal sealed class TenantUsage(ApiKeyEntry entry, ILockService service, TimeP
             }
         }
 
-        lock (_turn)
+        lock (_gate)
         {
             _keys = keys;
             _listed = waiters;

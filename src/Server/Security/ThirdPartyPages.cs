@@ -10,7 +10,7 @@ internal static class ThirdPartyPages
     private const string Policy = "default-src 'self'; style-src 'self' 'unsafe-inline'; font-src 'self' data:; "
         + "img-src 'self' data:; object-src 'none'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
 
-    public static T WithForeignPages<T>(this T endpoints)
+    public static T WithThirdPartyPages<T>(this T endpoints)
         where T : IEndpointConventionBuilder
     {
         endpoints.Finally(static endpoint =>

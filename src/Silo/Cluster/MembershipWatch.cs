@@ -15,9 +15,9 @@ internal sealed partial class MembershipWatch(
     ILogger<MembershipWatch> log) : BackgroundService
 {
     /// <summary>How many consecutive checks must fail to find this silo.</summary>
-    private const int LooksNeeded = 2;
+    private const int MissesNeeded = 2;
 
-    private static readonly TimeSpan Every = TimeSpan.FromSeconds(2.5);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2.5);
 
     private int _missed;
 
@@ -25,7 +25,7 @@ internal sealed partial class MembershipWatch(
     public bool IsForgotten => Volatile.Read(ref _missed) > 0;
 
     /// <summary>Checks the table once. Returns true if it terminated the silo.</summary>
-    public async Task<bool> LookAsync()
+    public async Task<bool> CheckAsync()
     {
         if (!isActive())
         {
@@ -53,7 +53,7 @@ internal sealed partial class MembershipWatch(
         }
 
         Volatile.Write(ref _missed, _missed + 1);
-        if (_missed < LooksNeeded)
+        if (_missed < MissesNeeded)
         {
             return false;
         }
@@ -65,9 +65,9 @@ internal sealed partial class MembershipWatch(
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(Every, time);
+        using var timer = new PeriodicTimer(Interval, time);
         while (await timer.WaitForNextTickAsync(stoppingToken).ConfigureAwait(false)
-            && !await LookAsync().ConfigureAwait(false))
+            && !await CheckAsync().ConfigureAwait(false))
         {
             // The loop condition does the work.
         }

@@ -7,7 +7,7 @@ namespace LockActors.Silo.Cluster;
 internal sealed class PostgresSchema(PostgresConnections connections) : ILifecycleParticipant<ISiloLifecycle>
 {
     /// <summary>An arbitrary advisory lock id, which serializes silos that start at the same time.</summary>
-    private const long Turn = 0x10C4AC70;
+    private const long AdvisoryLockId = 0x10C4AC70;
 
     public void Participate(ISiloLifecycle lifecycle) => lifecycle.Subscribe(
         nameof(PostgresSchema), ServiceLifecycleStage.RuntimeStorageServices, CreateAsync);
@@ -16,7 +16,7 @@ internal sealed class PostgresSchema(PostgresConnections connections) : ILifecyc
     {
         await using var connection = await connections.OpenFirstAsync(cancellationToken);
         await using var transaction = await connection.BeginTransactionAsync(cancellationToken);
-        await RunAsync(connection, $"SELECT pg_advisory_xact_lock({Turn})", cancellationToken);
+        await RunAsync(connection, $"SELECT pg_advisory_xact_lock({AdvisoryLockId})", cancellationToken);
         var layout = await PostgresLayout.ReadAsync(connection, cancellationToken);
         var schema = layout.Choose(connections.Schema);
         var quoted = PostgresLayout.Quote(schema);

@@ -13,7 +13,7 @@ internal sealed class ReadinessGauge(Readiness readiness) : IHostedService, IDis
 
     private readonly Meter _meter = new(LockActorsTelemetry.MeterName);
     private volatile IReadOnlyList<ServiceProblem> _failing = [];
-    private volatile Task _looking = Task.CompletedTask;
+    private volatile Task _checking = Task.CompletedTask;
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
@@ -27,9 +27,9 @@ internal sealed class ReadinessGauge(Readiness readiness) : IHostedService, IDis
 
     public IEnumerable<Measurement<int>> Measure()
     {
-        if (_looking.IsCompleted)
+        if (_checking.IsCompleted)
         {
-            _looking = BackgroundWork.Detach(() => Task.Run(LookAsync));
+            _checking = BackgroundWork.Detach(() => Task.Run(CheckAsync));
         }
 
         return Checks.Select(check => new Measurement<int>(
@@ -37,6 +37,6 @@ internal sealed class ReadinessGauge(Readiness readiness) : IHostedService, IDis
             KeyValuePair.Create<string, object?>("lock.check", check)));
     }
 
-    private async Task LookAsync() =>
+    private async Task CheckAsync() =>
         _failing = await readiness.FailingAsync(CancellationToken.None).ConfigureAwait(false);
 }

@@ -65,7 +65,7 @@ internal static class SiloComposition
     /// <summary>Maps the Orleans Dashboard and the metrics endpoint, for clients that may read all locks.</summary>
     public static void MapPages(WebApplication app)
     {
-        var pages = app.MapGroup("").RequireAuthorization(AccessRule.ReadAll).WithForeignPages();
+        var pages = app.MapGroup("").RequireAuthorization(AccessRule.ReadAll).WithThirdPartyPages();
         pages.Map("/orleans/{**path}", OrleansDashboard(app.Services));
         pages.MapPrometheusScrapingEndpoint();
     }

@@ -12,14 +12,14 @@ internal sealed class AppendOnlyFile : IDisposable
 
     private readonly string _path;
     private SafeFileHandle _handle;
-    private string? _place;
+    private string? _openedPath;
 
     /// <exception cref="IOException">The file cannot be opened or made.</exception>
     public AppendOnlyFile(string path)
     {
         _path = Path.GetFullPath(path);
         _handle = Open(_path);
-        _place = PlaceOf(_handle);
+        _openedPath = CurrentPathOf(_handle);
     }
 
     public bool IsClosed => _handle.IsClosed;
@@ -31,7 +31,7 @@ internal sealed class AppendOnlyFile : IDisposable
     {
         try
         {
-            if (_place is null || PlaceOf(_handle) != _place)
+            if (_openedPath is null || CurrentPathOf(_handle) != _openedPath)
             {
                 Reopen();
             }
@@ -54,7 +54,7 @@ internal sealed class AppendOnlyFile : IDisposable
     {
         var last = _handle;
         _handle = Open(_path);
-        _place = PlaceOf(_handle);
+        _openedPath = CurrentPathOf(_handle);
         last.Dispose();
     }
 
@@ -84,7 +84,7 @@ internal sealed class AppendOnlyFile : IDisposable
 
     /// <summary>Returns the current path of an open file, which on Linux reflects moves and deletion. Returns null on
     /// other systems, where the path is reopened for each write.</summary>
-    private static string? PlaceOf(SafeFileHandle handle) => OperatingSystem.IsLinux()
+    private static string? CurrentPathOf(SafeFileHandle handle) => OperatingSystem.IsLinux()
         ? new FileInfo($"/proc/self/fd/{handle.DangerousGetHandle()}").LinkTarget
         : null;
 

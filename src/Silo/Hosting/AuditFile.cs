@@ -14,7 +14,7 @@ internal sealed class AuditFile(string path, TimeProvider time, ConsoleNotices n
 
     private static readonly JsonWriterOptions Options = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    private readonly Lock _turn = new();
+    private readonly Lock _gate = new();
     private readonly AppendOnlyFile _file = new(path);
     private bool _fails;
 
@@ -23,7 +23,7 @@ internal sealed class AuditFile(string path, TimeProvider time, ConsoleNotices n
 
     public void Dispose()
     {
-        lock (_turn)
+        lock (_gate)
         {
             _file.Dispose();
         }
@@ -56,7 +56,7 @@ internal sealed class AuditFile(string path, TimeProvider time, ConsoleNotices n
 
     private void Use(Action<AppendOnlyFile> action)
     {
-        lock (_turn)
+        lock (_gate)
         {
             if (_file.IsClosed)
             {

@@ -15,7 +15,7 @@ internal sealed class DrainLifetime(
     private const int InterruptedExitCode = 130;
     private static readonly PosixSignal[] Signals = [PosixSignal.SIGINT, PosixSignal.SIGTERM, PosixSignal.SIGQUIT];
 
-    private readonly Lock _turn = new();
+    private readonly Lock _gate = new();
     private PosixSignalRegistration[] _registrations = [];
 
     public Task WaitForStartAsync(CancellationToken cancellationToken)
@@ -32,7 +32,7 @@ internal sealed class DrainLifetime(
     {
         signal.Cancel = true;
         bool again;
-        lock (_turn)
+        lock (_gate)
         {
             again = drain.Began;
             drain.Begin();

@@ -10,16 +10,16 @@ namespace LockActors.Silo.Hosting;
 /// lease.</remarks>
 internal sealed class ServerCertificate
 {
-    private static readonly TimeSpan Every = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly TlsSettings _settings;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
-    private readonly Lock _turn = new();
+    private readonly Lock _gate = new();
 
     private SslStreamCertificateContext _current;
     private (DateTime Certificate, DateTime Key) _changed;
-    private long _lookedAt;
+    private long _checkedAt;
 
     /// <exception cref="CryptographicException">A file is invalid.</exception>
     public ServerCertificate(TlsSettings settings, TimeProvider time, ILogger<ServerCertificate> log)
@@ -28,18 +28,18 @@ internal sealed class ServerCertificate
         _time = time;
         _log = log;
         _changed = LastChange();
-        _lookedAt = time.GetTimestamp();
+        _checkedAt = time.GetTimestamp();
         _current = Read(CertificateWatch.Notice);
     }
 
     /// <summary>Returns the TLS options with the current certificate.</summary>
     public SslServerAuthenticationOptions Current()
     {
-        lock (_turn)
+        lock (_gate)
         {
-            if (_time.GetElapsedTime(_lookedAt) >= Every)
+            if (_time.GetElapsedTime(_checkedAt) >= CheckInterval)
             {
-                _lookedAt = _time.GetTimestamp();
+                _checkedAt = _time.GetTimestamp();
                 ReadIfChanged();
             }
 

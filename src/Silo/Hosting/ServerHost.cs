@@ -157,11 +157,11 @@ internal static class ServerHost
         var stops = new TaskCompletionSource<long>(TaskCreationOptions.RunContinuationsAsynchronously);
         await using (app.ConfigureAwait(false))
         {
-            using var told = app.Lifetime.ApplicationStopping.Register(
+            using var registration = app.Lifetime.ApplicationStopping.Register(
                 () => stops.TrySetResult(time.GetTimestamp()));
             Console.WriteLine($"LockActors (silo) listening on {app.Urls.First()}");
             var stopped = app.WaitForShutdownAsync();
-            var toldToStop = await stops.Task.ConfigureAwait(false);
+            var stopBegan = await stops.Task.ConfigureAwait(false);
             await stopped.WaitAsync(settings.Drain.Timeout + LongestEnd, time)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             var cutOff = new ServerHostException(
@@ -175,7 +175,7 @@ internal static class ServerHost
             }
 
             await stopped.ConfigureAwait(false);
-            if (time.GetElapsedTime(toldToStop) >= settings.Drain.Timeout)
+            if (time.GetElapsedTime(stopBegan) >= settings.Drain.Timeout)
             {
                 throw cutOff;
             }

@@ -39,7 +39,8 @@ internal sealed record ServerSettings : IValidatableObject
         {
             yield return limits;
         }
-        else if (Store.Masters.Count > 0 && SettingChecks.Range("Store", Store.ToRedisOptions(Limits).Validate) is { } store)
+        else if (Store.Masters.Count > 0
+            && SettingChecks.Range("Store", Store.ToRedisOptions(Limits).Validate) is { } store)
         {
             yield return store;
         }

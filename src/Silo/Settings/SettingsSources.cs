@@ -123,7 +123,8 @@ internal sealed class SettingsSources
     {
         MemoryConfigurationProvider => _line.OriginOf(path),
         EnvironmentVariablesConfigurationProvider =>
-            SettingVariables.NameOf(provider == _usualVariables ? SettingVariables.UsualPrefix : SettingVariables.Prefix, path),
+            SettingVariables.NameOf(
+                provider == _usualVariables ? SettingVariables.UsualPrefix : SettingVariables.Prefix, path),
         _ => $"{Section}:{path} in {Path.GetFileName(_file)}",
     };
 

@@ -21,34 +21,34 @@ internal sealed class DeadlineHeap<T>
 
     public void Set(T owner, TimeSpan due)
     {
-        var place = owner.DeadlinePlace;
-        if (place == 0)
+        var index = owner.DeadlinePlace;
+        if (index == 0)
         {
-            place = ++Count;
-            if (place == _entries.Length)
+            index = ++Count;
+            if (index == _entries.Length)
             {
-                Array.Resize(ref _entries, 2 * place);
+                Array.Resize(ref _entries, 2 * index);
             }
         }
 
-        Settle(new Entry(owner, due), place);
+        Sift(new Entry(owner, due), index);
     }
 
     public void Remove(T owner)
     {
-        var place = owner.DeadlinePlace;
-        if (place == 0)
+        var index = owner.DeadlinePlace;
+        if (index == 0)
         {
             return;
         }
 
-        Invariant.Require(ReferenceEquals(_entries[place].Owner, owner));
+        Invariant.Require(ReferenceEquals(_entries[index].Owner, owner));
         owner.DeadlinePlace = 0;
         var last = _entries[Count];
         _entries[Count--] = default;
-        if (place <= Count)
+        if (index <= Count)
         {
-            Settle(last, place);
+            Sift(last, index);
         }
     }
 
@@ -62,26 +62,26 @@ internal sealed class DeadlineHeap<T>
     }
 
     /// <summary>Stores an entry at an index, then sifts it up or down to restore the heap order.</summary>
-    private void Settle(Entry entry, int place)
+    private void Sift(Entry entry, int index)
     {
-        while (place > 1 && entry.Due < _entries[place / 2].Due)
+        while (index > 1 && entry.Due < _entries[index / 2].Due)
         {
-            Put(_entries[place / 2], place);
-            place /= 2;
+            Put(_entries[index / 2], index);
+            index /= 2;
         }
 
-        while (EarlierChildOf(place) is > 0 and var child && _entries[child].Due < entry.Due)
+        while (EarlierChildOf(index) is > 0 and var child && _entries[child].Due < entry.Due)
         {
-            Put(_entries[child], place);
-            place = child;
+            Put(_entries[child], index);
+            index = child;
         }
 
-        Put(entry, place);
+        Put(entry, index);
     }
 
-    private int EarlierChildOf(int place)
+    private int EarlierChildOf(int index)
     {
-        var child = 2 * place;
+        var child = 2 * index;
         if (child > Count)
         {
             return 0;
@@ -90,10 +90,10 @@ internal sealed class DeadlineHeap<T>
         return child < Count && _entries[child + 1].Due < _entries[child].Due ? child + 1 : child;
     }
 
-    private void Put(in Entry entry, int place)
+    private void Put(in Entry entry, int index)
     {
-        _entries[place] = entry;
-        entry.Owner.DeadlinePlace = place;
+        _entries[index] = entry;
+        entry.Owner.DeadlinePlace = index;
     }
 
     private readonly record struct Entry(T Owner, TimeSpan Due);

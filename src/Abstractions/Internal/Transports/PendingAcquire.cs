@@ -75,7 +75,7 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
             _schedule = new AcquireSchedule(request, LongestHold, Pauses, Start);
             while (true)
             {
-                if (IsLeft(cancellationToken))
+                if (DetachIfCancelled(cancellationToken))
                 {
                     return new(LockOutcome.Queued);
                 }
@@ -83,7 +83,7 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
                 cancellationToken.ThrowIfCancellationRequested();
                 var reply = await AttemptAsync(_schedule.Next(time.Monotonic()), cancellationToken)
                     .ConfigureAwait(false);
-                if (IsLeft(cancellationToken))
+                if (DetachIfCancelled(cancellationToken))
                 {
                     return reply;
                 }
@@ -156,15 +156,15 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
 
     /// <summary>Whether the caller has cancelled and wants a reply instead of an exception. If so, detaches the
     /// request.</summary>
-    private bool IsLeft(CancellationToken cancellationToken)
+    private bool DetachIfCancelled(CancellationToken cancellationToken)
     {
-        var isLeft = request.AnswersWhenCancelled && cancellationToken.IsCancellationRequested;
-        if (isLeft)
+        var isDetached = request.AnswersWhenCancelled && cancellationToken.IsCancellationRequested;
+        if (isDetached)
         {
             Detach();
         }
 
-        return isLeft;
+        return isDetached;
     }
 
     /// <summary>Returns the delay before the next attempt, or null if this was the last one.</summary>
@@ -191,7 +191,7 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
     {
         LockOutcome.Queued when _schedule.IsOver(time.Monotonic()) => GiveUpAsync(reply.Cause),
         LockOutcome.Granted when MustConfirm(request, reply.Grant!, time.Monotonic()) => ConfirmAsync(reply.Grant!),
-        LockOutcome.Unavailable when MayHaveLeftSomething => new(TakeBack(reply)),
+        LockOutcome.Unavailable when MayHaveLeftSomething => new(UndoInBackground(reply)),
         _ => new(reply),
     };
 
@@ -219,7 +219,7 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
             var pause = Pauses.Shortest;
             if (time.Monotonic() + pause >= grant.ValidUntil)
             {
-                return TakeBack(reply);
+                return UndoInBackground(reply);
             }
 
             await Task.Delay(pause, time).ConfigureAwait(false);
@@ -244,7 +244,7 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
 
     /// <summary>Handles an unknown outcome: cancels the request in the background, unless its caller will repeat
     /// it.</summary>
-    private AcquireReply TakeBack(AcquireReply reply)
+    private AcquireReply UndoInBackground(AcquireReply reply)
     {
         if (!request.OutlivesCall)
         {

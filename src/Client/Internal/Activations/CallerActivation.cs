@@ -7,7 +7,7 @@ internal sealed class CallerActivation(HolderName name) : IDisposable
     private readonly CancellationTokenSource _ended = new();
 
     // Stores leases, not handles, so that a handle that the grain drops can still be garbage collected.
-    private List<(HeldLease Lease, int Turn)>? _holds = [];
+    private List<(HeldLease Lease, int Tenure)>? _holds = [];
 
     /// <summary>The id of the grain.</summary>
     public HolderName Name => name;
@@ -25,22 +25,22 @@ internal sealed class CallerActivation(HolderName name) : IDisposable
                 // Prune only when the list is full, so that a grain with many locks does not scan it every time.
                 if (_holds.Count == _holds.Capacity)
                 {
-                    _holds.RemoveAll(static hold => !hold.Lease.IsHeldIn(hold.Turn));
+                    _holds.RemoveAll(static hold => !hold.Lease.IsHeldIn(hold.Tenure));
                     _holds.EnsureCapacity(2 * _holds.Count);
                 }
 
-                _holds.Add((handle.Lease, handle.Turn));
+                _holds.Add((handle.Lease, handle.Tenure));
                 return;
             }
         }
 
-        handle.Lease.EndWithActivation(handle.Turn, name);
+        handle.Lease.EndWithActivation(handle.Tenure, name);
     }
 
     /// <summary>Releases the registered locks. Called when the activation ends.</summary>
     public void Dispose()
     {
-        List<(HeldLease Lease, int Turn)>? holds;
+        List<(HeldLease Lease, int Tenure)>? holds;
         lock (_gate)
         {
             holds = _holds;
@@ -48,6 +48,6 @@ internal sealed class CallerActivation(HolderName name) : IDisposable
         }
 
         _ = _ended.CancelAsync();
-        holds?.ForEach(hold => hold.Lease.EndWithActivation(hold.Turn, name));
+        holds?.ForEach(hold => hold.Lease.EndWithActivation(hold.Tenure, name));
     }
 }

@@ -7,11 +7,11 @@ internal sealed partial class HeldLease
     private TimeSpan _idleUntil;
 
     /// <summary>Completes when an idle lease has been released to the service.</summary>
-    private TaskCompletionSource? _givenBack;
+    private TaskCompletionSource? _idleReleased;
 
     /// <summary>Whether the lease is cacheable and has a holder here, so that a request to the service would recall
     /// it.</summary>
-    public bool IsHeldAndKept => _state == State.Held && _grant.MayKeep;
+    public bool IsHeldAndCacheable => _state == State.Held && _grant.MayKeep;
 
     public bool IsIdle => _state == State.Idle;
 
@@ -20,21 +20,21 @@ internal sealed partial class HeldLease
     /// <summary>Starts a new tenure on an idle lease if it is still safely valid. The clock is read under the lease's
     /// lock, because the process may have been paused past a deadline.</summary>
     /// <returns>Null if the caller must ask the service; the lease is then being released.</returns>
-    public ILockHandle? TryTakeAgain(AcquireOptions options)
+    public ILockHandle? TryReuseIdle(AcquireOptions options)
     {
         lock (_gate)
         {
             var now = Now();
             if (_state == State.Idle && _schedule.IsFreshAt(now) && !_runtime.IsClosed
-                && (_stay.MayKeep || now < _idleUntil))
+                && (_reuse.MayCache || now < _idleUntil))
             {
-                ClientInstruments.OnTakenAgain();
+                ClientInstruments.OnReused();
                 _state = State.Held;
-                return BeginTurn_NeedsLock(options, now);
+                return BeginTenure_NeedsLock(options, now);
             }
         }
 
-        GiveBack();
+        ReleaseIdle();
         return null;
     }
 
@@ -45,21 +45,21 @@ internal sealed partial class HeldLease
     {
         lock (_gate)
         {
-            if (!_stay.MayKeep || !IsAlive)
+            if (!_reuse.MayCache || !IsAlive)
             {
-                return new(_givenBack?.Task ?? Task.CompletedTask);
+                return new(_idleReleased?.Task ?? Task.CompletedTask);
             }
 
-            _stay.Recall(_turn, _queue?.Count ?? 0, Now());
+            _reuse.Recall(_tenure, _queue?.Count ?? 0, Now());
         }
 
-        return GiveBackAsync();
+        return ReleaseIdleAsync();
     }
 
-    private void GiveBack() => BackgroundWork.Watch(GiveBackAsync().AsTask(), _runtime.Log.BackgroundWorkFailed);
+    private void ReleaseIdle() => BackgroundWork.Watch(ReleaseIdleAsync().AsTask(), _runtime.Log.BackgroundWorkFailed);
 
     /// <summary>Releases the lease to the service if it is idle.</summary>
-    private async ValueTask GiveBackAsync()
+    private async ValueTask ReleaseIdleAsync()
     {
         LocalQueue? queue;
         lock (_gate)
@@ -70,8 +70,8 @@ internal sealed partial class HeldLease
             }
 
             _state = State.Released;
-            _givenBack = new(TaskCreationOptions.RunContinuationsAsynchronously);
-            _watch.Stop(this, _runtime.Watch);
+            _idleReleased = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            _timer.Stop(this, _runtime.Timer);
             queue = _queue;
             _queue = null;
         }
@@ -82,55 +82,55 @@ internal sealed partial class HeldLease
         // waiters.
         queue?.EndIdle(this);
         await release.ConfigureAwait(false);
-        ForgetKept();
-        _givenBack.SetResult();
+        RemoveFromCache();
+        _idleReleased.SetResult();
     }
 
     /// <summary>Ends the current tenure by handing the lease off to the next local waiter, or by caching it. Returns
     /// false if the lease must be released to the service instead.</summary>
-    private bool TryStay_NeedsLock(TimeSpan now)
+    private bool TryReuse_NeedsLock(TimeSpan now)
     {
-        if (_claimedBy is not null || _queue is null || !_stay.MayGoOn(_turn, now) || !_schedule.IsFreshAt(now))
+        if (_claimedBy is not null || _queue is null || !_reuse.MayReuse(_tenure, now) || !_schedule.IsFreshAt(now))
         {
             return false;
         }
 
-        _idleUntil = _stay.IdleUntil(_options.KeepIdle, _schedule.ValidUntil, now);
-        var mayKeep = _idleUntil > now;
-        var next = _queue.TakeNext(mayKeep);
-        if (next is null && !mayKeep)
+        _idleUntil = _reuse.IdleUntil(_options.KeepIdle, _schedule.ValidUntil, now);
+        var mayCache = _idleUntil > now;
+        var next = _queue.TakeNext(mayCache);
+        if (next is null && !mayCache)
         {
             return false;
         }
 
         ClientInstruments.OnHeld(Mode, EndReason.Released, now - _since);
-        _turn++;
+        _tenure++;
         if (next is not null)
         {
-            next.Grant(BeginTurn_NeedsLock(next.Options, now));
+            next.Grant(BeginTenure_NeedsLock(next.Options, now));
             return true;
         }
 
         _state = State.Idle;
-        WatchNext_NeedsLock();
+        ScheduleNext_NeedsLock();
         return true;
     }
 
-    private void ForgetKept()
+    private void RemoveFromCache()
     {
         if (_grant.MayKeep)
         {
-            _runtime.Keeper.Remove(this);
+            _runtime.Cache.Remove(this);
         }
     }
 
-    private ILockHandle BeginTurn_NeedsLock(AcquireOptions options, TimeSpan now)
+    private ILockHandle BeginTenure_NeedsLock(AcquireOptions options, TimeSpan now)
     {
         _since = now;
         _options = options;
         _lost = default;
-        _schedule.BeginTurn(options, now);
-        WatchNext_NeedsLock();
+        _schedule.BeginTenure(options, now);
+        ScheduleNext_NeedsLock();
         return NewHandle_NeedsLock();
     }
 }

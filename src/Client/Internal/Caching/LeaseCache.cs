@@ -8,7 +8,7 @@ internal sealed class LeaseCache : ILeaseCache
 {
     private const int Remembered = 64;
 
-    private static readonly ConditionalWeakTable<LeaseCache, object?> Keepers = [];
+    private static readonly ConditionalWeakTable<LeaseCache, object?> Caches = [];
 
     private readonly ConcurrentDictionary<LeaseId, HeldLease> _leases = new();
     private readonly ILockService _service;
@@ -28,22 +28,22 @@ internal sealed class LeaseCache : ILeaseCache
     {
         _service = service;
         _onFailure = onFailure;
-        Keepers.Add(this, null);
+        Caches.Add(this, null);
     }
 
     /// <summary>The number of idle cached leases in this process.</summary>
     public static int CountIdle() =>
-        Keepers.Sum(static keeper => keeper.Key._leases.Values.Count(static lease => lease.IsIdle));
+        Caches.Sum(static cache => cache.Key._leases.Values.Count(static lease => lease.IsIdle));
 
     /// <summary>Releases idle leases while that is still possible, blocking for at most a second. No cache is waited
     /// for twice.</summary>
     /// <param name="service">The service that is shutting down; null for all.</param>
     public static void CloseAll(ILockService? service)
     {
-        var ending = Keepers.Select(static each => each.Key)
-            .Where(keeper => service is null || keeper._service == service).ToList();
-        Task.WaitAny([Task.WhenAll(ending.Select(static keeper => keeper.CloseAsync()))], TimeSpan.FromSeconds(1));
-        ending.ForEach(static keeper => Keepers.Remove(keeper));
+        var ending = Caches.Select(static each => each.Key)
+            .Where(cache => service is null || cache._service == service).ToList();
+        Task.WaitAny([Task.WhenAll(ending.Select(static cache => cache.CloseAsync()))], TimeSpan.FromSeconds(1));
+        ending.ForEach(static cache => Caches.Remove(cache));
     }
 
     public void Add(HeldLease lease)
@@ -65,10 +65,10 @@ internal sealed class LeaseCache : ILeaseCache
             _recalled[_next] = lease;
         }
 
-        if (_leases.TryGetValue(lease, out var kept))
+        if (_leases.TryGetValue(lease, out var cached))
         {
             ClientInstruments.OnRecalled();
-            Recall(kept);
+            Recall(cached);
         }
     }
 

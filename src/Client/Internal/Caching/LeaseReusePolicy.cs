@@ -6,42 +6,42 @@ namespace LockActors.Client;
 /// first.</remarks>
 internal struct LeaseReusePolicy
 {
-    private readonly int _mostHandoffs;
+    private readonly int _maxHandoffs;
     private readonly TimeSpan _handoffTime;
     private readonly TimeSpan _longestIdle;
-    private int _lastTurn;
+    private int _lastTenure;
 
     public LeaseReusePolicy(ClientRuntime runtime, LockGrant grant, AcquireOptions options, TimeSpan now)
     {
-        _mostHandoffs = runtime.MaxHandoffs;
+        _maxHandoffs = runtime.MaxHandoffs;
         _handoffTime = runtime.HandoffTime;
-        MayKeep = grant.MayKeep && options.KeepIdle > TimeSpan.Zero;
+        MayCache = grant.MayKeep && options.KeepIdle > TimeSpan.Zero;
         _longestIdle = runtime.LongestIdle;
         var lastOfBlock = grant.TokenBlock - 1;
-        _lastTurn = MayKeep ? lastOfBlock : Math.Min(lastOfBlock, _mostHandoffs);
-        Until = now + (MayKeep ? CachedLease.Longest : _handoffTime);
+        _lastTenure = MayCache ? lastOfBlock : Math.Min(lastOfBlock, _maxHandoffs);
+        Until = now + (MayCache ? CachedLease.Longest : _handoffTime);
     }
 
     /// <summary>Whether the lease may be cached without a holder until it is recalled.</summary>
-    public bool MayKeep { get; private set; }
+    public bool MayCache { get; private set; }
 
     /// <summary>No tenure may start after this time.</summary>
     public TimeSpan Until { get; private set; }
 
     /// <summary>Whether another tenure may follow this one.</summary>
-    public readonly bool MayGoOn(int turn, TimeSpan now) => turn < _lastTurn && now < Until;
+    public readonly bool MayReuse(int tenure, TimeSpan now) => tenure < _lastTenure && now < Until;
 
     /// <summary>Returns until when the lease may be idle; <c>now</c> if it may not. A lease that was renewed to a long
     /// TTL is not cached, because it would block other clients for that long if this process crashed.</summary>
     public readonly TimeSpan IdleUntil(TimeSpan keepIdle, TimeSpan validUntil, TimeSpan now) =>
-        MayKeep && validUntil - now <= CachedLease.Ttl ? Shorter(now + Shorter(keepIdle, _longestIdle), Until) : now;
+        MayCache && validUntil - now <= CachedLease.Ttl ? Shorter(now + Shorter(keepIdle, _longestIdle), Until) : now;
 
     /// <summary>Ends caching because another client wants the lease.</summary>
     /// <param name="waiting">The number of local waiters.</param>
-    public void Recall(int turn, int waiting, TimeSpan now)
+    public void Recall(int tenure, int waiting, TimeSpan now)
     {
-        MayKeep = false;
-        _lastTurn = Math.Min(_lastTurn, turn + Math.Min(waiting, _mostHandoffs));
+        MayCache = false;
+        _lastTenure = Math.Min(_lastTenure, tenure + Math.Min(waiting, _maxHandoffs));
         Until = Shorter(now + _handoffTime, Until);
     }
 

@@ -6,21 +6,21 @@ internal sealed partial class HeldLease
 {
     /// <summary>Whether a tenure is current, as far as the client knows. It takes no lock, so the result may be stale
     /// at once.</summary>
-    public bool IsHeldIn(int turn) => _state == State.Held && turn == _turn;
+    public bool IsHeldIn(int tenure) => _state == State.Held && tenure == _tenure;
 
     /// <summary>Pins the lease to its current holder, which is waiting for another lock: the lease then identifies that
     /// holder in deadlock queries, and is not handed off. Returns null if the tenure has ended, or if the wait is at
     /// another service, which must not learn the lease id.</summary>
-    public HeldLock? Claim(int turn, DeadlockDetector watch)
+    public HeldLock? Claim(int tenure, DeadlockDetector detector)
     {
         lock (_gate)
         {
-            if (!IsHeldIn(turn) || watch.Service != _runtime.Service)
+            if (!IsHeldIn(tenure) || detector.Service != _runtime.Service)
             {
                 return null;
             }
 
-            _claimedBy = watch;
+            _claimedBy = detector;
             return new HeldLock(Key, Id);
         }
     }
@@ -28,13 +28,13 @@ internal sealed partial class HeldLease
     /// <summary>Handles the lease's timer: starts a background renewal, or signals that the lock is lost.</summary>
     public void OnDue(TimeSpan due)
     {
-        int turn;
+        int tenure;
         bool confirms;
         bool abandoned;
         bool wasIdle;
         lock (_gate)
         {
-            if (!IsAlive || !_watch.TryReach(due))
+            if (!IsAlive || !_timer.TryReach(due))
             {
                 return;
             }
@@ -54,7 +54,7 @@ internal sealed partial class HeldLease
             var isDue = _schedule.IsAttemptDueAt(now);
             wasIdle = _state == State.Idle && (now >= _idleUntil || !_schedule.IsFreshAt(now));
             confirms = isDue && _schedule.NeedsConfirm;
-            abandoned = isDue && !confirms && _state == State.Held && _handle.IsGone();
+            abandoned = isDue && !confirms && _state == State.Held && _handle.IsCollected();
             if (abandoned)
             {
                 // The application may still hold the LostToken without the handle.
@@ -69,14 +69,14 @@ internal sealed partial class HeldLease
                 }
             }
 
-            turn = _turn;
-            WatchNext_NeedsLock();
+            tenure = _tenure;
+            ScheduleNext_NeedsLock();
         }
 
         // Outside the lock: the calls start synchronously, and must not block threads that read the handle.
         if (wasIdle)
         {
-            GiveBack();
+            ReleaseIdle();
         }
         else if (confirms)
         {
@@ -85,19 +85,19 @@ internal sealed partial class HeldLease
         }
         else if (abandoned)
         {
-            _runtime.Log.HandleAbandoned(Key, TokenOf(turn));
+            _runtime.Log.HandleAbandoned(Key, TokenOf(tenure));
             BackgroundWork.Run(
-                () => ReleaseAsync(turn, CancellationToken.None).AsTask(), _runtime.Log.BackgroundWorkFailed);
+                () => ReleaseAsync(tenure, CancellationToken.None).AsTask(), _runtime.Log.BackgroundWorkFailed);
         }
     }
 
     /// <summary>Releases a tenure whose grain activation has ended, and signals the loss to code that still uses the
     /// handle.</summary>
-    public void EndWithActivation(int turn, HolderName grain)
+    public void EndWithActivation(int tenure, HolderName grain)
     {
         lock (_gate)
         {
-            if (!IsHeldIn(turn))
+            if (!IsHeldIn(tenure))
             {
                 return;
             }
@@ -108,7 +108,7 @@ internal sealed partial class HeldLease
         }
 
         BackgroundWork.Run(
-            () => ReleaseAsync(turn, CancellationToken.None).AsTask(), _runtime.Log.BackgroundWorkFailed);
+            () => ReleaseAsync(tenure, CancellationToken.None).AsTask(), _runtime.Log.BackgroundWorkFailed);
         _runtime.Log.ReleasedWithActivation(Key, grain.Value);
     }
 
@@ -124,7 +124,7 @@ internal sealed partial class HeldLease
             }
 
             _schedule.MarkSent(Now());
-            WatchNext_NeedsLock();
+            ScheduleNext_NeedsLock();
             return true;
         }
     }
@@ -163,17 +163,17 @@ internal sealed partial class HeldLease
                     return;
                 default:
                     _schedule.MarkFailed(now);
-                    TellFailure_NeedsLock(reply, now);
+                    LogFailure_NeedsLock(reply, now);
                     break;
             }
 
-            WatchNext_NeedsLock();
+            ScheduleNext_NeedsLock();
         }
     }
 
     /// <summary>Logs only the first failure until a renewal succeeds, because retries become more and more
     /// frequent.</summary>
-    private void TellFailure_NeedsLock(in RenewReply reply, TimeSpan now)
+    private void LogFailure_NeedsLock(in RenewReply reply, TimeSpan now)
     {
         if (!_renewalFailed)
         {
@@ -183,10 +183,10 @@ internal sealed partial class HeldLease
         }
     }
 
-    private void WatchNext_NeedsLock()
+    private void ScheduleNext_NeedsLock()
     {
         var due = _schedule.NextDue;
-        _watch.MoveTo(_state == State.Idle && _idleUntil < due ? _idleUntil : due, this, _runtime.Watch);
+        _timer.MoveTo(_state == State.Idle && _idleUntil < due ? _idleUntil : due, this, _runtime.Timer);
     }
 
     /// <summary>Ends the last tenure.</summary>
@@ -202,8 +202,8 @@ internal sealed partial class HeldLease
 
         _state = State.Released;
         _handle.Clear();
-        _watch.Stop(this, _runtime.Watch);
-        ForgetKept();
+        _timer.Stop(this, _runtime.Timer);
+        RemoveFromCache();
         return !wasLost || _reason is EndReason.Expired or EndReason.Lost or EndReason.None;
     }
 
@@ -218,7 +218,7 @@ internal sealed partial class HeldLease
         var announced = isHeld ? MinHoldRelease.AnnounceAsync(_runtime, _grant, _hold) : Task.CompletedTask;
         await extended.ConfigureAwait(false);
         BackgroundWork.Watch(
-            BackgroundWork.Detach(() => MinHoldRelease.SendAsync(_runtime, _grant, _hold, _keepUntil)),
+            BackgroundWork.Detach(() => MinHoldRelease.SendAsync(_runtime, _grant, _hold, _minHoldUntil)),
             _runtime.Log.BackgroundWorkFailed);
         await announced.ConfigureAwait(false);
         return isHeld;
@@ -236,7 +236,7 @@ internal sealed partial class HeldLease
     {
         _state = State.Lost;
         _reason = reason;
-        ForgetKept();
+        RemoveFromCache();
         _schedule.MarkLost(now);
 
         // Signal the holder first, because a logger or a listener may throw.
@@ -245,8 +245,8 @@ internal sealed partial class HeldLease
         // The next local waiter sends its own request to the service.
         var queue = _queue;
         _queue = null;
-        queue?.PassOn();
-        _runtime.Log.LockLost(Key, TokenOf(_turn), reason);
+        queue?.ActivateNext();
+        _runtime.Log.LockLost(Key, TokenOf(_tenure), reason);
         ClientInstruments.OnHeld(Mode, reason, now - _since);
     }
 

@@ -4,9 +4,9 @@ namespace LockActors.Client;
 internal sealed partial class HeldLease
 {
     public async ValueTask<bool> TryUpgradeAsync(
-        int turn, TimeSpan? wait, AmbientLocks flow, CancellationToken cancellationToken)
+        int tenure, TimeSpan? wait, AmbientLocks flow, CancellationToken cancellationToken)
     {
-        ThrowIfOver(turn);
+        ThrowIfOver(tenure);
         if (Mode != LockMode.Upgradeable)
         {
             throw new InvalidOperationException(
@@ -32,13 +32,13 @@ internal sealed partial class HeldLease
                 case LockOutcome.Unavailable:
                     throw new LockUnavailableException(Key, reply.Cause?.TrimEnd('.'));
                 case LockOutcome.Rejected when isSure || reply.Violation!.Field != "raises":
-                    ThrowIfOver(turn);
+                    ThrowIfOver(tenure);
                     throw new LockRejectedException(Key, reply.Violation!);
                 case LockOutcome.Rejected:
                 case LockOutcome.Ended when until > Now():
                     // Either the lease has ended, or a new service instance does not know it yet. A renewal shows
                     // which.
-                    await RenewAsync(turn, cancellationToken).ConfigureAwait(false);
+                    await RenewAsync(tenure, cancellationToken).ConfigureAwait(false);
                     isSure = true;
                     break;
                 case LockOutcome.TimedOut when how.EndsWithATry && until > TimeSpan.Zero:
@@ -46,7 +46,7 @@ internal sealed partial class HeldLease
                     isSure = false;
                     break;
                 default:
-                    ThrowIfOver(turn);
+                    ThrowIfOver(tenure);
                     return false;
             }
         }
@@ -79,7 +79,7 @@ internal sealed partial class HeldLease
             _token = grant.Token;
             _options = _options with { Mode = LockMode.Exclusive };
             _schedule.MarkRenewed(new RenewReply(RenewOutcome.Renewed, grant.ValidFor, grant.CountedFrom), Now());
-            WatchNext_NeedsLock();
+            ScheduleNext_NeedsLock();
             return _state == State.Held;
         }
     }

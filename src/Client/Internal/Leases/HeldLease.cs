@@ -17,23 +17,23 @@ internal sealed partial class HeldLease : IDeadlineOwner
     private readonly RequestId? _hold;
     private readonly RenewalSchedule _schedule;
     // The end of MinHold. An earlier release is deferred until then.
-    private readonly TimeSpan _keepUntil;
+    private readonly TimeSpan _minHoldUntil;
     private readonly TimeSpan _ttl;
 
     private FencingToken _token;
 
     // Null once no further tenure can follow.
     private LocalQueue? _queue;
-    private LeaseReusePolicy _stay;
+    private LeaseReusePolicy _reuse;
 
     // The state of the current tenure, or of the next one while the lease is idle.
-    private int _turn;
+    private int _tenure;
     private AcquireOptions _options;
     private TimeSpan _since;
     private LostSignal _lost;
     private WeakHandleReference _handle;
 
-    private LeaseTimer _watch;
+    private LeaseTimer _timer;
     private ReleaseInFlight _release;
     private DeadlockDetector? _claimedBy;
     private bool _renewalFailed;
@@ -50,13 +50,13 @@ internal sealed partial class HeldLease : IDeadlineOwner
         _options = options;
         _schedule = new RenewalSchedule(grant, options);
         _since = Now();
-        _keepUntil = _since.After(options.MinHold);
+        _minHoldUntil = _since.After(options.MinHold);
         _ttl = options.MinHold > options.Ttl || (queue is not null && options.KeepIdle > TimeSpan.Zero)
             ? options.Ttl
             : grant.Ttl;
-        _watch = LeaseTimer.None;
+        _timer = LeaseTimer.None;
         _queue = queue;
-        _stay = queue is null ? default : new LeaseReusePolicy(runtime, grant, options, _since);
+        _reuse = queue is null ? default : new LeaseReusePolicy(runtime, grant, options, _since);
     }
 
     private enum State
@@ -81,9 +81,9 @@ internal sealed partial class HeldLease : IDeadlineOwner
             // A cacheable lease has a short TTL. It is extended to the full TTL only for a long-running holder.
             var now = Now();
             var isBrief = _state == State.Idle || now - _since < (now - _schedule.CountedFrom) / 2;
-            var ttl = _stay.MayKeep && isBrief ? _grant.Ttl : _ttl;
-            var kept = _keepUntil - now;
-            return kept > ttl ? kept : ttl;
+            var ttl = _reuse.MayCache && isBrief ? _grant.Ttl : _ttl;
+            var minHoldLeft = _minHoldUntil - now;
+            return minHoldLeft > ttl ? minHoldLeft : ttl;
         }
     }
 
@@ -91,23 +91,23 @@ internal sealed partial class HeldLease : IDeadlineOwner
 
     public DateTimeOffset WallClock => _runtime.Time.GetUtcNow();
 
-    public FencingToken TokenOf(int turn) => new(_token.Value + turn);
+    public FencingToken TokenOf(int tenure) => new(_token.Value + tenure);
 
-    public TimeSpan ValidFor(int turn)
+    public TimeSpan ValidFor(int tenure)
     {
         lock (_gate)
         {
             var left = _schedule.ValidUntil - Now();
-            return IsHeldIn(turn) && left > TimeSpan.Zero ? left : TimeSpan.Zero;
+            return IsHeldIn(tenure) && left > TimeSpan.Zero ? left : TimeSpan.Zero;
         }
     }
 
-    public CancellationToken LostToken(int turn)
+    public CancellationToken LostToken(int tenure)
     {
         lock (_gate)
         {
             LoseIfOver_NeedsLock(Now());
-            if (turn != _turn)
+            if (tenure != _tenure)
             {
                 return new CancellationToken(canceled: true);
             }
@@ -119,11 +119,11 @@ internal sealed partial class HeldLease : IDeadlineOwner
         }
     }
 
-    public EndReason LostReason(int turn)
+    public EndReason LostReason(int tenure)
     {
         lock (_gate)
         {
-            return turn == _turn ? _reason : EndReason.None;
+            return tenure == _tenure ? _reason : EndReason.None;
         }
     }
 
@@ -133,27 +133,27 @@ internal sealed partial class HeldLease : IDeadlineOwner
         ILockHandle handle;
         lock (_gate)
         {
-            WatchNext_NeedsLock();
+            ScheduleNext_NeedsLock();
             handle = NewHandle_NeedsLock();
         }
 
-        if (_stay.MayKeep)
+        if (_reuse.MayCache)
         {
             _queue?.Hold(this);
-            _runtime.Keeper.Add(this);
+            _runtime.Cache.Add(this);
         }
 
         return handle;
     }
 
     /// <summary>Renews the lease now, at the holder's request.</summary>
-    public async ValueTask RenewAsync(int turn, CancellationToken cancellationToken)
+    public async ValueTask RenewAsync(int tenure, CancellationToken cancellationToken)
     {
-        ThrowIfOver(turn);
+        ThrowIfOver(tenure);
         var reply = await LeaseRenewer.RenewAsync(_runtime, this, cancellationToken).ConfigureAwait(false);
         ClientInstruments.OnRenewal(reply.Outcome);
         Apply(reply);
-        ThrowIfOver(turn);
+        ThrowIfOver(tenure);
         if (reply.Outcome == RenewOutcome.Rejected)
         {
             throw new LockRejectedException(Key, reply.Violation!);
@@ -172,21 +172,21 @@ internal sealed partial class HeldLease : IDeadlineOwner
     /// lease.</param>
     /// <returns>Whether the lock was still held.</returns>
     public ValueTask<bool> ReleaseAsync(
-        int turn, CancellationToken cancellationToken, bool unused = false, bool verifies = false)
+        int tenure, CancellationToken cancellationToken, bool unused = false, bool verifies = false)
     {
         TimeSpan now;
         LocalQueue? queue;
         bool needsAnswer;
         lock (_gate)
         {
-            if (turn != _turn || _state is State.Released or State.Idle)
+            if (tenure != _tenure || _state is State.Released or State.Idle)
             {
-                return turn == _turn ? _release.JoinAsync(cancellationToken) : new(false);
+                return tenure == _tenure ? _release.JoinAsync(cancellationToken) : new(false);
             }
 
             now = Now();
             LoseIfOver_NeedsLock(now);
-            if (_state == State.Held && TryStay_NeedsLock(now))
+            if (_state == State.Held && TryReuse_NeedsLock(now))
             {
                 return new(true);
             }
@@ -205,7 +205,7 @@ internal sealed partial class HeldLease : IDeadlineOwner
         }
 
         ValueTask<bool> release;
-        if (now < _keepUntil && !unused)
+        if (now < _minHoldUntil && !unused)
         {
             release = ReleaseLateAsync(needsAnswer);
         }
@@ -220,7 +220,7 @@ internal sealed partial class HeldLease : IDeadlineOwner
 
         // Only after the release is sent, so that the next local waiter finds the lock free or queues behind the other
         // waiters.
-        queue?.PassOn();
+        queue?.ActivateNext();
         if (!needsAnswer)
         {
             BackgroundWork.Watch(release.AsTask(), _runtime.Log.BackgroundWorkFailed);
@@ -233,9 +233,9 @@ internal sealed partial class HeldLease : IDeadlineOwner
 
     /// <summary>Ends a tenure, and waits for at most <see cref="LockClientOptions.CleanupTimeout"/> until the lock is
     /// free.</summary>
-    public ValueTask DisposeAsync(int turn, bool unused = false)
+    public ValueTask DisposeAsync(int tenure, bool unused = false)
     {
-        var release = ReleaseAsync(turn, CancellationToken.None, unused);
+        var release = ReleaseAsync(tenure, CancellationToken.None, unused);
         return release.IsCompletedSuccessfully ? default : WaitAsync(release);
 
         // Not pooled, because callers may block on the result.
@@ -268,14 +268,14 @@ internal sealed partial class HeldLease : IDeadlineOwner
         }
     }
 
-    private void ThrowIfOver(int turn)
+    private void ThrowIfOver(int tenure)
     {
         lock (_gate)
         {
             LoseIfOver_NeedsLock(Now());
-            if (!IsHeldIn(turn))
+            if (!IsHeldIn(tenure))
             {
-                var wasLost = turn == _turn && _state == State.Lost;
+                var wasLost = tenure == _tenure && _state == State.Lost;
                 throw new LockLostException(Key, wasLost ? _reason : EndReason.Released);
             }
         }
@@ -285,5 +285,5 @@ internal sealed partial class HeldLease : IDeadlineOwner
 
     private bool CancelsWhenLost => _options.LossPolicy == LossPolicy.Cancel;
 
-    private LockHandle NewHandle_NeedsLock() => _handle.Set(new LockHandle(this, _turn));
+    private LockHandle NewHandle_NeedsLock() => _handle.Set(new LockHandle(this, _tenure));
 }

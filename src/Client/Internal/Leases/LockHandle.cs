@@ -5,46 +5,46 @@ namespace LockActors.Client;
 /// <summary>The handle for one holder's tenure on a lease. After the tenure ends, the handle can no longer affect the
 /// lease.</summary>
 [JsonConverter(typeof(HandleJsonGuard))]
-internal sealed class LockHandle(HeldLease lease, int turn) : ILockHandle
+internal sealed class LockHandle(HeldLease lease, int tenure) : ILockHandle
 {
     /// <summary>The lease, which later tenures may share.</summary>
     public HeldLease Lease => lease;
 
-    public int Turn => turn;
+    public int Tenure => tenure;
 
     public LockKey Key => lease.Key;
 
     public LockMode Mode => lease.Mode;
 
-    public FencingToken Token => lease.TokenOf(turn);
+    public FencingToken Token => lease.TokenOf(tenure);
 
     public bool IsHeld => ValidFor > TimeSpan.Zero;
 
-    public TimeSpan ValidFor => lease.ValidFor(turn);
+    public TimeSpan ValidFor => lease.ValidFor(tenure);
 
     public DateTimeOffset ValidUntil => lease.WallClock + ValidFor;
 
-    public CancellationToken LostToken => lease.LostToken(turn);
+    public CancellationToken LostToken => lease.LostToken(tenure);
 
-    public EndReason LostReason => lease.LostReason(turn);
+    public EndReason LostReason => lease.LostReason(tenure);
 
     public ValueTask<bool> TryUpgradeAsync(TimeSpan? wait = null, CancellationToken cancellationToken = default) =>
-        lease.TryUpgradeAsync(turn, wait, AmbientLocks.Of(this), cancellationToken);
+        lease.TryUpgradeAsync(tenure, wait, AmbientLocks.Of(this), cancellationToken);
 
     public ValueTask RenewAsync(CancellationToken cancellationToken = default) =>
-        lease.RenewAsync(turn, cancellationToken);
+        lease.RenewAsync(tenure, cancellationToken);
 
     public ValueTask<bool> ReleaseAsync(CancellationToken cancellationToken = default) =>
-        lease.ReleaseAsync(turn, cancellationToken, verifies: true);
+        lease.ReleaseAsync(tenure, cancellationToken, verifies: true);
 
     /// <summary>Releases a lock under which no work was done, ignoring <see cref="AcquireOptions.MinHold"/>.</summary>
     public static ValueTask GiveBackAsync(ILockHandle handle) =>
         handle is LockHandle own ? own.GiveBackAsync() : handle.DisposeAsync();
 
-    public ValueTask DisposeAsync() => lease.DisposeAsync(turn);
+    public ValueTask DisposeAsync() => lease.DisposeAsync(tenure);
 
     /// <summary>Releases a lock under which no work was done, and returns whether it was still held.</summary>
-    public ValueTask<bool> ReleaseUnusedAsync() => lease.ReleaseAsync(turn, CancellationToken.None, unused: true);
+    public ValueTask<bool> ReleaseUnusedAsync() => lease.ReleaseAsync(tenure, CancellationToken.None, unused: true);
 
-    private ValueTask GiveBackAsync() => lease.DisposeAsync(turn, unused: true);
+    private ValueTask GiveBackAsync() => lease.DisposeAsync(tenure, unused: true);
 }

@@ -33,10 +33,10 @@ internal struct WeakHandleReference
 
     /// <summary>Whether the handle was garbage collected. It is checked before each renewal, but never true for the
     /// first one: short work may still be running under a handle that its code no longer references.</summary>
-    public bool IsGone()
+    public bool IsCollected()
     {
-        var isGone = _wasRenewed && !_handle!.TryGetTarget(out _);
+        var isCollected = _wasRenewed && !_handle!.TryGetTarget(out _);
         _wasRenewed = true;
-        return isGone;
+        return isCollected;
     }
 }

@@ -70,7 +70,7 @@ internal sealed class RenewalSchedule
     public void MarkSent(TimeSpan now) => NextAttempt = RetryAt(now);
 
     /// <summary>Starts a new holder's tenure, with that holder's MaxHold.</summary>
-    public void BeginTurn(AcquireOptions options, TimeSpan now)
+    public void BeginTenure(AcquireOptions options, TimeSpan now)
     {
         _renewUntil = now.After(options.MaxHoldOrMaxValue);
         if (!NeedsConfirm)

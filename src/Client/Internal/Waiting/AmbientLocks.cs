@@ -8,7 +8,7 @@ namespace LockActors.Client;
 internal sealed class AmbientLocks
 {
     /// <summary>How many earlier nodes each acquire examines to prune released locks.</summary>
-    private const int Tidied = 4;
+    private const int PruneDepth = 4;
 
     private static readonly AsyncLocal<AmbientLocks?> Newest = new();
 
@@ -19,7 +19,7 @@ internal sealed class AmbientLocks
     // Stores the lease, not the handle, so that a handle that the application leaks can be garbage collected and
     // detected.
     private HeldLease? _lease;
-    private int _turn;
+    private int _tenure;
     private volatile bool _isEnded;
 
     private AmbientLocks(AmbientLocks? before) => _before = before;
@@ -30,7 +30,7 @@ internal sealed class AmbientLocks
     /// <summary>The deadlock that aborted the acquire, if any.</summary>
     public IReadOnlyList<DeadlockLink>? Deadlock { get; set; }
 
-    private bool IsHeld => _isEnded && _lease is { } lease && lease.IsHeldIn(_turn);
+    private bool IsHeld => _isEnded && _lease is { } lease && lease.IsHeldIn(_tenure);
 
     private LockMode? Mode => _lease?.Mode ?? _options?.Mode;
 
@@ -41,7 +41,7 @@ internal sealed class AmbientLocks
     /// <param name="key">The lock key; the default value for a set of locks.</param>
     public static AmbientLocks Enter(AcquireOptions options, LockKey key = default)
     {
-        var flow = new AmbientLocks(Tidy(Newest.Value)) { _key = key, _options = options };
+        var flow = new AmbientLocks(Prune(Newest.Value)) { _key = key, _options = options };
         if (options.DetectDeadlocks)
         {
             Newest.Value = flow;
@@ -53,7 +53,7 @@ internal sealed class AmbientLocks
     /// <summary>Records that the calling method holds a lock that another method acquired for it.</summary>
     public static void Note(ILockHandle handle)
     {
-        Newest.Value = new AmbientLocks(Tidy(Newest.Value));
+        Newest.Value = new AmbientLocks(Prune(Newest.Value));
         Newest.Value.End(handle);
     }
 
@@ -71,7 +71,7 @@ internal sealed class AmbientLocks
         if (handle is LockHandle own)
         {
             _lease = own.Lease;
-            _turn = own.Turn;
+            _tenure = own.Tenure;
             _key = own.Key;
         }
 
@@ -92,12 +92,12 @@ internal sealed class AmbientLocks
 
     /// <summary>Returns the most recent locks that the flow acquired before this one and still holds. Their leases are
     /// pinned to this flow, and are no longer handed off.</summary>
-    public List<HeldLock> Claim(DeadlockDetector watch)
+    public List<HeldLock> Claim(DeadlockDetector detector)
     {
         var claimed = new List<HeldLock>();
         for (var one = _before; one is not null && claimed.Count < DeadlockQuery.MaxHeld; one = one._before)
         {
-            if (one._isEnded && one._lease?.Claim(one._turn, watch) is { } lease)
+            if (one._isEnded && one._lease?.Claim(one._tenure, detector) is { } lease)
             {
                 claimed.Add(lease);
             }
@@ -130,7 +130,7 @@ internal sealed class AmbientLocks
     /// mode.</summary>
     public bool MayDeadlock(LockKey key, AcquireOptions options)
     {
-        if (!options.DetectDeadlocks || options.WaitOrMaxValue <= DeadlockDetector.FirstLook)
+        if (!options.DetectDeadlocks || options.WaitOrMaxValue <= DeadlockDetector.FirstCheck)
         {
             return false;
         }
@@ -146,7 +146,7 @@ internal sealed class AmbientLocks
 
     /// <summary>Unlinks released locks, so that a loop does not build a chain of every lock that it ever
     /// held.</summary>
-    private static AmbientLocks? Tidy(AmbientLocks? first)
+    private static AmbientLocks? Prune(AmbientLocks? first)
     {
         while (first is { IsOver: true })
         {
@@ -154,7 +154,7 @@ internal sealed class AmbientLocks
         }
 
         var one = first;
-        var left = Tidied;
+        var left = PruneDepth;
         while (one?._before is { } before && left-- > 0)
         {
             if (before.IsOver)

@@ -5,7 +5,7 @@ namespace LockActors.Client;
 internal sealed class DeadlockDetector : IDisposable
 {
     /// <summary>The delay before the first query. Most waits end sooner, and so cost nothing.</summary>
-    public static readonly TimeSpan FirstLook = TimeSpan.FromMilliseconds(250);
+    public static readonly TimeSpan FirstCheck = TimeSpan.FromMilliseconds(250);
 
     // The newest request finds a deadlock with its first queries. Later queries cover lost replies, migrated grains and
     // clock skew.
@@ -65,8 +65,8 @@ internal sealed class DeadlockDetector : IDisposable
             return await asked.ConfigureAwait(false);
         }
 
-        using var watch = new DeadlockDetector(runtime, key, request.Id, flow, either);
-        BackgroundWork.Run(() => watch.RunAsync(patience), runtime.Log.BackgroundWorkFailed);
+        using var detector = new DeadlockDetector(runtime, key, request.Id, flow, either);
+        BackgroundWork.Run(() => detector.RunAsync(patience), runtime.Log.BackgroundWorkFailed);
         try
         {
             return await asked.ConfigureAwait(false);
@@ -95,14 +95,14 @@ internal sealed class DeadlockDetector : IDisposable
     {
         var token = _over.Token;
         var asked = _runtime.Time.GetUtcNow();
-        var pause = FirstLook;
+        var pause = FirstCheck;
 
         // A request may be in several cycles, and each query finds only one.
         var firstSeen = new Dictionary<string, TimeSpan>(StringComparer.Ordinal);
         while (await WaitAsync(pause, token).ConfigureAwait(false))
         {
             pause = PauseAfter(_runtime.Time.Monotonic() - _begun);
-            var cycle = await LookAsync(asked, pause, token).ConfigureAwait(false);
+            var cycle = await QueryAsync(asked, pause, token).ConfigureAwait(false);
             if (cycle.Count == 0)
             {
                 firstSeen.Clear();
@@ -148,7 +148,7 @@ internal sealed class DeadlockDetector : IDisposable
         return !token.IsCancellationRequested;
     }
 
-    private async ValueTask<IReadOnlyList<DeadlockLink>> LookAsync(
+    private async ValueTask<IReadOnlyList<DeadlockLink>> QueryAsync(
         DateTimeOffset asked, TimeSpan pause, CancellationToken token)
     {
         var held = _flow.Claim(this);

@@ -19,14 +19,14 @@ internal sealed class LocalQueues
         {
             ObjectDisposedException.ThrowIf(_isClosed, typeof(LockClient));
             var lease = new QueueKey(key, options.Ttl, options.Holder);
-            if (shard.Lines.TryGetValue(lease, out var line))
+            if (shard.Queues.TryGetValue(lease, out var queue))
             {
-                return line.Enter_NeedsLock(options);
+                return queue.Enter_NeedsLock(options);
             }
 
-            line = new LocalQueue(shard, lease);
-            shard.Lines[lease] = line;
-            return new LocalQueueEntry(line);
+            queue = new LocalQueue(shard, lease);
+            shard.Queues[lease] = queue;
+            return new LocalQueueEntry(queue);
         }
     }
 
@@ -38,9 +38,9 @@ internal sealed class LocalQueues
         {
             lock (shard.Gate)
             {
-                foreach (var line in shard.Lines.Values)
+                foreach (var queue in shard.Queues.Values)
                 {
-                    line.SendAway_NeedsLock();
+                    queue.AbortAll_NeedsLock();
                 }
             }
         }
@@ -54,7 +54,7 @@ internal sealed class LocalQueues
     {
         public Lock Gate { get; } = new();
 
-        public Dictionary<QueueKey, LocalQueue> Lines { get; } = [];
+        public Dictionary<QueueKey, LocalQueue> Queues { get; } = [];
     }
 }
 
@@ -118,13 +118,13 @@ internal sealed class LocalQueue(LocalQueues.Shard shard, LocalQueues.QueueKey l
 
     /// <summary>Dequeues the first waiter for a hand-off. Without waiters, the active caller stays active or the lease
     /// becomes idle.</summary>
-    /// <param name="mayStay">Whether the lease may be cached without a holder.</param>
-    public LocalWaiter? TakeNext(bool mayStay)
+    /// <param name="mayReuse">Whether the lease may be cached without a holder.</param>
+    public LocalWaiter? TakeNext(bool mayReuse)
     {
         lock (shard.Gate)
         {
             var next = Take_NeedsLock();
-            _isIdle = next is null && mayStay;
+            _isIdle = next is null && mayReuse;
             return next;
         }
     }
@@ -144,7 +144,7 @@ internal sealed class LocalQueue(LocalQueues.Shard shard, LocalQueues.QueueKey l
 
     /// <summary>Ends the active caller's role: the first waiter becomes active and asks the service, or the queue is
     /// removed.</summary>
-    public void PassOn()
+    public void ActivateNext()
     {
         LocalWaiter? next;
         lock (shard.Gate)
@@ -157,7 +157,7 @@ internal sealed class LocalQueue(LocalQueues.Shard shard, LocalQueues.QueueKey l
             }
         }
 
-        next?.LetAsk();
+        next?.Activate();
     }
 
     /// <summary>Removes a waiter. Returns false if it has already been dequeued.</summary>
@@ -176,15 +176,15 @@ internal sealed class LocalQueue(LocalQueues.Shard shard, LocalQueues.QueueKey l
     }
 
     /// <summary>Fails all waiters. The active caller is not affected.</summary>
-    public void SendAway_NeedsLock()
+    public void AbortAll_NeedsLock()
     {
         while (Take_NeedsLock() is { } waiter)
         {
-            waiter.SendAway();
+            waiter.Abort();
         }
     }
 
-    private void End_NeedsLock() => Invariant.Require(shard.Lines.Remove(lease));
+    private void End_NeedsLock() => Invariant.Require(shard.Queues.Remove(lease));
 
     private LocalWaiter? Take_NeedsLock()
     {

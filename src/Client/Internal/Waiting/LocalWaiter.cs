@@ -4,7 +4,8 @@ namespace LockActors.Client;
 /// key.</summary>
 internal sealed class LocalWaiter
 {
-    private readonly TaskCompletionSource<ILockHandle?> _turn = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<ILockHandle?> _result =
+        new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public LocalWaiter(AcquireOptions options)
     {
@@ -19,11 +20,11 @@ internal sealed class LocalWaiter
 
     /// <summary>Completes with a handle on a hand-off, or with null when this waiter must ask the service
     /// itself.</summary>
-    public Task<ILockHandle?> Task => _turn.Task;
+    public Task<ILockHandle?> Task => _result.Task;
 
-    public void Grant(ILockHandle handle) => _turn.SetResult(handle);
+    public void Grant(ILockHandle handle) => _result.SetResult(handle);
 
-    public void SendAway() => _turn.SetException(new ObjectDisposedException(nameof(LockClient)));
+    public void Abort() => _result.SetException(new ObjectDisposedException(nameof(LockClient)));
 
-    public void LetAsk() => _turn.SetResult(null);
+    public void Activate() => _result.SetResult(null);
 }
