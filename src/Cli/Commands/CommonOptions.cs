@@ -154,10 +154,7 @@ internal sealed class CommonOptions
         };
 
     public static Option<TimeSpan> Ttl() => Duration(
-        "--ttl",
-        "The lease's TTL: how long the lock outlives a crashed holder",
-        LockRequest.DefaultTtl,
-        LongestOfAServer);
+        "--ttl", "How long the lock outlives a crashed holder", LockRequest.DefaultTtl, LongestOfAServer);
 
     public static Option<TimeSpan> Wait() => Duration(
         "--wait",

@@ -129,7 +129,7 @@ public sealed class LockedJobTests : JobTestBase
         await using var late = await StartAsync(service);
         await using var asked = await StartAsync(service, options: new() { MinHold = TimeSpan.FromMinutes(2) });
 
-        Assert.Contains("MinHold is longer", (await asked.HealthAsync()).Description, StringComparison.Ordinal);
+        Assert.Contains("MinHold exceeds", (await asked.HealthAsync()).Description, StringComparison.Ordinal);
         Assert.Equal("missed", await asked.OutcomeAtAsync(Night));
         Assert.Equal("succeeded", await usual.OutcomeAtAsync(Night));
         Clock.Advance(61);

@@ -62,7 +62,8 @@ public sealed class LoginProblemTests
         using var browser = new Browser(first.Address);
         using var login = await browser.LogInAsync(_keys.Reader);
 
-        Assert.Contains("You are logged in. If you are asked", await AskedAgainAsync(first), StringComparison.Ordinal);
+        Assert.Contains(
+            "You are logged in. If you are still asked", await AskedAgainAsync(first), StringComparison.Ordinal);
         Assert.Contains("another server handled it", await AskedAgainAsync(second), StringComparison.Ordinal);
 
         async Task<string> AskedAgainAsync(RunningServer server)
