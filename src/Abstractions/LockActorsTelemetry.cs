@@ -1,6 +1,6 @@
 namespace LockActors;
 
-/// <summary>The names of the meter and activity source of LockActors. docs/OPERATIONS.md lists the instruments and
+/// <summary>The names of the meter and activity source of LockActors. docs/TELEMETRY.md lists the instruments and
 /// spans.</summary>
 public static class LockActorsTelemetry
 {

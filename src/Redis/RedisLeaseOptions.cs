@@ -47,7 +47,7 @@ public sealed record RedisLeaseOptions
 
     /// <summary>Whether the fencing counter of a lock that is used once expires a minute after its lease, to save
     /// memory. A high-water mark for each hash slot keeps tokens increasing instead. Enable it only if no release up to
-    /// 0.3 (c5a0f79) uses this Redis, because those ignore the marks. Default: false.</summary>
+    /// 0.3 uses this Redis, because those ignore the marks. Default: false.</summary>
     public bool ShortFences { get; set; }
 
     /// <summary>How long the removal of a released lease is deferred, so that the next acquire replaces it in one round

@@ -3,7 +3,7 @@ using LockActors.TestKit;
 
 namespace LockActors.Redis.Tests;
 
-/// <summary>A master that restarted empty may have forgotten leases. How long it runs it counts in whole seconds, on a
+/// <summary>A master that restarted empty may have lost leases. How long it runs it counts in whole seconds, on a
 /// clock that may step.</summary>
 public sealed class MasterAgeTests
 {

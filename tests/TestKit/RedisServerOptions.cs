@@ -9,7 +9,7 @@ public sealed record RedisServerOptions
     /// <summary>Writes every change to disk before it answers, so that a kill loses nothing. Default: false.</summary>
     public bool Durable { get; init; }
 
-    /// <summary>Whether services take the server for one that may have forgotten leases, as they do with each that has
+    /// <summary>Whether services take the server for one that may have lost leases, as they do with each that has
     /// just started. Default: false; after a restart they always do.</summary>
     public bool MayHaveForgotten { get; init; }
 

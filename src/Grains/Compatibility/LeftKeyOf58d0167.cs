@@ -5,7 +5,7 @@ using LockActors.Engine;
 
 namespace LockActors.Grains;
 
-/// <summary>Reads the migration state that a silo of release 58d0167 sends during a rolling upgrade.</summary>
+/// <summary>Reads the migration state that a silo of release 0.2 sends during a rolling upgrade.</summary>
 internal static class LeftKeyOf58d0167
 {
     public static LeftKey? Read(IRehydrationContext context)

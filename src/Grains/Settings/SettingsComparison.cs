@@ -16,7 +16,7 @@ internal sealed class SettingsComparison(
     [FromKeyedServices(TimeProviderNames.Grains)] TimeProvider time) : ILifecycleParticipant<ISiloLifecycle>
 {
     /// <summary>A silo that has just started may not know yet which grains another one hosts. Silos of releases up to
-    /// 3357a895 never answer.</summary>
+    /// 0.4 never answer.</summary>
     private const int Attempts = 3;
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);

@@ -10,7 +10,7 @@ internal static partial class RedisLog
         this ILogger log, string master, string script, LoggedName key, string cause);
 
     [LoggerMessage(2002, LogLevel.Warning,
-        "Redis {Master} started {Age} ago and may have forgotten leases. It has no vote for another {Left}.",
+        "Redis {Master} started {Age} ago and may have lost leases. It has no vote for another {Left}.",
         EventName = nameof(MasterIsYoung))]
     public static partial void MasterIsYoung(this ILogger log, string master, TimeSpan age, TimeSpan left);
 
@@ -64,13 +64,13 @@ internal static partial class RedisLog
     public static partial void AnswersAgain(this ILogger log, string master);
 
     [LoggerMessage(2014, LogLevel.Warning,
-        "Redis {Master} started {Age} ago and may have forgotten leases. Holders restore them. A holder that cannot "
+        "Redis {Master} started {Age} ago and may have lost leases. Holders restore them. A holder that cannot "
         + "be reached within the grace period may lose its lock in the next {Left}.",
         EventName = nameof(RedisIsYoung))]
     public static partial void RedisIsYoung(this ILogger log, string master, TimeSpan age, TimeSpan left);
 
     [LoggerMessage(2015, LogLevel.Warning,
-        "Redis {Master} restarted, or a replica took over. Holders restore the leases that it forgot. No lock is "
+        "Redis {Master} restarted, or a replica took over. Holders restore the leases that it lost. No lock is "
         + "granted for {Left}.", EventName = nameof(ServerChanged))]
     public static partial void ServerChanged(this ILogger log, string master, TimeSpan left);
 

@@ -58,7 +58,7 @@ internal static class FileFormat
         database.Scalar("SELECT fence FROM swept");
     }
 
-    /// <summary>The boot whose clock the leases count by; empty if unknown. Release 3357a895 neither creates nor reads
+    /// <summary>The boot whose clock the leases count by; empty if unknown. Release 0.4 neither creates nor reads
     /// its table.</summary>
     public static string ReadBoot(Database database) =>
         database.Scalar("SELECT name FROM sqlite_master WHERE name = 'boot'") is null

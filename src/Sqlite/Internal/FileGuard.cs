@@ -154,7 +154,7 @@ internal sealed class FileGuard : IDisposable
             : null;
     }
 
-    /// <summary>Release 3357a895 and other programs publish no claims. But a connection that has the file locked in
+    /// <summary>Release 0.4 and other programs publish no claims. But a connection that has the file locked in
     /// WAL mode also has its -shm file locked, and that must be the one under this name.</summary>
     private bool SharesWithUnguardedConnections()
     {

@@ -254,7 +254,7 @@ internal sealed class LeaseFile : IDisposable
     }
 
     /// <summary>Moves the leases to this boot's clock, before this process reads any. The rows keep their meaning, so
-    /// release 3357a895 still reads them correctly.</summary>
+    /// release 0.4 still reads them correctly.</summary>
     private void AdoptLeasesOfOtherBoots()
     {
         Polling.Until(() => TryBegin(flushes: true));

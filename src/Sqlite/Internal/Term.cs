@@ -12,7 +12,7 @@ internal readonly record struct Term(TimeSpan From, TimeSpan For)
     private static readonly TimeSpan WallClockTolerance = TimeSpan.FromHours(15);
 
     /// <summary>The wall-clock time, in microseconds since 1970, by which the term has ended for any later boot. It is
-    /// 0 if unknown: release 3357a895 drops it when it writes the row.</summary>
+    /// 0 if unknown: release 0.4 drops it when it writes the row.</summary>
     public long EndsBy { get; init; }
 
     public TimeSpan Left(TimeSpan now) => (From > now ? TimeSpan.Zero : From) + For - now;

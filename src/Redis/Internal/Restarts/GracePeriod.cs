@@ -39,7 +39,7 @@ internal sealed class GracePeriod(RedisKey[] keys, TimeSpan length, TimeProvider
     /// <summary>Explains why no lock is granted, for error messages.</summary>
     public static string Describe(string master, TimeSpan left) => string.Create(
         CultureInfo.InvariantCulture,
-        $"{master} restarted or took over and may have forgotten leases, so it grants no lock for another "
+        $"{master} restarted or failed over and may have lost leases, so it grants no lock for another "
         + $"{OptionRanges.Show(TimeSpan.FromSeconds(Math.Ceiling(left.TotalSeconds)))} (GracePeriod)");
 
     /// <summary>The remaining time of the grace period, or null while the server is unknown.</summary>
