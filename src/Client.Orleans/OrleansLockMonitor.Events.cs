@@ -61,7 +61,7 @@ public sealed partial class OrleansLockMonitor
     private static LockEventBatch Merge(
         IReadOnlyList<SiloAddress> silos, SiloEvents?[] answers, LockEventPosition position, bool isNew)
     {
-        var events = new List<LockEvent>();
+        var events = new List<IReadOnlyList<LockEvent>>();
         var unreachable = new List<string>();
         long missed = 0;
         for (var i = 0; i < silos.Count; i++)
@@ -78,12 +78,10 @@ public sealed partial class OrleansLockMonitor
             position = position.With(source, answer.Last);
             if (answer.Events.Length > 0)
             {
-                events.AddRange(JsonSerializer.Deserialize(answer.Events, MonitorJson.Default.ListLockEvent)!);
+                events.Add(JsonSerializer.Deserialize(answer.Events, MonitorJson.Default.ListLockEvent)!);
             }
         }
 
-        // The sort is stable, so events with the same timestamp keep their order.
-        var merged = events.OrderBy(found => found.At).ToList();
-        return new LockEventBatch(merged, position, missed, unreachable);
+        return new LockEventBatch(EventMerger.Merge(events), position, missed, unreachable);
     }
 }
