@@ -18,6 +18,15 @@ public sealed class MutantsTests
     {
         var changes = patch.SkipWhile(static line => !line.StartsWith(Target, StringComparison.Ordinal)).ToList();
         var lines = Repository.ReadText(changes[0][Target.Length..]).Split('\n');
-        return changes.Where(static line => line.StartsWith('-')).All(line => lines.Contains(line[1..]));
+        return changes.Index().Where(static change => change.Item.StartsWith('-'))
+            .All(change => IsUnambiguous(lines, change.Item[1..], hunk: changes[change.Index - 1]));
+    }
+
+    /// <summary>git applies a patch without context to the nearest equal line. So a line that the file has several
+    /// times must be exactly where the patch says.</summary>
+    private static bool IsUnambiguous(string[] lines, string removed, string hunk)
+    {
+        var numbers = lines.Index().Where(line => line.Item == removed).Select(static line => line.Index + 1).ToList();
+        return numbers.Count == 1 || numbers.Exists(at => hunk.StartsWith($"@@ -{at} ", StringComparison.Ordinal));
     }
 }
