@@ -89,19 +89,19 @@ internal sealed class ActorTable : IDisposable
     public int DeadlineCount => _deadlines.Count;
 
     /// <summary>Gets or creates the actor of a key.</summary>
-    /// <param name="address">The grain activation that serves the key from now on, or null to keep the current
+    /// <param name="activation">The grain activation that serves the key from now on, or null to keep the current
     /// one.</param>
-    public LockActor Get(LockKey key, IActorActivation? address = null)
+    public LockActor Get(LockKey key, IActorActivation? activation = null)
     {
         while (true)
         {
             if (_actors.TryGetValue(key, out var there))
             {
-                there.Address = address ?? there.Address;
+                there.Activation = activation ?? there.Activation;
                 return there;
             }
 
-            var fresh = new LockActor(key, this) { Address = address };
+            var fresh = new LockActor(key, this) { Activation = activation };
             if (_actors.TryAdd(key, fresh))
             {
                 Enter(fresh);
@@ -165,7 +165,7 @@ internal sealed class ActorTable : IDisposable
     public void Replace(LockActor broken)
     {
         _fence.Raise(broken.Floor);
-        var fresh = new LockActor(broken.Key, this) { Address = broken.Address };
+        var fresh = new LockActor(broken.Key, this) { Activation = broken.Activation };
 
         // Without a durable store, the new actor cannot know whether a lease is still valid, so it waits.
         fresh.TakeOver(new LeftKey
@@ -195,7 +195,7 @@ internal sealed class ActorTable : IDisposable
     {
         if (actor.TryRetire(due, _remove))
         {
-            actor.Address?.OnRetired();
+            actor.Activation?.OnRetired();
         }
     }
 

@@ -7,7 +7,7 @@ internal static class LeaseStoreDispatcher
 {
     /// <summary>Starts a change, and measures it if a listener records metrics or traces.</summary>
     public static ValueTask<StoreReply> ChangeAsync(
-        this ILeaseStore store, LockKey key, in StoreEffect effect, TimeProvider time) =>
+        ILeaseStore store, LockKey key, in StoreEffect effect, TimeProvider time) =>
         ActorInstruments.IsMeasured ? MeasureAsync(store, key, effect, time) : CallAsync(store, key, effect);
 
     /// <summary>A separate method, so that only measured calls allocate the closure.</summary>

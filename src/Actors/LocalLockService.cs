@@ -9,7 +9,7 @@ namespace LockActors.Actors;
 /// <summary>A lock service that runs its lock actors in the calling process, without Orleans. It applies the same rules
 /// as a cluster.</summary>
 public sealed class LocalLockService
-    : ILockService, ILockMonitor, IRequestOwner, ISharesLeaseStore, IDurabilityInfo, IHasStoreReader, IDisposable,
+    : ILockService, ILockMonitor, IAcquireRetrier, ISharesLeaseStore, IDurabilityInfo, IHasStoreReader, IDisposable,
         IAsyncDisposable
 {
     private static readonly TimeSpan EventTick = TimeSpan.FromMilliseconds(50);
@@ -230,7 +230,7 @@ public sealed class LocalLockService
         _table.Dispose();
     }
 
-    ValueTask<AcquireReply> IRequestOwner.ResumeAsync(
+    ValueTask<AcquireReply> IAcquireRetrier.ResumeAsync(
         LockKey key,
         LockRequest request,
         TimeSpan start,

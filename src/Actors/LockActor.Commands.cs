@@ -18,7 +18,7 @@ public sealed partial class LockActor
     /// <param name="owner">Retries a request that has no final outcome after this attempt. If it is null, the caller
     /// retries.</param>
     internal ValueTask<AcquireReply> AcquireAsync(
-        LockRequest request, IRequestOwner? owner, CancellationToken cancellationToken)
+        LockRequest request, IAcquireRetrier? owner, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);
         return ActorInstruments.IsTraced
@@ -27,11 +27,11 @@ public sealed partial class LockActor
     }
 
     private ValueTask<AcquireReply> TraceAsync(
-        LockRequest request, IRequestOwner? owner, CancellationToken cancellationToken) =>
+        LockRequest request, IAcquireRetrier? owner, CancellationToken cancellationToken) =>
         ActorInstruments.TraceAsync(Key, request.Mode, () => AcquireCoreAsync(request, owner, cancellationToken));
 
     private ValueTask<AcquireReply> AcquireCoreAsync(
-        LockRequest request, IRequestOwner? owner, CancellationToken cancellationToken)
+        LockRequest request, IAcquireRetrier? owner, CancellationToken cancellationToken)
     {
         if (cancellationToken.IsCancellationRequested)
         {
@@ -67,7 +67,7 @@ public sealed partial class LockActor
         }
 
         var reply = Explain(Replies.ToAcquire(answer, Key));
-        return owner is not null && PendingAcquire.MayPass(request, reply)
+        return owner is not null && PendingAcquire.IsTransientRejection(request, reply)
             ? owner.ResumeAsync(Key, request, _table.Time.Monotonic(), Task.FromResult(reply), cancellationToken)
             : new(reply);
     }
@@ -77,7 +77,7 @@ public sealed partial class LockActor
         PendingCall<AcquireReply> open,
         CallId call,
         LockRequest request,
-        IRequestOwner? owner,
+        IAcquireRetrier? owner,
         CancellationToken cancellationToken)
     {
         var start = _table.Time.Monotonic();

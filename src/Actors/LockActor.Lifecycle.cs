@@ -217,31 +217,6 @@ public sealed partial class LockActor
     /// nothing, and forwards each call to its successor or answers <c>Unavailable</c>.</summary>
     public bool IsOver => Volatile.Read(ref _isOver);
 
-    /// <summary>Runs a command of the state machine within the current turn.</summary>
-    private void Run_NeedsTurn<TState>(Func<LockMachine, TState, Moment, Decision> command, TState state)
-    {
-        if (_isOver)
-        {
-            return;
-        }
-
-        try
-        {
-            if (!_hasRun)
-            {
-                // Not in the constructor: another actor of the key may have come and gone since then.
-                _hasRun = true;
-                _machine.Ended = _table.RecentOutcomes.Take(Key, _table.Time.Monotonic());
-            }
-
-            Run_NeedsTurn(command(_machine, state, Now()));
-        }
-        catch (Exception error)
-        {
-            Fault_NeedsTurn(error);
-        }
-    }
-
     /// <summary>Confines a violated invariant to this actor. Its open calls get an unknown outcome, and the next call
     /// reaches a new actor, which loads the key from the lease store.</summary>
     private void Fault_NeedsTurn(Exception error)

@@ -27,7 +27,7 @@ public sealed partial class LockActor
         {
             return effect.Verb == StoreVerb.Load
                 ? LoadFromStoreAsync()
-                : _table.Store.ChangeAsync(Key, effect, _table.Time);
+                : LeaseStoreDispatcher.ChangeAsync(_table.Store, Key, effect, _table.Time);
         }
         catch (Exception error) when (error is not InvariantViolationException)
         {

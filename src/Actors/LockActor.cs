@@ -57,7 +57,7 @@ public sealed partial class LockActor : IDeadlineOwner
     int IDeadlineOwner.DeadlinePlace { get; set; }
 
     /// <summary>The grain activation that hosts the actor, or null in a local lock service.</summary>
-    internal IActorActivation? Address { get; set; }
+    internal IActorActivation? Activation { get; set; }
 
     /// <summary>Whether the actor has been evicted. It can be read outside a turn.</summary>
     internal bool IsRetired => Volatile.Read(ref _retired);
@@ -94,7 +94,7 @@ public sealed partial class LockActor : IDeadlineOwner
     /// <summary>Gets the actor that serves the key if this one has been evicted. An evicted actor is never reused,
     /// because it does not know the tokens of the actors after it. After a migration there is no successor in this
     /// process.</summary>
-    private LockActor? Successor_NeedsTurn() => _retired && !_isStopping ? _table.Get(Key, Address) : null;
+    private LockActor? Successor_NeedsTurn() => _retired && !_isStopping ? _table.Get(Key, Activation) : null;
 
     /// <summary>Runs the command of a call within the current turn.</summary>
     /// <returns>Null if <paramref name="answer"/> is set, otherwise the pending call that will be answered
@@ -129,8 +129,33 @@ public sealed partial class LockActor : IDeadlineOwner
         return open;
     }
 
+    /// <summary>Runs a command of the state machine within the current turn.</summary>
+    private void Run_NeedsTurn<TState>(Func<LockMachine, TState, Moment, Decision> command, TState state)
+    {
+        if (_isOver)
+        {
+            return;
+        }
+
+        try
+        {
+            if (!_hasRun)
+            {
+                // Not in the constructor: another actor of the key may have come and gone since then.
+                _hasRun = true;
+                _machine.Ended = _table.RecentOutcomes.Take(Key, _table.Time.Monotonic());
+            }
+
+            CarryOut_NeedsTurn(command(_machine, state, Now()));
+        }
+        catch (Exception error)
+        {
+            Fault_NeedsTurn(error);
+        }
+    }
+
     /// <summary>Carries out the machine's decisions until it waits for the store or has nothing more to do.</summary>
-    private void Run_NeedsTurn(Decision decision)
+    private void CarryOut_NeedsTurn(Decision decision)
     {
         while (true)
         {
@@ -200,7 +225,7 @@ public sealed partial class LockActor : IDeadlineOwner
             }
             else if (answer is { Kind: AnswerKind.Granted or AnswerKind.Recalled, Caller: not null })
             {
-                Address?.Push(answer);
+                Activation?.Push(answer);
             }
         }
         else if (answer.Call == _call)

@@ -67,7 +67,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
 
     /// <summary>An attempt waits for a pushed grant until the next poll, which also serves as the request's
     /// heartbeat.</summary>
-    protected override TimeSpan LongestHold => _transport.Options.PollInterval;
+    protected override TimeSpan MaxAttemptTime => _transport.Options.PollInterval;
 
     protected override RetryBackoff Pauses => new(_transport.Options.RetryInterval, _transport.Options.RetryInterval);
 

@@ -11,7 +11,7 @@ public sealed partial class OrleansLockService
     /// retry with a random key probably uses another.</summary>
     private const int RenewalGrains = 16;
 
-    private readonly RenewalFallback _single;
+    private readonly SingleRenewalFallback _single;
 
     /// <summary>Leases with a direct renewal in flight to their lock grain.</summary>
     private readonly ConcurrentDictionary<LeaseId, bool> _unanswered = new();

@@ -29,7 +29,7 @@ public sealed partial class OrleansLockService
         options ??= new OrleansLockOptions();
         options.Validate();
         _time = time ?? TimeProvider.System;
-        _single = new RenewalFallback(this, _time);
+        _single = new SingleRenewalFallback(this, _time);
         _silos = new ClusterSilos(grains, _time);
         _transport = new OrleansTransport(grains, options, _time);
     }

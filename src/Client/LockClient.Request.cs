@@ -94,6 +94,8 @@ public sealed partial class LockClient
         NeedsConfirm = true,
         MayKeep = queue is not null && options.KeepIdle > TimeSpan.Zero,
         Keeper = queue is not null && options.KeepIdle > TimeSpan.Zero ? _runtime.Cache : null,
+
+        // Only a local lock service sees this. Transports do not send it.
         IsInProcess = true,
     };
 

@@ -62,7 +62,7 @@ internal class NamedSynchronization<THandle>(
     /// renewal and a loss signal.</summary>
     private AcquireOptions Options(TimeSpan timeout) => kind with
     {
-        Wait = WaitTime.Require(timeout),
+        Wait = WaitTimeouts.Require(timeout),
         Renewal = Renewal.Auto,
         LossPolicy = LossPolicy.Cancel,
     };

@@ -16,7 +16,7 @@ internal sealed class NamedUpgradeableHandle(ILockHandle handle)
     // Not async, so that a usage error is thrown synchronously.
     public ValueTask<bool> TryUpgradeToWriteLockAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var wait = WaitTime.Require(timeout);
+        var wait = WaitTimeouts.Require(timeout);
         var held = Handle;
         if (held.Mode != LockMode.Upgradeable)
         {

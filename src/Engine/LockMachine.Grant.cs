@@ -22,8 +22,8 @@ public sealed partial class LockMachine
         // If the store refuses a waiter, it refuses every try-acquire behind it as well.
         _refusable = new(_queue.LastNumber, granting.NoWait ? granting.Request : null);
         var token = _tokens.NextBlock(granting, At);
-        Start(
-            Purpose.Grant, granting.LeaseWrite(token, _staleLeases.First, Ended?.LastGivenUp ?? default, _limits, Now));
+        var write = granting.LeaseWrite(token, _staleLeases.First, Ended?.LastGivenUp ?? default, _limits, Now);
+        Start(StoreCallPurpose.Grant, write);
     }
 
     private Waiter TakeGranting()
@@ -82,7 +82,7 @@ public sealed partial class LockMachine
                 // The other limit may belong to a released lease. The call stays open for a second attempt.
                 _pause.InDoubtUntil = Now + _staleLeases.Linger + Backoff.First;
                 granting.HasMetOtherLimit = true;
-                granting.HoldUntil = granting.NoWait ? Never : _pause.InDoubtUntil + Backoff.Last;
+                granting.LongPollUntil = granting.NoWait ? Never : _pause.InDoubtUntil + Backoff.Last;
                 ReturnToQueue(granting);
                 break;
             case StoreRefusalKind.OtherLimit:
@@ -150,7 +150,7 @@ public sealed partial class LockMachine
         _queue.Add(granting);
         granting.LiveUntil = Earlier(granting.LiveUntil, Now + _limits.LivenessWindow);
         _queue.NoteDue(granting);
-        if (!granting.Call.IsNone && granting.HoldUntil <= Now && granting.WaitUntil > Now)
+        if (!granting.Call.IsNone && granting.LongPollUntil <= Now && granting.WaitUntil > Now)
         {
             ExpectPoll(granting);
         }

@@ -15,7 +15,8 @@ public sealed partial class LockMachine
     public bool IsChanging => _store.IsBusy;
 
     /// <summary>Whether a change is in flight, or an ended lease has yet to be removed from the store.</summary>
-    public bool OwesStore => _store.Purpose is not (Purpose.None or Purpose.Load) || _staleLeases.Count > 0;
+    public bool OwesStore => _store.Purpose is not (
+        StoreCallPurpose.None or StoreCallPurpose.Load) || _staleLeases.Count > 0;
 
     /// <summary>Whether a request waits for the lock, and a third-party client or another process held it at the last
     /// check.</summary>

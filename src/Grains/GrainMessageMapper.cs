@@ -8,7 +8,7 @@ namespace LockActors.Grains;
 internal static class GrainMessageMapper
 {
     /// <summary>The longest long poll. Grain calls time out after 30 s by default.</summary>
-    private static readonly TimeSpan LongestHold = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan MaxLongPoll = TimeSpan.FromSeconds(20);
 
     /// <summary>Converts the waiting calls of a migrated grain, each with the time that it has waited.</summary>
     public static IEnumerable<LockRequest> Read(IEnumerable<AcquireCall> calls, IEnumerable<TimeSpan> waited)
@@ -53,7 +53,7 @@ internal static class GrainMessageMapper
             Ttl = call.Ttl,
             Wait = call.Wait,
             WaitedFor = call.WaitedFor,
-            Hold = new TimeSpan(Math.Clamp(call.Hold.Ticks, 0, LongestHold.Ticks)),
+            Hold = new TimeSpan(Math.Clamp(call.Hold.Ticks, 0, MaxLongPoll.Ticks)),
             TokenBlock = call.TokenBlock,
             NeedsConfirm = true,
             Caller = call,

@@ -11,7 +11,7 @@ namespace LockActors.Grains;
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault,
     Converters = [typeof(LeaseIds), typeof(HolderNames), typeof(Scopes), typeof(Tokens)])]
 [JsonSerializable(typeof(LeftKey))]
-[JsonSerializable(typeof(LeftKeyOf58d0167.State))]
+[JsonSerializable(typeof(LegacyMigrationStateReader.State))]
 internal sealed partial class LeftKeyJson : JsonSerializerContext
 {
     public static byte[] ToBytes(LeftKey left) => JsonSerializer.SerializeToUtf8Bytes(left, Default.LeftKey);

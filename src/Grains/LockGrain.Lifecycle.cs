@@ -103,7 +103,7 @@ internal sealed partial class LockGrain : IActorActivation
     {
         if (!rehydrationContext.TryGetBytes(LeftEntry, out var bytes))
         {
-            _left = LeftKeyOf58d0167.Read(rehydrationContext);
+            _left = LegacyMigrationStateReader.Read(rehydrationContext);
             return;
         }
 
@@ -151,7 +151,7 @@ internal sealed partial class LockGrain : IActorActivation
 
     /// <summary>The actor of the key, unless there is none or it belongs to a later activation.</summary>
     private LockActor? Find() =>
-        _silo.Table.Find(_key) is { } actor && actor.Address == this ? actor : null;
+        _silo.Table.Find(_key) is { } actor && actor.Activation == this ? actor : null;
 
     private void MoveTo(SiloAddress silo) =>
         GrainContext.Migrate(new Dictionary<string, object> { [IPlacementDirector.PlacementHintKey] = silo });

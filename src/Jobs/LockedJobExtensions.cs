@@ -84,12 +84,13 @@ public static class LockedJobExtensions
 
     /// <summary>Returns the registered job names. The first call also registers the services that all jobs
     /// share.</summary>
-    private static JobNames NamesIn(IServiceCollection services)
+    private static JobNameRegistry NamesIn(IServiceCollection services)
     {
-        if (services.FirstOrDefault(static service => service.ServiceType == typeof(JobNames))?.ImplementationInstance
-            is not JobNames names)
+        if (services.FirstOrDefault(static service => service.ServiceType == typeof(JobNameRegistry))
+                ?.ImplementationInstance
+            is not JobNameRegistry names)
         {
-            services.AddSingleton(names = new JobNames());
+            services.AddSingleton(names = new JobNameRegistry());
             services.AddSingleton<JobCatalog>();
             services.TryAddSingleton<ILockedJobRunner>(CatalogOf);
             services.TryAddSingleton(TimeProvider.System);

@@ -25,7 +25,7 @@ public sealed class StoredTests
         var waiter = new RequestId(new Guid("de373d30-5f4b-4672-987b-8e60dde01d4f"));
         var cancelled = new RequestId(new Guid("77d64b0c-650d-47c3-a950-92dc8303e858"));
 
-        var left = LeftKeyOf58d0167.Read(new ReadOnlySequence<byte>(bytes), []);
+        var left = LegacyMigrationStateReader.Read(new ReadOnlySequence<byte>(bytes), []);
         Follow(_machine.TakeOver(left, Now));
         foreach (var request in left.Waiting)
         {

@@ -117,7 +117,7 @@ public sealed class PgBouncerTests(PostgresFixture fixture) : IClassFixture<Post
         return await PgBouncer.StartAsync(Postgres, "transaction", "search_path");
     }
 
-    private static Task CreateAsync(string connection) => new PostgresSchema(
+    private static Task CreateAsync(string connection) => new PostgresLeaseTables(
         new PostgresConnections(PostgresConnectionString.Read(connection, Ttl).ConnectionString))
         .CreateAsync(CancellationToken.None);
 

@@ -109,7 +109,7 @@ public sealed class PostgresTests(PostgresFixture fixture) : IClassFixture<Postg
     public async Task Schema_IsCreatedOnceByServersThatStartTogether()
     {
         var schemas = Enumerable.Range(0, 8).Select(
-            _ => new PostgresSchema(new PostgresConnections($"{Postgres.Connection};Search Path=lockactors")));
+            _ => new PostgresLeaseTables(new PostgresConnections($"{Postgres.Connection};Search Path=lockactors")));
 
         await Task.WhenAll(schemas.Select(static schema => schema.CreateAsync(CancellationToken.None)));
 
@@ -121,7 +121,7 @@ public sealed class PostgresTests(PostgresFixture fixture) : IClassFixture<Postg
     {
         await Postgres.ExecuteAsync(
             $"CREATE ROLE poor LOGIN; REVOKE CREATE ON DATABASE {Postgres.Database} FROM PUBLIC, poor");
-        var schema = new PostgresSchema(new PostgresConnections(
+        var schema = new PostgresLeaseTables(new PostgresConnections(
             $"{Postgres.Connection.Replace("Username=postgres", "Username=poor", StringComparison.Ordinal)}"
             + ";Search Path=lockactors"));
 
@@ -136,7 +136,7 @@ public sealed class PostgresTests(PostgresFixture fixture) : IClassFixture<Postg
     public async Task Retention_DeletesWhatWasNotWrittenForLong()
     {
         var connections = new PostgresConnections($"{Postgres.Connection};Search Path=lockactors");
-        await new PostgresSchema(connections).CreateAsync(CancellationToken.None);
+        await new PostgresLeaseTables(connections).CreateAsync(CancellationToken.None);
 
         // One more than it deletes at once, and one that was written 59 minutes ago.
         await Postgres.ExecuteAsync(
@@ -161,7 +161,7 @@ public sealed class PostgresTests(PostgresFixture fixture) : IClassFixture<Postg
     public async Task Retention_OfMoreLeasesThanABatch_SeesTheSameOnesAgain()
     {
         var connections = new PostgresConnections($"{Postgres.Connection};Search Path=lockactors");
-        await new PostgresSchema(connections).CreateAsync(CancellationToken.None);
+        await new PostgresLeaseTables(connections).CreateAsync(CancellationToken.None);
         await Postgres.ExecuteAsync(
             """
             INSERT INTO lockactors.lease (service, kind, lock, payload, modified)
@@ -183,7 +183,7 @@ public sealed class PostgresTests(PostgresFixture fixture) : IClassFixture<Postg
     public async Task Retention_OfALeaseThatIsWrittenDuringTheSweep_LeavesIt()
     {
         var connections = new PostgresConnections($"{Postgres.Connection};Search Path=lockactors");
-        await new PostgresSchema(connections).CreateAsync(CancellationToken.None);
+        await new PostgresLeaseTables(connections).CreateAsync(CancellationToken.None);
         await Postgres.ExecuteAsync(
             """
             INSERT INTO lockactors.lease (service, kind, lock, payload, modified)

@@ -12,5 +12,5 @@ public sealed record CancelBody
     /// <summary>Parses and validates the request id.</summary>
     /// <param name="request">The request, if the method returns null.</param>
     /// <returns>The invalid field, or null if all fields are valid.</returns>
-    public LimitViolation? Read(out RequestId request) => WireLease.Read(RequestId, out request);
+    public LimitViolation? Read(out RequestId request) => WireIdParser.Read(RequestId, out request);
 }

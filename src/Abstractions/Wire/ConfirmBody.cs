@@ -12,5 +12,5 @@ public sealed class ConfirmBody
     /// <summary>Parses and validates the lease id.</summary>
     /// <param name="lease">The lease, if the method returns null.</param>
     /// <returns>The invalid field, or null if all fields are valid.</returns>
-    public LimitViolation? Read(out LeaseId lease) => WireLease.Read(LeaseId, out lease);
+    public LimitViolation? Read(out LeaseId lease) => WireIdParser.Read(LeaseId, out lease);
 }

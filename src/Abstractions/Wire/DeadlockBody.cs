@@ -39,7 +39,7 @@ public sealed class DeadlockBody
     /// <returns>The invalid field, or null if all fields are valid.</returns>
     public LimitViolation? Read(out DeadlockQuery query)
     {
-        var violation = WireLease.Read(RequestId, out RequestId request);
+        var violation = WireIdParser.Read(RequestId, out RequestId request);
         var held = new HeldLock[Held?.Count ?? 0];
         query = new DeadlockQuery
         {

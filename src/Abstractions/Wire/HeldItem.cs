@@ -14,5 +14,5 @@ public sealed class HeldItem
 
     internal static HeldItem Of(HeldLock held) => new() { Key = held.Key.Value, LeaseId = held.Lease.Reveal() };
 
-    internal LimitViolation? Read(out HeldLock held) => WireLease.Read(Key, LeaseId, out held);
+    internal LimitViolation? Read(out HeldLock held) => WireIdParser.Read(Key, LeaseId, out held);
 }

@@ -20,7 +20,7 @@ public sealed class ReleaseBody
     public LimitViolation? Read(out LeaseId lease, out RequestId? hold)
     {
         hold = null;
-        if (WireLease.Read(LeaseId, out lease) is { } violation)
+        if (WireIdParser.Read(LeaseId, out lease) is { } violation)
         {
             return violation;
         }
@@ -30,7 +30,7 @@ public sealed class ReleaseBody
             return null;
         }
 
-        violation = WireLease.Read(RequestId, out LockActors.RequestId request);
+        violation = WireIdParser.Read(RequestId, out LockActors.RequestId request);
         hold = violation is null ? request : null;
         return violation;
     }

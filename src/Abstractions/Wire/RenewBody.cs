@@ -18,7 +18,7 @@ public sealed class RenewBody
     /// <returns>The invalid field, or null if all fields are valid.</returns>
     public LimitViolation? Read(out LeaseId lease, out TimeSpan ttl)
     {
-        var violation = WireLease.Read(LeaseId, out lease);
+        var violation = WireIdParser.Read(LeaseId, out lease);
         ttl = TtlMs is { } given ? WireTime.ReadAsked(given) : LockRequest.DefaultTtl;
         return violation;
     }

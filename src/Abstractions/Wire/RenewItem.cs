@@ -29,7 +29,7 @@ public sealed class RenewItem
     /// <returns>The invalid field, or null if all fields are valid.</returns>
     public LimitViolation? Read(out LeaseRenewal renewal)
     {
-        var violation = WireLease.Read(Key, LeaseId, out HeldLock held);
+        var violation = WireIdParser.Read(Key, LeaseId, out HeldLock held);
         var ttl = TtlMs is { } given ? WireTime.ReadAsked(given) : LockRequest.DefaultTtl;
         renewal = new LeaseRenewal(held.Key, held.Lease, ttl);
         return violation;

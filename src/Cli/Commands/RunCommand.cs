@@ -156,7 +156,7 @@ internal static class RunCommand
             return false;
         }
 
-        if (ScriptFile.ProblemOf(path) is { } problem)
+        if (ScriptShebang.ProblemOf(path) is { } problem)
         {
             code = ExitCodes.CannotExecute;
             session.Say($"{word}: {problem}");

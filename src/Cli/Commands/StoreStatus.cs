@@ -8,11 +8,11 @@ internal static class StoreStatus
 {
     private const string Check = "store";
 
-    public static async Task<ServerStatus> ReadAsync(Session session, NamedStore store)
+    public static async Task<ServerStatus> ReadAsync(Session session, StoreAddress store)
     {
         try
         {
-            var target = store.Open(session, StoreUse.Check);
+            var target = store.Open(session, StoreAccessKind.Check);
             await using var disposal = target.ConfigureAwait(false);
             return await ReadAsync(target, session.Time).ConfigureAwait(false);
         }

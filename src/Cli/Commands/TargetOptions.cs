@@ -59,7 +59,7 @@ internal sealed class TargetOptions(Session session)
     /// <exception cref="UsageException">The options are wrong, or contradict each other.</exception>
     /// <exception cref="LockUnavailableException">A lease file cannot be opened.</exception>
     public ILockTarget Open(ParseResult parsed, TimeSpan? wait = null) => StoreOf(parsed) is { } store
-        ? store.Open(session, wait is null ? StoreUse.Inspect : StoreUse.Lock)
+        ? store.Open(session, wait is null ? StoreAccessKind.Inspect : StoreAccessKind.Lock)
         : new ServerTarget(session, parsed.GetValue(Server), wait ?? TimeSpan.Zero);
 
     /// <summary>The server that the command line names, if any, for a command that needs one.</summary>
@@ -72,7 +72,7 @@ internal sealed class TargetOptions(Session session)
 
     /// <summary>The store of a command; null if it uses a server.</summary>
     /// <exception cref="UsageException">The options contradict each other.</exception>
-    public NamedStore? StoreOf(ParseResult parsed)
+    public StoreAddress? StoreOf(ParseResult parsed)
     {
         if (AddressesOf(parsed) is { } store)
         {
@@ -121,16 +121,16 @@ internal sealed class TargetOptions(Session session)
         var longest => longest,
     };
 
-    private NamedStore? AddressesOf(ParseResult parsed)
+    private StoreAddress? AddressesOf(ParseResult parsed)
     {
         if (IsGiven(parsed, _store))
         {
             return IsGiven(parsed, Server)
                 ? throw new UsageException("--server and --store cannot be combined")
-                : new NamedStore(_store.Name, parsed.GetValue(_store)!);
+                : new StoreAddress(_store.Name, parsed.GetValue(_store)!);
         }
 
-        return VariableOf(parsed) is { } address ? new NamedStore(StoreVariable, [address]) : null;
+        return VariableOf(parsed) is { } address ? new StoreAddress(StoreVariable, [address]) : null;
     }
 
     private string? VariableOf(ParseResult parsed)

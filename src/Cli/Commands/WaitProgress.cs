@@ -13,7 +13,7 @@ internal sealed class WaitProgress : IDisposable
 
     private readonly Session _session;
     private readonly string _target;
-    private readonly IWaitMonitor _monitor;
+    private readonly IWaitDiagnoser _monitor;
     private readonly CancellationTokenSource _end = new();
     private readonly Lock _gate = new();
     private bool _shown;

@@ -45,18 +45,18 @@ internal sealed class LinuxChild : CommandProcess
         // If SIGCHLD is ignored, as a parent may have left it, children's exit codes are discarded.
         Native.SetDefault(Native.SigChild);
         Native.AdoptOrphans();
-        var isAlone = !Terminal.IsAttached;
+        var isAlone = !ControllingTerminal.IsAttached;
         var watchdog = CommandWatchdog.Start();
         var id = Run([path, .. words.Skip(1)], out var error);
-        if (id is null && ScriptFile.IsForShell(path, error))
+        if (id is null && ScriptShebang.IsForShell(path, error))
         {
-            id = Run([ScriptFile.Shell, path, .. words.Skip(1)], out error);
+            id = Run([ScriptShebang.Shell, path, .. words.Skip(1)], out error);
         }
 
         if (id is not { } command)
         {
             watchdog?.Dismiss();
-            say($"{words[0]}: {ScriptFile.Explain(path, error)}");
+            say($"{words[0]}: {ScriptShebang.Explain(path, error)}");
             return null;
         }
 

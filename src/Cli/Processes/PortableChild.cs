@@ -25,13 +25,13 @@ internal class PortableChild : CommandProcess
         {
             return Run(path, words.Skip(1), environment);
         }
-        catch (Win32Exception error) when (ScriptFile.IsForShell(path, error.NativeErrorCode))
+        catch (Win32Exception error) when (ScriptShebang.IsForShell(path, error.NativeErrorCode))
         {
-            return Run(ScriptFile.Shell, words.Skip(1).Prepend(path), environment);
+            return Run(ScriptShebang.Shell, words.Skip(1).Prepend(path), environment);
         }
         catch (Win32Exception error)
         {
-            say($"{words[0]}: {ScriptFile.Explain(path, error.NativeErrorCode)}");
+            say($"{words[0]}: {ScriptShebang.Explain(path, error.NativeErrorCode)}");
             return null;
         }
     }

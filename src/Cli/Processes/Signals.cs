@@ -119,7 +119,7 @@ internal sealed class Signals
     /// while its lock is not renewed. So lockctl forwards the signal and then suspends itself. A terminal suspends
     /// both.</summary>
     [SupportedOSPlatform("linux")]
-    private PosixSignalRegistration[] RegisterStop() => Terminal.IsAttached
+    private PosixSignalRegistration[] RegisterStop() => ControllingTerminal.IsAttached
         ? []
         :
         [
@@ -158,7 +158,7 @@ internal sealed class Signals
                 AskedToEnd = true;
                 _ = _terminated.CancelAsync();
             }
-            else if (signal is SigInt or SigQuit && Terminal.IsInForeground)
+            else if (signal is SigInt or SigQuit && ControllingTerminal.IsInForeground)
             {
                 // The terminal has already sent the signal to the command; a second one would often force it to quit.
                 AskedToEnd = true;

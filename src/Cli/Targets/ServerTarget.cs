@@ -51,8 +51,8 @@ internal sealed class ServerTarget : ILockTarget
         }
     }
 
-    public IWaitMonitor CreateMonitor() =>
-        new ServerMonitor(new HttpSender(new Uri(Name), _session.HttpOptions(), _session.Time));
+    public IWaitDiagnoser CreateMonitor() =>
+        new ServerWaitDiagnoser(new HttpSender(new Uri(Name), _session.HttpOptions(), _session.Time));
 
     public ValueTask<LockSnapshot> GetAsync(LockKey key) => _service.GetAsync(key);
 

@@ -42,7 +42,7 @@ internal sealed class StoreTarget : ILockTarget
         return isAsked && left > TimeSpan.Zero ? left : throw new LockUnavailableException(default, failure);
     }
 
-    public IWaitMonitor CreateMonitor() => new StoreMonitor(_store, Reader);
+    public IWaitDiagnoser CreateMonitor() => new StoreWaitDiagnoser(_store, Reader);
 
     public ValueTask<LockSnapshot> GetAsync(LockKey key) => Reader.GetAsync(key, CancellationToken.None);
 

@@ -22,7 +22,7 @@ internal sealed class HttpAcquire(
     private HttpResult _last;
     private bool _reported;
 
-    protected override TimeSpan LongestHold => options.HoldFor;
+    protected override TimeSpan MaxAttemptTime => options.HoldFor;
 
     protected override RetryBackoff Pauses => new(options.ShortestRetry, options.LongestRetry);
 

@@ -6,7 +6,7 @@ public sealed partial class HttpLockService
 {
     private const int NotFound = 404;
 
-    private readonly RenewalFallback _single;
+    private readonly SingleRenewalFallback _single;
 
     /// <inheritdoc/>
     public int MaxRenewals => _single.Limit(RenewManyBody.MaxCount);

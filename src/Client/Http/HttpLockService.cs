@@ -33,7 +33,7 @@ public sealed partial class HttpLockService : ILockService, IDurabilityInfo, IDi
         ServerAddress.Require(server, isResolved: _options.CreateHandler is not null);
         _options.Validate();
         _time = time ?? TimeProvider.System;
-        _single = new RenewalFallback(this, _time);
+        _single = new SingleRenewalFallback(this, _time);
         _log = log ?? NullLogger<HttpLockService>.Instance;
         _calls = new HttpSender(server, _options, _time);
         _batches = new HttpBatcher(_calls, _options, _time);

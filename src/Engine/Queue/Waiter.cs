@@ -36,10 +36,13 @@ internal sealed class Waiter
     public long Number;
 
     public TimeSpan Since;
+
+    /// <summary>When its wait times out. A try-acquire never does, because it is answered as soon as the store has
+    /// replied.</summary>
     public TimeSpan WaitUntil;
 
     /// <summary>When the long poll ends, and the open call is answered with the queue position.</summary>
-    public TimeSpan HoldUntil;
+    public TimeSpan LongPollUntil;
 
     /// <summary>When a waiter without an open call is dropped.</summary>
     public TimeSpan LiveUntil;
@@ -89,13 +92,13 @@ internal sealed class Waiter
     public string Name => _name ??= Id.ToString();
 
     /// <summary>The waiter's next deadline.</summary>
-    public TimeSpan Due => Earlier(Call.IsNone ? LiveUntil : HoldUntil, WaitUntil);
+    public TimeSpan Due => Earlier(Call.IsNone ? LiveUntil : LongPollUntil, WaitUntil);
 
     /// <summary>How long the request has already waited, at an earlier activation or server.</summary>
     public static TimeSpan WaitedOf(LockRequest request) => Earlier(request.WaitedFor, WaitOf(request));
 
     /// <summary>The long-poll timeout: how long the call may stay open while the request is queued.</summary>
-    public static TimeSpan HoldOf(LockRequest request) => Earlier(request.Hold ?? Never, WaitOf(request));
+    public static TimeSpan LongPollOf(LockRequest request) => Earlier(request.Hold ?? Never, WaitOf(request));
 
     public static Waiter Rent(CallId call, LockRequest request, LeaseId newLease, uint service, TimeSpan now)
     {
@@ -114,7 +117,7 @@ internal sealed class Waiter
         waiter.LiveUntil = Never;
         var waits = request.Wait > TimeSpan.Zero;
         waiter.WaitUntil = waits ? waiter.Since + WaitOf(request) : Never;
-        waiter.HoldUntil = waits ? now + HoldOf(request) : Never;
+        waiter.LongPollUntil = waits ? now + LongPollOf(request) : Never;
         return waiter;
     }
 

@@ -11,7 +11,7 @@ internal struct PendingStoreCall()
 
     private StoreEffect _effect;
 
-    public Purpose Purpose { get; private set; }
+    public StoreCallPurpose Purpose { get; private set; }
 
     /// <summary>When the last call began.</summary>
     public TimeSpan Since { get; private set; }
@@ -19,13 +19,13 @@ internal struct PendingStoreCall()
     /// <summary>Whether the last call was a load. Loads and changes alternate if both are waiting.</summary>
     public bool HasJustLoaded { get; private set; }
 
-    public readonly bool IsBusy => Purpose != Purpose.None;
+    public readonly bool IsBusy => Purpose != StoreCallPurpose.None;
 
     public readonly bool IsFailing => Retry.Tries > 0;
 
     /// <summary>Whether an extension is in flight. No holder expires meanwhile, which is safe because store calls end
     /// in bounded time.</summary>
-    public readonly bool IsExtending => Purpose is Purpose.Renew or Purpose.Verify;
+    public readonly bool IsExtending => Purpose is StoreCallPurpose.Renew or StoreCallPurpose.Verify;
 
     /// <summary>Whether the store has failed, and the retry is not due yet or is in flight.</summary>
     public readonly bool IsBackingOff(TimeSpan now) => IsFailing && (IsBusy || Retry.At > now);
@@ -33,21 +33,21 @@ internal struct PendingStoreCall()
     /// <summary>Delays a time until the next retry, if the store is failing.</summary>
     public readonly TimeSpan NotBefore(TimeSpan due) => Later(due, Retry.At);
 
-    public void Start(Purpose purpose, in StoreEffect effect, TimeSpan now)
+    public void Start(StoreCallPurpose purpose, in StoreEffect effect, TimeSpan now)
     {
         Invariant.Require(!IsBusy);
         _effect = effect;
         Purpose = purpose;
         Since = now;
-        HasJustLoaded = purpose == Purpose.Load;
+        HasJustLoaded = purpose == StoreCallPurpose.Load;
     }
 
-    public Purpose End(out StoreEffect effect)
+    public StoreCallPurpose End(out StoreEffect effect)
     {
         Invariant.Require(IsBusy);
         effect = _effect;
         var purpose = Purpose;
-        Purpose = Purpose.None;
+        Purpose = StoreCallPurpose.None;
         return purpose;
     }
 
@@ -58,7 +58,8 @@ internal struct PendingStoreCall()
         StoreRefusalKind.HeldByOther => refusal.HeldFor >= TimeSpan.Zero,
         StoreRefusalKind.OtherLimit => _effect.Limit > 0,
         StoreRefusalKind.FenceTooLow when IsExtending => !_effect.Old.IsNone && refusal.Fence > _effect.Fence,
-        StoreRefusalKind.FenceTooLow => Purpose is Purpose.Grant or Purpose.Upgrade && refusal.Fence >= _effect.Token,
+        StoreRefusalKind.FenceTooLow =>
+            Purpose is StoreCallPurpose.Grant or StoreCallPurpose.Upgrade && refusal.Fence >= _effect.Token,
         _ => false,
     };
 }

@@ -63,7 +63,7 @@ internal sealed partial class LockApi(
         where T : class
     {
         var (body, refusal) = await bodies.ReadAsync(context.Request, type, maxBytes).ConfigureAwait(false);
-        if (body is not null && QueryConflicts.Find(context.Request, body) is { } conflict)
+        if (body is not null && QueryBodyConflicts.Find(context.Request, body) is { } conflict)
         {
             body = null;
             refusal = ApiError.Of(conflict);

@@ -12,7 +12,8 @@ internal sealed class PostgresConnections(string given, bool mayPrepare = false)
     private volatile string _used = given;
 
     /// <summary>The schema that the connection string asks for.</summary>
-    public string Schema { get; } = PostgresLayout.FirstOf(new NpgsqlConnectionStringBuilder(given).SearchPath ?? "");
+    public string Schema { get; } = PostgresTableLocations.FirstOf(
+        new NpgsqlConnectionStringBuilder(given).SearchPath ?? "");
 
     /// <summary>Whether a pooler is in between; known once the first connection was opened.</summary>
     public bool ArePooled { get; private set; }

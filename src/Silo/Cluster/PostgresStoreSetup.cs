@@ -30,7 +30,7 @@ internal static class PostgresStoreSetup
             storage.DataSource = connections;
         });
         grains.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(
-            new PostgresSchema(connections));
+            new PostgresLeaseTables(connections));
         grains.Services.AddHostedService(services => new PostgresRetention(
             connections,
             RetentionOf(settings),

@@ -46,7 +46,7 @@ internal static class SiloComposition
                 PostgresStoreSetup.Use(grains, settings);
             }
 
-            silo.AddDashboard().AddOutgoingGrainCallFilter<DashboardPolling>();
+            silo.AddDashboard().AddOutgoingGrainCallFilter<DashboardPollingShutdown>();
             if (!cluster.IsAlone)
             {
                 silo.ForwardCallsBeforeLeaving(settings.Drain);
@@ -95,7 +95,7 @@ internal static class SiloComposition
         AddressInUseException => new(SiloPorts.InUse(cluster)),
         OrleansConfigurationException => new(failure.Message, ServerHostException.UsageExitCode),
         NpgsqlException => new($"PostgreSQL cannot store leases: {failure.Message}"),
-        _ => MembershipFailure.Explain(failure, cluster),
+        _ => MembershipConnectionError.Explain(failure, cluster),
     };
 
     /// <summary>Whether another program took a port between its reservation and its use.</summary>

@@ -8,7 +8,7 @@ internal sealed class LeaseFile : IDisposable
     private static readonly Lock Creating = new();
 
     private readonly TimeProvider _time;
-    private readonly FileGuard? _guard;
+    private readonly SharedFileGuard? _guard;
     private readonly Database _database;
     private bool _flushes = true;
     private bool _wasDeleted;
@@ -38,7 +38,7 @@ internal sealed class LeaseFile : IDisposable
 
     public string Path { get; }
 
-    /// <inheritdoc cref="FileGuard.IsMountedAlone"/>
+    /// <inheritdoc cref="SharedFileGuard.IsMountedAlone"/>
     public bool IsMountedAlone => _guard?.IsMountedAlone == true;
 
     /// <summary>How often <see cref="Read"/> was called.</summary>
@@ -93,7 +93,7 @@ internal sealed class LeaseFile : IDisposable
         _wasDeleted |= _guard is null && !File.Exists(Path);
         if ((_wasDeleted ? "the file" : _guard?.FindMoved()) is { } moved)
         {
-            throw new IOException($"{moved} was deleted or moved while in use; {FileGuard.Restart}");
+            throw new IOException($"{moved} was deleted or moved while in use; {SharedFileGuard.Restart}");
         }
 
         if (flushes != _flushes)

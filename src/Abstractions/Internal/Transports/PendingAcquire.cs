@@ -2,8 +2,8 @@ using System.Runtime.CompilerServices;
 
 namespace LockActors;
 
-/// <summary>Drives one acquire from its first attempt until its outcome is definite or it times out. All retrying,
-/// cancelling and confirming happens here; a transport only makes single attempts.</summary>
+/// <summary>Drives one request from its first attempt until its outcome is definite or it times out. It retries the
+/// request, and cancels it after a failure; a transport only makes single attempts.</summary>
 /// <remarks>Every attempt carries the same request id, so that the request is never granted twice.</remarks>
 /// <param name="service">Makes single attempts to confirm and cancel.</param>
 internal abstract class PendingAcquire(ILockService service, LockKey key, LockRequest request, TimeProvider time)
@@ -25,7 +25,7 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
     protected virtual TimeSpan Start => time.Monotonic();
 
     /// <summary>The maximum long-poll timeout of one attempt. Default: the whole wait.</summary>
-    protected virtual TimeSpan LongestHold => TimeSpan.MaxValue;
+    protected virtual TimeSpan MaxAttemptTime => TimeSpan.MaxValue;
 
     /// <summary>The backoff after failures. Default: 100 ms to 2 s.</summary>
     protected virtual RetryBackoff Pauses => new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(2));
@@ -45,11 +45,11 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
     public static bool IsFinal(LockRequest request, in AcquireReply reply, TimeSpan now) =>
         reply.IsGranted
             ? !MustConfirm(request, reply.Grant, now)
-            : reply.Outcome != LockOutcome.Unavailable && !MayPass(request, reply);
+            : reply.Outcome != LockOutcome.Unavailable && !IsTransientRejection(request, reply);
 
     /// <summary>Whether a rejection is transient and should be retried. A caller that polls by itself gets the
     /// rejection at once.</summary>
-    public static bool MayPass(LockRequest request, in AcquireReply reply) =>
+    public static bool IsTransientRejection(LockRequest request, in AcquireReply reply) =>
         reply.Violation is { MayPass: true } && !request.OutlivesCall && request.Wait > TimeSpan.Zero;
 
     /// <summary>Combines a grant with the reply to its confirmation.</summary>
@@ -72,7 +72,7 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
     {
         try
         {
-            _schedule = new AcquireSchedule(request, LongestHold, Pauses, Start);
+            _schedule = new AcquireSchedule(request, MaxAttemptTime, Pauses, Start);
             while (true)
             {
                 if (DetachIfCancelled(cancellationToken))
@@ -179,7 +179,7 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
                 var pause = MayTryAgain ? _schedule.PauseAfterFailure(now, Random.Shared.NextDouble()) : null;
                 OnUnavailable(again: pause is not null);
                 return pause;
-            case LockOutcome.Rejected when MayPass(request, reply):
+            case LockOutcome.Rejected when IsTransientRejection(request, reply):
                 return _schedule.PauseAfterFailure(now, Random.Shared.NextDouble());
             default:
                 return null;
@@ -200,7 +200,8 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
     private static bool MustConfirm(LockRequest request, LockGrant grant, TimeSpan now)
     {
         var isLate = grant.ValidUntil - now < grant.ValidFor / 2;
-        return isLate || !(grant.Confirmed || request.NeedsConfirm);
+        var callerConfirms = request.NeedsConfirm;
+        return isLate || !(grant.Confirmed || callerConfirms);
     }
 
     /// <summary>Confirms a grant, and retries while it is valid: if a silo is leaving, another silo replies to the

@@ -30,7 +30,7 @@ internal sealed partial class HeldLease : IDeadlineOwner
     private int _tenure;
     private AcquireOptions _options;
     private TimeSpan _since;
-    private LostSignal _lost;
+    private LostTokenSource _lost;
     private WeakHandleReference _handle;
 
     private LeaseTimer _timer;

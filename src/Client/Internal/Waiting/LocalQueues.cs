@@ -18,14 +18,14 @@ internal sealed class LocalQueues
         lock (shard.Gate)
         {
             ObjectDisposedException.ThrowIf(_isClosed, typeof(LockClient));
-            var lease = new QueueKey(key, options.Ttl, options.Holder);
-            if (shard.Queues.TryGetValue(lease, out var queue))
+            var queueKey = new QueueKey(key, options.Ttl, options.Holder);
+            if (shard.Queues.TryGetValue(queueKey, out var queue))
             {
                 return queue.Enter_NeedsLock(options);
             }
 
-            queue = new LocalQueue(shard, lease);
-            shard.Queues[lease] = queue;
+            queue = new LocalQueue(shard, queueKey);
+            shard.Queues[queueKey] = queue;
             return new LocalQueueEntry(queue);
         }
     }
@@ -68,7 +68,7 @@ internal readonly record struct LocalQueueEntry(LocalQueue? Queue, LocalWaiter? 
 /// service or holds the lease. All other callers wait in FIFO order. Between two callers, an idle cached lease may take
 /// the active role.</summary>
 /// <remarks>The queue is removed when nothing is active; a later caller creates a new one.</remarks>
-internal sealed class LocalQueue(LocalQueues.Shard shard, LocalQueues.QueueKey lease)
+internal sealed class LocalQueue(LocalQueues.Shard shard, LocalQueues.QueueKey queueKey)
 {
     private LinkedList<LocalWaiter>? _waiting;
 
@@ -184,7 +184,7 @@ internal sealed class LocalQueue(LocalQueues.Shard shard, LocalQueues.QueueKey l
         }
     }
 
-    private void End_NeedsLock() => Invariant.Require(shard.Queues.Remove(lease));
+    private void End_NeedsLock() => Invariant.Require(shard.Queues.Remove(queueKey));
 
     private LocalWaiter? Take_NeedsLock()
     {

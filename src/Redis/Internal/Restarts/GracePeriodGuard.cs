@@ -9,7 +9,7 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
 {
     /// <summary>The longest time for which a request waits. If more of the grace period is left, it fails with the
     /// reason.</summary>
-    private static readonly TimeSpan LongestHold = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(3);
 
     public RestartMonitor Monitor => monitor;
 
@@ -144,7 +144,7 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
             {
                 await monitor.ProbeAsync(grace).ConfigureAwait(false);
             }
-            else if (left > LongestHold)
+            else if (left > MaxDelay)
             {
                 master.End(call, MasterReply.Unanswered(GracePeriod.Describe(master.Name, left)));
             }

@@ -6,7 +6,7 @@ using LockActors.Engine;
 namespace LockActors.Grains;
 
 /// <summary>Reads the migration state that a silo of release 0.2 sends during a rolling upgrade.</summary>
-internal static class LeftKeyOf58d0167
+internal static class LegacyMigrationStateReader
 {
     public static LeftKey? Read(IRehydrationContext context)
     {

@@ -4,22 +4,22 @@ namespace LockActors.Silo.Cluster;
 
 /// <summary>Creates the tables for <c>--store postgres</c> if they are missing, before grain storage uses
 /// them.</summary>
-internal sealed class PostgresSchema(PostgresConnections connections) : ILifecycleParticipant<ISiloLifecycle>
+internal sealed class PostgresLeaseTables(PostgresConnections connections) : ILifecycleParticipant<ISiloLifecycle>
 {
     /// <summary>An arbitrary advisory lock id, which serializes silos that start at the same time.</summary>
     private const long AdvisoryLockId = 0x10C4AC70;
 
     public void Participate(ISiloLifecycle lifecycle) => lifecycle.Subscribe(
-        nameof(PostgresSchema), ServiceLifecycleStage.RuntimeStorageServices, CreateAsync);
+        nameof(PostgresLeaseTables), ServiceLifecycleStage.RuntimeStorageServices, CreateAsync);
 
     internal async Task CreateAsync(CancellationToken cancellationToken)
     {
         await using var connection = await connections.OpenFirstAsync(cancellationToken);
         await using var transaction = await connection.BeginTransactionAsync(cancellationToken);
         await RunAsync(connection, $"SELECT pg_advisory_xact_lock({AdvisoryLockId})", cancellationToken);
-        var layout = await PostgresLayout.ReadAsync(connection, cancellationToken);
+        var layout = await PostgresTableLocations.ReadAsync(connection, cancellationToken);
         var schema = layout.Choose(connections.Schema);
-        var quoted = PostgresLayout.Quote(schema);
+        var quoted = PostgresTableLocations.Quote(schema);
         await RunAsync(connection, $"SET LOCAL search_path = {quoted}", cancellationToken);
         if (!layout.WithTables.Contains(schema))
         {
@@ -56,7 +56,7 @@ internal sealed class PostgresSchema(PostgresConnections connections) : ILifecyc
 
     private static string Script()
     {
-        using var stream = typeof(PostgresSchema).Assembly.GetManifestResourceStream("postgres.sql")!;
+        using var stream = typeof(PostgresLeaseTables).Assembly.GetManifestResourceStream("postgres.sql")!;
         return new StreamReader(stream).ReadToEnd();
     }
 }

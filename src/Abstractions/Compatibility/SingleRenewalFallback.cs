@@ -1,7 +1,7 @@
 namespace LockActors;
 
 /// <summary>Renews leases individually while the remote peer does not support batch renewal.</summary>
-internal sealed class RenewalFallback(ILockService service, TimeProvider time)
+internal sealed class SingleRenewalFallback(ILockService service, TimeProvider time)
 {
     private readonly PeerFeature _many = new(time);
 

@@ -3,7 +3,7 @@ namespace LockActors.Sqlite;
 /// <summary>Publishes, as a <see cref="ValueClaim"/> on each parent folder, which file the name of a lease file refers
 /// to. These claims survive the deletion of the file or its folder, so a later process can detect that it has found a
 /// different file than the one in use.</summary>
-internal sealed class NameClaims : IDisposable
+internal sealed class FileNameClaims : IDisposable
 {
     private readonly List<LockableFile> _folders = [];
 

@@ -4,7 +4,7 @@ using System.Text;
 namespace LockActors.Cli.Processes;
 
 /// <summary>Inspects a file's shebang line to determine how it is run, or why it cannot be (not on Windows).</summary>
-internal static class ScriptFile
+internal static class ScriptShebang
 {
     /// <summary>The shell that runs a script without a shebang, as execvp(3) does for env, timeout and flock.</summary>
     public const string Shell = "/bin/sh";

@@ -3,7 +3,7 @@ using LockActors.Actors;
 namespace LockActors.Cli.Targets;
 
 /// <summary>Asks a lease store about a wait.</summary>
-internal sealed class StoreMonitor(ILeaseStore store, IStoreReader reader) : IWaitMonitor
+internal sealed class StoreWaitDiagnoser(ILeaseStore store, IStoreReader reader) : IWaitDiagnoser
 {
     public async Task<(LockSnapshot? Found, bool SuspectsStore)> ReadAsync(
         LockKey key, CancellationToken cancellationToken)

@@ -7,7 +7,7 @@ namespace LockActors.Server.Api;
 /// <summary>The server reads <c>mode</c> and <c>ttlMs</c> from the body only. A caller whose query names another value
 /// would get a lease that it does not expect. Other parameters are ignored, because a proxy may have added
 /// them.</summary>
-internal static class QueryConflicts
+internal static class QueryBodyConflicts
 {
     /// <summary>The first parameter that disagrees with the body or its defaults; null if there is none.</summary>
     public static LimitViolation? Find(HttpRequest request, object body) => !request.QueryString.HasValue

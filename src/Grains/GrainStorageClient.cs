@@ -8,7 +8,7 @@ using Orleans.Storage;
 namespace LockActors.Grains;
 
 /// <summary>Reads and writes lease rows in a grain storage, with a timeout, and remembers the last failure.</summary>
-internal sealed class StorageCalls(
+internal sealed class GrainStorageClient(
     IGrainStorage storage,
     string name,
     GrainStorageOptions options,

@@ -5,7 +5,7 @@ namespace LockActors.Cli.Targets;
 
 /// <summary>Asks a server about a wait. It makes calls of its own, so that their failures are not mixed up with those
 /// of the request for the lock.</summary>
-internal sealed class ServerMonitor(HttpSender calls) : IWaitMonitor
+internal sealed class ServerWaitDiagnoser(HttpSender calls) : IWaitDiagnoser
 {
     private const int ServerErrors = 500;
     private static readonly TimeSpan Timeout = new HttpLockOptions().Timeout;

@@ -7,7 +7,7 @@ namespace LockActors.Silo.Cluster;
 
 /// <summary>Explains which Redis kept a silo from starting. StackExchange.Redis names neither its address nor the
 /// setting.</summary>
-internal static class MembershipFailure
+internal static class MembershipConnectionError
 {
     /// <summary>The generic message that StackExchange.Redis uses when it has no cause.</summary>
     private const string NoCause = "Error connecting right now";

@@ -1,7 +1,7 @@
 namespace LockActors.Cli.Targets;
 
 /// <summary>How a command uses a lease store.</summary>
-internal enum StoreUse
+internal enum StoreAccessKind
 {
     /// <summary>It reads or revokes locks, and leaves nothing of its own in the store.</summary>
     Inspect,

@@ -6,7 +6,7 @@ namespace LockActors.Cli.Targets;
 /// <summary>The lease store that a command line or the environment names.</summary>
 /// <param name="Source">The option or the variable that names it, for messages.</param>
 /// <param name="Addresses">Connection strings of Redis masters, or one path. They may contain passwords.</param>
-internal sealed record NamedStore(string Source, IReadOnlyList<string> Addresses)
+internal sealed record StoreAddress(string Source, IReadOnlyList<string> Addresses)
 {
     private static readonly string[] FileEndings = [".db", ".sqlite", ".sqlite3"];
 
@@ -30,7 +30,7 @@ internal sealed record NamedStore(string Source, IReadOnlyList<string> Addresses
     /// <summary>Opens the store.</summary>
     /// <exception cref="UsageException">A setting is wrong.</exception>
     /// <exception cref="LockUnavailableException">The file cannot store leases.</exception>
-    public StoreTarget Open(Session session, StoreUse use)
+    public StoreTarget Open(Session session, StoreAccessKind use)
     {
         if (Addresses.All(IsRedis))
         {
@@ -44,7 +44,7 @@ internal sealed record NamedStore(string Source, IReadOnlyList<string> Addresses
                 + "A lock server, and its leases in PostgreSQL, are reached with --server");
         }
 
-        return OpenFile(session, path, mayCreate: use == StoreUse.Lock);
+        return OpenFile(session, path, mayCreate: use == StoreAccessKind.Lock);
     }
 
     private static bool IsRedis(string address) =>
@@ -59,7 +59,7 @@ internal sealed record NamedStore(string Source, IReadOnlyList<string> Addresses
             .Replace(nameof(RedisLeaseOptions.KeyPrefix), "--key-prefix", StringComparison.Ordinal)
             .TrimEnd('.'));
 
-    private StoreTarget OpenRedis(Session session, StoreUse use)
+    private StoreTarget OpenRedis(Session session, StoreAccessKind use)
     {
         var options = new RedisLeaseOptions { Masters = [.. Addresses.SelectMany(ConnectionStrings.Split)] };
         options.KeyPrefix = KeyPrefix ?? options.KeyPrefix;
@@ -67,8 +67,8 @@ internal sealed record NamedStore(string Source, IReadOnlyList<string> Addresses
         options.YoungMasters = YoungMasters ?? options.YoungMasters;
         options.FenceRetention = options.MaxTtl > options.FenceRetention ? options.MaxTtl : options.FenceRetention;
         options.NodeTimeout = NodeTimeout;
-        options.CommandTimeout = use == StoreUse.Lock ? options.CommandTimeout : OperatorTimeout;
-        if (use == StoreUse.Inspect && options.Masters.Count == 1)
+        options.CommandTimeout = use == StoreAccessKind.Lock ? options.CommandTimeout : OperatorTimeout;
+        if (use == StoreAccessKind.Inspect && options.Masters.Count == 1)
         {
             // Restart detection matters only to grants, and would write its markers below any key prefix.
             options.YoungMasters = Redis.YoungMasters.Allow;

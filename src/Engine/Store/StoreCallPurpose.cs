@@ -1,7 +1,7 @@
 namespace LockActors.Engine;
 
 /// <summary>The purpose of a call to the lease store.</summary>
-internal enum Purpose
+internal enum StoreCallPurpose
 {
     None,
     Grant,

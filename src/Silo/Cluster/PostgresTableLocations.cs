@@ -8,7 +8,8 @@ namespace LockActors.Silo.Cluster;
 /// <param name="WithTables">The schemas that have lease tables.</param>
 /// <param name="Searched">The schemas of the connection's search path that exist, in its order.</param>
 /// <param name="Path">The configured search path.</param>
-internal sealed record PostgresLayout(string[] WithTables, string[] Searched, string Path, string Role, string Database)
+internal sealed record PostgresTableLocations(
+    string[] WithTables, string[] Searched, string Path, string Role, string Database)
 {
     private const string Question =
         """
@@ -19,7 +20,8 @@ internal sealed record PostgresLayout(string[] WithTables, string[] Searched, st
             current_schemas(false)::text[], current_setting('search_path'), current_user, current_database()
         """;
 
-    public static async Task<PostgresLayout> ReadAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
+    public static async Task<PostgresTableLocations> ReadAsync(
+        NpgsqlConnection connection, CancellationToken cancellationToken)
     {
         await using var command = new NpgsqlCommand(Question, connection);
         await using var row = await command.ExecuteReaderAsync(cancellationToken);

@@ -4,7 +4,7 @@ namespace LockActors.Silo.Cluster;
 /// <remarks>The dashboard asks the management grain for its silo's statistics every second, and does not stop its timer
 /// with the silo (seen on 10.4.2). A silo that is leaving cannot place that grain, and logs each attempt. The dashboard
 /// stops the timer, without logging, after the first call that fails.</remarks>
-internal sealed class DashboardPolling(IHostApplicationLifetime lifetime) : IOutgoingGrainCallFilter
+internal sealed class DashboardPollingShutdown(IHostApplicationLifetime lifetime) : IOutgoingGrainCallFilter
 {
     private readonly CancellationToken _stopping = lifetime.ApplicationStopping;
 

@@ -1,7 +1,7 @@
 namespace LockActors.Cli.Targets;
 
 /// <summary>Finds out why a request for a lock is still waiting.</summary>
-internal interface IWaitMonitor : IDisposable
+internal interface IWaitDiagnoser : IDisposable
 {
     /// <summary>The lock, or null if it cannot be read, and whether the lease store may be the cause of the wait.
     /// </summary>

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace LockActors.Cli.Processes;
 
 /// <summary>The controlling terminal of this process, regardless of where standard input points.</summary>
-internal static class Terminal
+internal static class ControllingTerminal
 {
     /// <summary>Whether there is a controlling terminal, and so a shell that manages process groups (Linux).</summary>
     public static bool IsAttached => ProcessTree.Fields() is { } fields && fields[ProcessTree.TerminalField] != "0";

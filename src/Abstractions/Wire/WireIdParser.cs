@@ -1,7 +1,7 @@
 namespace LockActors.Wire;
 
 /// <summary>Parses required lease ids and request ids.</summary>
-internal static class WireLease
+internal static class WireIdParser
 {
     public static LimitViolation? Read(string? text, out LeaseId lease) => LeaseId.TryParse(text, out lease)
         ? null

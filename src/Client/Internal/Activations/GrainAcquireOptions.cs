@@ -2,7 +2,7 @@ namespace LockActors.Client;
 
 /// <summary>Ties the options of a call to the grain that makes it. Call these before the first <c>await</c>, because
 /// only the calling thread knows the grain.</summary>
-internal static class ActivationOptions
+internal static class GrainAcquireOptions
 {
     /// <summary>Returns the calling grain activation, or null outside a grain.</summary>
     public static CallerActivation? CurrentActivation(this ILockClient client) =>

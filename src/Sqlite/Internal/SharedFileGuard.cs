@@ -5,7 +5,7 @@ namespace LockActors.Sqlite;
 /// lead processes to different files.</summary>
 /// <remarks>The order of use is the constructor, opening the database, <see cref="Join"/>, transactions,
 /// <see cref="Leave"/>, closing the database, <see cref="Dispose"/>.</remarks>
-internal sealed class FileGuard : IDisposable
+internal sealed class SharedFileGuard : IDisposable
 {
     public const string Restart = "stop all processes of the file, and start them once no lock of it can be held";
 
@@ -32,7 +32,7 @@ internal sealed class FileGuard : IDisposable
     private static readonly TimeSpan LongestOpening = TimeSpan.FromSeconds(2);
 
     private readonly string _path;
-    private readonly NameClaims _names = new();
+    private readonly FileNameClaims _names = new();
     private readonly LockableFile _file;
     private readonly string _logPath;
     private readonly string _memoryPath;
@@ -41,7 +41,7 @@ internal sealed class FileGuard : IDisposable
 
     /// <summary>Checks the file before SQLite touches it: a connection with the wrong log would corrupt it.</summary>
     /// <exception cref="IOException">This process would not share the database of the other ones.</exception>
-    public FileGuard(string path)
+    public SharedFileGuard(string path)
     {
         _path = path;
         _file = LockableFile.TryOpen(path, Linux.ReadWrite | Linux.Create) ?? throw new IOException(

@@ -2,7 +2,7 @@ namespace LockActors.Actors;
 
 /// <summary>Retries an acquire whose first attempt had no final outcome. The actor calls it only in that case, so that
 /// a request which simply waits and is granted needs no retry loop.</summary>
-internal interface IRequestOwner
+internal interface IAcquireRetrier
 {
     /// <summary>Continues an acquire until its outcome is final.</summary>
     /// <param name="start">When the request was made.</param>

@@ -1,7 +1,7 @@
 namespace LockActors.DistributedLock;
 
 /// <summary>Validates a timeout against the range that DistributedLock's own locks accept.</summary>
-internal static class WaitTime
+internal static class WaitTimeouts
 {
     private static readonly TimeSpan Max = TimeSpan.FromMilliseconds(int.MaxValue);
 

@@ -1,7 +1,7 @@
 namespace LockActors.Client;
 
 /// <summary>The source of a holder's LostToken, allocated only if the holder reads the token.</summary>
-internal struct LostSignal
+internal struct LostTokenSource
 {
     private CancellationTokenSource? _source;
 

@@ -1,7 +1,7 @@
 namespace LockActors.Jobs;
 
 /// <summary>The keys and names of the jobs that have been added to an application.</summary>
-internal sealed class JobNames
+internal sealed class JobNameRegistry
 {
     private readonly Dictionary<LockKey, string> _namesByKey = [];
     private readonly Dictionary<string, LockKey> _keysByName = new(StringComparer.OrdinalIgnoreCase);
