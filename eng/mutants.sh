@@ -15,7 +15,7 @@ declare -A catchers=()
 
 # The test projects that reach a file, the nearest first.
 layers_of() { # PATCH
-  case $(sed -n 's|^+++ b/src/\([^/]*\)/.*|\1|p' "$1") in
+  case $(sed -nE 's#^\+\+\+ b/src/(Client/Fencing|[^/]*)/.*#\1#p' "$1") in
     Engine | Abstractions) echo Engine.Tests Actors.Tests Simulation Redis.Tests Silo.Tests ;;
     Actors) echo Actors.Tests Redis.Tests Grains.Tests Simulation Conformance ;;
     Redis) echo Redis.Tests Silo.Tests Conformance ;;
@@ -24,7 +24,7 @@ layers_of() { # PATCH
     Cli) echo Cli.Tests ;;
     Sqlite) echo Sqlite.Tests Conformance ;;
     Jobs) echo Client.Tests Simulation ;;
-    EntityFrameworkCore) echo Fencing.Tests ;;
+    Client/Fencing | EntityFrameworkCore) echo Fencing.Tests ;;
     Server) echo Server.Tests ;;
     *) echo Silo.Tests Server.Tests ;;
   esac

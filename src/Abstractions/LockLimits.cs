@@ -99,7 +99,7 @@ public sealed partial record LockLimits
         var hasPermits = mode == LockMode.Semaphore;
         if (!hasPermits && mode is not (LockMode.Exclusive or LockMode.Shared or LockMode.Upgradeable))
         {
-            return new("mode", $"mode {(int)mode} is unknown; the modes are: {WireNames.Modes}.");
+            return new("mode", $"mode {(int)mode} is unknown; the modes are: {WireEnumNames.Modes}.");
         }
 
         if (!hasPermits && (limit != 0 || permits != 1))

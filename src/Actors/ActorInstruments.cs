@@ -101,7 +101,7 @@ public static class ActorInstruments
     {
         // This method is async so that the span is no longer the current activity when the caller continues.
         using var activity = Source.StartActivity("lockactors.actor.acquire")?.SetTag("lock.key", key.Value)
-            .SetTag(ModeTag, WireNames.UnlessExclusive(mode));
+            .SetTag(ModeTag, WireEnumNames.UnlessExclusive(mode));
         var outcome = "cancelled";
         try
         {
@@ -149,7 +149,7 @@ public static class ActorInstruments
     /// <summary>Exclusive leases have no mode tag, so that they stay in the series that earlier releases
     /// export.</summary>
     private static TagList TagsOf(LockMode mode) =>
-        WireNames.UnlessExclusive(mode) is { } name ? new TagList { { ModeTag, name } } : default;
+        WireEnumNames.UnlessExclusive(mode) is { } name ? new TagList { { ModeTag, name } } : default;
 
     /// <summary>Whether a listener records metrics or traces of lease store calls.</summary>
     internal static bool IsMeasured => Source.HasListeners() || StoreDuration.Enabled || StoreErrors.Enabled;

@@ -26,9 +26,9 @@ internal sealed class ActorTable : IDisposable
         Time = time;
         Monitor = monitor;
         store.MayHaveForgotten += Index.Reclaim;
-        Recalls = store as IRecallingStore;
+        Recalls = store as ILeaseRecallChannel;
         Recalls?.Wanted += OnWanted;
-        StoreReader = store is ISharedStore shared ? new StoreReader(shared.Listing, time) : null;
+        StoreReader = store is IListableLeaseStore shared ? new StoreReader(shared.Listing, time) : null;
         ActorInstruments.Watch(this, Index.All);
         _remove = Remove;
         _deadlines = new DeadlineTimer<LockActor>(
@@ -43,7 +43,7 @@ internal sealed class ActorTable : IDisposable
 
     public ILeaseStore Store { get; }
 
-    public IRecallingStore? Recalls { get; }
+    public ILeaseRecallChannel? Recalls { get; }
 
     /// <inheritdoc cref="IHasStoreReader.StoreReader"/>
     public IStoreReader? StoreReader { get; }

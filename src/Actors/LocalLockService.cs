@@ -9,8 +9,8 @@ namespace LockActors.Actors;
 /// <summary>A lock service that runs its lock actors in the calling process, without Orleans. It applies the same rules
 /// as a cluster.</summary>
 public sealed class LocalLockService
-    : ILockService, ILockMonitor, IAcquireRetrier, ISharesLeaseStore, IDurabilityInfo, IHasStoreReader, IDisposable,
-        IAsyncDisposable
+    : ILockService, ILockMonitor, IAcquireRetrier, ISharesLeaseStore, ILeaseDurabilityInfo, IHasStoreReader,
+        IDisposable, IAsyncDisposable
 {
     private static readonly TimeSpan EventTick = TimeSpan.FromMilliseconds(50);
 
@@ -84,7 +84,7 @@ public sealed class LocalLockService
         request.Mode == LockMode.Exclusive || !_table.Store.IsDurable
             || (request.Mode != LockMode.Upgradeable && _table.Store.SharesReaders) ? null : new(
             "mode",
-            $"mode is {WireNames.Of(request.Mode)}, which is not supported where processes share only "
+            $"mode is {WireEnumNames.Of(request.Mode)}, which is not supported where processes share only "
             + $"{_table.Store}. Use a lock server or lock grains.");
 
     /// <inheritdoc/>
@@ -112,7 +112,7 @@ public sealed class LocalLockService
         LockKey key, LeaseId lease, RequestId? hold = null, CancellationToken cancellationToken = default) =>
         _table.Get(key).LetExpireAsync(lease, hold, cancellationToken);
 
-    bool IDurabilityInfo.LeasesOutliveProcess => _table.Store.IsDurable;
+    bool ILeaseDurabilityInfo.LeasesOutliveProcess => _table.Store.IsDurable;
 
     ValueTask<bool> ISharesLeaseStore.RefreshAsync(LockKey key) =>
         _table.Store.IsDurable ? _table.Get(key).RefreshAsync(new()) : new(true);
@@ -135,7 +135,7 @@ public sealed class LocalLockService
     /// <inheritdoc/>
     public ValueTask<IReadOnlyList<DeadlockLink>> FindDeadlockAsync(
         LockKey key, DeadlockQuery query, CancellationToken cancellationToken = default) =>
-        DeadlockSearch.RunAsync(new TableWaitGraph(_table), key, query, cancellationToken);
+        DeadlockSearch.RunAsync(new LocalWaitForGraph(_table), key, query, cancellationToken);
 
     /// <inheritdoc/>
     public async ValueTask<LockSnapshot> GetAsync(LockKey key, CancellationToken cancellationToken = default)
@@ -260,7 +260,7 @@ public sealed class LocalLockService
         protected override bool MayHaveLeftSomething => false;
 
         protected override ValueTask<AcquireReply> AttemptAsync(
-            AttemptTimes times, CancellationToken cancellationToken)
+            AcquireAttemptTiming times, CancellationToken cancellationToken)
         {
             if (_first is { } ended)
             {

@@ -271,7 +271,7 @@ internal sealed class EventReader : IDisposable
             At = _time.GetUtcNow(),
             Key = key.Value,
             Holder = holder?.Name,
-            Mode = holder is null ? null : WireNames.UnlessExclusive(holder.Mode),
+            Mode = holder is null ? null : WireEnumNames.UnlessExclusive(holder.Mode),
             Token = token,
         };
         return json ? JsonSerializer.Serialize(found, MonitorJson.Default.LockEvent) : Describe(found);

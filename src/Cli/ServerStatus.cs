@@ -87,7 +87,7 @@ internal sealed record ServerStatus
         { IsReady: true } => "ready",
         { IsReachable: false } => $"not reachable: {Problem}",
         { Failing.Count: 0 } => "not ready",
-        _ => $"not ready: {FailingChecks.Explain(Failing, Reasons)}",
+        _ => $"not ready: {ReadinessFailureText.Explain(Failing, Reasons)}",
     };
 
     private static string Contended(OverviewAnswer counts) => counts.Contended == 1

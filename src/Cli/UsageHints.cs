@@ -43,7 +43,7 @@ internal static class UsageHints
 
     /// <summary>The name that is nearest to a misspelt one, or null when none is near.</summary>
     public static string? Nearest(string word, IEnumerable<string> names) => names
-        .Select(name => (Name: name, Distance: Spelling.Distance(word, name)))
+        .Select(name => (Name: name, Distance: EditDistance.Distance(word, name)))
         .Where(found => found.Distance <= Math.Max(1, Math.Min(word.Length, found.Name.Length) / 3))
         .OrderBy(static found => found.Distance)
         .Select(static found => found.Name)

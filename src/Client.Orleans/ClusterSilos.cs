@@ -52,7 +52,7 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
             return await ask(grains.GetGrain<TGrain>(silo.ToParsableString())).AsTask()
                 .WaitAsync(SiloTimeout, time, cancellationToken).ConfigureAwait(false);
         }
-        catch (Exception error) when (GrainFailures.IsTransient(error, cancellationToken))
+        catch (Exception error) when (GrainCallErrors.IsTransient(error, cancellationToken))
         {
             return null;
         }
@@ -73,10 +73,10 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
                 Volatile.Write(ref _answeredLast, key);
                 return answer;
             }
-            catch (Exception error) when (GrainFailures.IsTransient(error, cancellationToken))
+            catch (Exception error) when (GrainCallErrors.IsTransient(error, cancellationToken))
             {
                 // The next key is probably placed on another silo.
-                cause = GrainFailures.CauseOf(error);
+                cause = GrainCallErrors.CauseOf(error);
             }
         }
 

@@ -19,7 +19,7 @@ public static class LockGrainExtensions
     /// <exception cref="ArgumentException">The grain's key is not a valid <see cref="LockKey"/>.</exception>
     public static ValueTask<ILockHandle> AcquireAsync(
         this ILockGrain grain, CancellationToken cancellationToken = default) =>
-        GrainLockClients.Of(grain).AcquireAsync(KeyOf(grain), options: null, cancellationToken);
+        GrainLockClientRegistry.Of(grain).AcquireAsync(KeyOf(grain), options: null, cancellationToken);
 
     /// <summary>Acquires the lock, waiting for up to the given time.</summary>
     /// <param name="grain">The lock grain.</param>
@@ -39,7 +39,7 @@ public static class LockGrainExtensions
     [OverloadResolutionPriority(1)]
     public static ValueTask<ILockHandle> AcquireAsync(
         this ILockGrain grain, AcquireOptions options, CancellationToken cancellationToken) =>
-        GrainLockClients.Of(grain).AcquireAsync(KeyOf(grain), options, cancellationToken);
+        GrainLockClientRegistry.Of(grain).AcquireAsync(KeyOf(grain), options, cancellationToken);
 
     /// <summary>Acquires the lock if it is free, without waiting.</summary>
     /// <param name="grain">The lock grain.</param>
@@ -50,7 +50,7 @@ public static class LockGrainExtensions
     /// <exception cref="ArgumentException">The grain's key is not a valid <see cref="LockKey"/>.</exception>
     public static ValueTask<ILockHandle?> TryAcquireAsync(
         this ILockGrain grain, CancellationToken cancellationToken = default) =>
-        GrainLockClients.Of(grain).TryAcquireAsync(KeyOf(grain), options: null, cancellationToken);
+        GrainLockClientRegistry.Of(grain).TryAcquireAsync(KeyOf(grain), options: null, cancellationToken);
 
     /// <summary>Acquires the lock if it becomes free within the given time.</summary>
     /// <param name="grain">The lock grain.</param>
@@ -70,7 +70,7 @@ public static class LockGrainExtensions
     [OverloadResolutionPriority(1)]
     public static ValueTask<ILockHandle?> TryAcquireAsync(
         this ILockGrain grain, AcquireOptions options, CancellationToken cancellationToken = default) =>
-        GrainLockClients.Of(grain).TryAcquireAsync(KeyOf(grain), options, cancellationToken);
+        GrainLockClientRegistry.Of(grain).TryAcquireAsync(KeyOf(grain), options, cancellationToken);
 
     private static LockKey KeyOf(ILockGrain grain) => LockKey.Parse(grain.GetPrimaryKeyString());
 }

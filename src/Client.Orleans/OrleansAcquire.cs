@@ -102,7 +102,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     /// only if the key was recently contended or the lease may be cached.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     protected override async ValueTask<AcquireReply> AttemptAsync(
-        AttemptTimes times, CancellationToken cancellationToken)
+        AcquireAttemptTiming times, CancellationToken cancellationToken)
     {
         _transport.ThrowIfClosed();
         if (_mayBeRecalled)

@@ -38,9 +38,9 @@ public sealed partial class OrleansLockMonitor(IGrainFactory grains, TimeProvide
                 .WaitAsync(cancellationToken).ConfigureAwait(false);
             return JsonSerializer.Deserialize(bytes, MonitorJson.Default.LockActivity)!;
         }
-        catch (Exception error) when (GrainFailures.IsTransient(error, cancellationToken))
+        catch (Exception error) when (GrainCallErrors.IsTransient(error, cancellationToken))
         {
-            throw new LockUnavailableException(key, GrainFailures.CauseOf(error));
+            throw new LockUnavailableException(key, GrainCallErrors.CauseOf(error));
         }
     }
 

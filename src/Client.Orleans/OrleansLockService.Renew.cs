@@ -65,9 +65,9 @@ public sealed partial class OrleansLockService
             // No silo has the batch renewal grain, so the cluster runs an earlier release.
             return await _single.RenewAsync(renewals, cancellationToken).ConfigureAwait(false);
         }
-        catch (Exception error) when (GrainFailures.IsTransient(error, cancellationToken))
+        catch (Exception error) when (GrainCallErrors.IsTransient(error, cancellationToken))
         {
-            var none = new RenewReply(RenewOutcome.Unavailable, Cause: GrainFailures.CauseOf(error));
+            var none = new RenewReply(RenewOutcome.Unavailable, Cause: GrainCallErrors.CauseOf(error));
             return [.. Enumerable.Repeat(none, renewals.Count)];
         }
     }

@@ -9,7 +9,7 @@ namespace LockActors.Client.Orleans;
 /// heartbeat.</summary>
 /// <remarks>Failed calls are retried with the same request id until the wait timeout.</remarks>
 public sealed partial class OrleansLockService
-    : ILockService, IActivationAware, IDurabilityInfo, IHasStoreReader, IDisposable
+    : ILockService, IDetectsCallingGrain, ILeaseDurabilityInfo, IHasStoreReader, IDisposable
 {
     private readonly OrleansTransport _transport;
     private readonly TimeProvider _time;
@@ -34,9 +34,9 @@ public sealed partial class OrleansLockService
         _transport = new OrleansTransport(grains, options, _time);
     }
 
-    CallerActivation? IActivationAware.CurrentActivation => GrainActivations.Current(_contexts);
+    GrainLockOwner? IDetectsCallingGrain.CurrentActivation => CurrentActivationFinder.Current(_contexts);
 
-    bool IDurabilityInfo.LeasesOutliveProcess => _localSilo?.LeasesOutliveProcess ?? _isAttached;
+    bool ILeaseDurabilityInfo.LeasesOutliveProcess => _localSilo?.LeasesOutliveProcess ?? _isAttached;
 
     IStoreReader? IHasStoreReader.StoreReader => _localSilo?.StoreReader;
 
@@ -105,7 +105,7 @@ public sealed partial class OrleansLockService
                 .ConfigureAwait(false);
         }
         catch (Exception error) when (
-            GrainFailures.IsTransient(error, cancellationToken) || GrainFailures.LacksGrains(error))
+            GrainCallErrors.IsTransient(error, cancellationToken) || GrainCallErrors.LacksGrains(error))
         {
             return CancelOutcome.Unavailable;
         }
@@ -126,7 +126,7 @@ public sealed partial class OrleansLockService
             return await _transport.GrainOf(key).RevokeAsync(token?.Value, note.By, note.Reason).AsTask()
                 .WaitAsync(cancellationToken).ConfigureAwait(false);
         }
-        catch (Exception error) when (GrainFailures.IsTransient(error, cancellationToken))
+        catch (Exception error) when (GrainCallErrors.IsTransient(error, cancellationToken))
         {
             return RevokeOutcome.Unavailable;
         }

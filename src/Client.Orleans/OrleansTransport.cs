@@ -28,7 +28,7 @@ internal sealed class OrleansTransport : IDisposable
 
     public OrleansLockOptions Options { get; }
 
-    public ContentionHints Hints { get; } = new();
+    public RecentlyContendedKeys Hints { get; } = new();
 
     public GrantObserver Grants { get; } = new();
 
@@ -88,9 +88,9 @@ internal sealed class OrleansTransport : IDisposable
             return (result, null);
         }
         catch (Exception error) when (
-            GrainFailures.IsTransient(error, cancellationToken) || GrainFailures.LacksGrains(error))
+            GrainCallErrors.IsTransient(error, cancellationToken) || GrainCallErrors.LacksGrains(error))
         {
-            return (null, GrainFailures.CauseOf(error));
+            return (null, GrainCallErrors.CauseOf(error));
         }
     }
 }

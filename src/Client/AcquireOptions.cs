@@ -120,7 +120,7 @@ public sealed partial record AcquireOptions
     }
 
     /// <summary>The grain activation that makes the call; null outside a grain.</summary>
-    internal CallerActivation? Activation { get; init; }
+    internal GrainLockOwner? Activation { get; init; }
 
     /// <summary>The initial TTL, which covers <see cref="MinHold"/> even if this process crashes.</summary>
     internal TimeSpan FirstTtl => MinHold > Ttl ? MinHold : Ttl;

@@ -12,7 +12,7 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
     private readonly LockClientOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
-    private readonly ClientRuntime _runtime;
+    private readonly SharedClientState _runtime;
     private readonly LocalQueues _queues = new();
 
     /// <summary>Overrides the default TTL if the service's maximum is shorter; otherwise null.</summary>
@@ -37,7 +37,7 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
         _options.Validate();
         _time = time ?? TimeProvider.System;
         _log = log ?? NullLogger<LockClient>.Instance;
-        _runtime = new ClientRuntime(service, _options, _time, _log);
+        _runtime = new SharedClientState(service, _options, _time, _log);
         if (service is ISharesLeaseStore { MaxTtl: var maxTtl } && maxTtl < LockRequest.DefaultTtl)
         {
             _shorterTtl = new AcquireOptions { Ttl = maxTtl };

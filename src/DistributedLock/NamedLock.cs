@@ -5,6 +5,6 @@ namespace LockActors.DistributedLock;
 
 /// <summary>Adapts a lock to DistributedLock's <see cref="IDistributedLock"/>.</summary>
 internal sealed class NamedLock(ILockClient client, string name, LockMode mode)
-    : NamedSynchronization<IDistributedSynchronizationHandle>(
+    : NamedLockBase<IDistributedSynchronizationHandle>(
         client, name, new() { Mode = mode }, static handle => new NamedLockHandle(handle)),
     IDistributedLock;

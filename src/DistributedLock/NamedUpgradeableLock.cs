@@ -7,7 +7,7 @@ namespace LockActors.DistributedLock;
 internal sealed class NamedUpgradeableLock(ILockClient client, string name)
     : NamedReaderWriterLock(client, name), IDistributedUpgradeableReaderWriterLock
 {
-    private readonly NamedSynchronization<IDistributedLockUpgradeableHandle> _upgradeable = new(
+    private readonly NamedLockBase<IDistributedLockUpgradeableHandle> _upgradeable = new(
         client, name, new() { Mode = LockMode.Upgradeable }, static handle => new NamedUpgradeableHandle(handle));
 
     public IDistributedLockUpgradeableHandle? TryAcquireUpgradeableReadLock(

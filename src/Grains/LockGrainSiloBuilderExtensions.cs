@@ -35,7 +35,7 @@ public static class LockGrainSiloBuilderExtensions
         builder.Services.TryAddEnumerable(
             ServiceDescriptor.Singleton<ILifecycleParticipant<ISiloLifecycle>, SingleSiloGuard>());
         builder.Services.TryAddEnumerable(
-            ServiceDescriptor.Singleton<ILifecycleParticipant<ISiloLifecycle>, SettingsComparison>());
+            ServiceDescriptor.Singleton<ILifecycleParticipant<ISiloLifecycle>, SiloSettingsMismatchCheck>());
         builder.Services.TryAddEnumerable(
             ServiceDescriptor.Singleton<IConfigurationValidator, LockGrainOptionsValidator>());
         builder.Services.TryAddEnumerable(

@@ -13,7 +13,7 @@ internal sealed class JobCatalog(IServiceProvider services, TimeProvider time) :
         services.GetKeyedService<JobRunner>(key)?.TryRunNowAsync(cancellationToken)
             ?? throw new ArgumentException($"No job was added with the key '{key}'.", nameof(key));
 
-    public JobStatus NewStatus(JobDefinition job) => new(
+    public JobHealthAndMetrics NewStatus(JobDefinition job) => new(
         job.Name,
         job.Options.Enabled && ClientOf(job) is LockClient client
             ? _probes.GetOrAdd(client.Service, service => new(service, time))
@@ -25,7 +25,8 @@ internal sealed class JobCatalog(IServiceProvider services, TimeProvider time) :
     public JobService NewService(JobDefinition job) => ActivatorUtilities.CreateInstance<JobService>(
         services, job, services.GetRequiredKeyedService<JobRunner>(job.Key), StatusOf(job));
 
-    public JobStatus StatusOf(JobDefinition job) => services.GetRequiredKeyedService<JobStatus>(job.Key);
+    public JobHealthAndMetrics StatusOf(
+        JobDefinition job) => services.GetRequiredKeyedService<JobHealthAndMetrics>(job.Key);
 
     private ILockClient ClientOf(JobDefinition job) =>
         services.GetKeyedService<ILockClient>(job.Options.Client) ?? throw new InvalidOperationException(

@@ -9,7 +9,7 @@ namespace LockActors.Jobs;
 internal sealed class JobRunner(
     JobDefinition job,
     JobLocks locks,
-    JobStatus status,
+    JobHealthAndMetrics status,
     IServiceScopeFactory scopes,
     TimeProvider time,
     ILogger<JobService> log) : IDisposable

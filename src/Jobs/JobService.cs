@@ -8,7 +8,7 @@ namespace LockActors.Jobs;
 internal sealed class JobService(
     JobDefinition job,
     JobRunner runner,
-    JobStatus status,
+    JobHealthAndMetrics status,
     TimeProvider time,
     ILogger<JobService> log,
     IHostApplicationLifetime? host = null) : BackgroundService
@@ -19,7 +19,7 @@ internal sealed class JobService(
     private readonly List<Task> _attempts = [];
     private readonly Lock _gate = new();
 
-    private JobClock _clock = null!;
+    private ScheduleTimer _clock = null!;
     private DateTimeOffset _startedAt;
     private Task _lateAttempt = Task.CompletedTask;
     private DateTimeOffset? _lastRun;
@@ -28,7 +28,7 @@ internal sealed class JobService(
     public override Task StartAsync(CancellationToken cancellationToken)
     {
         _startedAt = time.GetUtcNow();
-        _clock = new JobClock(job.Schedule, _startedAt, time);
+        _clock = new ScheduleTimer(job.Schedule, _startedAt, time);
         return base.StartAsync(cancellationToken);
     }
 
@@ -127,7 +127,7 @@ internal sealed class JobService(
     /// needs leases that outlive their process.</summary>
     private void CatchUp(CancellationToken stopping)
     {
-        if (runner.Locks.Service is not IDurabilityInfo { LeasesOutliveProcess: true }
+        if (runner.Locks.Service is not ILeaseDurabilityInfo { LeasesOutliveProcess: true }
             || _clock.Previous() is not { } due)
         {
             return;

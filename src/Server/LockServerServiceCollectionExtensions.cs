@@ -49,7 +49,7 @@ public static class LockServerServiceCollectionExtensions
         services.TryAddSingleton<DashboardAssets>();
         services.TryAddSingleton<EventApi>();
         services.TryAddSingleton<EventHub>();
-        services.TryAddSingleton<LockKeyLocator>();
+        services.TryAddSingleton<LockKeyPathLocator>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, LockKeyStartupFilter>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<MatcherPolicy, ApplicationRoutePrecedence>());
         return services;

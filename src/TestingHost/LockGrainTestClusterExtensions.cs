@@ -17,7 +17,7 @@ public static class LockGrainTestClusterExtensions
         this InProcessTestClusterBuilder builder, Action<LockGrainOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        var locks = new ClusterLocks(configure);
+        var locks = new TestClusterLockState(configure);
         return builder.ConfigureSilo((_, silo) => locks.AddTo(silo));
     }
 
@@ -34,6 +34,6 @@ public static class LockGrainTestClusterExtensions
         }
 
         return builder.ConfigureHostConfiguration(
-            configuration => SiloConfigurator.Register(configuration, new ClusterLocks(configure)));
+            configuration => SiloConfigurator.Register(configuration, new TestClusterLockState(configure)));
     }
 }

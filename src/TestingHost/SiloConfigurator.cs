@@ -12,9 +12,9 @@ internal sealed class SiloConfigurator : ISiloConfigurator
 
     /// <summary>Keyed by the very string that a cluster's configuration holds, so an entry is collected with its
     /// cluster, and not before.</summary>
-    private static readonly ConditionalWeakTable<string, ClusterLocks> Clusters = [];
+    private static readonly ConditionalWeakTable<string, TestClusterLockState> Clusters = [];
 
-    public static void Register(IConfigurationBuilder configuration, ClusterLocks locks)
+    public static void Register(IConfigurationBuilder configuration, TestClusterLockState locks)
     {
         var id = Guid.NewGuid().ToString();
         Clusters.Add(id, locks);

@@ -16,6 +16,6 @@ public sealed class RealTimeSignalTests
     {
         var realTime = Signals.OnLinux(first).Where(static signal => signal > 31).ToList();
 
-        Assert.Equal((first + 1, SignalSet.Last), (realTime.Min(), realTime.Max()));
+        Assert.Equal((first + 1, ProcSignalMask.Last), (realTime.Min(), realTime.Max()));
     }
 }

@@ -190,7 +190,7 @@ public sealed class PendingAcquireTests
         protected override bool UndoesBeforeItThrows => true;
 
         protected override async ValueTask<AcquireReply> AttemptAsync(
-            AttemptTimes times, CancellationToken cancellationToken)
+            AcquireAttemptTiming times, CancellationToken cancellationToken)
         {
             await new TaskCompletionSource().Task.WaitAsync(cancellationToken);
             return default;

@@ -143,7 +143,7 @@ internal sealed class ScriptedLockService : ILockService
         : PendingAcquire(service, key, request, service._clock)
     {
         protected override async ValueTask<AcquireReply> AttemptAsync(
-            AttemptTimes times, CancellationToken cancellationToken)
+            AcquireAttemptTiming times, CancellationToken cancellationToken)
         {
             var asked = Request with { WaitedFor = times.WaitedFor, Hold = times.Hold };
             service.Acquires.Add(asked);

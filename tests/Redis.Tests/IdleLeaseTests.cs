@@ -154,7 +154,7 @@ public sealed class IdleLeaseTests
     {
         var store = rig.Store();
         await store.WarmAsync();
-        await Poll.UntilAsync(((IRecallingStore)store).Listen, "the subscription", LockRequests.Patience);
+        await Poll.UntilAsync(((ILeaseRecallChannel)store).Listen, "the subscription", LockRequests.Patience);
         return store;
     }
 

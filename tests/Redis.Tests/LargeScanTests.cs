@@ -17,7 +17,7 @@ public sealed class LargeScanTests
         var holder = rig.Service();
         var released = await holder.TakeAsync("released");
         await holder.TakeAsync("stuck");
-        var reader = new StoreReader(((ISharedStore)rig.Store()).Listing, new TickingClock());
+        var reader = new StoreReader(((IListableLeaseStore)rig.Store()).Listing, new TickingClock());
 
         var first = await reader.ListAsync(All, default);
         var statistics = await rig.Server.AskAsync("INFO commandstats");

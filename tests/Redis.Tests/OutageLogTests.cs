@@ -36,7 +36,7 @@ public sealed class OutageLogTests
     [Fact]
     public void Refusal_FollowedByTheEndOfItsSocket_StaysTheCause()
     {
-        using var failures = new ConnectionFailures();
+        using var failures = new ConnectionFailureRecorder();
 
         foreach (var code in new[] { SocketError.ConnectionRefused, SocketError.OperationAborted })
         {

@@ -51,7 +51,7 @@ public sealed class KeyTests
         string header, string path, HttpStatusCode status)
     {
         await using var server = await RunningServer.StartAsync();
-        server.Http.DefaultRequestHeaders.TryAddWithoutValidation(KeyHeader.Name, header);
+        server.Http.DefaultRequestHeaders.TryAddWithoutValidation(LockKeyHeader.Name, header);
 
         using var response = await server.SendAsync(HttpMethod.Post, $"/v1/locks/{path}/acquire");
 
@@ -69,7 +69,7 @@ public sealed class KeyTests
             new ApiKeyEntry { Name = "b", Role = ApiRole.Lock, Prefixes = ["b"] }, out var secret);
         await using var server = await RunningServer.StartAsync(configure: options => options.Keys = [entry]);
         server.Http.DefaultRequestHeaders.Authorization = new("Bearer", secret);
-        server.Http.DefaultRequestHeaders.TryAddWithoutValidation(KeyHeader.Name, "a%2F..%2Fb");
+        server.Http.DefaultRequestHeaders.TryAddWithoutValidation(LockKeyHeader.Name, "a%2F..%2Fb");
 
         using var response = await server.SendAsync(HttpMethod.Post, "/v1/locks/b/acquire");
 

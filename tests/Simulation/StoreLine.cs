@@ -6,7 +6,7 @@ namespace LockActors.Simulation;
 
 /// <summary>The way of one process to the lease store that all share. Answers come late, or say "failed" though the
 /// change was made or is made later, or the call throws.</summary>
-internal sealed class StoreLine(SimulationRun run, Node node) : ILeaseStore, IRecallingStore
+internal sealed class StoreLine(SimulationRun run, Node node) : ILeaseStore, ILeaseRecallChannel
 {
     private static readonly TimeSpan LongestCall = TimeSpan.FromSeconds(0.25);
 

@@ -34,7 +34,7 @@ public sealed class FileSystemTests : FileTestBase
     [InlineData(@"\\server\share\locks.db", true)]
     [InlineData(@"\\?\UNC\server\share\locks.db", true)]
     public void WindowsPath_IsAShareOnlyByItsServerOrItsDrive(string path, bool expected) =>
-        Assert.Equal(expected, FileSystems.IsWindowsShare(path, static drive => drive == "Z"));
+        Assert.Equal(expected, NetworkFileSystemDetector.IsWindowsShare(path, static drive => drive == "Z"));
 
     /// <summary>The command of a process whose mount table gives all file systems this type.</summary>
     private Task<string[]> OnAsync(string type) => OtherProcess.UnsharedAsync(

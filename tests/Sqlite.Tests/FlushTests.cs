@@ -13,7 +13,7 @@ public sealed class FlushTests : FileTestBase
     public async Task Transaction_IsFlushed_IfAnyOfItsChangesNeedsIt(bool first, bool second, bool isFlushed)
     {
         var file = new LeaseFile(Path, Clock);
-        var writer = new FileWriter(file, new FileWatches(Guid.NewGuid()), Clock, Minute);
+        var writer = new FileWriter(file, new FileWatchPoller(Guid.NewGuid()), Clock, Minute);
         var busy = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         using var gate = new ManualResetEventSlim();
         var blocking = writer.ReadAsync((_, _) =>

@@ -41,7 +41,7 @@ public sealed class WaitingKeysTests : FileTestBase
     {
         await using var other = new FileLeaseStore(Path, Clock, Minute);
         using var file = new LeaseFile(Path, Clock);
-        var watches = new FileWatches(Guid.NewGuid());
+        var watches = new FileWatchPoller(Guid.NewGuid());
         for (var key = 0; key < Keys; key++)
         {
             watches.Begin($"{key}", static () => { }, static () => { });

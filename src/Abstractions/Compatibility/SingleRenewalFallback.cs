@@ -3,7 +3,7 @@ namespace LockActors;
 /// <summary>Renews leases individually while the remote peer does not support batch renewal.</summary>
 internal sealed class SingleRenewalFallback(ILockService service, TimeProvider time)
 {
-    private readonly PeerFeature _many = new(time);
+    private readonly PeerFeatureSupport _many = new(time);
 
     /// <summary>Returns the current batch size.</summary>
     /// <param name="most">The batch size if the peer supports batch renewal.</param>

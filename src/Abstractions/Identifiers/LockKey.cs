@@ -64,8 +64,8 @@ public readonly record struct LockKey : IComparable<LockKey>
     public static LockKey FromName(string name)
     {
         ArgumentNullException.ThrowIfNull(name);
-        return new(HashedName.IsOne(name) || TextValidation.Explain("key", name, MaxLength) is not null
-            ? HashedName.Of(name)
+        return new(HashedLockKey.IsOne(name) || TextValidation.Explain("key", name, MaxLength) is not null
+            ? HashedLockKey.Of(name)
             : name);
     }
 

@@ -1,7 +1,7 @@
 namespace LockActors;
 
 /// <summary>The silo that hosts lock grains in the same process as a lock client.</summary>
-internal interface ILocalSilo : IDurabilityInfo, IHasStoreReader
+internal interface ILocalSilo : ILeaseDurabilityInfo, IHasStoreReader
 {
     /// <summary>Releases a lease directly in the store if this is the last silo and it is stopping, because no grain
     /// can be activated then. Returns null at any other time.</summary>

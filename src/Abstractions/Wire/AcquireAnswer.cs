@@ -66,7 +66,7 @@ public sealed class AcquireAnswer
         },
         LockOutcome.Busy => new() { Status = WireStatus.Busy, Position = reply.Position },
         LockOutcome.TimedOut => new() { Status = WireStatus.TimedOut },
-        LockOutcome.Ended => new() { Status = WireStatus.Ended, Reason = WireNames.Of(reply.Reason) },
+        LockOutcome.Ended => new() { Status = WireStatus.Ended, Reason = WireEnumNames.Of(reply.Reason) },
         _ => new() { Status = WireStatus.Unavailable, Cause = reply.Cause },
     };
 
@@ -82,7 +82,7 @@ public sealed class AcquireAnswer
         WireStatus.Queued => new(LockOutcome.Queued, Position: Position ?? 0, Cause: Cause),
         WireStatus.Busy => new(LockOutcome.Busy, Position: Position ?? 0),
         WireStatus.TimedOut => new(LockOutcome.TimedOut),
-        WireStatus.Ended => new(LockOutcome.Ended, Reason: WireNames.ReasonOf(Reason)),
+        WireStatus.Ended => new(LockOutcome.Ended, Reason: WireEnumNames.ReasonOf(Reason)),
         _ => new(LockOutcome.Unavailable, Cause: Cause),
     };
 
@@ -94,8 +94,8 @@ public sealed class AcquireAnswer
         LeaseId = grant.LeaseId.Reveal(),
         Token = grant.Token.Value,
         TokenBlock = grant.TokenBlock,
-        TtlMs = WireTime.Ceiling(grant.Ttl),
-        ValidMs = WireTime.Floor(grant.CountedFrom + grant.ValidFor - now),
+        TtlMs = WireDurations.Ceiling(grant.Ttl),
+        ValidMs = WireDurations.Floor(grant.CountedFrom + grant.ValidFor - now),
         Confirmed = grant.Confirmed,
     };
 
@@ -107,8 +107,8 @@ public sealed class AcquireAnswer
                 LeaseId = lease,
                 Token = new FencingToken(Token.Value),
                 TokenBlock = TokenBlock ?? 1,
-                Ttl = WireTime.Read(TtlMs),
-                ValidFor = WireTime.Read(ValidMs),
+                Ttl = WireDurations.Read(TtlMs),
+                ValidFor = WireDurations.Read(ValidMs),
                 CountedFrom = sent,
                 Confirmed = Confirmed ?? true,
             }

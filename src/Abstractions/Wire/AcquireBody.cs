@@ -76,11 +76,11 @@ public sealed record AcquireBody
             Holder = request.Holder.IsNone ? null : request.Holder.Value,
             ReentrancyScope = request.ReentrancyScope.IsNone ? null : request.ReentrancyScope.Reveal(),
             RequestId = request.Id.Reveal(),
-            TtlMs = WireTime.Ceiling(request.Ttl),
-            WaitMs = WireTime.Ceiling(request.Wait),
-            WaitedMs = request.WaitedFor > TimeSpan.Zero ? WireTime.Floor(request.WaitedFor) : null,
-            HoldMs = request.Hold is { } hold ? WireTime.Ceiling(hold) : null,
-            Mode = WireNames.UnlessExclusive(request.Mode),
+            TtlMs = WireDurations.Ceiling(request.Ttl),
+            WaitMs = WireDurations.Ceiling(request.Wait),
+            WaitedMs = request.WaitedFor > TimeSpan.Zero ? WireDurations.Floor(request.WaitedFor) : null,
+            HoldMs = request.Hold is { } hold ? WireDurations.Ceiling(hold) : null,
+            Mode = WireEnumNames.UnlessExclusive(request.Mode),
             Raises = request.Raises.IsNone ? null : request.Raises.Reveal(),
             Limit = request.Limit == 0 ? null : request.Limit,
             Permits = request.Permits == 1 ? null : request.Permits,
@@ -104,10 +104,10 @@ public sealed record AcquireBody
             Raises = ReadRaises(ref violation),
             Limit = Limit ?? 0,
             Permits = Permits ?? 1,
-            Ttl = TtlMs is { } ttl ? WireTime.ReadAsked(ttl) : LockRequest.DefaultTtl,
-            Wait = WireTime.ReadAsked(WaitMs),
-            WaitedFor = WireTime.ReadAsked(WaitedMs),
-            Hold = HoldMs is { } hold ? WireTime.ReadAsked(hold) : null,
+            Ttl = TtlMs is { } ttl ? WireDurations.ReadAsked(ttl) : LockRequest.DefaultTtl,
+            Wait = WireDurations.ReadAsked(WaitMs),
+            WaitedFor = WireDurations.ReadAsked(WaitedMs),
+            Hold = HoldMs is { } hold ? WireDurations.ReadAsked(hold) : null,
             TokenBlock = TokenBlock ?? 1,
             NeedsConfirm = Confirm ?? false,
         };
@@ -176,9 +176,9 @@ public sealed record AcquireBody
 
     private LockMode ReadMode(ref LimitViolation? violation)
     {
-        if (!WireNames.TryMode(Mode, out var mode))
+        if (!WireEnumNames.TryMode(Mode, out var mode))
         {
-            violation ??= new("mode", $"mode is unknown; the modes are: {WireNames.Modes}.");
+            violation ??= new("mode", $"mode is unknown; the modes are: {WireEnumNames.Modes}.");
         }
 
         return mode;

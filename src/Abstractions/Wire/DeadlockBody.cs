@@ -29,7 +29,7 @@ public sealed class DeadlockBody
         {
             RequestId = query.Request.Reveal(),
             AskedAt = query.AskedAt,
-            RememberMs = WireTime.Ceiling(query.RememberFor),
+            RememberMs = WireDurations.Ceiling(query.RememberFor),
             Held = [.. query.Held.Select(HeldItem.Of)],
         };
     }
@@ -45,7 +45,7 @@ public sealed class DeadlockBody
         {
             Request = request,
             AskedAt = AskedAt ?? default,
-            RememberFor = RememberMs is { } given ? WireTime.ReadAsked(given) : DeadlockQuery.LongestMemory,
+            RememberFor = RememberMs is { } given ? WireDurations.ReadAsked(given) : DeadlockQuery.LongestMemory,
             Held = held,
         };
         if (violation is not null)

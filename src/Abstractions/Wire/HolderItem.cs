@@ -62,16 +62,16 @@ public sealed record HolderItem
     {
         Name = holder.Name,
         Token = holder.Token.Value,
-        Mode = WireNames.Of(holder.Mode),
+        Mode = WireEnumNames.Of(holder.Mode),
         Permits = holder.Permits == 0 ? null : holder.Permits,
         Kept = holder.Kept ? true : null,
         WaitsFor = holder.WaitsFor.Count == 0 ? null : [.. holder.WaitsFor.Select(static key => key.Value)],
         HoldCount = holder.HoldCount,
         ApiKeyName = holder.ApiKeyName,
-        TtlMs = WireTime.Ceiling(holder.Ttl),
-        HeldForMs = WireTime.Floor(holder.HeldFor),
-        ExpiresInMs = WireTime.Floor(holder.ExpiresIn),
-        SinceRenewalMs = holder.Confirmed ? WireTime.Floor(SinceRenewal(holder)) : null,
+        TtlMs = WireDurations.Ceiling(holder.Ttl),
+        HeldForMs = WireDurations.Floor(holder.HeldFor),
+        ExpiresInMs = WireDurations.Floor(holder.ExpiresIn),
+        SinceRenewalMs = holder.Confirmed ? WireDurations.Floor(SinceRenewal(holder)) : null,
         Confirmed = holder.Confirmed,
     };
 
@@ -79,15 +79,15 @@ public sealed record HolderItem
     {
         Name = Name,
         Token = new FencingToken(Token),
-        Mode = WireNames.TryMode(Mode, out var mode) ? mode : default,
+        Mode = WireEnumNames.TryMode(Mode, out var mode) ? mode : default,
         Permits = Permits ?? 0,
         Kept = Kept ?? false,
         WaitsFor = [.. (WaitsFor ?? []).Select(LockKey.Parse)],
         HoldCount = HoldCount,
         ApiKeyName = ApiKeyName,
-        Ttl = WireTime.Read(TtlMs),
-        HeldFor = WireTime.Read(HeldForMs),
-        ExpiresIn = WireTime.Read(ExpiresInMs),
+        Ttl = WireDurations.Read(TtlMs),
+        HeldFor = WireDurations.Read(HeldForMs),
+        ExpiresIn = WireDurations.Read(ExpiresInMs),
         Confirmed = Confirmed,
     };
 

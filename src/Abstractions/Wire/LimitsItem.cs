@@ -34,14 +34,14 @@ public sealed record LimitsItem
         ArgumentNullException.ThrowIfNull(limits);
         return new LimitsItem
         {
-            MinTtlMs = WireTime.Ceiling(limits.MinTtl),
-            MaxTtlMs = WireTime.Floor(limits.MaxTtl),
+            MinTtlMs = WireDurations.Ceiling(limits.MinTtl),
+            MaxTtlMs = WireDurations.Floor(limits.MaxTtl),
             MaxWaiters = limits.MaxWaiters,
             MaxHolds = limits.MaxHolds,
             MaxTokenBlock = limits.MaxTokenBlock,
-            ConfirmWindowMs = WireTime.Floor(limits.ConfirmWindow),
-            LivenessWindowMs = WireTime.Floor(limits.LivenessWindow),
-            LockDelayMs = WireTime.Floor(limits.LockDelay),
+            ConfirmWindowMs = WireDurations.Floor(limits.ConfirmWindow),
+            LivenessWindowMs = WireDurations.Floor(limits.LivenessWindow),
+            LockDelayMs = WireDurations.Floor(limits.LockDelay),
         };
     }
 }

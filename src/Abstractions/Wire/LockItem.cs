@@ -53,18 +53,18 @@ public sealed record LockItem
         return new LockItem
         {
             Key = snapshot.Key.Value,
-            State = WireNames.Of(snapshot.State),
+            State = WireEnumNames.Of(snapshot.State),
             Holder = snapshot.Holder is { } holder ? HolderItem.Of(holder) : null,
             HolderCount = snapshot.HolderCount > 1 ? snapshot.HolderCount : null,
             Holders = snapshot.Holders.Count > 1 ? [.. snapshot.Holders.Select(HolderItem.Of)] : null,
             HeldOutsideForMs = snapshot.HeldOutsideFor is { } left && left < TimeSpan.MaxValue
-                ? WireTime.Floor(left)
+                ? WireDurations.Floor(left)
                 : null,
             HeldElsewhere = snapshot.IsHeldElsewhere ? true : null,
             WaitingProcesses = snapshot.WaitingProcesses > 0 ? snapshot.WaitingProcesses : null,
             Member = snapshot.Member,
             WaiterCount = snapshot.WaiterCount,
-            LongestWaitMs = snapshot.LongestWait is { } wait ? WireTime.Floor(wait) : null,
+            LongestWaitMs = snapshot.LongestWait is { } wait ? WireDurations.Floor(wait) : null,
             Waiters = snapshot.Waiters.Count == 0 ? null : [.. snapshot.Waiters.Select(WaiterItem.Of)],
         };
     }
@@ -74,16 +74,16 @@ public sealed record LockItem
     public LockSnapshot ToSnapshot() => new()
     {
         Key = LockKey.Parse(Key),
-        State = WireNames.StateOf(State),
+        State = WireEnumNames.StateOf(State),
         Holder = Holder?.ToSnapshot(),
         HolderCount = HolderCount ?? 0,
         Holders = Holders is { Count: > 0 } several ? [.. several.Select(holder => holder.ToSnapshot())] : null!,
-        HeldOutsideFor = HeldOutsideForMs is { } left ? WireTime.Read(left) : null,
+        HeldOutsideFor = HeldOutsideForMs is { } left ? WireDurations.Read(left) : null,
         IsHeldElsewhere = HeldElsewhere ?? false,
         WaitingProcesses = WaitingProcesses ?? 0,
         Member = Member,
         WaiterCount = WaiterCount,
-        LongestWait = LongestWaitMs is { } wait ? WireTime.Read(wait) : null,
+        LongestWait = LongestWaitMs is { } wait ? WireDurations.Read(wait) : null,
         Waiters = [.. (Waiters ?? []).Select(waiter => waiter.ToSnapshot())],
     };
 }

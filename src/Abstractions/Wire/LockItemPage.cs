@@ -35,7 +35,7 @@ public sealed record LockItemPage
             Unreachable = page.Unreachable.Count == 0 ? null : page.Unreachable,
             Total = page.Total,
             StoreProblem = page.StoreProblem,
-            StoreScanAgeMs = page.StoreScanAge is { } age ? WireTime.Floor(age) : null,
+            StoreScanAgeMs = page.StoreScanAge is { } age ? WireDurations.Floor(age) : null,
         };
     }
 
@@ -45,6 +45,6 @@ public sealed record LockItemPage
     {
         Total = Total,
         StoreProblem = StoreProblem,
-        StoreScanAge = StoreScanAgeMs is { } age ? WireTime.Read(age) : null,
+        StoreScanAge = StoreScanAgeMs is { } age ? WireDurations.Read(age) : null,
     };
 }

@@ -17,7 +17,7 @@ public sealed record ReleaseAnswer
     public static ReleaseAnswer Of(in ReleaseReply reply) => reply.Outcome switch
     {
         ReleaseOutcome.Released => new() { Status = WireStatus.Released, HoldsLeft = reply.HoldsLeft },
-        ReleaseOutcome.NotHeld => new() { Status = WireStatus.NotHeld, Reason = WireNames.Of(reply.Reason) },
+        ReleaseOutcome.NotHeld => new() { Status = WireStatus.NotHeld, Reason = WireEnumNames.Of(reply.Reason) },
         _ => new() { Status = WireStatus.Unavailable },
     };
 
@@ -26,7 +26,7 @@ public sealed record ReleaseAnswer
     public ReleaseReply ToReply() => Status switch
     {
         WireStatus.Released => new(ReleaseOutcome.Released, HoldsLeft: HoldsLeft ?? 0),
-        WireStatus.NotHeld => new(ReleaseOutcome.NotHeld, WireNames.ReasonOf(Reason)),
+        WireStatus.NotHeld => new(ReleaseOutcome.NotHeld, WireEnumNames.ReasonOf(Reason)),
         _ => new(ReleaseOutcome.Unavailable),
     };
 }

@@ -31,9 +31,9 @@ public sealed record RenewAnswer
         RenewOutcome.Renewed => new()
         {
             Status = WireStatus.Renewed,
-            ValidMs = WireTime.Floor(reply.CountedFrom + reply.ValidFor - now),
+            ValidMs = WireDurations.Floor(reply.CountedFrom + reply.ValidFor - now),
         },
-        RenewOutcome.Lost => new() { Status = WireStatus.Lost, Reason = WireNames.Of(reply.Reason) },
+        RenewOutcome.Lost => new() { Status = WireStatus.Lost, Reason = WireEnumNames.Of(reply.Reason) },
         RenewOutcome.Rejected => new()
         {
             Status = WireStatus.Rejected,
@@ -48,8 +48,8 @@ public sealed record RenewAnswer
     /// <param name="sent">The time on this process's monotonic clock before the request was sent.</param>
     public RenewReply ToReply(TimeSpan sent) => Status switch
     {
-        WireStatus.Renewed when ValidMs is not null => new(RenewOutcome.Renewed, WireTime.Read(ValidMs), sent),
-        WireStatus.Lost => new(RenewOutcome.Lost, Reason: WireNames.ReasonOf(Reason)),
+        WireStatus.Renewed when ValidMs is not null => new(RenewOutcome.Renewed, WireDurations.Read(ValidMs), sent),
+        WireStatus.Lost => new(RenewOutcome.Lost, Reason: WireEnumNames.ReasonOf(Reason)),
         WireStatus.Rejected when Field is not null => new(
             RenewOutcome.Rejected, Violation: new LimitViolation(Field, Detail ?? $"{Field} is not valid.")),
         _ => new(RenewOutcome.Unavailable, Cause: Cause),

@@ -19,7 +19,7 @@ public sealed class RenewBody
     public LimitViolation? Read(out LeaseId lease, out TimeSpan ttl)
     {
         var violation = WireIdParser.Read(LeaseId, out lease);
-        ttl = TtlMs is { } given ? WireTime.ReadAsked(given) : LockRequest.DefaultTtl;
+        ttl = TtlMs is { } given ? WireDurations.ReadAsked(given) : LockRequest.DefaultTtl;
         return violation;
     }
 }

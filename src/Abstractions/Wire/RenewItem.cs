@@ -21,7 +21,7 @@ public sealed class RenewItem
     {
         Key = renewal.Key.Value,
         LeaseId = renewal.Lease.Reveal(),
-        TtlMs = WireTime.Ceiling(renewal.Ttl),
+        TtlMs = WireDurations.Ceiling(renewal.Ttl),
     };
 
     /// <summary>Validates this item and converts it to a lease renewal.</summary>
@@ -30,7 +30,7 @@ public sealed class RenewItem
     public LimitViolation? Read(out LeaseRenewal renewal)
     {
         var violation = WireIdParser.Read(Key, LeaseId, out HeldLock held);
-        var ttl = TtlMs is { } given ? WireTime.ReadAsked(given) : LockRequest.DefaultTtl;
+        var ttl = TtlMs is { } given ? WireDurations.ReadAsked(given) : LockRequest.DefaultTtl;
         renewal = new LeaseRenewal(held.Key, held.Lease, ttl);
         return violation;
     }

@@ -41,10 +41,10 @@ public sealed record WaiterItem
     {
         Position = waiter.Position,
         Name = waiter.Name,
-        Mode = WireNames.UnlessExclusive(waiter.Mode),
+        Mode = WireEnumNames.UnlessExclusive(waiter.Mode),
         Permits = waiter.Permits > 0 ? waiter.Permits : null,
-        WaitedForMs = WireTime.Floor(waiter.WaitedFor),
-        WaitLeftMs = WireTime.Floor(waiter.WaitLeft),
+        WaitedForMs = WireDurations.Floor(waiter.WaitedFor),
+        WaitLeftMs = WireDurations.Floor(waiter.WaitLeft),
         Connected = waiter.Connected,
     };
 
@@ -52,10 +52,10 @@ public sealed record WaiterItem
     {
         Position = Position,
         Name = Name,
-        Mode = WireNames.TryMode(Mode, out var mode) ? mode : default,
+        Mode = WireEnumNames.TryMode(Mode, out var mode) ? mode : default,
         Permits = Permits ?? 0,
-        WaitedFor = WireTime.Read(WaitedForMs),
-        WaitLeft = WireTime.Read(WaitLeftMs),
+        WaitedFor = WireDurations.Read(WaitedForMs),
+        WaitLeft = WireDurations.Read(WaitLeftMs),
         Connected = Connected,
     };
 }

@@ -6,7 +6,7 @@ namespace LockActors.Actors.Monitoring;
 
 /// <summary>The recent events of a key, with its hold and wait times. The key's actor owns it and writes within its
 /// turn. <see cref="KeyHistories"/> keeps it while the key has no actor.</summary>
-internal sealed class KeyHistory(ActivityStripe stripe, HistoryBudget budget)
+internal sealed class KeyHistory(LockStatisticsStripe stripe, HistoryBudget budget)
 {
     /// <summary>The number of entries that do not count against the budget.</summary>
     private const int Free = 4;
@@ -142,7 +142,7 @@ internal readonly record struct HistoryEntry(Fact Fact, long UnixMicroseconds, s
         At = DateTimeOffset.UnixEpoch.AddMicroseconds(UnixMicroseconds),
         Key = key.Value,
         Holder = Fact.HolderText,
-        Mode = WireNames.UnlessExclusive(Fact.Mode),
+        Mode = WireEnumNames.UnlessExclusive(Fact.Mode),
         Token = Fact.Token.Value,
         HeldFor = Fact.IsEnd ? Fact.Lasted : null,
         WaitedFor = Fact.Kind is LockEventKind.Granted or LockEventKind.TimedOut or LockEventKind.Cancelled

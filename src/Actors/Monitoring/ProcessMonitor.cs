@@ -18,10 +18,11 @@ public sealed class ProcessMonitor
     /// <summary>The budget of all key histories, which is about 25 MB.</summary>
     private const int HistoryEntries = 400_000;
 
-    private readonly ActivityStripe[] _stripes = [.. Enumerable.Range(0, Stripes).Select(_ => new ActivityStripe())];
+    private readonly LockStatisticsStripe[] _stripes = [.. Enumerable.Range(
+        0, Stripes).Select(_ => new LockStatisticsStripe())];
     private readonly KeyHistories _saved = new();
     private readonly HistoryBudget _budget = new(HistoryEntries);
-    private readonly ProcessEvents _events;
+    private readonly RecentEventLog _events;
     private readonly TimeProvider _time;
     private readonly TimeSpan _started;
     private readonly ILogger? _audit;
@@ -37,7 +38,7 @@ public sealed class ProcessMonitor
         _time = time ?? TimeProvider.System;
         _started = _time.Monotonic();
         source ??= _time.UnixMicroseconds().ToString("x", CultureInfo.InvariantCulture);
-        _events = new ProcessEvents(source, _time);
+        _events = new RecentEventLog(source, _time);
     }
 
     /// <summary>The name of this process in event positions.</summary>
@@ -52,7 +53,7 @@ public sealed class ProcessMonitor
     {
         ArgumentNullException.ThrowIfNull(actors);
         var (held, waiting, contended) = Count(actors);
-        var totals = new ActivityTotals(_time.Monotonic(), _time.Monotonic() - _started);
+        var totals = new LockStatisticsTotals(_time.Monotonic(), _time.Monotonic() - _started);
         foreach (var stripe in _stripes)
         {
             stripe.AddTo(totals);
@@ -201,9 +202,9 @@ public sealed class ProcessMonitor
 
     private sealed class Listening : IDisposable
     {
-        private ProcessEvents? _events;
+        private RecentEventLog? _events;
 
-        public Listening(ProcessEvents events)
+        public Listening(RecentEventLog events)
         {
             _events = events;
             events.Begin();

@@ -16,7 +16,7 @@ internal static class ListCommand
     private static readonly string[] Columns =
         ["KEY", "STATE", "HOLDER", "TOKEN", "LEFT", "WAITING", "HELD FOR", "LONGEST WAIT"];
 
-    private static IEnumerable<string> States => Enum.GetValues<LockState>().Select(WireNames.Of);
+    private static IEnumerable<string> States => Enum.GetValues<LockState>().Select(WireEnumNames.Of);
 
     public static Command Create(CommonOptions common)
     {
@@ -75,7 +75,7 @@ internal static class ListCommand
     {
         var text = result.Tokens[0].Value;
         var found = Enum.GetValues<LockState>()
-            .Where(state => string.Equals(WireNames.Of(state), text, StringComparison.OrdinalIgnoreCase))
+            .Where(state => string.Equals(WireEnumNames.Of(state), text, StringComparison.OrdinalIgnoreCase))
             .ToArray();
         if (found.Length == 0)
         {

@@ -10,7 +10,7 @@ internal static class ModeText
     public static string SuffixOf(LockMode mode, int permits = 0) => (mode, permits) switch
     {
         (LockMode.Exclusive, _) => "",
-        (_, 0) => $", {WireNames.Of(mode)}",
+        (_, 0) => $", {WireEnumNames.Of(mode)}",
         (_, 1) => ", 1 permit",
         _ => string.Create(CultureInfo.InvariantCulture, $", {permits} permits"),
     };

@@ -50,7 +50,7 @@ internal static class ShowCommand
                 ["holder", DisplayText.Name(holder.Name) + (holder.Kept ? ", kept until others want the lock" : "")]);
             rows.AddRange(
                 holder.ApiKeyName is { } apiKey ? new[] { new[] { "API key", DisplayText.Name(apiKey) } } : []);
-            if (WireNames.UnlessExclusive(holder.Mode) is { } mode)
+            if (WireEnumNames.UnlessExclusive(holder.Mode) is { } mode)
             {
                 rows.Add(["mode", mode]);
             }

@@ -22,7 +22,7 @@ internal static class StatusCommand
         {
             var session = common.Session;
             var reading = common.Target.StoreOf(parsed) is { } store
-                ? StoreStatus.ReadAsync(session, store)
+                ? StoreStatusReader.ReadAsync(session, store)
                 : ReadAsync(session, parsed.GetValue(common.Target.Server));
             var status = await reading.ConfigureAwait(false);
             session.Output.WriteLine(parsed.GetValue(common.Json) ? status.ToJson().ToJsonString() : status.Describe());

@@ -64,7 +64,12 @@ internal sealed class LinuxChild : CommandProcess
         return new LinuxChild(command, isAlone ? command : null, watchdog, say);
 
         int? Run(string[] all, out int error) => PosixSpawn.Start(
-            all[0], all, environment, isAlone ? PosixSpawn.NewGroup : (short)0, SignalSet.ReadInherited(), out error);
+            all[0],
+            all,
+            environment,
+            isAlone ? PosixSpawn.NewGroup : (short)0,
+            ProcSignalMask.ReadInherited(),
+            out error);
     }
 
     public override void Send(int signal)

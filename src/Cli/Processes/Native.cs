@@ -54,7 +54,7 @@ internal static class Native
     /// <summary>Resets an ignored signal to its default disposition; a handled signal stays handled (Linux).</summary>
     public static void SetDefault(int signal)
     {
-        if (SignalSet.Has(SignalSet.ReadIgnored(), signal))
+        if (ProcSignalMask.Has(ProcSignalMask.ReadIgnored(), signal))
         {
             _ = SetHandler(signal, 0);
         }

@@ -45,9 +45,9 @@ internal static class PosixSpawn
             _ = SetFlags(attributes, (short)(flags | SetDefaults | SetMask));
             _ = EmptySet(signals);
             _ = SetSignalMask(attributes, signals);
-            for (var signal = 1; signal <= SignalSet.Last; signal++)
+            for (var signal = 1; signal <= ProcSignalMask.Last; signal++)
             {
-                if (!SignalSet.Has(ignored, signal))
+                if (!ProcSignalMask.Has(ignored, signal))
                 {
                     // libc rejects its two reserved signals, which is harmless.
                     _ = AddToSet(signals, signal);

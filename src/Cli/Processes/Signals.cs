@@ -41,16 +41,16 @@ internal sealed class Signals
     public static int[] OnLinux(int firstRealTime) =>
     [
         SigHup, SigInt, SigQuit, 10, 12, 14, Native.SigTerm, 16, 24, 26, 27, 29, 30,
-        .. Enumerable.Range(firstRealTime + 1, SignalSet.Last - firstRealTime),
+        .. Enumerable.Range(firstRealTime + 1, ProcSignalMask.Last - firstRealTime),
     ];
 
     private void Register()
     {
-        var ignored = SignalSet.ReadInherited();
+        var ignored = ProcSignalMask.ReadInherited();
         Registrations.AddRange(OperatingSystem.IsLinux()
             ?
             [
-                .. OnLinux(Native.FirstRealTime).Where(signal => !SignalSet.Has(ignored, signal)).Select(Register),
+                .. OnLinux(Native.FirstRealTime).Where(signal => !ProcSignalMask.Has(ignored, signal)).Select(Register),
                 .. RegisterStop(),
             ]
             :

@@ -76,7 +76,7 @@ internal sealed record StoreAddress(string Source, IReadOnlyList<string> Address
 
         try
         {
-            var store = RedisLeaseStores.Create(options, session.Time, new StoreLog(session));
+            var store = RedisLeaseStores.Create(options, session.Time, new StoreWarningLogger(session));
             session.Store = store.ToString();
             return new StoreTarget(session.Store!, store, options.Limits, session.Time);
         }
@@ -118,7 +118,7 @@ internal sealed record StoreAddress(string Source, IReadOnlyList<string> Address
             throw new LockUnavailableException(default, $"{path}: its folder does not exist");
         }
 
-        if (FileSystems.SharedNameOf(path) is { } system)
+        if (NetworkFileSystemDetector.SharedNameOf(path) is { } system)
         {
             throw new LockUnavailableException(
                 default,
@@ -129,7 +129,7 @@ internal sealed record StoreAddress(string Source, IReadOnlyList<string> Address
         try
         {
             var store = new FileLeaseStore(path, session.Time, FileLeaseStore.UsualTimeout);
-            store.WarnIfMountedAlone(new StoreLog(session));
+            store.WarnIfMountedAlone(new StoreWarningLogger(session));
             return store;
         }
         catch (IOException error)

@@ -91,9 +91,9 @@ public sealed partial class FenceTable
         {
             Check(key, await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false));
         }
-        catch (DbException error) when (MissingFenceTable.IsCauseOf(error))
+        catch (DbException error) when (MissingFenceTableAdvice.IsCauseOf(error))
         {
-            MissingFenceTable.AddAdvice(error, Name);
+            MissingFenceTableAdvice.AddAdvice(error, Name);
             throw;
         }
     }
@@ -110,9 +110,9 @@ public sealed partial class FenceTable
         {
             Check(key, command.ExecuteScalar());
         }
-        catch (DbException error) when (MissingFenceTable.IsCauseOf(error))
+        catch (DbException error) when (MissingFenceTableAdvice.IsCauseOf(error))
         {
-            MissingFenceTable.AddAdvice(error, Name);
+            MissingFenceTableAdvice.AddAdvice(error, Name);
             throw;
         }
     }

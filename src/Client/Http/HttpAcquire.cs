@@ -33,7 +33,7 @@ internal sealed class HttpAcquire(
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     protected override async ValueTask<AcquireReply> AttemptAsync(
-        AttemptTimes times, CancellationToken cancellationToken)
+        AcquireAttemptTiming times, CancellationToken cancellationToken)
     {
         var held = times.Hold > TimeSpan.Zero ? times.Hold : TimeSpan.Zero;
         var body = AcquireBody.Of(Request with { WaitedFor = times.WaitedFor, Hold = times.Hold });
@@ -72,7 +72,7 @@ internal sealed class HttpAcquire(
                 static _ => { }).ConfigureAwait(false);
         }
 
-        return AcquireReply.Reject(KeyHeader.Changed(Key.Value, locked));
+        return AcquireReply.Reject(LockKeyHeader.Changed(Key.Value, locked));
     }
 
     protected override void OnUnavailable(bool again)

@@ -17,7 +17,7 @@ internal sealed class HttpBatcher(HttpSender calls, HttpLockOptions options, Tim
     private const int BadGateway = 502;
 
     private readonly bool _isAllowed = options.CreateHandler is null;
-    private readonly PeerFeature _batches = new(time);
+    private readonly PeerFeatureSupport _batches = new(time);
     private readonly ConcurrentQueue<QueuedCall> _queued = new();
     private int _inFlight;
     private int _isSending;

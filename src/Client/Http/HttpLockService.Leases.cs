@@ -30,7 +30,7 @@ public sealed partial class HttpLockService
             return new RenewReply(RenewOutcome.Lost);
         }
 
-        var body = new RenewBody { LeaseId = lease.Reveal(), TtlMs = WireTime.Ceiling(ttl) };
+        var body = new RenewBody { LeaseId = lease.Reveal(), TtlMs = WireDurations.Ceiling(ttl) };
         var answer = await _calls.PostAsync(
             key, "renew", body, WireJson.Default.RenewBody, _options.Timeout, cancellationToken)
             .ConfigureAwait(false);

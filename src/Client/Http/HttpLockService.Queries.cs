@@ -18,7 +18,7 @@ public sealed partial class HttpLockService
             HttpSender.PathOf(key), WireJson.Default.LockItem, key, cancellationToken).ConfigureAwait(false);
         return item.Key == key.Value
             ? Read(item, static item => item.ToSnapshot(), key)
-            : throw new LockUnavailableException(key, KeyHeader.Changed(key.Value, item.Key).Message.TrimEnd('.'));
+            : throw new LockUnavailableException(key, LockKeyHeader.Changed(key.Value, item.Key).Message.TrimEnd('.'));
     }
 
     /// <inheritdoc/>
@@ -51,11 +51,11 @@ public sealed partial class HttpLockService
 
     private static string FiltersOf(LockQuery query)
     {
-        var state = query.State is { } wanted ? $"&state={WireNames.Of(wanted)}" : "";
+        var state = query.State is { } wanted ? $"&state={WireEnumNames.Of(wanted)}" : "";
         var holder = query.Holder.Length > 0 ? $"&holder={Uri.EscapeDataString(query.Holder)}" : "";
         var held = query.HeldLongerThan > TimeSpan.Zero
             ? string.Create(
-                CultureInfo.InvariantCulture, $"&heldLongerThanMs={WireTime.Ceiling(query.HeldLongerThan)}")
+                CultureInfo.InvariantCulture, $"&heldLongerThanMs={WireDurations.Ceiling(query.HeldLongerThan)}")
             : "";
         var waiter = query.Waiter.Length > 0 ? $"&waiter={Uri.EscapeDataString(query.Waiter)}" : "";
         var count = query.Count ? "&count=true" : "";

@@ -44,7 +44,7 @@ internal static class ClientInstruments
     /// <summary>Exclusive locks have no mode tag, for compatibility with earlier releases.</summary>
     public static Activity? StartAcquire(LockKey key, LockMode mode) =>
         Source.StartActivity("lockactors.acquire", ActivityKind.Client)?.SetTag("lock.key", key.Value)
-            .SetTag(ModeTag, WireNames.UnlessExclusive(mode));
+            .SetTag(ModeTag, WireEnumNames.UnlessExclusive(mode));
 
     public static void OnAcquired(Activity? activity, LockMode mode, string outcome, TimeSpan waited)
     {
@@ -78,7 +78,7 @@ internal static class ClientInstruments
     private static TagList TagsOf(string tag, string value, LockMode mode)
     {
         var tags = new TagList { { tag, value } };
-        if (WireNames.UnlessExclusive(mode) is { } name)
+        if (WireEnumNames.UnlessExclusive(mode) is { } name)
         {
             tags.Add(ModeTag, name);
         }

@@ -4,7 +4,7 @@ namespace LockActors.Engine;
 /// Until then other processes would find the lock taken, and a crash would leave it so.</summary>
 internal struct DeferredAnswers
 {
-    private PendingBatch<(CallId Call, AnswerKind Kind, RequestId Request, int HoldsLeft)> _answers;
+    private CallsAwaitingStore<(CallId Call, AnswerKind Kind, RequestId Request, int HoldsLeft)> _answers;
 
     public readonly bool Any => _answers.Any;
 

@@ -5,7 +5,7 @@ namespace LockActors.Grains;
 [Alias("LockActors.ISiloSettingsGrain")]
 internal interface ISiloSettingsGrain : IGrainWithStringKey
 {
-    /// <summary>See <see cref="SharedSettings.Of"/>; null if the grain is not on the silo that it is named after.
+    /// <summary>See <see cref="ClusterWideSettings.Of"/>; null if the grain is not on the silo that it is named after.
     /// </summary>
     [Alias("Get")]
     ValueTask<Dictionary<string, string>?> GetAsync();

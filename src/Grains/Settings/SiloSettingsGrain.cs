@@ -13,6 +13,6 @@ internal sealed class SiloSettingsGrain(
     public ValueTask<Dictionary<string, string>?> GetAsync()
     {
         this.DeactivateOnIdle();
-        return new(IsOnOwnSilo() ? SharedSettings.Of(options.Value) : null);
+        return new(IsOnOwnSilo() ? ClusterWideSettings.Of(options.Value) : null);
     }
 }

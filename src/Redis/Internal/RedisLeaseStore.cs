@@ -10,7 +10,7 @@ namespace LockActors.Redis;
 /// <c>SET NX PX</c>, so this store and third-party Redis clients exclude each other.</summary>
 /// <remarks>A failover to a replica may lose the newest leases. docs/SAFETY.md states the guarantees.</remarks>
 internal sealed class RedisLeaseStore
-    : ILeaseStore, ILeaseStoreHealth, IHasKeyPrefix, ISharedStore, IHasThirdPartyKeys, IRecallingStore,
+    : ILeaseStore, ILeaseStoreHealth, IHasKeyPrefix, IListableLeaseStore, IHasThirdPartyKeys, ILeaseRecallChannel,
         IAsyncDisposable, IDisposable
 {
     private readonly RecallChannel _recalls;

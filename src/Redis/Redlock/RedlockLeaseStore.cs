@@ -11,7 +11,8 @@ namespace LockActors.Redis.Redlock;
 /// with an equal or higher counter refuses it. A grant therefore needs a majority that stored the token, and tokens
 /// never decrease. docs/SAFETY.md states the guarantees, and when only fencing protects a resource.</remarks>
 internal sealed class RedlockLeaseStore
-    : ILeaseStore, ILeaseStoreHealth, IHasKeyPrefix, ISharedStore, IHasThirdPartyKeys, IAsyncDisposable, IDisposable
+    : ILeaseStore, ILeaseStoreHealth, IHasKeyPrefix, IListableLeaseStore, IHasThirdPartyKeys, IAsyncDisposable,
+        IDisposable
 {
     /// <summary>The advice in the error for recently started masters, which a new installation need not wait
     /// for.</summary>

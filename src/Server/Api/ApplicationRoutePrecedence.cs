@@ -40,5 +40,5 @@ internal sealed class ApplicationRoutePrecedence : MatcherPolicy, IEndpointSelec
         return false;
     }
 
-    private static bool IsOurs(Endpoint endpoint) => endpoint.Metadata.GetMetadata<ServerRoot>() is not null;
+    private static bool IsOurs(Endpoint endpoint) => endpoint.Metadata.GetMetadata<ServerPathPrefix>() is not null;
 }

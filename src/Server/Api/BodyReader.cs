@@ -140,7 +140,7 @@ internal sealed class BodyReader
         }
         catch (JsonException error)
         {
-            return (null, EncodingErrorOf(request, bytes) ?? JsonErrors.Explain(error, type));
+            return (null, EncodingErrorOf(request, bytes) ?? JsonErrorMessages.Explain(error, type));
         }
     }
 

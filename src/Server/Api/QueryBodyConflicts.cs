@@ -22,13 +22,13 @@ internal static class QueryBodyConflicts
 
     private static LimitViolation? OfMode(IQueryCollection query, string? inBody)
     {
-        var mode = inBody ?? WireNames.Of(LockMode.Exclusive);
+        var mode = inBody ?? WireEnumNames.Of(LockMode.Exclusive);
         return Check(query, "mode", text => mode.Equals(text, StringComparison.OrdinalIgnoreCase));
     }
 
     private static LimitViolation? OfTtl(IQueryCollection query, long? inBody)
     {
-        var ttl = inBody ?? WireTime.Ceiling(LockRequest.DefaultTtl);
+        var ttl = inBody ?? WireDurations.Ceiling(LockRequest.DefaultTtl);
         return Check(query, "ttlMs", text => long.TryParse(text, CultureInfo.InvariantCulture, out var n) && n == ttl);
     }
 

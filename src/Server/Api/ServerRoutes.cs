@@ -66,7 +66,7 @@ internal sealed class ServerRoutes(RouteGroupBuilder all)
     {
         var own = RoutePatternFactory.Parse(path).PathSegments.Count;
         route.Add(endpoint => endpoint.Metadata.Add(
-            new ServerRoot(((RouteEndpointBuilder)endpoint).RoutePattern.PathSegments.Count - own)));
+            new ServerPathPrefix(((RouteEndpointBuilder)endpoint).RoutePattern.PathSegments.Count - own)));
         return route;
     }
 

@@ -25,7 +25,7 @@ internal sealed class DashboardAssets
         var request = context.Request;
         if (request.Path.Value is not [.., '/'])
         {
-            context.Response.Redirect($"{ServerRoot.RelativeRootOf(context)}{request.QueryString}");
+            context.Response.Redirect($"{ServerPathPrefix.RelativeRootOf(context)}{request.QueryString}");
             return Task.CompletedTask;
         }
 

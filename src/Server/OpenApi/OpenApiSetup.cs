@@ -13,7 +13,7 @@ using Microsoft.OpenApi;
 
 namespace LockActors.Server.OpenApi;
 
-/// <summary>Generates the OpenAPI document from the metadata that <see cref="RouteDescriptions"/> adds.</summary>
+/// <summary>Generates the OpenAPI document from the metadata that <see cref="OpenApiRouteMetadata"/> adds.</summary>
 internal static class OpenApiSetup
 {
     public const string Path = "/openapi/v1.json";
@@ -213,7 +213,7 @@ internal static class OpenApiSetup
 
     private static OpenApiParameter KeyAsSent() => new()
     {
-        Name = KeyHeader.Name,
+        Name = LockKeyHeader.Name,
         In = ParameterLocation.Header,
         Description = "The same lock, percent-encoded, for proxies that change paths.",
         Schema = new OpenApiSchema { Type = JsonSchemaType.String },

@@ -10,12 +10,12 @@ namespace LockActors.Server.Requests;
 internal sealed class LockKeyFeature : IHttpRequestFeature
 {
     private readonly IHttpRequestFeature _sent;
-    private readonly LockKeyLocator _servers;
+    private readonly LockKeyPathLocator _servers;
     private readonly (string Base, string Path) _original;
     private string _path;
     private string? _dashed;
 
-    private LockKeyFeature(IHttpRequestFeature sent, LockKeyLocator servers)
+    private LockKeyFeature(IHttpRequestFeature sent, LockKeyPathLocator servers)
     {
         _sent = sent;
         _servers = servers;
@@ -99,7 +99,7 @@ internal sealed class LockKeyFeature : IHttpRequestFeature
     public static bool MayNameALock(string? target) =>
         target?.Contains(RawLockKey.Root + "/", StringComparison.OrdinalIgnoreCase) == true;
 
-    public static void Watch(HttpContext context, IHttpRequestFeature request, LockKeyLocator servers)
+    public static void Watch(HttpContext context, IHttpRequestFeature request, LockKeyPathLocator servers)
     {
         var keyed = new LockKeyFeature(request, servers);
         context.Features.Set<IHttpRequestFeature>(keyed);
@@ -127,7 +127,8 @@ internal sealed class LockKeyFeature : IHttpRequestFeature
         var path = PathOf(_sent.RawTarget);
         var at = _servers.KeyIn(path, _sent.PathBase, out var start);
         if (at >= 0
-            && RawLockKey.Find(path.AsSpan(at), _sent.Method, _sent.Headers[KeyHeader.Name], out var verb) is { } key)
+            && RawLockKey.Find(path.AsSpan(at), _sent.Method, _sent.Headers[LockKeyHeader.Name], out var verb)
+                is { } key)
         {
             _dashed = $"{Uri.UnescapeDataString(path.AsSpan(start..at))}-{verb}";
             Key = key;

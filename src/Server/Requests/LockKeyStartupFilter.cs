@@ -16,7 +16,8 @@ internal sealed class LockKeyStartupFilter : IStartupFilter
             var request = context.Features.Get<IHttpRequestFeature>();
             if (request is not null && LockKeyFeature.MayNameALock(request.RawTarget))
             {
-                LockKeyFeature.Watch(context, request, context.RequestServices.GetRequiredService<LockKeyLocator>());
+                LockKeyFeature.Watch(
+                    context, request, context.RequestServices.GetRequiredService<LockKeyPathLocator>());
             }
 
             return next(context);

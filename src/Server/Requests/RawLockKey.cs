@@ -8,7 +8,7 @@ namespace LockActors.Server.Requests;
 
 /// <summary>A request's lock key, read from the raw request target. A key may contain any character, and the web
 /// server's parsed path has already been altered: escapes other than <c>%2F</c> are decoded, and <c>..</c> is resolved.
-/// A proxy may have altered the target too, but not <see cref="KeyHeader"/>.</summary>
+/// A proxy may have altered the target too, but not <see cref="LockKeyHeader"/>.</summary>
 /// <remarks>The key lies between <c>/v1/locks/</c> and the final verb, if there is one. Routing sees a dash in its
 /// place (<see cref="LockKeyFeature"/>).</remarks>
 internal sealed class RawLockKey
@@ -35,7 +35,7 @@ internal sealed class RawLockKey
 
     /// <summary>Reads the key of a request; null when the request names no lock.</summary>
     /// <param name="rest">The path as it arrived, after <see cref="Root"/> and a slash.</param>
-    /// <param name="named">The key that <see cref="KeyHeader"/> names, if any.</param>
+    /// <param name="named">The key that <see cref="LockKeyHeader"/> names, if any.</param>
     /// <param name="verb">The part of the path after the key, with its slash.</param>
     public static RawLockKey? Find(ReadOnlySpan<char> rest, string method, StringValues named, out string verb)
     {
@@ -80,7 +80,7 @@ internal sealed class RawLockKey
         var sent = Decode(named);
         if (sent.Error is not null)
         {
-            return new(default, $"{KeyHeader.Name}: {sent.Error}");
+            return new(default, $"{LockKeyHeader.Name}: {sent.Error}");
         }
 
         // For a key that ends in "/activity", the proxy removed the escape that distinguished it from the verb.
@@ -94,7 +94,7 @@ internal sealed class RawLockKey
             }
         }
 
-        return new(default, KeyHeader.Changed(sent.Key.Value, inPath.Value).Message);
+        return new(default, LockKeyHeader.Changed(sent.Key.Value, inPath.Value).Message);
     }
 
     private static RawLockKey Decode(ReadOnlySpan<char> text)

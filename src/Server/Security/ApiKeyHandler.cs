@@ -42,16 +42,16 @@ internal sealed class ApiKeyHandler(ILogger<ApiKeyHandler> log, KeyRing ring, IO
         {
             // No key would help, so none is asked for.
             return Response.WriteProblemAsync(
-                new ApiError(StatusCodes.Status403Forbidden, LocalCaller.WhyNot(_context) ?? Missing));
+                new ApiError(StatusCodes.Status403Forbidden, LoopbackCallerCheck.WhyNot(_context) ?? Missing));
         }
 
         if (AsksForAPage())
         {
             // The return URL is relative to the login page, which is in the server's root folder.
-            var back = $".{ServerRoot.RestOf(_context).ToUriComponent()}{Request.QueryString}";
+            var back = $".{ServerPathPrefix.RestOf(_context).ToUriComponent()}{Request.QueryString}";
             SecurityHeaders.Add(_context);
             Response.Redirect(
-                $"{ServerRoot.RelativeRootOf(_context)}{LoginPath[1..]}?returnUrl={Uri.EscapeDataString(back)}");
+                $"{ServerPathPrefix.RelativeRootOf(_context)}{LoginPath[1..]}?returnUrl={Uri.EscapeDataString(back)}");
             return Task.CompletedTask;
         }
 
@@ -85,7 +85,7 @@ internal sealed class ApiKeyHandler(ILogger<ApiKeyHandler> log, KeyRing ring, IO
     {
         if (ring.HasNoKeys)
         {
-            return server.Value.Open || LocalCaller.WhyNot(_context) is not { } why
+            return server.Value.Open || LoopbackCallerCheck.WhyNot(_context) is not { } why
                 ? Success(ring.Anyone)
                 : AuthenticateResult.Fail(why);
         }
@@ -109,7 +109,7 @@ internal sealed class ApiKeyHandler(ILogger<ApiKeyHandler> log, KeyRing ring, IO
         AuthenticateResult.Success(new AuthenticationTicket(principal, AuthSchemes.Any));
 
     private bool AsksForAPage() => HttpMethods.IsGet(Request.Method)
-        && !ServerRoot.RestOf(_context).StartsWithSegments("/v1", StringComparison.Ordinal)
+        && !ServerPathPrefix.RestOf(_context).StartsWithSegments("/v1", StringComparison.Ordinal)
         && Request.Headers.Authorization.Count == 0
         && LoginPage.IsFor(Request);
 }

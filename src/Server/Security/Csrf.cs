@@ -41,11 +41,11 @@ internal sealed class Csrf(IDataProtectionProvider protection, ILoggerFactory lo
             SameSite = SameSiteMode.Strict,
             Secure = context.Request.IsHttps,
             IsEssential = true,
-            Path = ServerRoot.CookiePathOf(context),
+            Path = ServerPathPrefix.CookiePathOf(context),
         });
 
     public static void Withdraw(HttpContext context) => context.Response.Cookies.Delete(
-        CookieName, new CookieOptions { Path = ServerRoot.CookiePathOf(context) });
+        CookieName, new CookieOptions { Path = ServerPathPrefix.CookiePathOf(context) });
 
     public void Dispose() => _services.Dispose();
 }

@@ -16,7 +16,7 @@ internal sealed class LoginApi(KeyRing ring, SessionStore sessions, OriginPolicy
     {
         if (ring.HasNoKeys)
         {
-            context.Response.Redirect(ServerRoot.RelativeRootOf(context));
+            context.Response.Redirect(ServerPathPrefix.RelativeRootOf(context));
             return;
         }
 
@@ -24,7 +24,8 @@ internal sealed class LoginApi(KeyRing ring, SessionStore sessions, OriginPolicy
         {
             // The links of the page are relative.
             context.Response.Redirect(
-                $"{ServerRoot.RelativeRootOf(context)}{ApiKeyHandler.LoginPath[1..]}{context.Request.QueryString}");
+                $"{ServerPathPrefix.RelativeRootOf(context)}{ApiKeyHandler.LoginPath[1..]}"
+                + $"{context.Request.QueryString}");
             return;
         }
 
@@ -66,14 +67,14 @@ internal sealed class LoginApi(KeyRing ring, SessionStore sessions, OriginPolicy
         var returnUrl = form["returnUrl"].ToString();
         if (ring.HasNoKeys)
         {
-            context.Response.Redirect(ServerRoot.RelativeRootOf(context));
+            context.Response.Redirect(ServerPathPrefix.RelativeRootOf(context));
         }
         else if (sessions.Open(form["key"].ToString().Trim()) is { } principal)
         {
             await SignInAsync(context, principal).ConfigureAwait(false);
             context.User = principal;
             csrf.Issue(context);
-            context.Response.Redirect(IsLocal(returnUrl) ? returnUrl : ServerRoot.RelativeRootOf(context));
+            context.Response.Redirect(IsLocal(returnUrl) ? returnUrl : ServerPathPrefix.RelativeRootOf(context));
         }
         else
         {
@@ -131,9 +132,9 @@ internal sealed class LoginApi(KeyRing ring, SessionStore sessions, OriginPolicy
 
     private static Task SignInAsync(HttpContext context, ClaimsPrincipal principal)
     {
-        context.Items.Remove(ServerRoot.CookiePath);
-        var path = ServerRoot.CookiePathOf(context);
-        if (path != "/" && !ServerRoot.Of(context).HasValue)
+        context.Items.Remove(ServerPathPrefix.CookiePath);
+        var path = ServerPathPrefix.CookiePathOf(context);
+        if (path != "/" && !ServerPathPrefix.Of(context).HasValue)
         {
             // Cookies that an earlier release set for the whole host would hide the new ones.
             string[] names = [SecurityServices.CookieName, Csrf.CookieName, Csrf.PairName];
@@ -144,7 +145,7 @@ internal sealed class LoginApi(KeyRing ring, SessionStore sessions, OriginPolicy
         }
 
         return context.SignInAsync(
-            AuthSchemes.Session, principal, new() { Items = { [ServerRoot.CookiePath] = path } });
+            AuthSchemes.Session, principal, new() { Items = { [ServerPathPrefix.CookiePath] = path } });
     }
 
     private static async ValueTask<IFormCollection?> ReadFormAsync(HttpRequest request)
@@ -164,7 +165,7 @@ internal sealed class LoginApi(KeyRing ring, SessionStore sessions, OriginPolicy
         context.Response.StatusCode = status;
         context.Response.ContentType = "text/html; charset=utf-8";
         return context.Response.WriteAsync(LoginPage.Of(
-            HtmlEncoder.Default.Encode(IsLocal(returnUrl) ? returnUrl : ServerRoot.RelativeRootOf(context)),
+            HtmlEncoder.Default.Encode(IsLocal(returnUrl) ? returnUrl : ServerPathPrefix.RelativeRootOf(context)),
             HtmlEncoder.Default.Encode(error)));
     }
 }

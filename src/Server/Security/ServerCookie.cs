@@ -16,7 +16,7 @@ internal sealed class ServerCookie : CookieBuilder
     public override CookieOptions Build(HttpContext context, DateTimeOffset expiresFrom)
     {
         var cookie = base.Build(context, expiresFrom);
-        cookie.Path = ServerRoot.CookiePathOf(context);
+        cookie.Path = ServerPathPrefix.CookiePathOf(context);
         return cookie;
     }
 }

@@ -69,7 +69,8 @@ internal sealed class SessionStore(KeyRing ring, IOptions<LockServerOptions> opt
         }
         else
         {
-            context.HttpContext.Items[ServerRoot.CookiePath] = context.Properties.GetString(ServerRoot.CookiePath);
+            context.HttpContext.Items[ServerPathPrefix.CookiePath] =
+                context.Properties.GetString(ServerPathPrefix.CookiePath);
             context.ReplacePrincipal(PrincipalOf(known, session));
         }
 

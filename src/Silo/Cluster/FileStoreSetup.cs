@@ -17,7 +17,7 @@ internal static partial class FileStoreSetup
         {
             // Resolved first, so that the container disposes it last.
             provider.GetRequiredKeyedService<FileStream>(path);
-            if (FileSystems.SharedNameOf(path) is { } name)
+            if (NetworkFileSystemDetector.SharedNameOf(path) is { } name)
             {
                 provider.GetRequiredService<ILogger<FileLeaseStore>>().FileOnNetwork(path, name);
             }

@@ -40,7 +40,7 @@ internal static class HttpPipeline
         });
         services.AddHostFiltering(hosts =>
         {
-            // LocalCaller checks the host name for callers without an API key, and gives a more helpful error.
+            // LoopbackCallerCheck checks the host name for callers without an API key, and gives a more helpful error.
             hosts.AllowedHosts = ["*"];
             hosts.AllowEmptyHosts = false;
         });
@@ -68,5 +68,5 @@ internal static class HttpPipeline
     private static void SetOrigins(CorsPolicyBuilder policy, IReadOnlyList<string> origins) => policy
         .WithOrigins([.. origins])
         .WithMethods(HttpMethods.Get, HttpMethods.Post, HttpMethods.Delete)
-        .WithHeaders("Authorization", "Content-Type", "Last-Event-ID", KeyHeader.Name);
+        .WithHeaders("Authorization", "Content-Type", "Last-Event-ID", LockKeyHeader.Name);
 }

@@ -75,7 +75,7 @@ internal static class ServerHost
                 provider => new AuditFile(audit, provider.GetRequiredService<TimeProvider>(), notices));
             builder.Services.AddSingleton<ILoggerProvider>(
                 static provider => provider.GetRequiredService<AuditFile>());
-            builder.Services.AddHostedService<AuditRotation>();
+            builder.Services.AddHostedService<AuditFileReopener>();
         }
 
         if (settings.Http.Tls.IsOn)

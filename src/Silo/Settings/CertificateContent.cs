@@ -44,7 +44,7 @@ internal sealed class CertificateContent(string setting, string path)
                 found.AddRange(X509CertificateLoader.LoadPkcs12Collection(_bytes, password));
             }
         }
-        catch (CryptographicException error) when (error.HResult == PrivateKeys.WrongPassword)
+        catch (CryptographicException error) when (error.HResult == PrivateKeyReader.WrongPassword)
         {
             throw NotOpened(password);
         }
@@ -62,9 +62,9 @@ internal sealed class CertificateContent(string setting, string path)
     {
         try
         {
-            return Pem is { } pem ? PrivateKeys.OfPem(pem, password) : PrivateKeys.OfDer(_bytes, password);
+            return Pem is { } pem ? PrivateKeyReader.OfPem(pem, password) : PrivateKeyReader.OfDer(_bytes, password);
         }
-        catch (CryptographicException error) when (error.HResult == PrivateKeys.WrongPassword)
+        catch (CryptographicException error) when (error.HResult == PrivateKeyReader.WrongPassword)
         {
             throw NotOpened(password);
         }

@@ -43,7 +43,7 @@ internal static class CertificateFile
     {
         foreach (var certificate in certificates)
         {
-            if (PrivateKeys.Join(certificate, key) is { } joined)
+            if (PrivateKeyReader.Join(certificate, key) is { } joined)
             {
                 using (joined)
                 {

@@ -64,7 +64,7 @@ internal sealed class SettingsBinder
             let found = sources.Find(leaf.Key)
             where found is not null
             select $"{found.Value.Origin} is ignored. {reason}";
-        return withdrawn.Concat(SettingVariables.Ignored(known.Keys, path => IsKnown(path, known)));
+        return withdrawn.Concat(EnvironmentSettings.Ignored(known.Keys, path => IsKnown(path, known)));
     }
 
     private bool MayMovePorts(SiloSettings silo) => silo.IsAlone

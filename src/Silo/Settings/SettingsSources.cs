@@ -32,8 +32,8 @@ internal sealed class SettingsSources
         _isFileEmpty = section is not null && !section.Exists();
         _root = new ConfigurationBuilder()
             .AddConfiguration(section ?? (IConfiguration)new ConfigurationBuilder().Build())
-            .AddEnvironmentVariables(SettingVariables.UsualPrefix)
-            .AddEnvironmentVariables(SettingVariables.Prefix)
+            .AddEnvironmentVariables(EnvironmentSettings.UsualPrefix)
+            .AddEnvironmentVariables(EnvironmentSettings.Prefix)
             .AddInMemoryCollection(line.Settings)
             .Build();
         _usualVariables = _root.Providers.First(static one => one is EnvironmentVariablesConfigurationProvider);
@@ -123,8 +123,8 @@ internal sealed class SettingsSources
     {
         MemoryConfigurationProvider => _line.OriginOf(path),
         EnvironmentVariablesConfigurationProvider =>
-            SettingVariables.NameOf(
-                provider == _usualVariables ? SettingVariables.UsualPrefix : SettingVariables.Prefix, path),
+            EnvironmentSettings.NameOf(
+                provider == _usualVariables ? EnvironmentSettings.UsualPrefix : EnvironmentSettings.Prefix, path),
         _ => $"{Section}:{path} in {Path.GetFileName(_file)}",
     };
 

@@ -18,7 +18,7 @@ internal static class FileFormat
         """;
 
     /// <summary>Creates the tables in an empty file. Changes nothing in a file that is not one of ours.</summary>
-    public static void CreateOrVerify(Database database)
+    public static void CreateOrVerify(SqliteDatabase database)
     {
         database.Run("BEGIN IMMEDIATE");
         if (database.Scalar("SELECT count(*) FROM sqlite_master") is "0")
@@ -42,7 +42,7 @@ internal static class FileFormat
     }
 
     /// <summary>Checks the file for damage, and leaves its write-ahead log open.</summary>
-    public static void OpenLog(Database database)
+    public static void OpenLog(SqliteDatabase database)
     {
         if (database.Scalar("PRAGMA quick_check(1)") is not "ok")
         {
@@ -60,12 +60,12 @@ internal static class FileFormat
 
     /// <summary>The boot whose clock the leases count by; empty if unknown. Release 0.4 neither creates nor reads
     /// its table.</summary>
-    public static string ReadBoot(Database database) =>
+    public static string ReadBoot(SqliteDatabase database) =>
         database.Scalar("SELECT name FROM sqlite_master WHERE name = 'boot'") is null
             ? ""
             : database.Scalar("SELECT id FROM boot") ?? "";
 
-    public static void WriteBoot(Database database, string id)
+    public static void WriteBoot(SqliteDatabase database, string id)
     {
         database.Run("CREATE TABLE IF NOT EXISTS boot (id TEXT NOT NULL); DELETE FROM boot");
         database.Ask("INSERT INTO boot VALUES (?1)").With(1, id).Run();

@@ -7,14 +7,15 @@ namespace LockActors.Sqlite;
 
 /// <summary>Stores leases in a SQLite file that the processes of one machine share. A grant or a renewal is answered
 /// once it is on disk.</summary>
-internal sealed class FileLeaseStore : ILeaseStore, ILeaseStoreHealth, ISharedStore, IAsyncDisposable, IDisposable
+internal sealed class FileLeaseStore
+    : ILeaseStore, ILeaseStoreHealth, IListableLeaseStore, IAsyncDisposable, IDisposable
 {
     public static readonly TimeSpan UsualTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Guid _process = Guid.NewGuid();
     private readonly string _path;
     private readonly TimeProvider _time;
-    private readonly FileWatches _watches;
+    private readonly FileWatchPoller _watches;
     private readonly LeaseFile _file;
     private readonly FileWriter _writer;
 
@@ -50,7 +51,7 @@ internal sealed class FileLeaseStore : ILeaseStore, ILeaseStoreHealth, ISharedSt
     /// <summary>Opens a file that other processes may use too, and flushes pending releases at process exit.</summary>
     public static FileLeaseStore OpenShared(FileLeaseOptions file, TimeProvider time)
     {
-        if (!file.AllowNetworkFileSystem && FileSystems.SharedNameOf(file.Path) is { } name)
+        if (!file.AllowNetworkFileSystem && NetworkFileSystemDetector.SharedNameOf(file.Path) is { } name)
         {
             throw new IOException(
                 $"{file.Path}: the file is on a network file system ({name}), where machines would not exclude each "

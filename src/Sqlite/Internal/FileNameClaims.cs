@@ -1,8 +1,8 @@
 namespace LockActors.Sqlite;
 
-/// <summary>Publishes, as a <see cref="ValueClaim"/> on each parent folder, which file the name of a lease file refers
-/// to. These claims survive the deletion of the file or its folder, so a later process can detect that it has found a
-/// different file than the one in use.</summary>
+/// <summary>Publishes, as a <see cref="ByteRangeLockClaim"/> on each parent folder, which file the name of a lease file
+/// refers to. These claims survive the deletion of the file or its folder, so a later process can detect that it has
+/// found a different file than the one in use.</summary>
 internal sealed class FileNameClaims : IDisposable
 {
     private readonly List<LockableFile> _folders = [];
@@ -18,7 +18,7 @@ internal sealed class FileNameClaims : IDisposable
             if (isSameMount && LockableFile.TryOpen(name, Linux.ReadOnly) is { } folder)
             {
                 _folders.Add(folder);
-                if (!TryPublish(new(Path.GetRelativePath(name, path), ValueClaim.ValueOf(file)), folder))
+                if (!TryPublish(new(Path.GetRelativePath(name, path), ByteRangeLockClaim.ValueOf(file)), folder))
                 {
                     return false;
                 }
@@ -30,7 +30,7 @@ internal sealed class FileNameClaims : IDisposable
 
     public void Dispose() => _folders.ForEach(static folder => folder.Dispose());
 
-    private static bool TryPublish(ValueClaim claim, LockableFile folder)
+    private static bool TryPublish(ByteRangeLockClaim claim, LockableFile folder)
     {
         try
         {

@@ -15,7 +15,7 @@ internal sealed class FileWatch(PollThrottle polls, Action onFreed, Action<FileW
 
     private TimeSpan _due;
 
-    public WaiterPolls Polls { get; } = new(polls);
+    public ThrottledStorePolls Polls { get; } = new(polls);
 
     /// <summary>The file's commit counter when the row was last read.</summary>
     public required long Commits { get; set; }

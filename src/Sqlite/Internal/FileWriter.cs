@@ -19,7 +19,7 @@ internal sealed class FileWriter
     private readonly ManualResetEventSlim _signal = new(false, spinCount: 0);
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly LeaseFile _file;
-    private readonly FileWatches _watches;
+    private readonly FileWatchPoller _watches;
     private readonly TimeProvider _time;
     private readonly TimeSpan _timeout;
     private volatile bool _isClosing;
@@ -29,7 +29,7 @@ internal sealed class FileWriter
     /// <summary>Starts at the threshold, so that short-lived processes sweep too.</summary>
     private int _unswept = SweepEvery;
 
-    public FileWriter(LeaseFile file, FileWatches watches, TimeProvider time, TimeSpan timeout)
+    public FileWriter(LeaseFile file, FileWatchPoller watches, TimeProvider time, TimeSpan timeout)
     {
         _file = file;
         _watches = watches;

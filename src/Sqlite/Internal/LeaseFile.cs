@@ -9,7 +9,7 @@ internal sealed class LeaseFile : IDisposable
 
     private readonly TimeProvider _time;
     private readonly SharedFileGuard? _guard;
-    private readonly Database _database;
+    private readonly SqliteDatabase _database;
     private bool _flushes = true;
     private bool _wasDeleted;
     private string _sweptTo = "";

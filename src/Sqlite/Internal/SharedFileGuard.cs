@@ -72,7 +72,7 @@ internal sealed class SharedFileGuard : IDisposable
     /// </summary>
     public bool IsMountedAlone => Linux.MountOf(RealPath) != Linux.MountOf(Path.GetDirectoryName(RealPath)!);
 
-    private static ValueClaim ClockClaim => new("clock", BootIdentity.ClockOffset);
+    private static ByteRangeLockClaim ClockClaim => new("clock", BootIdentity.ClockOffset);
 
     /// <summary>Publishes which files this process uses, and doubles SQLite's locks on them with OFD locks. The
     /// database must be open in WAL mode, and have been read.</summary>
@@ -129,8 +129,8 @@ internal sealed class SharedFileGuard : IDisposable
         _names.Dispose();
     }
 
-    private static ValueClaim LogClaim(FileId? log, FileId? memory) =>
-        new("log", $"{ValueClaim.ValueOf(log)} {ValueClaim.ValueOf(memory)}");
+    private static ByteRangeLockClaim LogClaim(FileId? log, FileId? memory) =>
+        new("log", $"{ByteRangeLockClaim.ValueOf(log)} {ByteRangeLockClaim.ValueOf(memory)}");
 
     private string? FindConflict()
     {

@@ -33,7 +33,7 @@ internal struct AcquireSchedule
     }
 
     /// <summary>Returns the timing of the next attempt.</summary>
-    public AttemptTimes Next(TimeSpan now)
+    public AcquireAttemptTiming Next(TimeSpan now)
     {
         _sent = now;
         _hold = Larger(Smaller(_longestHold, _holdUntil - now), TimeSpan.Zero);
@@ -42,8 +42,8 @@ internal struct AcquireSchedule
 
         // Pass an invalid value on unchanged, so that the service rejects it.
         return first && _request.Hold is { } asked && asked < TimeSpan.Zero
-            ? new AttemptTimes(_request.WaitedFor, asked)
-            : new AttemptTimes(WaitedFor(now), _hold);
+            ? new AcquireAttemptTiming(_request.WaitedFor, asked)
+            : new AcquireAttemptTiming(WaitedFor(now), _hold);
     }
 
     /// <summary>Whether the wait timeout has elapsed.</summary>
@@ -86,7 +86,7 @@ internal struct AcquireSchedule
 /// <param name="WaitedFor">How long the request has already waited, so that the service waits only for the
 /// remainder.</param>
 /// <param name="Hold">The long-poll timeout of the attempt.</param>
-internal readonly record struct AttemptTimes(TimeSpan WaitedFor, TimeSpan Hold);
+internal readonly record struct AcquireAttemptTiming(TimeSpan WaitedFor, TimeSpan Hold);
 
 /// <summary>Exponential backoff: each delay before a retry is twice the previous one.</summary>
 internal readonly record struct RetryBackoff(TimeSpan Shortest, TimeSpan Longest);

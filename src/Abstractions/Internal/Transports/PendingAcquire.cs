@@ -127,7 +127,8 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
 
     /// <summary>Makes one attempt. Any transport failure is returned as unavailable.</summary>
     /// <param name="cancellationToken">Cancels the attempt, not the request.</param>
-    protected abstract ValueTask<AcquireReply> AttemptAsync(AttemptTimes times, CancellationToken cancellationToken);
+    protected abstract ValueTask<AcquireReply> AttemptAsync(
+        AcquireAttemptTiming times, CancellationToken cancellationToken);
 
     /// <summary>Waits before the next attempt. An override may return early if the grant may have arrived.</summary>
     protected virtual Task PauseAsync(TimeSpan pause, CancellationToken cancellationToken) =>

@@ -5,8 +5,8 @@ namespace LockActors.Client;
 internal static class GrainAcquireOptions
 {
     /// <summary>Returns the calling grain activation, or null outside a grain.</summary>
-    public static CallerActivation? CurrentActivation(this ILockClient client) =>
-        ((client as LockClient)?.Service as IActivationAware)?.CurrentActivation;
+    public static GrainLockOwner? CurrentActivation(this ILockClient client) =>
+        ((client as LockClient)?.Service as IDetectsCallingGrain)?.CurrentActivation;
 
     /// <summary>Returns these options with the calling activation added, unless they already have one.</summary>
     public static AcquireOptions ForCallerOf(this AcquireOptions options, ILockClient client) =>

@@ -11,7 +11,7 @@ internal struct LeaseReusePolicy
     private readonly TimeSpan _longestIdle;
     private int _lastTenure;
 
-    public LeaseReusePolicy(ClientRuntime runtime, LockGrant grant, AcquireOptions options, TimeSpan now)
+    public LeaseReusePolicy(SharedClientState runtime, LockGrant grant, AcquireOptions options, TimeSpan now)
     {
         _maxHandoffs = runtime.MaxHandoffs;
         _handoffTime = runtime.HandoffTime;

@@ -9,7 +9,7 @@ namespace LockActors.Client;
 internal sealed partial class HeldLease : IDeadlineOwner
 {
     private readonly Lock _gate = new();
-    private readonly ClientRuntime _runtime;
+    private readonly SharedClientState _runtime;
     private readonly LockGrant _grant;
 
     // Null outside a re-entrancy scope: there is only one hold, and the lease id identifies it even if a replacement
@@ -41,7 +41,7 @@ internal sealed partial class HeldLease : IDeadlineOwner
     private EndReason _reason;
 
     public HeldLease(
-        ClientRuntime runtime, LockGrant grant, RequestId request, AcquireOptions options, LocalQueue? queue)
+        SharedClientState runtime, LockGrant grant, RequestId request, AcquireOptions options, LocalQueue? queue)
     {
         _runtime = runtime;
         _grant = grant;

@@ -12,7 +12,7 @@ internal static class LeaseRelease
 
     /// <returns>Whether the lock was still held. An exception from the service counts as no reply.</returns>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public static async ValueTask<bool> SendAsync(ClientRuntime runtime, LockGrant grant, RequestId? hold)
+    public static async ValueTask<bool> SendAsync(SharedClientState runtime, LockGrant grant, RequestId? hold)
     {
         var begun = runtime.Time.Monotonic();
         var reply = new ReleaseReply(ReleaseOutcome.Unavailable);
@@ -51,7 +51,7 @@ internal static class LeaseRelease
 
     /// <summary>Releases a lease for a caller that needs an accurate result. It first checks the store, where another
     /// process may have revoked the lease.</summary>
-    public static async ValueTask<bool> VerifyAndSendAsync(ClientRuntime runtime, LockGrant grant, RequestId? hold)
+    public static async ValueTask<bool> VerifyAndSendAsync(SharedClientState runtime, LockGrant grant, RequestId? hold)
     {
         if (runtime.Service is ISharesLeaseStore service)
         {
@@ -64,11 +64,11 @@ internal static class LeaseRelease
     private static bool IsFinal(in ReleaseReply reply) =>
         reply is { Outcome: not ReleaseOutcome.Unavailable, AwaitsStore: false };
 
-    private static ValueTask<ReleaseReply> AttemptAsync(ClientRuntime runtime, LockGrant grant, RequestId? hold) =>
+    private static ValueTask<ReleaseReply> AttemptAsync(SharedClientState runtime, LockGrant grant, RequestId? hold) =>
         runtime.Service.ReleaseAsync(grant.Key, grant.LeaseId, hold, CancellationToken.None);
 
     private static async ValueTask<bool> RetryAsync(
-        ClientRuntime runtime, LockGrant grant, RequestId? hold, Task<ReleaseReply>? late, TimeSpan begun)
+        SharedClientState runtime, LockGrant grant, RequestId? hold, Task<ReleaseReply>? late, TimeSpan begun)
     {
         var wasHeld = false;
         var answered = await runtime.BestEffortRetry.GoOnAsync(
@@ -95,7 +95,7 @@ internal static class LeaseRelease
     /// <summary>Keeps retrying in the background, because the service may recover long before the lease expires, as
     /// after a silo crash.</summary>
     private static async Task RepeatUntilExpiryAsync(
-        ClientRuntime runtime, LockGrant grant, RequestId? hold, TimeSpan expiry)
+        SharedClientState runtime, LockGrant grant, RequestId? hold, TimeSpan expiry)
     {
         var pause = grant.Ttl / LateAttempts > ShortestLatePause ? grant.Ttl / LateAttempts : ShortestLatePause;
         Task<ReleaseReply>? attempt = null;

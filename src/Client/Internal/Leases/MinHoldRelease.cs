@@ -4,7 +4,7 @@ namespace LockActors.Client;
 internal static class MinHoldRelease
 {
     /// <summary>Extends the lease so that it covers MinHold even if this process exits.</summary>
-    public static Task ExtendAsync(ClientRuntime runtime, LockGrant grant, TimeSpan ttl) =>
+    public static Task ExtendAsync(SharedClientState runtime, LockGrant grant, TimeSpan ttl) =>
         runtime.BestEffortRetry.RunAsync(
             async () => (await runtime.Service.RenewAsync(grant.Key, grant.LeaseId, ttl).ConfigureAwait(false))
                 .Outcome != RenewOutcome.Unavailable,
@@ -12,7 +12,7 @@ internal static class MinHoldRelease
 
     /// <summary>Notifies the service that the holder is done, so that the lease's expiry is not reported as a loss. A
     /// failure only affects that report, so it is not logged as a warning.</summary>
-    public static Task AnnounceAsync(ClientRuntime runtime, LockGrant grant, RequestId? hold) =>
+    public static Task AnnounceAsync(SharedClientState runtime, LockGrant grant, RequestId? hold) =>
         runtime.BestEffortRetry.RunAsync(
             async () =>
             {
@@ -31,7 +31,7 @@ internal static class MinHoldRelease
 
     /// <summary>Releases the lease when MinHold has elapsed. If the client is disposed first, the lease is left to
     /// expire, because it must not be released early.</summary>
-    public static async Task SendAsync(ClientRuntime runtime, LockGrant grant, RequestId? hold, TimeSpan until)
+    public static async Task SendAsync(SharedClientState runtime, LockGrant grant, RequestId? hold, TimeSpan until)
     {
         var left = until - runtime.Time.Monotonic();
         if (left > TimeSpan.Zero)

@@ -5,12 +5,12 @@ internal static class LeaseRenewer
 {
     /// <summary>Sends one renewal.</summary>
     public static ValueTask<RenewReply> RenewAsync(
-        ClientRuntime runtime, HeldLease lease, CancellationToken cancellationToken) =>
+        SharedClientState runtime, HeldLease lease, CancellationToken cancellationToken) =>
         runtime.Service.RenewAsync(lease.Key, lease.Id, lease.Ttl, cancellationToken);
 
     /// <summary>Renews or confirms a lease in the background, subject to the throttle. An exception from the service
     /// counts as no reply.</summary>
-    public static async Task RunAsync(ClientRuntime runtime, HeldLease lease, bool confirm)
+    public static async Task RunAsync(SharedClientState runtime, HeldLease lease, bool confirm)
     {
         RenewReply? reply;
         try
@@ -37,7 +37,7 @@ internal static class LeaseRenewer
     }
 
     /// <summary>Returns null if the lease ended while the renewal was throttled.</summary>
-    private static async Task<RenewReply?> SendAsync(ClientRuntime runtime, HeldLease lease, bool confirm)
+    private static async Task<RenewReply?> SendAsync(SharedClientState runtime, HeldLease lease, bool confirm)
     {
         if (!lease.TryBeginRenewal())
         {

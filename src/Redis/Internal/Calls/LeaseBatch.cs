@@ -16,7 +16,7 @@ internal static class LeaseBatch
     {
         var keyCount = 0;
         var count = 4;
-        ServerMarker? marker = null;
+        RestartMarker? marker = null;
         for (var i = 0; i < calls.Count; i++)
         {
             keyCount += calls[i].Command.Keys.Length;

@@ -24,7 +24,7 @@ internal abstract class LeaseCall(RedisMaster master, LeaseCommand command, Time
     public long? Generation { get; set; }
 
     /// <summary>For a new lease, the marker of the server that admitted it. Null if no marker is compared.</summary>
-    public ServerMarker? Marker { get; set; }
+    public RestartMarker? Marker { get; set; }
 
     public Activity? Trace { get; set; }
 

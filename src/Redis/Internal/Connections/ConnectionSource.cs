@@ -6,7 +6,7 @@ namespace LockActors.Redis;
 internal sealed class ConnectionSource : IAsyncDisposable
 {
     private readonly Func<Task<IConnectionMultiplexer>> _connect;
-    private readonly ConnectionFailures? _failures;
+    private readonly ConnectionFailureRecorder? _failures;
     private readonly SentinelTunnel? _sentinel;
 
     /// <summary>Creates a source that opens its own connections.</summary>
@@ -26,7 +26,7 @@ internal sealed class ConnectionSource : IAsyncDisposable
         // The client library refuses CLUSTER NODES otherwise. This grants no right on the server.
         configuration.AllowAdmin = true;
 
-        _failures = new ConnectionFailures();
+        _failures = new ConnectionFailureRecorder();
         configuration.LoggerFactory = _failures;
         _sentinel = configuration.Tunnel as SentinelTunnel;
         Name = NameOf(_sentinel?.EndPoints ?? configuration.EndPoints);

@@ -203,5 +203,5 @@ internal static class ConnectionStrings
     /// <summary>The case-insensitive edit distance, which is not computed if the lengths differ too much.</summary>
     private static int Typos(string option, string name) => Math.Abs(option.Length - name.Length) > MostTypos
         ? int.MaxValue
-        : Spelling.Distance(option.ToUpperInvariant(), name.ToUpperInvariant());
+        : EditDistance.Distance(option.ToUpperInvariant(), name.ToUpperInvariant());
 }

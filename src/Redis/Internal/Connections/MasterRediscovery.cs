@@ -13,7 +13,7 @@ internal sealed class MasterRediscovery
 
     private readonly ConfigurationOptions? _options;
     private readonly TimeProvider _time;
-    private readonly OpenSockets _sockets = new();
+    private readonly ReconnectableSockets _sockets = new();
 
     /// <summary>Weak references, so that closed connections are collected.</summary>
     private readonly ConditionalWeakTable<IConnectionMultiplexer, MasterRediscovery> _connections = [];

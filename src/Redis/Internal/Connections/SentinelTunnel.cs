@@ -20,7 +20,7 @@ internal sealed class SentinelTunnel : Tunnel, IAsyncDisposable
     private readonly Lock _gate = new();
     private readonly ConfigurationOptions _sentinels;
     private readonly string _service;
-    private readonly OpenSockets _open = new();
+    private readonly ReconnectableSockets _open = new();
     private Task<ConnectionMultiplexer>? _connecting;
     private volatile EndPoint? _master;
 

@@ -144,7 +144,7 @@ internal sealed class KeyScanner(string keyPrefix, TimeSpan timeout, TimeProvide
     }
 
     private string CauseOf(RedisMaster master, Exception error) =>
-        error is RedisServerException && ServerErrors.TextOf(error).StartsWith("NOPERM", StringComparison.Ordinal)
+        error is RedisServerException && RedisErrorParser.TextOf(error).StartsWith("NOPERM", StringComparison.Ordinal)
             ? "the Redis user may not run SCAN; add +scan to its access rule"
             : master.Outages.CauseOf(error, master.TimeFor(timeout));
 }

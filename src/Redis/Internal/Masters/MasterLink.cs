@@ -19,14 +19,14 @@ internal sealed class MasterLink : IAsyncDisposable
     {
         Source = source;
         _log = log;
-        source.Search.Found += () => Changed?.Invoke(ServerChange.Reconnected);
+        source.Search.Found += () => Changed?.Invoke(ServerChangeSignal.Reconnected);
     }
 
     /// <summary>Raised for each new connection, with whether it has reached the server.</summary>
     public event Action<bool>? Opened;
 
     /// <summary>Raised when another server may answer from now on.</summary>
-    public event Action<ServerChange>? Changed;
+    public event Action<ServerChangeSignal>? Changed;
 
     public ConnectionSource Source { get; }
 
@@ -147,7 +147,7 @@ internal sealed class MasterLink : IAsyncDisposable
             _connecting = Source.IsShared ? Task.Run(() => TestAsync(connection)) : null;
         }
 
-        Changed?.Invoke(ServerChange.Abandoned);
+        Changed?.Invoke(ServerChangeSignal.Abandoned);
         _log.ConnectionAbandoned(Source.Name);
         BackgroundWork.Run(() => Source.CloseAsync(connection), static _ => { });
     }
@@ -200,11 +200,11 @@ internal sealed class MasterLink : IAsyncDisposable
 
     /// <summary>A replica that was already connected may have become the master.</summary>
     private void OnConfigurationChanged(object? sender, EndPointEventArgs change) =>
-        Changed?.Invoke(ServerChange.RoleChanged);
+        Changed?.Invoke(ServerChangeSignal.RoleChanged);
 
     private void OnStateChanged(bool isLost)
     {
-        Changed?.Invoke(ServerChange.Reconnected);
+        Changed?.Invoke(ServerChangeSignal.Reconnected);
 
         // The client library also reports a first connection as restored.
         if (Interlocked.Exchange(ref _isLost, isLost) != isLost)

@@ -9,7 +9,7 @@ namespace LockActors.Redis;
 /// <param name="tolerance">How long calls may time out in a row before that is logged. The timeout of a Redlock vote is
 /// so short that a healthy master misses one now and then, which a quorum is there to absorb.</param>
 internal sealed class OutageLog(
-    MasterLink link, ReplicatedBatches? replicated, TimeSpan tolerance, TimeProvider time, ILogger log)
+    MasterLink link, ReplicaAckBatchSender? replicated, TimeSpan tolerance, TimeProvider time, ILogger log)
 {
     private const string IsReplica = "it is a replica now and refuses writes (READONLY)";
 
@@ -71,7 +71,7 @@ internal sealed class OutageLog(
         TimeoutException or RedisConnectionException when !link.IsConnected && link.Source.LastFailure is { } failure =>
             NameOf(failure),
         RedisConnectionException when link.Search.HasNoMaster => IsReplica,
-        RedisServerException => ServerErrors.IsOfReplica(error) ? IsReplica : ServerErrors.TextOf(error),
+        RedisServerException => RedisErrorParser.IsOfReplica(error) ? IsReplica : RedisErrorParser.TextOf(error),
         TimeoutException when replicated?.Missing is { } missing => missing,
         TimeoutException => $"no answer in {OptionRanges.Show(timeout)}",
         RedisConnectionException => NameOf(error),

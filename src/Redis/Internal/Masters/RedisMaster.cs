@@ -16,11 +16,11 @@ internal sealed class RedisMaster : IAsyncDisposable
 
     private readonly TimeProvider _time;
     private readonly ILogger _log;
-    private readonly LeaseBatches _batches = new();
+    private readonly LeaseBatchSender _batches = new();
     private readonly DeadlineTimer<LeaseCall> _deadlines;
 
     /// <summary>Sends the changes that must reach replicas; null if replicas are not awaited.</summary>
-    private readonly ReplicatedBatches? _replicated;
+    private readonly ReplicaAckBatchSender? _replicated;
 
     private volatile bool _hasEndedCall;
 
@@ -53,7 +53,7 @@ internal sealed class RedisMaster : IAsyncDisposable
         Link = new MasterLink(source, log);
         Link.Opened += isUp => Guard?.OnConnected(isUp);
         Link.Changed += change => Guard?.Invalidate(change);
-        _replicated = options.Replicas > 0 ? new ReplicatedBatches(options, Link.OpenAsync, log) : null;
+        _replicated = options.Replicas > 0 ? new ReplicaAckBatchSender(options, Link.OpenAsync, log) : null;
         Outages = new OutageLog(Link, _replicated, toleratedTimeouts, time, log);
         _deadlines = new DeadlineTimer<LeaseCall>(time, static (call, _) => TimeOut(call), static _ => { });
     }
@@ -217,7 +217,7 @@ internal sealed class RedisMaster : IAsyncDisposable
     {
         if (result.Length == 1)
         {
-            Fail(call, ServerErrors.Of(result[0]));
+            Fail(call, RedisErrorParser.Of(result[0]));
             return;
         }
 
@@ -238,9 +238,9 @@ internal sealed class RedisMaster : IAsyncDisposable
         {
             Link.Abandon(call.Connection!);
         }
-        else if (ServerErrors.IsOfReplica(error))
+        else if (RedisErrorParser.IsOfReplica(error))
         {
-            Guard?.Invalidate(ServerChange.RoleChanged);
+            Guard?.Invalidate(ServerChangeSignal.RoleChanged);
             Link.Search.Begin();
         }
         else if (error is RedisConnectionException)
@@ -279,7 +279,7 @@ internal sealed class RedisMaster : IAsyncDisposable
     private void BeginTrace(LeaseCall call)
     {
         var caller = Activity.Current;
-        call.Trace = RedisInstruments.Start(call.Command.Verb.Name, Name, call.Command.Key);
+        call.Trace = RedisTracing.Start(call.Command.Verb.Name, Name, call.Command.Key);
         if (call.Trace is not null)
         {
             Activity.Current = caller;

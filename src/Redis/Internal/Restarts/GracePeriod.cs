@@ -13,7 +13,7 @@ internal sealed class GracePeriod(RedisKey[] keys, TimeSpan length, TimeProvider
     private readonly Lock _gate = new();
 
     private volatile string _marker = "";
-    private volatile ServerMarker? _expected;
+    private volatile RestartMarker? _expected;
     private TimeSpan? _until;
     private bool _isReplicated;
     private long _generation;
@@ -34,7 +34,7 @@ internal sealed class GracePeriod(RedisKey[] keys, TimeSpan length, TimeProvider
     public string Marker => _marker;
 
     /// <summary>What a script must find before it writes a new lease; null where scripts cannot read it.</summary>
-    public ServerMarker? Expected => _expected;
+    public RestartMarker? Expected => _expected;
 
     /// <summary>Explains why no lock is granted, for error messages.</summary>
     public static string Describe(string master, TimeSpan left) => string.Create(
@@ -81,7 +81,7 @@ internal sealed class GracePeriod(RedisKey[] keys, TimeSpan length, TimeProvider
     /// <summary>Applies a server's report.</summary>
     /// <param name="generation">The generation in which the probe began.</param>
     /// <returns>Whether the server has changed or lost its data since the previous report.</returns>
-    public bool Update(ServerReport report, long generation)
+    public bool Update(RestartProbeResult report, long generation)
     {
         lock (_gate)
         {
@@ -125,7 +125,7 @@ internal sealed class GracePeriod(RedisKey[] keys, TimeSpan length, TimeProvider
 
     /// <summary>Stops expecting a marker that a script missed although it has not changed. Behind a proxy with several
     /// shards, the script of a lock does not see the keys of other slots.</summary>
-    public void DropIfUnchanged(ServerMarker? missed)
+    public void DropIfUnchanged(RestartMarker? missed)
     {
         lock (_gate)
         {
@@ -136,5 +136,5 @@ internal sealed class GracePeriod(RedisKey[] keys, TimeSpan length, TimeProvider
         }
     }
 
-    private ServerMarker NewExpected() => new((byte[]?)keys[0], _isReplicated ? $"+{_marker}" : _marker);
+    private RestartMarker NewExpected() => new((byte[]?)keys[0], _isReplicated ? $"+{_marker}" : _marker);
 }

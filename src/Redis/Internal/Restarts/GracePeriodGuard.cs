@@ -19,9 +19,9 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
     public void OnConnected(bool isUp) => monitor.Invalidate();
 
     /// <summary>An abandoned connection is ignored, because the server behind it has not changed.</summary>
-    public void Invalidate(ServerChange change)
+    public void Invalidate(ServerChangeSignal change)
     {
-        if (change != ServerChange.Abandoned)
+        if (change != ServerChangeSignal.Abandoned)
         {
             monitor.Invalidate();
         }
@@ -127,7 +127,7 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
         return true;
     }
 
-    private async Task SendInTimeAsync(LeaseCall call, ServerMarker? missed = null)
+    private async Task SendInTimeAsync(LeaseCall call, RestartMarker? missed = null)
     {
         master.SetTimeout(call, call.Timeout);
         if (missed is not null && monitor.Periods.IsCluster

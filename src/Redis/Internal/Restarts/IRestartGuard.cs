@@ -19,7 +19,7 @@ internal interface IRestartGuard : IDisposable
     void OnConnected(bool isUp);
 
     /// <summary>Reports a sign that another server may answer from now on.</summary>
-    void Invalidate(ServerChange change);
+    void Invalidate(ServerChangeSignal change);
 
     /// <summary>How long until the master accepts new leases; zero if it does.</summary>
     TimeSpan AdmitsIn(ServerInfo info);

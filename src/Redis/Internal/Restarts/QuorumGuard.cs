@@ -124,9 +124,9 @@ internal sealed class QuorumGuard(RedisMaster master, QuorumMembers members, Tim
     public void OnConnected(bool isUp) => _wasUp = isUp;
 
     /// <summary>A change of role is ignored: a replica refuses writes by itself.</summary>
-    public void Invalidate(ServerChange change)
+    public void Invalidate(ServerChangeSignal change)
     {
-        if (change != ServerChange.RoleChanged)
+        if (change != ServerChangeSignal.RoleChanged)
         {
             Forget(generation: null);
         }

@@ -84,7 +84,7 @@ internal sealed class RestartMonitor : IDisposable
 
     private static TimeSpan InSeconds(TimeSpan span) => TimeSpan.FromSeconds(Math.Ceiling(span.TotalSeconds));
 
-    private static bool IsForbidden(RedisServerException error) => ServerErrors.TextOf(error) is var text
+    private static bool IsForbidden(RedisServerException error) => RedisErrorParser.TextOf(error) is var text
         && (text.StartsWith("NOPERM", StringComparison.Ordinal) || text.StartsWith("ERR", StringComparison.Ordinal));
 
     private void Poll()
@@ -141,7 +141,7 @@ internal sealed class RestartMonitor : IDisposable
     /// <summary>Searches for the master, because the probed server may have become a replica.</summary>
     private void OnProbeFailed(Exception error)
     {
-        if (!Periods.IsCluster && (error is IOException || ServerErrors.IsOfReplica(error) || _search.HasNoMaster))
+        if (!Periods.IsCluster && (error is IOException || RedisErrorParser.IsOfReplica(error) || _search.HasNoMaster))
         {
             _search.Begin();
         }
@@ -203,8 +203,8 @@ internal sealed class RestartMonitor : IDisposable
 
     /// <summary>The report of a probe; null if the marker's slot is leaving its shard or has left it. A new value is
     /// then no sign of a failover.</summary>
-    private async Task<ServerReport?> UnlessMovedAsync(
-        IConnectionMultiplexer connection, GracePeriod grace, Task<ServerReport> asking)
+    private async Task<RestartProbeResult?> UnlessMovedAsync(
+        IConnectionMultiplexer connection, GracePeriod grace, Task<RestartProbeResult> asking)
     {
         try
         {
@@ -227,7 +227,7 @@ internal sealed class RestartMonitor : IDisposable
         }
     }
 
-    private async Task<ServerReport> AskAsync(IConnectionMultiplexer connection, GracePeriod grace, bool teaches)
+    private async Task<RestartProbeResult> AskAsync(IConnectionMultiplexer connection, GracePeriod grace, bool teaches)
     {
         RedisValue[] values =
             [grace.Marker, Guid.NewGuid().ToString("N"), _time.GetUtcNow().ToUnixTimeMilliseconds(), RedisValue.Null];
@@ -243,22 +243,22 @@ internal sealed class RestartMonitor : IDisposable
         try
         {
             var probe = _master.Link.EvaluateAsync(connection, ServerScripts.Serving, values, grace.Keys);
-            return ServerReport.Of(await probe.WaitAsync(ProbeTimeout, _time).ConfigureAwait(false));
+            return RestartProbeResult.Of(await probe.WaitAsync(ProbeTimeout, _time).ConfigureAwait(false));
         }
-        catch (RedisServerException error) when (IsForbidden(error) && !ServerErrors.IsOfReplica(error))
+        catch (RedisServerException error) when (IsForbidden(error) && !RedisErrorParser.IsOfReplica(error))
         {
-            return ServerReport.Forbidden;
+            return RestartProbeResult.Forbidden;
         }
     }
 
-    private void WarnOnceIfFailoversAreUndetected(ServerReport report)
+    private void WarnOnceIfFailoversAreUndetected(RestartProbeResult report)
     {
         if (report.ShowsFailovers || _poll is null || Interlocked.Exchange(ref _hasWarned, true))
         {
             return;
         }
 
-        if (report == ServerReport.Forbidden)
+        if (report == RestartProbeResult.Forbidden)
         {
             _log.RestartsUndetected(_master.Name, Periods.All[0].Keys[0].ToString());
         }
@@ -268,7 +268,7 @@ internal sealed class RestartMonitor : IDisposable
         }
     }
 
-    private void OnServerChanged(GracePeriod grace, ServerReport report)
+    private void OnServerChanged(GracePeriod grace, RestartProbeResult report)
     {
         Volatile.Write(ref _changedAt, _time.Monotonic().Ticks);
         if (report.Uptime is { } age && age < _maxTtl)

@@ -17,7 +17,7 @@ internal sealed class WaitQueueEntry(
 
     public string Name => name;
 
-    public WaiterPolls Polls { get; } = new(polls);
+    public ThrottledStorePolls Polls { get; } = new(polls);
 
     /// <summary>Whether this process may be in the wait queue in Redis.</summary>
     public bool IsQueued { get; set; } = true;

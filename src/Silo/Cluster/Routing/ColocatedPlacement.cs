@@ -1,4 +1,4 @@
 namespace LockActors.Silo.Cluster.Routing;
 
-/// <summary>Selects <see cref="ColocatedPlacementDirector"/>.</summary>
+/// <summary>Selects <see cref="DirectoryOwnerPlacementDirector"/>.</summary>
 internal sealed class ColocatedPlacement : PlacementStrategy;

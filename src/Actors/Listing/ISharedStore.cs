@@ -1,7 +1,0 @@
-namespace LockActors.Actors;
-
-/// <summary>A lease store in which other processes may hold locks.</summary>
-internal interface ISharedStore
-{
-    IStoreListing Listing { get; }
-}

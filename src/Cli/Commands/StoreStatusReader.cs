@@ -1,0 +1,72 @@
+using LockActors.Cli.Targets;
+using LockActors.Wire;
+
+namespace LockActors.Cli.Commands;
+
+/// <summary>Reads the state of a lease store for <c>lockctl status --store</c>.</summary>
+internal static class StoreStatusReader
+{
+    private const string Check = "store";
+
+    public static async Task<ServerStatus> ReadAsync(Session session, StoreAddress store)
+    {
+        try
+        {
+            var target = store.Open(session, StoreAccessKind.Check);
+            await using var disposal = target.ConfigureAwait(false);
+            return await ReadAsync(target, session.Time).ConfigureAwait(false);
+        }
+        catch (LockUnavailableException error)
+        {
+            return new ServerStatus { Server = session.Store!, IsStore = true, Problem = error.Detail };
+        }
+    }
+
+    private static async Task<ServerStatus> ReadAsync(StoreTarget target, TimeProvider time)
+    {
+        var problem = await target.WhyUnreachableAsync().ConfigureAwait(false);
+        var cluster = await target.DescribeAsync().ConfigureAwait(false);
+        var status = new ServerStatus { Server = target.Name, IsStore = true, Cluster = cluster };
+        if (problem is not null && !cluster.Masters.Any(static master => master.Up))
+        {
+            return status with { Problem = problem };
+        }
+
+        problem ??= await target.WhyNotWritableAsync().ConfigureAwait(false);
+        status = status with { IsReachable = true, IsReady = problem is null };
+        if (problem is not null)
+        {
+            status = status with { Failing = [Check], Reasons = new Dictionary<string, string> { [Check] = problem } };
+        }
+
+        return await AddCountsAsync(status, target, time).ConfigureAwait(false);
+    }
+
+    private static async Task<ServerStatus> AddCountsAsync(ServerStatus status, StoreTarget target, TimeProvider time)
+    {
+        var locks = new List<LockSnapshot>();
+        for (var after = ""; after is not null;)
+        {
+            var page = await target.ListAsync(new LockQuery { After = after, Limit = LockQuery.MaxLimit })
+                .ConfigureAwait(false);
+            if (page.StoreProblem is { } problem)
+            {
+                return status with { Refusal = problem };
+            }
+
+            locks.AddRange(page.Locks);
+            after = page.Next;
+        }
+
+        return status with
+        {
+            Overview = new OverviewAnswer
+            {
+                At = time.GetUtcNow(),
+                Held = locks.Count(static found => found.State is LockState.Held or LockState.HeldOutside),
+                Waiting = locks.Sum(static found => found.WaiterCount),
+                Contended = locks.Count(static found => found.WaiterCount > 0),
+            },
+        };
+    }
+}

@@ -1,0 +1,60 @@
+using System.Runtime.CompilerServices;
+using LockActors.Contracts;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace LockActors.Client.Orleans;
+
+/// <summary>Finds the lock client for a lock grain reference. There is one for each Orleans client or silo.</summary>
+internal static class GrainLockClientRegistry
+{
+    private static readonly ConditionalWeakTable<IServiceProvider, Lazy<ILockClient>> Clients = [];
+
+    /// <exception cref="ArgumentException">The grain is not a reference created by Orleans.</exception>
+    public static ILockClient Of(ILockGrain grain)
+    {
+        ArgumentNullException.ThrowIfNull(grain);
+        if (grain is not GrainReference reference)
+        {
+            throw new ArgumentException(
+                "The lock grain must come from GetGrain<ILockGrain>(key). To test code without a cluster, let it take "
+                + "an ILockClient.",
+                nameof(grain));
+        }
+
+        return Clients.GetValue(SharedOf(reference).ServiceProvider, static services => new(() => Find(services)))
+            .Value;
+    }
+
+    /// <summary>Orleans has no public API to get a reference's service provider. <c>GrainHandleTests</c> fail if this
+    /// member is removed.</summary>
+    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_Shared")]
+    private static extern GrainReferenceShared SharedOf(GrainReference reference);
+
+    /// <summary>A registered client with another transport would acquire a different lock, so only its options are
+    /// reused.</summary>
+    private static ILockClient Find(IServiceProvider services) =>
+        services.GetService<ILockService>() is OrleansLockService && services.GetService<ILockClient>() is { } known
+            ? known
+            : Create(services);
+
+    private static LockClient Create(IServiceProvider services)
+    {
+        var time = services.GetService<TimeProvider>();
+        var service = new OrleansLockService(services.GetRequiredService<IGrainFactory>(), time: time);
+        var client = new LockClient(
+            service,
+            services.GetService<IOptions<LockClientOptions>>()?.Value,
+            time,
+            services.GetService<ILogger<LockClient>>());
+        service.AttachTo(services);
+        services.GetService<IHostApplicationLifetime>()?.ApplicationStopped.Register(() =>
+        {
+            client.Dispose();
+            service.Dispose();
+        });
+        return client;
+    }
+}

@@ -1,8 +1,0 @@
-namespace LockActors.Client;
-
-/// <summary>A lock service that can detect whether its caller runs inside a grain.</summary>
-internal interface IActivationAware
-{
-    /// <summary>The activation on whose scheduler the calling thread runs; null outside a grain.</summary>
-    CallerActivation? CurrentActivation { get; }
-}

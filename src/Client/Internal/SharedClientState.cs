@@ -1,0 +1,65 @@
+using Microsoft.Extensions.Logging;
+
+namespace LockActors.Client;
+
+/// <summary>The services and settings that all leases of one client share.</summary>
+internal sealed class SharedClientState : IDisposable
+{
+    private readonly CancellationTokenSource _closing = new();
+
+    public SharedClientState(ILockService service, LockClientOptions options, TimeProvider time, ILogger log)
+    {
+        HandoffTime = options.LocalHandoffTime ?? LockClientOptions.DefaultHandoffTime;
+        MaxHandoffs = options.MaxLocalHandoffs;
+        Service = service;
+        Time = time;
+        Log = log;
+        BestEffortRetry = new BestEffortRetry(time, options.CleanupTimeout);
+        Throttle = new RenewalThrottle(options.MaxConcurrentRenewals, time);
+        Batch = new RenewalBatch(this);
+        Cache = new LeaseCache(service, log.BackgroundWorkFailed);
+        LongestIdle = service is ISharesLeaseStore ? CachedLease.LongestIdleInSharedStore : CachedLease.Longest;
+        Timer = new DeadlineTimer<HeldLease>(
+            time,
+            static (lease, due) => lease.OnDue(due),
+            log.BackgroundWorkFailed,
+            Batch.Send);
+    }
+
+    public ILockService Service { get; }
+
+    public TimeProvider Time { get; }
+
+    public ILogger Log { get; }
+
+    public BestEffortRetry BestEffortRetry { get; }
+
+    public RenewalThrottle Throttle { get; }
+
+    public RenewalBatch Batch { get; }
+
+    public DeadlineTimer<HeldLease> Timer { get; }
+
+    /// <summary>The minimum time that a wait cycle must last before a wait is aborted as a deadlock.</summary>
+    public TimeSpan DeadlockPatience { get; set; } = TimeSpan.FromMilliseconds(750);
+
+    public LeaseCache Cache { get; }
+
+    /// <summary>The cap on <see cref="AcquireOptions.KeepIdle"/>.</summary>
+    public TimeSpan LongestIdle { get; }
+
+    /// <summary>The maximum number of local hand-offs of a lease while other clients may be waiting.</summary>
+    public int MaxHandoffs { get; }
+
+    /// <summary>For how long after its grant a lease is handed off locally.</summary>
+    public TimeSpan HandoffTime { get; }
+
+    /// <summary>Cancelled when the client is disposed of.</summary>
+    public CancellationToken Closing => _closing.Token;
+
+    public bool IsClosed => _closing.IsCancellationRequested;
+
+    /// <summary>Stops all renewals. Leases that are still held stay monitored until they expire, so that their holders
+    /// are notified.</summary>
+    public void Dispose() => _ = _closing.CancelAsync();
+}

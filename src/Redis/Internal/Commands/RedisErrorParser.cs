@@ -1,0 +1,27 @@
+using System.Text.RegularExpressions;
+using StackExchange.Redis;
+
+namespace LockActors.Redis;
+
+/// <summary>Interprets the error replies of Redis.</summary>
+internal static partial class RedisErrorParser
+{
+    /// <summary>Converts an error that a script caught and returned.</summary>
+    public static RedisServerException Of(RedisResult text) =>
+        new(RedisErrorKind.Unknown, CommandFlags.None, text.ToString());
+
+    /// <summary>The error as one line that begins with its code, without the script position that Redis 6 puts
+    /// first.</summary>
+    public static string TextOf(Exception error) =>
+        PlaceInScript().Replace(error.Message.ReplaceLineEndings(" ").Trim(), "");
+
+    /// <summary>Whether a replica refused a write or a <c>WAIT</c>.</summary>
+    public static bool IsOfReplica(Exception error) =>
+        error is RedisServerException && OfReplica().IsMatch(TextOf(error));
+
+    [GeneratedRegex("^.*@user_script: ?[0-9]+: -")]
+    private static partial Regex PlaceInScript();
+
+    [GeneratedRegex("^(READONLY|UNBLOCKED|ERR WAIT cannot be used with)")]
+    private static partial Regex OfReplica();
+}

@@ -1,0 +1,82 @@
+using LockActors.Silo.Settings;
+using Microsoft.Extensions.Options;
+using Orleans.Configuration;
+using Orleans.Runtime.GrainDirectory;
+
+namespace LockActors.Silo.Cluster.Routing;
+
+/// <summary>Configures how a call finds its grain: the grain directory, its cache, and placement.</summary>
+internal static class GrainRoutingSetup
+{
+    /// <summary>An entry of the directory cache takes about 340 bytes, and most locks are used once.</summary>
+    private const int CachedLocations = 100_000;
+
+    /// <summary>With Orleans' default of one partition, the largest of four silos owns half of the entries on average.
+    /// Silos with different numbers cannot form a cluster, so this one must never change.</summary>
+    private const int ColocatedPartitions = 32;
+
+    public static void UseRouting(this ISiloBuilder silo, SiloSettings settings)
+    {
+        silo.Configure<GrainDirectoryOptions>(static directory => directory.CacheSize = CachedLocations);
+        if (!settings.IsAlone)
+        {
+            silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, DirectoryKindCheck>();
+        }
+
+        if (settings.Directory != DirectoryKind.Local)
+        {
+            silo.AddDistributedGrainDirectory();
+
+            // By default a crashed silo's directory range is blocked for 30 s, in case it is still running. Duplicate
+            // lock activations are harmless, so clients need not wait for that.
+            silo.Configure<GrainDirectoryOptions>(static directory => directory.RangeLeaseDuration = TimeSpan.Zero);
+        }
+
+        if (settings.Directory == DirectoryKind.Colocated)
+        {
+            UseColocation(silo);
+            return;
+        }
+
+        silo.Services.AddSingleton<PlacementStrategy>(settings.Placement switch
+        {
+            PlacementKind.Resources => new ResourceOptimizedPlacement(),
+            PlacementKind.Random => new RandomPlacement(),
+            PlacementKind.Hash => new HashBasedPlacement(),
+            _ => new PreferLocalPlacement(),
+        });
+        if (settings is { Directory: DirectoryKind.Distributed, Placement: PlacementKind.Local })
+        {
+            GuessLocations(silo);
+        }
+    }
+
+    private static void UseColocation(ISiloBuilder silo)
+    {
+        silo.Configure<GrainDirectoryOptions>(static directory => directory.PartitionsPerSilo = ColocatedPartitions);
+        silo.Configure<SiloOptions>(static options => options.SiloName = DirectoryKindCheck.NewColocatedName());
+        silo.Services.AddSingleton<GrainDirectoryHashRing>();
+        silo.Services.AddSingleton<PlacementStrategy, ColocatedPlacement>();
+        silo.AddPlacementDirector<ColocatedPlacement, DirectoryOwnerPlacementDirector>();
+        GuessLocations(silo);
+    }
+
+    private static void GuessLocations(ISiloBuilder silo)
+    {
+        silo.Services.AddSingleton<IGrainDirectoryCache>(static services =>
+        {
+            var options = services.GetRequiredService<IOptions<GrainDirectoryOptions>>().Value;
+            var membership = services.GetRequiredService<IClusterMembershipService>();
+            var localSilo = services.GetRequiredService<ILocalSiloDetails>().SiloAddress;
+            var ring = services.GetService<GrainDirectoryHashRing>();
+            return new GuessingDirectoryCache(
+                GrainDirectoryCacheFactory.CreateGrainDirectoryCache(services, options),
+                () => membership.CurrentSnapshot,
+                localSilo,
+                (members, grain) => ring?.OwnerOf(members, grain) ?? localSilo);
+        });
+
+        // A wrong guess uses up one of the times that a call may be forwarded.
+        silo.Configure<SiloMessagingOptions>(static messaging => messaging.MaxForwardCount++);
+    }
+}

@@ -1,0 +1,28 @@
+using System.Collections.Concurrent;
+using LockActors.Grains;
+using Microsoft.Extensions.DependencyInjection;
+using Orleans.Serialization;
+using Orleans.Storage;
+
+namespace LockActors.TestingHost;
+
+/// <summary>The leases and lock options that the silos of one test cluster share.</summary>
+internal sealed class TestClusterLockState(Action<LockGrainOptions>? configure)
+{
+    private const string StorageName = "LockActors.TestingHost";
+
+    private readonly ConcurrentDictionary<(string State, GrainId Grain), SharedStorage.Row> _rows = new();
+
+    public void AddTo(ISiloBuilder silo)
+    {
+        var grains = silo.AddLockGrains(configure);
+        if (silo.Services.Any(static service => service.ServiceKey is StorageName))
+        {
+            return;
+        }
+
+        silo.Services.AddKeyedSingleton<IGrainStorage>(
+            StorageName, (services, _) => new SharedStorage(_rows, services.GetRequiredService<Serializer>()));
+        grains.StoreIn(StorageName);
+    }
+}

@@ -1,0 +1,48 @@
+using LockActors.TestKit;
+using Microsoft.Extensions.Logging;
+using Orleans.TestingHost;
+
+namespace LockActors.Grains.Tests;
+
+/// <summary>A silo that joins a cluster with other settings than its members have.</summary>
+public sealed class SiloSettingsMismatchCheckTests
+{
+    private static readonly LogLines Warnings = new(LogLevel.Warning);
+
+    [Fact]
+    public async Task Start_WithAnotherStoreAndLimit_WarnsOfEachWithBothValues()
+    {
+        var builder = new TestClusterBuilder(1);
+        builder.AddSiloBuilderConfigurator<Silo>();
+        await using var cluster = builder.Build();
+        await cluster.DeployAsync();
+
+        await cluster.StartAdditionalSiloAsync();
+
+        await Poll.UntilAsync(() => Differences().Length >= 2, "the warnings", TimeSpan.FromMinutes(1));
+        Assert.Collection(
+            Differences(),
+            static line => Assert.StartsWith("Limits.MaxTtl is 00:01:00 on this silo, but 00:10:00 on silo ", line),
+            static line => Assert.StartsWith("Store is a store of the application on this silo, but memory", line));
+        await cluster.StopAllSilosAsync();
+    }
+
+    private static string[] Differences() =>
+        [.. Warnings.All.Where(static line => line.Contains(" on this silo, but ", StringComparison.Ordinal))];
+
+    private sealed class Silo : ISiloConfigurator
+    {
+        public void Configure(ISiloBuilder siloBuilder)
+        {
+            siloBuilder.ConfigureLogging(static logging => logging.AddProvider(Warnings));
+            siloBuilder.AddLockGrains(options =>
+            {
+                if (siloBuilder.Configuration["Orleans:Name"] != "Primary")
+                {
+                    options.Limits = LockLimits.Default with { MaxTtl = TimeSpan.FromMinutes(1) };
+                    options.Store = new SharedLeaseStore(new SimClock());
+                }
+            });
+        }
+    }
+}
