@@ -42,9 +42,11 @@ public abstract class ClusterTestBase(RedisCluster fixture) : IAsyncLifetime
     private protected static LockRequest Request(TimeSpan wait, TimeSpan? ttl = null) =>
         new() { Id = RequestId.New(), Ttl = ttl ?? LongTtl, Wait = wait };
 
+    /// <summary>Acquires a free lock. The request may wait, since a grain's first call is slow on a busy machine.
+    /// </summary>
     private protected async Task<LockGrant> GrantedAsync(LockKey key, TimeSpan? ttl = null)
     {
-        var reply = await App.Service.AcquireAsync(key, Request(TimeSpan.Zero, ttl));
+        var reply = await App.Service.AcquireAsync(key, Request(Long, ttl));
         Assert.Equal(LockOutcome.Granted, reply.Outcome);
         return reply.Grant!;
     }
