@@ -1,0 +1,54 @@
+#!/usr/bin/env bash
+# Lets Stryker.NET mutate one part of the product in a copy of HEAD, and reports the mutants that no test caught.
+# Usage: eng/stryker.sh engine|jobs|leases|security|sqlite [FILE...]    FILE narrows it, as in '**/JobAttempt.cs'.
+# STRYKER_WORKERS sets how many mutants are tested at once; the default is one for each core.
+# Exit codes: 0 the run ended, whatever survived; 64 wrong arguments; 69 Stryker cannot be installed.
+set -euo pipefail
+# shellcheck source=build.sh
+source "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/build.sh"
+
+part=${1:-}
+stryker=$artifacts/tools/stryker/dotnet-stryker
+tree=$artifacts/stryker/$part-tree
+report=$artifacts/stryker/$part
+
+# The project and its files, and the test project and its tests.
+files=('**/*.cs')
+filter=LockActors
+case $part in
+  engine) project=Engine tests=Engine.Tests ;;
+  jobs) project=Jobs tests=Client.Tests filter=Tests.Jobs ;;
+  leases) project=Client tests=Client.Tests files=('Internal/Leases/*.cs' 'Internal/Renewals/*.cs') ;;
+  security) project=Server tests=Server.Tests filter=Tests.Security files=('Security/*.cs') ;;
+  sqlite) project=Sqlite tests=Sqlite.Tests ;;
+  *)
+    sed -n '2,5s/^# //p' "${BASH_SOURCE[0]}" >&2
+    exit 64
+    ;;
+esac
+(($# == 1)) || files=("${@:2}")
+
+[[ -x $stryker ]] || dotnet tool install dotnet-stryker --version 5.1.0 --tool-path "${stryker%/*}" >&2 || exit 69
+
+# Stryker replaces assemblies in the build output, so it gets a tree of its own.
+[[ -d $tree ]] || git clone -q --no-checkout "$root" "$tree"
+git -C "$tree" fetch -q "$root" HEAD
+git -C "$tree" checkout -q -f --detach FETCH_HEAD
+rm -rf "$report"
+mkdir -p "$report"
+cat >"$report/config.json" <<CONFIG
+{
+  "stryker-config": {
+    "project": "LockActors.$project.csproj",
+    "configuration": "Release",
+    "test-case-filter": "FullyQualifiedName~$filter&Length!=Long",
+    "ignore-methods": ["ConfigureAwait"],
+    "ignore-mutations": ["string"],
+    "reporters": ["html", "json", "dots"]
+  }
+}
+CONFIG
+cd "$tree/tests/$tests"
+RunAnalyzers=false DOTNET_TieredPGO=0 "$stryker" --config-file "$report/config.json" --output "$report" \
+  --skip-version-check --concurrency "${STRYKER_WORKERS:-$(nproc)}" "${files[@]/#/--mutate=}"
+echo "The survivors are in $report/reports/mutation-report.html."
