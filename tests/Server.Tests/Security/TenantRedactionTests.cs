@@ -1,0 +1,42 @@
+using LockActors.Server.Security;
+using LockActors.Wire;
+
+namespace LockActors.Server.Tests.Security;
+
+/// <summary>The causes of failures name internal addresses, which API keys with prefixes must not see.</summary>
+public sealed class TenantRedactionTests
+{
+    private const string Address = "redis.internal:6379";
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Cause_OfAFailure_IsHiddenOnlyFromTenants(bool isTenant)
+    {
+        var reader = new ApiKeyEntry { Name = "reader", Prefixes = isTenant ? ["a/"] : [] };
+        var page = new LockPage([], null, [Address]) { StoreProblem = Address }.For(reader);
+
+        string?[] shown =
+        [
+            new AcquireReply(LockOutcome.Unavailable) { Cause = Address }.For(reader).Cause,
+            new RenewReply(RenewOutcome.Unavailable) { Cause = Address }.For(reader).Cause,
+            new LockUnavailableException("a/1", Address).For(reader).Message,
+            page.StoreProblem,
+            Assert.Single(page.Unreachable),
+        ];
+
+        Assert.All(shown, text => Assert.Equal(!isTenant, text!.Contains(Address, StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void Answer_WithoutAFailure_GetsNoCause()
+    {
+        var tenant = new ApiKeyEntry { Name = "a", Prefixes = ["a/"] };
+        var page = new LockPage([], null, []).For(tenant);
+
+        Assert.Null(new AcquireReply(LockOutcome.Busy).For(tenant).Cause);
+        Assert.Null(new RenewReply(RenewOutcome.Renewed).For(tenant).Cause);
+        Assert.Null(page.StoreProblem);
+        Assert.Empty(page.Unreachable);
+    }
+}
