@@ -16,7 +16,9 @@ public sealed class MasterAgeTests
         await using var rig = await StartOldAsync();
         var store = Store(rig);
         using var service = new LocalLockService(new LocalLockOptions { Store = store });
-        await service.TakeSoonAsync(Key);
+
+        // A restart is only recognized by a process that has seen the earlier run, and a grant needs just a majority.
+        await rig.UntilAllVotedAsync(service, await service.TakeSoonAsync(Key));
 
         await rig.Servers[0].RestartAsync(keepData: false);
         await rig.Servers[1].RestartAsync(keepData: false);
