@@ -47,13 +47,13 @@ public sealed class BadFileTests : FileTestBase
     }
 
     [Fact]
-    public async Task Process_ThatStandsStillInATransaction_IsNamedAsTheCause()
+    public async Task Process_ThatIsPausedInATransaction_IsNamedAsTheCause()
     {
         var process = Process(timeout: TimeSpan.FromMilliseconds(50));
         using var frozen = Connect();
         using var transaction = frozen.BeginTransaction();
 
-        await AssertUnavailableAsync(process, "another process stands still");
+        await AssertUnavailableAsync(process, "another process is paused");
     }
 
     [Fact]
