@@ -21,8 +21,8 @@ internal sealed class OverlongKeyRemover(
             return StoreReply.Done;
         }
 
-        var refused = replies.Count(static reply => reply.IsRefusal);
-        return refused > masters.Length / 2 ? StoreReply.Refused(StoreRefusalKind.Absent) : StoreReply.Failed;
+        var isAbsent = replies.Count(static reply => reply.IsRefusal) >= RedlockQuorum.MajorityOf(masters.Length);
+        return isAbsent ? StoreReply.Refused(StoreRefusalKind.Absent) : StoreReply.Failed;
     }
 
     /// <summary>Removes an overlong key from a minority master, which would otherwise withhold its vote unnoticed until

@@ -24,7 +24,7 @@ internal sealed class RedlockContention(RedisCommands commands, int masterCount,
     /// <summary>Carries a request's retry budget from one round to the next.</summary>
     private readonly ConcurrentDictionary<(LockKey Key, RequestId Request), Attempts> _retrying = new();
 
-    private int Majority => (masterCount / 2) + 1;
+    private int Majority => RedlockQuorum.MajorityOf(masterCount);
 
     /// <summary>What a request has spent on earlier rounds; null if this is its first.</summary>
     public Attempts? Resume(LockKey key, in StoreEffect effect) =>

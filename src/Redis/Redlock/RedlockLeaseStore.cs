@@ -96,7 +96,7 @@ internal sealed class RedlockLeaseStore
 
     public string KeyPrefix => _options.KeyPrefix;
 
-    private int Majority => (_masters.Length / 2) + 1;
+    private int Majority => RedlockQuorum.MajorityOf(_masters.Length);
 
     public async ValueTask<IReadOnlyList<StoreMaster>> AskAsync(CancellationToken cancellationToken = default) =>
         await Task.WhenAll(_masters.Select(master => MasterHealth.ReadAsync(master, _options.CommandTimeout, _time)))

@@ -16,7 +16,10 @@ internal sealed class RedlockQuorum
         _replies = new MasterReply?[masters];
     }
 
-    public int Majority => (_replies.Length / 2) + 1;
+    /// <summary>The smallest number of masters that is more than half of them.</summary>
+    public static int MajorityOf(int masters) => (masters / 2) + 1;
+
+    public int Majority => MajorityOf(_replies.Length);
 
     /// <summary>Whether a majority has made the change.</summary>
     public bool IsWon => _done >= Majority;

@@ -13,7 +13,7 @@ internal sealed class RedlockReader(
 
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(10);
 
-    private int Majority => (masters.Length / 2) + 1;
+    private int Majority => RedlockQuorum.MajorityOf(masters.Length);
 
     /// <summary>Reads the lock from the masters. The votes of a failed round disappear quickly and a lease does not, so
     /// an ambiguous result is read again for a third of a second.</summary>
@@ -72,7 +72,7 @@ internal sealed class RedlockReader(
     /// decides.</summary>
     public static StoredState Judge(IReadOnlyList<MasterState> states, int masterCount)
     {
-        var majority = (masterCount / 2) + 1;
+        var majority = RedlockQuorum.MajorityOf(masterCount);
         if (states.Count < majority)
         {
             return StoredState.Unknown;

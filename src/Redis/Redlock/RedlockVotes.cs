@@ -16,7 +16,7 @@ internal sealed class RedlockVotes(MasterState[] states, int masterCount)
     /// <summary>How much longer one value stays on a majority; null if none has a majority.</summary>
     public TimeSpan? Holder => TimeLeft(_byValue.FirstOrDefault(votes => votes.Count() >= Majority));
 
-    private int Majority => (masterCount / 2) + 1;
+    private int Majority => RedlockQuorum.MajorityOf(masterCount);
 
     /// <summary>The remaining time of a value that has a majority if the silent masters have it too. It must have been
     /// there at the earlier read, because a contender's vote looks the same until it is withdrawn.</summary>

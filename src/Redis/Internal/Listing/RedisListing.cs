@@ -1,4 +1,5 @@
 using LockActors.Actors;
+using LockActors.Redis.Redlock;
 using LockActors.Redis.Scripts;
 
 namespace LockActors.Redis;
@@ -18,7 +19,7 @@ internal sealed class RedisListing(
 
     private readonly KeyScanner _scanner = new(options.KeyPrefix, options.CommandTimeout, time);
 
-    private int Majority => (masters.Count / 2) + 1;
+    private int Majority => RedlockQuorum.MajorityOf(masters.Count);
 
     public async Task<KeyScan> ScanAsync(string prefix)
     {
