@@ -1,5 +1,4 @@
 using LockActors.Actors;
-using LockActors.Redis.Redlock;
 using LockActors.TestKit;
 using Microsoft.Extensions.Logging;
 
@@ -41,31 +40,25 @@ public sealed class MissedVoteLogTests
     private sealed class Quorum : IAsyncDisposable
     {
         private readonly LogLines _log = new(LogLevel.Information);
-        private readonly RedisServer[] _servers;
-        private readonly RedlockLeaseStore _store;
+        private readonly RedisRig _rig;
+        private readonly ILeaseStore _store;
 
-        private Quorum(RedisServer[] servers, TimeSpan commandTimeout)
+        private Quorum(RedisRig rig, TimeSpan commandTimeout)
         {
-            _servers = servers;
-            var options = new RedisLeaseOptions
-            {
-                Masters = [.. servers.Select(static server => $"{server.EndPoint},{PatientRedis.Words}")],
-                YoungMasters = YoungMasters.Allow,
-                NodeTimeout = TimeSpan.FromMilliseconds(200),
-                CommandTimeout = commandTimeout,
-            };
-            _store = (RedlockLeaseStore)RedisLeaseStores.Create(options, LivedTimeProvider.Instance, _log);
+            _rig = rig;
+            var voteTimeout = TimeSpan.FromMilliseconds(200);
+            _store = rig.Store(
+                options => options with { NodeTimeout = voteTimeout, CommandTimeout = commandTimeout }, log: _log);
         }
 
-        public RedisServer Slow => _servers[0];
+        public RedisServer Slow => _rig.Servers[0];
 
         public IEnumerable<string> LinesOfSlow =>
             _log.All.Where(line => line.StartsWith($"Redis {Slow.EndPoint} ", StringComparison.Ordinal));
 
         public static async Task<Quorum> StartAsync(TimeSpan commandTimeout)
         {
-            var servers = await Task.WhenAll(Enumerable.Range(0, 3).Select(static _ => RedisServer.StartAsync()));
-            var quorum = new Quorum(servers, commandTimeout);
+            var quorum = new Quorum(await RedisRig.StartAsync(3), commandTimeout);
             await quorum.UntilAllAnswerAsync();
             quorum._log.All.Clear();
             return quorum;
@@ -90,12 +83,7 @@ public sealed class MissedVoteLogTests
 
         public async ValueTask DisposeAsync()
         {
-            await _store.DisposeAsync();
-            foreach (var server in _servers)
-            {
-                await server.DisposeAsync();
-            }
-
+            await _rig.DisposeAsync();
             _log.Dispose();
         }
     }
