@@ -1,0 +1,48 @@
+using Microsoft.Extensions.Hosting;
+
+namespace LockActors.Silo.Tests;
+
+/// <summary>Stops the grain directory of a silo whose start failed halfway, when its host is disposed of. Otherwise it
+/// would spin on a whole core until the test process exits. The server itself exits after such a failure.</summary>
+/// <remarks>Register it last, so that it is disposed of first. Stopping the whole lifecycle would hang.</remarks>
+internal sealed class FailedStartCleanup : IHostedService, IDisposable
+{
+    private readonly RecordingLifecycle _directory = new();
+
+    public FailedStartCleanup(IEnumerable<ILifecycleParticipant<ISiloLifecycle>> participants)
+    {
+        foreach (var participant in participants.Where(IsDirectory))
+        {
+            participant.Participate(_directory);
+        }
+    }
+
+    /// <summary>The silo has started, so it will stop its directory itself.</summary>
+    public Task StartAsync(CancellationToken cancellationToken)
+    {
+        _directory.Observers.Clear();
+        return Task.CompletedTask;
+    }
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public void Dispose() => _directory.Observers.ForEach(static observer => observer.OnStop(new(canceled: true)));
+
+    private static bool IsDirectory(object participant) =>
+        participant.GetType().Name is "LocalGrainDirectory" or "DistributedGrainDirectory";
+
+    private sealed class RecordingLifecycle : ISiloLifecycle
+    {
+        public List<ILifecycleObserver> Observers { get; } = [];
+
+        public int HighestCompletedStage => 0;
+
+        public int LowestStoppedStage => 0;
+
+        public IDisposable Subscribe(string observerName, int stage, ILifecycleObserver observer)
+        {
+            Observers.Add(observer);
+            return default(CancellationTokenRegistration);
+        }
+    }
+}
