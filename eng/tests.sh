@@ -7,6 +7,13 @@ passed=0 failed=0 skipped=0
 # Much of a test is waiting, so there may be more of them than cores.
 slots=3
 
+# Most processes here live for seconds, and spend them compiling. So the runtime neither profiles nor optimizes a method
+# before its 2,000th call (7D0), maps compiled code only once, and lets idle threads sleep instead of spin.
+short_lived=(
+  DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=7D0 DOTNET_EnableWriteXorExecute=0
+  DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
+)
+
 # The longest first, so that no long one runs alone at the end.
 first=(Server.Tests Cluster Packages Cli.Tests Silo.Tests Redis.Tests Processes Grains.Tests)
 
@@ -57,7 +64,7 @@ run_tests() { # FILTER
 run_chaos() {
   local flags=(--minutes 1 --setups healthy,replicas --seed 1)
   [[ ${LOCKACTORS_LONG:-} == 1 ]] && flags=(--minutes 12)
-  DOTNET_TieredPGO=0 dotnet "$(executable Chaos LockActors.Chaos)" "${flags[@]}" >"$results/chaos.log" 2>&1
+  env "${short_lived[@]}" dotnet "$(executable Chaos LockActors.Chaos)" "${flags[@]}" >"$results/chaos.log" 2>&1
   echo $? >"$results/chaos.code"
 }
 
@@ -89,8 +96,7 @@ test_project() { # PROJECT NAME FILTER [SETTING...]
   [[ ${LOCKACTORS_LONG:-} == 1 ]] && everyday=
   [[ -n $everyday && -n $filter ]] && filter="($filter)&$everyday"
   filter=${filter:-$everyday}
-  # Most of what runs is the start of a process; measuring for later optimization makes each dearer.
-  DOTNET_TieredPGO=0 dotnet test "$artifacts/bin/LockActors.$1/release/LockActors.$1.dll" \
+  env "${short_lived[@]}" dotnet test "$artifacts/bin/LockActors.$1/release/LockActors.$1.dll" \
     --logger "trx;LogFileName=$2.trx" --results-directory "$results" \
     --blame-hang-timeout 10m --blame-hang-dump-type none ${filter:+--filter "$filter"} -- "${@:4}"
 }
