@@ -19,6 +19,8 @@ internal sealed class CaseHistory(ServiceUnderTest subject)
     /// <summary>The log of the case's clients.</summary>
     public LogLines ClientLog { get; } = new(LogLevel.Warning);
 
+    public QueueOrder Order { get; } = new();
+
     /// <summary>Changes the history under its lock, at the current time.</summary>
     public void Note(Action<TimeSpan> note)
     {
@@ -65,6 +67,7 @@ internal sealed class CaseHistory(ServiceUnderTest subject)
         var warnings = subject.Warnings.Where(NamesOwnKey).Concat(ClientLog.All)
             .Select(text => new LoggedWarning(now, text));
         HistoryChecker.Require(_calls, new() { Refusals = new(), Health = new([.. warnings], healthyUntil) });
+        Order.Check();
     });
 
     /// <summary>Cases share servers, where the leases of earlier cases expire.</summary>

@@ -12,7 +12,8 @@ public sealed class LocalConformanceTests : ConformanceSuite
         var renewed = new TaskCompletionSource<RenewReply>();
         var released = new TaskCompletionSource<ReleaseReply>();
         var history = new CaseHistory(Subject);
-        var service = new Recorder(history).Around(Interposed.Before(Subject.Service, (method, _) => method switch
+        var recorder = new Recorder(history, Subject.Service);
+        var service = recorder.Around(Interposed.Before(Subject.Service, (method, _) => method switch
         {
             nameof(ILockService.RenewAsync) => new ValueTask<RenewReply>(renewed.Task),
             nameof(ILockService.ReleaseAsync) => new ValueTask<ReleaseReply>(released.Task),

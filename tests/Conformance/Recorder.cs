@@ -5,7 +5,9 @@ using LockActors.TestKit.Histories;
 namespace LockActors.Conformance;
 
 /// <summary>Writes down the calls that a case makes to lock services.</summary>
-internal sealed class Recorder(CaseHistory history)
+/// <param name="history">The history of the case.</param>
+/// <param name="ordered">The service whose acquires are also checked for their order.</param>
+internal sealed class Recorder(CaseHistory history, ILockService ordered)
 {
     private readonly Dictionary<RequestId, Call> _requests = [];
     private readonly Dictionary<(LockKey, LeaseId), Call> _held = [];
@@ -44,6 +46,11 @@ internal sealed class Recorder(CaseHistory history)
         ILockService inner, LockKey key, LockRequest request, CancellationToken cancel)
     {
         var call = history.Add(now => Ask(key, request, now));
+        if (inner == ordered)
+        {
+            history.Note(_ => history.Order.NoteAcquire(call, request));
+        }
+
         try
         {
             var reply = await inner.AcquireAsync(key, request, cancel).ConfigureAwait(false);
@@ -207,6 +214,7 @@ internal sealed class Recorder(CaseHistory history)
             call.Answered = now;
             call.Answer = shown.State == LockState.Free ? Answer.No : Answer.Yes;
             call.Token = shown.Holder?.Token.Value;
+            history.Order.NoteSnapshot(shown, now);
         });
         return shown;
     }

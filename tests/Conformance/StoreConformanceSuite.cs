@@ -36,7 +36,7 @@ public abstract partial class StoreConformanceSuite : IAsyncLifetime
     {
         Subject = await StartAsync();
         _history = new CaseHistory(Subject);
-        _recorder = new Recorder(_history);
+        _recorder = new Recorder(_history, Subject.Service);
         Service = _recorder.Around(Subject.Service);
     }
 
