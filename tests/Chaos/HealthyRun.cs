@@ -64,7 +64,7 @@ internal static class HealthyRun
         Health = new(
             [.. warnings.Select(static text => new LoggedWarning(RealTime.Now, text))],
             Until: stalls.Select(static stall => stall.From).Append(TimeSpan.MaxValue).Min()),
-        LongestCall = stalls.Count == 0 ? 3 * Patience : null,
+        LongestOvertime = stalls.Count == 0 ? Patience / 2 : null,
         LongestIdle = stalls.Count == 0 ? static (_, _) => Patience / 2 : null,
     };
 }

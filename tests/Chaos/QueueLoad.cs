@@ -48,6 +48,13 @@ internal sealed class QueueLoad(string name, string instance, ILockService servi
         }
 
         call.Answered = RealTime.Now;
+        if (reply.Outcome == LockOutcome.TimedOut)
+        {
+            // As a failure, it would count as a stall of the machine, and excuse the delay that caused it.
+            call.Answer = Answer.No;
+            return call;
+        }
+
         if (reply.Grant is not { } grant)
         {
             call.Failure = $"{reply.Outcome} {reply.Cause}";

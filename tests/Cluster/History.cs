@@ -46,7 +46,7 @@ internal sealed class History(int seed, IReadOnlyList<SiloProcess> silos)
     {
         try
         {
-            HistoryChecker.Require(Calls(), new Promises { LongestCall = Workload.Wait + Overtime });
+            HistoryChecker.Require(Calls(), new Promises { LongestOvertime = Overtime });
             foreach (var check in checks)
             {
                 check(this);
@@ -79,6 +79,7 @@ internal sealed class History(int seed, IReadOnlyList<SiloProcess> silos)
             .Select(static one => (one.Key, one.Token)).ToHashSet();
         return _attempts.Select(one => new Call($"worker {one.Worker}", one.Key, Verb.Exclusive, one.Start)
         {
+            Wait = Workload.Wait,
             Queued = faults.Any(fault => fault.From <= one.End && fault.Until + Settling >= one.Start)
                 ? null
                 : one.QueuedAt,

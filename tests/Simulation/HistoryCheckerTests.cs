@@ -7,9 +7,8 @@ public sealed class HistoryCheckerTests
 {
     private static readonly Promises Strict = new()
     {
-        LongestCall = At(50),
+        LongestOvertime = At(50),
         LongestIdle = static (_, _) => At(10),
-        NothingFails = true,
     };
 
     private static readonly Promises Justified = new()
@@ -32,6 +31,7 @@ public sealed class HistoryCheckerTests
     private static readonly Call Upgradeable = Writer with { Verb = Verb.Upgradeable };
     private static readonly Call Upgrade = Refused(Verb.Exclusive, 2) with { MayPass = true };
     private static readonly Call Cancelled = Refused(Verb.Exclusive, 1) with { Answer = Answer.Unknown, Freed = At(2) };
+    private static readonly Call Waited = Refused(Verb.Exclusive, 2) with { Wait = At(1) };
     private static readonly Call Revoked = Hold(Verb.Revoke, 2, 3, token: 10);
 
     private static readonly (Rule Rule, Call[] Others, Call Breaks, Call Keeps)[] Cases =
@@ -59,8 +59,8 @@ public sealed class HistoryCheckerTests
         (Rule.Shown, [Writer], Free, Free with { Answered = At(6) }),
         (Rule.Answered, [], Free with { Answered = null }, Free),
         (Rule.Answered, [], Free with { Answered = At(53) }, Free with { Answered = At(52) }),
+        (Rule.Answered, [], Refused(Verb.Exclusive, 2) with { Answered = At(53) }, Waited with { Answered = At(53) }),
         (Rule.Progress, [Hold(Verb.Exclusive, 16, 17, 30) with { Asked = At(2) }], Writer, Next),
-        (Rule.NoFailure, [], Writer with { Failure = "lost" }, Writer),
         (Rule.QuietWhenHealthy, [], Lost, Writer),
         (Rule.QuietWhenHealthy, [], Lost, Lost with { Until = At(101) }),
         (Rule.QuietWhenHealthy, [], Cancelled with { Failure = "unavailable" }, Cancelled),

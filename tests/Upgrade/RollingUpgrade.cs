@@ -116,7 +116,7 @@ internal static class RollingUpgrade
     {
         var faults = HistoryChecker.Check(holds, new Promises
         {
-            NothingFails = true,
+            Health = new(Warnings: [], Until: TimeSpan.MaxValue),
             LongestIdle = (from, until) =>
                 replacements.Any(one => one.From <= until && one.Until >= from) ? LongestGap : LongestHandOff,
         });

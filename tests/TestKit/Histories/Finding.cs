@@ -4,8 +4,7 @@ namespace LockActors.TestKit.Histories;
 public sealed record Finding(Rule Rule, Call? Call, string Text)
 {
     /// <summary>When it showed.</summary>
-    public TimeSpan At { get; init; } =
-        (Rule == Rule.NoFailure && Call is { IsGrant: true } ? Call.Until : Call?.From) ?? TimeSpan.Zero;
+    public TimeSpan At { get; init; } = Call?.From ?? TimeSpan.Zero;
 
     public override string ToString() =>
         Call is null ? $"{Rule}, at {At.TotalSeconds:0.000} s: {Text}" : $"{Rule}, key {Call.Key}: {Call} {Text}";

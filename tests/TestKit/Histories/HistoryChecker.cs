@@ -149,14 +149,9 @@ public static class HistoryChecker
             yield return new(Rule.Shown, call, $"was told 'free' during {held}");
         }
 
-        if (((call.Answered - call.Asked) ?? TimeSpan.MaxValue) > promises.LongestCall)
+        if (((call.Answered - call.Asked - call.Wait) ?? TimeSpan.MaxValue) > promises.LongestOvertime)
         {
-            yield return new(Rule.Answered, call, $"had no answer within {promises.LongestCall}");
-        }
-
-        if (promises.NothingFails && call.Failure is { } failure)
-        {
-            yield return new(Rule.NoFailure, call, failure);
+            yield return new(Rule.Answered, call, $"had no answer within {call.Wait} + {promises.LongestOvertime}");
         }
     }
 

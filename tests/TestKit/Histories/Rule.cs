@@ -31,14 +31,11 @@ public enum Rule
     /// <summary>A lock that is held all through a <see cref="Verb.Get"/> is not shown as free.</summary>
     Shown,
 
-    /// <summary>See <see cref="Promises.LongestCall"/>.</summary>
+    /// <summary>See <see cref="Promises.LongestOvertime"/>.</summary>
     Answered,
 
     /// <summary>See <see cref="Promises.LongestIdle"/>.</summary>
     Progress,
-
-    /// <summary>See <see cref="Promises.NothingFails"/>.</summary>
-    NoFailure,
 
     /// <summary>Each "not acquired", and each holder that a <see cref="Verb.Get"/> shows, has a cause. See
     /// <see cref="RefusalChecker"/>.</summary>
