@@ -5,13 +5,27 @@ public sealed class MutantsTests
 {
     private const string Target = "+++ b/";
 
+    private static string[] Patches => Directory.GetFiles(Path.Combine(Repository.Root, "tests", "Mutants"));
+
     [Fact]
     public void Patches_StillFindTheLinesThatTheyReplace()
     {
-        var patches = Directory.GetFiles(Path.Combine(Repository.Root, "tests", "Mutants"));
+        Assert.NotEmpty(Patches);
+        Report.None(Patches.Where(static patch => !Applies(File.ReadAllLines(patch))), "Plant the fault anew.");
+    }
 
-        Assert.NotEmpty(patches);
-        Report.None(patches.Where(static patch => !Applies(File.ReadAllLines(patch))), "Plant the fault anew.");
+    /// <summary>eng/rules.sh checks that the rule does fire.</summary>
+    [Fact]
+    public void Rules_OfTheHistoryChecker_EachHaveAPatchThatBreaksThem()
+    {
+        var rules = Repository.ReadText("tests/TestKit/Histories/Rule.cs").Split('\n')
+            .Select(static line => line.Trim())
+            .Where(static line => line is [>= 'A' and <= 'Z', .., ','])
+            .Select(static line => line.TrimEnd(',')).ToList();
+        var patches = string.Concat(Patches.Select(File.ReadAllText));
+
+        Assert.NotEmpty(rules);
+        Report.None(rules.Where(rule => !patches.Contains($"\nFires: {rule} in ", StringComparison.Ordinal)));
     }
 
     private static bool Applies(string[] patch)

@@ -1,0 +1,61 @@
+#!/usr/bin/env bash
+# Shows that each rule of the history checker can fire in a real run. A patch in tests/Mutants may have lines of the form
+# "Fires: RULE in RUN ARGUMENT". For each, this script applies the patch to a copy of HEAD, and looks for that finding.
+# Usage: eng/rules.sh [RULE...]
+# Exit codes: 0 every rule fired; 1 a rule did not fire, or a patch does not compile; 64 wrong arguments.
+set -euo pipefail
+# shellcheck source=build.sh
+source "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/build.sh"
+
+tree=$artifacts/mutants
+log=$artifacts/rules.log
+
+# Prints "PATCH RULE RUN ARGUMENT" for each line that names the rule.
+claims_of() { # RULE
+  (cd "$root/tests/Mutants" && grep -E "^Fires: $1 in " -- *.patch) | sed -E 's/\.patch:Fires:| in / /g'
+}
+
+# The argument is a range of seeds, a test filter or a chaos setup.
+run() { # RUN ARGUMENT
+  local program=$tree/artifacts/bin/LockActors.$1/release/LockActors.$1.dll
+  case $1 in
+    Simulation) dotnet "$program" "$2" ;;
+    Conformance) dotnet test "$program" --filter "$2" ;;
+    Chaos) dotnet "$program" --minutes 1 --setups "$2" --seed 1 ;;
+  esac
+}
+
+verdict() { # PATCH RULE RUN ARGUMENT
+  git -C "$tree" checkout -q -f --detach FETCH_HEAD
+  git -C "$tree" apply --unidiff-zero "$root/tests/Mutants/$1.patch"
+  if ! dotnet build "$tree/tests/$3" -c Release -p:RunAnalyzers=false -v quiet -nologo >"$log" 2>&1; then
+    echo "DOES NOT COMPILE: $(grep -m 1 -o 'error .*' "$log")"
+    return 1
+  fi
+  if ! run "$3" "$4" >"$log" 2>&1 && grep -qE "\b$2, (key|at) " "$log"; then
+    echo fired
+  else
+    cp "$log" "$artifacts/rules.$2.$3.log"
+    echo "DID NOT FIRE: artifacts/rules.$2.$3.log"
+    return 1
+  fi
+}
+
+claims=()
+for rule in "${@:-[A-Za-z]+}"; do
+  if ! found=$(claims_of "$rule"); then
+    echo "rules.sh: no patch in tests/Mutants names the rule '$rule'. Usage: eng/rules.sh [RULE...]" >&2
+    exit 64
+  fi
+  mapfile -t -O "${#claims[@]}" claims <<<"$found"
+done
+
+[[ -d $tree ]] || git clone -q --no-checkout "$root" "$tree"
+git -C "$tree" fetch -q "$root" HEAD
+code=0
+for claim in "${claims[@]}"; do
+  read -r patch rule run argument <<<"$claim"
+  printf '%-17s %-12s %-34s ' "$rule" "$run" "$patch"
+  verdict "$patch" "$rule" "$run" "$argument" || code=1
+done
+exit "$code"
