@@ -1,4 +1,3 @@
-using LockActors.Monitoring;
 using LockActors.TestKit.Histories;
 
 namespace LockActors.Conformance;
