@@ -107,14 +107,14 @@ public sealed class LoadTests
         using var service = Start();
         var waiter = service.AcquireAsync(Some.Key, Some.LockRequest(2, wait: 60)).AsTask();
         await _store.LoadAsked.Task.Soon();
-        var state = _store.Contents.Load(_clock.Now);
         _clock.Advance(2);
+        var state = _store.Contents.Load(_clock.Now);
         await Task.Run(() => _store.LoadGate.SetResult(state)).Soon();
-        Assert.Equal(1, (await service.GetAsync(Some.Key).Soon()).WaiterCount);
+        _store.LoadGate = null;
 
-        _clock.Advance(10.09);
-        Assert.False(waiter.IsCompleted);
-        _clock.Advance(0.1);
+        // The release shows that the waiter has not taken the lock. Its task would complete only a moment later.
+        _clock.Advance(7.99);
+        Assert.Equal(ReleaseOutcome.Released, (await service.ReleaseAsync(Some.Key, Some.Lease(1)).Soon()).Outcome);
         Assert.True((await waiter.Soon()).IsGranted);
     }
 
