@@ -108,6 +108,33 @@ public sealed class ProcessesTests : FileTestBase
         Assert.True((await AskAsync(Process())).Grant!.Token > expired.Token);
     }
 
+    [Fact]
+    public void Sweep_GoesOnWhereItStopped_AndBeginsAgainAfterTheLastRow()
+    {
+        using var file = new LeaseFile(Path, Clock);
+        Sql("INSERT INTO locks VALUES ('a', 9, NULL), ('b', 9, NULL), ('c', 1, NULL)");
+
+        Assert.Equal(["a,b,c", "a,b", ""], [SweepTwo(below: 9), SweepTwo(below: 9), SweepTwo(below: 10)]);
+
+        string SweepTwo(long below)
+        {
+            Assert.True(file.TryBegin(flushes: false));
+            file.Sweep(rows: 2, below, Clock.Now);
+            file.Commit();
+            return $"{Sql("SELECT group_concat(key) FROM locks")}";
+        }
+    }
+
+    [Fact]
+    public async Task HealthCheck_WritesToTheFile_BecauseAFullDiskStillServesReads()
+    {
+        await using var store = new FileLeaseStore(Path, Clock, Minute);
+        Sql("CREATE TRIGGER full BEFORE INSERT ON locks BEGIN SELECT RAISE(FAIL, 'no room'); END");
+
+        Assert.True((await store.LoadAsync("spare")).IsKnown);
+        Assert.NotNull(await store.CheckAsync("spare"));
+    }
+
     private async Task<Task<AcquireReply>> QueueAsync(ILockService process, long place)
     {
         // The clock stands still: a step between a look and its commit would move the waiter back by that step.

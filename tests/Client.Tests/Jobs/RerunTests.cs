@@ -1,4 +1,5 @@
 using LockActors.Jobs;
+using LockActors.TestKit;
 
 namespace LockActors.Client.Tests.Jobs;
 
@@ -63,6 +64,45 @@ public sealed class RerunTests : JobTestBase
         Assert.Equal("interrupted", await AdvanceToOutcomeAsync(second));
 
         Assert.Empty(second.Runs);
+    }
+
+    [Fact]
+    public async Task Run_ThatOnlyLostItsTurnLock_IsNotRepeated()
+    {
+        var gate = new TaskCompletionSource();
+        await using var first = await StartAsync(options: Rerun, instance: new() { Work = _ => gate.Task });
+        await using var second = await StartAsync(options: Rerun);
+        await (await first.AtAsync(Night)).UntilRunsAsync(1);
+        await Service.RevokeAsync("job@20260101T020000/turn");
+        await second.AtAsync(Night);
+        await Poll.UntilAsync(
+            async () => (await Service.GetAsync("job")).WaiterCount == 1, "a waiting rerun", TimeSpan.FromMinutes(1));
+
+        gate.SetResult();
+
+        Assert.Equal(("succeeded", "elsewhere"), (await first.OutcomeAsync(), await second.OutcomeAsync()));
+        Assert.Empty(second.Runs);
+    }
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(60, false)]
+    public async Task End_DuringAnOutage_IsRecordedLaterOrReported(int secondsLater, bool isRecorded)
+    {
+        var calls = 0;
+        var service = Interposed.Before(Service, (_, arguments) =>
+            arguments is [LockKey { Value: "job@20260101T020000/done" }, LockRequest, _] && ++calls <= 2
+                ? Unanswered()
+                : null);
+        await using var first = await StartAsync(service, options: Rerun);
+        await first.AtAsync(Night, timers: 2);
+
+        await first.AtAsync(Night.AddSeconds(secondsLater), timers: isRecorded ? 2 : 1);
+        first.Wake(Night.AddSeconds(secondsLater + 1));
+
+        Assert.Equal("succeeded", await first.OutcomeAsync());
+        Assert.Equal(isRecorded, (await Service.GetAsync("job@20260101T020000/done")).State != LockState.Free);
+        Assert.Equal(isRecorded, !first.Log.All.Any(line => line.Contains("not recorded", StringComparison.Ordinal)));
     }
 
     [Fact]
