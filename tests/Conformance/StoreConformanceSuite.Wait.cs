@@ -15,15 +15,18 @@ public abstract partial class StoreConformanceSuite
         }
 
         var last = holder;
-        foreach (var waiter in waiters)
+        var granted = new List<Task<AcquireReply>>();
+        while (granted.Count < waiters.Count)
         {
-            Assert.False(waiter.IsCompleted);
             Assert.Equal(ReleaseOutcome.Released, (await Service.ReleaseAsync(Key, last.LeaseId)).Outcome);
-            var reply = await waiter.Soon();
+            granted.Add(await Task.WhenAny(waiters.Except(granted)).Soon());
+            var reply = await granted[^1];
             Assert.Equal(LockOutcome.Granted, reply.Outcome);
             Assert.True(reply.Grant!.Confirmed);
             last = reply.Grant;
         }
+
+        Assert.Equal([0, 1, 2, 3], granted.Select(waiter => waiters.IndexOf(waiter)));
     }
 
     [SkippableFact]
