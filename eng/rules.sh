@@ -15,13 +15,13 @@ claims_of() { # RULE
   (cd "$root/tests/Mutants" && grep -E "^Fires: $1 in " -- *.patch) | sed -E 's/\.patch:Fires:| in / /g'
 }
 
-# The argument is a range of seeds, a test filter or a chaos setup.
+# The argument is a range of seeds, a test filter or a chaos setup. An injected bug may keep a run from ending.
 run() { # RUN ARGUMENT
   local program=$tree/artifacts/bin/LockActors.$1/release/LockActors.$1.dll
   case $1 in
-    Simulation) dotnet "$program" "$2" ;;
-    Conformance) dotnet test "$program" --filter "$2" ;;
-    Chaos) dotnet "$program" --minutes 1 --setups "$2" --seed 1 ;;
+    Simulation) timeout 5m dotnet "$program" "$2" ;;
+    Conformance) timeout 5m dotnet test "$program" --filter "$2" ;;
+    Chaos) timeout 5m dotnet "$program" --minutes 1 --setups "$2" --seed 1 ;;
   esac
 }
 

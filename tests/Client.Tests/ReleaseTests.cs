@@ -77,6 +77,29 @@ public class ReleaseTests : HandleTestBase
     }
 
     [Fact]
+    public async Task Dispose_ByManyCallersDuringAndAfterARelease_ReturnsToEach()
+    {
+        var answer = new TaskCompletionSource<ReleaseReply>();
+        Service.OnRelease = () => new(answer.Task);
+        var (shared, alone) = (Take(), await Client.AcquireAsync("other"));
+        Task[] disposals = [.. new[] { shared, shared, shared, alone }.Select(each => each.DisposeAsync().AsTask())];
+
+        answer.SetResult(new ReleaseReply(ReleaseOutcome.Released));
+
+        await Task.WhenAll(disposals).Soon();
+        Assert.True(alone.DisposeAsync().AsTask().IsCompletedSuccessfully);
+    }
+
+    [Fact]
+    public async Task Release_AfterAFrozenProcess_ReportsTheLossBeforeAnyTimerRan()
+    {
+        var handle = Take();
+        Clock.Pause(TimeSpan.FromSeconds(60));
+
+        Assert.False(await handle.ReleaseAsync());
+    }
+
+    [Fact]
     public async Task Release_ThatTheStoreHasNotFollowed_WaitsUntilItHas()
     {
         Service.OnRelease = () => new(new ReleaseReply(ReleaseOutcome.Released) { AwaitsStore = true });

@@ -47,6 +47,53 @@ public sealed class UpgradeTests : IDisposable
         Assert.True(raises.IsHeld);
     }
 
+    [Fact]
+    public async Task Upgrade_AfterAFrozenProcess_ThrowsWithoutAsking()
+    {
+        await using var raises = await _client.AcquireAsync(Some.Key, new() { Mode = LockMode.Upgradeable });
+        _clock.Pause(TimeSpan.FromMinutes(1));
+
+        await Assert.ThrowsAsync<LockLostException>(() => raises.TryUpgradeAsync().AsTask().Soon());
+
+        Assert.Single(_service.Acquires);
+    }
+
+    [Fact]
+    public async Task Upgrade_ThatIsRefusedAfterTheLeaseHasExpired_ReportsTheLoss()
+    {
+        await using var raises = await _client.AcquireAsync(Some.Key, new() { Mode = LockMode.Upgradeable });
+        _service.OnAcquire = (_, _) =>
+        {
+            _clock.Pause(TimeSpan.FromMinutes(1));
+            return new(new AcquireReply(LockOutcome.Busy));
+        };
+
+        await Assert.ThrowsAsync<LockLostException>(() => raises.TryUpgradeAsync(TimeSpan.Zero).AsTask().Soon());
+    }
+
+    [Fact]
+    public async Task Upgrade_ThatIsGranted_RenewsTheLease()
+    {
+        await using var raises = await _client.AcquireAsync(Some.Key, new() { Mode = LockMode.Upgradeable });
+        var whole = raises.ValidFor;
+        _clock.Advance(5);
+
+        Assert.True(await raises.TryUpgradeAsync().AsTask().Soon());
+
+        Assert.Equal(whole, raises.ValidFor);
+    }
+
+    [Fact]
+    public async Task Upgrade_WithANegativeWait_IsRejected()
+    {
+        await using var raises = await _client.AcquireAsync(Some.Key, new() { Mode = LockMode.Upgradeable });
+
+        await Assert.ThrowsAsync<LockRejectedException>(
+            () => raises.TryUpgradeAsync(TimeSpan.FromSeconds(-5)).AsTask().Soon());
+
+        Assert.Single(_service.Acquires);
+    }
+
     private void AnswerUntilRenewed(AcquireReply answer) => _service.OnAcquire =
         (request, _) => new(_service.Renewals.Count > 0 ? _service.Granted(request) : answer);
 }
