@@ -1,5 +1,4 @@
 using System.Net;
-using LockActors.Client.Http;
 using LockActors.TestKit;
 
 namespace LockActors.Cli.Tests;
@@ -35,7 +34,7 @@ public sealed class ListenerTests(UserServer server) : IClassFixture<UserServer>
     [Fact]
     public async Task Demo_ShowsLocksWithAQueue()
     {
-        using var service = new HttpLockService(server.Address);
+        using var service = PatientHttp.Connect(server.Address);
 
         await Poll.UntilAsync(
             async () => (await service.ListAsync(new LockQuery { Prefix = "demo/" })).Locks

@@ -21,8 +21,9 @@ public sealed class ServerProcessTests : IDisposable
         // As on the first start of a user.
         using var server = Start("--port", "0");
         using var service = new HttpLockService(
-            await AddressAsync(server), new HttpLockOptions { HoldFor = TimeSpan.FromMinutes(1) });
-        await service.AcquireAsync("k", new LockRequest { Id = RequestId.New(), Ttl = LockLimits.Default.MaxTtl });
+            await AddressAsync(server), new() { HoldFor = TimeSpan.FromMinutes(1), Timeout = TimeSpan.FromMinutes(1) });
+        var holder = new LockRequest { Id = RequestId.New(), Ttl = LockLimits.Default.MaxTtl };
+        Assert.Equal(LockOutcome.Granted, (await service.AcquireAsync("k", holder)).Outcome);
         using var give = new CancellationTokenSource();
         var request = new LockRequest { Id = RequestId.New(), Wait = TimeSpan.FromMinutes(1) };
         var waiting = service.AcquireAsync("k", request, give.Token).AsTask();

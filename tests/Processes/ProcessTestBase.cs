@@ -27,7 +27,7 @@ public abstract class ProcessTestBase : IAsyncLifetime
 
     public virtual Task InitializeAsync()
     {
-        Service = new HttpLockService(Address);
+        Service = PatientHttp.Connect(Address);
         return Task.CompletedTask;
     }
 

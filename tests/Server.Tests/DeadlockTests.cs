@@ -1,6 +1,5 @@
 using System.Net;
 using LockActors.Client;
-using LockActors.Client.Http;
 using LockActors.Server.Tests.Security;
 using LockActors.TestKit;
 
@@ -58,7 +57,7 @@ public sealed class DeadlockTests
 
     /// <summary>It is told of a deadlock within 2 s, not 10.</summary>
     private static LockClient Connect(RunningServer server, string key) => new(
-        new HttpLockService(server.Address, new HttpLockOptions { ApiKey = key }),
+        PatientHttp.Connect(server.Address, key),
         new LockClientOptions { Acquire = new AcquireOptions { DetectDeadlocks = true } });
 
     private static async Task TakeAsync(LockClient client, LockKey first, LockKey second)

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Text.Json;
 using LockActors.Client;
-using LockActors.Client.Http;
 using LockActors.Monitoring;
+using LockActors.TestKit;
 
 namespace LockActors.Server.Tests;
 
@@ -19,7 +19,7 @@ public sealed class TraceTests
     public async Task Acquire_OfAClient_IsOneTraceDownToTheStore()
     {
         await using var server = await RunningServer.StartAsync();
-        using var http = new HttpLockService(server.Address);
+        using var http = PatientHttp.Connect(server.Address);
         using var client = new LockClient(http);
         using var outer = new Activity("test").SetIdFormat(ActivityIdFormat.W3C).Start();
         var trace = outer.TraceId;

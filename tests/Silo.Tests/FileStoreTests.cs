@@ -1,4 +1,3 @@
-using LockActors.Client.Http;
 using LockActors.TestKit;
 
 namespace LockActors.Silo.Tests;
@@ -6,15 +5,13 @@ namespace LockActors.Silo.Tests;
 /// <summary>A server process that keeps its leases in a file.</summary>
 public sealed class FileStoreTests
 {
-    private static readonly HttpLockOptions Patient = new() { Timeout = TimeSpan.FromMinutes(1) };
-
     [Fact]
     public async Task Server_ThatIsKilled_IsFollowedByOneWithItsLeases_AndByNoneBefore()
     {
         await using var folder = new TempFolder();
         var (first, address, _) = await SiloProcess.StartAsync(3, Arguments);
         using var killed = first;
-        using var before = new HttpLockService(address, Patient);
+        using var before = PatientHttp.Connect(address);
         var grant = (await before.AcquireAsync(Some.Key, Some.LockRequest(1, ttl: 600))).Grant!;
         if (OperatingSystem.IsLinux())
         {
@@ -30,7 +27,7 @@ public sealed class FileStoreTests
         await killed.Process.WaitForExitAsync();
         (var second, address, _) = await SiloProcess.StartAsync(3, Arguments);
         using var next = second;
-        using var after = new HttpLockService(address, Patient);
+        using var after = PatientHttp.Connect(address);
 
         Assert.Equal(LockOutcome.Busy, (await after.AcquireAsync(Some.Key, Some.LockRequest(2))).Outcome);
         Assert.Equal(RenewOutcome.Renewed, (await after.RenewAsync(Some.Key, grant.LeaseId, grant.Ttl)).Outcome);

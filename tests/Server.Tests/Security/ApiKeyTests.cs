@@ -224,7 +224,7 @@ public sealed class ApiKeyTests
         await using var server = await RunningServer.StartAsync(settings: _keys.Settings);
         var options = new HttpLockOptions { ApiKey = _keys.TenantA };
         using var service = new HttpLockService(server.Address, options);
-        using var without = new HttpLockService(server.Address);
+        using var without = PatientHttp.Connect(server.Address);
 
         var reply = await service.AcquireAsync("a/1", new LockRequest { Id = RequestId.New() });
         var refused = await without.AcquireAsync("a/1", new LockRequest { Id = RequestId.New() });

@@ -26,8 +26,8 @@ public sealed class ForeignRequestTests : IAsyncLifetime
     {
         _otherKey = _keys.Add(new ApiKeyEntry { Name = "other", Role = ApiRole.Lock });
         _server = await RunningServer.StartAsync(_service, settings: _keys.Settings);
-        _victim = new HttpLockService(_server.Address, new HttpLockOptions { ApiKey = _keys.Locker });
-        _other = new HttpLockService(_server.Address, new HttpLockOptions { ApiKey = _otherKey });
+        _victim = PatientHttp.Connect(_server.Address, _keys.Locker);
+        _other = PatientHttp.Connect(_server.Address, _otherKey);
     }
 
     public async Task DisposeAsync()

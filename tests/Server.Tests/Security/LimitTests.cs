@@ -1,7 +1,6 @@
 using System.Net;
 using LockActors.Actors;
 using LockActors.Client;
-using LockActors.Client.Http;
 using LockActors.Server.Security;
 using LockActors.Silo.Settings;
 using LockActors.TestKit;
@@ -106,7 +105,7 @@ public sealed class LimitTests
     {
         var key = _keys.Add(new ApiKeyEntry { Name = "few", Role = ApiRole.Lock, Prefixes = ["f/"], MaxLocks = 2 });
         await using var server = await RunningServer.StartAsync(settings: _keys.Settings);
-        using var service = new HttpLockService(server.Address, new HttpLockOptions { ApiKey = key });
+        using var service = PatientHttp.Connect(server.Address, key);
         using var client = new LockClient(service);
         var one = await client.AcquireAsync("f/1", new AcquireOptions());
         var two = await client.AcquireAsync("f/2", new AcquireOptions());
@@ -170,7 +169,7 @@ public sealed class LimitTests
             service,
             settings: _keys.Settings,
             services: services => services.AddSingleton<TimeProvider>(clock));
-        using var client = new HttpLockService(server.Address, new HttpLockOptions { ApiKey = key });
+        using var client = PatientHttp.Connect(server.Address, key);
 
         for (var number = 0; number < 10; number++)
         {
