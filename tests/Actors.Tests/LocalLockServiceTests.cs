@@ -29,6 +29,15 @@ public sealed class LocalLockServiceTests : IDisposable
     }
 
     [Fact]
+    public async Task Get_OfALockInMemory_IsAnsweredAtOnceWhileRequestsWait()
+    {
+        await GrantAsync(1);
+        _ = AcquireAsync(2, wait: 10);
+
+        Assert.True(_service.GetAsync(Some.Key).AsTask().IsCompletedSuccessfully);
+    }
+
+    [Fact]
     public async Task Acquire_WhenTheHolderIsSilent_IsWokenByTheTimer()
     {
         await AcquireAsync(1, ttl: 5).Soon();
