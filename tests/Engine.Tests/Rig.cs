@@ -156,10 +156,10 @@ internal sealed class Rig
         }
     }
 
-    public Answer[] Placed(bool othersWait = false, int permits = 0)
+    public Answer[] Placed(bool othersWait = false, int permits = 0, long joined = 0, long fence = 0)
     {
         TakeEffect();
-        return Follow(Machine.StoreDone(Moment, othersWait: othersWait, permits: permits));
+        return Follow(Machine.StoreDone(Moment, new(joined), othersWait, permits, new(fence)));
     }
 
     public Answer[] Refused(StoreRefusalKind kind, double heldFor = 0, long fence = 0)
