@@ -31,7 +31,7 @@ internal static class HealthyRun
     [
         "--Limits:MaxTtl", $"{Limits.MaxTtl}", "--Limits:ConfirmWindow", $"{Patience}",
         "--Limits:LivenessWindow", $"{Patience}", "--Store:CommandTimeout", $"{Patience}",
-        "--Store:GracePeriod", $"{TimeSpan.Zero}",
+        "--Http:ReadyTimeout", $"{Patience}", "--Store:GracePeriod", $"{TimeSpan.Zero}",
     ];
 
     /// <summary>A Redis that has just started cannot have lost a lease here, so it needs no grace period.</summary>
