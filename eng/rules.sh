@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Shows that each rule of the history checker can fire in a real run. A patch in tests/Mutants may have lines of the form
 # "Fires: RULE in RUN ARGUMENT". For each, this script applies the patch to a copy of HEAD, and looks for that finding.
-# Usage: eng/rules.sh [RULE...]
+# RUN ARGUMENT is "Simulation SEEDS", "Conformance TEST_FILTER" or "Chaos SETUP". Each line takes one to three minutes.
+# Usage: eng/rules.sh [RULE...]    The rules are in tests/TestKit/Histories/Rule.cs; the default is all of them.
 # Exit codes: 0 every rule fired; 1 a rule did not fire, or a patch does not compile; 64 wrong arguments.
 set -euo pipefail
 # shellcheck source=build.sh
@@ -15,7 +16,7 @@ claims_of() { # RULE
   (cd "$root/tests/Mutants" && grep -E "^Fires: $1 in " -- *.patch) | sed -E 's/\.patch:Fires:| in / /g'
 }
 
-# The argument is a range of seeds, a test filter or a chaos setup. An injected bug may keep a run from ending.
+# An injected bug may keep a run from ending.
 run() { # RUN ARGUMENT
   local program=$tree/artifacts/bin/LockActors.$1/release/LockActors.$1.dll
   case $1 in
@@ -41,10 +42,15 @@ verdict() { # PATCH RULE RUN ARGUMENT
   fi
 }
 
+if [[ ${1:-} == --help || ${1:-} == -h ]]; then
+  sed -n '2,6s/^# //p' "${BASH_SOURCE[0]}"
+  exit 0
+fi
+
 claims=()
 for rule in "${@:-[A-Za-z]+}"; do
   if ! found=$(claims_of "$rule"); then
-    echo "rules.sh: no patch in tests/Mutants names the rule '$rule'. Usage: eng/rules.sh [RULE...]" >&2
+    echo "rules.sh: no patch in tests/Mutants names the rule '$rule'. See eng/rules.sh --help." >&2
     exit 64
   fi
   mapfile -t -O "${#claims[@]}" claims <<<"$found"

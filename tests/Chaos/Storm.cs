@@ -64,6 +64,7 @@ internal sealed class Storm(Setup setup, int seed)
         var queued = calls.Count(static call => call is { IsGrant: true, Queued: not null });
         Report(calls, fleet, isHealthy
             ? $"{refusals}; {queued} waiters checked for order; {stalls.Count} calls stalled"
+                + (stalls.Count > 0 ? ", so warnings, Answered and Progress were not checked" : "")
             : $"{refusals}\n  job: {jobs}");
         return _problems.Count == 0;
     }

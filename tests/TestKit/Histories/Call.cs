@@ -66,9 +66,10 @@ public sealed record Call(string Client, string Key, Verb Verb, TimeSpan Asked)
     /// <summary>The holder relies on its lock no longer than until this moment.</summary>
     public void End(TimeSpan at) => Until = at < Until ? at : Until;
 
-    public override string ToString() =>
-        $"{Verb} of {Client} (token {Token}, asked {Asked.TotalSeconds:0.000}, "
-        + $"{From.TotalSeconds:0.000} to {Until.TotalSeconds:0.000} s)";
+    public override string ToString() => Token is null
+        ? $"{Verb} of {Client} (asked {Asked.TotalSeconds:0.000} s)"
+        : $"{Verb} of {Client} (token {Token}, asked {Asked.TotalSeconds:0.000}, "
+            + $"{From.TotalSeconds:0.000} to {Until.TotalSeconds:0.000} s)";
 
     internal bool Shares(Call other) => Reads ? other.Reads : Verb == Verb.Semaphore && other.Verb == Verb;
 }
