@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Shows that each rule of the history checker can fire in a real run. A patch in tests/Mutants may have lines of the form
+# Shows that each rule of the history checker can fire in a real run. A patch in tests/Mutants may have lines like
 # "Fires: RULE in RUN ARGUMENT". For each, this script applies the patch to a copy of HEAD, and looks for that finding.
 # RUN ARGUMENT is "Simulation SEEDS", "Conformance TEST_FILTER" or "Chaos SETUP". Each line takes one to three minutes.
 # Usage: eng/rules.sh [RULE...]    The rules are in tests/TestKit/Histories/Rule.cs; the default is all of them.
