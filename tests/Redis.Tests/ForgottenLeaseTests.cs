@@ -135,8 +135,7 @@ public sealed class ForgottenLeaseTests : OneRedisTestBase
         await service.ReleaseAsync(grant);
 
         await RestartAsync();
-        await Plain.StringSetAsync(Lock, grant.LeaseId.Reveal(), LockRequests.Ttl);
-        await Plain.StringSetAsync("{lock:forgotten}:fence", fence, LockRequests.Ttl);
+        await RevertAsync(grant, fence);
 
         await service.TakeSoonAsync(Key);
     }
@@ -154,8 +153,7 @@ public sealed class ForgottenLeaseTests : OneRedisTestBase
         await RestartAsync();
         await Poll.UntilAsync(
             async () => await ValueAsync() == grant.LeaseId.Reveal(), "the lease", LockRequests.Patience);
-        await Plain.StringSetAsync(Lock, ended.LeaseId.Reveal(), LockRequests.Ttl);
-        await Plain.StringSetAsync("{lock:forgotten}:fence", fence, LockRequests.Ttl);
+        await RevertAsync(ended, fence);
 
         await RenewAsync(second, grant, RenewOutcome.Renewed);
         Assert.Equal(grant.LeaseId.Reveal(), await ValueAsync());
@@ -172,8 +170,7 @@ public sealed class ForgottenLeaseTests : OneRedisTestBase
         await service.ReleaseAsync(first);
         var grant = (await next.Soon()).Grant!;
 
-        await Plain.StringSetAsync(Lock, first.LeaseId.Reveal(), LockRequests.Ttl);
-        await Plain.StringSetAsync("{lock:forgotten}:fence", fence, LockRequests.Ttl);
+        await RevertAsync(first, fence);
 
         await RenewAsync(service, grant, RenewOutcome.Renewed);
         Assert.Equal(grant.LeaseId.Reveal(), await ValueAsync());
@@ -195,6 +192,16 @@ public sealed class ForgottenLeaseTests : OneRedisTestBase
         LockRequests.Patience);
 
     private async Task<RedisValue> ValueAsync() => await Plain.StringGetAsync(Lock);
+
+    /// <summary>Restores an earlier lease and its fence record in one step, as a failover does. A service that rewrites
+    /// its lease in the background must not see one without the other.</summary>
+    private async Task RevertAsync(LockGrant earlier, RedisValue fence)
+    {
+        var both = Plain.CreateTransaction();
+        _ = both.StringSetAsync(Lock, earlier.LeaseId.Reveal(), LockRequests.Ttl);
+        _ = both.StringSetAsync("{lock:forgotten}:fence", fence, LockRequests.Ttl);
+        Assert.True(await both.ExecuteAsync());
+    }
 
     /// <summary>The plain connection would take its time after that.</summary>
     private async Task RestartAsync()
