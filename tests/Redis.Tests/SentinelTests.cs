@@ -33,7 +33,9 @@ public sealed class SentinelTests(SentinelFixture sentinel) : IClassFixture<Sent
 
         Assert.Equal((LockOutcome.Busy, null), (late.Outcome, late.Cause));
         Assert.Equal(RenewOutcome.Renewed, renewed.Outcome);
-        Assert.True((await waiting.Soon()).Grant!.Token > grant.Token);
+        var next = await waiting.Soon();
+        Assert.Equal((LockOutcome.Granted, null), (next.Outcome, next.Cause));
+        Assert.True(next.Grant!.Token > grant.Token);
     }
 
     [RedisFact]
