@@ -18,6 +18,7 @@ public abstract partial class StoreConformanceSuite
         var granted = new List<Task<AcquireReply>>();
         while (granted.Count < waiters.Count)
         {
+            Assert.All(waiters.Except(granted), static waiter => Assert.False(waiter.IsCompleted));
             Assert.Equal(ReleaseOutcome.Released, (await Service.ReleaseAsync(Key, last.LeaseId)).Outcome);
             granted.Add(await Task.WhenAny(waiters.Except(granted)).Soon());
             var reply = await granted[^1];
