@@ -202,13 +202,42 @@ public class LoadTests
     {
         _rig.Load(Found);
         _rig.Acquire(2, wait: 60);
+        var expiry = Drift.GrantorDeadline(_rig.Now, Found.Left);
+
+        while (_rig.Effect is { Verb: StoreVerb.Extend, Ttl.Ticks: 0 } && _rig.Now < expiry)
+        {
+            _rig.Refused(StoreRefusalKind.Absent);
+            _rig.AdvanceTo(_rig.Deadline);
+        }
+
+        Assert.Equal((expiry, StoreVerb.Place, Some.Lease(2)), (_rig.Now, _rig.Effect.Verb, _rig.Effect.Lease));
+    }
+
+    /// <summary>The process that granted the lease restores it, which raises the fencing counter, and then releases it.
+    /// </summary>
+    [Fact]
+    public void Wait_OnARestoredLeaseThatTheStoreForgot_EndsWhenItIsReleasedElsewhere()
+    {
+        _rig.Load(Found);
+        _rig.Acquire(2, wait: 60);
         _rig.Refused(StoreRefusalKind.Absent);
 
-        Assert.Equal(StoreVerb.None, _rig.Effect.Verb);
-        _rig.Advance(9.9);
-        Assert.Equal(StoreVerb.None, _rig.Effect.Verb);
-        _rig.Advance(1);
-        Assert.Equal((StoreVerb.Place, Some.Lease(2)), (_rig.Effect.Verb, _rig.Effect.Lease));
+        _rig.Advance(0.06);
+        _rig.Refused(StoreRefusalKind.Absent, fence: Found.Token.Value + 3);
+
+        Assert.True(_rig.Placed().To(2, AnswerKind.Granted).Token.Value > Found.Token.Value + 3);
+    }
+
+    [Fact]
+    public void Renewal_OfARestoredLeaseThatTheStoreForgot_WritesItAgain()
+    {
+        _rig.Load(Found);
+        _rig.Acquire(2, wait: 60);
+        _rig.Refused(StoreRefusalKind.Absent);
+
+        Assert.Empty(_rig.Renew(1));
+
+        Assert.Equal(Found.Token, _rig.Placed().Only(AnswerKind.Renewed).Token);
     }
 
     [Fact]

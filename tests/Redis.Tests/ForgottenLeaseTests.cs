@@ -159,6 +159,22 @@ public sealed class ForgottenLeaseTests : OneRedisTestBase
         Assert.Equal(grant.LeaseId.Reveal(), await ValueAsync());
     }
 
+    /// <summary>The other process finds the lease missing before its holder has restored it.</summary>
+    [RedisFact]
+    public async Task Lock_ThatWasRestoredAndReleased_IsFreeForAProcessThatSawItMissing()
+    {
+        var (holder, other) = (Rig.Service(), Rig.Service());
+        var grant = await holder.TakeAsync(Key);
+        Assert.Equal(LockOutcome.Busy, (await other.TryAsync(Key)).Outcome);
+        await Plain.KeyDeleteAsync([Lock, "{lock:forgotten}:fence"]);
+        Assert.Equal(LockOutcome.Busy, (await other.TryAsync(Key)).Outcome);
+
+        await holder.RenewSoonAsync(grant);
+        await holder.ReleaseAsync(grant);
+
+        Assert.True((await other.TakeAsync(Key)).Token > grant.Token);
+    }
+
     /// <summary>A hand-off that was forgotten left the lease before it.</summary>
     [RedisFact]
     public async Task Renew_WhereTheLeaseBeforeStandsAgain_PutsItBack()
