@@ -62,6 +62,29 @@ public sealed class RevokedLeaseTests
         Assert.Equal(RenewOutcome.Lost, await RenewAsync(holder, grant));
     }
 
+    /// <summary>A process may revoke before its first probe has read the marker. Here no probe can read it, so the
+    /// process has no earlier marker to compare with that of the new master.</summary>
+    [RedisFact]
+    public async Task Revoke_BeforeTheFirstProbe_IsRepeatedAfterAFailover()
+    {
+        await using var pair = await ReplicatedRedis.StartAsync();
+        await using var address = RedisPath.To(pair.Master);
+        await using var rig = new RedisRig { Servers = [] };
+        var holder = rig.Service(Over(address));
+        var grant = await holder.TakeAsync(Key);
+        await pair.UntilCaughtUpAsync();
+        pair.Path.Cut();
+        await pair.Master.AskAsync("RPUSH unreadable list");
+        await pair.Master.AskAsync("RENAME unreadable {lock:}:server");
+        Assert.Equal(RevokeOutcome.Revoked, await rig.Service(Over(address)).RevokeAsync(Key));
+
+        await pair.FailOverAsync();
+        address.LeadTo(pair.Master);
+
+        await UntilRevokedAsync(pair.Master);
+        Assert.Equal(RenewOutcome.Lost, await RenewAsync(holder, grant));
+    }
+
     [RedisFact]
     public async Task Revoke_ThatARestartWithoutDataUndid_IsRepeated()
     {

@@ -193,10 +193,10 @@ internal sealed class RestartMonitor : IDisposable
         {
             OnServerChanged(grace, report);
         }
-        else if (!wasKnown && (MayHaveEndedLeases || Periods.IsCluster) && grace.Left() > TimeSpan.Zero)
+        else if (!wasKnown && grace.Left() > TimeSpan.Zero)
         {
-            // The connection ended in the grace period, and restored leases may not have arrived. Or a shard has a new
-            // marker, with no earlier value to compare.
+            // The connection ended in the grace period, and restored leases may not have arrived. Or there is no
+            // earlier marker to compare: a shard has a new one, or the old server failed before the first probe.
             MayHaveForgotten?.Invoke();
         }
     }
