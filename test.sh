@@ -48,7 +48,7 @@ build() {
     finish
   fi
   echo "Building; the compiler checks style and formatting as well."
-  dotnet build "$solution" --no-restore -c Release -v quiet -nologo >"$log" 2>&1 && return
+  compile "$solution" quiet >"$log" 2>&1 && return
   grep -E ': (error|warning) ' "$log" | sort -u || cat "$log"
   fail "build"
   finish

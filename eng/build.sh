@@ -7,6 +7,12 @@ artifacts=$root/artifacts
 # A script leaves no build processes behind.
 export MSBUILDDISABLENODEREUSE=1
 
+# The compiler does not run long enough to gain from profile-guided optimization, which makes a build take half as long
+# again. It is not exported, because a server should keep it.
+compile() { # SOLUTION VERBOSITY
+  DOTNET_TieredPGO=0 dotnet build "$1" --no-restore -c Release -v "$2" -nologo
+}
+
 # Restores, or says on stderr in one paragraph why not.
 restore() { # SOLUTION
   local log=$artifacts/restore.log missing
@@ -48,8 +54,7 @@ build_executables() {
     touch "$stamp.new"
     restore "$root/eng/Executables.slnf" || exit 1
     # The lock must not stay with a compiler server that outlives this build.
-    if ! dotnet build "$root/eng/Executables.slnf" --no-restore -c Release -v minimal -nologo 2>&1 9>&- |
-      tee "$log" | say_projects; then
+    if ! compile "$root/eng/Executables.slnf" minimal 2>&1 9>&- | tee "$log" | say_projects; then
       cat "$log" >&2
       exit 1
     fi
