@@ -12,11 +12,16 @@ stryker=$artifacts/tools/stryker/dotnet-stryker
 tree=$artifacts/stryker/$part-tree
 report=$artifacts/stryker/$part
 
-# The project and its files, and the test project and its tests.
+# The project and its files, and the test projects and their tests.
 files=('**/*.cs')
 filter=LockActors
+more_tests=()
 case $part in
-  engine) project=Engine tests=Engine.Tests ;;
+  engine)
+    # The history and property tests would take minutes for each mutant.
+    project=Engine tests=Engine.Tests filter='LockActors&FullyQualifiedName!~Histories&FullyQualifiedName!~Property'
+    more_tests=(--test-project={LockActors.Engine.Tests,../Actors.Tests/LockActors.Actors.Tests}.csproj)
+    ;;
   jobs) project=Jobs tests=Client.Tests filter=Tests.Jobs ;;
   leases) project=Client tests=Client.Tests files=('Internal/Leases/*.cs' 'Internal/Renewals/*.cs') ;;
   security) project=Server tests=Server.Tests filter=Tests.Security files=('Security/*.cs') ;;
@@ -50,5 +55,6 @@ cat >"$report/config.json" <<CONFIG
 CONFIG
 cd "$tree/tests/$tests"
 RunAnalyzers=false DOTNET_TieredPGO=0 "$stryker" --config-file "$report/config.json" --output "$report" \
-  --skip-version-check --concurrency "${STRYKER_WORKERS:-$(nproc)}" "${files[@]/#/--mutate=}"
+  --skip-version-check --concurrency "${STRYKER_WORKERS:-$(nproc)}" "${files[@]/#/--mutate=}" \
+  ${more_tests[@]+"${more_tests[@]}"}
 echo "The survivors are in $report/reports/mutation-report.html."
