@@ -1,4 +1,5 @@
 using LockActors.Client.Orleans;
+using Microsoft.Extensions.DependencyInjection;
 using Orleans.TestingHost;
 
 namespace LockActors.Grains.Tests;
@@ -27,6 +28,7 @@ public sealed class SecondSiloTests
 
     private sealed class Silo : ISiloConfigurator
     {
-        public void Configure(ISiloBuilder siloBuilder) => siloBuilder.AddLockGrains();
+        public void Configure(ISiloBuilder siloBuilder) =>
+            siloBuilder.AddLockGrains().Services.AddHostedService<GrainDirectoryCleanup>();
     }
 }

@@ -83,7 +83,7 @@ public abstract class TestClusterSuite
     protected static void ConfigureApplication(ISiloBuilder silo)
     {
         var warnings = new LogLines(LogLevel.Warning);
-        silo.Services.AddSingleton(warnings);
+        silo.Services.AddSingleton(warnings).AddHostedService<GrainDirectoryCleanup>();
         silo.AddLockGrains().ConfigureLogging(logging => logging.AddProvider(warnings).AddFilter<LogLines>(
             static (category, _) => category?.StartsWith("LockActors", StringComparison.Ordinal) == true));
     }

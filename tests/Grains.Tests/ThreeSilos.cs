@@ -105,6 +105,7 @@ internal sealed class ThreeSilos : IAsyncDisposable
                     ConfirmWindow = TimeSpan.FromSeconds(30),
                     LivenessWindow = TimeSpan.FromMinutes(1),
                 };
-            });
+            })
+            .ConfigureServices(static services => services.AddHostedService<GrainDirectoryCleanup>());
     }
 }

@@ -1,15 +1,17 @@
 using Microsoft.Extensions.Hosting;
 
-namespace LockActors.Silo.Tests;
+namespace LockActors.Grains.Tests;
 
-/// <summary>Stops the grain directory of a silo whose start failed halfway, when its host is disposed of. Otherwise it
-/// would spin on a whole core until the test process exits. The server itself exits after such a failure.</summary>
+/// <summary>Stops the grain directory of a silo that was killed or whose start failed halfway, when its host is
+/// disposed of. Otherwise it would spin on a whole core until the test process exits. A real server exits in both
+/// cases.</summary>
 /// <remarks>Register it last, so that it is disposed of first. Stopping the whole lifecycle would hang.</remarks>
-internal sealed class FailedStartCleanup : IHostedService, IDisposable
+internal sealed class GrainDirectoryCleanup : IHostedService, IDisposable
 {
     private readonly RecordingLifecycle _directory = new();
+    private bool _hasStarted;
 
-    public FailedStartCleanup(IEnumerable<ILifecycleParticipant<ISiloLifecycle>> participants)
+    public GrainDirectoryCleanup(IEnumerable<ILifecycleParticipant<ISiloLifecycle>> participants)
     {
         foreach (var participant in participants.Where(IsDirectory))
         {
@@ -17,14 +19,22 @@ internal sealed class FailedStartCleanup : IHostedService, IDisposable
         }
     }
 
-    /// <summary>The silo has started, so it will stop its directory itself.</summary>
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        _directory.Observers.Clear();
+        _hasStarted = true;
         return Task.CompletedTask;
     }
 
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    /// <summary>A silo that shuts down gracefully stops its directory itself.</summary>
+    public Task StopAsync(CancellationToken cancellationToken)
+    {
+        if (_hasStarted && !cancellationToken.IsCancellationRequested)
+        {
+            _directory.Observers.Clear();
+        }
+
+        return Task.CompletedTask;
+    }
 
     public void Dispose() => _directory.Observers.ForEach(static observer => observer.OnStop(new(canceled: true)));
 
