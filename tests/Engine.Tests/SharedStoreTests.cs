@@ -60,6 +60,21 @@ public sealed class SharedStoreTests
         Assert.Equal((High + 4, 5), (left.Fence.Value, left.Lease!.TokenBlock));
     }
 
+    /// <summary>Each verification renews this process's entry in the store's wait queue, which lasts 1.5 s.</summary>
+    [Fact]
+    public void Wait_BehindALeaseOfAnotherProcess_VerifiesItAtLeastTwiceASecond()
+    {
+        _rig.Load(Found);
+        _rig.Acquire(2, wait: 60);
+
+        for (var i = 0; i < 8; i++)
+        {
+            Assert.Equal((StoreVerb.Extend, TimeSpan.Zero), (_rig.Effect.Verb, _rig.Effect.Ttl));
+            _rig.Placed();
+            _rig.Advance(0.5);
+        }
+    }
+
     [Fact]
     public void Upgrade_WhoseTokenIsTooLow_IsTriedAgainAboveTheFencingCounter()
     {
