@@ -14,8 +14,9 @@ public sealed class DrainTests(RedisCluster cluster) : ClusterTestBase(cluster)
         var waiters = await QueueAsync(key, 3);
         var host = await HostOfAsync(key);
 
-        Assert.Equal(0, await host.DrainAsync());
+        var code = await host.DrainAsync();
 
+        Assert.True(code == 0, $"The exit code is {code}; {Cluster.Tails}");
         Assert.NotEqual(host, await HostOfAsync(key));
         Assert.Equal(RenewOutcome.Renewed, (await RenewAsync(key, holder.LeaseId)).Outcome);
         await ServeInOrderAsync(key, holder, waiters);

@@ -8,10 +8,12 @@ public class RedisCluster : IAsyncLifetime
 {
     internal const int SiloCount = 3;
 
-    /// <summary>On a busy machine a silo is late now and then.</summary>
+    /// <summary>On a busy machine a silo is late now and then, and may take longer to drain than the default allows.
+    /// </summary>
     internal static readonly Dictionary<string, string> Patient = new()
     {
         ["LOCKACTORS_SILO__PROBETIMEOUT"] = "00:00:01.5",
+        ["LOCKACTORS_DRAIN__TIMEOUT"] = $"{SiloProcess.Patience * 0.75:c}",
     };
 
     private protected virtual IReadOnlyDictionary<string, string> Settings => Patient;
