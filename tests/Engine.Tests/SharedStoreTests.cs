@@ -75,6 +75,38 @@ public sealed class SharedStoreTests
         }
     }
 
+    /// <summary>The store orders its wait queue by that time.</summary>
+    [Fact]
+    public void Wait_BehindALeaseOfAnotherProcess_TellsTheStoreHowLongItHasLasted()
+    {
+        _rig.Load(Found);
+
+        _rig.Acquire(2, wait: 60, waited: 3);
+
+        Assert.Equal(TimeSpan.FromSeconds(3), _rig.Effect.WaitedFor);
+    }
+
+    /// <summary>Only a release through another instance raises the fencing counter. Otherwise the store has lost the
+    /// lease, and its holder still relies on it.</summary>
+    [Theory]
+    [InlineData(1, StoreVerb.Place)]
+    [InlineData(0, StoreVerb.None)]
+    public void Wait_BehindALeaseThatLeftTheStore_EndsOnlyIfTheFencingCounterRose(int rise, StoreVerb next)
+    {
+        _rig.Load(null);
+        _rig.Acquire(1);
+        var fence = _rig.Placed().Only(AnswerKind.Granted).Token.Value + rise;
+        _rig.Acquire(2, wait: 60);
+        _rig.Advance(0.6);
+
+        while (_rig.Effect.Verb == StoreVerb.Extend)
+        {
+            _rig.Refused(StoreRefusalKind.Absent, fence: fence);
+        }
+
+        Assert.Equal(next, _rig.Effect.Verb);
+    }
+
     [Fact]
     public void Upgrade_WhoseTokenIsTooLow_IsTriedAgainAboveTheFencingCounter()
     {

@@ -1,0 +1,108 @@
+using LockActors.TestKit;
+
+namespace LockActors.Engine.Tests;
+
+/// <summary>What the next activation knows only from the migration state, because the store does not have it.</summary>
+public sealed class MigratedStateTests
+{
+    private readonly Rig _rig = new(LockLimits.Default with { LockDelay = TimeSpan.FromSeconds(5) });
+
+    [Fact]
+    public void LockDelay_LastsUntilItsOriginalEnd()
+    {
+        _rig.Acquire(1, ttl: 1);
+        _rig.Advance(2);
+
+        _rig.Move();
+
+        _rig.Advance(3.9);
+        _rig.Acquire(2).Only(AnswerKind.Busy);
+        _rig.Advance(0.3);
+        _rig.Acquire(3).Only(AnswerKind.Granted);
+    }
+
+    [Fact]
+    public void Token_AfterTheStoreLostItsCounterAndTheClockWentBack_StillRises()
+    {
+        var first = _rig.Acquire(1).Only(AnswerKind.Granted);
+        _rig.Release(1);
+        _rig.WallStep = TimeSpan.FromSeconds(-100);
+
+        _rig.Move(storeForgot: true);
+
+        Assert.True(_rig.Acquire(2).Only(AnswerKind.Granted).Token > first.Token);
+    }
+
+    [Fact]
+    public void Request_WhoseLeaseExpiredDuringTheMigration_IsNotGrantedASecondOne()
+    {
+        _rig.Acquire(1, ttl: 1);
+        _rig.TakeOver(_rig.Leave());
+        _rig.Acquire(1, wait: 60, lease: 99);
+
+        var answers = _rig.Load(null, takes: 2);
+
+        Assert.Equal(EndReason.Expired, answers.Only(AnswerKind.Ended).Reason);
+    }
+
+    [Fact]
+    public void Lease_ThatTheStoreLostDuringTheMigration_KeepsItsExpiry()
+    {
+        _rig.Acquire(1, ttl: 10);
+        _rig.TakeOver(_rig.Leave());
+
+        _rig.Load(null, takes: 3);
+
+        Assert.InRange((_rig.Deadline - _rig.Now).TotalSeconds, 7, 7.5);
+    }
+
+    [Fact]
+    public void UnknownReaders_StillKeepAWriterOut()
+    {
+        var rig = new Rig(durable: true);
+        rig.Load(new()
+        {
+            Lease = Some.Lease(1).NewGroup(rig.Machine.Service, hasPermits: false),
+            Request = Some.Request(1),
+            Token = new FencingToken(1),
+            Left = TimeSpan.FromSeconds(10),
+        });
+
+        rig.Move();
+
+        rig.Advance(9);
+        rig.Acquire(2).Only(AnswerKind.Busy);
+    }
+
+    /// <summary>The store has more time left than the last activation knew, so a third one has admitted readers.
+    /// </summary>
+    [Fact]
+    public void ReadersOfAThirdActivation_KeepAWriterOut()
+    {
+        var reader = _rig.Read(1, ttl: 10).Only(AnswerKind.Granted);
+        var left = _rig.Leave();
+        _rig.TakeOver(left);
+        _rig.Load(left.Lease! with { Left = TimeSpan.FromSeconds(60) }, left.Fence.Value);
+
+        _rig.Release(reader.Lease).Only(AnswerKind.Released);
+
+        _rig.Advance(59);
+        _rig.Acquire(2).Only(AnswerKind.Busy);
+    }
+
+    [Fact]
+    public void UnconfirmedReader_KeepsTheRestOfItsConfirmWindow()
+    {
+        _rig.Acquire(1);
+        _rig.Acquire(2, wait: 60, hold: 0, confirm: true, mode: LockMode.Shared);
+        _rig.Release(1);
+        _rig.Advance(1);
+
+        _rig.Move();
+
+        _rig.Advance(0.9);
+        Assert.Equal(1, _rig.Snapshot().HolderCount);
+        _rig.Advance(0.3);
+        Assert.Equal(0, _rig.Snapshot().HolderCount);
+    }
+}
