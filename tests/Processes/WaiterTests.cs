@@ -5,12 +5,13 @@ namespace LockActors.Processes;
 /// <summary>Real waiters are frozen by SIGSTOP and thawed by SIGCONT, or killed by SIGKILL.</summary>
 public sealed class WaiterTests() : ClientTestBase(Limits)
 {
-    /// <summary>The windows that the tests wait for. In the long run a waiter keeps its place while a busy machine
-    /// stands still.</summary>
+    /// <summary>The windows that the tests wait for. A healthy waiter must confirm its grant within the first one, with
+    /// code that is not compiled yet. In the long run a waiter keeps its place while a busy machine stands still.
+    /// </summary>
     private static readonly LockLimits Limits = new()
     {
-        ConfirmWindow = TimeSpan.FromSeconds(1),
-        LivenessWindow = TestLength.Of(TimeSpan.FromSeconds(2), LockLimits.Default.LivenessWindow),
+        ConfirmWindow = TimeSpan.FromSeconds(3),
+        LivenessWindow = TestLength.Of(TimeSpan.FromSeconds(3), LockLimits.Default.LivenessWindow),
     };
 
     [Fact]
