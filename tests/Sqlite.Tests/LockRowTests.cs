@@ -66,7 +66,7 @@ public sealed class LockRowTests
         var reply = Place(Exclusive(2, token: 2) with { Old = Some.Lease(1), OldLeftAtMost = Ttl });
 
         Assert.Equal(StoreRefusalKind.HeldByOther, reply.Refusal.Kind);
-        Assert.Equal(LockRow.MaxPollInterval, reply.Refusal.HeldFor);
+        Assert.Equal(StoreWaitQueue.MaxPollInterval, reply.Refusal.HeldFor);
         Assert.Empty(_row.Leases);
         Assert.True(_row.IsChanged);
     }
@@ -258,7 +258,7 @@ public sealed class LockRowTests
     [Fact]
     public void Expire_RemovesWaitersAndLeasesAtTheirEnd_AndOnlyThenChangesTheRow()
     {
-        var end = Start + (3 * LockRow.MaxPollInterval);
+        var end = Start + (3 * StoreWaitQueue.MaxPollInterval);
         Place(Exclusive(1, token: 1) with { Ttl = end - Start });
         _row.Enter(There, TimeSpan.Zero, Start);
         _row.IsChanged = false;

@@ -227,7 +227,7 @@ internal sealed class RedisLeaseStore
         // Poll at once if a notification arrived meanwhile, since it may be newer than the reply. An overlong time is
         // passed on unchanged.
         var refusal = reply.Refusal;
-        var nextPoll = entry.Notifications == notifications ? SharedWaitQueue.MaxPollInterval : TimeSpan.Zero;
+        var nextPoll = entry.Notifications == notifications ? StoreWaitQueue.MaxPollInterval : TimeSpan.Zero;
         return refusal.HeldFor > nextPoll && refusal.HeldFor <= command.Longest
             ? reply with { Refusal = refusal with { HeldFor = nextPoll } }
             : reply;

@@ -1,4 +1,5 @@
 using LockActors.Actors;
+using LockActors.Engine;
 
 namespace LockActors.Sqlite;
 
@@ -39,7 +40,7 @@ internal sealed class FileWatch(PollThrottle polls, Action onFreed, Action<FileW
         Signature = signature;
         if (isChanged || _due <= now)
         {
-            _due = now + (isChanged ? RepeatAfter : LockRow.MaxPollInterval);
+            _due = now + (isChanged ? RepeatAfter : StoreWaitQueue.MaxPollInterval);
             ThreadPool.UnsafeQueueUserWorkItem(static notify => notify(), onFreed, preferLocal: false);
         }
     }

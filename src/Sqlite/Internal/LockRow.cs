@@ -8,9 +8,6 @@ namespace LockActors.Sqlite;
 /// <remarks>The file contains the names of its properties and of those of its parts, so they must not change.</remarks>
 internal sealed class LockRow
 {
-    /// <summary>The longest interval between polls of a waiting process.</summary>
-    public static readonly TimeSpan MaxPollInterval = TimeSpan.FromMilliseconds(500);
-
     private const int MaxQueueLength = 1024;
 
     /// <summary>The fencing counter, which has its own column.</summary>
@@ -83,7 +80,7 @@ internal sealed class LockRow
         if (!fits || !isNext)
         {
             IsChanged |= !isUpgrade && old is not null && Leases.Remove(old);
-            return Held(others.Count > 0 ? others.Max(each => each.Term.Left(now)) : MaxPollInterval);
+            return Held(others.Count > 0 ? others.Max(each => each.Term.Left(now)) : StoreWaitQueue.MaxPollInterval);
         }
 
         if (!joins && effect.Token.Value <= Fence)
@@ -151,7 +148,7 @@ internal sealed class LockRow
         if (Line.Count < MaxQueueLength)
         {
             var place = Line.FindLastIndex(each => each.Since <= now - waited) + 1;
-            Line.Insert(place, new(process, now - waited, new(now, 3 * MaxPollInterval)));
+            Line.Insert(place, new(process, now - waited, new(now, 3 * StoreWaitQueue.MaxPollInterval)));
             IsChanged = true;
         }
     }

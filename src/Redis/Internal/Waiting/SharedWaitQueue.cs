@@ -11,10 +11,6 @@ namespace LockActors.Redis;
 /// the start of a watch.</summary>
 internal sealed class SharedWaitQueue
 {
-    /// <summary>The longest interval between polls of a waiting process. Its entry in Redis lasts three times as
-    /// long.</summary>
-    public static readonly TimeSpan MaxPollInterval = TimeSpan.FromMilliseconds(500);
-
     /// <summary>The size of the caches below, which makes collisions between active locks rare.</summary>
     private const int RecentLocks = 2048;
 
