@@ -13,7 +13,7 @@ esac
 log=$artifacts/bench-build.log
 mkdir -p "$artifacts"
 echo "Building LockActors.$name in Release ..." >&2
-if ! dotnet build "$root/$project" -c Release -v quiet -nologo >"$log" 2>&1; then
+if ! dotnet_build "$root/$project" -v quiet >"$log" 2>&1; then
   cat "$log" >&2
   exit 69
 fi

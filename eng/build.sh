@@ -7,10 +7,15 @@ artifacts=$root/artifacts
 # A script leaves no build processes behind.
 export MSBUILDDISABLENODEREUSE=1
 
-# The compiler does not run long enough to gain from profile-guided optimization, which makes a build take half as long
-# again. It is not exported, because a server should keep it.
+# The compiler spends much of its short life being compiled itself. So the runtime does not profile it, maps its code
+# only once, and lets idle threads sleep instead of spin. A server needs the defaults, so nothing is exported.
+dotnet_build() { # PROJECT [OPTION...]
+  DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 \
+    dotnet build -c Release -nologo "$@"
+}
+
 compile() { # SOLUTION VERBOSITY
-  DOTNET_TieredPGO=0 dotnet build "$1" --no-restore -c Release -v "$2" -nologo
+  dotnet_build "$1" --no-restore -v "$2"
 }
 
 # Restores, or says on stderr in one paragraph why not.

@@ -22,7 +22,7 @@ cp "$root/tests/TestKit/SimLeaseStore.cs" "$earlier/tests/TestKit"
 echo '[assembly: System.Runtime.CompilerServices.InternalsVisibleTo("LockActors.Decisions")]' \
   >"$earlier/src/Engine/Decisions.cs"
 for tree in "$root" "$earlier"; do
-  dotnet build "$tree/tests/Decisions" -c Release -p:RunAnalyzers=false -v quiet -nologo >"$log" ||
+  dotnet_build "$tree/tests/Decisions" -p:RunAnalyzers=false -v quiet >"$log" ||
     { cat "$log" && exit 1; }
   decide "$tree" hashes "$histories" >"$tree/artifacts/decisions.txt"
 done

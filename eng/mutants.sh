@@ -31,7 +31,7 @@ layers_of() { # PATCH
 }
 
 build_layer() { # PROJECT
-  dotnet build "$tree/tests/$1" -c Release -m:1 -p:RunAnalyzers=false -v quiet -nologo >"$log" 2>&1
+  dotnet_build "$tree/tests/$1" -m:1 -p:RunAnalyzers=false -v quiet >"$log" 2>&1
 }
 
 # Prints the first test that fails; false if none does.

@@ -29,7 +29,7 @@ run() { # RUN ARGUMENT
 verdict() { # PATCH RULE RUN ARGUMENT
   git -C "$tree" checkout -q -f --detach FETCH_HEAD
   git -C "$tree" apply --unidiff-zero "$root/tests/Mutants/$1.patch"
-  if ! dotnet build "$tree/tests/$3" -c Release -p:RunAnalyzers=false -v quiet -nologo >"$log" 2>&1; then
+  if ! dotnet_build "$tree/tests/$3" -p:RunAnalyzers=false -v quiet >"$log" 2>&1; then
     echo "DOES NOT COMPILE: $(grep -m 1 -o 'error .*' "$log")"
     return 1
   fi

@@ -8,7 +8,7 @@ set -uo pipefail
 # shellcheck source-path=SCRIPTDIR source=build.sh
 source "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/build.sh"
 
-quiet=(-c Release -v q -nologo)
+quiet=(-v q)
 
 give_up() {
   echo "upgrade.sh: $1" >&2
@@ -25,7 +25,7 @@ take_out() { # COMMIT FOLDER
 build_release() { # SOURCE ARTIFACTS
   local project
   for project in Silo Cli; do
-    dotnet build "$1/src/$project" "${quiet[@]}" --artifacts-path "$2" -p:TreatWarningsAsErrors=false \
+    dotnet_build "$1/src/$project" "${quiet[@]}" --artifacts-path "$2" -p:TreatWarningsAsErrors=false \
       -p:MSBuildTreatWarningsAsErrors=false || return 1
   done
 }
@@ -33,7 +33,7 @@ build_release() { # SOURCE ARTIFACTS
 build_today() {
   local project
   for project in src/Silo tests/Upgrade tests/UpgradeClient; do
-    dotnet build "$root/$project" "${quiet[@]}" || return 1
+    dotnet_build "$root/$project" "${quiet[@]}" || return 1
   done
 }
 
@@ -53,7 +53,7 @@ if [[ ! -f $bin/LockActors.Silo/release/LockActors.Silo.dll || ! -d $bin/LockAct
   take_out "$commit" "$folder/source" || give_up "$name could not be taken out of the history."
   build_release "$folder/source" "$folder/build" || give_up "$name could not be built."
 fi
-dotnet build "$root/tests/UpgradeClient" "${quiet[@]}" -p:ArtifactsPath="$folder/client" \
+dotnet_build "$root/tests/UpgradeClient" "${quiet[@]}" -p:ArtifactsPath="$folder/client" \
   -p:ReleasedSilo="$bin/LockActors.Silo/release" -p:ReleasedCli="$bin/LockActors.Cli/release" ||
   give_up "the client could not be built against $name."
 build_today || give_up "this tree could not be built."
