@@ -83,9 +83,9 @@ public abstract class TestClusterSuite
     protected static void ConfigureApplication(ISiloBuilder silo)
     {
         var warnings = new LogLines(LogLevel.Warning);
-        silo.Services.AddSingleton(warnings).AddHostedService<GrainDirectoryCleanup>();
         silo.AddLockGrains().ConfigureLogging(logging => logging.AddProvider(warnings).AddFilter<LogLines>(
             static (category, _) => category?.StartsWith("LockActors", StringComparison.Ordinal) == true));
+        silo.Services.AddSingleton(warnings).AddHostedService<GrainDirectoryCleanup>();
     }
 
     private Task<Deployed> DeployAsync(short silos, params Action<LockGrainOptions>?[] calls) =>
