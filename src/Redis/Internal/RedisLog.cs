@@ -70,8 +70,8 @@ internal static partial class RedisLog
     public static partial void RedisIsYoung(this ILogger log, string master, TimeSpan age, TimeSpan left);
 
     [LoggerMessage(2015, LogLevel.Warning,
-        "Redis {Master} restarted, or a replica took over. Holders restore the leases that it lost. No lock is "
-        + "granted for {Left}.", EventName = nameof(ServerChanged))]
+        "Redis {Master} restarted, was flushed, or a replica took over. Holders restore the leases that it lost. New "
+        + "grants wait for the rest of the grace period: {Left}.", EventName = nameof(ServerChanged))]
     public static partial void ServerChanged(this ILogger log, string master, TimeSpan left);
 
     [LoggerMessage(2016, LogLevel.Warning,
