@@ -1,9 +1,14 @@
+using System.Globalization;
+using System.Net;
+using System.Text.RegularExpressions;
 using LockActors.TestKit;
+using StackExchange.Redis;
 
 namespace LockActors.Redis.Tests;
 
-/// <summary>Sentinels that started from an old file name a master of the past.</summary>
-public sealed class StaleSentinelTests
+/// <summary>A Sentinel's answer may name a former master, because it started from an old file or because a failover
+/// came after the answer.</summary>
+public sealed partial class StaleSentinelTests
 {
     /// <summary>The user of earlier releases may not ask for the epoch: then most Sentinels decide.</summary>
     [RedisTheory]
@@ -37,4 +42,45 @@ public sealed class StaleSentinelTests
             ExtraArguments = ["--sentinel"],
         });
     }
+
+    /// <summary>The failover closes only open connections, and this one is opened afterwards.</summary>
+    [RedisFact]
+    public async Task Lookup_ThatWaitsForAHangingSentinelDuringAFailover_FindsTheNewMaster()
+    {
+        await using var rig = await RedisRig.StartAsync(2);
+        var watching = new RedisServerOptions
+        {
+            ConfigurationFile = $"sentinel monitor locks 127.0.0.1 {rig.Servers[0].Port} 3\n",
+            ExtraArguments = ["--sentinel"],
+        };
+        await using var prompt = await RedisServer.StartAsync(watching);
+        await using var hanging = await RedisServer.StartAsync(watching);
+        var hello = $"127.0.0.1,{hanging.Port},{await hanging.AskAsync("SENTINEL MYID")},1";
+        var options = ConfigurationOptions.Parse(
+            $"{prompt.EndPoint},{hanging.EndPoint},serviceName=locks,{PatientRedis.Words},connectTimeout=120000");
+        SentinelTunnel.Install(options);
+        await using var tunnel = (SentinelTunnel)options.Tunnel!;
+        await using var open = await ConnectionMultiplexer.ConnectAsync(options);
+        var closed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        open.ConnectionFailed += (_, _) => closed.TrySetResult();
+
+        await hanging.FreezeAsync();
+        var commands = await CommandsOfAsync(prompt);
+        var lookup = tunnel.GetSocketConnectEndpointAsync(options.EndPoints[0], default).AsTask();
+
+        // A lookup is two commands, and each poll is one more.
+        await Poll.UntilAsync(
+            async () => await CommandsOfAsync(prompt) >= ++commands + 2, "the first answer", LockRequests.Patience);
+        await prompt.AskAsync($"PUBLISH __sentinel__:hello {hello},locks,127.0.0.1,{rig.Servers[1].Port},1");
+        await closed.Task.Soon();
+        await hanging.KillAsync();
+
+        Assert.Equal(IPEndPoint.Parse(rig.Servers[1].EndPoint), await lookup.Soon());
+    }
+
+    private static async Task<int> CommandsOfAsync(RedisServer server) => int.Parse(
+        CommandCount().Match(await server.AskAsync("INFO stats")).Groups[1].Value, CultureInfo.InvariantCulture);
+
+    [GeneratedRegex(@"total_commands_processed:(\d+)")]
+    private static partial Regex CommandCount();
 }

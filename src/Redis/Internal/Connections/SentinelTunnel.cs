@@ -23,6 +23,7 @@ internal sealed class SentinelTunnel : Tunnel, IAsyncDisposable
     private readonly ReconnectableSockets _open = new();
     private Task<ConnectionMultiplexer>? _connecting;
     private volatile EndPoint? _master;
+    private int _failovers;
 
     private SentinelTunnel(ConfigurationOptions options)
     {
@@ -79,8 +80,20 @@ internal sealed class SentinelTunnel : Tunnel, IAsyncDisposable
 
     /// <inheritdoc/>
     public override async ValueTask<EndPoint?> GetSocketConnectEndpointAsync(
-        EndPoint endpoint, CancellationToken cancellationToken) =>
-        _master = await FindAsync().ConfigureAwait(false) ?? endpoint;
+        EndPoint endpoint, CancellationToken cancellationToken)
+    {
+        // A failover closes only open connections. If one came during the lookup, which a hanging Sentinel prolongs,
+        // the answer may name the old master.
+        while (true)
+        {
+            var failovers = Volatile.Read(ref _failovers);
+            var master = await FindAsync().ConfigureAwait(false);
+            if (failovers == Volatile.Read(ref _failovers))
+            {
+                return _master = master ?? endpoint;
+            }
+        }
+    }
 
     /// <inheritdoc/>
     public override ValueTask BeforeSocketConnectAsync(
@@ -205,6 +218,7 @@ internal sealed class SentinelTunnel : Tunnel, IAsyncDisposable
     {
         if ($"{message}".Split(' ') is [var service, .., var host, var port] && service == _service)
         {
+            Interlocked.Increment(ref _failovers);
             _open.Reconnect(IPAddress.TryParse(host, out var address)
                 ? new IPEndPoint(address, int.Parse(port, CultureInfo.InvariantCulture))
                 : null);
