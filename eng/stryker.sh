@@ -6,6 +6,8 @@
 set -euo pipefail
 # shellcheck source=build.sh
 source "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/build.sh"
+# shellcheck source=tests.sh
+source "$root/eng/tests.sh"
 
 part=${1:-}
 stryker=$artifacts/tools/stryker/dotnet-stryker
@@ -23,7 +25,11 @@ case $part in
     more_tests=(--test-project={LockActors.Engine.Tests,../Actors.Tests/LockActors.Actors.Tests}.csproj)
     ;;
   jobs) project=Jobs tests=Client.Tests filter=Tests.Jobs ;;
-  leases) project=Client tests=Client.Tests files=('Internal/Leases/*.cs' 'Internal/Renewals/*.cs') ;;
+  leases)
+    # Nearly every test holds a lease, so each mutant would also start the servers and hosts of other features.
+    project=Client tests=Client.Tests files=('Internal/Leases/*.cs' 'Internal/Renewals/*.cs')
+    filter=LockActors$(printf '&FullyQualifiedName!~Tests.%s' Http Jobs Recipes Ambient Deadlock FusionCache Config)
+    ;;
   security) project=Server tests=Server.Tests filter=Tests.Security files=('Security/*.cs') ;;
   sqlite) project=Sqlite tests=Sqlite.Tests ;;
   *)
@@ -54,7 +60,7 @@ cat >"$report/config.json" <<CONFIG
 }
 CONFIG
 cd "$tree/tests/$tests"
-RunAnalyzers=false DOTNET_TieredPGO=0 "$stryker" --config-file "$report/config.json" --output "$report" \
+env RunAnalyzers=false "${short_lived[@]}" "$stryker" --config-file "$report/config.json" --output "$report" \
   --skip-version-check --concurrency "${STRYKER_WORKERS:-$(nproc)}" "${files[@]/#/--mutate=}" \
   ${more_tests[@]+"${more_tests[@]}"}
 echo "The survivors are in $report/reports/mutation-report.html."
