@@ -40,6 +40,26 @@ public class BatchTests : HandleTestBase
     }
 
     [Fact]
+    public async Task Replies_ToABatch_EachReachTheirOwnLease()
+    {
+        Service.MaxRenewals = 10;
+        Service.OnRenew = ttl => new(ttl.Milliseconds == 301
+            ? new RenewReply(RenewOutcome.Lost) { Reason = EndReason.Revoked }
+            : Service.Renewed(ttl));
+        var handles = new List<ILockHandle>();
+        for (var i = 0; i < 3; i++)
+        {
+            handles.Add(await Client.AcquireAsync($"key-{i}", new() { Ttl = TimeSpan.FromMilliseconds(30_300 + i) }));
+        }
+
+        Clock.Advance(10.2);
+
+        Assert.Equal([3], Service.Batches);
+        Assert.Equal(EndReason.Revoked, Assert.IsType<LockHandle>(handles[1]).LostReason);
+        Assert.Equal([true, false, true], handles.Select(handle => handle.ValidFor > TimeSpan.FromSeconds(25)));
+    }
+
+    [Fact]
     public async Task Renewals_OfABatchThatFails_AreTriedAgain()
     {
         Service.MaxRenewals = 10;

@@ -125,14 +125,22 @@ public class CachedLeaseTests : HandleTestBase
         Assert.Single(Service.Releases);
     }
 
-    [Fact]
-    public async Task Renewal_WhileOthersWait_CountsAsARecall()
+    /// <summary>The lease is idle at its renewal, because a renewal for the full TTL would end caching anyway.
+    /// </summary>
+    [Theory]
+    [InlineData(false, 0)]
+    [InlineData(true, 1)]
+    public async Task Renewal_WhileOthersWait_CountsAsARecall(bool othersWait, int releases)
     {
         var handle = Take(Keeping);
-        _othersWait = true;
-        Clock.Advance(2);
+        Clock.Advance(1.2);
         await handle.ReleaseAsync();
-        Assert.Single(Service.Releases);
+        _othersWait = othersWait;
+
+        Clock.Advance(0.6);
+
+        Assert.Single(Service.Renewals);
+        Assert.Equal(releases, Service.Releases.Count);
     }
 
     [Fact]

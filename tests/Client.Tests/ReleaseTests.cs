@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using LockActors.DistributedLock;
 using LockActors.TestKit;
+using Microsoft.Extensions.Logging;
 
 namespace LockActors.Client.Tests;
 
@@ -111,6 +112,38 @@ public class ReleaseTests : HandleTestBase
 
         Assert.True(await release.Soon());
         Assert.Equal(2, Service.Releases.Count);
+    }
+
+    [Fact]
+    public async Task Release_ThatIsAnsweredTwiceOnRetries_ReportsThatTheLockWasHeld()
+    {
+        var replies = new Queue<ReleaseReply>(
+        [
+            new(ReleaseOutcome.Unavailable),
+            new(ReleaseOutcome.Released) { AwaitsStore = true },
+            new(ReleaseOutcome.Released),
+        ]);
+        Service.OnRelease = () => new(replies.Dequeue());
+
+        var release = Take().ReleaseAsync().AsTask();
+        Clock.Advance(1);
+
+        Assert.True(await release.Soon());
+        Assert.Empty(replies);
+    }
+
+    [Fact]
+    public async Task Release_ThatIsGivenUp_IsAWarning()
+    {
+        using var log = new LogLines(LogLevel.Warning);
+        using var client = new LockClient(Service, time: Clock, log: new Logger<LockClient>(log));
+        Service.OnRelease = () => new(new ReleaseReply(ReleaseOutcome.Unavailable));
+
+        var release = (await client.AcquireAsync(Some.Key)).ReleaseAsync().AsTask();
+        Clock.Advance(6);
+
+        Assert.False(await release.Soon());
+        Assert.Contains("was not answered", Assert.Single(log.All), StringComparison.Ordinal);
     }
 
     /// <summary>A lock of DistributedLock's is free once its handle is disposed of, also when the service is
