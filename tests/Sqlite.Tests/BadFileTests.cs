@@ -35,6 +35,17 @@ public sealed class BadFileTests : FileTestBase
     }
 
     [Fact]
+    public void Create_WithAnOptionOutOfRange_MakesNoFile()
+    {
+        Assert.ThrowsAny<ArgumentException>(() => FileLocks.Create(Path, new() { MaxConcurrentRenewals = 0 }));
+        Assert.False(File.Exists(Path));
+    }
+
+    [Fact]
+    public async Task Open_InAFolderThatDoesNotExist_MakesIt() =>
+        Assert.True((await AskAsync(Process(path: PathOf("new/folder/locks.db")))).IsGranted);
+
+    [Fact]
     public async Task Write_ThatFails_GrantsNothingUntilWritesWorkAgain()
     {
         var process = Process();

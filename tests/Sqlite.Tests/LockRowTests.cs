@@ -72,6 +72,19 @@ public sealed class LockRowTests
     }
 
     [Fact]
+    public void Place_OverAReleasedSharedLease_IsNoUpgradeAndLosesToAnOlderWaiter()
+    {
+        Place(Shared(1, token: 1));
+        _row.Enter(There, waited: TimeSpan.FromSeconds(1), Start);
+
+        var reply = Place(Exclusive(2, token: 2) with { Old = Group(1), OldLeftAtMost = Ttl });
+
+        Assert.Equal(StoreRefusalKind.HeldByOther, reply.Refusal.Kind);
+        Assert.Empty(_row.Leases);
+        Assert.True(_row.IsChanged);
+    }
+
+    [Fact]
     public void Place_ByTheOldestWaiter_TakesItOutOfTheQueue()
     {
         var waited = TimeSpan.FromSeconds(2);
@@ -134,6 +147,15 @@ public sealed class LockRowTests
         Extend(Exclusive(1, token: 1) with { Ttl = Ttl / 10 });
 
         Assert.Equal(Ttl, _row.Describe(Start).Lease!.Left);
+    }
+
+    [Fact]
+    public void Extend_AfterAnotherActivationClaimedTheLease_IsNotRefused()
+    {
+        Place(Exclusive(1, token: 1));
+        Extend(Exclusive(1, token: 1) with { MoreTokens = 1 });
+
+        Assert.Equal(StoreOutcome.Done, Extend(Exclusive(1, token: 1)).Outcome);
     }
 
     [Fact]
@@ -267,6 +289,19 @@ public sealed class LockRowTests
         Assert.False(_row.IsChanged);
 
         _row.Expire(end);
+        Assert.True(_row.IsFree && _row.IsChanged);
+    }
+
+    [Fact]
+    public void Row_ThatChangesTwice_MustStillBeWritten()
+    {
+        _row.Enter(Here, TimeSpan.Zero, Start);
+        _row.Enter(There, TimeSpan.Zero, Start);
+
+        _row.Leave(Here);
+        Assert.True(_row.IsChanged);
+
+        _row.Expire(Start + Ttl);
         Assert.True(_row.IsFree && _row.IsChanged);
     }
 

@@ -75,6 +75,21 @@ public sealed class WaitingKeysTests : FileTestBase
         Assert.Equal(StoreOutcome.Done, (await calls[^1].Soon()).Outcome);
     }
 
+    [Fact]
+    public async Task Watch_OfALockThatDoesNotChange_PollsBeforeItsQueueEntryExpires()
+    {
+        var polls = 0;
+        using var watch = new FileWatch(new(Clock), () => Interlocked.Increment(ref polls), static _ => { })
+        {
+            Commits = 0,
+        };
+
+        watch.Update(signature: null, Clock.Now);
+        watch.Update(signature: null, Clock.Now + StoreWaitQueue.MaxPollInterval);
+
+        await Poll.UntilAsync(() => Volatile.Read(ref polls) == 2, "a poll in each interval", Minute);
+    }
+
     private static StoreEffect Placing(int number) => new()
     {
         Verb = StoreVerb.Place,
