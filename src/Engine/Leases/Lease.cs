@@ -33,7 +33,7 @@ internal struct Lease
     /// <summary>When the lease has certainly expired in the store.</summary>
     public TimeSpan Deadline;
 
-    /// <summary>When it has certainly expired even if an extension with an unknown outcome was applied.</summary>
+    /// <summary>When it has expired even if an extension that this machine has not seen succeed was applied.</summary>
     public TimeSpan MayLastUntil;
 
     /// <summary>The holder that the store records for recovery. Of several holders it is the first.</summary>
