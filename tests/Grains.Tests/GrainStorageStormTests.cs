@@ -42,13 +42,18 @@ public sealed class GrainStorageStormTests
         private readonly SimClock _clock = new();
         private readonly RowStorage _rows;
         private readonly LocalLockService[] _silos;
-        private readonly List<TaskCompletionSource> _late = [];
         private readonly List<Holder> _holders = [];
         private readonly Dictionary<LockKey, FencingToken> _highest = [];
+
+        // The storage is called on the thread pool, so its faults have a lock and random numbers of their own.
+        private readonly Lock _gate = new();
+        private readonly Random _faults;
+        private readonly List<TaskCompletionSource> _late = [];
 
         public Run(int seed, RowStorage rows)
         {
             (_seed, _random, _rows) = (seed, new Random(seed), rows);
+            _faults = new Random(_random.Next());
             _rows.BeforeRead = () => HarmAsync(late: 0.05);
             _rows.BeforeWrite = () => HarmAsync(late: 0.15);
             _rows.AfterWrite = () => HarmAsync(late: 0.05);
@@ -74,7 +79,11 @@ public sealed class GrainStorageStormTests
 
         public void Dispose()
         {
-            _late.ForEach(static late => late.TrySetResult());
+            lock (_gate)
+            {
+                _late.ForEach(static late => late.SetResult());
+            }
+
             Array.ForEach(_silos, static silo => silo.Dispose());
         }
 
@@ -152,23 +161,31 @@ public sealed class GrainStorageStormTests
                 if (!call.IsCompleted)
                 {
                     _clock.Advance(0.05);
-                    if (_late.Count > 0 && _random.Next(8) == 0)
-                    {
-                        var late = _late[_random.Next(_late.Count)];
-                        _late.Remove(late);
-                        late.SetResult();
-                    }
+                    ResumeLateCallSometimes();
                 }
             }
 
             return await call;
         }
 
+        private void ResumeLateCallSometimes()
+        {
+            lock (_gate)
+            {
+                if (_late.Count > 0 && _faults.Next(8) == 0)
+                {
+                    var late = _late[_faults.Next(_late.Count)];
+                    _late.Remove(late);
+                    late.SetResult();
+                }
+            }
+        }
+
         private Task HarmAsync(double late)
         {
-            lock (_random)
+            lock (_gate)
             {
-                var chance = _random.NextDouble();
+                var chance = _faults.NextDouble();
                 if (chance < 0.08)
                 {
                     throw new IOException("broken");
