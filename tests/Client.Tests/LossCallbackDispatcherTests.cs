@@ -2,12 +2,9 @@ using LockActors.TestKit;
 
 namespace LockActors.Client.Tests;
 
-/// <summary>These tests run alone, because all clients of a process share the dispatcher's threads.</summary>
-[CollectionDefinition(nameof(LossCallbackDispatcherTests), DisableParallelization = true)]
-[Collection(nameof(LossCallbackDispatcherTests))]
 public sealed class LossCallbackDispatcherTests
 {
-    private const int DedicatedThreads = 64;
+    private readonly LossCallbackDispatcher _dispatcher = new(maxThreads: 2);
 
     [Fact]
     public async Task Cancel_WhileCallbacksBlockAllDedicatedThreads_StillSignalsTheLoss()
@@ -15,11 +12,10 @@ public sealed class LossCallbackDispatcherTests
         var gate = new TaskCompletionSource();
         try
         {
-            for (var blocked = 0; !await IsCalledOnThePoolAsync(); blocked++)
-            {
-                Assert.True(blocked < DedicatedThreads, $"{blocked} callbacks block, and another got its own thread.");
-                Cancel(gate.Task.Wait);
-            }
+            Assert.False(await IsCalledOnThePoolAsync(blockUntil: gate.Task));
+            Assert.False(await IsCalledOnThePoolAsync(blockUntil: gate.Task));
+
+            Assert.True(await IsCalledOnThePoolAsync(blockUntil: Task.CompletedTask));
         }
         finally
         {
@@ -27,24 +23,26 @@ public sealed class LossCallbackDispatcherTests
         }
 
         await Poll.UntilAsync(
-            static async () => !await IsCalledOnThePoolAsync(), "a dedicated thread", TimeSpan.FromMinutes(1));
+            async () => !await IsCalledOnThePoolAsync(blockUntil: Task.CompletedTask),
+            "a dedicated thread",
+            TimeSpan.FromMinutes(1));
     }
 
-    private static Task<bool> IsCalledOnThePoolAsync()
+    private Task<bool> IsCalledOnThePoolAsync(Task blockUntil)
     {
         var called = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
-        Cancel(() => called.SetResult(Thread.CurrentThread.IsThreadPoolThread));
-        return called.Task.Soon();
-    }
 
-    private static void Cancel(Action callback)
-    {
         // Not disposed of, because its callback outlives this call.
         var source = new CancellationTokenSource();
-        source.Token.Register(callback);
+        source.Token.Register(() =>
+        {
+            called.SetResult(Thread.CurrentThread.IsThreadPoolThread);
+            blockUntil.Wait();
+        });
 
-        LossCallbackDispatcher.Cancel(source, static _ => { });
+        _dispatcher.Cancel(source, static _ => { });
 
         Assert.True(source.IsCancellationRequested);
+        return called.Task.Soon();
     }
 }

@@ -2,18 +2,19 @@ namespace LockActors.Client;
 
 /// <summary>Runs the callbacks of a <see cref="ILockHandle.LostToken"/> on dedicated threads. On the thread pool,
 /// blocking callbacks could starve the renewals of other locks.</summary>
-internal static class LossCallbackDispatcher
+/// <param name="maxThreads">The maximum number of dedicated threads. Further callbacks run on the thread pool.</param>
+internal sealed class LossCallbackDispatcher(int maxThreads)
 {
-    /// <summary>The maximum number of dedicated threads. Further callbacks run on the thread pool.</summary>
-    private const int Most = 64;
+    private int _busy;
 
-    private static int _busy;
+    /// <summary>The dispatcher of all clients in this process.</summary>
+    public static LossCallbackDispatcher Shared { get; } = new(maxThreads: 64);
 
     /// <summary>Cancels a token source immediately, and runs its callbacks on another thread.</summary>
     /// <param name="onFailure">Called if a callback throws.</param>
-    public static void Cancel(CancellationTokenSource source, Action<Exception> onFailure)
+    public void Cancel(CancellationTokenSource source, Action<Exception> onFailure)
     {
-        if (Interlocked.Increment(ref _busy) > Most)
+        if (Interlocked.Increment(ref _busy) > maxThreads)
         {
             Interlocked.Decrement(ref _busy);
             BackgroundWork.Run(source.CancelAsync, onFailure);

@@ -23,7 +23,7 @@ internal struct LostTokenSource
     {
         if (_source is { } source)
         {
-            LossCallbackDispatcher.Cancel(source, onFailure);
+            LossCallbackDispatcher.Shared.Cancel(source, onFailure);
         }
     }
 }
