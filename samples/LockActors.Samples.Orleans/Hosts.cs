@@ -33,11 +33,9 @@ internal sealed class Hosts(string redis, IConfiguration settings, FraudCheck fr
             .UseRedisClustering(options => options.ConfigurationOptions = RedisOptions())
             .AddRedisGrainStorageAsDefault(options => options.ConfigurationOptions = RedisOptions())
 
-            // These settings shorten the time for which the locks of a crashed silo are unavailable.
+            // This setting shortens the time for which the locks of a crashed silo are unavailable.
             .Configure<ClusterMembershipOptions>(options => options.ProbeTimeout = TimeSpan.FromSeconds(1))
             .Configure<ClusterMembershipOptions>(settings.GetSection("Membership"))
-            .Configure<GrainDirectoryOptions>(options => options.RangeLeaseDuration = TimeSpan.Zero)
-            .AddDistributedGrainDirectory()
             .AddLockGrains());
         return StartAsync(builder);
     }

@@ -1,9 +1,11 @@
+using LockActors.Contracts;
+using Microsoft.Extensions.DependencyInjection;
 using Orleans.Runtime.Placement;
 
 namespace LockActors.Client.Orleans;
 
-/// <summary>Lists the silos of a cluster and calls their per-silo grains. The management grain may be activated on a
-/// hung silo, so it is tried under several keys, which are placed independently.</summary>
+/// <summary>Lists the silos that host lock grains, and calls their per-silo grains. The management grain may be
+/// activated on a hung silo, so it is tried under several keys, which are placed independently.</summary>
 internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
 {
     /// <summary>How many keys of the management grain are tried.</summary>
@@ -17,11 +19,17 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
 
     private int _answeredLast;
 
+    private IClusterManifestProvider? Manifests => field ??=
+        GrainReferenceServices.Of(grains.GetGrain<IManagementGrain>(0))?.GetService<IClusterManifestProvider>();
+
+    /// <exception cref="LockUnavailableException">The cluster does not answer, or no silo hosts lock grains.
+    /// </exception>
     public async ValueTask<IReadOnlyList<SiloAddress>> ActiveAsync(CancellationToken cancellationToken)
     {
         var hosts = await CallManagementAsync(
             static management => management.GetHosts(onlyActive: true), cancellationToken).ConfigureAwait(false);
-        return [.. hosts.Keys.Order()];
+        List<SiloAddress> silos = [.. hosts.Keys.Where(silo => IsLockHost(silo) != false).Order()];
+        return silos.Count > 0 ? silos : throw new LockUnavailableException(default, GrainCallErrors.NoLockGrains);
     }
 
     /// <summary>Returns the newest membership entry for each endpoint, including stopping and dead silos. A silo that
@@ -34,13 +42,23 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
         [
             .. hosts.GroupBy(host => host.SiloAddress.Endpoint)
                 .Select(same => same.MaxBy(host => host.SiloAddress.Generation)!)
+                .Where(host => IsLockHost(host.SiloAddress) != false)
                 .Where(static host => host is not { Status: SiloStatus.Dead, SuspectTimes: [.., var last] }
                     || !last.Item1.Equals(host.SiloAddress)),
         ];
     }
 
-    /// <summary>Calls a per-silo grain on its silo. Returns null if it does not respond in time.</summary>
-    public async Task<T?> CallAsync<TGrain, T>(
+    /// <summary>Calls a per-silo grain on each of the silos at once.</summary>
+    public Task<SiloAnswer<T>[]> CallEachAsync<TGrain, T>(
+        IEnumerable<SiloAddress> silos,
+        Func<TGrain, SiloAddress, ValueTask<T?>> ask,
+        CancellationToken cancellationToken)
+        where TGrain : IGrainWithStringKey
+        where T : class =>
+        Task.WhenAll(silos.Select(silo => CallAsync<TGrain, T>(silo, grain => ask(grain, silo), cancellationToken)));
+
+    /// <summary>Calls a per-silo grain on its silo.</summary>
+    public async Task<SiloAnswer<T>> CallAsync<TGrain, T>(
         SiloAddress silo, Func<TGrain, ValueTask<T?>> ask, CancellationToken cancellationToken)
         where TGrain : IGrainWithStringKey
         where T : class
@@ -49,14 +67,20 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
         {
             // The placement hint flows only with the calls of this method.
             RequestContext.Set(IPlacementDirector.PlacementHintKey, silo);
-            return await ask(grains.GetGrain<TGrain>(silo.ToParsableString())).AsTask()
+            var answer = await ask(grains.GetGrain<TGrain>(silo.ToParsableString())).AsTask()
                 .WaitAsync(SiloTimeout, time, cancellationToken).ConfigureAwait(false);
+
+            // Without an answer, Orleans has placed the grain elsewhere. Unless its silo is known to host locks, that
+            // means that it has none: a client gets the manifest of a new silo only up to a minute later.
+            return new(silo, answer, IsUnreachable: answer is null && (Manifests is null || IsLockHost(silo) == true));
         }
         catch (Exception error) when (GrainCallErrors.IsTransient(error, cancellationToken))
         {
-            return null;
+            return new(silo, null, IsUnreachable: true);
         }
     }
+
+    private bool? IsLockHost(SiloAddress silo) => Manifests?.Current.IsLockHost(silo);
 
     private async Task<T> CallManagementAsync<T>(
         Func<IManagementGrain, Task<T>> ask, CancellationToken cancellationToken)

@@ -16,7 +16,7 @@ internal static class GrainLockClientRegistry
     public static ILockClient Of(ILockGrain grain)
     {
         ArgumentNullException.ThrowIfNull(grain);
-        if (grain is not GrainReference reference)
+        if (GrainReferenceServices.Of(grain) is not { } application)
         {
             throw new ArgumentException(
                 "The lock grain must come from GetGrain<ILockGrain>(key). To test code without a cluster, let it take "
@@ -24,14 +24,8 @@ internal static class GrainLockClientRegistry
                 nameof(grain));
         }
 
-        return Clients.GetValue(SharedOf(reference).ServiceProvider, static services => new(() => Find(services)))
-            .Value;
+        return Clients.GetValue(application, static services => new(() => Find(services))).Value;
     }
-
-    /// <summary>Orleans has no public API to get a reference's service provider. <c>GrainHandleTests</c> fail if this
-    /// member is removed.</summary>
-    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_Shared")]
-    private static extern GrainReferenceShared SharedOf(GrainReference reference);
 
     /// <summary>A registered client with another transport would acquire a different lock, so only its options are
     /// reused.</summary>

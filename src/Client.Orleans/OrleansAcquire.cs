@@ -4,12 +4,14 @@ using LockActors.Contracts;
 namespace LockActors.Client.Orleans;
 
 /// <summary>An acquire over Orleans. No grain call stays open while the request is queued: each attempt makes one call,
-/// then waits for a pushed grant until the next poll is due.</summary>
+/// then waits for a pushed grant until the next poll is due. Only a silo that is shutting down long-polls.</summary>
 internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
 {
     /// <summary>A call to a crashed silo is never answered, and Orleans only times it out after 30 s. A waiting request
-    /// is repeated sooner, which is safe because its calls do not long-poll.</summary>
+    /// is repeated sooner, which is safe because its calls return within <see cref="LongestPoll"/>.</summary>
     private static readonly TimeSpan LongestCall = TimeSpan.FromSeconds(5);
+
+    private static readonly TimeSpan LongestPoll = TimeSpan.FromSeconds(1);
 
     /// <summary>A wait this short does not affect the order of the waiters.</summary>
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(1);
@@ -76,6 +78,10 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     protected override bool MayTryAgain => !_answered || !Request.OutlivesCall;
 
     protected override bool MayHaveLeftSomething => !_answered;
+
+    /// <summary>Whether a call stays open for the grant. The grain confirms such a grant at once, so this does not suit
+    /// a request whose caller may leave without cancelling it.</summary>
+    private bool LongPolls => _transport.MayMissPushes && !Request.OutlivesCall;
 
     /// <summary>Receives a pushed grant.</summary>
     public void Grant(GrantNotice notice)
@@ -164,7 +170,8 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     {
         var observer = await _transport.GetObserverAsync().ConfigureAwait(false);
         var sent = Time.Monotonic();
-        var call = _call with { Observer = observer, WaitedFor = waitedFor };
+        var longPoll = LongPolls ? Math.Clamp((until - sent).Ticks, 0, LongestPoll.Ticks) : 0;
+        var call = _call with { Observer = observer, WaitedFor = waitedFor, Hold = new TimeSpan(longPoll) };
         var asking = CallGrainAsync(call, sent, cancellationToken).AsTask();
         if (await IsPushedBeforeAsync(asking).ConfigureAwait(false))
         {
@@ -178,12 +185,20 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
             return reply;
         }
 
-        if (Notice is null && Time.Monotonic() < until)
+        if (Notice is null && !LongPolls && Time.Monotonic() < until)
         {
             await SignalledAsync(until, cancellationToken).ConfigureAwait(false);
         }
 
-        return Notice is null ? reply : Pushed();
+        if (Notice is not null)
+        {
+            return Pushed();
+        }
+
+        // If the shutdown began during this attempt, its grant may already have been pushed in vain.
+        return LongPolls && longPoll == 0 && Time.Monotonic() < until
+            ? await CallAndListenAsync(waitedFor, until, cancellationToken).ConfigureAwait(false)
+            : reply;
     }
 
     /// <summary>Whether the grant is pushed before the poll returns. A poll can hang for longer than the grant is

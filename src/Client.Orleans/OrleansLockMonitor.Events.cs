@@ -32,18 +32,18 @@ public sealed partial class OrleansLockMonitor
             // A silo that joins later is read from its start, because it has no earlier events.
             var fromNow = first && after is null;
             var known = position;
-            var answers = await Task.WhenAll(silos.Select(silo => _silos.CallAsync<ILockMonitorGrain, SiloEvents>(
-                silo,
-                grain => grain.EventsAsync(fromNow ? null : known.Of(silo.ToParsableString())),
-                cancellationToken))).ConfigureAwait(false);
-            var batch = Merge(silos, answers, position, isNew: !first);
+            var answers = await _silos.CallEachAsync<ILockMonitorGrain, SiloEvents>(
+                silos,
+                (grain, silo) => grain.EventsAsync(fromNow ? null : known.Of(silo.ToParsableString())),
+                cancellationToken).ConfigureAwait(false);
+            var batch = Merge(answers, position, isNew: !first);
             position = batch.Position;
             if (first || batch.Events.Count > 0 || batch.Missed > 0)
             {
                 yield return batch;
             }
 
-            if (!answers.Any(answer => answer?.HasMore ?? false))
+            if (!answers.Any(answer => answer.Value?.HasMore ?? false))
             {
                 await Task.Delay(EventTick, _time, cancellationToken).ConfigureAwait(false);
             }
@@ -58,21 +58,18 @@ public sealed partial class OrleansLockMonitor
             ? position.Only(silos.Select(static silo => silo.ToParsableString()).ToHashSet())
             : position;
 
-    private static LockEventBatch Merge(
-        IReadOnlyList<SiloAddress> silos, SiloEvents?[] answers, LockEventPosition position, bool isNew)
+    private static LockEventBatch Merge(SiloAnswer<SiloEvents>[] answers, LockEventPosition position, bool isNew)
     {
         var events = new List<IReadOnlyList<LockEvent>>();
-        var unreachable = new List<string>();
         long missed = 0;
-        for (var i = 0; i < silos.Count; i++)
+        foreach (var (silo, answer, _) in answers)
         {
-            if (answers[i] is not { } answer)
+            if (answer is null)
             {
-                unreachable.Add(silos[i].ToString());
                 continue;
             }
 
-            var source = silos[i].ToParsableString();
+            var source = silo.ToParsableString();
             var isFirst = !position.Sources.ContainsKey(source);
             missed += isFirst && isNew ? 0 : answer.Missed;
             position = position.With(source, answer.Last);
@@ -82,6 +79,6 @@ public sealed partial class OrleansLockMonitor
             }
         }
 
-        return new LockEventBatch(EventMerger.Merge(events), position, missed, unreachable);
+        return new LockEventBatch(EventMerger.Merge(events), position, missed, answers.Unreachable());
     }
 }

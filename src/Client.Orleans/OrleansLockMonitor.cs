@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using LockActors.Contracts;
 using LockActors.Monitoring;
 
@@ -22,11 +21,11 @@ public sealed partial class OrleansLockMonitor(IGrainFactory grains, TimeProvide
     public async ValueTask<LockOverview> OverviewAsync(CancellationToken cancellationToken = default)
     {
         var silos = await _silos.ActiveAsync(cancellationToken).ConfigureAwait(false);
-        var answers = await Task.WhenAll(silos.Select(silo => AskAsync(
-            silo, static grain => grain.OverviewAsync(), MonitorJson.Default.LockOverview, cancellationToken)))
-            .ConfigureAwait(false);
-        var unreachable = silos.Where((_, at) => answers[at] is null).Select(silo => silo.ToString()).ToList();
-        return OverviewMerger.Merge([.. answers.OfType<LockOverview>()], unreachable, _time.GetUtcNow());
+        var answers = await _silos.CallEachAsync<ILockMonitorGrain, byte[]>(
+            silos, static (grain, _) => grain.OverviewAsync(), cancellationToken).ConfigureAwait(false);
+        var overviews = answers.Values()
+            .ConvertAll(static json => JsonSerializer.Deserialize(json, MonitorJson.Default.LockOverview)!);
+        return OverviewMerger.Merge(overviews, answers.Unreachable(), _time.GetUtcNow());
     }
 
     /// <inheritdoc/>
@@ -52,26 +51,21 @@ public sealed partial class OrleansLockMonitor(IGrainFactory grains, TimeProvide
         var answers = await Task.WhenAll(active.Select(
             (host, at) => DescribeAsync(host, withMasters: at < AskedForMasters, cancellationToken)))
             .ConfigureAwait(false);
-        var first = Array.FindIndex(answers, static answer => answer is not null);
-        if (first >= AskedForMasters)
+        var first = Array.FindIndex(answers, static answer => answer.Value is not null);
+        if (first >= AskedForMasters
+            && await DescribeAsync(active[first], withMasters: true, cancellationToken).ConfigureAwait(false)
+                is { Value: not null } withMasters)
         {
             // The silos that were asked to probe the masters did not respond; the masters may still be healthy.
-            answers[first] = await DescribeAsync(active[first], withMasters: true, cancellationToken)
-                .ConfigureAwait(false) ?? answers[first];
+            answers[first] = withMasters;
         }
 
-        var members = hosts.Select(host =>
-        {
-            var at = active.IndexOf(host);
-            var answer = at < 0 ? null : answers[at]?.Members[0];
-            return (answer ?? new LockMember { Address = "", Name = "", Status = "" }) with
-            {
-                Address = host.SiloAddress.ToString(),
-                Name = host.SiloName,
-                Status = host.Status.ToString(),
-            };
-        });
-        var asked = first < 0 ? null : answers[first];
+        var bySilo = answers.ToDictionary(static answer => answer.Silo);
+        var members = hosts
+            .Where(host => !bySilo.TryGetValue(host.SiloAddress, out var answer)
+                || answer is not { Value: null, IsUnreachable: false })
+            .Select(host => MemberOf(host, bySilo.GetValueOrDefault(host.SiloAddress).Value));
+        var asked = first < 0 ? null : answers[first].Value;
         return new LockCluster
         {
             Members = [.. members.OrderBy(member => member.Name, StringComparer.Ordinal)],
@@ -80,21 +74,20 @@ public sealed partial class OrleansLockMonitor(IGrainFactory grains, TimeProvide
         };
     }
 
-    private Task<LockCluster?> DescribeAsync(
-        MembershipEntry silo, bool withMasters, CancellationToken cancellationToken) => AskAsync(
-        silo.SiloAddress,
-        grain => grain.DescribeAsync(withMasters),
-        MonitorJson.Default.LockCluster,
-        cancellationToken);
+    private static LockMember MemberOf(MembershipEntry silo, LockCluster? answer) =>
+        (answer?.Members[0] ?? new LockMember { Address = "", Name = "", Status = "" }) with
+        {
+            Address = silo.SiloAddress.ToString(),
+            Name = silo.SiloName,
+            Status = silo.Status.ToString(),
+        };
 
-    private async Task<T?> AskAsync<T>(
-        SiloAddress silo,
-        Func<ILockMonitorGrain, ValueTask<byte[]?>> ask,
-        JsonTypeInfo<T> type,
-        CancellationToken cancellationToken)
-        where T : class
-    {
-        var bytes = await _silos.CallAsync(silo, ask, cancellationToken).ConfigureAwait(false);
-        return bytes is null ? null : JsonSerializer.Deserialize(bytes, type);
-    }
+    private Task<SiloAnswer<LockCluster>> DescribeAsync(
+        MembershipEntry silo, bool withMasters, CancellationToken cancellationToken) =>
+        _silos.CallAsync<ILockMonitorGrain, LockCluster>(
+            silo.SiloAddress,
+            async grain => await grain.DescribeAsync(withMasters).ConfigureAwait(false) is { } json
+                ? JsonSerializer.Deserialize(json, MonitorJson.Default.LockCluster)
+                : null,
+            cancellationToken);
 }

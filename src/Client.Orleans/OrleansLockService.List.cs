@@ -20,10 +20,9 @@ public sealed partial class OrleansLockService
 
         var silos = await _silos.ActiveAsync(cancellationToken).ConfigureAwait(false);
         var view = LockQueryView.Of(query);
-        var answers = await Task.WhenAll(silos.Select(silo => _silos.CallAsync<ILockIndexGrain, LockPageView>(
-            silo, grain => grain.QueryAsync(view), cancellationToken))).ConfigureAwait(false);
-        var unreachable = silos.Where((_, at) => answers[at] is null).Select(silo => silo.ToString()).ToList();
-        var pages = answers.OfType<LockPageView>().ToList();
+        var answers = await _silos.CallEachAsync<ILockIndexGrain, LockPageView>(
+            silos, (grain, _) => grain.QueryAsync(view), cancellationToken).ConfigureAwait(false);
+        var pages = answers.Values();
 
         // A truncated page may omit keys after its last one, so no later key can be returned yet.
         var seenUpTo = pages.Where(page => page.HasMore)
@@ -38,7 +37,7 @@ public sealed partial class OrleansLockService
             .ToList();
         var shown = locks.Take(query.Limit).Select(found => found.ToSnapshot()).ToList();
         var next = locks.Count > query.Limit ? shown[^1].Key.Value : seenUpTo;
-        return new LockPage(shown, next, unreachable)
+        return new LockPage(shown, next, answers.Unreachable())
         {
             Total = query.Count ? pages.Sum(page => page.Total ?? 0) : null,
             StoreProblem = query.IncludeStore && _localSilo is null

@@ -12,6 +12,7 @@ public sealed partial class OrleansLockService
     : ILockService, IDetectsCallingGrain, ILeaseDurabilityInfo, IHasStoreReader, IDisposable
 {
     private readonly OrleansTransport _transport;
+    private readonly OrleansRenewer _renewer;
     private readonly TimeProvider _time;
     private readonly ClusterSilos _silos;
     private bool _isAttached;
@@ -29,10 +30,13 @@ public sealed partial class OrleansLockService
         options ??= new OrleansLockOptions();
         options.Validate();
         _time = time ?? TimeProvider.System;
-        _single = new SingleRenewalFallback(this, _time);
         _silos = new ClusterSilos(grains, _time);
         _transport = new OrleansTransport(grains, options, _time);
+        _renewer = new OrleansRenewer(_transport, _time);
     }
+
+    /// <inheritdoc/>
+    public int MaxRenewals => _renewer.MaxRenewals;
 
     GrainLockOwner? IDetectsCallingGrain.CurrentActivation => CurrentActivationFinder.Current(_contexts);
 
@@ -66,7 +70,20 @@ public sealed partial class OrleansLockService
         var (result, cause) = await _transport.CallAsync(
             static (grain, lease) => grain.ConfirmAsync(lease), lease.ToBits(), key, cancellationToken)
             .ConfigureAwait(false);
-        return result is null ? new(RenewOutcome.Unavailable, Cause: cause) : Read(result, sent);
+        return result is null ? new(RenewOutcome.Unavailable, Cause: cause) : OrleansRenewer.Read(result, sent);
+    }
+
+    /// <inheritdoc/>
+    public ValueTask<RenewReply> RenewAsync(
+        LockKey key, LeaseId lease, TimeSpan ttl, CancellationToken cancellationToken = default) =>
+        _renewer.RenewAsync(new LeaseRenewal(key, lease, ttl), cancellationToken);
+
+    /// <inheritdoc/>
+    public async ValueTask<IReadOnlyList<RenewReply>> RenewManyAsync(
+        IReadOnlyList<LeaseRenewal> renewals, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(renewals);
+        return await _renewer.RenewManyAsync(renewals, cancellationToken).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
@@ -148,6 +165,8 @@ public sealed partial class OrleansLockService
         _transport.Dispose();
     }
 
+    ICallerContext? IDetectsCallingGrain.CaptureContext() => OrleansCallerContext.Capture();
+
     /// <summary>Lets clients detect the calling grain, and delays the shutdown of the application and of Orleans until
     /// idle cached leases are released.</summary>
     internal void AttachTo(IServiceProvider application)
@@ -161,15 +180,4 @@ public sealed partial class OrleansLockService
     private static async ValueTask<LockView> Describe(ILockGrain grain) =>
         await grain.DescribeAsync().ConfigureAwait(false)
             ?? throw new OrleansException("The lease store does not answer.");
-
-    private static RenewReply Read(RenewResult result, TimeSpan sent) => new(
-        result.Outcome,
-        result.ValidFor,
-        sent,
-        result.Reason,
-        result.Field is null ? null : new LimitViolation(result.Field, result.Message ?? ""),
-        result.Field is null ? result.Message : null)
-    {
-        MayKeep = result.MayKeep,
-    };
 }

@@ -23,7 +23,7 @@ internal sealed class OrleansTransport : IDisposable
             time,
             static (waiting, _) => waiting.Signal(),
             static _ => { }); // Signal completes a source and cannot fail.
-        _observer = new ObserverReference(grains, Grants);
+        _observer = new ObserverReference(grains, Grants, onUnreachable: Grants.SignalAll);
     }
 
     public OrleansLockOptions Options { get; }
@@ -34,6 +34,9 @@ internal sealed class OrleansTransport : IDisposable
 
     /// <summary>The timer for the next poll of each waiting request.</summary>
     public DeadlineTimer<OrleansAcquire> Polls { get; }
+
+    /// <summary>Whether pushed grants may no longer arrive, so that a waiter needs an open call.</summary>
+    public bool MayMissPushes => _observer.MayBeUnreachable;
 
     public ValueTask<ILockObserver> GetObserverAsync() => _observer.GetAsync();
 

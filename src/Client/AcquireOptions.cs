@@ -122,6 +122,9 @@ public sealed partial record AcquireOptions
     /// <summary>The grain activation that makes the call; null outside a grain.</summary>
     internal GrainLockOwner? Activation { get; init; }
 
+    /// <summary>The context in which the client renews and releases the lock; null if the transport has none.</summary>
+    internal ICallerContext? Context { get; init; }
+
     /// <summary>The initial TTL, which covers <see cref="MinHold"/> even if this process crashes.</summary>
     internal TimeSpan FirstTtl => MinHold > Ttl ? MinHold : Ttl;
 

@@ -166,6 +166,7 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
             throw new LockRejectedException(key, violation);
         }
 
+        options = options.WithContextFor(_service);
         var begun = _time.Monotonic();
         return ClientInstruments.WatchesAcquires
             ? AcquireInstrumentedAsync(key, options, begun, flow, cancellationToken)

@@ -106,4 +106,9 @@ public sealed record AcquireCall
     [EditorBrowsable(EditorBrowsableState.Never)]
     [Id(17)]
     public string? ApiKeyName { get; init; }
+
+    /// <summary>The request context in which the grain notifies <see cref="Observer"/>. The grain sets it when it
+    /// receives the call, and takes it along when it migrates.</summary>
+    [Id(18)]
+    internal Dictionary<string, object>? Context { get; init; }
 }

@@ -1,8 +1,11 @@
+using Orleans.Metadata;
+
 namespace LockActors.Contracts;
 
 /// <summary>Lists the locks of one silo without activating any lock grain. The grain key is the silo's address in
 /// Orleans' format; use a placement hint to activate the grain on that silo.</summary>
 [Alias("LockActors.ILockIndexGrain")]
+[DefaultGrainType(LockGrainTypes.Index)]
 public interface ILockIndexGrain : IGrainWithStringKey
 {
     /// <summary>Returns a page of the silo's locks in ordinal key order, or null if the grain is not activated on the

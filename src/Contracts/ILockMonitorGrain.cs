@@ -1,3 +1,5 @@
+using Orleans.Metadata;
+
 namespace LockActors.Contracts;
 
 /// <summary>Provides the monitoring data of one silo. The grain key is the silo's address in Orleans' format; use a
@@ -5,6 +7,7 @@ namespace LockActors.Contracts;
 /// (<c>LockActors.Monitoring</c>), so that silos of different versions can read them.</summary>
 /// <remarks>Every method returns null if the grain is not activated on the silo that its key names.</remarks>
 [Alias("LockActors.ILockMonitorGrain")]
+[DefaultGrainType(LockGrainTypes.Monitor)]
 public interface ILockMonitorGrain : IGrainWithStringKey
 {
     /// <summary>Returns the silo's statistics, as the JSON of a <c>LockOverview</c>.</summary>

@@ -1,8 +1,11 @@
+using Orleans.Metadata;
+
 namespace LockActors.Contracts;
 
 /// <summary>Renews many leases with one message. The grain runs on the silo that receives the message; any number works
 /// as its key.</summary>
 [Alias("LockActors.ILockRenewalGrain")]
+[DefaultGrainType(LockGrainTypes.Renewal)]
 public interface ILockRenewalGrain : IGrainWithIntegerKey
 {
     /// <summary>Renews each lease through its lock grain.</summary>

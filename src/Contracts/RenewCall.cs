@@ -16,4 +16,9 @@ public readonly record struct RenewCall
     /// <summary>The new TTL, counted from now.</summary>
     [Id(2)]
     public required TimeSpan Ttl { get; init; }
+
+    /// <summary>The request context of the lease's holder; null if it is empty. The batch itself is sent in the context
+    /// of its first lease that has one.</summary>
+    [Id(3)]
+    internal Dictionary<string, object>? Context { get; init; }
 }

@@ -30,4 +30,8 @@ public sealed record RenewResult
     /// outcome is unknown.</summary>
     [Id(4)]
     public string? Message { get; init; }
+
+    /// <summary>In a batch, whether the application's code failed this renewal, as a call filter does.</summary>
+    [Id(6)]
+    internal bool WasFiltered { get; init; }
 }

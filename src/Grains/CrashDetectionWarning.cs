@@ -1,14 +1,18 @@
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
+using Orleans.GrainDirectory;
 
 namespace LockActors.Grains;
 
-/// <summary>Logs at startup if the cluster is slow to detect a crashed silo, whose locks are unavailable until then. It
-/// is a warning only if leases with the default TTL can expire in that time.</summary>
+/// <summary>Logs at startup if the cluster is slow to recover from a crashed silo, whose locks are unavailable until
+/// then. It is a warning only if leases with the default TTL can expire in that time.</summary>
 internal sealed class CrashDetectionWarning(
     IOptions<LockGrainOptions> options,
     IOptions<ClusterMembershipOptions> membership,
+    IOptions<GrainDirectoryOptions> directory,
+    IServiceProvider services,
     ILoggerFactory logs) : IConfigurationValidator
 {
     private static readonly TimeSpan Slow = TimeSpan.FromSeconds(2);
@@ -34,5 +38,15 @@ internal sealed class CrashDetectionWarning(
         {
             log.CrashDetectionTime(detection.TotalSeconds, probes.ProbeTimeout);
         }
+
+        if (directory.Value.RangeLeaseDuration >= LeftAtRenewal && HasDistributedDirectory())
+        {
+            log.DirectoryBlocksLocks(directory.Value.RangeLeaseDuration);
+        }
     }
+
+    /// <summary>Only that directory has range leases. Its class is internal to Orleans.</summary>
+    private bool HasDistributedDirectory() =>
+        services.GetKeyedService<IGrainDirectory>(GrainDirectoryAttribute.DEFAULT_GRAIN_DIRECTORY)?.GetType().Name
+            == "DistributedGrainDirectory";
 }

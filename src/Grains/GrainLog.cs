@@ -46,4 +46,12 @@ internal static partial class GrainLog
         + "ClusterMembershipOptions.ProbeTimeout is {ProbeTimeout}. In a cluster of several silos, 1 s suits locks.",
         EventName = nameof(CrashDetectionTime))]
     public static partial void CrashDetectionTime(this ILogger log, double seconds, TimeSpan probeTimeout);
+
+    [LoggerMessage(1017, LogLevel.Warning,
+        "After a silo crashes, the distributed grain directory blocks its locks for {Duration} "
+        + "(GrainDirectoryOptions.RangeLeaseDuration), so held leases with the default TTL can expire. Use a TTL of "
+        + "twice that time, or the default directory. A shorter duration also weakens the guard against duplicate "
+        + "activations of all other grains.",
+        EventName = nameof(DirectoryBlocksLocks))]
+    public static partial void DirectoryBlocksLocks(this ILogger log, TimeSpan duration);
 }

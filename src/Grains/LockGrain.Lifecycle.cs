@@ -130,18 +130,29 @@ internal sealed partial class LockGrain : IActorActivation
         if (answer.Kind == AnswerKind.Recalled)
         {
             var lease = answer.Lease.ToBits();
-            BackgroundWork.Run(() => observer.OnRecalledAsync(lease).AsTask(), static _ => { });
+            BackgroundWork.Watch(NotifyAsync(call, () => observer.OnRecalledAsync(lease)), static _ => { });
             return;
         }
 
-        var notice = GrainMessageMapper.NoticeOf(Replies.ToGrant(answer, _key), answer.Request, _silo.Time);
-        BackgroundWork.Run(
-            () => observer.OnGrantedAsync(notice with { WaitedFor = call.WaitedFor }).AsTask(), static _ => { });
+        var notice = GrainMessageMapper.NoticeOf(Replies.ToGrant(answer, _key), answer.Request, _silo.Time) with
+        {
+            WaitedFor = call.WaitedFor,
+        };
+        BackgroundWork.Watch(NotifyAsync(call, () => observer.OnGrantedAsync(notice)), static _ => { });
     }
 
     /// <summary>Deactivates the grain. Calls in flight are still answered, and later ones reach a new
     /// activation.</summary>
     public void OnRetired() => BackgroundWork.Guard(() => this.DeactivateOnIdle(), _silo.Log.GrainWorkFailed);
+
+    /// <summary>Notifies a caller in its own request context, not in that of the call that caused the notification.
+    /// </summary>
+    private static async Task NotifyAsync(AcquireCall caller, Func<ValueTask> notify)
+    {
+        RequestContext.Clear();
+        ContextEntries.Add(caller.Context);
+        await notify();
+    }
 
     private LockActor AttachActor()
     {

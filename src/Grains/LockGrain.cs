@@ -11,6 +11,7 @@ namespace LockActors.Grains;
 /// timers, in a <see cref="LockActor"/>. This class converts grain calls to the actor's commands.</summary>
 /// <remarks>The grain is reentrant, because the actor serializes its own turns. A call that waits for the lease store
 /// does not block other calls.</remarks>
+[HostedGrainType(LockGrainTypes.Lock)]
 [Reentrant]
 [Immovable]
 [SecondRows]
@@ -63,10 +64,10 @@ internal sealed partial class LockGrain
             return GrainMessageMapper.Reject(violation);
         }
 
-        if (call.Observer is null && Actor.CallerOf(request.Id) is AcquireCall { Observer: { } observer })
+        // The first call, which has no observer, may arrive late. The grant must still be pushed.
+        if ((call.Observer ?? (Actor.CallerOf(request.Id) as AcquireCall)?.Observer) is { } observer)
         {
-            // The first call, which has no observer, may arrive late. The grant must still be pushed.
-            request = request with { Caller = call with { Observer = observer } };
+            request = request with { Caller = call with { Observer = observer, Context = ContextEntries.Capture() } };
         }
 
         var reply = await Actor.AcquireAsync(request);

@@ -15,6 +15,7 @@ namespace LockActors.Grains;
 internal sealed class LockGrainServices : IDisposable
 {
     private readonly IClusterMembershipService _membership;
+    private readonly IClusterManifestProvider? _manifests;
     private readonly ILocalSiloDetails _silo;
 
     public LockGrainServices(
@@ -28,6 +29,7 @@ internal sealed class LockGrainServices : IDisposable
     {
         Runtime = runtime;
         _membership = membership;
+        _manifests = services.GetService<IClusterManifestProvider>();
         _silo = silo;
         var logs = services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance;
         Log = logs.CreateLogger("LockActors.Grains");
@@ -52,11 +54,13 @@ internal sealed class LockGrainServices : IDisposable
 
     public LockGrains Locks => field ??= new LockGrains(Runtime.GrainFactory);
 
-    /// <summary>The other active silos, to which a grain can migrate. There are none if leases are in memory.</summary>
+    /// <summary>The other active silos that host lock grains, to which a grain can migrate. There are none if leases
+    /// are in memory.</summary>
     public IReadOnlyList<SiloAddress> OtherSilos() => Table.Store is NoLeaseStore ? [] :
         [.. _membership.CurrentSnapshot.Members.Values
             .Where(member => member.Status == SiloStatus.Active && !member.SiloAddress.Equals(_silo.SiloAddress))
-            .Select(member => member.SiloAddress)];
+            .Select(member => member.SiloAddress)
+            .Where(silo => _manifests?.Current.IsLockHost(silo) != false)];
 
     public void Dispose() => Table.Dispose();
 }

@@ -9,9 +9,10 @@ namespace Orleans.Hosting;
 /// <summary>Adds lock grains to a silo.</summary>
 public static class LockGrainSiloBuilderExtensions
 {
-    /// <summary>Adds lock grains (<see cref="LockActors.Contracts.ILockGrain"/>) to a silo. Call it on every silo of
-    /// the cluster. A cluster of several silos needs an <see cref="LockActors.Actors.ILeaseStore"/>: without one, a
-    /// silo that finds another member fails to start with an <see cref="OrleansConfigurationException"/>.</summary>
+    /// <summary>Adds lock grains (<see cref="LockActors.Contracts.ILockGrain"/>) to a silo. They are placed only
+    /// on the silos that call it. A cluster of several silos needs an <see cref="LockActors.Actors.ILeaseStore"/>:
+    /// without one, a silo that finds another member fails to start with an
+    /// <see cref="OrleansConfigurationException"/>.</summary>
     /// <param name="builder">The silo builder.</param>
     /// <param name="configure">Configures the options. Default: null.</param>
     /// <returns>A silo builder that can also select a grain storage for leases, with

@@ -6,6 +6,7 @@ using Orleans.Placement;
 namespace LockActors.Grains;
 
 /// <summary>Lists the locks of one silo.</summary>
+[HostedGrainType(LockGrainTypes.Index)]
 [Reentrant]
 [Immovable]
 [RandomPlacement]

@@ -8,6 +8,7 @@ using Orleans.Placement;
 namespace LockActors.Grains;
 
 /// <summary>Serves the statistics, health and events of one silo to operators.</summary>
+[HostedGrainType(LockGrainTypes.Monitor)]
 [Reentrant]
 [Immovable]
 [RandomPlacement]

@@ -5,6 +5,7 @@ namespace LockActors.Grains;
 
 /// <summary>Renews many leases in one grain call, because the round trip to the silo dominates the cost of a
 /// renewal.</summary>
+[HostedGrainType(LockGrainTypes.Renewal)]
 [StatelessWorker]
 [Reentrant]
 internal sealed class LockRenewalGrain(IGrainContext context, LockGrainServices services)
@@ -28,6 +29,12 @@ internal sealed class LockRenewalGrain(IGrainContext context, LockGrainServices 
             return [];
         }
 
+        // The batch arrived in the context of one holder. Only the entries that filters added to it are for all.
+        if (Array.Find(calls, static call => call.Context is not null).Context is { } sender)
+        {
+            ContextEntries.Remove(sender.Keys);
+        }
+
         var answers = Array.ConvertAll(calls, RenewAsync);
         var patience = calls.Min(static call => call.Ttl) / TimeoutDivisor;
         await ((Task)Task.WhenAll(answers))
@@ -42,16 +49,24 @@ internal sealed class LockRenewalGrain(IGrainContext context, LockGrainServices 
     {
         try
         {
-            // An actor on this silo is called directly, without a message to its grain.
-            return LockKey.TryParse(call.Key, out var key, out _) && services.Table.Find(key) is { } actor
-                && services.Table.Limits.CheckTtl(call.Ttl) is null
-                    ? GrainMessageMapper.Of(
-                        await actor.RenewAsync(LeaseId.FromBits(call.LeaseId), call.Ttl), services.Time)
-                    : await services.Locks.Of(call.Key).RenewAsync(call.LeaseId, call.Ttl);
+            // An actor on this silo is called directly, unless the call filters have a context to judge.
+            if (call.Context is null && LockKey.TryParse(call.Key, out var key, out _)
+                && services.Table.Find(key) is { } actor && services.Table.Limits.CheckTtl(call.Ttl) is null)
+            {
+                return GrainMessageMapper.Of(
+                    await actor.RenewAsync(LeaseId.FromBits(call.LeaseId), call.Ttl), services.Time);
+            }
+
+            ContextEntries.Add(call.Context);
+            return await services.Locks.Of(call.Key).RenewAsync(call.LeaseId, call.Ttl);
         }
         catch (Exception error)
         {
-            return NoAnswer with { Message = error.Message };
+            return NoAnswer with
+            {
+                Message = GrainCallErrors.CauseOf(error),
+                WasFiltered = !GrainCallErrors.IsOutage(error),
+            };
         }
     }
 }

@@ -1,3 +1,4 @@
+using LockActors.Contracts;
 using Orleans.Metadata;
 
 namespace LockActors.Grains;
@@ -7,7 +8,6 @@ internal sealed class PeerVersions(IClusterManifestProvider manifests) : IPeerVe
 {
     /// <summary>Only the first release has grains of this type.</summary>
     private static readonly GrainType OfFirst = GrainType.Create("locksilo");
-    private static readonly GrainType Locks = GrainType.Create("lock");
 
     private Answer? _last;
 
@@ -27,7 +27,7 @@ internal sealed class PeerVersions(IClusterManifestProvider manifests) : IPeerVe
             last = new Answer(
                 manifest,
                 silos.Any(static silo => silo.Grains.ContainsKey(OfFirst)),
-                silos.Any(static silo => silo.Grains.TryGetValue(Locks, out var locks)
+                silos.Any(static silo => silo.Grains.TryGetValue(LockGrainTypes.LockType, out var locks)
                     && !locks.Properties.ContainsKey(SecondRowsAttribute.Property)));
             _last = last;
         }

@@ -81,7 +81,7 @@ internal sealed class JobRunner(
         status.Count(result, known);
         if (result.Outcome == JobOutcome.Lost)
         {
-            throw new LockLostException(job.Key, (handle as LockHandle)?.LostReason ?? EndReason.None, result.Error);
+            throw LockHandle.LossOf(handle, result.Error);
         }
 
         if (result.Error is { } error)

@@ -55,7 +55,7 @@ public class BatchTests : HandleTestBase
         Clock.Advance(10.2);
 
         Assert.Equal([3], Service.Batches);
-        Assert.Equal(EndReason.Revoked, Assert.IsType<LockHandle>(handles[1]).LostReason);
+        Assert.Equal(EndReason.Revoked, LockHandle.LossOf(handles[1], inner: null).Reason);
         Assert.Equal([true, false, true], handles.Select(handle => handle.ValidFor > TimeSpan.FromSeconds(25)));
     }
 

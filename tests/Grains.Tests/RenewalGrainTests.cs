@@ -74,7 +74,7 @@ public sealed class RenewalGrainTests
         Assert.Equal(
             [RenewOutcome.Renewed, RenewOutcome.Unavailable, RenewOutcome.Unavailable, RenewOutcome.Renewed],
             (await answers.Soon()).Select(answer => answer.Outcome));
-        Assert.Equal("the silo is gone", (await answers)[2].Message);
+        Assert.Equal("OrleansException: the silo is gone", (await answers)[2].Message);
     }
 
     [Fact]

@@ -16,6 +16,14 @@ public sealed partial class SiloTemplateTests(TemplateSilo silo) : IClassFixture
     public async Task Order_WhenAnotherCameBefore_HasAHigherFencingToken() =>
         Assert.True(await PlaceAsync("1") < await PlaceAsync("2"));
 
+    [RedisFact]
+    public async Task Order_KeepsItsFencingCounterUnderThePrefixOfTheApplication()
+    {
+        await PlaceAsync("3");
+
+        Assert.Contains("1", await silo.Redis.AskAsync($"EXISTS {{{TemplateSilo.Name}:lock:stock/widget}}:fence"));
+    }
+
     [RedisTheory]
     [InlineData("/", "<title>LockActors")]
     [InlineData("/locks/v1/cluster", "\"redis\"")]

@@ -14,6 +14,8 @@ public sealed class TemplateSilo(Packed packed) : IAsyncLifetime
 
     internal HttpClient Http { get; } = new(new SocketsHttpHandler { UseProxy = false });
 
+    internal RedisServer Redis => _redis!;
+
     /// <summary>What it logged until it had started.</summary>
     internal string[] StartLog { get; private set; } = [];
 

@@ -4,4 +4,8 @@ namespace LockActors;
 /// <param name="Key">The lock key.</param>
 /// <param name="Lease">The lease id.</param>
 /// <param name="Ttl">The new time to live, within <see cref="LockLimits"/>.</param>
-public readonly record struct LeaseRenewal(LockKey Key, LeaseId Lease, TimeSpan Ttl);
+public readonly record struct LeaseRenewal(LockKey Key, LeaseId Lease, TimeSpan Ttl)
+{
+    /// <summary>The context of the lease's holder; null if the transport has none.</summary>
+    internal ICallerContext? Context { get; init; }
+}

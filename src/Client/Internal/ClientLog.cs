@@ -5,8 +5,9 @@ namespace LockActors.Client;
 internal static partial class ClientLog
 {
     [LoggerMessage(3001, LogLevel.Warning,
-        "Lock {Key} with token {Token} is lost ({Reason}).", EventName = nameof(LockLost))]
-    public static partial void LockLost(this ILogger log, LoggedName key, FencingToken token, EndReason reason);
+        "Lock {Key} with token {Token} is lost ({Reason}).{Failure}", EventName = nameof(LockLost))]
+    public static partial void LockLost(
+        this ILogger log, LoggedName key, FencingToken token, EndReason reason, string failure);
 
     [LoggerMessage(3002, LogLevel.Warning,
         "Renewing lock {Key} failed ({Outcome}). It stays held for {Left}; the renewal is retried until then.",

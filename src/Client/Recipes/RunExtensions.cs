@@ -73,7 +73,7 @@ public static class RunExtensions
             catch (OperationCanceledException error)
                 when (lost.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
             {
-                throw new LockLostException(key, (handle as LockHandle)?.LostReason ?? EndReason.None, error);
+                throw LockHandle.LossOf(handle, error);
             }
         }
     }

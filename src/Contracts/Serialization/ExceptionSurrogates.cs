@@ -31,6 +31,7 @@ internal sealed class ExceptionSurrogates :
         LockExceptionSurrogate.Of(value) with
         {
             Reason = value.Reason,
+            Text = value.RenewalFailure,
             Inner = value.InnerException is { } inner && inner.GetType().Assembly == typeof(object).Assembly
                 ? inner
                 : null,
@@ -59,7 +60,7 @@ internal sealed class ExceptionSurrogates :
 
     LockLostException IConverter<LockLostException, LockExceptionSurrogate>.ConvertFromSurrogate(
         in LockExceptionSurrogate surrogate) =>
-        surrogate.Restore(new LockLostException(surrogate.Key, surrogate.Reason, surrogate.Inner));
+        surrogate.Restore(new LockLostException(surrogate.Key, surrogate.Reason, surrogate.Inner, surrogate.Text));
 
     LockRejectedException IConverter<LockRejectedException, LockExceptionSurrogate>.ConvertFromSurrogate(
         in LockExceptionSurrogate surrogate) =>

@@ -1,9 +1,11 @@
+using LockActors.Contracts;
 using Microsoft.Extensions.Options;
 using Orleans.Placement;
 
 namespace LockActors.Grains;
 
 /// <summary>Reports the settings of its silo to a silo that starts.</summary>
+[HostedGrainType(LockGrainTypes.Settings)]
 [Immovable]
 [RandomPlacement]
 internal sealed class SiloSettingsGrain(

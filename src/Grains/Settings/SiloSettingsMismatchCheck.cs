@@ -1,3 +1,4 @@
+using LockActors.Contracts;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -10,6 +11,7 @@ namespace LockActors.Grains;
 internal sealed class SiloSettingsMismatchCheck(
     IOptions<LockGrainOptions> options,
     IClusterMembershipService membership,
+    IClusterManifestProvider manifests,
     ILocalSiloDetails silo,
     IGrainFactory grains,
     ILoggerFactory logs,
@@ -54,6 +56,11 @@ internal sealed class SiloSettingsMismatchCheck(
         var grain = grains.GetGrain<ISiloSettingsGrain>(other.ToParsableString());
         for (var attempt = 0; attempt < Attempts && !_isStopping; attempt++)
         {
+            if (manifests.Current.IsLockHost(other) == false)
+            {
+                return;
+            }
+
             if (await grain.GetAsync().ConfigureAwait(false) is { } theirs)
             {
                 Report(other, theirs);

@@ -20,12 +20,6 @@ builder.UseOrleans(silo =>
 {
     silo.UseRedisClustering(options => options.ConfigurationOptions = ConfigurationOptions.Parse(redis));
     silo.Configure<ClusterMembershipOptions>(builder.Configuration.GetSection("Membership"));
-
-    // With this directory, locks of healthy silos stay in place when another silo leaves.
-    silo.AddDistributedGrainDirectory();
-
-    // By default the grains of a crashed silo are unavailable for 30 s more. Lock grains do not need that protection.
-    silo.Configure<GrainDirectoryOptions>(options => options.RangeLeaseDuration = TimeSpan.Zero);
     silo.AddLockGrains();
     silo.AddDashboard();
 });

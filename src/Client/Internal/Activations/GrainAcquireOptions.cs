@@ -13,4 +13,11 @@ internal static class GrainAcquireOptions
         options.Activation is null && client.CurrentActivation() is { } activation
             ? options with { Activation = activation }
             : options;
+
+    /// <summary>Returns these options with the caller's context. Call it after <see cref="AmbientLocks.Enter"/>: an
+    /// earlier context refers to the caller's previous acquire, so a loop would keep all of its leases alive.</summary>
+    public static AcquireOptions WithContextFor(this AcquireOptions options, ILockService service) =>
+        (service as IDetectsCallingGrain)?.CaptureContext() is { } context
+            ? options with { Context = context }
+            : options;
 }

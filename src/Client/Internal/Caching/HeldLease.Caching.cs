@@ -76,7 +76,7 @@ internal sealed partial class HeldLease
             _queue = null;
         }
 
-        var release = LeaseRelease.SendAsync(_runtime, _grant, _hold);
+        var release = LeaseRelease.SendAsync(_runtime, new LeaseHold(_grant, _hold, Context));
 
         // Only after the release is sent, so that the next caller finds the lock free or queues behind the other
         // waiters.

@@ -86,8 +86,7 @@ internal sealed partial class HeldLease
         else if (abandoned)
         {
             _runtime.Log.HandleAbandoned(Key, TokenOf(tenure));
-            BackgroundWork.Run(
-                () => ReleaseAsync(tenure, CancellationToken.None).AsTask(), _runtime.Log.BackgroundWorkFailed);
+            ReleaseForHolder(tenure);
         }
     }
 
@@ -107,8 +106,7 @@ internal sealed partial class HeldLease
             SignalLost_NeedsLock();
         }
 
-        BackgroundWork.Run(
-            () => ReleaseAsync(tenure, CancellationToken.None).AsTask(), _runtime.Log.BackgroundWorkFailed);
+        ReleaseForHolder(tenure);
         _runtime.Log.ReleasedWithActivation(Key, grain.Value);
     }
 
@@ -139,6 +137,11 @@ internal sealed partial class HeldLease
         }
     }
 
+    /// <summary>Releases a tenure in the background, on behalf of a holder that can no longer do so.</summary>
+    private void ReleaseForHolder(int tenure) => BackgroundWork.Run(
+        () => Context.Call(ended => ReleaseAsync(ended, CancellationToken.None).AsTask(), tenure),
+        _runtime.Log.BackgroundWorkFailed);
+
     private void ApplyTimes(in RenewReply reply)
     {
         lock (_gate)
@@ -153,7 +156,7 @@ internal sealed partial class HeldLease
             switch (reply.Outcome)
             {
                 case RenewOutcome.Renewed:
-                    _renewalFailed = false;
+                    _renewalFailure = null;
                     _schedule.MarkRenewed(reply, now);
                     break;
                 case RenewOutcome.Lost when _state == State.Idle:
@@ -175,11 +178,11 @@ internal sealed partial class HeldLease
     /// frequent.</summary>
     private void LogFailure_NeedsLock(in RenewReply reply, TimeSpan now)
     {
-        if (!_renewalFailed)
+        var isFirst = _renewalFailure is null;
+        _renewalFailure = reply.Violation?.Message ?? reply.Cause ?? reply.Outcome.ToString();
+        if (isFirst)
         {
-            _renewalFailed = true;
-            var outcome = reply.Violation?.Message ?? reply.Cause ?? reply.Outcome.ToString();
-            _runtime.Log.RenewalFailed(Key, outcome, _schedule.ValidUntil - now);
+            _runtime.Log.RenewalFailed(Key, _renewalFailure, _schedule.ValidUntil - now);
         }
     }
 
@@ -209,16 +212,16 @@ internal sealed partial class HeldLease
 
     /// <summary>Defers the release until <see cref="AcquireOptions.MinHold"/> has elapsed. The TTL already covers that
     /// time, except for an unconfirmed grant, and in a re-entrancy scope, whose first hold chose the TTL.</summary>
-    private async ValueTask<bool> ReleaseLateAsync(bool isHeld)
+    private async ValueTask<bool> ReleaseLateAsync(LeaseHold hold, bool isHeld)
     {
         // The service accepts these two calls in either order, so they are sent concurrently.
         var extended = isHeld && (_schedule.NeedsConfirm || _hold is not null)
-            ? MinHoldRelease.ExtendAsync(_runtime, _grant, Ttl)
+            ? MinHoldRelease.ExtendAsync(_runtime, hold, Ttl)
             : Task.CompletedTask;
-        var announced = isHeld ? MinHoldRelease.AnnounceAsync(_runtime, _grant, _hold) : Task.CompletedTask;
+        var announced = isHeld ? MinHoldRelease.AnnounceAsync(_runtime, hold) : Task.CompletedTask;
         await extended.ConfigureAwait(false);
         BackgroundWork.Watch(
-            BackgroundWork.Detach(() => MinHoldRelease.SendAsync(_runtime, _grant, _hold, _minHoldUntil)),
+            BackgroundWork.Detach(() => MinHoldRelease.SendAsync(_runtime, hold, _minHoldUntil)),
             _runtime.Log.BackgroundWorkFailed);
         await announced.ConfigureAwait(false);
         return isHeld;
@@ -246,7 +249,7 @@ internal sealed partial class HeldLease
         var queue = _queue;
         _queue = null;
         queue?.ActivateNext();
-        _runtime.Log.LockLost(Key, TokenOf(_tenure), reason);
+        _runtime.Log.LockLost(Key, TokenOf(_tenure), reason, LockLostException.DescribeFailure(_renewalFailure));
         ClientInstruments.OnHeld(Mode, reason, now - _since);
     }
 

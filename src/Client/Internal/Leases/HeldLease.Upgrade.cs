@@ -21,10 +21,12 @@ internal sealed partial class HeldLease
         }
 
         var until = Now().After(how.WaitOrMaxValue);
+        var context = Context?.ForCurrentCaller();
         var isSure = false;
         while (true)
         {
-            var reply = await AskUpgradeAsync(until - Now(), how, flow, cancellationToken).ConfigureAwait(false);
+            var reply = await context.Call(left => AskUpgradeAsync(left, how, flow, cancellationToken), until - Now())
+                .ConfigureAwait(false);
             switch (reply.Outcome)
             {
                 case LockOutcome.Granted:

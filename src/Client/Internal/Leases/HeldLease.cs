@@ -36,7 +36,9 @@ internal sealed partial class HeldLease : IDeadlineOwner
     private LeaseTimer _timer;
     private ReleaseInFlight _release;
     private DeadlockDetector? _claimedBy;
-    private bool _renewalFailed;
+
+    // Why the last renewal failed; null if it succeeded.
+    private string? _renewalFailure;
     private State _state;
     private EndReason _reason;
 
@@ -89,6 +91,9 @@ internal sealed partial class HeldLease : IDeadlineOwner
 
     public LockMode Mode => _options.Mode;
 
+    /// <summary>The context of the current or last holder's acquire, in which the client makes its own calls.</summary>
+    public ICallerContext? Context => _options.Context;
+
     public DateTimeOffset WallClock => _runtime.Time.GetUtcNow();
 
     public FencingToken TokenOf(int tenure) => new(_token.Value + tenure);
@@ -119,11 +124,14 @@ internal sealed partial class HeldLease : IDeadlineOwner
         }
     }
 
-    public EndReason LostReason(int tenure)
+    /// <summary>Creates the exception for work that was cancelled by the end of a tenure.</summary>
+    public LockLostException LossOf(int tenure, Exception? inner)
     {
         lock (_gate)
         {
-            return tenure == _tenure ? _reason : EndReason.None;
+            return tenure == _tenure
+                ? new LockLostException(Key, _reason, inner, _renewalFailure)
+                : new LockLostException(Key, EndReason.None, inner);
         }
     }
 
@@ -150,7 +158,8 @@ internal sealed partial class HeldLease : IDeadlineOwner
     public async ValueTask RenewAsync(int tenure, CancellationToken cancellationToken)
     {
         ThrowIfOver(tenure);
-        var reply = await LeaseRenewer.RenewAsync(_runtime, this, cancellationToken).ConfigureAwait(false);
+        var reply = await LeaseRenewer.RenewAsync(_runtime, this, Context?.ForCurrentCaller(), cancellationToken)
+            .ConfigureAwait(false);
         ClientInstruments.OnRenewal(reply.Outcome);
         Apply(reply);
         ThrowIfOver(tenure);
@@ -204,18 +213,19 @@ internal sealed partial class HeldLease : IDeadlineOwner
             _release.IsInFlight = needsAnswer;
         }
 
+        var hold = new LeaseHold(_grant, _hold, Context?.ForCurrentCaller());
         ValueTask<bool> release;
         if (now < _minHoldUntil && !unused)
         {
-            release = ReleaseLateAsync(needsAnswer);
+            release = ReleaseLateAsync(hold, needsAnswer);
         }
         else if (verifies && needsAnswer)
         {
-            release = LeaseRelease.VerifyAndSendAsync(_runtime, _grant, _hold);
+            release = LeaseRelease.VerifyAndSendAsync(_runtime, hold);
         }
         else
         {
-            release = LeaseRelease.SendAsync(_runtime, _grant, _hold);
+            release = LeaseRelease.SendAsync(_runtime, hold);
         }
 
         // Only after the release is sent, so that the next local waiter finds the lock free or queues behind the other
@@ -275,8 +285,9 @@ internal sealed partial class HeldLease : IDeadlineOwner
             LoseIfOver_NeedsLock(Now());
             if (!IsHeldIn(tenure))
             {
-                var wasLost = tenure == _tenure && _state == State.Lost;
-                throw new LockLostException(Key, wasLost ? _reason : EndReason.Released);
+                throw tenure == _tenure && _state == State.Lost
+                    ? new LockLostException(Key, _reason, inner: null, _renewalFailure)
+                    : new LockLostException(Key, EndReason.Released);
             }
         }
     }

@@ -12,7 +12,7 @@ internal static class LeaseRelease
 
     /// <returns>Whether the lock was still held. An exception from the service counts as no reply.</returns>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public static async ValueTask<bool> SendAsync(SharedClientState runtime, LockGrant grant, RequestId? hold)
+    public static async ValueTask<bool> SendAsync(SharedClientState runtime, LeaseHold hold)
     {
         var begun = runtime.Time.Monotonic();
         var reply = new ReleaseReply(ReleaseOutcome.Unavailable);
@@ -20,7 +20,7 @@ internal static class LeaseRelease
         try
         {
             // An in-process service completes synchronously.
-            var first = AttemptAsync(runtime, grant, hold);
+            var first = hold.ReleaseAsync(runtime.Service);
             if (first.IsCompleted)
             {
                 reply = await first.ConfigureAwait(false);
@@ -37,13 +37,13 @@ internal static class LeaseRelease
         }
         catch (Exception error)
         {
-            runtime.Log.ReleaseThrew(error, grant.Key);
+            runtime.Log.ReleaseThrew(error, hold.Key);
         }
 
         var wasHeld = reply.Outcome == ReleaseOutcome.Released;
         if (!IsFinal(reply))
         {
-            wasHeld |= await RetryAsync(runtime, grant, hold, late, begun).ConfigureAwait(false);
+            wasHeld |= await RetryAsync(runtime, hold, late, begun).ConfigureAwait(false);
         }
 
         return wasHeld;
@@ -51,41 +51,38 @@ internal static class LeaseRelease
 
     /// <summary>Releases a lease for a caller that needs an accurate result. It first checks the store, where another
     /// process may have revoked the lease.</summary>
-    public static async ValueTask<bool> VerifyAndSendAsync(SharedClientState runtime, LockGrant grant, RequestId? hold)
+    public static async ValueTask<bool> VerifyAndSendAsync(SharedClientState runtime, LeaseHold hold)
     {
         if (runtime.Service is ISharesLeaseStore service)
         {
-            await service.RefreshAsync(grant.Key).ConfigureAwait(false);
+            await service.RefreshAsync(hold.Key).ConfigureAwait(false);
         }
 
-        return await SendAsync(runtime, grant, hold).ConfigureAwait(false);
+        return await SendAsync(runtime, hold).ConfigureAwait(false);
     }
 
     private static bool IsFinal(in ReleaseReply reply) =>
         reply is { Outcome: not ReleaseOutcome.Unavailable, AwaitsStore: false };
 
-    private static ValueTask<ReleaseReply> AttemptAsync(SharedClientState runtime, LockGrant grant, RequestId? hold) =>
-        runtime.Service.ReleaseAsync(grant.Key, grant.LeaseId, hold, CancellationToken.None);
-
     private static async ValueTask<bool> RetryAsync(
-        SharedClientState runtime, LockGrant grant, RequestId? hold, Task<ReleaseReply>? late, TimeSpan begun)
+        SharedClientState runtime, LeaseHold hold, Task<ReleaseReply>? late, TimeSpan begun)
     {
         var wasHeld = false;
         var answered = await runtime.BestEffortRetry.GoOnAsync(
             async () =>
             {
-                var again = AttemptAsync(runtime, grant, hold).AsTask();
+                var again = hold.ReleaseAsync(runtime.Service).AsTask();
                 var reply = await FirstAnswerAsync(late, again).ConfigureAwait(false);
                 wasHeld |= reply.Outcome == ReleaseOutcome.Released;
                 return IsFinal(reply);
             },
-            error => runtime.Log.ReleaseThrew(error, grant.Key),
+            error => runtime.Log.ReleaseThrew(error, hold.Key),
             begun).ConfigureAwait(false);
         if (!answered)
         {
-            runtime.Log.ReleaseGivenUp(grant.Key, grant.Ttl);
+            runtime.Log.ReleaseGivenUp(hold.Key, hold.Grant.Ttl);
             BackgroundWork.Watch(
-                BackgroundWork.Detach(() => RepeatUntilExpiryAsync(runtime, grant, hold, begun + grant.Ttl)),
+                BackgroundWork.Detach(() => RepeatUntilExpiryAsync(runtime, hold, begun + hold.Grant.Ttl)),
                 runtime.Log.BackgroundWorkFailed);
         }
 
@@ -94,10 +91,10 @@ internal static class LeaseRelease
 
     /// <summary>Keeps retrying in the background, because the service may recover long before the lease expires, as
     /// after a silo crash.</summary>
-    private static async Task RepeatUntilExpiryAsync(
-        SharedClientState runtime, LockGrant grant, RequestId? hold, TimeSpan expiry)
+    private static async Task RepeatUntilExpiryAsync(SharedClientState runtime, LeaseHold hold, TimeSpan expiry)
     {
-        var pause = grant.Ttl / LateAttempts > ShortestLatePause ? grant.Ttl / LateAttempts : ShortestLatePause;
+        var share = hold.Grant.Ttl / LateAttempts;
+        var pause = share > ShortestLatePause ? share : ShortestLatePause;
         Task<ReleaseReply>? attempt = null;
         while (runtime.Time.Monotonic() + pause < expiry)
         {
@@ -117,7 +114,7 @@ internal static class LeaseRelease
         {
             try
             {
-                return await AttemptAsync(runtime, grant, hold).ConfigureAwait(false);
+                return await hold.ReleaseAsync(runtime.Service).ConfigureAwait(false);
             }
             catch (Exception)
             {

@@ -26,7 +26,10 @@ internal sealed class LockHandle(HeldLease lease, int tenure) : ILockHandle
 
     public CancellationToken LostToken => lease.LostToken(tenure);
 
-    public EndReason LostReason => lease.LostReason(tenure);
+    /// <summary>Creates the exception for work that the loss of a lock has cancelled.</summary>
+    public static LockLostException LossOf(ILockHandle handle, Exception? inner) => handle is LockHandle own
+        ? own.Lease.LossOf(own.Tenure, inner)
+        : new LockLostException(handle.Key, EndReason.None, inner);
 
     public ValueTask<bool> TryUpgradeAsync(TimeSpan? wait = null, CancellationToken cancellationToken = default) =>
         lease.TryUpgradeAsync(tenure, wait, AmbientLocks.Of(this), cancellationToken);

@@ -4,21 +4,21 @@ namespace LockActors.Client;
 internal static class MinHoldRelease
 {
     /// <summary>Extends the lease so that it covers MinHold even if this process exits.</summary>
-    public static Task ExtendAsync(SharedClientState runtime, LockGrant grant, TimeSpan ttl) =>
+    public static Task ExtendAsync(SharedClientState runtime, LeaseHold hold, TimeSpan ttl) =>
         runtime.BestEffortRetry.RunAsync(
-            async () => (await runtime.Service.RenewAsync(grant.Key, grant.LeaseId, ttl).ConfigureAwait(false))
+            async () => (await hold.RenewAsync(runtime.Service, ttl).ConfigureAwait(false))
                 .Outcome != RenewOutcome.Unavailable,
-            error => runtime.Log.RenewalThrew(error, grant.Key));
+            error => runtime.Log.RenewalThrew(error, hold.Key));
 
     /// <summary>Notifies the service that the holder is done, so that the lease's expiry is not reported as a loss. A
     /// failure only affects that report, so it is not logged as a warning.</summary>
-    public static Task AnnounceAsync(SharedClientState runtime, LockGrant grant, RequestId? hold) =>
+    public static Task AnnounceAsync(SharedClientState runtime, LeaseHold hold) =>
         runtime.BestEffortRetry.RunAsync(
             async () =>
             {
                 try
                 {
-                    return await runtime.Service.LetExpireAsync(grant.Key, grant.LeaseId, hold).ConfigureAwait(false)
+                    return await hold.LetExpireAsync(runtime.Service).ConfigureAwait(false)
                         != LetExpireOutcome.Unavailable;
                 }
                 catch (ObjectDisposedException)
@@ -27,11 +27,11 @@ internal static class MinHoldRelease
                     return true;
                 }
             },
-            error => runtime.Log.LetExpireFailed(error, grant.Key));
+            error => runtime.Log.LetExpireFailed(error, hold.Key));
 
     /// <summary>Releases the lease when MinHold has elapsed. If the client is disposed first, the lease is left to
     /// expire, because it must not be released early.</summary>
-    public static async Task SendAsync(SharedClientState runtime, LockGrant grant, RequestId? hold, TimeSpan until)
+    public static async Task SendAsync(SharedClientState runtime, LeaseHold hold, TimeSpan until)
     {
         var left = until - runtime.Time.Monotonic();
         if (left > TimeSpan.Zero)
@@ -42,7 +42,7 @@ internal static class MinHoldRelease
 
         if (!runtime.IsClosed)
         {
-            await LeaseRelease.SendAsync(runtime, grant, hold).ConfigureAwait(false);
+            await LeaseRelease.SendAsync(runtime, hold).ConfigureAwait(false);
         }
     }
 }

@@ -5,8 +5,14 @@ internal static class LeaseRenewer
 {
     /// <summary>Sends one renewal.</summary>
     public static ValueTask<RenewReply> RenewAsync(
-        SharedClientState runtime, HeldLease lease, CancellationToken cancellationToken) =>
-        runtime.Service.RenewAsync(lease.Key, lease.Id, lease.Ttl, cancellationToken);
+        SharedClientState runtime, HeldLease lease, ICallerContext? context, CancellationToken cancellationToken) =>
+        context.Call(
+            static it => it.Service.RenewAsync(it.lease.Key, it.lease.Id, it.lease.Ttl, it.cancellationToken),
+            (runtime.Service, lease, cancellationToken));
+
+    /// <summary>The reply that stands for an exception from the service.</summary>
+    public static RenewReply ReplyFor(Exception error) =>
+        new(RenewOutcome.Unavailable, Cause: $"{error.GetType().Name}: {error.Message}");
 
     /// <summary>Renews or confirms a lease in the background, subject to the throttle. An exception from the service
     /// counts as no reply.</summary>
@@ -20,7 +26,7 @@ internal static class LeaseRenewer
         catch (Exception error)
         {
             runtime.Log.RenewalThrew(error, lease.Key);
-            reply = new RenewReply(RenewOutcome.Unavailable);
+            reply = ReplyFor(error);
         }
 
         if (reply is not { } answer)
@@ -44,8 +50,9 @@ internal static class LeaseRenewer
             return null;
         }
 
-        return confirm
-            ? await runtime.Service.ConfirmAsync(lease.Key, lease.Id).ConfigureAwait(false)
-            : await RenewAsync(runtime, lease, CancellationToken.None).ConfigureAwait(false);
+        var call = confirm
+            ? lease.Context.Call(service => service.ConfirmAsync(lease.Key, lease.Id), runtime.Service)
+            : RenewAsync(runtime, lease, lease.Context, CancellationToken.None);
+        return await call.ConfigureAwait(false);
     }
 }

@@ -53,7 +53,7 @@ internal sealed class RenewalBatch(SharedClientState runtime)
         catch (Exception error)
         {
             runtime.Log.RenewalThrew(error, leases[0].Key);
-            replies = Array.ConvertAll(leases, static _ => new RenewReply(RenewOutcome.Unavailable));
+            replies = Array.ConvertAll(leases, _ => LeaseRenewer.ReplyFor(error));
         }
 
         for (var i = 0; i < leases.Length; i++)
@@ -65,7 +65,8 @@ internal sealed class RenewalBatch(SharedClientState runtime)
 
     private async Task<IReadOnlyList<RenewReply>> RenewManyAsync(HeldLease[] leases)
     {
-        var renewals = Array.ConvertAll(leases, static lease => new LeaseRenewal(lease.Key, lease.Id, lease.Ttl));
+        var renewals = Array.ConvertAll(
+            leases, static lease => new LeaseRenewal(lease.Key, lease.Id, lease.Ttl) { Context = lease.Context });
         return renewals.Length == 0
             ? []
             : await runtime.Service.RenewManyAsync(renewals).ConfigureAwait(false);

@@ -1,12 +1,15 @@
-namespace LockActors.Grains;
+using Orleans.Metadata;
+
+namespace LockActors.Contracts;
 
 /// <summary>The settings of one silo. The grain's key is the silo's address; place it there with a placement hint.
 /// </summary>
 [Alias("LockActors.ISiloSettingsGrain")]
+[DefaultGrainType(LockGrainTypes.Settings)]
 internal interface ISiloSettingsGrain : IGrainWithStringKey
 {
-    /// <summary>See <see cref="ClusterWideSettings.Of"/>; null if the grain is not on the silo that it is named after.
-    /// </summary>
+    /// <summary>Returns the settings that all silos must agree on, by name; null if the grain is not on the silo that
+    /// it is named after.</summary>
     [Alias("Get")]
     ValueTask<Dictionary<string, string>?> GetAsync();
 }

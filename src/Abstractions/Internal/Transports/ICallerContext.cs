@@ -1,0 +1,22 @@
+namespace LockActors;
+
+/// <summary>The ambient state of the code that acquired a lock, such as Orleans' request context. The client's own
+/// calls for that lock run in it, so that the application's call filters treat them like the acquire.</summary>
+internal interface ICallerContext
+{
+    /// <summary>Starts a call in this context. The call belongs to the current trace, not to that of the acquire.
+    /// </summary>
+    T Run<TState, T>(Func<TState, T> call, TState state);
+
+    /// <summary>Returns the context for a call that the holder makes itself: the holder's current context, or this one
+    /// if the holder has none.</summary>
+    ICallerContext ForCurrentCaller();
+}
+
+/// <summary>Calls for leases whose transport may have no <see cref="ICallerContext"/>.</summary>
+internal static class CallerContextExtensions
+{
+    /// <summary>Starts a call in a context, or directly if there is none.</summary>
+    public static T Call<TState, T>(this ICallerContext? context, Func<TState, T> call, TState state) =>
+        context is null ? call(state) : context.Run(call, state);
+}

@@ -1,0 +1,19 @@
+namespace LockActors.Client;
+
+/// <summary>One hold of a lease that has ended, with the calls that report its end to the service.</summary>
+/// <param name="Request">The request that took the hold; null if the lease has only one.</param>
+/// <param name="Context">The context of every call, however late it is made.</param>
+internal readonly record struct LeaseHold(LockGrant Grant, RequestId? Request, ICallerContext? Context)
+{
+    public LockKey Key => Grant.Key;
+
+    public ValueTask<ReleaseReply> ReleaseAsync(ILockService service) => Context.Call(
+        static it => it.service.ReleaseAsync(it.Grant.Key, it.Grant.LeaseId, it.Request, CancellationToken.None),
+        (service, Grant, Request));
+
+    public ValueTask<RenewReply> RenewAsync(ILockService service, TimeSpan ttl) => Context.Call(
+        static it => it.service.RenewAsync(it.Grant.Key, it.Grant.LeaseId, it.ttl), (service, Grant, ttl));
+
+    public ValueTask<LetExpireOutcome> LetExpireAsync(ILockService service) => Context.Call(
+        static it => it.service.LetExpireAsync(it.Grant.Key, it.Grant.LeaseId, it.Request), (service, Grant, Request));
+}

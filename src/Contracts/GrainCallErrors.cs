@@ -1,0 +1,45 @@
+namespace LockActors.Contracts;
+
+/// <summary>Classifies the exceptions of grain calls as infrastructure failures or programming errors.</summary>
+internal static class GrainCallErrors
+{
+    public const string NoLockGrains =
+        "no active silo hosts lock grains; call AddLockGrains() of the package LockActors.Grains on at least one silo, "
+        + "and on every silo that references that package in a release before 0.6";
+
+    private static readonly string[] MissingGrainTexts =
+    [
+        "an implementation for interface",
+        "No active nodes are compatible with grain lock",
+        "Unable to find an IGrainContextActivatorProvider for grain type lock",
+        "resolve service for type 'LockActors.",
+    ];
+
+    /// <summary>Whether the outcome of a call is unknown because the network or a silo failed.</summary>
+    public static bool IsTransient(Exception error, CancellationToken cancellationToken) => error switch
+    {
+        OperationCanceledException => !cancellationToken.IsCancellationRequested,
+        TimeoutException or OrleansException or IOException or ObjectDisposedException => true,
+        InvariantViolationException => false,
+        _ => error is InvalidOperationException or System.Net.Sockets.SocketException,
+    };
+
+    /// <summary>Whether Orleans or the network failed a call. Any other exception comes from the application, whose
+    /// call filters may treat each caller differently.</summary>
+    public static bool IsOutage(Exception error) =>
+        error is TimeoutException or OperationCanceledException or IOException or ObjectDisposedException
+            or System.Net.Sockets.SocketException
+        || error.GetType().Namespace?.StartsWith("Orleans.", StringComparison.Ordinal) == true;
+
+    /// <summary>Whether no silo hosts lock grains. Orleans reports that only in the text of its exceptions, which
+    /// depends on whether any silo references the package, and on the silos' release.</summary>
+    public static bool LacksGrains(Exception error) => error.GetBaseException().Message is var message
+        && Array.Exists(MissingGrainTexts, text => message.Contains(text, StringComparison.Ordinal));
+
+    /// <summary>Describes why a call failed. Orleans' description of the message may list its arguments, including
+    /// lease ids, so that part is removed.</summary>
+    public static string CauseOf(Exception error) => LacksGrains(error)
+        ? NoLockGrains
+        : $"{error.GetType().Name}: {error.Message.Split(["Request [", "OneWay [", "\n"], 2, default)[0]}"
+            .TrimEnd(' ', '.', ':', '"');
+}

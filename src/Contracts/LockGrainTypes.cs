@@ -1,0 +1,25 @@
+using Orleans.Metadata;
+
+namespace LockActors.Contracts;
+
+/// <summary>The grain types of LockActors. They are part of every grain id, so they never change. Only a silo that
+/// calls <c>AddLockGrains</c> has them in its manifest.</summary>
+internal static class LockGrainTypes
+{
+    public const string Lock = "lock";
+    public const string Index = "lockindex";
+    public const string Monitor = "lockmonitor";
+    public const string Renewal = "lockrenewal";
+    public const string Settings = "silosettings";
+
+    private static readonly GrainType[] All =
+        Array.ConvertAll([Lock, Index, Monitor, Renewal, Settings], GrainType.Create);
+
+    public static GrainType LockType { get; } = GrainType.Create(Lock);
+
+    public static bool Contains(GrainType type) => All.Contains(type);
+
+    /// <summary>Whether a silo hosts lock grains; null if its manifest has not arrived yet.</summary>
+    public static bool? IsLockHost(this ClusterManifest cluster, SiloAddress silo) =>
+        cluster.Silos.TryGetValue(silo, out var manifest) ? manifest.Grains.ContainsKey(LockType) : null;
+}
