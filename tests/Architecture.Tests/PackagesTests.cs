@@ -35,7 +35,8 @@ public sealed class PackagesTests
     private static IEnumerable<string> Check(string path, string xml)
     {
         var project = XDocument.Parse(xml).Root!;
-        if (project.Attribute("Sdk")?.Value != "Microsoft.NET.Sdk" || Value("OutputType") == "Exe")
+        if (project.Attribute("Sdk")?.Value != "Microsoft.NET.Sdk" || Value("OutputType") == "Exe"
+            || Value("IsRoslynComponent") == "true")
         {
             yield break;
         }

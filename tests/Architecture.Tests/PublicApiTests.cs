@@ -9,7 +9,7 @@ namespace LockActors.Architecture.Tests;
 /// </summary>
 public sealed class PublicApiTests
 {
-    private static readonly string[] WithoutSurface = ["Cli", "LockActors", "Silo", "Templates"];
+    private static readonly string[] WithoutSurface = ["Analyzers", "Cli", "LockActors", "Silo", "Templates"];
 
     /// <summary>Every project of src but the executables and the packages without code.</summary>
     public static TheoryData<string> Libraries =>

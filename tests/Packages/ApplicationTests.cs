@@ -9,6 +9,7 @@ public sealed class ApplicationTests(Packed packed)
     private const string Hosting = "Microsoft.Extensions.Hosting 10.0.0";
     private const string Package = "LockActors";
     private const string Alone = "Alone";
+    private const string WithoutTheLock = "WithoutTheLock";
 
     /// <summary>Both kinds of project have usings of their own.</summary>
     private static readonly Application[] Readme =
@@ -24,6 +25,13 @@ public sealed class ApplicationTests(Packed packed)
     [
         .. Readme,
         .. Pages.Applications,
+        Application.With(
+            """
+            using LockActors.Contracts;
+
+            Func<ILockGrain, Task> work = async grain => await grain.AcquireAsync(new() { Wait = TimeSpan.MaxValue });
+            """,
+            WithoutTheLock, Application.Plain, Package),
         Application.With(
             """
             using LockActors.Client;
@@ -53,6 +61,10 @@ public sealed class ApplicationTests(Packed packed)
     [Fact]
     public void Pages_AsTheyStand_Compile() =>
         Assert.All(Pages.Applications, application => packed.Built(application.Name));
+
+    [Fact]
+    public void Package_WhenAnAcquireWouldGoOnWithoutTheLock_FailsTheBuild() =>
+        Assert.Contains("LOCKACTORS001", Assert.Single(packed.ComplaintsAbout(WithoutTheLock).Distinct()));
 
     [Fact]
     public async Task Package_Alone_HasEveryTransport()

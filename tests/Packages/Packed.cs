@@ -79,11 +79,14 @@ public sealed class Packed : IAsyncLifetime
     internal void Restored(string name)
     {
         Assert.True(File.Exists(Path.Combine(_folder, name, "obj", "project.assets.json")), $"{name}:\n{_said}");
-        var complaints = _said.Split('\n').Where(line => line.Contains($"/{name}.csproj", StringComparison.Ordinal))
+        Assert.Empty(ComplaintsAbout(name));
+    }
+
+    /// <summary>The errors and warnings from restoring and building an application.</summary>
+    internal IEnumerable<string> ComplaintsAbout(string name) =>
+        _said.Split('\n').Where(line => line.Contains($"/{name}.csproj", StringComparison.Ordinal))
             .Where(static line => line.Contains(": error ", StringComparison.Ordinal)
                 || line.Contains(": warning ", StringComparison.Ordinal));
-        Assert.Empty(complaints);
-    }
 
     /// <summary>An empty folder to run an application in.</summary>
     internal string NewFolder() => Directory.CreateDirectory(Path.Combine(_folder, $"{Guid.NewGuid():N}")).FullName;
