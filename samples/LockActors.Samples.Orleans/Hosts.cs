@@ -36,6 +36,16 @@ internal sealed class Hosts(string redis, IConfiguration settings, FraudCheck fr
             // This setting shortens the time for which the locks of a crashed silo are unavailable.
             .Configure<ClusterMembershipOptions>(options => options.ProbeTimeout = TimeSpan.FromSeconds(1))
             .Configure<ClusterMembershipOptions>(settings.GetSection("Membership"))
+
+            // The rebalancer is eager here, so that the sample need not wait for minutes.
+            .AddActivationRebalancer()
+            .Configure<ActivationRebalancerOptions>(options =>
+            {
+                options.RebalancerDueTime = TimeSpan.FromSeconds(1);
+                options.SessionCyclePeriod = TimeSpan.FromSeconds(2);
+                options.CycleNumberWeight = 1;
+                options.SiloNumberWeight = 0;
+            })
             .AddLockGrains());
         return StartAsync(builder);
     }

@@ -37,6 +37,28 @@ internal sealed class Shop(IGrainFactory grains, FraudCheck fraudCheck)
         Console.WriteLine($"order-7: {stalled}. order-8: {next}. Desks left: {await CountAsync("desk")}.");
     }
 
+    /// <param name="addSilo">Starts another silo, to which the rebalancer then moves grains.</param>
+    public async Task CheckOutWhileGrainsMoveAsync(Func<Task> addSilo)
+    {
+        Console.WriteLine("\n3. 200 checkouts each hold a lock across three calls, while the rebalancer moves them.");
+        var checkouts = Enumerable.Range(1, 200).Select(n => grains.GetGrain<ICheckoutGrain>($"{n}")).ToList();
+        await Task.WhenAll(checkouts.Select(checkout => checkout.BeginAsync()));
+        var before = await Task.WhenAll(checkouts.Select(checkout => checkout.WhereAsync()));
+
+        await addSilo();
+        var moved = 0;
+        for (var second = 0; second < Wait.TotalSeconds && moved == 0; second++)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(1));
+            var now = await Task.WhenAll(checkouts.Select(checkout => checkout.WhereAsync()));
+            moved = before.Zip(now).Count(silos => silos.First != silos.Second);
+        }
+
+        var kept = await Task.WhenAll(
+            checkouts.Select(async checkout => await checkout.PayAsync() && await checkout.ConfirmAsync()));
+        Console.WriteLine($"Checkouts moved: {moved}. Locks lost: {kept.Count(wasHeld => !wasHeld)} of 200.");
+    }
+
     private IOrderGrain Order(string id) => grains.GetGrain<IOrderGrain>(id);
 
     /// <summary>A client takes a lock just as a grain does.</summary>

@@ -1,3 +1,4 @@
+using System.Reflection;
 using LockActors.Contracts;
 
 namespace LockActors.Client.Orleans;
@@ -15,13 +16,23 @@ internal static class CurrentActivationFinder
             return null;
         }
 
-        if (context.GetComponent<GrainLockOwner>() is not { } activation)
-        {
-            activation = new GrainLockOwner(GrainHolderName.Of(context.GrainId));
-            context.SetComponent(activation);
-            context.Deactivated.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(activation.Dispose);
-        }
+        return context.GetComponent<GrainLockOwner>() ?? Watch(context);
+    }
 
+    private static GrainLockOwner Watch(IGrainContext context)
+    {
+        var activation = new GrainLockOwner(GrainHolderName.Of(context.GrainId));
+        context.SetComponent(activation);
+        context.Deactivated.ConfigureAwait(false).GetAwaiter()
+            .UnsafeOnCompleted(() => activation.End(WhyDeactivated(context)));
         return activation;
     }
+
+    /// <summary>Orleans gives the reason only to the grain itself. <c>ActivationEndTests</c> fail if this property is
+    /// removed.</summary>
+    private static string WhyDeactivated(IGrainContext context) =>
+        context.GetType().GetProperty(nameof(DeactivationReason), BindingFlags.Instance | BindingFlags.NonPublic)
+            ?.GetValue(context) is DeactivationReason reason
+            ? $"{reason.ReasonCode}: {reason.Description?.TrimEnd('.')}"
+            : "reason unknown";
 }

@@ -15,12 +15,25 @@ internal static class GrainLockClientRegistry
     /// <exception cref="ArgumentException">The grain is not a reference created by Orleans.</exception>
     public static ILockClient Of(ILockGrain grain)
     {
-        ArgumentNullException.ThrowIfNull(grain);
+        if (grain is null)
+        {
+            throw new ArgumentNullException(
+                nameof(grain),
+                "The lock grain is null. If the IGrainFactory is a mock, let it return FakeLocks.GetGrain(key) of the "
+                + "package LockActors.TestingHost.");
+        }
+
+        if (grain is IFakeLockGrain fake)
+        {
+            return fake.Client;
+        }
+
         if (GrainReferenceServices.Of(grain) is not { } application)
         {
             throw new ArgumentException(
-                "The lock grain must come from GetGrain<ILockGrain>(key). To test code without a cluster, let it take "
-                + "an ILockClient.",
+                "The lock grain must come from GetGrain<ILockGrain>(key). AcquireAsync is an extension method, which a "
+                + "mock cannot replace. In a unit test, use FakeLocks.GetGrain(key) of the package "
+                + "LockActors.TestingHost.",
                 nameof(grain));
         }
 

@@ -30,7 +30,7 @@ public static class LockGrainExtensions
         this ILockGrain grain, TimeSpan wait, CancellationToken cancellationToken = default) =>
         grain.AcquireAsync(new AcquireOptions { Wait = wait }, cancellationToken);
 
-    /// <summary>Acquires the lock with the given options. The cancellation token is required, because
+    /// <summary>Acquires the lock with the given options. Write <c>new AcquireOptions { ... }</c>:
     /// <c>AcquireAsync(new() { ... })</c> alone calls the grain's own method, which returns no handle.</summary>
     /// <param name="grain">The lock grain.</param>
     /// <param name="options">The acquire options.</param>
@@ -38,7 +38,7 @@ public static class LockGrainExtensions
     /// <inheritdoc cref="AcquireAsync(ILockGrain, CancellationToken)"/>
     [OverloadResolutionPriority(1)]
     public static ValueTask<ILockHandle> AcquireAsync(
-        this ILockGrain grain, AcquireOptions options, CancellationToken cancellationToken) =>
+        this ILockGrain grain, AcquireOptions options, CancellationToken cancellationToken = default) =>
         GrainLockClientRegistry.Of(grain).AcquireAsync(KeyOf(grain), options, cancellationToken);
 
     /// <summary>Acquires the lock if it is free, without waiting.</summary>
@@ -72,5 +72,22 @@ public static class LockGrainExtensions
         this ILockGrain grain, AcquireOptions options, CancellationToken cancellationToken = default) =>
         GrainLockClientRegistry.Of(grain).TryAcquireAsync(KeyOf(grain), options, cancellationToken);
 
-    private static LockKey KeyOf(ILockGrain grain) => LockKey.Parse(grain.GetPrimaryKeyString());
+    /// <inheritdoc cref="ILockClient.TryResumeAsync"/>
+    /// <param name="grain">The grain of the lock's key.</param>
+    /// <exception cref="ArgumentException">The saved lock has another key than the grain.</exception>
+    public static ValueTask<ILockHandle?> TryResumeAsync(
+        this ILockGrain grain,
+        SavedLock saved,
+        AcquireOptions? options = null,
+        CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(saved);
+        var client = GrainLockClientRegistry.Of(grain);
+        return saved.Key == KeyOf(grain)
+            ? client.TryResumeAsync(saved, options, cancellationToken)
+            : throw new ArgumentException($"The {saved} is not the lock of the grain '{KeyOf(grain)}'.", nameof(saved));
+    }
+
+    private static LockKey KeyOf(ILockGrain grain) =>
+        (grain as IFakeLockGrain)?.Key ?? LockKey.Parse(grain.GetPrimaryKeyString());
 }

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace LockActors.Client;
 
 /// <summary>Options for acquiring a lock. An option that a call does not set is taken from the client
@@ -12,6 +14,7 @@ public sealed partial record AcquireOptions
     /// <summary>How long to wait for the lock. Default: 30 s; for <see cref="ILockClient.TryAcquireAsync"/> zero,
     /// regardless of the client's options. Range: 0 (do not wait) or more, or <see cref="Timeout.InfiniteTimeSpan"/> to
     /// wait until the lock is acquired or the call is cancelled.</summary>
+    [DefaultValue(null)] // Otherwise Orleans' JSON storage omits zero, which would be read as 30 s.
     public TimeSpan Wait
     {
         get => GivenWait ?? DefaultOf(DefaultWait);
@@ -97,6 +100,7 @@ public sealed partial record AcquireOptions
     /// to true explicitly to detect a deadlock within 2 s. Set it to false in such a task if its starter holds its
     /// locks for longer, and for a lock that such a task releases; the lock is then not tracked as held by its caller
     /// either.</summary>
+    [DefaultValue(true)]
     public bool DetectDeadlocks
     {
         get => GivenDetectDeadlocks ?? DefaultOf(true);
@@ -112,7 +116,8 @@ public sealed partial record AcquireOptions
     }
 
     /// <summary>Whether a lock that a grain acquires over Orleans stays held when the grain's activation ends. Default:
-    /// false; it is released then, and its <see cref="ILockHandle.LostToken"/> fires.</summary>
+    /// false; it is released then with a warning, and its <see cref="ILockHandle.LostToken"/> fires. To keep a lock
+    /// for the grain's next activation, use <see cref="ILockHandle.SaveAsync"/> instead.</summary>
     public bool OutlivesActivation
     {
         get => GivenOutlivesActivation ?? DefaultOf(false);
@@ -144,29 +149,29 @@ public sealed partial record AcquireOptions
 
     private LockMode DefaultMode => Limit == 0 ? LockMode.Exclusive : LockMode.Semaphore;
 
-    private TimeSpan? GivenWait { get; init; }
+    internal TimeSpan? GivenWait { get; init; }
 
-    private TimeSpan? GivenTtl { get; init; }
+    internal TimeSpan? GivenTtl { get; init; }
 
-    private TimeSpan? GivenMinHold { get; init; }
+    internal TimeSpan? GivenMinHold { get; init; }
 
-    private TimeSpan? GivenKeepIdle { get; init; }
+    internal TimeSpan? GivenKeepIdle { get; init; }
 
-    private LockMode? GivenMode { get; init; }
+    internal LockMode? GivenMode { get; init; }
 
-    private int? GivenPermits { get; init; }
+    internal int? GivenPermits { get; init; }
 
     /// <summary>Whether these options specify the kind of lock, so that they must not inherit semaphore
     /// settings.</summary>
     private bool IsOfOwnKind => Limit != 0 || GivenMode is not (null or LockMode.Semaphore);
 
-    private bool? GivenDetectDeadlocks { get; init; }
+    internal bool? GivenDetectDeadlocks { get; init; }
 
-    private bool? GivenOutlivesActivation { get; init; }
+    internal bool? GivenOutlivesActivation { get; init; }
 
-    private Renewal? GivenRenewal { get; init; }
+    internal Renewal? GivenRenewal { get; init; }
 
-    private LossPolicy? GivenLossPolicy { get; init; }
+    internal LossPolicy? GivenLossPolicy { get; init; }
 
     /// <summary>Validates the options, independently of the service's limits. Returns null if they are valid.</summary>
     internal LimitViolation? FindViolation()

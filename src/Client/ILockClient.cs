@@ -36,4 +36,22 @@ public interface ILockClient
     /// <exception cref="OperationCanceledException">The wait was cancelled.</exception>
     ValueTask<ILockHandle?> TryAcquireAsync(
         LockKey key, AcquireOptions? options = null, CancellationToken cancellationToken = default);
+
+    /// <summary>Renews a lock that <see cref="ILockHandle.SaveAsync"/> has saved, and returns a handle with the same
+    /// fencing token. The lock stays saved, so the same value can be resumed again later.</summary>
+    /// <remarks>Handles that were resumed from one value do not exclude each other. The first to be disposed of
+    /// releases the lock, and any other finds out at its next renewal.</remarks>
+    /// <param name="saved">The saved lock.</param>
+    /// <param name="options">How the handle renews and reports a loss, and how long to retry while the service does not
+    /// respond (<see cref="AcquireOptions.Wait"/>). The mode is that of the saved lock, and so is the TTL unless you
+    /// set it here. Default: the client's <see cref="LockClientOptions.Acquire"/>.</param>
+    /// <param name="cancellationToken">Cancels the wait for the service. It does not release the lock.</param>
+    /// <returns>A handle, or null if the lock has expired, or was released or revoked.</returns>
+    /// <exception cref="LockUnavailableException">The service did not respond, so the lock may still be held.
+    /// </exception>
+    /// <exception cref="LockRejectedException">The options violate a limit of the service.</exception>
+    /// <exception cref="ArgumentException">The value was not made by saving a lock.</exception>
+    ValueTask<ILockHandle?> TryResumeAsync(
+        SavedLock saved, AcquireOptions? options = null, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(TryResumeAsync)}.");
 }

@@ -60,6 +60,24 @@ public interface ILockHandle : IAsyncDisposable
     /// is held until <see cref="ValidFor"/> ends.</exception>
     ValueTask RenewAsync(CancellationToken cancellationToken = default);
 
+    /// <summary>Renews the lease, and returns a value from which <see cref="ILockClient.TryResumeAsync"/> makes another
+    /// handle. This handle goes on working, and disposing of it still releases the lock. But the end of its grain
+    /// activation only stops the renewals: the lock then lasts until its TTL is over, unless it is resumed.</summary>
+    /// <param name="cancellationToken">Cancels the wait for the renewal. The lock is not saved then.</param>
+    /// <exception cref="LockLostException">The lock is not held any more.</exception>
+    /// <exception cref="LockUnavailableException">The service did not respond. The lock is still held, and not
+    /// saved.</exception>
+    /// <exception cref="InvalidOperationException"><see cref="AcquireOptions.MinHold"/> has not elapsed.</exception>
+    ValueTask<SavedLock> SaveAsync(CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(SaveAsync)}.");
+
+    /// <summary>Saves the lock like <see cref="SaveAsync"/>, and gives it up without releasing it: this handle stops
+    /// renewing, and disposing of it does nothing. Use it to pass the lock to another grain or process, which must
+    /// resume it within its TTL.</summary>
+    /// <inheritdoc cref="SaveAsync"/>
+    ValueTask<SavedLock> DetachAsync(CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(DetachAsync)}.");
+
     /// <summary>Releases the lock, and returns whether it was still held. It does nothing if the lock was already
     /// released or lost. With Redis and no server, the result costs a round trip that disposing does not.</summary>
     /// <param name="cancellationToken">Cancels the wait for the reply; the release continues.</param>

@@ -46,7 +46,8 @@ public sealed partial class LockClient
                 switch (reply.Outcome)
                 {
                     case LockOutcome.Granted:
-                        handle = Hold(new HeldLease(_runtime, reply.Grant!, request.Id, options, queue));
+                        RequestId? hold = options.ReentrancyScope.IsNone ? null : request.Id;
+                        handle = Hold(new HeldLease(_runtime, reply.Grant!, hold, options, queue));
                         return handle;
                     case LockOutcome.Unavailable:
                         throw new LockUnavailableException(key, reply.Cause?.TrimEnd('.'));

@@ -53,6 +53,8 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
 
     internal ILogger Log => _log;
 
+    internal ActivationEndLog ActivationEnds => _runtime.ActivationEnds;
+
     internal AcquireOptions Defaults =>
         _shorterTtl is null ? _options.Acquire : _options.Acquire.Over(_shorterTtl);
 
@@ -70,6 +72,19 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
     {
         options = AcquireOptions.ToTry(options, Defaults).ForCallerOf(this);
         return TryAcquireAsync(key, options, AmbientLocks.Enter(options, key), cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask<ILockHandle?> TryResumeAsync(
+        SavedLock saved, AcquireOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(saved);
+        var own = options?.Over(new() { Ttl = saved.Ttl }) ?? new() { Ttl = saved.Ttl };
+        options = own.Over(Defaults).ForCallerOf(this).WithContextFor(_service);
+        var handle = await LeaseResumer.TryResumeAsync(_runtime, saved, options, cancellationToken)
+            .ConfigureAwait(false);
+        TieToActivation(handle, options);
+        return handle;
     }
 
     /// <summary>Creates the exception for a wait that ended without the lock.</summary>

@@ -39,7 +39,9 @@ internal sealed class CrashDetectionWarning(
             log.CrashDetectionTime(detection.TotalSeconds, probes.ProbeTimeout);
         }
 
-        if (directory.Value.RangeLeaseDuration >= LeftAtRenewal && HasDistributedDirectory())
+        // A TestCluster has that directory by default, and its silos do not crash by themselves.
+        if (directory.Value.RangeLeaseDuration >= LeftAtRenewal && !options.Value.IsInTestCluster
+            && HasDistributedDirectory())
         {
             log.DirectoryBlocksLocks(directory.Value.RangeLeaseDuration);
         }

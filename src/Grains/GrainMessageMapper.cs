@@ -82,6 +82,9 @@ internal static class GrainMessageMapper
         Message = reply.Violation?.Message ?? reply.Cause,
     };
 
+    public static ReleaseResult Of(in ReleaseReply reply) =>
+        new() { Outcome = reply.Outcome, Reason = reply.Reason, HoldsLeft = reply.HoldsLeft };
+
     public static AcquireResult Reject(LimitViolation violation) =>
         new() { Outcome = LockOutcome.Rejected, Field = violation.Field, Message = violation.Message };
 

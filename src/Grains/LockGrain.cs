@@ -105,8 +105,7 @@ internal sealed partial class LockGrain
     public async ValueTask<ReleaseResult> ReleaseAsync(Guid leaseId, Guid? requestId)
     {
         RequestId? hold = requestId is { } id ? new RequestId(id) : null;
-        var reply = await Actor.ReleaseAsync(LeaseId.FromBits(leaseId), hold);
-        return new ReleaseResult { Outcome = reply.Outcome, Reason = reply.Reason, HoldsLeft = reply.HoldsLeft };
+        return GrainMessageMapper.Of(await Actor.ReleaseAsync(LeaseId.FromBits(leaseId), hold));
     }
 
     public ValueTask<CancelOutcome> CancelAsync(Guid requestId)

@@ -23,4 +23,7 @@ public sealed class LockGrainOptions
     /// <c>AddRedisLeaseStore</c>), or memory if there is none. Memory supports only one silo: a silo without a store
     /// refuses to join a cluster that has another.</summary>
     public ILeaseStore Store { get; set; } = NoLeaseStore.Instance;
+
+    /// <summary>Whether <c>LockActors.TestingHost</c> has set up this silo.</summary>
+    internal bool IsInTestCluster { get; set; }
 }

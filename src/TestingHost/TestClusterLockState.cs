@@ -21,6 +21,7 @@ internal sealed class TestClusterLockState(Action<LockGrainOptions>? configure)
             return;
         }
 
+        silo.Services.Configure<LockGrainOptions>(static options => options.IsInTestCluster = true);
         silo.Services.AddKeyedSingleton<IGrainStorage>(
             StorageName, (services, _) => new SharedStorage(_rows, services.GetRequiredService<Serializer>()));
         grains.StoreIn(StorageName);

@@ -17,8 +17,7 @@ internal static partial class PublicNames
             .. Span().Matches(code).Select(
                 static found => $"span {found.Groups[1].Value.Replace("{name}", "*", StringComparison.Ordinal)}"),
             .. Settings(),
-            .. Repository.SourceFiles.Where(static file => file.IsUnder("src/Contracts") || file.IsUnder("src/Grains"))
-                .SelectMany(Wire),
+            .. Repository.SourceFiles.Where(static file => file.IsUnder("src")).SelectMany(Wire),
             .. Flag().Matches(server).Select(static found => $"server {found.Groups[1].Value}"),
             .. Repository.ReadText("tests/Cli.Tests/Approved/commands.txt")
                 .Split('\n', StringSplitOptions.RemoveEmptyEntries),

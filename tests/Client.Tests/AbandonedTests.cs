@@ -20,6 +20,16 @@ public class AbandonedTests : HandleTestBase
     }
 
     [Fact]
+    public void Handle_ThatWasSavedAndDropped_StopsRenewingAndIsNotReleased()
+    {
+        SaveAndDrop();
+        Collect();
+        Clock.Advance(60);
+        Assert.Equal([0, 10], SecondsOf(Service.Renewals));
+        Assert.Empty(Service.Releases);
+    }
+
+    [Fact]
     public void LostToken_ThatOutlivesItsHandle_IsCancelledBeforeTheRelease()
     {
         var token = DropAllButTheToken();
@@ -72,6 +82,9 @@ public class AbandonedTests : HandleTestBase
             GC.WaitForPendingFinalizers();
         }
     }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private void SaveAndDrop() => Assert.True(Take().SaveAsync().AsTask().IsCompletedSuccessfully);
 
     [MethodImpl(MethodImplOptions.NoInlining)]
     private void Drop() => Take();

@@ -10,6 +10,8 @@ public sealed class ApplicationSilo : IAsyncLifetime
 
     public IGrainFactory Grains => _cluster.Client;
 
+    public IServiceProvider Services => _cluster.GetSiloServiceProvider();
+
     public ICallerGrain NewCaller() => Grains.GetGrain<ICallerGrain>($"{Guid.NewGuid()}");
 
     public Task InitializeAsync() => _cluster.DeployAsync();

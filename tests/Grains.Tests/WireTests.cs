@@ -12,7 +12,7 @@ public sealed class WireTests
         """
         AcquireCall: 0 RequestId, 1 ReentrantOwner, 2 Mode, 3 Ttl, 4 Wait, 5 TokenBlock, 6 Observer, 7 WaitedFor,
           8 Ask, 9 Scope, 10 Hold, 11 Holder, 12 Limit, 13 Permits,
-          14 Raises, 15 MayKeep, 16 MayLinger, 17 ApiKeyName
+          14 Raises, 15 MayKeep, 16 MayLinger, 17 ApiKeyName, 18 Context
         AcquireResult: 0 Outcome, 1 Grant, 2 Position, 3 Reason, 4 Field, 5 Message
         AwaitedView: 0 Key, 1 Request, 2 AskedAt
         BlockerView: 0 Name, 1 Token, 2 Awaits
@@ -27,8 +27,8 @@ public sealed class WireTests
         LockView: 0 Key, 1 State, 2 Holder, 3 WaiterCount, 4 Waiters, 5 HeldOutsideFor,
           6 Member, 7 LongestWait, 8 Holders, 9 HolderCount, 10 IsHeldElsewhere
         ReleaseResult: 0 Outcome, 1 Reason, 2 HoldsLeft
-        RenewCall: 0 Key, 1 LeaseId, 2 Ttl
-        RenewResult: 0 Outcome, 1 ValidFor, 2 Reason, 3 Field, 4 Message, 5 MayKeep
+        RenewCall: 0 Key, 1 LeaseId, 2 Ttl, 3 Context
+        RenewResult: 0 Outcome, 1 ValidFor, 2 Reason, 3 Field, 4 Message, 5 MayKeep, 6 WasFiltered
         SiloEvents: 0 Events, 1 Last, 2 Missed, 3 HasMore
         WaiterView: 0 Position, 1 Name, 2 WaitedFor, 3 WaitLeft, 4 Connected, 5 Mode,
           6 Permits

@@ -49,7 +49,7 @@ internal static class Pages
             "LockActors.Sqlite",
             "LockActors.Jobs", "LockActors.TestingHost", "Microsoft.Orleans.Server 10.4.2",
             "Microsoft.Orleans.Clustering.Redis 10.4.2", "Npgsql.EntityFrameworkCore.PostgreSQL 10.0.3",
-            "Microsoft.Extensions.TimeProvider.Testing 10.0.0", "xunit 2.9.3"),
+            "Microsoft.Extensions.TimeProvider.Testing 10.0.0", "xunit 2.9.3", "NSubstitute 5.3.0"),
         Of(
             "Migration",
             BlocksOf(MigrationPages),

@@ -21,7 +21,7 @@ public sealed class OrleansSampleRun : IAsyncLifetime
         using var sample = new ChildProcess(
             "LockActors.Samples.Orleans",
             "--redis", $"{redis.EndPoint},{PatientRedis.Words}",
-            "--port", $"{FreePorts.Find(4)[0]}",
+            "--port", $"{FreePorts.Find(5)[0]}",
             "--Membership:NumMissedProbesLimit", "1000");
         await Poll.UntilAsync(
             () => Task.FromResult(sample.HasEnded && sample.Process.HasExited),

@@ -16,6 +16,10 @@ public sealed class OrleansSampleTests(OrleansSampleRun run) : IClassFixture<Orl
     }
 
     [RedisFact]
+    public void Sample_WhenTheRebalancerMovesItsCheckouts_LosesNoLock() =>
+        Assert.Matches(@"Checkouts moved: [1-9]\d*\. Locks lost: 0 of 200\.", run.Output);
+
+    [RedisFact]
     public void Sample_WhenItIsDone_ExitsWithZero() => Assert.True(run.ExitCode == 0, run.Output);
 
     private void AssertSaid(string text) =>

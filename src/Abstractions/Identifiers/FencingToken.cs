@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json.Serialization;
 
 namespace LockActors;
@@ -31,6 +32,13 @@ public readonly record struct FencingToken(long Value) : IComparable<FencingToke
     /// <summary>Whether the left token was not granted before the right one.</summary>
     public static bool operator >=(FencingToken left, FencingToken right) => left.Value >= right.Value;
 
+    /// <summary>Converts the output of <see cref="ToString"/> back to a fencing token. Newtonsoft.Json, which Orleans'
+    /// grain storage uses by default, calls it to read the keys of a dictionary.</summary>
+    /// <param name="text">A decimal number.</param>
+    /// <exception cref="FormatException">The text is not a whole number.</exception>
+    /// <exception cref="OverflowException">The number does not fit into 64 bits.</exception>
+    public static explicit operator FencingToken(string text) => new(long.Parse(text, CultureInfo.InvariantCulture));
+
     /// <summary>Formats the fencing token as a decimal number.</summary>
-    public override string ToString() => Value.ToString(System.Globalization.CultureInfo.InvariantCulture);
+    public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 }

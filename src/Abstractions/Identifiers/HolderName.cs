@@ -19,7 +19,14 @@ public readonly record struct HolderName
     private HolderName(string value) => _value = value;
 
     /// <summary>The name as a string; empty for the default value.</summary>
-    public string Value => _value ?? "";
+    /// <exception cref="ArgumentException">The string is neither empty nor a valid name.</exception>
+    public string Value
+    {
+        get => _value ?? "";
+
+        // For System.Text.Json.
+        init => this = string.IsNullOrEmpty(value) ? default : Parse(value);
+    }
 
     /// <summary>Whether this is the default value, which means no name.</summary>
     public bool IsNone => _value is null;

@@ -1,4 +1,6 @@
+using System.Runtime.Serialization;
 using System.Security.Cryptography;
+using System.Text.Json.Serialization;
 
 namespace LockActors;
 
@@ -6,7 +8,9 @@ namespace LockActors;
 /// count. The code that creates a scope decides which code shares it.</summary>
 /// <remarks>A scope is 128 random bits. Like a <see cref="LeaseId"/> it is a secret: anyone who knows it can obtain the
 /// lease. <see cref="ToString"/> hides it; <see cref="Reveal"/> returns it, so that you can pass it to another of your
-/// processes.</remarks>
+/// processes. It also crosses grain calls, and its JSON contains the secret.</remarks>
+[JsonConverter(typeof(ReentrancyScopeJsonConverter))]
+[DataContract]
 public readonly record struct ReentrancyScope
 {
     private readonly Guid _bits;
@@ -15,6 +19,14 @@ public readonly record struct ReentrancyScope
 
     /// <summary>Whether this is the default value: no scope, so the lock is not re-entrant.</summary>
     public bool IsNone => _bits == Guid.Empty;
+
+    /// <summary>For Newtonsoft.Json, which Orleans' grain storage uses by default.</summary>
+    [DataMember]
+    internal Guid Secret
+    {
+        get => _bits;
+        init => _bits = value;
+    }
 
     /// <summary>Creates a random scope with the system's cryptographic generator.</summary>
     public static ReentrancyScope New() => new(RandomBits.Next());

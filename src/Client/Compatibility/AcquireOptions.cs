@@ -1,4 +1,6 @@
 using System.ComponentModel;
+using System.Runtime.Serialization;
+using System.Text.Json.Serialization;
 
 namespace LockActors.Client;
 
@@ -7,6 +9,8 @@ public sealed partial record AcquireOptions
     /// <summary>Obsolete. The former name of <see cref="Holder"/>.</summary>
     [Obsolete("Use Holder. A name makes no lock re-entrant; ReentrancyScope does.")]
     [EditorBrowsable(EditorBrowsableState.Never)]
+    [IgnoreDataMember]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenReading)]
     public OwnerId Owner
     {
         get => Holder;

@@ -46,6 +46,15 @@ internal static partial class ClientLog
         EventName = nameof(LetExpireFailed))]
     public static partial void LetExpireFailed(this ILogger log, Exception error, LoggedName key);
 
+    [LoggerMessage(3011, LogLevel.Warning,
+        "Lock {Key} was still held when the activation of grain {Grain} ended ({Reason}), and is released. To keep a "
+        + "lock, save it with SaveAsync and resume it with TryResumeAsync, or set AcquireOptions.OutlivesActivation. "
+        + "To release it without this warning, dispose of it in OnDeactivateAsync. This is logged at most every 10 s; "
+        + "{Others} more locks were released in this way since the last time.",
+        EventName = nameof(HeldAtActivationEnd))]
+    public static partial void HeldAtActivationEnd(
+        this ILogger log, LoggedName key, string grain, string? reason, int others);
+
     [LoggerMessage(3040, LogLevel.Error,
         "Background work of the lock client failed; the client continues.",
         EventName = nameof(BackgroundWorkFailed))]

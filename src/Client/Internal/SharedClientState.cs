@@ -16,6 +16,7 @@ internal sealed class SharedClientState : IDisposable
         Log = log;
         BestEffortRetry = new BestEffortRetry(time, options.CleanupTimeout);
         Throttle = new RenewalThrottle(options.MaxConcurrentRenewals, time);
+        ActivationEnds = new ActivationEndLog(log, time);
         Batch = new RenewalBatch(this);
         Cache = new LeaseCache(service, log.BackgroundWorkFailed);
         LongestIdle = service is ISharesLeaseStore ? CachedLease.LongestIdleInSharedStore : CachedLease.Longest;
@@ -35,6 +36,8 @@ internal sealed class SharedClientState : IDisposable
     public BestEffortRetry BestEffortRetry { get; }
 
     public RenewalThrottle Throttle { get; }
+
+    public ActivationEndLog ActivationEnds { get; }
 
     public RenewalBatch Batch { get; }
 

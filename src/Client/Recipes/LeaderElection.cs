@@ -20,6 +20,9 @@ public sealed class LeaderElection : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly ILogger _log;
     private readonly CancellationTokenSource _resign;
+
+    /// <summary>The grain activation with which the election ends, if any.</summary>
+    private readonly GrainLockOwner? _activation;
     private readonly CallerScheduler _caller = new();
 
     private volatile ILockHandle? _term;
@@ -46,15 +49,14 @@ public sealed class LeaderElection : IAsyncDisposable
         // client's.
         var acquire = options.Acquire.Over(LockSetExtensions.DefaultsOf(client)).ForCallerOf(client);
         _acquire = acquire with { LossPolicy = LossPolicy.Cancel, Wait = acquire.Wait };
-        var activationEnded = CancellationToken.None;
         if (acquire is { Activation: { } activation, OutlivesActivation: false })
         {
             // The election resigns, and releases its lock itself once the leader's work has ended.
-            activationEnded = activation.Ended;
+            _activation = activation;
             _acquire = _acquire with { OutlivesActivation = true };
         }
 
-        _resign = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, activationEnded);
+        _resign = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _activation?.Ended ?? default);
     }
 
     /// <summary>The lock that the leader holds.</summary>
@@ -158,6 +160,11 @@ public sealed class LeaderElection : IAsyncDisposable
             catch (Exception error)
             {
                 await ReportAsync(error).ConfigureAwait(false);
+            }
+
+            if (_activation is { Ended.IsCancellationRequested: true } && _disposed == 0 && handle.IsHeld)
+            {
+                (_client as LockClient)?.ActivationEnds.OnReleased(Key, _activation);
             }
 
             await NotifyLostAsync().ConfigureAwait(false);

@@ -25,16 +25,12 @@ internal sealed class ExceptionSurrogates :
             Cycle = [.. value.Cycle.Select(static link => (link.Key, link.Holder))],
         };
 
-    /// <summary>Orleans cannot serialize every exception, so the inner one travels only if it is one of .NET's own.
-    /// </summary>
     public LockExceptionSurrogate ConvertToSurrogate(in LockLostException value) =>
         LockExceptionSurrogate.Of(value) with
         {
             Reason = value.Reason,
             Text = value.RenewalFailure,
-            Inner = value.InnerException is { } inner && inner.GetType().Assembly == typeof(object).Assembly
-                ? inner
-                : null,
+            Inner = PortableException.Of(value.InnerException),
         };
 
     public LockExceptionSurrogate ConvertToSurrogate(in LockRejectedException value) =>

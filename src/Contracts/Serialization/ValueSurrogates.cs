@@ -1,19 +1,65 @@
+using LockActors.Contracts;
+using Orleans.Serialization.Configuration;
+
+[assembly: TypeManifestProvider(typeof(ValueSurrogates))]
+
 namespace LockActors.Contracts;
 
-/// <summary>Lets Orleans serialize <see cref="LockKey"/> and <see cref="FencingToken"/>, whose assembly does not
-/// reference Orleans. Applications store both in grain state, so the ids never change.</summary>
-[RegisterConverter]
-internal sealed class ValueSurrogates
-    : IConverter<LockKey, LockKeySurrogate>, IConverter<FencingToken, FencingTokenSurrogate>
+/// <summary>Lets Orleans serialize the values of LockActors.Abstractions, which does not reference Orleans.
+/// Applications store them in grain state, so the ids never change.</summary>
+internal sealed class ValueSurrogates() : DefaultConverters(
+    typeof(OfLockKey), typeof(OfFencingToken), typeof(OfHolderName), typeof(OfReentrancyScope), typeof(OfSavedLock))
 {
-    public LockKey ConvertFromSurrogate(in LockKeySurrogate surrogate) =>
-        string.IsNullOrEmpty(surrogate.Value) ? default : LockKey.Parse(surrogate.Value);
+    internal sealed class OfLockKey : IConverter<LockKey, LockKeySurrogate>
+    {
+        public LockKey ConvertFromSurrogate(in LockKeySurrogate surrogate) =>
+            string.IsNullOrEmpty(surrogate.Value) ? default : LockKey.Parse(surrogate.Value);
 
-    public LockKeySurrogate ConvertToSurrogate(in LockKey value) => new() { Value = value.Value };
+        public LockKeySurrogate ConvertToSurrogate(in LockKey value) => new() { Value = value.Value };
+    }
 
-    public FencingToken ConvertFromSurrogate(in FencingTokenSurrogate surrogate) => new(surrogate.Value);
+    internal sealed class OfFencingToken : IConverter<FencingToken, FencingTokenSurrogate>
+    {
+        public FencingToken ConvertFromSurrogate(in FencingTokenSurrogate surrogate) => new(surrogate.Value);
 
-    public FencingTokenSurrogate ConvertToSurrogate(in FencingToken value) => new() { Value = value.Value };
+        public FencingTokenSurrogate ConvertToSurrogate(in FencingToken value) => new() { Value = value.Value };
+    }
+
+    internal sealed class OfHolderName : IConverter<HolderName, HolderNameSurrogate>
+    {
+        public HolderName ConvertFromSurrogate(in HolderNameSurrogate surrogate) => new() { Value = surrogate.Name };
+
+        public HolderNameSurrogate ConvertToSurrogate(in HolderName value) => new() { Name = value.Value };
+    }
+
+    internal sealed class OfReentrancyScope : IConverter<ReentrancyScope, ReentrancyScopeSurrogate>
+    {
+        public ReentrancyScope ConvertFromSurrogate(in ReentrancyScopeSurrogate surrogate) =>
+            ReentrancyScope.FromBits(surrogate.Bits);
+
+        public ReentrancyScopeSurrogate ConvertToSurrogate(in ReentrancyScope value) => new() { Bits = value.ToBits() };
+    }
+
+    internal sealed class OfSavedLock : IConverter<SavedLock, SavedLockSurrogate>
+    {
+        public SavedLock ConvertFromSurrogate(in SavedLockSurrogate surrogate) => new()
+        {
+            Key = LockKey.Parse(surrogate.Key),
+            FencingToken = new(surrogate.Token),
+            Mode = surrogate.Mode,
+            Ttl = surrogate.Ttl,
+            Secret = surrogate.Secret,
+        };
+
+        public SavedLockSurrogate ConvertToSurrogate(in SavedLock value) => new()
+        {
+            Key = value.Key.Value,
+            Token = value.FencingToken.Value,
+            Mode = value.Mode,
+            Ttl = value.Ttl,
+            Secret = value.Secret,
+        };
+    }
 }
 
 [GenerateSerializer]
@@ -30,4 +76,40 @@ internal struct FencingTokenSurrogate
 {
     [Id(0)]
     public long Value;
+}
+
+[GenerateSerializer]
+[Alias("LockActors.HolderNameSurrogate")]
+internal struct HolderNameSurrogate
+{
+    [Id(0)]
+    public string Name;
+}
+
+[GenerateSerializer]
+[Alias("LockActors.ReentrancyScopeSurrogate")]
+internal struct ReentrancyScopeSurrogate
+{
+    [Id(0)]
+    public Guid Bits;
+}
+
+[GenerateSerializer]
+[Alias("LockActors.SavedLockSurrogate")]
+internal struct SavedLockSurrogate
+{
+    [Id(0)]
+    public string Key;
+
+    [Id(1)]
+    public long Token;
+
+    [Id(2)]
+    public LockMode Mode;
+
+    [Id(3)]
+    public TimeSpan Ttl;
+
+    [Id(4)]
+    public string Secret;
 }

@@ -74,7 +74,7 @@ internal sealed class ApplicationCluster : IAsyncDisposable
         return await call();
     }
 
-    /// <summary>Starts a silo, and waits until all silos know which grains the others have.</summary>
+    /// <summary>Starts a silo, and waits until each silo knows the grains of all silos.</summary>
     public async Task<InProcessSiloHandle> AddSiloAsync(bool hostsLocks)
     {
         _nextHostsLocks = hostsLocks;

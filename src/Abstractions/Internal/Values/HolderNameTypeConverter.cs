@@ -10,5 +10,5 @@ internal sealed class HolderNameTypeConverter : TypeConverter
         sourceType == typeof(string) || base.CanConvertFrom(context, sourceType);
 
     public override object? ConvertFrom(ITypeDescriptorContext? context, CultureInfo? culture, object value) =>
-        value is string text ? HolderName.Parse(text) : base.ConvertFrom(context, culture, value);
+        value is string text ? new HolderName { Value = text } : base.ConvertFrom(context, culture, value);
 }

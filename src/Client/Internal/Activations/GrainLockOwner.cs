@@ -1,7 +1,7 @@
 namespace LockActors.Client;
 
 /// <summary>A grain activation that acquires locks. They are released when it ends.</summary>
-internal sealed class GrainLockOwner(HolderName name) : IDisposable
+internal sealed class GrainLockOwner(HolderName name)
 {
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _ended = new();
@@ -13,6 +13,9 @@ internal sealed class GrainLockOwner(HolderName name) : IDisposable
     public HolderName Name => name;
 
     public CancellationToken Ended => _ended.Token;
+
+    /// <summary>Orleans' reason for ending the activation; null until then.</summary>
+    public string? EndedBecause { get; private set; }
 
     /// <summary>Registers a lock to be released when the activation ends, or releases it now if it has already
     /// ended.</summary>
@@ -34,12 +37,13 @@ internal sealed class GrainLockOwner(HolderName name) : IDisposable
             }
         }
 
-        handle.Lease.EndWithActivation(handle.Tenure, name);
+        handle.Lease.EndWithActivation(handle.Tenure, this);
     }
 
     /// <summary>Releases the registered locks. Called when the activation ends.</summary>
-    public void Dispose()
+    public void End(string reason)
     {
+        EndedBecause = reason;
         List<(HeldLease Lease, int Tenure)>? holds;
         lock (_gate)
         {
@@ -48,6 +52,6 @@ internal sealed class GrainLockOwner(HolderName name) : IDisposable
         }
 
         _ = _ended.CancelAsync();
-        holds?.ForEach(hold => hold.Lease.EndWithActivation(hold.Tenure, name));
+        holds?.ForEach(hold => hold.Lease.EndWithActivation(hold.Tenure, this));
     }
 }

@@ -9,13 +9,14 @@ internal sealed partial class HeldLease
     public bool IsHeldIn(int tenure) => _state == State.Held && tenure == _tenure;
 
     /// <summary>Pins the lease to its current holder, which is waiting for another lock: the lease then identifies that
-    /// holder in deadlock queries, and is not handed off. Returns null if the tenure has ended, or if the wait is at
-    /// another service, which must not learn the lease id.</summary>
+    /// holder in deadlock queries, and is not handed off. Returns null if the tenure has ended, if the wait is at
+    /// another service, which must not learn the lease id, or if the lease is saved, so that another handle may release
+    /// it.</summary>
     public HeldLock? Claim(int tenure, DeadlockDetector detector)
     {
         lock (_gate)
         {
-            if (!IsHeldIn(tenure) || detector.Service != _runtime.Service)
+            if (!IsHeldIn(tenure) || IsSaved || detector.Service != _runtime.Service)
             {
                 return null;
             }
@@ -83,6 +84,10 @@ internal sealed partial class HeldLease
             BackgroundWork.Watch(
                 LeaseRenewer.RunAsync(_runtime, this, confirm: true), _runtime.Log.BackgroundWorkFailed);
         }
+        else if (abandoned && IsSaved)
+        {
+            Detach();
+        }
         else if (abandoned)
         {
             _runtime.Log.HandleAbandoned(Key, TokenOf(tenure));
@@ -90,9 +95,9 @@ internal sealed partial class HeldLease
         }
     }
 
-    /// <summary>Releases a tenure whose grain activation has ended, and signals the loss to code that still uses the
-    /// handle.</summary>
-    public void EndWithActivation(int tenure, HolderName grain)
+    /// <summary>Ends a tenure whose grain activation has ended, and signals the loss to code that still uses the
+    /// handle. The lock is released, unless it is saved.</summary>
+    public void EndWithActivation(int tenure, GrainLockOwner activation)
     {
         lock (_gate)
         {
@@ -106,8 +111,14 @@ internal sealed partial class HeldLease
             SignalLost_NeedsLock();
         }
 
+        if (IsSaved)
+        {
+            Detach();
+            return;
+        }
+
         ReleaseForHolder(tenure);
-        _runtime.Log.ReleasedWithActivation(Key, grain.Value);
+        _runtime.ActivationEnds.OnReleased(Key, activation);
     }
 
     /// <summary>Call just before sending a renewal that may have been throttled. Returns false if it is no longer
@@ -194,7 +205,8 @@ internal sealed partial class HeldLease
 
     /// <summary>Ends the last tenure.</summary>
     /// <returns>Whether a release must be sent. A lease that expired by this process's clock may still exist at the
-    /// service; and after the store loses a lease, the service grants nothing until its holder is done.</returns>
+    /// service; and after the store loses a lease, the service grants nothing until its holder is done. Another
+    /// handle may still be renewing a saved lease that expired here.</returns>
     private bool End_NeedsLock(TimeSpan now)
     {
         var wasLost = _state == State.Lost;
@@ -207,7 +219,7 @@ internal sealed partial class HeldLease
         _handle.Clear();
         _timer.Stop(this, _runtime.Timer);
         RemoveFromCache();
-        return !wasLost || _reason is EndReason.Expired or EndReason.Lost or EndReason.None;
+        return !wasLost || _reason is EndReason.Lost or EndReason.None || (_reason == EndReason.Expired && !IsSaved);
     }
 
     /// <summary>Defers the release until <see cref="AcquireOptions.MinHold"/> has elapsed. The TTL already covers that
@@ -249,7 +261,11 @@ internal sealed partial class HeldLease
         var queue = _queue;
         _queue = null;
         queue?.ActivateNext();
-        _runtime.Log.LockLost(Key, TokenOf(_tenure), reason, LockLostException.DescribeFailure(_renewalFailure));
+        if (!IsSaved || reason != EndReason.Released)
+        {
+            _runtime.Log.LockLost(Key, TokenOf(_tenure), reason, LockLostException.DescribeFailure(_renewalFailure));
+        }
+
         ClientInstruments.OnHeld(Mode, reason, now - _since);
     }
 

@@ -43,12 +43,12 @@ internal sealed partial class HeldLease : IDeadlineOwner
     private EndReason _reason;
 
     public HeldLease(
-        SharedClientState runtime, LockGrant grant, RequestId request, AcquireOptions options, LocalQueue? queue)
+        SharedClientState runtime, LockGrant grant, RequestId? hold, AcquireOptions options, LocalQueue? queue)
     {
         _runtime = runtime;
         _grant = grant;
         _token = grant.Token;
-        _hold = options.ReentrancyScope.IsNone ? null : request;
+        _hold = hold;
         _options = options;
         _schedule = new RenewalSchedule(grant, options);
         _since = Now();
@@ -93,6 +93,10 @@ internal sealed partial class HeldLease : IDeadlineOwner
 
     /// <summary>The context of the current or last holder's acquire, in which the client makes its own calls.</summary>
     public ICallerContext? Context => _options.Context;
+
+    /// <summary>Whether other handles may use the lease too, so that only its holder's own call may release it.
+    /// </summary>
+    public bool IsSaved { get; set; }
 
     public DateTimeOffset WallClock => _runtime.Time.GetUtcNow();
 

@@ -37,6 +37,22 @@ internal sealed class LockHandle(HeldLease lease, int tenure) : ILockHandle
     public ValueTask RenewAsync(CancellationToken cancellationToken = default) =>
         lease.RenewAsync(tenure, cancellationToken);
 
+    public async ValueTask<SavedLock> SaveAsync(CancellationToken cancellationToken = default)
+    {
+        lease.EndReuse(tenure);
+
+        // The lease may be unconfirmed, or have the short TTL of a cached one.
+        await lease.RenewAsync(tenure, cancellationToken).ConfigureAwait(false);
+        return lease.Save(tenure);
+    }
+
+    public async ValueTask<SavedLock> DetachAsync(CancellationToken cancellationToken = default)
+    {
+        var saved = await SaveAsync(cancellationToken).ConfigureAwait(false);
+        lease.Detach();
+        return saved;
+    }
+
     public ValueTask<bool> ReleaseAsync(CancellationToken cancellationToken = default) =>
         lease.ReleaseAsync(tenure, cancellationToken, verifies: true);
 

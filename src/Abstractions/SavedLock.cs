@@ -1,0 +1,41 @@
+namespace LockActors;
+
+/// <summary>A held lock as a value, from which another grain activation or process can resume it. Get it from a
+/// handle's <c>SaveAsync</c> or <c>DetachAsync</c>. It can be an argument of a grain call, part of a grain's state, or
+/// JSON.</summary>
+/// <remarks>Anyone who has the value can renew and release the lock. <see cref="ToString"/> hides the secret.</remarks>
+public sealed record SavedLock
+{
+    private const char Separator = '.';
+
+    /// <summary>The lock key.</summary>
+    public required LockKey Key { get; init; }
+
+    /// <summary>The fencing token of the lock, which a resumed handle has too.</summary>
+    public required FencingToken FencingToken { get; init; }
+
+    /// <summary>The mode in which the lock is held.</summary>
+    public required LockMode Mode { get; init; }
+
+    /// <summary>How long the lock lasts after its last renewal.</summary>
+    public required TimeSpan Ttl { get; init; }
+
+    /// <summary>The opaque proof of holding the lock. Do not log it.</summary>
+    public required string Secret { get; init; }
+
+    /// <summary>Returns the key and the fencing token, without the secret.</summary>
+    public override string ToString() => $"saved lock '{Key}' with token {FencingToken}";
+
+    /// <summary>Applications store the result, so its format never changes.</summary>
+    /// <param name="hold">The request that took the hold of a re-entrant lease; otherwise null.</param>
+    internal static string SecretOf(LeaseId lease, RequestId? hold) =>
+        hold is { } request ? $"{lease.Reveal()}{Separator}{request.Reveal()}" : lease.Reveal();
+
+    /// <summary>Reads what <see cref="SecretOf"/> wrote.</summary>
+    internal bool TryReadSecret(out LeaseId lease, out RequestId? hold)
+    {
+        var parts = (Secret ?? "").Split(Separator, 2);
+        hold = parts is [_, var text] && RequestId.TryParse(text, out var request) ? request : null;
+        return LeaseId.TryParse(parts[0], out lease) && (parts.Length == 1 || hold is not null);
+    }
+}

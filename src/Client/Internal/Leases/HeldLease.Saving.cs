@@ -1,0 +1,58 @@
+namespace LockActors.Client;
+
+/// <summary>The transitions of a lease that its holder saves, so that another handle can resume it.</summary>
+internal sealed partial class HeldLease
+{
+    /// <summary>Makes a tenure the last one, before it is saved. A later holder would have the same lease id, so a
+    /// resumed handle could renew and release that holder's lock.</summary>
+    public void EndReuse(int tenure)
+    {
+        LocalQueue? queue;
+        lock (_gate)
+        {
+            ThrowIfOver(tenure);
+            if (Now() < _minHoldUntil)
+            {
+                throw new InvalidOperationException(
+                    $"Lock '{Key}' cannot be saved before its {nameof(AcquireOptions.MinHold)} has elapsed, because a "
+                    + "resumed handle could release it too early.");
+            }
+
+            _reuse = default;
+            RemoveFromCache();
+            queue = _queue;
+            _queue = null;
+        }
+
+        queue?.ActivateNext();
+    }
+
+    public SavedLock Save(int tenure)
+    {
+        lock (_gate)
+        {
+            ThrowIfOver(tenure);
+            IsSaved = true;
+            return new SavedLock
+            {
+                Key = Key,
+                FencingToken = TokenOf(tenure),
+                Mode = Mode,
+                Ttl = _ttl,
+                Secret = SavedLock.SecretOf(Id, _hold),
+            };
+        }
+    }
+
+    /// <summary>Stops renewing a saved lease, and leaves it held at the service.</summary>
+    public void Detach()
+    {
+        lock (_gate)
+        {
+            if (_state == State.Held)
+            {
+                End_NeedsLock(Now());
+            }
+        }
+    }
+}

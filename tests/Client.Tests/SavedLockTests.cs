@@ -1,0 +1,204 @@
+using System.Text.Json;
+using LockActors.TestKit;
+using Microsoft.Extensions.Logging;
+
+namespace LockActors.Client.Tests;
+
+/// <summary>Locks that one handle saves and another resumes.</summary>
+public sealed class SavedLockTests : LocalTestBase
+{
+    private static readonly LockKey Key = Some.Key;
+
+    [Fact]
+    public async Task Save_LeavesTheHandleRenewingAndReleasing()
+    {
+        var handle = await First.AcquireAsync(Key);
+        var saved = await handle.SaveAsync();
+
+        Clock.Advance(100);
+
+        Assert.True(await handle.ReleaseAsync());
+        Assert.Null(await Second.TryResumeAsync(saved));
+    }
+
+    [Theory]
+    [InlineData(29, true)]
+    [InlineData(31, false)]
+    public async Task Detach_KeepsTheLockForAWholeTtlAndNoLonger(int seconds, bool isHeld)
+    {
+        var handle = await First.AcquireAsync(Key);
+        Clock.Advance(9);
+        var saved = await handle.DetachAsync();
+        await handle.DisposeAsync();
+
+        Clock.Advance(seconds);
+
+        Assert.False(handle.IsHeld);
+        Assert.Equal(isHeld, await Second.TryResumeAsync(saved) is not null);
+    }
+
+    [Fact]
+    public async Task Resume_RenewsWithTheSavedTtlUnlessTheCallSetsOne()
+    {
+        var ttl = TimeSpan.FromSeconds(90);
+        var saved = await (await First.AcquireAsync(Key, new() { Ttl = ttl })).DetachAsync();
+
+        var same = await Second.TryResumeAsync(saved);
+        Clock.Advance(200);
+        Assert.Equal(saved, await same!.DetachAsync());
+
+        var longer = await First.TryResumeAsync(saved, new() { Ttl = 2 * ttl });
+        Assert.Equal(2 * ttl, (await longer!.SaveAsync()).Ttl);
+    }
+
+    [Fact]
+    public async Task Resume_AfterARevoke_ReturnsNull()
+    {
+        var saved = await (await First.AcquireAsync(Key)).DetachAsync();
+        await Service.RevokeAsync(Key);
+        await using var next = await Second.AcquireAsync(Key);
+
+        Assert.Null(await First.TryResumeAsync(saved));
+    }
+
+    [Fact]
+    public async Task Resume_Twice_GivesTwoHandlesOfWhichTheFirstToBeDisposedOfReleases()
+    {
+        var warnings = new LogLines(LogLevel.Warning);
+        using var third = new LockClient(Service, time: Clock, log: new Logger<LockClient>(warnings));
+        var saved = await (await First.AcquireAsync(Key)).DetachAsync();
+        var one = await Second.TryResumeAsync(saved);
+        var other = await third.TryResumeAsync(saved);
+        var lost = other!.LostToken;
+
+        await one!.DisposeAsync();
+        await using var next = await First.TryAcquireAsync(Key);
+        Clock.Advance(10);
+        await other.DisposeAsync();
+
+        Assert.True(lost.IsCancellationRequested);
+        Assert.True(await next!.ReleaseAsync());
+        Assert.Empty(warnings.All);
+    }
+
+    [Fact]
+    public async Task Dispose_OfASavedHandleThatExpired_LeavesTheLockToTheResumedHandle()
+    {
+        var stale = await First.AcquireAsync(Key, new() { Renewal = Renewal.Manual });
+        var resumed = await Second.TryResumeAsync(await stale.SaveAsync());
+        Clock.Advance(40);
+
+        await stale.DisposeAsync();
+
+        Assert.Null(await First.TryAcquireAsync(Key));
+        Assert.True(await resumed!.ReleaseAsync());
+    }
+
+    [Fact]
+    public async Task Save_OfALeaseThatCouldBeHandedOff_GivesTheNextLocalWaiterAnotherLease()
+    {
+        var first = await First.AcquireAsync(Key);
+        var second = First.AcquireAsync(Key).AsTask();
+        var third = First.AcquireAsync(Key).AsTask();
+        await first.DisposeAsync();
+        var handedOff = await second.Soon();
+
+        var saved = await handedOff.SaveAsync();
+        await handedOff.DisposeAsync();
+
+        await using var next = await third.Soon();
+        Assert.Equal(first.FencingToken.Value + 1, saved.FencingToken.Value);
+        Assert.Null(await Second.TryResumeAsync(saved));
+    }
+
+    [Fact]
+    public async Task Resume_OfOneHoldOfAScope_ReleasesOnlyThatHold()
+    {
+        var reentrant = new AcquireOptions { ReentrancyScope = ReentrancyScope.New() };
+        var saved = await (await First.AcquireAsync(Key, reentrant)).DetachAsync();
+        var inner = await First.AcquireAsync(Key, reentrant);
+
+        var once = await Second.TryResumeAsync(saved);
+        var twice = await Second.TryResumeAsync(saved);
+        await once!.DisposeAsync();
+        await twice!.DisposeAsync();
+
+        Assert.Null(await Second.TryAcquireAsync(Key));
+        await inner.DisposeAsync();
+        Assert.NotNull(await Second.TryAcquireAsync(Key));
+    }
+
+    [Fact]
+    public async Task Resume_OfAnUpgradeableLock_CanUpgradeAndSaveItsHigherToken()
+    {
+        var reading = await (await First.AcquireAsync(Key, new() { Mode = LockMode.Upgradeable })).DetachAsync();
+        var handle = await Second.TryResumeAsync(reading);
+
+        Assert.True(await handle!.TryUpgradeAsync());
+        var writing = await First.TryResumeAsync(await handle.DetachAsync());
+
+        Assert.Equal(LockMode.Exclusive, writing!.Mode);
+        Assert.True(writing.FencingToken > reading.FencingToken);
+    }
+
+    [Fact]
+    public async Task Save_BeforeMinHoldHasElapsed_IsRefusedAndKeepsTheLock()
+    {
+        var handle = await First.AcquireAsync(Key, new() { MinHold = TimeSpan.FromSeconds(5) });
+
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(async () => await handle.DetachAsync());
+        Clock.Advance(5);
+
+        Assert.Contains("MinHold", error.Message, StringComparison.Ordinal);
+        Assert.NotNull(await Second.TryResumeAsync(await handle.DetachAsync()));
+    }
+
+    [Fact]
+    public async Task Save_AfterTheRelease_Throws()
+    {
+        var handle = await First.AcquireAsync(Key);
+        await handle.DisposeAsync();
+
+        await Assert.ThrowsAsync<LockLostException>(async () => await handle.SaveAsync());
+    }
+
+    [Fact]
+    public async Task Resume_WhileTheServiceIsUnavailable_RetriesUntilItsWaitIsOver()
+    {
+        var service = new ScriptedLockService(Clock);
+        using var client = new LockClient(service, time: Clock);
+        var saved = await (await client.AcquireAsync(Key)).DetachAsync();
+        service.OnRenew = static _ => new(new RenewReply(RenewOutcome.Unavailable, Cause: "Redis is down"));
+
+        var error = await Assert.ThrowsAsync<LockUnavailableException>(
+            async () => await client.TryResumeAsync(saved, new() { Wait = TimeSpan.Zero }));
+        var patient = client.TryResumeAsync(saved).AsTask();
+        service.OnRenew = ttl => new(service.Renewed(ttl));
+        Clock.Advance(1);
+
+        Assert.Contains("Redis is down", error.Message, StringComparison.Ordinal);
+        Assert.True((await patient.Soon())!.IsHeld);
+        Assert.Empty(service.Releases);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("0123")]
+    [InlineData("00112233445566778899aabbccddeeff.x")]
+    public async Task Resume_WithADamagedSecret_SaysSo(string secret)
+    {
+        var saved = await (await First.AcquireAsync(Key)).DetachAsync();
+
+        await Assert.ThrowsAsync<ArgumentException>(
+            "saved", async () => await Second.TryResumeAsync(saved with { Secret = secret }));
+    }
+
+    [Fact]
+    public async Task SavedLock_SurvivesJsonAndHidesItsSecretFromLogs()
+    {
+        var saved = await (await First.AcquireAsync(Key, new() { Limit = 2 })).DetachAsync();
+
+        Assert.Equal(saved, JsonSerializer.Deserialize<SavedLock>(JsonSerializer.Serialize(saved)));
+        Assert.DoesNotContain(saved.Secret, saved.ToString(), StringComparison.Ordinal);
+    }
+}

@@ -1,0 +1,133 @@
+using System.Text.Json;
+using LockActors.Client;
+using Microsoft.Extensions.DependencyInjection;
+using Orleans.Serialization;
+using Orleans.Storage;
+
+namespace LockActors.Grains.Tests;
+
+/// <summary>The values and exceptions of LockActors in grain calls and in grain state.</summary>
+public sealed class SerializationTests(ApplicationSilo silo) : IClassFixture<ApplicationSilo>
+{
+    private static readonly AcquireOptions AllSet = new()
+    {
+        Wait = TimeSpan.Zero,
+        Ttl = TimeSpan.FromSeconds(2),
+        Mode = LockMode.Semaphore,
+        Limit = 5,
+        Permits = 4,
+        Holder = "ann",
+        ReentrancyScope = ReentrancyScope.New(),
+        Renewal = Renewal.Manual,
+        MaxHold = TimeSpan.FromSeconds(3),
+        MinHold = TimeSpan.FromSeconds(4),
+        KeepIdle = TimeSpan.FromSeconds(5),
+        DetectDeadlocks = false,
+        LossPolicy = LossPolicy.Continue,
+        OutlivesActivation = true,
+    };
+
+    private Serializer Serializer => silo.Services.GetRequiredService<Serializer>();
+
+    [Fact]
+    public void Options_WithEveryPropertySet_CrossGrainCallsAndJson()
+    {
+        Assert.All(
+            typeof(AcquireOptions).GetProperties().Where(static property => !property.IsDefined(
+                typeof(ObsoleteAttribute), inherit: false)),
+            static property => Assert.NotEqual(property.GetValue(new AcquireOptions()), property.GetValue(AllSet)));
+
+        Assert.Equal(AllSet, Send(AllSet));
+        Assert.Equal(AllSet, silo.Services.GetRequiredService<DeepCopier>().Copy(AllSet));
+        Assert.Equal(AllSet, Store(AllSet));
+        Assert.Equal(AllSet, ThroughSystemTextJson(AllSet));
+    }
+
+    /// <summary>The receiver's client supplies what the sender did not set.</summary>
+    [Fact]
+    public void Options_ThatAreNotSet_StayUnsetInAGrainCall() =>
+        Assert.Equal(new AcquireOptions { Limit = 2 }, Send(new AcquireOptions { Limit = 2 }));
+
+    [Fact]
+    public void Options_WithoutAHolderOrAScope_AreReadFromJson()
+    {
+        Assert.True(Store(new AcquireOptions()) is { Holder.IsNone: true, ReentrancyScope.IsNone: true });
+        Assert.True(
+            ThroughSystemTextJson(new AcquireOptions()) is { Holder.IsNone: true, ReentrancyScope.IsNone: true });
+    }
+
+    [Fact]
+    public void Scope_CrossesGrainCallsAndJson()
+    {
+        var scope = ReentrancyScope.New();
+
+        Assert.Equal([scope, scope, scope], [Send(scope), Store(scope), ThroughSystemTextJson(scope)]);
+    }
+
+    [Fact]
+    public void Scope_AsEarlierReleasesWroteItToJson_IsReadAsNone() =>
+        Assert.True(JsonSerializer.Deserialize<ReentrancyScope>("""{"IsNone":false}""").IsNone);
+
+    [Fact]
+    public void SavedLock_CrossesGrainCallsAndIsReadFromGrainState()
+    {
+        var saved = new SavedLock
+        {
+            Key = "orders/42",
+            FencingToken = new(4711),
+            Mode = LockMode.Shared,
+            Ttl = TimeSpan.FromSeconds(30),
+            Secret = "00112233445566778899aabbccddeeff",
+        };
+
+        Assert.Equal([saved, saved], [Send(saved), Store(saved)]);
+    }
+
+    [Fact]
+    public void Dictionaries_ByFencingTokenAndByKey_AreReadFromGrainState()
+    {
+        var byToken = new Dictionary<FencingToken, FencingToken> { [new(4711)] = new(17) };
+        var byKey = new Dictionary<LockKey, int> { ["orders/42"] = 1 };
+
+        Assert.Equal(byToken, Store(byToken));
+        Assert.Equal(byKey, Store(byKey));
+    }
+
+    [Fact]
+    public async Task Loss_WhoseInnerExceptionsOrleansCannotSerialize_ReachesTheCallerWithTheirMessages()
+    {
+        var query = new OperationCanceledException("Query was cancelled", new DriverException("57014"));
+        var withData = new IOException("broken") { Data = { ["driver"] = new DriverException("in the data") } };
+
+        var cancelled = await ThrowAsync(query);
+        var several = await ThrowAsync(new AggregateException(new TimeoutException(), new DriverException("second")));
+        var broken = await ThrowAsync(withData);
+
+        Assert.Equal(query.Message, Assert.IsType<OperationCanceledException>(cancelled).Message);
+        Assert.EndsWith("DriverException: 57014", cancelled.InnerException!.Message, StringComparison.Ordinal);
+        Assert.Contains("second", several.Message, StringComparison.Ordinal);
+        Assert.Contains("broken", broken.Message, StringComparison.Ordinal);
+    }
+
+    private static T ThroughSystemTextJson<T>(T value) =>
+        JsonSerializer.Deserialize<T>(JsonSerializer.Serialize(value))!;
+
+    private T Send<T>(T value) => Serializer.Deserialize<T>(Serializer.SerializeToArray(value))!;
+
+    private T Store<T>(T value)
+    {
+        var storage = silo.Services.GetRequiredService<IGrainStorageSerializer>();
+        return storage.Deserialize<T>(storage.Serialize(value))!;
+    }
+
+    /// <summary>Returns the inner exception that the caller of a grain gets.</summary>
+    private async Task<Exception> ThrowAsync(Exception inner)
+    {
+        var error = await Assert.ThrowsAsync<LockLostException>(() => HolderGrain.RunAsync<bool>(
+            silo.Grains.GetGrain<IHolderGrain>("thrower"),
+            _ => throw new LockLostException("k", EndReason.Expired, inner)));
+        return error.InnerException!;
+    }
+
+    private sealed class DriverException(string message) : Exception(message);
+}
