@@ -14,7 +14,7 @@ public sealed class LockDeadlockException(LockKey key, TimeSpan waited, IReadOnl
 {
     /// <summary>The locks in the deadlock cycle, starting with the requested one. Over HTTP, it contains only locks
     /// that the API key may see.</summary>
-    public IReadOnlyList<DeadlockLink> Cycle { get; } = cycle;
+    public IReadOnlyList<DeadlockLink> Cycle { get => field ?? Received?.Cycle ?? []; } = cycle;
 
     /// <summary>Describes the cycle in one sentence.</summary>
     internal static string Describe(IReadOnlyList<DeadlockLink> cycle)

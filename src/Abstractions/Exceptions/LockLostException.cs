@@ -25,7 +25,7 @@ public sealed class LockLostException : LockException
     }
 
     /// <summary>Why the lease ended; <see cref="EndReason.None"/> if unknown.</summary>
-    public EndReason Reason { get; }
+    public EndReason Reason { get => Received?.Reason ?? field; }
 
     /// <summary>Why the last renewal failed; null if none has failed.</summary>
     internal string? RenewalFailure { get; }

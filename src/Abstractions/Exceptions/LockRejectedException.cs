@@ -8,5 +8,5 @@ public sealed class LockRejectedException(LockKey key, LimitViolation violation)
     : LockException(key, violation?.Message ?? throw new ArgumentNullException(nameof(violation)))
 {
     /// <summary>The limit that the request violated.</summary>
-    public LimitViolation Violation { get; } = violation;
+    public LimitViolation Violation { get => field ?? new(Received?.Field ?? "", Message); } = violation;
 }

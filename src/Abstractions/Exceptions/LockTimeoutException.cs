@@ -40,15 +40,15 @@ public class LockTimeoutException : LockException
         : base(key, message) => Waited = waited;
 
     /// <summary>The wait timeout that elapsed.</summary>
-    public TimeSpan Waited { get; }
+    public TimeSpan Waited { get => Received?.Waited ?? field; }
 
     /// <summary>The holder of the lock just after the wait timed out; null if unknown.</summary>
-    public HolderSnapshot? Holder { get; internal init; }
+    public HolderSnapshot? Holder { get => Received?.Holder ?? field; internal init; }
 
     /// <summary>The remaining time for which a Redis client outside the service held the lock, just after the wait
     /// timed out. It is <see cref="TimeSpan.MaxValue"/> if that key has no expiry, and null if no such client is
     /// known.</summary>
-    public TimeSpan? HeldOutsideFor { get; internal init; }
+    public TimeSpan? HeldOutsideFor { get => Received?.HeldOutsideFor ?? field; internal init; }
 
     /// <summary>Creates the exception and looks up the current holder for its message. The lookup takes at most 250 ms;
     /// if it fails or is not authorized, the holder is omitted.</summary>

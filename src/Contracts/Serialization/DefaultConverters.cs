@@ -1,23 +1,53 @@
+using Orleans.Serialization.Codecs;
 using Orleans.Serialization.Configuration;
+using Orleans.Serialization.Serializers;
 
 namespace LockActors.Contracts;
 
-/// <summary>Registers Orleans converters, each only if the application has none for the same type.</summary>
+/// <summary>Registers Orleans converters, each only for a type that the application does not serialize itself.
+/// </summary>
 /// <remarks>An application may have stored and sent values with a converter of its own, before a release of LockActors
-/// had one. Orleans uses the converter that is registered last, so one that comes later wins too.</remarks>
+/// had one. Orleans uses what is registered last, so a converter or codec that comes later wins too.</remarks>
 /// <param name="converters">The converter classes, each for one type.</param>
 internal abstract class DefaultConverters(params Type[] converters) : TypeManifestProviderBase
 {
     protected override void ConfigureInner(TypeManifestOptions options)
     {
-        var converted = options.Converters.SelectMany(TypesConvertedBy).ToHashSet();
-        foreach (var converter in converters.Where(converter => !converted.Overlaps(TypesConvertedBy(converter))))
+        var withCodec = options.Serializers.Concat(options.FieldCodecs)
+            .SelectMany(static codec =>
+                Implemented(codec, typeof(IFieldCodec<>), typeof(IBaseCodec<>), typeof(IValueSerializer<>)))
+            .Select(static arguments => arguments[0])
+            .ToHashSet();
+        var conversions = options.Converters.SelectMany(ConversionsOf).ToList();
+        foreach (var converter in converters)
         {
-            options.AddConverter(converter);
+            var type = ConversionsOf(converter).Single()[0];
+            if (withCodec.Contains(type))
+            {
+                continue;
+            }
+
+            var ownSurrogate = conversions.LastOrDefault(conversion => conversion[0] == type)?[1];
+            if (ownSurrogate is null)
+            {
+                options.AddConverter(converter);
+            }
+
+            if (CodecOf(type, ownSurrogate) is { } codec)
+            {
+                options.AddSerializer(codec);
+            }
         }
     }
 
-    private static IEnumerable<Type> TypesConvertedBy(Type converter) => converter.GetInterfaces()
-        .Where(static type => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IConverter<,>))
-        .Select(static type => type.GenericTypeArguments[0]);
+    /// <summary>Returns the codec that a type needs beside its converter, if any.</summary>
+    /// <param name="ownSurrogate">The surrogate of the application's converter; null if it has none so far.</param>
+    protected virtual Type? CodecOf(Type type, Type? ownSurrogate) => null;
+
+    private static IEnumerable<Type[]> ConversionsOf(Type converter) => Implemented(converter, typeof(IConverter<,>));
+
+    /// <summary>Returns the type arguments of each of the generic interfaces that a type implements.</summary>
+    private static IEnumerable<Type[]> Implemented(Type type, params Type[] interfaces) => type.GetInterfaces()
+        .Where(found => found.IsGenericType && interfaces.Contains(found.GetGenericTypeDefinition()))
+        .Select(static found => found.GenericTypeArguments);
 }

@@ -1,68 +1,81 @@
+using LockActors.Contracts;
+using Orleans.Serialization.Configuration;
+
+[assembly: TypeManifestProvider(typeof(ExceptionSurrogates))]
+
 namespace LockActors.Contracts;
 
 /// <summary>Lets the lock exceptions cross a grain call with their type and data.</summary>
-[RegisterConverter]
-internal sealed class ExceptionSurrogates :
-    IConverter<LockTimeoutException, LockExceptionSurrogate>,
-    IConverter<LockDeadlockException, LockExceptionSurrogate>,
-    IConverter<LockLostException, LockExceptionSurrogate>,
-    IConverter<LockRejectedException, LockExceptionSurrogate>,
-    IConverter<LockUnavailableException, LockExceptionSurrogate>
+internal sealed class ExceptionSurrogates() : DefaultConverters(
+    typeof(OfTimeout), typeof(OfDeadlock), typeof(OfLost), typeof(OfRejected), typeof(OfUnavailable))
 {
-    public LockExceptionSurrogate ConvertToSurrogate(in LockTimeoutException value) =>
-        LockExceptionSurrogate.Of(value) with
-        {
-            Text = value.Message,
-            Waited = value.Waited,
-            Holder = value.Holder is { } holder ? HolderView.Of(holder) : null,
-            HeldOutsideFor = value.HeldOutsideFor,
-        };
+    protected override Type? CodecOf(Type type, Type? ownSurrogate) =>
+        ownSurrogate is null ? typeof(LockExceptionCodec<>).MakeGenericType(type) : null;
 
-    public LockExceptionSurrogate ConvertToSurrogate(in LockDeadlockException value) =>
-        LockExceptionSurrogate.Of(value) with
-        {
-            Waited = value.Waited,
-            Cycle = [.. value.Cycle.Select(static link => (link.Key, link.Holder))],
-        };
+    internal sealed class OfTimeout : IConverter<LockTimeoutException, LockExceptionSurrogate>
+    {
+        public LockExceptionSurrogate ConvertToSurrogate(in LockTimeoutException value) =>
+            LockExceptionSurrogate.Of(value) with
+            {
+                Text = value.Message,
+                Waited = value.Waited,
+                Holder = value.Holder is { } holder ? HolderView.Of(holder) : null,
+                HeldOutsideFor = value.HeldOutsideFor,
+            };
 
-    public LockExceptionSurrogate ConvertToSurrogate(in LockLostException value) =>
-        LockExceptionSurrogate.Of(value) with
-        {
-            Reason = value.Reason,
-            Text = value.RenewalFailure,
-            Inner = PortableException.Of(value.InnerException),
-        };
+        public LockTimeoutException ConvertFromSurrogate(in LockExceptionSurrogate surrogate) =>
+            surrogate.Restore(new LockTimeoutException(surrogate.Key, surrogate.Waited, surrogate.Text ?? "")
+            {
+                Holder = surrogate.Holder?.ToSnapshot(),
+                HeldOutsideFor = surrogate.HeldOutsideFor,
+            });
+    }
 
-    public LockExceptionSurrogate ConvertToSurrogate(in LockRejectedException value) =>
-        LockExceptionSurrogate.Of(value) with { Field = value.Violation.Field, Text = value.Violation.Message };
+    internal sealed class OfDeadlock : IConverter<LockDeadlockException, LockExceptionSurrogate>
+    {
+        public LockExceptionSurrogate ConvertToSurrogate(in LockDeadlockException value) =>
+            LockExceptionSurrogate.Of(value) with
+            {
+                Waited = value.Waited,
+                Cycle = [.. value.Cycle.Select(static link => (link.Key, link.Holder))],
+            };
 
-    public LockExceptionSurrogate ConvertToSurrogate(in LockUnavailableException value) =>
-        LockExceptionSurrogate.Of(value) with { Text = value.Detail };
+        public LockDeadlockException ConvertFromSurrogate(in LockExceptionSurrogate surrogate) =>
+            surrogate.Restore(new LockDeadlockException(
+                surrogate.Key,
+                surrogate.Waited,
+                [.. (surrogate.Cycle ?? []).Select(static link => new DeadlockLink(link.Key, link.Holder))]));
+    }
 
-    LockTimeoutException IConverter<LockTimeoutException, LockExceptionSurrogate>.ConvertFromSurrogate(
-        in LockExceptionSurrogate surrogate) =>
-        surrogate.Restore(new LockTimeoutException(surrogate.Key, surrogate.Waited, surrogate.Text ?? "")
-        {
-            Holder = surrogate.Holder?.ToSnapshot(),
-            HeldOutsideFor = surrogate.HeldOutsideFor,
-        });
+    internal sealed class OfLost : IConverter<LockLostException, LockExceptionSurrogate>
+    {
+        public LockExceptionSurrogate ConvertToSurrogate(in LockLostException value) =>
+            LockExceptionSurrogate.Of(value) with
+            {
+                Reason = value.Reason,
+                Text = value.RenewalFailure,
+                Inner = PortableException.Of(value.InnerException),
+            };
 
-    LockDeadlockException IConverter<LockDeadlockException, LockExceptionSurrogate>.ConvertFromSurrogate(
-        in LockExceptionSurrogate surrogate) =>
-        surrogate.Restore(new LockDeadlockException(
-            surrogate.Key,
-            surrogate.Waited,
-            [.. (surrogate.Cycle ?? []).Select(static link => new DeadlockLink(link.Key, link.Holder))]));
+        public LockLostException ConvertFromSurrogate(in LockExceptionSurrogate surrogate) =>
+            surrogate.Restore(new LockLostException(surrogate.Key, surrogate.Reason, surrogate.Inner, surrogate.Text));
+    }
 
-    LockLostException IConverter<LockLostException, LockExceptionSurrogate>.ConvertFromSurrogate(
-        in LockExceptionSurrogate surrogate) =>
-        surrogate.Restore(new LockLostException(surrogate.Key, surrogate.Reason, surrogate.Inner, surrogate.Text));
+    internal sealed class OfRejected : IConverter<LockRejectedException, LockExceptionSurrogate>
+    {
+        public LockExceptionSurrogate ConvertToSurrogate(in LockRejectedException value) =>
+            LockExceptionSurrogate.Of(value) with { Field = value.Violation.Field, Text = value.Violation.Message };
 
-    LockRejectedException IConverter<LockRejectedException, LockExceptionSurrogate>.ConvertFromSurrogate(
-        in LockExceptionSurrogate surrogate) =>
-        surrogate.Restore(new LockRejectedException(surrogate.Key, new(surrogate.Field ?? "", surrogate.Text ?? "")));
+        public LockRejectedException ConvertFromSurrogate(in LockExceptionSurrogate surrogate) => surrogate.Restore(
+            new LockRejectedException(surrogate.Key, new(surrogate.Field ?? "", surrogate.Text ?? "")));
+    }
 
-    LockUnavailableException IConverter<LockUnavailableException, LockExceptionSurrogate>.ConvertFromSurrogate(
-        in LockExceptionSurrogate surrogate) =>
-        surrogate.Restore(new LockUnavailableException(surrogate.Key, surrogate.Text));
+    internal sealed class OfUnavailable : IConverter<LockUnavailableException, LockExceptionSurrogate>
+    {
+        public LockExceptionSurrogate ConvertToSurrogate(in LockUnavailableException value) =>
+            LockExceptionSurrogate.Of(value) with { Text = value.Detail };
+
+        public LockUnavailableException ConvertFromSurrogate(in LockExceptionSurrogate surrogate) =>
+            surrogate.Restore(new LockUnavailableException(surrogate.Key, surrogate.Text));
+    }
 }

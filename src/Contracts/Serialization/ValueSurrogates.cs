@@ -1,4 +1,5 @@
 using LockActors.Contracts;
+using Orleans.Serialization;
 using Orleans.Serialization.Configuration;
 
 [assembly: TypeManifestProvider(typeof(ValueSurrogates))]
@@ -10,17 +11,29 @@ namespace LockActors.Contracts;
 internal sealed class ValueSurrogates() : DefaultConverters(
     typeof(OfLockKey), typeof(OfFencingToken), typeof(OfHolderName), typeof(OfReentrancyScope), typeof(OfSavedLock))
 {
+    protected override Type? CodecOf(Type type, Type? ownSurrogate) =>
+        ownSurrogate is null ? null : TwoLayoutCodec.For(type, ownSurrogate);
+
+    private static SerializerException Unreadable(string type) => new(
+        $"A {type} cannot be read, because its field 0 is missing. It was probably written with an Orleans converter "
+        + "of your application. Register that converter in this process too.");
+
     internal sealed class OfLockKey : IConverter<LockKey, LockKeySurrogate>
     {
-        public LockKey ConvertFromSurrogate(in LockKeySurrogate surrogate) =>
-            string.IsNullOrEmpty(surrogate.Value) ? default : LockKey.Parse(surrogate.Value);
+        public LockKey ConvertFromSurrogate(in LockKeySurrogate surrogate) => surrogate.Value switch
+        {
+            null => throw Unreadable(nameof(LockKey)),
+            "" => default,
+            var text => LockKey.Parse(text),
+        };
 
         public LockKeySurrogate ConvertToSurrogate(in LockKey value) => new() { Value = value.Value };
     }
 
     internal sealed class OfFencingToken : IConverter<FencingToken, FencingTokenSurrogate>
     {
-        public FencingToken ConvertFromSurrogate(in FencingTokenSurrogate surrogate) => new(surrogate.Value);
+        public FencingToken ConvertFromSurrogate(in FencingTokenSurrogate surrogate) =>
+            new(surrogate.Value ?? throw Unreadable(nameof(FencingToken)));
 
         public FencingTokenSurrogate ConvertToSurrogate(in FencingToken value) => new() { Value = value.Value };
     }
@@ -75,7 +88,7 @@ internal struct LockKeySurrogate
 internal struct FencingTokenSurrogate
 {
     [Id(0)]
-    public long Value;
+    public long? Value;
 }
 
 [GenerateSerializer]

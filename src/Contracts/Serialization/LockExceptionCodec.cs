@@ -1,0 +1,64 @@
+using System.Buffers;
+using System.Runtime.CompilerServices;
+using Orleans.Serialization;
+using Orleans.Serialization.Buffers;
+using Orleans.Serialization.Codecs;
+using Orleans.Serialization.Serializers;
+using Orleans.Serialization.WireProtocol;
+
+namespace LockActors.Contracts;
+
+/// <summary>Writes a lock exception in Orleans' own exception format if the application has asked for that in
+/// <see cref="ExceptionSerializationOptions"/>, because its processes of release 0.4 can read no other. Otherwise, it
+/// uses the exception's converter. It reads both.</summary>
+internal sealed class LockExceptionCodec<T> : IFieldCodec<T>
+    where T : LockException
+{
+    private readonly ICodecProvider _codecs;
+    private readonly ExceptionCodec _orleans;
+    private readonly IFieldCodec<T> _converter;
+    private readonly bool _usesOrleansFormat;
+
+    public LockExceptionCodec(ICodecProvider codecs, ExceptionCodec orleans)
+    {
+        _codecs = codecs;
+        _orleans = orleans;
+
+        // This class is the type's field codec, so the codec of its converter is only found in its other role.
+        _converter = (IFieldCodec<T>)codecs.GetBaseCodec<T>();
+        var isOwnConverter = !_converter.GetType().GenericTypeArguments.Contains(typeof(LockExceptionSurrogate));
+        _usesOrleansFormat = orleans.IsSupportedType(typeof(T)) && !isOwnConverter;
+    }
+
+    public void WriteField<TBufferWriter>(
+        ref Writer<TBufferWriter> writer, uint fieldIdDelta, Type? expectedType, T? value)
+        where TBufferWriter : IBufferWriter<byte>
+    {
+        if (value is null)
+        {
+            ReferenceCodec.WriteNullReference(ref writer, fieldIdDelta);
+        }
+        else if (_usesOrleansFormat && value.GetType() == typeof(T))
+        {
+            _orleans.WriteField(ref writer, fieldIdDelta, expectedType, (object)CopyWithState(value));
+        }
+        else
+        {
+            _converter.WriteField(ref writer, fieldIdDelta, expectedType, value);
+        }
+    }
+
+    public T ReadValue<TInput>(ref Reader<TInput> reader, Field field) => _converter.ReadValue(ref reader, field)!;
+
+    /// <summary>Orleans' format has no room for properties, so they travel in the exception's data. The exception
+    /// itself is not changed, because several threads may be sending it.</summary>
+    private T CopyWithState(T error)
+    {
+        var data = _orleans.GetDataProperty(error) ?? [];
+        data[LockExceptionState.DataKey] = LockExceptionState.Of(error).ToJson();
+        var inner = PortableException.Of(error.InnerException, type => _codecs.TryGetCodec(type) is not null);
+        var copy = (T)RuntimeHelpers.GetUninitializedObject(typeof(T));
+        _orleans.SetBaseProperties(copy, error.Message, error.StackTrace, inner, error.HResult, data);
+        return copy;
+    }
+}
