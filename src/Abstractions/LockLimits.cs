@@ -151,6 +151,10 @@ public sealed partial record LockLimits
         OptionRanges.Require(LockDelay, TimeSpan.Zero, TimeSpan.FromMinutes(5), nameof(LockDelay));
     }
 
+    /// <summary>The longest TTL that a client in the same process uses by default; null for <see cref="MaxTtl"/>.
+    /// </summary>
+    internal TimeSpan? LongestDefaultTtl { get; init; }
+
     /// <summary>Returns a copy with another <see cref="MaxTtl"/>, clamped to its range.</summary>
     internal LockLimits WithMaxTtl(TimeSpan maxTtl) =>
         this with { MaxTtl = TimeSpan.FromTicks(Math.Clamp(maxTtl.Ticks, MinTtl.Ticks, HighestTtl.Ticks)) };

@@ -1,3 +1,7 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+
 namespace LockActors;
 
 /// <summary>A held lock as a value, from which another grain activation or process can resume it. Get it from a
@@ -26,16 +30,24 @@ public sealed record SavedLock
     /// <summary>Returns the key and the fencing token, without the secret.</summary>
     public override string ToString() => $"saved lock '{Key}' with token {FencingToken}";
 
-    /// <summary>Applications store the result, so its format never changes.</summary>
+    /// <summary>Returns a copy with the secret of a lease. Applications store it, so its format never changes: the
+    /// lease id, a checksum and the hold, if any.</summary>
     /// <param name="hold">The request that took the hold of a re-entrant lease; otherwise null.</param>
-    internal static string SecretOf(LeaseId lease, RequestId? hold) =>
-        hold is { } request ? $"{lease.Reveal()}{Separator}{request.Reveal()}" : lease.Reveal();
+    internal SavedLock WithSecretOf(LeaseId lease, RequestId? hold)
+    {
+        // The service does not tell a resumed handle its token and mode, so the checksum guards them.
+        var guarded = string.Create(CultureInfo.InvariantCulture, $"{FencingToken.Value} {(int)Mode} {Key.Value}");
+        var checksum = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(guarded)), 0, 4);
+        var secret = $"{lease.Reveal()}{Separator}{checksum}";
+        return this with { Secret = hold is { } request ? $"{secret}{Separator}{request.Reveal()}" : secret };
+    }
 
-    /// <summary>Reads what <see cref="SecretOf"/> wrote.</summary>
+    /// <summary>Reads what <see cref="WithSecretOf"/> wrote.</summary>
+    /// <returns>False if the secret is damaged, or belongs to another key, token or mode.</returns>
     internal bool TryReadSecret(out LeaseId lease, out RequestId? hold)
     {
-        var parts = (Secret ?? "").Split(Separator, 2);
-        hold = parts is [_, var text] && RequestId.TryParse(text, out var request) ? request : null;
-        return LeaseId.TryParse(parts[0], out lease) && (parts.Length == 1 || hold is not null);
+        var parts = (Secret ?? "").Split(Separator, 3);
+        hold = parts is [_, _, var text] && RequestId.TryParse(text, out var request) ? request : null;
+        return LeaseId.TryParse(parts[0], out lease) && WithSecretOf(lease, hold).Secret == Secret;
     }
 }

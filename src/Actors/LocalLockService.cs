@@ -42,7 +42,10 @@ public sealed class LocalLockService
 
     internal ActorTable Table => _table;
 
-    TimeSpan ISharesLeaseStore.MaxTtl => _table.Limits.MaxTtl;
+    TimeSpan ISharesLeaseStore.LongestDefaultTtl =>
+        _table.Limits.LongestDefaultTtl < _table.Limits.MaxTtl
+            ? _table.Limits.LongestDefaultTtl.Value
+            : _table.Limits.MaxTtl;
 
     IStoreReader? IHasStoreReader.StoreReader => _table.StoreReader;
 
@@ -113,6 +116,9 @@ public sealed class LocalLockService
         _table.Get(key).LetExpireAsync(lease, hold, cancellationToken);
 
     bool ILeaseDurabilityInfo.LeasesOutliveProcess => _table.Store.IsDurable;
+
+    ValueTask<TimeSpan> ILeaseDurabilityInfo.ReadStoreAgeAsync(CancellationToken cancellationToken) =>
+        _table.Monitor.ReadAgeAsync(_table.Store);
 
     ValueTask<bool> ISharesLeaseStore.RefreshAsync(LockKey key) =>
         _table.Store.IsDurable ? _table.Get(key).RefreshAsync(new()) : new(true);

@@ -1,14 +1,20 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using System.Text.RegularExpressions;
 using LockActors.Cli.Processes;
 
 namespace LockActors.Cli;
 
 /// <summary>Finds an unknown option that the parser accepted as KEY or as the name of COMMAND. A key may begin with a
-/// dash, so a word in its place is refused only if the command line can also be read with that word as an
-/// option.</summary>
-internal static class UnknownOptions
+/// dash, so a word in its place is refused only if it is a misspelt option, or an option of <c>flock(1)</c>.</summary>
+internal static partial class UnknownOptions
 {
+    /// <summary>Short options may be joined, and end with one that has a value.</summary>
+    [GeneratedRegex(
+        @"^(-[sxeunoF]*([sxeunoFc]|[wE][\d.]*)|--(exclusive|unlock|close|no-fork|verbose|command|conflict-exit-code)"
+        + "(=.*)?)$")]
+    private static partial Regex OptionOfFlock { get; }
+
     /// <summary>The message for the first unknown option, or null if there is none.</summary>
     public static string? Explain(ParseResult parsed)
     {
@@ -37,7 +43,10 @@ internal static class UnknownOptions
                 + (UsageHints.ForOption(name.Value, parsed) is { } meant ? $"; {meant}" : "");
         }
 
-        return mayBeOption && HasAnotherKey(parsed, command) ? ExplainKey(key.Value, result.Command, ".") : null;
+        // Without a command, the parser has refused the other word anyway.
+        return mayBeOption && (command is [] || OptionOfFlock.IsMatch(key.Value)) && HasAnotherKey(parsed, command)
+            ? ExplainKey(key.Value, result.Command, ".")
+            : null;
     }
 
     /// <summary>Whether a word has the form of an option. A dash alone does not.</summary>

@@ -70,6 +70,7 @@ public sealed partial class OrleansLockMonitor(IGrainFactory grains, TimeProvide
         {
             Members = [.. members.OrderBy(member => member.Name, StringComparer.Ordinal)],
             Store = asked?.Store ?? "unknown",
+            StoreAge = asked?.StoreAge,
             Masters = asked?.Masters ?? [],
         };
     }

@@ -15,6 +15,7 @@ public sealed partial class OrleansLockService
     private readonly OrleansRenewer _renewer;
     private readonly TimeProvider _time;
     private readonly ClusterSilos _silos;
+    private readonly OrleansLockMonitor _monitor;
     private bool _isAttached;
     private ILocalSilo? _localSilo;
     private IGrainContextAccessor? _contexts;
@@ -31,6 +32,7 @@ public sealed partial class OrleansLockService
         options.Validate();
         _time = time ?? TimeProvider.System;
         _silos = new ClusterSilos(grains, _time);
+        _monitor = new OrleansLockMonitor(grains, _time);
         _transport = new OrleansTransport(grains, options, _time);
         _renewer = new OrleansRenewer(_transport, _time);
     }
@@ -164,6 +166,9 @@ public sealed partial class OrleansLockService
         LeaseCache.CloseAll(this);
         _transport.Dispose();
     }
+
+    async ValueTask<TimeSpan> ILeaseDurabilityInfo.ReadStoreAgeAsync(CancellationToken cancellationToken) =>
+        (await _monitor.ClusterAsync(cancellationToken).ConfigureAwait(false)).StoreAge ?? TimeSpan.Zero;
 
     ICallerContext? IDetectsCallingGrain.CaptureContext() => OrleansCallerContext.Capture();
 

@@ -67,7 +67,8 @@ public interface ILockHandle : IAsyncDisposable
     /// <exception cref="LockLostException">The lock is not held any more.</exception>
     /// <exception cref="LockUnavailableException">The service did not respond. The lock is still held, and not
     /// saved.</exception>
-    /// <exception cref="InvalidOperationException"><see cref="AcquireOptions.MinHold"/> has not elapsed.</exception>
+    /// <exception cref="InvalidOperationException"><see cref="AcquireOptions.MinHold"/> has not elapsed, or the handle
+    /// is detached.</exception>
     ValueTask<SavedLock> SaveAsync(CancellationToken cancellationToken = default) =>
         throw new NotSupportedException($"{GetType().Name} does not implement {nameof(SaveAsync)}.");
 

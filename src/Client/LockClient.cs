@@ -38,9 +38,9 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
         _time = time ?? TimeProvider.System;
         _log = log ?? NullLogger<LockClient>.Instance;
         _runtime = new SharedClientState(service, _options, _time, _log);
-        if (service is ISharesLeaseStore { MaxTtl: var maxTtl } && maxTtl < LockRequest.DefaultTtl)
+        if (service is ISharesLeaseStore { LongestDefaultTtl: var longest } && longest < LockRequest.DefaultTtl)
         {
-            _shorterTtl = new AcquireOptions { Ttl = maxTtl };
+            _shorterTtl = new AcquireOptions { Ttl = longest };
         }
     }
 
@@ -54,6 +54,9 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
     internal ILogger Log => _log;
 
     internal ActivationEndLog ActivationEnds => _runtime.ActivationEnds;
+
+    /// <summary>Whether the application has chosen the client's TTL.</summary>
+    internal bool HasGivenTtl => _options.Acquire.GivenTtl is not null;
 
     internal AcquireOptions Defaults =>
         _shorterTtl is null ? _options.Acquire : _options.Acquire.Over(_shorterTtl);

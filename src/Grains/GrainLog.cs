@@ -54,4 +54,10 @@ internal static partial class GrainLog
         + "activations of all other grains.",
         EventName = nameof(DirectoryBlocksLocks))]
     public static partial void DirectoryBlocksLocks(this ILogger log, TimeSpan duration);
+
+    [LoggerMessage(1018, LogLevel.Information,
+        "The lock settings were not compared with those of silo {Silo}. If a call filter rejected the call, let it "
+        + "accept calls for which IsLockActorsCall is true. {Cause}",
+        EventName = nameof(SettingsNotCompared))]
+    public static partial void SettingsNotCompared(this ILogger log, IPEndPoint silo, string cause);
 }

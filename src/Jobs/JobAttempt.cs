@@ -29,6 +29,9 @@ internal sealed class JobAttempt(
     private bool _hasWaited;
     private bool _hasWarned;
 
+    /// <summary>Whether the occurrence was due before this instance started.</summary>
+    public bool IsCatchUp { get; init; }
+
     private JobLocks Locks => runner.Locks;
 
     private bool IsLate => time.GetUtcNow() > occurrence.Latest;
@@ -139,6 +142,11 @@ internal sealed class JobAttempt(
                 return Overtaken;
             }
 
+            if (IsCatchUp && claim is not null && !await IsStoreOlderThanOccurrenceAsync().ConfigureAwait(false))
+            {
+                return new(JobOutcome.Missed) { MayHaveRun = true };
+            }
+
             return await TryRunAsync(open, claim).ConfigureAwait(false);
         }
         finally
@@ -213,6 +221,13 @@ internal sealed class JobAttempt(
 
         return false;
     }
+
+    /// <summary>A free claim shows that the occurrence has not run only if the store has lost no data since it was due.
+    /// The age is read after the claim was granted, so that it covers a loss up to that moment.</summary>
+    private async Task<bool> IsStoreOlderThanOccurrenceAsync() =>
+        Locks.Service is ILeaseDurabilityInfo service
+        && await RetryAsync(() => service.ReadStoreAgeAsync(stopping).AsTask()).ConfigureAwait(false)
+            >= time.GetUtcNow() - occurrence.Due;
 
     /// <summary>Logs the skip here, because other instances log nothing once completion is recorded.</summary>
     private JobResult Skip()

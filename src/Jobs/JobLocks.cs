@@ -30,11 +30,11 @@ internal sealed class JobLocks(JobDefinition job, ILockClient client)
     public bool CanRead => Service is not null;
 
     /// <summary>The TTL of the locks that are renewed during a run. It is short enough that a crash costs at most one
-    /// further occurrence, and leaves time for a rerun. A client whose TTL was raised above the default keeps
-    /// it.</summary>
+    /// further occurrence, and leaves time for a rerun. A TTL that the application has set is not
+    /// shortened.</summary>
     public TimeSpan RunTtlOf(Occurrence occurrence)
     {
-        if (_isShortTtlRejected || _clientTtl > LockRequest.DefaultTtl)
+        if (_isShortTtlRejected || client is LockClient { HasGivenTtl: true })
         {
             return _clientTtl;
         }

@@ -54,4 +54,9 @@ internal static partial class JobLog
 
     [LoggerMessage(8014, LogLevel.Information, "Job {Job} of {Due:u} was interrupted, and runs again here.")]
     public static partial void JobReruns(this ILogger log, LoggedName job, DateTimeOffset due);
+
+    [LoggerMessage(8015, LogLevel.Information,
+        "Job {Job} of {Due:u} is not caught up, because it may have run: the lease store cannot show that it has kept "
+        + "its data since then.")]
+    public static partial void JobNotCaughtUp(this ILogger log, LoggedName job, DateTimeOffset due);
 }

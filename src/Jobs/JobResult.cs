@@ -11,6 +11,9 @@ internal sealed record JobResult(JobOutcome Outcome)
     /// <summary>Why the occurrence was missed; null if it passed the misfire threshold.</summary>
     public string? Cause { get; init; }
 
+    /// <summary>Whether a missed occurrence may have run before the lease store lost its data.</summary>
+    public bool MayHaveRun { get; init; }
+
     /// <summary>What the job threw.</summary>
     public Exception? Error { get; init; }
 }

@@ -69,7 +69,7 @@ internal sealed class JobService(
         {
             var due = await _clock.WaitAsync(status.Plan, stopping).ConfigureAwait(false);
             stopping.ThrowIfCancellationRequested();
-            Begin(due.Last, stopping);
+            Begin(due.Last, isCatchUp: false, stopping);
             if (due.Count > 1)
             {
                 // After the attempt has begun, so that its success does not hide this from the health check.
@@ -136,7 +136,7 @@ internal sealed class JobService(
         var previous = new Occurrence(job, due);
         if (_startedAt <= previous.Latest)
         {
-            Begin(due, stopping);
+            Begin(due, isCatchUp: true, stopping);
         }
         else
         {
@@ -161,7 +161,7 @@ internal sealed class JobService(
         }
     }
 
-    private void Begin(DateTimeOffset due, CancellationToken stopping)
+    private void Begin(DateTimeOffset due, bool isCatchUp, CancellationToken stopping)
     {
         lock (_gate)
         {
@@ -173,13 +173,13 @@ internal sealed class JobService(
         }
 
         var isLate = time.GetUtcNow() - due > OnTime || !_lateAttempt.IsCompleted;
-        var attempt = AttemptAsync(new Occurrence(job, due), _lateAttempt, stopping);
+        var attempt = AttemptAsync(new Occurrence(job, due), isCatchUp, _lateAttempt, stopping);
         _lateAttempt = isLate ? attempt : Task.CompletedTask;
         _attempts.RemoveAll(static each => each.IsCompleted);
         _attempts.Add(attempt);
     }
 
-    private async Task AttemptAsync(Occurrence occurrence, Task lateAttempt, CancellationToken stopping)
+    private async Task AttemptAsync(Occurrence occurrence, bool isCatchUp, Task lateAttempt, CancellationToken stopping)
     {
         var known = status.Problems;
         try
@@ -191,9 +191,8 @@ internal sealed class JobService(
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
-            var result = await new JobAttempt(job, occurrence, runner, time, log, stopping).RunAsync()
-                .ConfigureAwait(false);
-            Report(occurrence, result, known);
+            var attempt = new JobAttempt(job, occurrence, runner, time, log, stopping) { IsCatchUp = isCatchUp };
+            Report(occurrence, await attempt.RunAsync().ConfigureAwait(false), known);
         }
         catch (Exception) when (stopping.IsCancellationRequested)
         {
@@ -210,6 +209,9 @@ internal sealed class JobService(
     {
         switch (result.Outcome)
         {
+            case JobOutcome.Missed when result.MayHaveRun:
+                log.JobNotCaughtUp(job.Name, occurrence.Due);
+                return;
             case JobOutcome.Missed when _startedAt > occurrence.Latest:
                 // The lock service allows only short claims, and any claim from before startup has expired.
                 return;

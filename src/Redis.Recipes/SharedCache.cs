@@ -1,3 +1,5 @@
+using LockActors.Client;
+using Microsoft.Extensions.Logging;
 using StackExchange.Redis;
 
 namespace LockActors.Redis.Recipes;
@@ -10,6 +12,10 @@ namespace LockActors.Redis.Recipes;
 public sealed class SharedCache(ILockService locks, IDatabase database)
 {
     private readonly FirstWrite _values = new(database);
+
+    /// <summary>The logger for a callback that its caller's thread does not start in time. Default: none, in which case
+    /// such warnings go to <see cref="System.Diagnostics.Trace"/>.</summary>
+    public ILogger? Log { get; init; }
 
     /// <summary>Gets a cached value, or computes it. Of several concurrent callers, normally only one
     /// computes.</summary>
@@ -28,26 +34,25 @@ public sealed class SharedCache(ILockService locks, IDatabase database)
     {
         ArgumentNullException.ThrowIfNull(create);
         var name = $"cache:{key.Value}";
-
-        // Until the callback has started, this stays on the caller's scheduler.
-        if (await _values.ReadAsync(name).ConfigureAwait(true) is { } known)
+        var caller = new CallerScheduler(Log);
+        if (await _values.ReadAsync(name).ConfigureAwait(false) is { } known)
         {
             return known;
         }
 
         var wait = patience ?? TimeSpan.FromSeconds(10);
         var request = new LockRequest { Id = RequestId.New(), Wait = wait };
-        var reply = await locks.AcquireAsync(key, request, cancellationToken).ConfigureAwait(true);
+        var reply = await locks.AcquireAsync(key, request, cancellationToken).ConfigureAwait(false);
         try
         {
             // The previous holder has probably written the value. Without the lock, work may be duplicated, but the
             // result is still consistent.
-            if (await _values.ReadAsync(name).ConfigureAwait(true) is { } written)
+            if (await _values.ReadAsync(name).ConfigureAwait(false) is { } written)
             {
                 return written;
             }
 
-            var created = await create(cancellationToken).ConfigureAwait(false);
+            var created = await caller.RunAsync(() => create(cancellationToken)).ConfigureAwait(false);
             return (await _values.WriteAsync(name, created, ttl).ConfigureAwait(false)).Value;
         }
         finally

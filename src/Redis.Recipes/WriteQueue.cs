@@ -1,3 +1,5 @@
+using LockActors.Client;
+using Microsoft.Extensions.Logging;
 using StackExchange.Redis;
 
 namespace LockActors.Redis.Recipes;
@@ -18,6 +20,10 @@ public sealed class WriteQueue(IDatabase database, string name, int maxLength = 
         ? maxLength
         : throw new ArgumentOutOfRangeException(
             nameof(maxLength), $"maxLength is {maxLength}; it must be 1 to {HighestMaxLength}.");
+
+    /// <summary>The logger for a callback that its caller's thread does not start in time. Default: none, in which case
+    /// such warnings go to <see cref="System.Diagnostics.Trace"/>.</summary>
+    public ILogger? Log { get; init; }
 
     /// <summary>Appends a write to the queue.</summary>
     /// <param name="write">The write, in a format that the applying code understands.</param>
@@ -41,13 +47,12 @@ public sealed class WriteQueue(IDatabase database, string name, int maxLength = 
         CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(apply);
-
-        // The callback runs on the caller's scheduler, so the whole loop stays there.
+        var caller = new CallerScheduler(Log);
         for (var applied = 0; ; applied++)
         {
             cancellationToken.ThrowIfCancellationRequested();
             var first = (RedisResult[])(await database.RunAsync(RecipeScripts.Peek, _keys, token.Value)
-                .ConfigureAwait(true))!;
+                .ConfigureAwait(false))!;
             if ((long)first[0] != 1)
             {
                 return applied;
@@ -56,8 +61,8 @@ public sealed class WriteQueue(IDatabase database, string name, int maxLength = 
             var entry = (string)first[1]!;
             var at = entry.IndexOf('|', StringComparison.Ordinal);
             var number = long.Parse(entry.AsSpan(0, at), System.Globalization.CultureInfo.InvariantCulture);
-            await apply(number, entry[(at + 1)..], cancellationToken).ConfigureAwait(true);
-            if ((long)await database.RunAsync(RecipeScripts.Take, _keys, token.Value, entry).ConfigureAwait(true) != 1)
+            await caller.RunAsync(() => apply(number, entry[(at + 1)..], cancellationToken)).ConfigureAwait(false);
+            if ((long)await database.RunAsync(RecipeScripts.Take, _keys, token.Value, entry).ConfigureAwait(false) != 1)
             {
                 return applied;
             }

@@ -60,9 +60,9 @@ public sealed record RedisLeaseOptions
     /// <see cref="YoungMasters.Exclude"/>.</summary>
     public YoungMasters YoungMasters { get; set; }
 
-    /// <summary>The longest TTL of a lease. A restarted master of a quorum has no vote for this long, so all instances
-    /// need the same value. <c>UseRedis</c> and <see cref="RedisLocks"/> grant no longer leases, and a silo needs the
-    /// same <see cref="LockLimits.MaxTtl"/>. Default: 10 minutes.</summary>
+    /// <summary>The longest TTL of a lease on a quorum. A restarted master has no vote for this long, so all instances
+    /// need the same value, and a silo needs the same <see cref="LockLimits.MaxTtl"/>. On one Redis, a value below the
+    /// default only limits the default TTL and <see cref="GracePeriod"/>. Default: 10 minutes.</summary>
     public TimeSpan MaxTtl { get; set; } = LockLimits.Default.MaxTtl;
 
     /// <summary>How many replicas must acknowledge a grant, a hand-off or a renewal (<c>WAIT</c>). With all of the
@@ -72,8 +72,9 @@ public sealed record RedisLeaseOptions
     public int Replicas { get; set; }
 
     /// <summary>How long a restarted Redis or a promoted replica grants no new lease, while holders restore theirs. It
-    /// is capped at <see cref="MaxTtl"/>, with which no holder can be missed. Each shard of a Redis Cluster has its own
-    /// grace period, and <see cref="YoungMasters.Allow"/> turns it off. Default: 3 s; range: 0 to 1 day.</summary>
+    /// is capped at <see cref="MaxTtl"/>, and no holder with a TTL up to it can be missed. Each shard of a Redis
+    /// Cluster has its own grace period, and <see cref="YoungMasters.Allow"/> turns it off. Default: 3 s; range: 0 to 1
+    /// day.</summary>
     public TimeSpan GracePeriod { get; set; } = TimeSpan.FromSeconds(3);
 
     /// <summary>Validates these options.</summary>
@@ -127,7 +128,9 @@ public sealed record RedisLeaseOptions
     }
 
     /// <summary>The limits of a lock service that is configured only by these options.</summary>
-    internal LockLimits Limits => LockLimits.Default.WithMaxTtl(MaxTtl);
+    internal LockLimits Limits => Masters.Count + Connections.Count == 1 && MaxTtl < LockLimits.Default.MaxTtl
+        ? LockLimits.Default with { LongestDefaultTtl = LockLimits.Default.WithMaxTtl(MaxTtl).MaxTtl }
+        : LockLimits.Default.WithMaxTtl(MaxTtl);
 
     /// <summary>The grace period that applies, after <see cref="YoungMasters"/> and <see cref="MaxTtl"/>.</summary>
     internal TimeSpan EffectiveGracePeriod =>

@@ -20,6 +20,10 @@ internal sealed partial class ReleasedApi
         }
     }
 
+    /// <summary>Each member, as <c>TYPE: MEMBER</c>.</summary>
+    public IEnumerable<string> AllMembers =>
+        _types.Values.SelectMany(static type => type.Members.Select(member => $"{type.Name}: {member}"));
+
     /// <summary>What an application of this release would miss in another one, but for what was withdrawn.</summary>
     /// <param name="later">The later release.</param>
     /// <param name="withdrawn">What <c>TYPE</c> or <c>TYPE: MEMBER</c> begins with, where it may be gone.</param>
@@ -42,7 +46,8 @@ internal sealed partial class ReleasedApi
         }
 
         var isFound = now.Assembly == type.Assembly || later._forwards.Contains((type.Assembly, type.Name));
-        return type.Members.Except(now.Members).Select(member => $"{type.Name}: {member}").Concat(
+        var readable = now.Members.Select(static member => member.Replace(" set;", "", StringComparison.Ordinal));
+        return type.Members.Except(now.Members.Concat(readable)).Select(member => $"{type.Name}: {member}").Concat(
             isFound ? [] : [$"{type.Name} moved from {type.Assembly} to {now.Assembly} without a forward"]);
     }
 

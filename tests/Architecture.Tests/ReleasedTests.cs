@@ -71,6 +71,28 @@ public sealed class ReleasedTests
     public void Api_ThatGrewOrMoved_LacksNothing(params string[] later) => Report.None(
         new ReleasedApi(["# A\n\nclass N.B\n    public int D(string e = null)\n"]).MissingIn(new(later), []));
 
+    [Fact]
+    public void Property_MayGainASetter_ButNotLoseOne()
+    {
+        var readOnly = new ReleasedApi(["# A\n\nclass N.B\n    public int C { get; }\n"]);
+        var settable = new ReleasedApi(["# A\n\nclass N.B\n    public int C { get; init; }\n"]);
+
+        Report.None(readOnly.MissingIn(settable, []));
+        Report.Some(settable.MissingIn(readOnly, []), "N.B: public int C");
+    }
+
+    /// <summary>An exemption that also covered a member of today would let it go unnoticed later.</summary>
+    [Fact]
+    public void Withdrawn_CoversNothingThatStillExists()
+    {
+        var today = Read("tests/Architecture.Tests/Approved");
+        var withdrawn = Withdrawn();
+
+        Report.None(
+            today.AllMembers.Where(name => withdrawn.Any(start => name.StartsWith(start, StringComparison.Ordinal))),
+            "Name only the members that are gone.");
+    }
+
     private static ReleasedApi Read(string folder) =>
         new(Directory.GetFiles(Repository.FullPath(folder), "LockActors.*.txt").Select(File.ReadAllText));
 

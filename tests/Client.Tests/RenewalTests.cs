@@ -72,6 +72,24 @@ public class RenewalTests : HandleTestBase
         Assert.True(handle.IsHeld);
     }
 
+    [Theory]
+    [InlineData(1, 0)]
+    [InlineData(3, 1)]
+    public async Task Confirmation_ThatFails_IsToldOnlyIfItFailsAgain(int failures, int warnings)
+    {
+        using var log = new LogLines(LogLevel.Warning);
+        using var client = new LockClient(Service, log: new Logger<LockClient>(log), time: Clock);
+        Service.OnAcquire = (request, _) => new(Service.Granted(request, confirmed: false));
+        Service.OnConfirm = () =>
+            new(Service.Confirms.Count <= failures ? Unavailable : Service.Renewed(TimeSpan.FromSeconds(30)));
+
+        var handle = await client.AcquireAsync(Some.Key);
+        Clock.Advance(5);
+
+        Assert.True(handle.IsHeld);
+        Assert.Equal(warnings, log.All.Count);
+    }
+
     [Fact]
     public async Task Renewals_ThatFail_AreToldOnceUntilOneSucceeds()
     {

@@ -193,6 +193,29 @@ public sealed class SavedLockTests : LocalTestBase
             "saved", async () => await Second.TryResumeAsync(saved with { Secret = secret }));
     }
 
+    /// <summary>A handle with too high a token would make a fenced resource reject all later holders.</summary>
+    [Fact]
+    public async Task Resume_WithAnotherTokenOrMode_SaysSo()
+    {
+        var saved = await (await First.AcquireAsync(Key, new() { Mode = LockMode.Shared })).DetachAsync();
+
+        await Assert.ThrowsAsync<ArgumentException>("saved", async () =>
+            await Second.TryResumeAsync(saved with { FencingToken = new(saved.FencingToken.Value + 1) }));
+        await Assert.ThrowsAsync<ArgumentException>(
+            "saved", async () => await Second.TryResumeAsync(saved with { Mode = LockMode.Exclusive }));
+    }
+
+    [Fact]
+    public async Task Save_AfterDetach_DoesNotReportALoss()
+    {
+        var handle = await First.AcquireAsync(Key);
+        await handle.DetachAsync();
+
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(async () => await handle.SaveAsync());
+
+        Assert.Contains("detached", error.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task SavedLock_SurvivesJsonAndHidesItsSecretFromLogs()
     {

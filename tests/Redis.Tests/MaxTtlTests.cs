@@ -6,8 +6,8 @@ using Microsoft.Extensions.Logging;
 
 namespace LockActors.Redis.Tests;
 
-/// <summary><see cref="RedisLeaseOptions.MaxTtl"/> is how long a restarted master has no vote, so no lease may last
-/// longer, at this instance or another.</summary>
+/// <summary><see cref="RedisLeaseOptions.MaxTtl"/> is how long a restarted master has no vote, so no lease of a
+/// quorum may last longer, at this instance or another.</summary>
 public sealed class MaxTtlTests
 {
     private static readonly LockKey Key = "bounded";
@@ -16,8 +16,10 @@ public sealed class MaxTtlTests
     [RedisTheory]
     [InlineData(1, false)]
     [InlineData(1, true)]
+    [InlineData(3, false)]
     [InlineData(3, true)]
-    public async Task Client_WithoutAServer_GrantsNoLongerThanMaxTtl(int masters, bool isInjected)
+    public async Task Client_WithoutAServer_LowersItsDefaultTtl_AndRejectsALongerOneOnlyOnAQuorum(
+        int masters, bool isInjected)
     {
         await using var rig = await RedisRig.StartAsync(masters);
         var options = OptionsOf(rig) with { YoungMasters = YoungMasters.Allow };
@@ -35,11 +37,23 @@ public sealed class MaxTtlTests
         var client = isInjected ? provider.GetRequiredService<ILockClient>() : created;
 
         await using var handle = await client.AcquireAsync(Key, new() { Wait = LockRequests.Patience });
-        var error = await Assert.ThrowsAsync<LockRejectedException>(
-            () => client.AcquireAsync("longer", new() { Ttl = 2 * MaxTtl }).AsTask());
-
         Assert.InRange(handle.ValidFor, TimeSpan.Zero, MaxTtl);
-        Assert.Contains("20s", error.Message, StringComparison.Ordinal);
+
+        foreach (var longer in new AcquireOptions[] { new() { Ttl = 3 * MaxTtl }, new() { MinHold = 3 * MaxTtl } })
+        {
+            var acquire = client.AcquireAsync($"longer/{longer.MinHold.Ticks}", longer).AsTask();
+            if (masters == 1)
+            {
+                // As in release 0.4.
+                await using var granted = await acquire;
+                Assert.InRange(granted.ValidFor, MaxTtl, 3 * MaxTtl);
+            }
+            else
+            {
+                var error = await Assert.ThrowsAsync<LockRejectedException>(() => acquire);
+                Assert.Contains("20s", error.Message, StringComparison.Ordinal);
+            }
+        }
     }
 
     [RedisFact]

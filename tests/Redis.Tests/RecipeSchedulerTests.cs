@@ -38,6 +38,21 @@ public sealed class RecipeSchedulerTests : OneRedisTestBase
         Assert.Equal([true, true], seen);
     }
 
+    /// <summary>As a program of release 0.4 that blocks its user interface thread on them.</summary>
+    [RedisFact]
+    public async Task Recipes_OnALoopThatRunsNothing_Complete()
+    {
+        using var locks = new LocalLockService();
+        var queue = new WriteQueue(Plain, "blocked");
+        await Task.WhenAll(Enumerable.Range(0, 50).Select(number => queue.EnqueueAsync($"{number}")));
+
+        var value = new MessageLoop().Handle(() => new SharedCache(locks, Plain)
+            .GetOrCreateAsync("blocked", static _ => Task.FromResult("made"), LockRequests.Ttl));
+        var applied = new MessageLoop().Handle(() => queue.DrainAsync(new(1), static (_, _, _) => Task.CompletedTask));
+
+        Assert.Equal(("made", 50), (await value.Soon(), await applied.Soon()));
+    }
+
     private bool IsOnScheduler => TaskScheduler.Current == _scheduler;
 
     private Task<T> OnSchedulerAsync<T>(Func<Task<T>> work) =>

@@ -1,8 +1,11 @@
 namespace LockActors;
 
 /// <summary>The silo that hosts lock grains in the same process as a lock client.</summary>
-internal interface ILocalSilo : ILeaseDurabilityInfo, IHasStoreReader
+internal interface ILocalSilo : IHasStoreReader
 {
+    /// <inheritdoc cref="ILeaseDurabilityInfo.LeasesOutliveProcess"/>
+    bool LeasesOutliveProcess { get; }
+
     /// <summary>Releases a lease directly in the store if this is the last silo and it is stopping, because no grain
     /// can be activated then. Returns null at any other time.</summary>
     Task<ReleaseReply>? TryReleaseAtStop(LockKey key, LeaseId lease, RequestId? hold);

@@ -3,8 +3,8 @@ namespace LockActors;
 /// <summary>A lock service whose lease store is shared with other processes, which can end its leases.</summary>
 internal interface ISharesLeaseStore
 {
-    /// <summary>The longest TTL that the service grants.</summary>
-    TimeSpan MaxTtl { get; }
+    /// <summary>The longest TTL that a client may use where its caller has set none.</summary>
+    TimeSpan LongestDefaultTtl { get; }
 
     /// <summary>Checks whether the store still has the lock's current lease.</summary>
     /// <returns>False if the store did not respond.</returns>

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace LockActors.Monitoring;
 
 /// <summary>The processes and the lease store that make up a lock service.</summary>
@@ -9,6 +11,11 @@ public sealed record LockCluster
     /// <summary>Where leases are stored: <c>none</c> (in memory), <c>file</c>, <c>redis</c>, <c>redlock</c> or
     /// <c>storage</c>. It is <c>unknown</c> if no silo answered.</summary>
     public string Store { get; init; } = "none";
+
+    /// <summary>For how long the lease store has certainly kept its data; null if unknown. For a database, it is
+    /// longer than any lease.</summary>
+    [JsonPropertyName("storeAgeMs")]
+    public TimeSpan? StoreAge { get; init; }
 
     /// <summary>The Redis masters of the lease store, as seen by the responding process.</summary>
     public IReadOnlyList<StoreMaster> Masters { get; init; } = [];

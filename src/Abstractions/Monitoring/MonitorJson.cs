@@ -11,6 +11,7 @@ namespace LockActors.Monitoring;
 [JsonSerializable(typeof(LockOverview))]
 [JsonSerializable(typeof(LockActivity))]
 [JsonSerializable(typeof(LockCluster))]
+[JsonSerializable(typeof(StoreAgeAnswer))]
 [JsonSerializable(typeof(LockEvent))]
 [JsonSerializable(typeof(List<LockEvent>))]
 internal sealed partial class MonitorJson : JsonSerializerContext;

@@ -98,6 +98,7 @@ public sealed class ProcessMonitor
     {
         var (held, waiting, _) = Count(actors);
         var health = store as ILeaseStoreHealth;
+        var age = withMasters ? ReadAgeAsync(store).AsTask() : null;
         return new LockCluster
         {
             Members =
@@ -117,8 +118,17 @@ public sealed class ProcessMonitor
             Masters = health is null || !withMasters
                 ? []
                 : await health.AskAsync(cancellationToken).ConfigureAwait(false),
+            StoreAge = age is null ? null : await age.WaitAsync(cancellationToken).ConfigureAwait(false),
         };
     }
+
+    /// <summary>Reads for how long a store has certainly kept its data.</summary>
+    internal ValueTask<TimeSpan> ReadAgeAsync(ILeaseStore store) => store switch
+    {
+        IMayLoseData forgetful => forgetful.ReadAgeAsync(),
+        { IsDurable: true } => new(TimeSpan.MaxValue),
+        _ => new(_time.Monotonic() - _started),
+    };
 
     /// <summary>Gets the recent events and statistics of a key.</summary>
     /// <param name="key">The key.</param>

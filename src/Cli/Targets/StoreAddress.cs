@@ -78,7 +78,7 @@ internal sealed record StoreAddress(string Source, IReadOnlyList<string> Address
         {
             var store = RedisLeaseStores.Create(options, session.Time, new StoreWarningLogger(session));
             session.Store = store.ToString();
-            return new StoreTarget(session.Store!, store, options.Limits, session.Time);
+            return new StoreTarget(session.Store!, store, LockLimits.Default.WithMaxTtl(options.MaxTtl), session.Time);
         }
         catch (ArgumentException error)
         {

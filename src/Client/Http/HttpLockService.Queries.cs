@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Serialization.Metadata;
+using LockActors.Monitoring;
 using LockActors.Wire;
 
 namespace LockActors.Client.Http;
@@ -48,6 +49,20 @@ public sealed partial class HttpLockService
     public async ValueTask PingAsync(CancellationToken cancellationToken = default) =>
         await GetJsonAsync("/health/live", WireJson.Default.HealthAnswer, default, cancellationToken)
             .ConfigureAwait(false);
+
+    async ValueTask<TimeSpan> ILeaseDurabilityInfo.ReadStoreAgeAsync(CancellationToken cancellationToken)
+    {
+        var answer = await _calls.SendAsync(HttpMethod.Get, "/v1/store-age", null, _options.Timeout, cancellationToken)
+            .ConfigureAwait(false);
+        return (int)answer.Status switch
+        {
+            200 => answer.Read(MonitorJson.Default.StoreAgeAnswer)?.StoreAge ?? TimeSpan.Zero,
+
+            // A server up to release 0.5 lacks the route, and a proxy may not pass it on.
+            403 or 404 => TimeSpan.Zero,
+            _ => throw new LockUnavailableException(default, $"{_calls.Server} returned {answer.Explain()}"),
+        };
+    }
 
     private static string FiltersOf(LockQuery query)
     {

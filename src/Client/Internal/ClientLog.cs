@@ -55,6 +55,26 @@ internal static partial class ClientLog
     public static partial void HeldAtActivationEnd(
         this ILogger log, LoggedName key, string grain, string? reason, int others);
 
+    [LoggerMessage(3012, LogLevel.Warning,
+        "A callback runs on the thread pool, because its caller's {Context} did not start it within {Patience}. "
+        + "Await the call instead of blocking that thread, and dispose of an election before its message loop ends. "
+        + "To always use the thread pool, make the call inside Task.Run.",
+        EventName = nameof(CallbackMoved))]
+    public static partial void CallbackMoved(this ILogger log, string context, TimeSpan patience);
+
+    [LoggerMessage(3013, LogLevel.Warning,
+        "A callback has waited {Patience} for the task scheduler of its caller, such as a grain, and keeps "
+        + "waiting. Await the call instead of blocking on it. To use the thread pool, make the call inside "
+        + "Task.Run.",
+        EventName = nameof(CallbackWaits))]
+    public static partial void CallbackWaits(this ILogger log, TimeSpan patience);
+
+    [LoggerMessage(3014, LogLevel.Debug,
+        "A callback starts on the task scheduler of its caller, such as a grain. To use the thread pool, make the "
+        + "call inside Task.Run.",
+        EventName = nameof(CallbackQueued))]
+    public static partial void CallbackQueued(this ILogger log);
+
     [LoggerMessage(3040, LogLevel.Error,
         "Background work of the lock client failed; the client continues.",
         EventName = nameof(BackgroundWorkFailed))]

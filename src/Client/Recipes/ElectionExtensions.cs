@@ -4,7 +4,8 @@ namespace LockActors.Client;
 public static class ElectionExtensions
 {
     /// <summary>Joins a leader election until the result is disposed. It tries once now, and continues in the
-    /// background. The callbacks start on the caller's task scheduler or synchronization context.</summary>
+    /// background. The callbacks start on the caller's task scheduler or synchronization context, and on the thread
+    /// pool if a context does not start them within 3 s.</summary>
     /// <param name="client">The lock client.</param>
     /// <param name="key">The lock that the leader holds.</param>
     /// <param name="gained">The leader's work. It receives the lock handle, with the fencing token of this term, and a

@@ -23,7 +23,7 @@ public sealed class LeaderElection : IAsyncDisposable
 
     /// <summary>The grain activation with which the election ends, if any.</summary>
     private readonly GrainLockOwner? _activation;
-    private readonly CallerScheduler _caller = new();
+    private readonly CallerScheduler _caller;
 
     private volatile ILockHandle? _term;
     private Task _running = Task.CompletedTask;
@@ -44,6 +44,7 @@ public sealed class LeaderElection : IAsyncDisposable
         _options = options;
         _time = (client as LockClient)?.Time ?? TimeProvider.System;
         _log = (client as LockClient)?.Log ?? NullLogger.Instance;
+        _caller = new CallerScheduler(_log);
 
         // A leader must always be notified of a loss, or it would run forever. An attempt without its own wait uses the
         // client's.
@@ -82,7 +83,6 @@ public sealed class LeaderElection : IAsyncDisposable
                 // Thrown by a cancellation callback that the leader's work registered.
                 await ReportAsync(error).ConfigureAwait(false);
             }
-
         }
 
         if (Inside.Value != this)

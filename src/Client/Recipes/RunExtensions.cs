@@ -1,7 +1,8 @@
 namespace LockActors.Client;
 
 /// <summary>Runs work under a lock. The work starts on the caller's task scheduler or synchronization context, so it
-/// may use the state of a grain.</summary>
+/// may use the state of a grain. If a synchronization context does not start it within 3 s, the thread pool
+/// does.</summary>
 public static class RunExtensions
 {
     /// <summary>Acquires a lock, runs the work and releases the lock.</summary>
@@ -61,14 +62,15 @@ public static class RunExtensions
             options = (options ?? new()) with { OutlivesActivation = true };
         }
 
-        var handle = await client.AcquireAsync(key, options, cancellationToken).ConfigureAwait(true);
+        var caller = new CallerScheduler((client as LockClient)?.Log);
+        var handle = await client.AcquireAsync(key, options, cancellationToken).ConfigureAwait(false);
         await using (handle.ConfigureAwait(false))
         {
             var lost = handle.LostToken;
             using var either = CancellationTokenSource.CreateLinkedTokenSource(lost, cancellationToken);
             try
             {
-                return await body(handle, either.Token).ConfigureAwait(false);
+                return await caller.RunAsync(() => body(handle, either.Token)).ConfigureAwait(false);
             }
             catch (OperationCanceledException error)
                 when (lost.IsCancellationRequested && !cancellationToken.IsCancellationRequested)

@@ -23,6 +23,8 @@ internal sealed class SiloSettingsMismatchCheck(
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
+    private readonly ILogger _log = logs.CreateLogger("LockActors.Grains");
+
     private volatile bool _isStopping;
 
     public void Participate(ISiloLifecycle lifecycle) =>
@@ -34,10 +36,9 @@ internal sealed class SiloSettingsMismatchCheck(
         {
             if (member.Status == SiloStatus.Active && !member.SiloAddress.Equals(silo.SiloAddress))
             {
-                // A silo that does not answer has crashed or is leaving, and its settings no longer matter.
                 BackgroundWork.Run(
-                    () => BackgroundWork.Detach(
-                        () => Task.Run(() => CompareAsync(member.SiloAddress))), static _ => { });
+                    () => BackgroundWork.Detach(() => Task.Run(() => CompareAsync(member.SiloAddress))),
+                    error => OnFailed(member.SiloAddress, error));
             }
         }
 
@@ -71,14 +72,22 @@ internal sealed class SiloSettingsMismatchCheck(
         }
     }
 
+    /// <summary>A silo that does not answer has crashed or is leaving, and its settings no longer matter.</summary>
+    private void OnFailed(SiloAddress other, Exception error)
+    {
+        if (!_isStopping && error is not (OrleansException or TimeoutException or OperationCanceledException))
+        {
+            _log.SettingsNotCompared(other.Endpoint, error.Message);
+        }
+    }
+
     private void Report(SiloAddress other, Dictionary<string, string> theirs)
     {
-        var log = logs.CreateLogger("LockActors.Grains");
         foreach (var (name, own) in ClusterWideSettings.Of(options.Value))
         {
             if (theirs.TryGetValue(name, out var value) && value != own)
             {
-                log.SettingDiffers(name, own, value, other.Endpoint);
+                _log.SettingDiffers(name, own, value, other.Endpoint);
             }
         }
     }

@@ -11,7 +11,7 @@ namespace LockActors.Redis;
 /// <remarks>A failover to a replica may lose the newest leases. docs/SAFETY.md states the guarantees.</remarks>
 internal sealed class RedisLeaseStore
     : ILeaseStore, ILeaseStoreHealth, IHasKeyPrefix, IListableLeaseStore, IHasThirdPartyKeys, ILeaseRecallChannel,
-        IAsyncDisposable, IDisposable
+        IMayLoseData, IAsyncDisposable, IDisposable
 {
     private readonly RecallChannel _recalls;
     private readonly RedisLeaseOptions _options;
@@ -36,7 +36,7 @@ internal sealed class RedisLeaseStore
         _commands = new RedisCommands(options);
         _recalls = new RecallChannel(options.KeyPrefix, time);
         _probe = new WriteProbe(time);
-        _revokes = new RecentRevokes(options.MaxTtl, time);
+        _revokes = new RecentRevokes(options.Limits.MaxTtl, time);
         _master = new RedisMaster(options, time, log);
         Listing = new RedisListing([_master], static states => states[0].ToStoredState(), options, time);
         MayHaveForgotten += RepeatRevokes;
@@ -169,6 +169,12 @@ internal sealed class RedisLeaseStore
             await MasterHealth.ReadAsync(_master, _options.CommandTimeout, _time).WaitAsync(cancellationToken)
                 .ConfigureAwait(false),
         ];
+
+    public ValueTask<TimeSpan> ReadAgeAsync()
+    {
+        var shards = Grace?.Monitor.Periods.All.Select(static shard => shard.Tag) ?? [KeyPrefix];
+        return DataAge.ReadAsync(shards.Select(tag => (_master, tag)), MasterHealth.Limit(Timeout), _time);
+    }
 
     public ValueTask DisposeAsync()
     {

@@ -71,7 +71,8 @@ internal static partial class RedisLog
 
     [LoggerMessage(2015, LogLevel.Warning,
         "Redis {Master} restarted, was flushed, or a replica took over. Holders restore the leases that it lost. New "
-        + "grants wait for the rest of the grace period: {Left}.", EventName = nameof(ServerChanged))]
+        + "grants wait for the rest of the grace period: {Left}. Where no lock needs it, as in tests that flush "
+        + "Redis, set GracePeriod to 0.", EventName = nameof(ServerChanged))]
     public static partial void ServerChanged(this ILogger log, string master, TimeSpan left);
 
     [LoggerMessage(2016, LogLevel.Warning,

@@ -11,8 +11,8 @@ namespace LockActors.Redis.Redlock;
 /// with an equal or higher counter refuses it. A grant therefore needs a majority that stored the token, and tokens
 /// never decrease. docs/SAFETY.md states the guarantees, and when only fencing protects a resource.</remarks>
 internal sealed class RedlockLeaseStore
-    : ILeaseStore, ILeaseStoreHealth, IHasKeyPrefix, IListableLeaseStore, IHasThirdPartyKeys, IAsyncDisposable,
-        IDisposable
+    : ILeaseStore, ILeaseStoreHealth, IHasKeyPrefix, IListableLeaseStore, IHasThirdPartyKeys, IMayLoseData,
+        IAsyncDisposable, IDisposable
 {
     /// <summary>The advice in the error for recently started masters, which a new installation need not wait
     /// for.</summary>
@@ -101,6 +101,12 @@ internal sealed class RedlockLeaseStore
     public async ValueTask<IReadOnlyList<StoreMaster>> AskAsync(CancellationToken cancellationToken = default) =>
         await Task.WhenAll(_masters.Select(master => MasterHealth.ReadAsync(master, _options.CommandTimeout, _time)))
             .WaitAsync(cancellationToken).ConfigureAwait(false);
+
+    /// <summary>Any majority of the voters may grant a lock, so the youngest voter counts.</summary>
+    public ValueTask<TimeSpan> ReadAgeAsync() => DataAge.ReadAsync(
+        _masters.Where((_, at) => _voters[at].Status == VoterStatus.Voter).Select(master => (master, KeyPrefix)),
+        MasterHealth.Limit(_options.CommandTimeout),
+        _time);
 
     public async ValueTask DisposeAsync()
     {

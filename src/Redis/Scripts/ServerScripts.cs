@@ -7,6 +7,9 @@ internal static class ServerScripts
     /// <see cref="RedisKeys.Serving"/>.</summary>
     public static readonly RedisScript Serving = new(LuaFiles.Read("probe-server.lua"));
 
+    /// <summary>Reports for how long the server has kept its data. Its key is <see cref="RedisKeys.Since"/>.</summary>
+    public static readonly RedisScript DataAge = new(LuaFiles.Read("data-age.lua"));
+
     /// <summary>Writes a value to a key, and returns the previous one.</summary>
     public static readonly RedisScript Exchange = new(LuaFiles.Read("exchange.lua"));
 

@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging;
 
 namespace LockActors.Server.Api;
 
-/// <summary>The monitoring endpoints: <c>/v1/overview</c>, <c>/v1/cluster</c> and the activity of a lock.</summary>
+/// <summary>The monitoring endpoints: the overview, the cluster, the store's age and a lock's activity.</summary>
 internal sealed class MonitorApi(
     ILockService service, IServiceProvider services, TenantOverviews tenants, ILogger<MonitorApi> log)
 {
@@ -35,6 +35,14 @@ internal sealed class MonitorApi(
 
     public Task ClusterAsync(HttpContext context) => AnswerAsync(
         context, static (monitor, _, aborted) => monitor.ClusterAsync(aborted), MonitorJson.Default.LockCluster);
+
+    public Task StoreAgeAsync(HttpContext context) => AnswerAsync(
+        context,
+        static async (monitor, _, aborted) => new StoreAgeAnswer
+        {
+            StoreAge = (await monitor.ClusterAsync(aborted).ConfigureAwait(false)).StoreAge,
+        },
+        MonitorJson.Default.StoreAgeAnswer);
 
     public async Task ActivityAsync(HttpContext context)
     {

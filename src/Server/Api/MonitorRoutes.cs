@@ -46,6 +46,9 @@ internal static class MonitorRoutes
         MapQuery<LockCluster>("/v1/cluster", monitor.ClusterAsync)
             .Describe("cluster", Tag, "The processes and the lease store of the service, for keys without prefixes.")
             .RequireAuthorization(AccessRule.ReadAll);
+        MapQuery<StoreAgeAnswer>("/v1/store-age", monitor.StoreAgeAsync)
+            .Describe("storeAge", Tag, "For how long the lease store has certainly kept its data.")
+            .RequireAuthorization(AccessRule.Read);
 
         // HEAD is not mapped, because a stream has only a body.
         routes.Map([HttpMethods.Get], "/v1/events", events.StreamAsync).InDocument(events.StreamAsync)

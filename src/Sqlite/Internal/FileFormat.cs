@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace LockActors.Sqlite;
 
 /// <summary>The tables and the header of a lease file.</summary>
@@ -13,17 +15,19 @@ internal static class FileFormat
         CREATE TABLE locks (key TEXT PRIMARY KEY, fence INTEGER NOT NULL, state TEXT) WITHOUT ROWID;
         CREATE TABLE swept (fence INTEGER NOT NULL);
         INSERT INTO swept VALUES (0);
+        CREATE TABLE created (unix_ms INTEGER NOT NULL);
         PRAGMA application_id = {ApplicationId};
         PRAGMA user_version = {Version};
         """;
 
     /// <summary>Creates the tables in an empty file. Changes nothing in a file that is not one of ours.</summary>
-    public static void CreateOrVerify(SqliteDatabase database)
+    public static void CreateOrVerify(SqliteDatabase database, DateTimeOffset now)
     {
         database.Run("BEGIN IMMEDIATE");
         if (database.Scalar("SELECT count(*) FROM sqlite_master") is "0")
         {
             database.Run(Tables);
+            database.Ask("INSERT INTO created VALUES (?1)").With(1, now.ToUnixTimeMilliseconds()).Run();
         }
 
         if (database.Scalar("PRAGMA application_id") is not ApplicationId)
@@ -64,6 +68,13 @@ internal static class FileFormat
         database.Scalar("SELECT name FROM sqlite_master WHERE name = 'boot'") is null
             ? ""
             : database.Scalar("SELECT id FROM boot") ?? "";
+
+    /// <summary>When the file was created; null if that was before release 0.6, which added the table.</summary>
+    public static DateTimeOffset? ReadCreated(SqliteDatabase database) =>
+        database.Scalar("SELECT name FROM sqlite_master WHERE name = 'created'") is not null
+        && long.TryParse(database.Scalar("SELECT unix_ms FROM created"), CultureInfo.InvariantCulture, out var created)
+            ? DateTimeOffset.FromUnixTimeMilliseconds(created)
+            : null;
 
     public static void WriteBoot(SqliteDatabase database, string id)
     {

@@ -8,7 +8,7 @@ namespace LockActors.Sqlite;
 /// <summary>Stores leases in a SQLite file that the processes of one machine share. A grant or a renewal is answered
 /// once it is on disk.</summary>
 internal sealed class FileLeaseStore
-    : ILeaseStore, ILeaseStoreHealth, IListableLeaseStore, IAsyncDisposable, IDisposable
+    : ILeaseStore, ILeaseStoreHealth, IListableLeaseStore, IMayLoseData, IAsyncDisposable, IDisposable
 {
     public static readonly TimeSpan UsualTimeout = TimeSpan.FromSeconds(5);
 
@@ -125,6 +125,9 @@ internal sealed class FileLeaseStore
         var isUp = (await LoadAsync(Kind).AsTask().WaitAsync(cancellationToken).ConfigureAwait(false)).IsKnown;
         return [new() { EndPoint = _path, Up = isUp, Votes = isUp, Latency = isUp ? _time.Monotonic() - start : null }];
     }
+
+    /// <summary>A file in a container without a volume is created anew at each start.</summary>
+    public ValueTask<TimeSpan> ReadAgeAsync() => new(_time.GetUtcNow() - _file.Created ?? TimeSpan.MaxValue);
 
     public ValueTask DisposeAsync()
     {

@@ -38,6 +38,9 @@ internal sealed class LeaseFile : IDisposable
 
     public string Path { get; }
 
+    /// <inheritdoc cref="FileFormat.ReadCreated"/>
+    public DateTimeOffset? Created { get; private set; }
+
     /// <inheritdoc cref="SharedFileGuard.IsMountedAlone"/>
     public bool IsMountedAlone => _guard?.IsMountedAlone == true;
 
@@ -241,10 +244,11 @@ internal sealed class LeaseFile : IDisposable
     {
         _database.Run("PRAGMA busy_timeout = 1000; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON");
         Polling.Until(() => _guard?.TryBeginWrite() != false);
-        FileFormat.CreateOrVerify(_database);
+        FileFormat.CreateOrVerify(_database, _time.GetUtcNow());
         _guard?.EndWrite();
         FileFormat.OpenLog(_database);
         _guard?.Join();
+        Created = FileFormat.ReadCreated(_database);
         WarmUp();
         _database.Run("PRAGMA busy_timeout = 0");
         if (BootIdentity.Id is "" || FileFormat.ReadBoot(_database) != BootIdentity.Id)

@@ -30,7 +30,7 @@ internal sealed class JobInstance : IAsyncDisposable
 
     public IServiceProvider Services => _services;
 
-    public LogLines Log { get; } = new(LogLevel.Warning);
+    public LogLines Log { get; init; } = new(LogLevel.Warning);
 
     public ConcurrentQueue<JobRun> Runs { get; } = new();
 

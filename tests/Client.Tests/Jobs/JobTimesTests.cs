@@ -36,17 +36,20 @@ public sealed class JobTimesTests : JobTestBase
     }
 
     [Theory]
-    [InlineData(3600, 30, false, 30)]
-    [InlineData(40, 30, false, 20)]
-    [InlineData(2, 30, false, 5)]
+    [InlineData(3600, null, false, 30)]
+    [InlineData(40, null, false, 20)]
+    [InlineData(2, null, false, 5)]
+    [InlineData(48, null, true, 8)]
     [InlineData(40, 3, false, 3)]
+    [InlineData(10, 30, false, 30)]
+    [InlineData(48, 20, true, 20)]
     [InlineData(40, 60, false, 60)]
-    [InlineData(48, 30, true, 8)]
-    public void RunTtl_LetsACrashCostAtMostOneOccurrence(int interval, int clientTtl, bool reruns, int expected)
+    public void RunTtl_UnlessTheUserHasSetOne_LetsACrashCostAtMostOneOccurrence(
+        int interval, int? clientTtl, bool reruns, int expected)
     {
         var job = JobOf(interval, new() { RerunIfInterrupted = reruns });
-        using var client = new LockClient(
-            Service, new() { Acquire = new() { Ttl = TimeSpan.FromSeconds(clientTtl) } }, Clock);
+        var defaults = clientTtl is { } ttl ? new AcquireOptions { Ttl = TimeSpan.FromSeconds(ttl) } : new();
+        using var client = new LockClient(Service, new() { Acquire = defaults }, Clock);
 
         Assert.Equal(expected, new JobLocks(job, client).RunTtlOf(new Occurrence(job, Night)).TotalSeconds);
     }

@@ -3,6 +3,8 @@ namespace LockActors.Client;
 /// <summary>The transitions of a lease that its holder saves, so that another handle can resume it.</summary>
 internal sealed partial class HeldLease
 {
+    private bool _isDetached;
+
     /// <summary>Makes a tenure the last one, before it is saved. A later holder would have the same lease id, so a
     /// resumed handle could renew and release that holder's lock.</summary>
     public void EndReuse(int tenure)
@@ -10,6 +12,12 @@ internal sealed partial class HeldLease
         LocalQueue? queue;
         lock (_gate)
         {
+            if (_isDetached)
+            {
+                throw new InvalidOperationException(
+                    $"The handle of lock '{Key}' is detached. Resume the saved lock to get a new handle.");
+            }
+
             ThrowIfOver(tenure);
             if (Now() < _minHoldUntil)
             {
@@ -39,8 +47,8 @@ internal sealed partial class HeldLease
                 FencingToken = TokenOf(tenure),
                 Mode = Mode,
                 Ttl = _ttl,
-                Secret = SavedLock.SecretOf(Id, _hold),
-            };
+                Secret = "",
+            }.WithSecretOf(Id, _hold);
         }
     }
 
@@ -51,6 +59,7 @@ internal sealed partial class HeldLease
         {
             if (_state == State.Held)
             {
+                _isDetached = true;
                 End_NeedsLock(Now());
             }
         }

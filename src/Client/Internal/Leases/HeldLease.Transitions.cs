@@ -168,6 +168,7 @@ internal sealed partial class HeldLease
             {
                 case RenewOutcome.Renewed:
                     _renewalFailure = null;
+                    _failedRenewals = 0;
                     _schedule.MarkRenewed(reply, now);
                     break;
                 case RenewOutcome.Lost when _state == State.Idle:
@@ -185,13 +186,13 @@ internal sealed partial class HeldLease
         }
     }
 
-    /// <summary>Logs only the first failure until a renewal succeeds, because retries become more and more
-    /// frequent.</summary>
+    /// <summary>Logs only the first failure until a renewal succeeds, because retries become more and more frequent.
+    /// A confirmation is logged only if it fails twice: one may meet a stopping silo, and is repeated at once.
+    /// </summary>
     private void LogFailure_NeedsLock(in RenewReply reply, TimeSpan now)
     {
-        var isFirst = _renewalFailure is null;
         _renewalFailure = reply.Violation?.Message ?? reply.Cause ?? reply.Outcome.ToString();
-        if (isFirst)
+        if (++_failedRenewals == (_schedule.NeedsConfirm ? 2 : 1))
         {
             _runtime.Log.RenewalFailed(Key, _renewalFailure, _schedule.ValidUntil - now);
         }

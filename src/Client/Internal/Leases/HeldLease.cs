@@ -39,6 +39,7 @@ internal sealed partial class HeldLease : IDeadlineOwner
 
     // Why the last renewal failed; null if it succeeded.
     private string? _renewalFailure;
+    private int _failedRenewals;
     private State _state;
     private EndReason _reason;
 

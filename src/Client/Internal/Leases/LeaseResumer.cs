@@ -12,11 +12,11 @@ internal static class LeaseResumer
     public static async ValueTask<ILockHandle?> TryResumeAsync(
         SharedClientState runtime, SavedLock saved, AcquireOptions options, CancellationToken cancellationToken)
     {
-        if (!saved.TryReadSecret(out var lease, out var hold) || saved.Key.Value.Length == 0
-            || saved.FencingToken.Value <= 0)
+        if (!saved.TryReadSecret(out var lease, out var hold))
         {
             throw new ArgumentException(
-                $"The {saved} is incomplete. Keep its Key, FencingToken and Secret as SaveAsync returned them.",
+                $"The {saved} is incomplete or was changed. Keep its Key, FencingToken, Mode and Secret as SaveAsync "
+                + "returned them.",
                 nameof(saved));
         }
 

@@ -9,12 +9,14 @@ internal static class MasterHealth
     /// <summary>A master that takes longer counts as down, even if locks may wait longer for it.</summary>
     private static readonly TimeSpan MaxTimeout = TimeSpan.FromSeconds(1);
 
+    /// <summary>The time for which a report waits for a master.</summary>
+    public static TimeSpan Limit(TimeSpan timeout) => timeout < MaxTimeout ? timeout : MaxTimeout;
+
     public static async Task<StoreMaster> ReadAsync(RedisMaster master, TimeSpan timeout, TimeProvider time)
     {
         try
         {
-            return await ProbeAsync(master, time).WaitAsync(timeout < MaxTimeout ? timeout : MaxTimeout, time)
-                .ConfigureAwait(false);
+            return await ProbeAsync(master, time).WaitAsync(Limit(timeout), time).ConfigureAwait(false);
         }
         catch (Exception error) when (RedisMaster.IsFailure(error))
         {

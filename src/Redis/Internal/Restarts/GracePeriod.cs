@@ -7,8 +7,8 @@ namespace LockActors.Redis;
 /// restarted server or a promoted replica may have lost leases, and their holders restore them first.</summary>
 /// <remarks>It applies even if replicas are awaited: <c>WAIT</c> does not say which of them have a lease, and it may
 /// have expired on one whose clock is ahead.</remarks>
-/// <param name="keys">The keys that identify the server: <see cref="RedisKeys.Serving"/>.</param>
-internal sealed class GracePeriod(RedisKey[] keys, TimeSpan length, TimeProvider time)
+/// <param name="tag">The hash tag of the keys that identify the server.</param>
+internal sealed class GracePeriod(string tag, TimeSpan length, TimeProvider time)
 {
     private readonly Lock _gate = new();
 
@@ -19,7 +19,9 @@ internal sealed class GracePeriod(RedisKey[] keys, TimeSpan length, TimeProvider
     private long _generation;
     private Task? _probe;
 
-    public RedisKey[] Keys => keys;
+    public string Tag => tag;
+
+    public RedisKey[] Keys { get; } = RedisKeys.Serving(tag);
 
     /// <summary>Whether a new lease may be written now. It is false while the server is unknown.</summary>
     public bool IsOver { get; private set => Volatile.Write(ref field, value); }
@@ -136,5 +138,5 @@ internal sealed class GracePeriod(RedisKey[] keys, TimeSpan length, TimeProvider
         }
     }
 
-    private RestartMarker NewExpected() => new((byte[]?)keys[0], _isReplicated ? $"+{_marker}" : _marker);
+    private RestartMarker NewExpected() => new((byte[]?)Keys[0], _isReplicated ? $"+{_marker}" : _marker);
 }

@@ -33,7 +33,7 @@ internal sealed class RestartMonitor : IDisposable
     {
         _master = master;
         _search = search;
-        _maxTtl = options.MaxTtl;
+        _maxTtl = options.Limits.MaxTtl;
         _time = time;
         _log = log;
         Periods = new ShardGracePeriods(options.KeyPrefix, options.EffectiveGracePeriod, time);

@@ -24,7 +24,7 @@ internal sealed class ShardGracePeriods
     public ShardGracePeriods(string prefix, TimeSpan length, TimeProvider time)
     {
         _prefix = prefix;
-        _create = tag => new GracePeriod(RedisKeys.Serving(tag), length, time);
+        _create = tag => new GracePeriod(tag, length, time);
         _single = _create(prefix);
     }
 
