@@ -1,0 +1,6 @@
+namespace Shop;
+
+public interface IWorkerGrain : IGrainWithStringKey
+{
+    Task WorkAsync(string key);
+}

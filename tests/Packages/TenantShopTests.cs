@@ -1,0 +1,79 @@
+using LockActors.TestKit;
+using Xunit.Abstractions;
+
+namespace LockActors.Packages;
+
+/// <summary>An Orleans application with a tenant filter, mixed silos and the rebalancer keeps its locks while every
+/// silo is replaced under load.</summary>
+[Collection(PackedCollection.Name)]
+public sealed class TenantShopTests(TenantShopRun run, ITestOutputHelper output) : IClassFixture<TenantShopRun>
+{
+    private static readonly string[] ExpectedWarnings =
+    [
+        // The silos tolerate many missed probes, so that a busy machine does not get them declared dead.
+        "warning LockActors 1014",
+
+        // A renewal can reach a silo that is shutting down. The client logs that, and retries.
+        "warning LockActors 3002",
+    ];
+
+    [SkippableFact]
+    public void Replace_WhenUnderLoad_ReplacesEverySiloAndGrantsLocks()
+    {
+        var counts = Counts();
+
+        Assert.Equal(TenantShopRun.Silos, counts.GetValueOrDefault("silos replaced"));
+        Assert.Contains("grants", counts);
+    }
+
+    [SkippableFact]
+    public void Replace_WhenGrainsContend_KeepsMutualExclusionAndTokenOrder()
+    {
+        var counts = Counts();
+
+        Assert.DoesNotContain("overlaps", counts);
+        Assert.DoesNotContain("tokens out of order", counts);
+    }
+
+    [SkippableFact]
+    public void Replace_WhenPermitsAndSavedLocksAreHeld_LosesNone()
+    {
+        var counts = Counts();
+
+        Assert.Contains("checkouts that moved", counts);
+        Assert.Equal(30, counts.GetValueOrDefault("permits kept"));
+        Assert.DoesNotContain("lost locks", counts);
+    }
+
+    [SkippableFact]
+    public void Call_WhenAFilterDemandsATenant_HasTheTenantOfItsLock()
+    {
+        var counts = Counts();
+
+        Assert.Contains("calls for a tenant's lock", counts);
+        Assert.DoesNotContain("calls with another tenant", counts);
+
+        // The comparison of silo settings belongs to no caller, so it has no tenant.
+        Assert.Empty(NamesOf(counts, "rejected ").Except(["rejected ISiloSettingsGrain.GetAsync"]));
+    }
+
+    [SkippableFact]
+    public void Replace_WhenGraceful_LogsNoUnexpectedWarningOfLockActors() =>
+        Assert.Empty(NamesOf(Counts(), "warning LockActors ").Except(ExpectedWarnings));
+
+    [SkippableTheory]
+    [InlineData("Moq")]
+    [InlineData("NSubstitute")]
+    public void UnitTest_WhenAMockHandsOutFakeLocks_Passes(string library) =>
+        Assert.Contains($"unit tests passed with {library}", Counts());
+
+    private static IEnumerable<string> NamesOf(IReadOnlyDictionary<string, long> counts, string prefix) =>
+        counts.Keys.Where(name => name.StartsWith(prefix, StringComparison.Ordinal));
+
+    private IReadOnlyDictionary<string, long> Counts()
+    {
+        Skip.If(RedisServer.WhyMissing is not null, RedisServer.WhyMissing);
+        output.WriteLine(run.Output);
+        return run.Counts;
+    }
+}
