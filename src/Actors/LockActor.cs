@@ -48,6 +48,7 @@ public sealed partial class LockActor : IDeadlineOwner
             SharesReaders = store.SharesReaders,
             Address = table.Recalls?.Address,
             AsksToLoad = true,
+            Turn = table.TakesTurns ? new() : null,
         };
     }
 

@@ -41,6 +41,7 @@ public sealed partial class LockMachine
         _staleLeases.Clear(effect.Old);
         _tokens.RaiseTo(effect.Fence.Value);
         _pause.OnGranted();
+        Turn?.OnGranted(Now);
         winner.MayBeStored = winner.CancelledWhileGranting;
         if (!winner.CancelledWhileGranting)
         {

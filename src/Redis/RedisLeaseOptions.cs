@@ -56,6 +56,10 @@ public sealed record RedisLeaseOptions
     /// range: 0 to 1 s.</summary>
     public TimeSpan Linger { get; set; }
 
+    /// <summary>Whether a process that has kept a lock of a quorum busy for 3 s leaves it free for 1.1 s, so that a
+    /// waiting process gets it. It applies to <c>UseRedis</c> and <see cref="RedisLocks"/>. Default: true.</summary>
+    public bool TakeTurns { get; set; } = true;
+
     /// <summary>Whether a recently restarted master votes in a quorum. Default:
     /// <see cref="YoungMasters.Exclude"/>.</summary>
     public YoungMasters YoungMasters { get; set; }

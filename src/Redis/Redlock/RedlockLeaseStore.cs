@@ -12,7 +12,7 @@ namespace LockActors.Redis.Redlock;
 /// never decrease. docs/SAFETY.md states the guarantees, and when only fencing protects a resource.</remarks>
 internal sealed class RedlockLeaseStore
     : ILeaseStore, ILeaseStoreHealth, IHasKeyPrefix, IListableLeaseStore, IHasThirdPartyKeys, IMayLoseData,
-        IAsyncDisposable, IDisposable
+        IHasNoWaitQueue, IAsyncDisposable, IDisposable
 {
     /// <summary>The advice in the error for recently started masters, which a new installation need not wait
     /// for.</summary>
@@ -68,6 +68,8 @@ internal sealed class RedlockLeaseStore
     public bool IsDurable => true;
 
     public bool PlacesUnseen => true;
+
+    public bool TakesTurns => _options.TakeTurns;
 
     public TimeSpan Linger => _options.Linger;
 
