@@ -7,8 +7,8 @@ public sealed class FileLeaseOptions
     /// starts at the working directory.</summary>
     public required string Path { get; init; }
 
-    /// <summary>Whether to accept a file system that other machines may share: a network or cluster file system, a
-    /// shared folder of a virtual machine, or a FUSE file system that is not known to be local. Set it only if a single
-    /// machine opens the file, through a single mount; otherwise a lock can have two holders. Default: false.</summary>
+    /// <summary>Whether to accept a network or cluster file system, and not to warn of a shared folder of a virtual
+    /// machine or an unknown FUSE type. Set it only if a single machine opens the file, through a single mount;
+    /// otherwise a lock can have two holders. Default: false.</summary>
     public bool AllowNetworkFileSystem { get; init; }
 }

@@ -39,7 +39,7 @@ public static class FileLockClientExtensions
         builder.Services.AddKeyedSingleton<ILeaseStore>(builder.Name, (provider, _) =>
         {
             var store = FileLeaseStore.OpenShared(file, TimeProvider.System);
-            store.WarnIfMountedAlone(provider.GetService<ILoggerFactory>());
+            store.WarnOfUnsafePlace(provider.GetService<ILoggerFactory>());
             store.Service = () => provider.GetKeyedService<ILockService>(builder.Name) as LocalLockService;
             return store;
         });

@@ -34,7 +34,7 @@ public static class FileLocks
         ArgumentException.ThrowIfNullOrWhiteSpace(file.Path);
         options?.Validate();
         var store = FileLeaseStore.OpenShared(file, TimeProvider.System);
-        store.WarnIfMountedAlone(log);
+        store.WarnOfUnsafePlace(log);
         var service = new LocalLockService(new LocalLockOptions { Store = store });
         store.Service = () => service;
         return new LockClient(service, options, log: log?.CreateLogger<LockClient>()) { Owned = [service, store] };

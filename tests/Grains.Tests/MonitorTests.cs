@@ -38,6 +38,7 @@ public sealed class MonitorTests
         Assert.Equal(new LossCounts(0, 0, 1), overview.Losses);
         Assert.Null(overview.Unreachable);
         Assert.Equal(3, cluster.Members.Count);
+        Assert.True(cluster.StoreAge > TimeSpan.FromDays(365));
         Assert.All(cluster.Members, member => Assert.True(member.Answered));
         Assert.Equal(1, cluster.Members.Sum(member => member.Held));
         Assert.Equal(

@@ -5,11 +5,9 @@ public sealed class FileSystemTests : FileTestBase
 {
     [SkippableTheory]
     [InlineData("nfs4")]
-    [InlineData("fuse.sshfs")]
     [InlineData("fuse")]
     [InlineData("smb3")]
     [InlineData("ocfs2")]
-    [InlineData("virtiofs")]
     public async Task Open_OnASharedFileSystem_IsRefused(string type) =>
         Assert.Contains($"network file system ({type})", await OtherProcess.TryAsync(Path, await OnAsync(type)));
 
@@ -20,9 +18,20 @@ public sealed class FileSystemTests : FileTestBase
     public async Task Open_OnALocalFileSystem_IsNotRefused(string type) =>
         Assert.Equal("granted", await OtherProcess.TryAsync(Path, await OnAsync(type)));
 
+    [SkippableTheory]
+    [InlineData("fuse.sshfs")]
+    [InlineData("virtiofs")]
+    public async Task Open_OnASharedFileSystemThatRelease04Accepted_Warns(string type)
+    {
+        var (_, output) = await OtherProcess.RunAsync([.. await OnAsync(type), "try", Path]);
+
+        Assert.Contains($"other machines may share ({type})", output, StringComparison.Ordinal);
+        Assert.Contains("granted", output, StringComparison.Ordinal);
+    }
+
     [SkippableFact]
     public async Task Open_OnASharedFileSystemThatIsAllowed_IsNotRefused() =>
-        Assert.Equal("granted", await OtherProcess.TryAsync(Path, await OnAsync("fuse.sshfs"), "try-anywhere"));
+        Assert.Equal("granted", await OtherProcess.TryAsync(Path, await OnAsync("nfs4"), "try-anywhere"));
 
     [Theory]
     [InlineData(@"C:\data\locks.db", false)]

@@ -129,7 +129,7 @@ internal sealed record StoreAddress(string Source, IReadOnlyList<string> Address
         try
         {
             var store = new FileLeaseStore(path, session.Time, FileLeaseStore.UsualTimeout);
-            store.WarnIfMountedAlone(new StoreWarningLogger(session));
+            store.WarnOfUnsafePlace(new StoreWarningLogger(session));
             return store;
         }
         catch (IOException error)

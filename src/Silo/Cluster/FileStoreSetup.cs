@@ -22,7 +22,7 @@ internal static partial class FileStoreSetup
                 provider.GetRequiredService<ILogger<FileLeaseStore>>().FileOnNetwork(path, name);
             }
 
-            store.WarnIfMountedAlone(provider.GetService<ILoggerFactory>());
+            store.WarnOfUnsafePlace(provider.GetService<ILoggerFactory>());
             return store;
         });
     }

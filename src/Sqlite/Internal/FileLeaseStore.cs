@@ -44,6 +44,10 @@ internal sealed class FileLeaseStore
 
     public string Kind => "file";
 
+    /// <summary>The type of the file system, if other machines may share it and the application has not allowed that.
+    /// </summary>
+    private string? SharedFileSystem { get; init; }
+
     /// <summary>Resolves the service that uses this store, which may have pending releases when the process
     /// exits.</summary>
     public Func<LocalLockService?>? Service { get; set; }
@@ -51,7 +55,8 @@ internal sealed class FileLeaseStore
     /// <summary>Opens a file that other processes may use too, and flushes pending releases at process exit.</summary>
     public static FileLeaseStore OpenShared(FileLeaseOptions file, TimeProvider time)
     {
-        if (!file.AllowNetworkFileSystem && NetworkFileSystemDetector.SharedNameOf(file.Path) is { } name)
+        var name = file.AllowNetworkFileSystem ? null : NetworkFileSystemDetector.SharedNameOf(file.Path);
+        if (name is not null && NetworkFileSystemDetector.IsNetworkDrive(file.Path, name))
         {
             throw new IOException(
                 $"{file.Path}: the file is on a network file system ({name}), where machines would not exclude each "
@@ -59,14 +64,20 @@ internal sealed class FileLeaseStore
                 + $"{nameof(FileLeaseOptions)}.{nameof(FileLeaseOptions.AllowNetworkFileSystem)}");
         }
 
-        var store = new FileLeaseStore(file.Path, time, UsualTimeout);
+        var store = new FileLeaseStore(file.Path, time, UsualTimeout) { SharedFileSystem = name };
         AppDomain.CurrentDomain.ProcessExit += store.OnExit;
         return store;
     }
 
-    /// <summary>Warns if the latest commits are kept outside the mount of the file.</summary>
-    public void WarnIfMountedAlone(ILoggerFactory? log)
+    /// <summary>Warns if the file may be shared with other machines, or its latest commits are kept outside its mount.
+    /// </summary>
+    public void WarnOfUnsafePlace(ILoggerFactory? log)
     {
+        if (SharedFileSystem is { } type)
+        {
+            log?.CreateLogger<FileLeaseStore>().FileMayBeShared(_path, type);
+        }
+
         if (_file.IsMountedAlone)
         {
             log?.CreateLogger<FileLeaseStore>().FileMountedAlone(_path);

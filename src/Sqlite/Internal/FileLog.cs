@@ -9,4 +9,10 @@ internal static partial class FileLog
         + "container is replaced after a crash, held locks may be granted again. Mount the folder instead.",
         EventName = nameof(FileMountedAlone))]
     public static partial void FileMountedAlone(this ILogger log, string path);
+
+    [LoggerMessage(2102, LogLevel.Warning,
+        "The lease file {Path} is on a file system that other machines may share ({Type}), where a lock can have two "
+        + "holders. Move it to a local disk. If only this machine opens it, set AllowNetworkFileSystem.",
+        EventName = nameof(FileMayBeShared))]
+    public static partial void FileMayBeShared(this ILogger log, string path, string type);
 }

@@ -28,13 +28,7 @@ internal static class NetworkFileSystemDetector
                 : null;
         }
 
-        // A link whose target is missing is followed too, because the file will be created there.
-        place = new FileInfo(place).LinkTarget is null ? place : File.ResolveLinkTarget(place, true)!.FullName;
-        while (!Path.Exists(place) && Path.GetDirectoryName(place) is { } folder)
-        {
-            place = folder;
-        }
-
+        place = ExistingPartOf(place);
         if (OperatingSystem.IsLinux() && TypeOf(place) is { } type)
         {
             return Shared.Contains(type) || (type.Split('.') is ["fuse", ..] && !LocalFuse.Contains(type))
@@ -45,6 +39,14 @@ internal static class NetworkFileSystemDetector
         return new DriveInfo(place) is { DriveType: DriveType.Network } other ? other.DriveFormat : null;
     }
 
+    /// <summary>Whether a shared file system exists to serve several machines, or .NET classes it as a network drive.
+    /// Any other is usually used by one machine, and release 0.4 accepted it.</summary>
+    /// <param name="name">The result of <see cref="SharedNameOf"/>.</param>
+    public static bool IsNetworkDrive(string path, string name) =>
+        (Shared.Contains(name)
+            && name is not ("drvfs" or "fakeowner" or "prl_fs" or "vboxsf" or "virtiofs" or "vmhgfs"))
+        || new DriveInfo(ExistingPartOf(Path.GetFullPath(path))).DriveType == DriveType.Network;
+
     /// <summary>Whether a full Windows path leads to a share. The prefixes <c>\\?\</c> and <c>\\.\</c> also precede
     /// local drives and volumes.</summary>
     public static bool IsWindowsShare(string path, Func<string, bool> isNetworkDrive) => path switch
@@ -54,6 +56,18 @@ internal static class NetworkFileSystemDetector
         ['\\', '\\', ..] => true,
         _ => isNetworkDrive(path[..1]),
     };
+
+    /// <summary>A link whose target is missing is followed too, because the file will be created there.</summary>
+    private static string ExistingPartOf(string path)
+    {
+        var place = new FileInfo(path).LinkTarget is null ? path : File.ResolveLinkTarget(path, true)!.FullName;
+        while (!Path.Exists(place) && Path.GetDirectoryName(place) is { } folder)
+        {
+            place = folder;
+        }
+
+        return place;
+    }
 
     private static string? TypeOf(string path) => Linux.MountOf(path) is { } mount
         ? Linux.ReadProc("self/mountinfo").FirstOrDefault(line => line is [var id, ..] && id == mount)
