@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using LockActors.Engine;
 
 namespace LockActors.Actors;
@@ -32,9 +33,9 @@ public interface ILeaseStore
     /// <summary>The longest TTL that is safe in this store. Default: no limit.</summary>
     TimeSpan LongestTtl => TimeSpan.MaxValue;
 
-    /// <summary>How long the removal of a released lease is deferred if there is no waiter, so that the next acquire
-    /// can replace the lease in one call instead of two. Zero for stores whose calls are cheap.</summary>
-    TimeSpan Linger { get; }
+    /// <summary>Accepted for stores that were written for earlier releases, and ignored. Default: zero.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    TimeSpan Linger => TimeSpan.Zero;
 
     /// <summary>Writes a lease if the lock is free and the lease's tokens are above the fencing counter. Writing the
     /// same lease again succeeds, unless it is stored with a different number of tokens.</summary>

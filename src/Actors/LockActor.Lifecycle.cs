@@ -6,7 +6,7 @@ namespace LockActors.Actors;
 public sealed partial class LockActor
 {
     /// <summary>The minimum time for which the actor of a free key stays, so that repeated reads reuse it.</summary>
-    private static readonly TimeSpan Linger = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MinIdleTime = TimeSpan.FromSeconds(1);
 
     private bool _isEvictable;
 
@@ -88,7 +88,7 @@ public sealed partial class LockActor
             return;
         }
 
-        var soonest = _table.Time.Monotonic() + Linger;
+        var soonest = _table.Time.Monotonic() + MinIdleTime;
         _isEvictable = true;
         _table.ScheduleEviction(this, due > soonest ? due : soonest);
     }

@@ -42,7 +42,7 @@ public sealed partial class LockActor : IDeadlineOwner
         Key = key;
         _table = table;
         var store = table.Store;
-        _machine = new LockMachine(table.Limits, table.Fence, store.Linger, store.IsDurable, store.PlacesUnseen)
+        _machine = new(table.Limits, table.Fence, awaitsRestore: store.IsDurable, placesUnseen: store.PlacesUnseen)
         {
             Service = table.Service,
             SharesReaders = store.SharesReaders,

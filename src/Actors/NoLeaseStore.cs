@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using LockActors.Engine;
 
 namespace LockActors.Actors;
@@ -17,6 +18,7 @@ public sealed class NoLeaseStore : ILeaseStore
     public bool IsDurable => false;
 
     /// <inheritdoc/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public TimeSpan Linger => TimeSpan.Zero;
 
     /// <inheritdoc/>

@@ -17,7 +17,6 @@ public sealed partial class LockMachine
     {
         Begin(now);
         (_caching ??= new()).OnWantedOutside(Now);
-        _staleLeases.RemoveAt = Now;
         return Finish();
     }
 
@@ -35,11 +34,9 @@ public sealed partial class LockMachine
 
     private void BeginCaching(Waiter winner)
     {
-        var request = winner.Request;
-        _lease.MayLinger = request.Keeper is null && !(request.IsInProcess && request.Mode != LockMode.Exclusive);
         if (winner.MayKeep && NextWaiter is null && !_caching!.Yields(Now))
         {
-            _caching.Begin(request.Keeper ?? winner.Caller, Now, hasForeignClients: _isDurable);
+            _caching.Begin(winner.Request.Keeper ?? winner.Caller, Now, hasForeignClients: _isDurable);
         }
     }
 

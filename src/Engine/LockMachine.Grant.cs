@@ -80,8 +80,9 @@ public sealed partial class LockMachine
                 RetryGranting(granting);
                 break;
             case StoreRefusalKind.OtherLimit when !granting.HasMetOtherLimit:
-                // The other limit may belong to a released lease. The call stays open for a second attempt.
-                _pause.InDoubtUntil = Now + _staleLeases.Linger + Backoff.First;
+                // The other limit may belong to a released lease, which release 0.4 leaves in the store for 5 ms. The
+                // call stays open for a second attempt.
+                _pause.InDoubtUntil = Now + Backoff.First;
                 granting.HasMetOtherLimit = true;
                 granting.LongPollUntil = granting.NoWait ? Never : _pause.InDoubtUntil + Backoff.Last;
                 ReturnToQueue(granting);

@@ -17,7 +17,6 @@ public sealed partial class LockMachine
 
         // This may be the last chance, so a store that has just failed is tried again at once.
         _draining = true;
-        _staleLeases.RemoveAt = Now;
         _store.Retry.At = Now;
         if (!movesOn && _granting is { CancelledWhileGranting: false })
         {

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace LockActors.Grains;
 
 /// <summary>Options for storing leases in an Orleans grain storage.</summary>
@@ -7,9 +9,8 @@ public sealed record GrainStorageOptions
     /// to 30 s.</summary>
     public TimeSpan CallTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>How long the removal of a released lease is deferred, so that the next acquire replaces it in one
-    /// write. It applies only to a key that is acquired in a loop. Such a release completes before the storage has it,
-    /// so a silo that is killed meanwhile blocks the key for the lease's TTL. Default: zero; range: 0 to 1 s.</summary>
+    /// <summary>Accepted for programs of earlier releases, and ignored. Default: zero; range: 0 to 1 s.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public TimeSpan Linger { get; init; }
 
     /// <summary>Whether the storage accepts only the first of several concurrent inserts of a row. If it is false and

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using StackExchange.Redis;
 
 namespace LockActors.Redis;
@@ -50,10 +51,8 @@ public sealed record RedisLeaseOptions
     /// 0.3 uses this Redis, because those ignore the marks. Default: false.</summary>
     public bool ShortFences { get; set; }
 
-    /// <summary>How long the removal of a released lease is deferred, so that the next acquire replaces it in one round
-    /// trip. It applies only to a key that is acquired in a loop. Such a release completes while Redis still has the
-    /// lease: other processes are refused meanwhile, and for the lease's TTL if this process is killed. Default: zero;
-    /// range: 0 to 1 s.</summary>
+    /// <summary>Accepted for programs of earlier releases, and ignored. Default: zero; range: 0 to 1 s.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public TimeSpan Linger { get; set; }
 
     /// <summary>Whether a process that has kept a lock of a quorum busy for 3 s leaves it free for 1.1 s, so that a

@@ -200,27 +200,24 @@ public sealed class StoreTests : IDisposable
     }
 
     [Fact]
-    public async Task Release_WhereLeasesLinger_IsFollowedByOneChangeForTheNext()
+    public async Task Release_InAStoreOfRelease05ThatAsksToLinger_RemovesEachLeaseAtOnce()
     {
         var store = new GatedLeaseStore(_clock) { IsGated = true, Linger = TimeSpan.FromMilliseconds(5) };
         using var service = new LocalLockService(new LocalLockOptions { Store = store }, _clock);
-        await TakeAsync(1, StoreVerb.Place);
-
-        // No client has taken this key again yet, so its lease is removed at once.
-        await (await store.NextAsync()).GoAsync();
-        await TakeAsync(2, StoreVerb.Place);
-        await TakeAsync(3, StoreVerb.Replace);
-
-        _clock.Advance(0.005);
-        Assert.Equal(StoreVerb.Remove, (await store.NextAsync()).Effect.Verb);
-
-        async Task TakeAsync(int request, StoreVerb verb)
+        for (var request = 1; request <= 3; request++)
         {
             var acquire = service.AcquireAsync(Some.Key, Some.LockRequest(request)).AsTask();
+            await ExpectAsync(StoreVerb.Place);
+            var release = service.ReleaseAsync(Some.Key, (await acquire.Soon()).Grant!.LeaseId).AsTask();
+            await ExpectAsync(StoreVerb.Remove);
+            await release.Soon();
+        }
+
+        async Task ExpectAsync(StoreVerb verb)
+        {
             var change = await store.NextAsync();
             Assert.Equal(verb, change.Effect.Verb);
             await change.GoAsync();
-            await service.ReleaseAsync(Some.Key, (await acquire.Soon()).Grant!.LeaseId);
         }
     }
 

@@ -7,15 +7,15 @@ public sealed partial class SettingsTests
 {
     private const string Kind = "setting ";
 
-    /// <summary>Of the first release; it is read and has no effect.</summary>
-    private const string Former = "Limits:MaxWait";
+    /// <summary>Settings of earlier releases, which are read and have no effect.</summary>
+    private static readonly string[] Former = ["Limits:MaxWait", "Store:Linger"];
 
     [Fact]
     public void Settings_AreThoseOfTheDocument()
     {
         var inCode = PublicNames.Current().Where(static name => name.StartsWith(Kind, StringComparison.Ordinal))
             .Select(static name => name[Kind.Length..]).ToList();
-        var leaves = inCode.Where(name => name != Former
+        var leaves = inCode.Where(name => !Former.Contains(name)
             && !inCode.Exists(other => other.StartsWith($"{name}:", StringComparison.Ordinal)));
 
         Assert.Equal(leaves.Order(StringComparer.Ordinal), Rows().Keys.Order(StringComparer.Ordinal));

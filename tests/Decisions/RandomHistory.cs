@@ -60,7 +60,6 @@ internal sealed class RandomHistory
 
     private LockMachine NewMachine(bool isDurable) => new(
         Limits with { LockDelay = TimeSpan.FromSeconds(_seed % 7 == 3 ? 1 : 0) },
-        linger: TimeSpan.FromSeconds(_seed % 5 == 1 ? 1 : 0),
         awaitsRestore: isDurable,
         placesUnseen: _seed % 19 < 12)
     {

@@ -5,19 +5,18 @@ namespace LockActors.Engine.Tests;
 /// <summary>A machine whose process is about to end grants nothing, and owes the store nothing for long.</summary>
 public class DrainTests
 {
-    private readonly Rig _rig = new(manualStore: true, linger: 0.005);
+    private readonly Rig _rig = new(manualStore: true);
 
     [Fact]
-    public void Drain_OfALeaseThatLingers_RemovesItAtOnce()
+    public void Drain_WhileALeaseIsRemoved_OwesTheStoreUntilItAnswers()
     {
         TakeAndRelease(1);
         _rig.Placed();
         TakeAndRelease(2);
-        Assert.Equal(StoreVerb.None, _rig.Effect.Verb);
+        Assert.Equal((StoreVerb.Remove, Some.Lease(2)), (_rig.Effect.Verb, _rig.Effect.Lease));
 
         _rig.Drain();
 
-        Assert.Equal((StoreVerb.Remove, Some.Lease(2)), (_rig.Effect.Verb, _rig.Effect.Lease));
         Assert.True(_rig.Machine.OwesStore);
         _rig.Placed();
         Assert.False(_rig.Machine.OwesStore);

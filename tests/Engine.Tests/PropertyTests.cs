@@ -25,8 +25,8 @@ public class PropertyTests
         CheckHistories(new Alphabet(All, null, null, "a") { LockDelay = TimeSpan.FromSeconds(1) });
 
     [Fact]
-    public void Histories_WhereLeasesLinger_KeepEveryRule() =>
-        CheckHistories(new Alphabet(All, null, null, "a") { Linger = TimeSpan.FromSeconds(1) });
+    public void Histories_OfFreshAndNamedOwners_KeepEveryRule() =>
+        CheckHistories(new Alphabet(All, null, null, "a"));
 
     [Fact]
     public void Histories_OfReadersAndWriters_KeepEveryRule() =>
@@ -37,12 +37,9 @@ public class PropertyTests
         (All & ~StepKind.Revoke) | StepKind.Move, Alphabet.Takes, null, Alphabet.Takes));
 
     [Fact]
-    public void Histories_OfReadersWhoseLeasesLinger_KeepEveryRule() =>
+    public void Histories_OfReadersWhoseKeyMigrates_KeepEveryRule() =>
         CheckHistories(new Alphabet(
-            (All & ~StepKind.Revoke) | StepKind.Move, Alphabet.Reads, Alphabet.Reads, Alphabet.Reads, null)
-        {
-            Linger = TimeSpan.FromSeconds(1),
-        });
+            (All & ~StepKind.Revoke) | StepKind.Move, Alphabet.Reads, Alphabet.Reads, Alphabet.Reads, null));
 
     [Fact]
     public void Histories_OverAStoreThatAnswersAtOnce_KeepEveryRule() => CheckHistories(new Alphabet(

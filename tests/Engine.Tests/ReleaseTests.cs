@@ -8,6 +8,21 @@ public class ReleaseTests
     private readonly Rig _rig = new();
 
     [Fact]
+    public void Release_WithTheLingerArgumentOfRelease05_RemovesEachLeaseAtOnce()
+    {
+        var rig = new Rig(manualStore: true, linger: 1);
+        for (var request = 1; request <= 3; request++)
+        {
+            rig.Acquire(request);
+            rig.Placed();
+            rig.Release(request);
+
+            Assert.Equal((StoreVerb.Remove, Some.Lease(request)), (rig.Effect.Verb, rig.Effect.Lease));
+            rig.Placed();
+        }
+    }
+
+    [Fact]
     public void Release_FreesTheLock()
     {
         _rig.Acquire(1);

@@ -23,7 +23,7 @@ public class ShutOutTests
     }
 
     [Fact]
-    public void Limit_OfALeaseThatOnlyLingersElsewhere_RefusesNothing()
+    public void Limit_OfALeaseThatRelease04RemovesLate_RefusesNothing()
     {
         var rig = new Rig(manualStore: true, sharesReaders: true);
         rig.Take(1, limit: 5);

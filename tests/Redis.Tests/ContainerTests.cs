@@ -120,8 +120,6 @@ public sealed class ContainerTests
             var service = provider.GetRequiredService<ILockService>();
             LockKey key = $"container/{i}";
             await service.ReleaseAsync(await service.TakeAsync(key, Long.Ttl));
-
-            // Taken again at once, so that its lease would linger.
             await service.ReleaseAsync(await service.TakeAsync(key, Long.Ttl));
             if (asynchronously)
             {

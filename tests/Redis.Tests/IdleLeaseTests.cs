@@ -33,7 +33,7 @@ public sealed class IdleLeaseTests
     }
 
     [RedisFact]
-    public async Task Linger_WhenSet_DefersTheRemovalOfALeaseInALoop()
+    public async Task Release_WithTheLingerOptionOfRelease05_RemovesTheLeaseAtOnce()
     {
         await using var rig = await RedisRig.StartAsync();
         using var service = Service(rig.Store(options => options with { Linger = TimeSpan.FromSeconds(1) }), _clock);
@@ -41,9 +41,7 @@ public sealed class IdleLeaseTests
 
         await UseAsync(client, times: 9);
 
-        Assert.True(await (await rig.PlainAsync()).KeyExistsAsync(Lock));
-        _clock.Advance(1);
-        await UntilFreeAsync(rig);
+        Assert.False(await (await rig.PlainAsync()).KeyExistsAsync(Lock));
     }
 
     [RedisTheory]

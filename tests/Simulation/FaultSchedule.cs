@@ -16,7 +16,6 @@ internal sealed record FaultSchedule
     public double DataLoss { get; init; }
     public double Outsiders { get; init; }
     public TimeSpan LockDelay { get; init; }
-    public TimeSpan Linger { get; init; }
     public bool PlacesUnseen { get; init; }
 
     public static FaultSchedule Draw(Simulator simulator)
@@ -43,12 +42,13 @@ internal sealed record FaultSchedule
         _ = restarts > 0 ? 0 : Some(0.1);
         var outsiders = Some(0.2);
         _ = simulator.Chance(0.3);
+        var lockDelay = TimeSpan.FromSeconds(Some(2));
+        _ = Some(20);
         return faults with
         {
             Pauses = pauses,
             Outsiders = outsiders,
-            LockDelay = TimeSpan.FromSeconds(Some(2)),
-            Linger = TimeSpan.FromMilliseconds(Some(20)),
+            LockDelay = lockDelay,
             PlacesUnseen = simulator.Chance(0.7),
         };
     }

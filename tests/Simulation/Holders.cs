@@ -105,8 +105,7 @@ internal sealed class Holders(SimulationRun run)
 
         run.Trail?.Add($"{call.Client} has released {handle.Token}");
 
-        // Deferred removal is opt-in, and leaves the lease in the store after the release has completed.
-        call.Freed = _stamps.Next() + (run.Linger > TimeSpan.Zero ? run.Linger + BackgroundWork : TimeSpan.Zero);
+        call.Freed = _stamps.Next();
         call.CachedUntil = keepIdle > TimeSpan.Zero ? call.Freed + (keepIdle * 1.01) + BackgroundWork : null;
     }
 

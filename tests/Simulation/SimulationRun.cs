@@ -58,7 +58,6 @@ internal sealed class SimulationRun
         Trail = isTold ? new Trail(Simulator) : null;
         Log = new RunLog(Simulator, Trail);
         Faults = _storm = isHealthy ? FaultSchedule.DrawHealthy(Simulator) : FaultSchedule.Draw(Simulator);
-        Linger = Faults.Linger;
         Cancels = Some(0.3);
         _moves = Some(0.1);
         _twins = Some(0.1);
@@ -118,9 +117,6 @@ internal sealed class SimulationRun
 
     /// <summary>The calls that reached the lock's grain; null without a cluster.</summary>
     public GrainCalls? GrainCalls => _cluster?.Calls;
-
-    /// <summary>How long a released lease stays in the store.</summary>
-    public TimeSpan Linger { get; }
 
     /// <summary>How often a client cancels.</summary>
     public double Cancels { get; }

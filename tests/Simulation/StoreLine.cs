@@ -20,8 +20,6 @@ internal sealed class StoreLine(SimulationRun run, Node node) : ILeaseStore, ILe
 
     public bool PlacesUnseen { get; } = run.Faults.PlacesUnseen;
 
-    public TimeSpan Linger { get; } = run.Faults.Linger;
-
     private Simulator Simulator => run.Simulator;
 
     public ValueTask<StoreReply> PlaceAsync(LockKey key, StoreEffect effect) => ChangeAsync(effect);

@@ -63,7 +63,7 @@ public abstract class FileTestBase : IAsyncLifetime
     private protected LocalLockService Process(
         TimeProvider? clock = null, TimeSpan? timeout = null, string? path = null)
     {
-        var store = new FileLeaseStore(path ?? Path, clock ?? Clock, timeout ?? Minute) { Linger = TimeSpan.Zero };
+        var store = new FileLeaseStore(path ?? Path, clock ?? Clock, timeout ?? Minute);
         _processes.Add((new(new() { Store = store }, clock ?? Clock), store));
         return _processes[^1].Service;
     }

@@ -12,7 +12,7 @@ public sealed class ProgramTests : FileTestBase
     [Theory]
     [InlineData(null)]
     [InlineData("named")]
-    public async Task Exit_WhileAReleasedLeaseLingers_FreesItsLockAndNoOther(string? name)
+    public async Task Exit_RightAfterARelease_FreesItsLockAndNoOther(string? name)
     {
         var services = new ServiceCollection().AddSingleton<TimeProvider>(Clock);
         (name is null ? services.AddLockClient() : services.AddLockClient(name)).UseFile(Path);

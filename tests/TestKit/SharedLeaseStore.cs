@@ -13,9 +13,6 @@ public sealed class SharedLeaseStore(TimeProvider time) : ILeaseStore
     /// <inheritdoc/>
     public bool IsDurable => true;
 
-    /// <inheritdoc/>
-    public TimeSpan Linger => TimeSpan.Zero;
-
     /// <summary>How often it was asked what it knows of a key.</summary>
     public int Loads => Volatile.Read(ref _loads);
 

@@ -80,8 +80,8 @@ public sealed partial record LockRequest
     /// late, and never renews or releases its lease through another instance. Transports do not carry it.</summary>
     internal bool IsInProcess { get; init; }
 
-    /// <summary>The client's lease cache, which receives recalls. A lease that it releases is removed from the store at
-    /// once, without deferred removal. Default: null, recalls go to <see cref="Caller"/>.</summary>
+    /// <summary>The client's lease cache, which receives recalls. Default: null, recalls go to
+    /// <see cref="Caller"/>.</summary>
     internal ILeaseCache? Keeper { get; init; }
 
     /// <summary>Whether a grant that had to wait is provisional until the caller confirms it, within

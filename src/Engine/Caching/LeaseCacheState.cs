@@ -43,8 +43,7 @@ internal sealed class LeaseCacheState
         && limits.MinTtl <= CachedLease.Ttl
         && (_cacheUntil > now || _pauseEndsAt <= now);
 
-    /// <summary>Whether caching and deferred removal are suspended, so that another process can acquire the
-    /// lock.</summary>
+    /// <summary>Whether caching is suspended, so that another process can acquire the lock.</summary>
     public bool Yields(TimeSpan now) => _yieldUntil > now;
 
     /// <summary>Whether the client may go on caching the lease.</summary>

@@ -48,10 +48,6 @@ internal struct Lease
     /// extended.</summary>
     public bool MayHaveEnded;
 
-    /// <summary>Whether its removal may be deferred after a release: not if its client caches leases by itself, nor if
-    /// it is shared, as the processes on one store would find its permits taken.</summary>
-    public bool MayLinger;
-
     /// <summary>Whether the store has reported possible data loss since the last extension.</summary>
     public bool MayBeForgotten;
 

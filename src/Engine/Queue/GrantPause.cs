@@ -4,8 +4,8 @@ namespace LockActors.Engine;
 /// that the store lost.</summary>
 internal struct GrantPause()
 {
-    /// <summary>Until this time a refusal may be caused by a released lease whose removal is deferred. Even
-    /// try-acquires wait for it.</summary>
+    /// <summary>Until this time a refusal may be caused by a released lease that another process has yet to remove.
+    /// Even try-acquires wait for it.</summary>
     public TimeSpan InDoubtUntil = LongAgo;
 
     private int _polls;

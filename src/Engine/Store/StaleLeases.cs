@@ -2,22 +2,10 @@ namespace LockActors.Engine;
 
 /// <summary>The leases that have ended but may still be in the lease store. The next grant replaces one, and any others
 /// are removed first.</summary>
-/// <param name="linger">How long a removal may be deferred for that grant.</param>
-internal struct StaleLeases(TimeSpan linger)
+internal struct StaleLeases
 {
-    /// <summary>After this many consecutive replacements the key is really removed, so that third-party clients get a
-    /// chance.</summary>
-    private const int MaxLingers = 16;
-
-    /// <summary>When the last stale lease is removed, unless a grant replaces it first.</summary>
-    public TimeSpan RemoveAt = LongAgo;
-
     /// <summary>Created for the first entry, with a capacity of one, because most keys never have two.</summary>
     private List<Entry>? _entries;
-    private TimeSpan _releasedAt = LongAgo;
-    private int _lingered;
-
-    public readonly TimeSpan Linger => linger;
 
     public readonly int Count => _entries?.Count ?? 0;
 
@@ -29,14 +17,9 @@ internal struct StaleLeases(TimeSpan linger)
         (_entries ??= ListPool<Entry>.Rent()).Add(entry);
     }
 
-    /// <summary>Adds a lease that ended before it expired in the store. Its removal is deferred only if the key is
-    /// being reacquired in quick succession, because after a crash a deferred lease blocks the key until it
-    /// expires.</summary>
-    public void Add(in Lease lease, bool isGivenUp, bool mayLinger, TimeSpan now)
+    /// <summary>Adds a lease that ended before it expired in the store.</summary>
+    public void Add(in Lease lease, bool isGivenUp)
     {
-        var lingers = Follows(lease.GrantedAt) && mayLinger && _lingered++ < MaxLingers;
-        _releasedAt = now;
-        RemoveAt = lingers ? now + linger : now;
         Add(isGivenUp
             ? new(lease.Id, Later(lease.Deadline, lease.MayLastUntil), Guarded: false)
             {
@@ -70,12 +53,8 @@ internal struct StaleLeases(TimeSpan linger)
     public void Removed(LeaseId lease)
     {
         Clear(lease);
-        _lingered = 0;
         ListPool<Entry>.ReturnIfEmpty(ref _entries);
     }
-
-    /// <summary>Whether a grant followed the previous release closely enough for a deferred removal.</summary>
-    private readonly bool Follows(TimeSpan grantedAt) => grantedAt <= _releasedAt + linger;
 
     public readonly bool Contains(LeaseId lease) => _entries?.Exists(entry => entry.Lease == lease) ?? false;
 

@@ -63,8 +63,6 @@ internal sealed class RedisLeaseStore
 
     public bool SharesReaders => true;
 
-    public TimeSpan Linger => _options.Linger;
-
     /// <summary>Writes a lease. A free lock is written without reading its wait queue, because a reservation for a
     /// waiting process occupies the key.</summary>
     public ValueTask<StoreReply> PlaceAsync(LockKey key, StoreEffect effect)

@@ -71,8 +71,6 @@ internal sealed class RedlockLeaseStore
 
     public bool TakesTurns => _options.TakeTurns;
 
-    public TimeSpan Linger => _options.Linger;
-
     /// <summary>A restarted master votes again after <c>MaxTtl</c>, so no lease may last longer.</summary>
     public TimeSpan LongestTtl =>
         _options.YoungMasters == YoungMasters.Exclude ? _options.MaxTtl : TimeSpan.MaxValue;

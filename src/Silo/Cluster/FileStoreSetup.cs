@@ -35,10 +35,7 @@ internal static partial class FileStoreSetup
     {
         try
         {
-            return new(path, TimeProvider.System, settings.CommandTimeout ?? FileLeaseStore.UsualTimeout)
-            {
-                Linger = settings.Linger ?? TimeSpan.Zero,
-            };
+            return new(path, TimeProvider.System, settings.CommandTimeout ?? FileLeaseStore.UsualTimeout);
         }
         catch (IOException error)
         {

@@ -17,7 +17,6 @@ internal static class PostgresStoreSetup
         options = options with
         {
             CallTimeout = settings.Store.CommandTimeout ?? options.CallTimeout,
-            Linger = settings.Store.Linger ?? options.Linger,
         };
         var connections = new PostgresConnections(
             PostgresConnectionString.Read(settings.Store.Postgres, options.CallTimeout).ConnectionString,

@@ -50,8 +50,7 @@ internal sealed record StoreSettings : IValidatableObject
     /// false.</summary>
     public bool ShortFences { get; init; }
 
-    /// <summary>How long the removal of a released lease is deferred for a key that is acquired in a loop. Default:
-    /// zero; range: 0 to 1 s.</summary>
+    /// <summary>Accepted for configurations of earlier releases, and ignored. Range: 0 to 1 s.</summary>
     [Range(typeof(TimeSpan), "00:00:00", "00:00:01")]
     public TimeSpan? Linger { get; init; }
 
@@ -88,7 +87,6 @@ internal sealed record StoreSettings : IValidatableObject
             NodeTimeout = NodeTimeout ?? usual.NodeTimeout,
             FenceRetention = FenceRetention ?? retention,
             ShortFences = ShortFences,
-            Linger = Linger ?? usual.Linger,
             Replicas = Replicas,
             GracePeriod = GracePeriod ?? usual.GracePeriod,
             MaxTtl = limits.MaxTtl,

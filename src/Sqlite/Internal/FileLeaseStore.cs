@@ -40,8 +40,6 @@ internal sealed class FileLeaseStore
 
     public bool SharesReaders => true;
 
-    public TimeSpan Linger { get; init; }
-
     public string Kind => "file";
 
     /// <summary>The type of the file system, if other machines may share it and the application has not allowed that.

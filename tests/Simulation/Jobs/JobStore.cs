@@ -34,8 +34,6 @@ internal sealed class JobStore(Simulator simulator)
 
         public bool PlacesUnseen => true;
 
-        public TimeSpan Linger => TimeSpan.Zero;
-
         private bool IsDown => simulator.Now < store.DownUntil || simulator.Now < CutOffUntil;
 
         public ValueTask<StoreReply> PlaceAsync(LockKey key, StoreEffect effect)
