@@ -17,7 +17,8 @@ public sealed partial class LockMachine
         }
 
         _granting = granting;
-        PlanCaching(granting);
+        granting.MayKeep = LeaseCacheState.IsAskedBy(granting.Request) && NextWaiter is null
+            && (_caching ??= new()).TryAllow(granting, Address, _limits, Now);
 
         // If the store refuses a waiter, it refuses every try-acquire behind it as well.
         _refusable = new(_queue.LastNumber, granting.NoWait ? granting.Request : null);
@@ -47,7 +48,11 @@ public sealed partial class LockMachine
         {
             _lease = new(effect, _store.Since, Now);
             _lease.Origin = winner.Request.IsInProcess ? LeaseOrigin.GrantedInProcess : LeaseOrigin.Granted;
-            BeginCaching(winner);
+            if (winner.MayKeep && NextWaiter is null && !_caching!.Yields(Now))
+            {
+                _caching.Begin(winner.Request.Keeper ?? winner.Caller, Now, hasForeignClients: _isDurable);
+            }
+
             _holders.Begin(winner.Request.Mode, reserved: SharesReaders ? winner.Request.Permits : null);
             var holder = Admit(winner, _store.Since);
             SetValidityFromLease(holder);
@@ -60,7 +65,7 @@ public sealed partial class LockMachine
 
     private void OnGrantRefused(Waiter granting, in StoreEffect effect, in StoreRefusal refusal)
     {
-        _mayWriteBeforeLoad = false;
+        _loader.RequireLoadBeforeWrite();
         if (refusal.Kind != StoreRefusalKind.HeldByOther)
         {
             SkipFirstLoad();

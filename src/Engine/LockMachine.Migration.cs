@@ -65,8 +65,7 @@ public sealed partial class LockMachine
         Invariant.Require(_granting is null && _queue.Count == 0);
         Invariant.Require(AwaitsRestore || left.Lease is null);
         Begin(now);
-        _migration = AwaitsRestore ? new(left, Now) : null;
-        _mayWriteBeforeLoad = false;
+        _loader.OnMigrated(left, Now);
         _tokens.RaiseTo(left.Fence.Value);
         _pause.Extend(Now + left.NoGrantFor);
         foreach (var ended in left.Ended)
@@ -90,9 +89,7 @@ public sealed partial class LockMachine
         Invariant.Require(!_lease.IsHeld && _granting is null && !_store.IsBusy);
         Invariant.Require(AwaitsRestore || _queue.Count == 0);
         Invariant.Require(lease is null || !lease.Request.IsNone);
-        var migration = _migration;
-        _migration = null;
-        AwaitsRestore = false;
+        var migration = _loader.CompleteFirstLoad();
         _store.Retry.Tries = 0;
         _tokens.RaiseTo(fence.Value);
         _queue.OrderUntil = migration?.Left.Waiting.Count > 0 ? LongAgo : Now + _limits.LivenessWindow;

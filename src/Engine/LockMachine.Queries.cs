@@ -15,8 +15,8 @@ public sealed partial class LockMachine
     public bool IsChanging => _store.IsBusy;
 
     /// <summary>Whether a change is in flight, or an ended lease has yet to be removed from the store.</summary>
-    public bool OwesStore => _store.Purpose is not (
-        StoreCallPurpose.None or StoreCallPurpose.Load) || _staleLeases.Count > 0;
+    public bool OwesStore =>
+        _store.Purpose is not (StoreCallPurpose.None or StoreCallPurpose.Load) || _staleLeases.Count > 0;
 
     /// <summary>Whether a request waits for the lock, and a third-party client or another process held it at the last
     /// check.</summary>
@@ -30,11 +30,16 @@ public sealed partial class LockMachine
     internal bool IsAwaited =>
         _queue.FirstThatWaits is not null || _granting is { NoWait: false, CancelledWhileGranting: false };
 
+    /// <summary>The client that caches the current lease, and the lease's id.</summary>
+    internal (object? Keeper, LeaseId Lease) Kept => (_caching?.Keeper, _lease.Id);
+
+    private bool IsLeaseCached => _caching?.IsCached == true;
+
     /// <summary>When the lock becomes free if no holder renews.</summary>
     private TimeSpan HeldUntil => _holders.Only?.Deadline ?? _lease.Deadline;
 
-    private IEnumerable<Waiter> Waiters => _granting is { HasQueued: true } ? _queue.All.Prepend(
-        _granting) : _queue.All;
+    private IEnumerable<Waiter> Waiters =>
+        _granting is { HasQueued: true } ? _queue.All.Prepend(_granting) : _queue.All;
 
     /// <summary>Whether the machine has no state that a new one would lack, so that its actor may be evicted.</summary>
     /// <param name="now">The time.</param>
@@ -146,16 +151,5 @@ public sealed partial class LockMachine
     /// here.</summary>
     private TimeSpan? LongestWaitAt(TimeSpan now) => now - Waiters.MinBy(static waiter => waiter.Since)?.Since;
 
-    /// <summary>The holders to show, oldest first. The placeholder for unknown holders is shown only if none is
-    /// known.</summary>
-    private IEnumerable<Holder> HoldersAt(TimeSpan now)
-    {
-        if (!IsHeldAt(now))
-        {
-            return [];
-        }
-
-        var known = _holders.Known;
-        return known.Count > 0 ? known.OrderBy(static holder => holder.GrantedAt) : [_holders.Unknown!];
-    }
+    private IEnumerable<Holder> HoldersAt(TimeSpan now) => IsHeldAt(now) ? _holders.OldestFirst() : [];
 }

@@ -37,11 +37,24 @@ internal sealed class LeaseCacheState
     public static bool IsAskedBy(LockRequest request) =>
         request is { MayKeep: true, Mode: LockMode.Exclusive, ReentrancyScope.IsNone: true };
 
-    /// <summary>Whether such a request may cache its lease now.</summary>
-    public bool Allows(Waiter granting, LockLimits limits, TimeSpan now) => !Yields(now)
-        && (granting.Request.Keeper ?? granting.Caller) is not null
-        && limits.MinTtl <= CachedLease.Ttl
-        && (_cacheUntil > now || _pauseEndsAt <= now);
+    /// <summary>Decides, before the lease of such a request is written, whether its client may cache it. If so, the
+    /// lease id carries the address for recalls.</summary>
+    public bool TryAllow(Waiter granting, ushort? address, LockLimits limits, TimeSpan now)
+    {
+        var isAllowed = !Yields(now)
+            && (granting.Request.Keeper ?? granting.Caller) is not null
+            && limits.MinTtl <= CachedLease.Ttl
+            && (_cacheUntil > now || _pauseEndsAt <= now);
+        if (isAllowed && !granting.MayBeStored && address is { } recallAt)
+        {
+            granting.Lease = granting.Lease.With(CacheTag.Of(recallAt));
+        }
+
+        return isAllowed;
+    }
+
+    /// <summary>Creates the notification that asks the client to return its cached lease.</summary>
+    public Answer Recall(LeaseId lease) => new() { Caller = Keeper, Kind = AnswerKind.Recalled, Lease = lease };
 
     /// <summary>Whether caching is suspended, so that another process can acquire the lock.</summary>
     public bool Yields(TimeSpan now) => _yieldUntil > now;

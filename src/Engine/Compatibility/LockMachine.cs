@@ -14,7 +14,7 @@ public sealed partial class LockMachine
     /// <summary>Reports that the caller is reading the lease store. No lease is written before <see cref="Restore"/>.
     /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public void ExpectRestore() => _mayWriteBeforeLoad = false;
+    public void ExpectRestore() => _loader.RequireLoadBeforeWrite();
 
     /// <summary>Restores the key's state from what the caller read in the lease store. Call it once, before any command
     /// other than <see cref="Acquire"/>.</summary>

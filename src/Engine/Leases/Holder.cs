@@ -104,6 +104,21 @@ internal sealed class Holder
         }
     }
 
+    /// <summary>Marks the named hold, or the latest, as done.</summary>
+    /// <returns>False if it has no such hold, or its validity has run out.</returns>
+    public bool TryMarkDone(RequestId? hold, TimeSpan now)
+    {
+        // As in a release, the lease id alone proves a hold without a scope.
+        var named = Scope.IsNone ? null : hold;
+        if (HasOverrun(now) || (named is { } request && !Has(request) && !MayHaveMoreRequests))
+        {
+            return false;
+        }
+
+        MarkDone(named ?? Newest);
+        return true;
+    }
+
     /// <summary>Whether the validity that it was told has run out. The validity of a reader that another activation
     /// admitted is unknown until it renews.</summary>
     public bool HasOverrun(TimeSpan now) =>
@@ -156,6 +171,16 @@ internal sealed class Holder
             Confirmed = true;
             Deadline = Later(FullDeadline, Deadline);
         }
+    }
+
+    /// <summary>Turns a reader into the writer, whose validity starts anew.</summary>
+    public void OnUpgraded(FencingToken token, RequestId request)
+    {
+        Token = token;
+        FullDeadline = default;
+        Confirmed = true;
+        HasAskedBefore = true;
+        Hold(request);
     }
 
     /// <summary>Makes a copy that is safe to keep. The original is reused for the next grant.</summary>

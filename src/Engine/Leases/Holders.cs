@@ -146,10 +146,21 @@ internal struct Holders()
         FullDeadline = Unknown.Deadline,
     });
 
+    /// <summary>The holders to show, oldest first. The placeholder for unknown holders is shown only if none is
+    /// known.</summary>
+    public readonly IEnumerable<Holder> OldestFirst() =>
+        Known is { Count: > 0 } known ? known.OrderBy(static holder => holder.GrantedAt) : [Unknown!];
+
     public readonly Holder? Find(LeaseId lease) => Only?.Lease == lease ? Only : _byLease?.GetValueOrDefault(lease);
 
     public readonly Holder? Find(RequestId request) =>
         Only?.Has(request) == true ? Only : _byRequest?.GetValueOrDefault(request);
+
+    /// <summary>Whether a lease is a permit or an upgradeable read, of which there is a limited number. An unknown
+    /// holder cannot confirm such a lease, because a crashed activation may have expired the grant and given the share
+    /// to another request.</summary>
+    public readonly bool IsLimitedShare(LeaseId lease) =>
+        AreSeveral && (Mode == LockMode.Semaphore || lease.Permits > 1);
 
     public readonly bool HasScope(ReentrancyScope scope) =>
         !scope.IsNone && (Only?.Scope == scope || (_byLease?.Values.Any(holder => holder.Scope == scope) ?? false));

@@ -121,6 +121,12 @@ internal struct Lease
     /// <summary>Whether a token is the lease's own, or one that its client issues in a local hand-off.</summary>
     public readonly bool HasToken(FencingToken token) => token >= Token && token.Value - Token.Value < TokenBlock;
 
+    /// <summary>Whether a migrated lease that is missing from the store expired there early. The activation that
+    /// granted it has stopped, and a release through any other instance would have raised the fencing
+    /// counter.</summary>
+    public readonly bool IsMigratedAndUnreleased(FencingToken fence) =>
+        Origin == LeaseOrigin.Migrated && fence.Value <= Fence;
+
     public readonly TimeSpan Left(TimeSpan now) => CountedFrom + Ttl - now;
 
     /// <summary>Creates an extension by zero, which checks that the lease exists and changes nothing.</summary>

@@ -27,9 +27,6 @@ internal sealed class LoadRequest
     /// <summary>The stored leases that other processes granted.</summary>
     public RestoredLease[] Others { get; set; } = [];
 
-    /// <summary>Whether the revoke has ended holders here.</summary>
-    public bool HasRevokedHere { get; set; }
-
     /// <summary>Finds the lease of <see cref="Holder"/> in <see cref="Others"/>.</summary>
     public RestoredLease? OfHolder() =>
         Array.Find(Others, lease => lease.Lease.IsOfGroup ? Holder.IsIn(lease.Lease) : Holder == lease.Lease);

@@ -5,9 +5,6 @@ internal struct PendingStoreCall()
 {
     /// <summary>The backoff for consecutive failures.</summary>
     public Backoff Retry = new();
-    public Backoff Verify = new();
-    public TimeSpan UpgradeAt = LongAgo;
-    public TimeSpan LoadAt = LongAgo;
 
     private StoreEffect _effect;
 

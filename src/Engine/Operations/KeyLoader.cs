@@ -1,0 +1,60 @@
+namespace LockActors.Engine;
+
+/// <summary>Tracks the loads of a key from the lease store: the first one, which restores its state, and the calls that
+/// wait for a later one.</summary>
+/// <param name="isDurable">Whether the store may have state of the key.</param>
+/// <param name="mayWriteFirst">Whether the store allows a lease to be written before the first load.</param>
+internal struct KeyLoader(bool isDurable, bool mayWriteFirst)
+{
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
+
+    public CallsAwaitingStore<LoadRequest> Requests;
+
+    private MigrationState? _migration;
+
+    /// <summary>Whether the key has yet to be loaded for the first time.</summary>
+    public bool AwaitsFirstLoad { get; private set; } = isDurable;
+
+    /// <summary>Whether the next lease may be written before the first load.</summary>
+    public bool MayWriteFirst { get; private set; } = isDurable && mayWriteFirst;
+
+    /// <summary>When the first load may be repeated after a failure.</summary>
+    public TimeSpan RetryAt { get; private set; } = LongAgo;
+
+    /// <summary>Whether the first load is needed: a request waits for it, or an earlier lease may have to be removed.
+    /// </summary>
+    public readonly bool NeedsFirstLoad(in WaiterQueue queue, in StaleLeases stale, TimeSpan now) =>
+        AwaitsFirstLoad && (queue.Count > 0 || stale.Count > 0 || _migration?.MayHaveLeftALease(now) == true);
+
+    public void RequireLoadBeforeWrite() => MayWriteFirst = false;
+
+    public void RetryNow() => RetryAt = LongAgo;
+
+    public void RetryLater(TimeSpan now) => RetryAt = now + RetryDelay;
+
+    /// <summary>Saves the state of the previous activation until the first load has completed.</summary>
+    public void OnMigrated(LeftKey left, TimeSpan now)
+    {
+        _migration = AwaitsFirstLoad ? new(left, now) : null;
+        RequireLoadBeforeWrite();
+    }
+
+    /// <summary>Creates the store call that serves all requests so far.</summary>
+    public StoreEffect Start()
+    {
+        RequireLoadBeforeWrite();
+        Requests.MarkAsked();
+        return new() { Verb = StoreVerb.Load };
+    }
+
+    public void SkipFirstLoad() => AwaitsFirstLoad = false;
+
+    /// <returns>The state of the previous activation, or null if the key did not migrate.</returns>
+    public MigrationState? CompleteFirstLoad()
+    {
+        var migration = _migration;
+        _migration = null;
+        AwaitsFirstLoad = false;
+        return migration;
+    }
+}

@@ -1,0 +1,28 @@
+namespace LockActors.Engine;
+
+/// <summary>Decides when the upgrade at the head of the wait queue is written to the lease store.</summary>
+internal struct LeaseUpgrader()
+{
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
+
+    private TimeSpan _retryAt = LongAgo;
+
+    /// <summary>The reader that requested the upgrade, if it is the only reader.</summary>
+    public static Holder? SoleReader(in WaiterQueue queue, in Holders holders, in Lease lease) =>
+        queue.First is { IsUpgrade: true } first && holders is { AreSeveral: true, Count: 1 } && lease.Former.IsNone
+            ? holders.Find(first.Request.Raises)
+            : null;
+
+    /// <summary>Whether an upgrade must wait until this activation has claimed the lease in the store. Until then
+    /// another activation may undo the upgrade, or admit readers.</summary>
+    public static bool NeedsExtension(in WaiterQueue queue, in Lease lease) =>
+        queue.First is { IsUpgrade: true } && (lease.IsUnclaimed || !lease.Former.IsNone);
+
+    public readonly TimeSpan Due(Holder? soleReader) => soleReader is null ? Never : _retryAt;
+
+    public void RetryNow() => _retryAt = LongAgo;
+
+    /// <summary>Schedules the next attempt. A token that was too low is corrected at once.</summary>
+    public void OnRefused(in StoreRefusal refusal, TimeSpan now) =>
+        _retryAt = now + (refusal.Kind == StoreRefusalKind.FenceTooLow ? default : RetryDelay);
+}

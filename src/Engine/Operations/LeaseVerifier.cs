@@ -1,0 +1,53 @@
+namespace LockActors.Engine;
+
+/// <summary>Schedules the checks that the lease store still has a lease which keeps a request waiting.</summary>
+internal struct LeaseVerifier()
+{
+    /// <summary>How long a waiter waits before a lease that was granted here is verified. Each further check comes
+    /// after twice the wait, so that long holds cost the store little.</summary>
+    private static readonly TimeSpan FirstVerification = TimeSpan.FromMilliseconds(500);
+
+    private Backoff _backoff = new();
+
+    /// <summary>When a lease that another process granted is checked next.</summary>
+    public readonly TimeSpan UnclaimedDue => _backoff.At;
+
+    /// <summary>When a lease that was granted or renewed here is checked next.</summary>
+    /// <param name="lastServed">The number of the last request that arrived before the previous store call.</param>
+    public static TimeSpan Due(in Lease lease, Waiter next, long lastServed, TimeSpan now)
+    {
+        // A short wait would be over before the first regular check.
+        var isShort = next.WaitUntil - next.Since < 2 * FirstVerification;
+        if (next.NoWait || (isShort && next.Number > lastServed))
+        {
+            return now;
+        }
+
+        var last = Later(lease.VerifiedAt, lease.GrantedAt);
+        var waited = last - Later(next.Since, lease.GrantedAt);
+        return last + Later(FirstVerification, waited);
+    }
+
+    /// <summary>Creates the store call of a check.</summary>
+    public static StoreEffect Start(ref Lease lease, in WaiterQueue queue, TimeSpan now)
+    {
+        lease.VerifiedAt = now;
+
+        // This process joins the store's wait queue only behind a lease of another one.
+        return lease.Verification() with { WaitedFor = lease.IsUnclaimed ? now - queue.FirstThatWaits?.Since : null };
+    }
+
+    public void CheckAt(TimeSpan due) => _backoff.At = due;
+
+    /// <summary>Schedules the next check of another process's lease, which the store still has.</summary>
+    /// <param name="hasWaitQueue">Whether the store has a wait queue, in which this process's entry would expire.
+    /// </param>
+    public void BackOff(bool hasWaitQueue, TimeSpan now)
+    {
+        _backoff.Wait(now);
+        if (hasWaitQueue)
+        {
+            CheckAt(Earlier(_backoff.At, now + StoreWaitQueue.MaxPollInterval));
+        }
+    }
+}

@@ -1,0 +1,79 @@
+namespace LockActors.Engine;
+
+/// <summary>The renewals and grants that wait for the lease store to extend the lease. One extension serves all that
+/// had arrived when it began.</summary>
+internal struct PendingRenewals
+{
+    private CallsAwaitingStore<RenewalRequest> _calls;
+
+    public readonly bool Any => _calls.Any;
+
+    /// <summary>The calls that the last extension serves.</summary>
+    public readonly ReadOnlySpan<RenewalRequest> Asked => _calls.Asked;
+
+    public void Add(in RenewalRequest renewal) => _calls.Add(renewal);
+
+    /// <summary>Requests a write of the lease with its remaining TTL, in case the store lost it.</summary>
+    public void RewriteLease() => _calls.Add(default);
+
+    public void RemoveAsked() => _calls.RemoveAsked();
+
+    public readonly void RemoveAll(Predicate<RenewalRequest> isServed) => _calls.RemoveAll(isServed);
+
+    /// <summary>Creates the extension that serves all calls so far, and asks for the next waiter's permits.</summary>
+    public StoreEffect Start(
+        in Lease lease, ref Holders holders, Waiter? next, bool sharesPermits, LockLimits limits, Moment now)
+    {
+        // After this extension the store may keep the lease beyond the confirm window, so a disconnect no longer
+        // shortens the grant.
+        holders.Only?.GrantedTo = default;
+        _calls.MarkAsked();
+        return lease.Extension(_calls.All, sharesPermits, limits, now) with
+        {
+            Limit = holders.Permits.Limit,
+            Permits = holders.CountsPermits ? holders.Permits.Ask(next) : 0,
+            PermitsInUse = holders.CountsPermits ? Math.Max(1, holders.Permits.Taken) : 0,
+            IsReentered = lease.IsReentered || holders.Only?.Count > 1,
+        };
+    }
+
+    /// <summary>Answers the calls of an extension whose outcome is unknown.</summary>
+    public void OnFailed(Decision decision)
+    {
+        foreach (var asked in _calls.Take(all: false))
+        {
+            decision.Reply(asked.Call, AnswerKind.Unavailable, asked.Request);
+        }
+    }
+
+    /// <summary>Answers all calls, because the lease has ended.</summary>
+    public void OnLeaseEnded(EndReason reason, Decision decision)
+    {
+        foreach (var asked in _calls.Take(all: true))
+        {
+            decision.ReplyEnded(asked, reason);
+        }
+    }
+
+    /// <summary>Answers all calls except re-entries, because another instance has ended the lease.</summary>
+    /// <returns>The re-entries, which are no longer holds of the holder.</returns>
+    public RenewalRequest[] OnLeaseEndedElsewhere(ref Lease lease, Holder holder, Decision decision)
+    {
+        var asked = _calls.Take(all: true);
+        var reentries = Array.FindAll(
+            asked, each => each.Reentry is not null && each.Request != holder.Request && holder.Has(each.Request));
+        foreach (var each in asked.Except(reentries))
+        {
+            decision.ReplyEnded(each, EndReason.Lost);
+        }
+
+        foreach (var each in reentries)
+        {
+            holder.Drop(each.Request);
+        }
+
+        // A holder that still renews has lost its lock, and that is reported here.
+        lease.HasEndedElsewhere = !Array.Exists(asked, static each => !each.Holder.IsNone && each.Request.IsNone);
+        return reentries;
+    }
+}
