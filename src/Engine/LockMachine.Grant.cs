@@ -23,7 +23,7 @@ public sealed partial class LockMachine
         // If the store refuses a waiter, it refuses every try-acquire behind it as well.
         _refusable = new(_queue.LastNumber, granting.NoWait ? granting.Request : null);
         var token = _tokens.NextBlock(granting, At);
-        var write = granting.LeaseWrite(token, _staleLeases.First, Ended?.LastGivenUp ?? default, _limits, Now);
+        var write = Lease.Write(granting, token, _staleLeases.First, Ended?.LastGivenUp ?? default, _limits, Now);
         Start(StoreCallPurpose.Grant, write);
     }
 

@@ -20,6 +20,12 @@ internal static class Folders
                 .Where(other => other.Key != FolderOf(file) && other.Value.IsMatch(file.Text))
                 .Select(other => (File: file.Path, From: FolderOf(file), To: other.Key)))
             .ToList();
+        return Cycles(uses);
+    }
+
+    /// <summary>Describes each dependency that is part of a cycle.</summary>
+    public static IEnumerable<string> Cycles(IReadOnlyList<(string File, string From, string To)> uses)
+    {
         var next = uses.ToLookup(static use => use.From, static use => use.To);
         return uses.Where(use => Reached(use.To, next).Contains(use.From))
             .Select(static use => $"{use.File} uses {use.To}, which leads back to {use.From}");

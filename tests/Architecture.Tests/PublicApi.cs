@@ -44,16 +44,19 @@ internal static class PublicApi
 
     /// <summary>Only the members without a body, which each type that implements or derives must have.</summary>
     public static string DescribeAbstract(IAssemblySymbol assembly) =>
-        string.Concat(AllTypes(assembly.GlobalNamespace).Where(IsWritten)
+        string.Concat(Types(assembly)
             .Select(static type => Describe(type, type.GetMembers().Where(static member => member.IsAbstract)))
             .Prepend($"# {assembly.Name}\n"));
 
     public static string Describe(IAssemblySymbol assembly) =>
-        string.Concat(AllTypes(assembly.GlobalNamespace).Where(IsWritten)
+        string.Concat(Types(assembly)
             .Select(static type => Describe(type, type.GetMembers()))
             .Concat(assembly.GetForwardedTypes().Select(
                 static type => $"\nforwards {type.ToDisplayString(TypeFormat)}\n"))
             .Order(StringComparer.Ordinal).Prepend($"# {assembly.Name}\n"));
+
+    public static IEnumerable<INamedTypeSymbol> Types(IAssemblySymbol assembly) =>
+        AllTypes(assembly.GlobalNamespace).Where(IsWritten);
 
     private static IEnumerable<INamedTypeSymbol> AllTypes(INamespaceOrTypeSymbol container) =>
         container.GetMembers().SelectMany(member => member switch

@@ -47,7 +47,7 @@ internal struct Holders()
     public void Begin(LockMode mode, int? reserved = null)
     {
         Clear();
-        Mode = Sharing(mode);
+        Mode = mode.OfLock();
         Permits.Limit = 0;
         Permits.Reserved = reserved;
         Permits.TokensLeft = 0;
@@ -70,9 +70,6 @@ internal struct Holders()
         IsClosed = false;
         _nextDue = TimeSpan.MaxValue;
     }
-
-    /// <summary>The mode of a lock whose first holder has the given mode.</summary>
-    public static LockMode Sharing(LockMode mode) => mode == LockMode.Upgradeable ? LockMode.Shared : mode;
 
     /// <summary>The mode of one holder. One of the readers may be upgradeable.</summary>
     public readonly LockMode ModeOf(Holder holder) =>

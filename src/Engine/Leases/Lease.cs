@@ -129,6 +129,29 @@ internal struct Lease
 
     public readonly TimeSpan Left(TimeSpan now) => CountedFrom + Ttl - now;
 
+    /// <summary>Creates the change that writes a waiter's lease, replacing a stale lease if there is one.</summary>
+    public static StoreEffect Write(
+        Waiter waiter, FencingToken token, in StaleLeases.Entry old, LeaseId lastGivenUp, LockLimits limits,
+        TimeSpan now) => new()
+        {
+            Verb = old.Lease.IsNone || old.Lease == waiter.Lease ? StoreVerb.Place : StoreVerb.Replace,
+            Lease = waiter.Lease,
+            Old = old.Lease,
+            OldLeftAtMost = old.LeftAtMost(now),
+            OldEpoch = old.Epoch,
+            LastEnded = lastGivenUp,
+            Token = token,
+            TokenBlock = waiter.Block,
+            Ttl = waiter.MayKeep ? Earlier(waiter.Request.Ttl, CachedLease.Ttl) : waiter.Request.Ttl,
+            Limit = waiter.Request.Limit,
+            Permits = waiter.Request.Permits,
+            Longest = limits.Longest(),
+            Holder = waiter.Request.Holder,
+            ReentrancyScope = waiter.Request.ReentrancyScope,
+            Request = waiter.Id,
+            WaitedFor = waiter.NoWait ? null : now - waiter.Since,
+        };
+
     /// <summary>Creates an extension by zero, which checks that the lease exists and changes nothing.</summary>
     public readonly StoreEffect Verification() => new()
     {

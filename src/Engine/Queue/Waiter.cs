@@ -121,28 +121,6 @@ internal sealed class Waiter
         return waiter;
     }
 
-    /// <summary>Creates the change that writes its lease, replacing a stale lease if there is one.</summary>
-    public StoreEffect LeaseWrite(
-        FencingToken token, in StaleLeases.Entry old, LeaseId lastGivenUp, LockLimits limits, TimeSpan now) => new()
-        {
-            Verb = old.Lease.IsNone || old.Lease == Lease ? StoreVerb.Place : StoreVerb.Replace,
-            Lease = Lease,
-            Old = old.Lease,
-            OldLeftAtMost = old.LeftAtMost(now),
-            OldEpoch = old.Epoch,
-            LastEnded = lastGivenUp,
-            Token = token,
-            TokenBlock = Block,
-            Ttl = MayKeep ? Earlier(Request.Ttl, CachedLease.Ttl) : Request.Ttl,
-            Limit = Request.Limit,
-            Permits = Request.Permits,
-            Longest = limits.Longest(),
-            Holder = Request.Holder,
-            ReentrancyScope = Request.ReentrancyScope,
-            Request = Id,
-            WaitedFor = NoWait ? null : now - Since,
-        };
-
     /// <summary>When a try-acquire should poll a cached lease again, or null if it is refused now.</summary>
     public TimeSpan? NextTry(CacheTag lease, TimeSpan now)
     {
@@ -156,8 +134,7 @@ internal sealed class Waiter
     /// </summary>
     public bool Precludes(LockRequest later) =>
         this is { NoWait: false, IsDisconnected: false, CancelledWhileGranting: false, HasMetOtherLimit: false }
-        && (IsUpgrade || later.Mode == LockMode.Exclusive
-            || Holders.Sharing(later.Mode) != Holders.Sharing(Request.Mode));
+        && (IsUpgrade || later.Mode == LockMode.Exclusive || later.Mode.OfLock() != Request.Mode.OfLock());
 
     public bool AskedBefore(Waiter other) =>
         Order < other.Order || (Order == other.Order && Number < other.Number);
