@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace LockActors.Actors;
 
 /// <summary>A thread-safe index of the lock actors of a process, sorted by key (ordinal), so that listing a page costs
 /// only that page.</summary>
 /// <remarks>New actors are sorted lazily, by the next reader: most keys are used once and are gone before any reader
 /// comes. An actor belongs to at most one index, and stores its own position in it.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ActorIndex
 {
     /// <summary>How many actors are sorted or read while the lock is held, so that a long read does not block

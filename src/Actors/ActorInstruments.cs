@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using System.Runtime.CompilerServices;
@@ -10,6 +11,7 @@ namespace LockActors.Actors;
 
 /// <summary>The metrics and traces of a process that grants locks. Lock keys are never used as metric tags, because
 /// there may be millions of them.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ActorInstruments
 {
     private const string OutcomeTag = "lock.outcome";

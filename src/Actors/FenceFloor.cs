@@ -1,7 +1,10 @@
+using System.ComponentModel;
+
 namespace LockActors.Actors;
 
 /// <summary>The highest fencing token of all actors that a process has evicted. New actors of any key start above it,
 /// so tokens increase even if the wall clock steps back. Thread-safe.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FenceFloor
 {
     private long _token;

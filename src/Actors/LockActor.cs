@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using LockActors.Actors.Monitoring;
 using LockActors.Engine;
@@ -8,6 +9,7 @@ namespace LockActors.Actors;
 /// performs the machine's I/O: it calls the lease store, answers callers and schedules timers.</summary>
 /// <remarks>Thread-safe. A turn never blocks. An asynchronous store call is awaited outside the turn, and its reply
 /// starts a new turn.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class LockActor : IDeadlineOwner
 {
     /// <summary>How long the outcomes of a key's recent requests are remembered: 30 s. This covers the time for which

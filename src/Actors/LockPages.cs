@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace LockActors.Actors;
 
 /// <summary>Builds the pages of a lock listing.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class LockPages
 {
     /// <summary>Builds the page of locks that matches a query.</summary>

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using LockActors.Engine;
 
 namespace LockActors.Actors;
 
 /// <summary>Converts the answers of a <see cref="LockMachine"/> to the replies of an
 /// <see cref="ILockService"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Replies
 {
     /// <summary>Converts the answer to an acquire.</summary>

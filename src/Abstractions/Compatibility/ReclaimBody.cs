@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Serialization;
 
 namespace LockActors.Wire;
@@ -5,6 +6,7 @@ namespace LockActors.Wire;
 /// <summary>The body of <c>POST /v1/locks/{key}/reclaim</c>, which clients of the first release use to renew a lease
 /// after a crash of the service.</summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ReclaimBody
 {
     /// <summary>The secret lease id. Required.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace LockActors.Wire;
 
 /// <summary>The HTTP response to an acquire. Which fields are present depends on <c>status</c>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class AcquireAnswer
 {
     /// <summary><c>granted</c>, <c>queued</c>, <c>busy</c>, <c>timedOut</c>, <c>ended</c> or

@@ -5,6 +5,7 @@ namespace LockActors.Wire;
 
 /// <summary>The body of <c>POST /v1/locks/{key}/acquire</c>. Every field is optional.</summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AcquireBody
 {
     /// <summary>The caller's display name, at most 128 characters. Default: derived from <c>requestId</c>.</summary>

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Text.Json.Serialization;
 
 namespace LockActors.Wire;
 
 /// <summary>One call in the body of <c>POST /v1/batch</c>: an acquire or a release.</summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BatchCall
 {
     /// <summary>The lock key. Required.</summary>

@@ -1,7 +1,10 @@
+using System.ComponentModel;
+
 namespace LockActors.Wire;
 
 /// <summary>The response to one call of <c>POST /v1/batch</c>, equal to the response to the same call sent alone. Each
 /// is one line of JSON.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BatchReply
 {
     /// <summary>The media type of the batch response: <c>application/x-ndjson</c>.</summary>

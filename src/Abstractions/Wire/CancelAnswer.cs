@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace LockActors.Wire;
 
 /// <summary>The HTTP response to a cancellation.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CancelAnswer
 {
     /// <summary><c>cancelled</c>, <c>unknown</c> or <c>unavailable</c>.</summary>

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Text.Json.Serialization;
 
 namespace LockActors.Wire;
 
 /// <summary>The body of <c>POST /v1/locks/{key}/cancel</c>.</summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CancelBody
 {
     /// <summary>The id of the request to cancel. Required.</summary>

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Text.Json.Serialization;
 
 namespace LockActors.Wire;
 
 /// <summary>The body of <c>POST /v1/locks/{key}/confirm</c>.</summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ConfirmBody
 {
     /// <summary>The secret lease id. Required.</summary>

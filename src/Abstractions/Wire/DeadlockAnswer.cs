@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace LockActors.Wire;
 
 /// <summary>The response to <c>POST /v1/locks/{key}/deadlock</c>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DeadlockAnswer
 {
     /// <summary>The deadlock cycle that cancelling this request would break, starting with the awaited lock; empty if

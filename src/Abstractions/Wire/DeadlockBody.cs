@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Text.Json.Serialization;
 
 namespace LockActors.Wire;
 
 /// <summary>The body of <c>POST /v1/locks/{key}/deadlock</c>.</summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DeadlockBody
 {
     /// <summary>The id of the request that waits for the lock. Required.</summary>

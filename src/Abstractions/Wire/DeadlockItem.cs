@@ -1,7 +1,10 @@
+using System.ComponentModel;
+
 namespace LockActors.Wire;
 
 /// <summary>One lock in a deadlock cycle. Its holder waits for the next lock in the cycle; the last holder waits for
 /// the first lock.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DeadlockItem
 {
     /// <summary>The lock key.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace LockActors.Wire;
 
 /// <summary>The response to <c>GET /health/live</c> and <c>GET /health/ready</c>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record HealthAnswer
 {
     /// <summary><c>live</c>, <c>ready</c> or <c>notReady</c>.</summary>

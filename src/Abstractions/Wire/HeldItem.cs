@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Text.Json.Serialization;
 
 namespace LockActors.Wire;
 
 /// <summary>One lease in the body of <c>POST /v1/locks/{key}/deadlock</c>.</summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class HeldItem
 {
     /// <summary>The lock key. Required.</summary>

@@ -3,6 +3,7 @@ using System.ComponentModel;
 namespace LockActors.Wire;
 
 /// <summary>A lock's holder in HTTP responses. It does not contain the secret lease id.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record HolderItem
 {
     /// <summary>The holder's name, or a name derived from its request id. Always there.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace LockActors.Wire;
 
 /// <summary>The response to <c>POST /v1/locks/{key}/let-expire</c>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LetExpireAnswer
 {
     /// <summary><c>noted</c>, <c>notHeld</c>, <c>unsupported</c> or <c>unavailable</c>.</summary>

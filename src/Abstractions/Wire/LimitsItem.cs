@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace LockActors.Wire;
 
 /// <summary>The limits of a lock service in HTTP responses. <see cref="LockLimits"/> describes each of them.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LimitsItem
 {
     /// <summary>The shortest TTL that a request may ask for.</summary>

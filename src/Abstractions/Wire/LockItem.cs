@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace LockActors.Wire;
 
 /// <summary>A snapshot of one lock: the response to <c>GET /v1/locks/{key}</c>, and an entry of a list.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LockItem
 {
     /// <summary>The lock key.</summary>

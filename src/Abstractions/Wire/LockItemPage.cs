@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace LockActors.Wire;
 
 /// <summary>The response to <c>GET /v1/locks</c>: a page of the locks in use, in ordinal order of their keys.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LockItemPage
 {
     /// <summary>The locks, without their waiters.</summary>

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using LockActors.Monitoring;
 
 namespace LockActors.Wire;
 
 /// <summary>The response to <c>GET /v1/overview</c>. For an API key with prefixes, it counts only the locks under those
 /// prefixes, and omits the statistics that exist only for the whole service.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record OverviewAnswer
 {
     /// <summary>When the statistics were collected, by the wall clock of the responding process.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace LockActors.Wire;
 
 /// <summary>The HTTP response to a release.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ReleaseAnswer
 {
     /// <summary><c>released</c>, <c>notHeld</c> or <c>unavailable</c>.</summary>

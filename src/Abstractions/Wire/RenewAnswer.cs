@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace LockActors.Wire;
 
 /// <summary>The HTTP response to a renewal or a confirmation.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RenewAnswer
 {
     /// <summary><c>renewed</c>, <c>lost</c> or <c>unavailable</c>; <c>rejected</c> only in a batch renewal.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace LockActors.Wire;
 
 /// <summary>The response to <c>DELETE /v1/locks/{key}</c>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RevokeAnswer
 {
     /// <summary><c>revoked</c>, <c>notHeld</c> or <c>unavailable</c>.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace LockActors.Wire;
 
 /// <summary>A current health problem of a lock service.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ServiceProblem
 {
     /// <summary>The source of the problem: the name of a health check of <c>GET /health/ready</c>, <c>silo</c> or

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace LockActors.Wire;
 
 /// <summary>The response to <c>GET /v1/session</c>: the caller's identity and permissions.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SessionAnswer
 {
     /// <summary>The name of the API key; <c>anyone</c> on a server that has none.</summary>

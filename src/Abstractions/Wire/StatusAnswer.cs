@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace LockActors.Wire;
 
 /// <summary>The response to <c>GET /v1/status</c>: the server's version, limits and current problems.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StatusAnswer
 {
     /// <summary>The version of the responding server.</summary>

@@ -3,6 +3,7 @@ using System.ComponentModel;
 namespace LockActors.Wire;
 
 /// <summary>A request that waits for a lock, in HTTP responses.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record WaiterItem
 {
     /// <summary>The queue position, starting at 1.</summary>

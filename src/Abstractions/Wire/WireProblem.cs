@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace LockActors.Wire;
 
 /// <summary>Problem details (RFC 9457), media type <c>application/problem+json</c>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record WireProblem
 {
     /// <summary>The media type: <c>application/problem+json</c>.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace LockActors.Wire;
 
 /// <summary>The values of the field <c>status</c> in answers of the HTTP API.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class WireStatus
 {
     /// <summary>The lock was acquired.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using LockActors.Engine;
 using LockActors.Monitoring;
@@ -8,6 +9,7 @@ namespace LockActors.Actors.Monitoring;
 /// <summary>Collects the statistics, key histories and events of the locks in one process. Its memory is bounded,
 /// however many keys there are.</summary>
 /// <remarks>Actors write to it within their turns, and never wait for a reader.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ProcessMonitor
 {
     /// <summary>The maximum number of events that one read returns: 1,000.</summary>

@@ -1,7 +1,10 @@
+using System.ComponentModel;
+
 namespace LockActors.Engine;
 
 /// <summary>An answer of a <see cref="LockMachine"/> to a call, or a notification to a client. <see cref="Kind"/>
 /// determines which properties are set.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Answer
 {
     /// <summary>The call that is answered. It is none for a grant that is pushed to a waiter without an open call, and

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace LockActors.Engine;
 
 /// <summary>The kinds of <see cref="Answer"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum AnswerKind
 {
     /// <summary>The acquire succeeded.</summary>

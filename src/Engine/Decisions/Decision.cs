@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Runtime.InteropServices;
 
 namespace LockActors.Engine;
 
 /// <summary>The output of one command of a <see cref="LockMachine"/>: answers, events, a store call and the next
 /// deadline. It is valid until <see cref="Return"/> or the next command.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Decision
 {
     /// <summary>The value of <see cref="Deadline"/> when no timer is needed: <see cref="TimeSpan.MaxValue"/>.</summary>

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using LockActors.Monitoring;
 
 namespace LockActors.Engine;
 
 /// <summary>An event of a lock, such as a grant or an expiry, for monitoring. <see cref="Kind"/> determines which
 /// properties are set.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Fact
 {
     /// <summary>The kind of event.</summary>

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Text.Json.Serialization;
 
 namespace LockActors.Engine;
 
 /// <summary>The migration state of a lock key: what its activation knows and the lease store does not. Times are
 /// durations, because the next process has a different clock.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LeftKey
 {
     /// <summary>The highest fencing token that the key has had.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace LockActors.Engine;
 
 /// <summary>The migration state of one holder of a shared lock or a semaphore.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LeftReader
 {
     /// <summary>The holder's lease id.</summary>
