@@ -52,6 +52,7 @@ internal sealed record StoreSettings : IValidatableObject
 
     /// <summary>Accepted for configurations of earlier releases, and ignored. Range: 0 to 1 s.</summary>
     [Range(typeof(TimeSpan), "00:00:00", "00:00:01")]
+    [Obsolete("A released lease is removed at once; leave it out.")]
     public TimeSpan? Linger { get; init; }
 
     /// <summary>How many replicas of a single Redis must acknowledge a grant or renewal. Default: 0; range: 0 to

@@ -53,15 +53,17 @@ public sealed class SettingsTests : IDisposable
     public void Read_OfATime_KnowsItsUnit(string text, double milliseconds) =>
         Assert.Equal(milliseconds, Read($"--Limits:MaxTtl {text}").Limits.MaxTtl.TotalMilliseconds);
 
-    [Fact]
-    public void Setting_OfAnEarlierRelease_IsIgnoredWithOneLine()
+    [Theory]
+    [InlineData("--Limits:MaxWait", "2h", "Waits have no limit")]
+    [InlineData("--Store:Linger", "5ms", "A released lease is removed at once")]
+    public void Setting_OfAnEarlierRelease_IsIgnoredWithOneLine(string name, string value, string reason)
     {
-        string[] line = ["--Limits:MaxWait", "2h"];
+        string[] line = [name, value];
 
         Read(line);
 
         Assert.Equal(
-            "--Limits:MaxWait is ignored. Waits have no limit; leave it out.",
+            $"{name} is ignored. {reason}; leave it out.",
             Assert.Single(SettingsBinder.Ignored(new SettingsSources(CommandLine.Read(line)!))));
         Assert.Empty(SettingsBinder.Ignored(new SettingsSources(CommandLine.Read([])!)));
     }
