@@ -21,6 +21,8 @@ cp -r "$root/tests/Decisions" "$earlier/tests"
 cp "$root/tests/TestKit/SimLeaseStore.cs" "$earlier/tests/TestKit"
 echo '[assembly: System.Runtime.CompilerServices.InternalsVisibleTo("LockActors.Decisions")]' \
   >"$earlier/src/Engine/Decisions.cs"
+# Release 0.5 has another name for one of those members.
+sed -i 's/\bWantedOutside\b/WantedElsewhere/' "$earlier"/src/{Engine,Actors}/*.cs
 for tree in "$root" "$earlier"; do
   dotnet_build "$tree/tests/Decisions" -p:RunAnalyzers=false -v quiet >"$log" ||
     { cat "$log" && exit 1; }

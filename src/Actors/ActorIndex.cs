@@ -41,13 +41,13 @@ public sealed class ActorIndex
         ArgumentNullException.ThrowIfNull(actor);
         lock (_gate)
         {
-            ref var place = ref actor.Place;
-            if (place.IsNone)
+            ref var position = ref actor.IndexEntry;
+            if (position.IsNone)
             {
-                place = new ActorIndexEntry { IsNew = true, Older = _newest };
+                position = new ActorIndexEntry { IsNew = true, Older = _newest };
                 if (_newest is not null)
                 {
-                    _newest.Place.Newer = actor;
+                    _newest.IndexEntry.Newer = actor;
                 }
 
                 _newest = actor;
@@ -63,16 +63,16 @@ public sealed class ActorIndex
         ArgumentNullException.ThrowIfNull(actor);
         lock (_gate)
         {
-            if (actor.Place.IsNew)
+            if (actor.IndexEntry.IsNew)
             {
                 Unlink(actor);
             }
-            else if (!actor.Place.IsNone)
+            else if (!actor.IndexEntry.IsNone)
             {
-                _entries.Remove(new Entry(actor.Key.Value, actor.Place.Number, actor));
+                _entries.Remove(new Entry(actor.Key.Value, actor.IndexEntry.Number, actor));
             }
 
-            actor.Place = default;
+            actor.IndexEntry = default;
         }
     }
 
@@ -132,7 +132,7 @@ public sealed class ActorIndex
             for (var i = 0; i < AtOnce && _newest is { } actor; i++)
             {
                 Unlink(actor);
-                actor.Place = new ActorIndexEntry { Number = ++_lastNumber };
+                actor.IndexEntry = new ActorIndexEntry { Number = ++_lastNumber };
                 _entries.Add(new Entry(actor.Key.Value, _lastNumber, actor));
             }
 
@@ -142,11 +142,11 @@ public sealed class ActorIndex
 
     private void Unlink(LockActor actor)
     {
-        var older = actor.Place.Older;
-        var newer = actor.Place.Newer;
+        var older = actor.IndexEntry.Older;
+        var newer = actor.IndexEntry.Newer;
         if (older is not null)
         {
-            older.Place.Newer = newer;
+            older.IndexEntry.Newer = newer;
         }
 
         if (newer is null)
@@ -155,7 +155,7 @@ public sealed class ActorIndex
         }
         else
         {
-            newer.Place.Older = older;
+            newer.IndexEntry.Older = older;
         }
 
         _newCount--;

@@ -211,9 +211,10 @@ public static class ActorInstruments
     private static IEnumerable<Measurement<double>> MeasureHolds()
     {
         var gauges = ActorGauges.Cached(Actors());
-        yield return new(gauges.LongestHold.TotalSeconds, KeyValuePair.Create<string, object?>(ContendedTag, "false"));
         yield return new(
-            gauges.LongestContendedHold.TotalSeconds, KeyValuePair.Create<string, object?>(ContendedTag, "true"));
+            gauges.LongestHoldTime.TotalSeconds, KeyValuePair.Create<string, object?>(ContendedTag, "false"));
+        yield return new(
+            gauges.LongestContendedHoldTime.TotalSeconds, KeyValuePair.Create<string, object?>(ContendedTag, "true"));
     }
 
     private static IEnumerable<LockActor> Actors() => ActorSources.SelectMany(static place => place.Value());

@@ -126,7 +126,7 @@ internal sealed class ActorTable : IDisposable
         Index.Remove(actor);
         var left = await actor.LeaveAsync(cancellationToken).ConfigureAwait(false);
         actor.KeepHistory();
-        Forget(actor);
+        SaveForNextActor(actor);
         return left;
     }
 
@@ -182,7 +182,7 @@ internal sealed class ActorTable : IDisposable
         }
     }
 
-    private void OnWanted(LockKey key) => Find(key)?.OnWantedOutside();
+    private void OnWanted(LockKey key) => Find(key)?.OnWantedElsewhere();
 
     private void Enter(LockActor actor)
     {
@@ -204,16 +204,16 @@ internal sealed class ActorTable : IDisposable
 
     private void Remove(LockActor actor)
     {
-        Forget(actor);
+        SaveForNextActor(actor);
         _actors.TryRemove(KeyValuePair.Create(actor.Key, actor));
         Index.Remove(actor);
     }
 
     /// <summary>Saves an actor's fencing token and request outcomes for the next actor of its key.</summary>
-    private void Forget(LockActor actor)
+    private void SaveForNextActor(LockActor actor)
     {
         _fence.Raise(actor.Floor);
-        if (actor.TakeEnded() is { IsSettled: false } ended)
+        if (actor.TakeOutcomes() is { IsSettled: false } ended)
         {
             RecentOutcomes.Add(actor.Key, ended, Time.Monotonic());
         }

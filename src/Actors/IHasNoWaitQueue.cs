@@ -1,7 +1,7 @@
 namespace LockActors.Actors;
 
-/// <summary>A lease store that processes share without a wait queue, so that they must take turns by themselves.
-/// </summary>
+/// <summary>A lease store that processes share without a wait queue. A busy process must leave the lock free now and
+/// then, so that other processes can acquire it.</summary>
 internal interface IHasNoWaitQueue
 {
     /// <summary>Whether a busy process leaves its lock free from time to time.</summary>

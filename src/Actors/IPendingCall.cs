@@ -7,7 +7,7 @@ namespace LockActors.Actors;
 internal interface IPendingCall
 {
     /// <summary>Stores the answer, which <see cref="Answer"/> delivers.</summary>
-    void Take(in Answer answer);
+    void SetResult(in Answer answer);
 
     /// <summary>Resumes the caller, inline if this is a thread pool thread. Must not be called within a turn.</summary>
     void Answer();

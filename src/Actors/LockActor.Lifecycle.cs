@@ -147,14 +147,14 @@ public sealed partial class LockActor
     /// <returns>A task that completes when the store has made the changes. It has no timeout.</returns>
     internal Task BeginDrain(bool movesOn = false)
     {
-        (object? Keeper, LeaseId Lease) kept;
+        (object? Owner, LeaseId Lease) cached;
         lock (_turn)
         {
-            kept = _machine.Kept;
+            cached = _machine.Cached;
         }
 
         // A client in this process returns an idle cached lease synchronously, so the drain removes it too.
-        (kept.Keeper as ILeaseCache)?.Recall(kept.Lease);
+        (cached.Owner as ILeaseCache)?.Recall(cached.Lease);
         lock (_turn)
         {
             if (_retired)
@@ -203,7 +203,7 @@ public sealed partial class LockActor
 
     /// <summary>Hands over the outcomes of recent requests, for the next actor of the key. Call it just before
     /// eviction.</summary>
-    internal EndedRequests? TakeEnded()
+    internal EndedRequests? TakeOutcomes()
     {
         lock (_turn)
         {

@@ -100,16 +100,16 @@ public sealed partial class LockActor
     }
 
     /// <summary>Reports that another process requests the lock, whose lease may be cached here.</summary>
-    internal void OnWantedOutside()
+    internal void OnWantedElsewhere()
     {
         lock (_turn)
         {
-            Run_NeedsTurn(static (machine, _, now) => machine.WantedOutside(now), 0);
+            Run_NeedsTurn(static (machine, _, now) => machine.WantedElsewhere(now), 0);
         }
     }
 
-    /// <summary>Reports that an external holder may have released the lock.</summary>
-    internal void OnExternalRelease()
+    /// <summary>Reports that an outside holder may have released the lock.</summary>
+    internal void OnOutsideEnded()
     {
         lock (_turn)
         {

@@ -26,10 +26,10 @@ public sealed partial class LockActor : IDeadlineOwner
     private readonly ActorTable _table;
 
     /// <summary>The actor's position in its index, which owns this field.</summary>
-    internal ActorIndexEntry Place;
+    internal ActorIndexEntry IndexEntry;
 
     private PendingCalls _open;
-    private ExternalHolderWatch _watch;
+    private OutsideHolderWatch _watch;
     private KeyRecorder _recorder;
     private long _lastCall;
     private TimeSpan _wakeAt = Decision.NoDeadline;
@@ -240,7 +240,7 @@ public sealed partial class LockActor : IDeadlineOwner
             if (_isHandlingReply && _answered is null)
             {
                 _answered = open;
-                open.Take(answer);
+                open.SetResult(answer);
             }
             else
             {

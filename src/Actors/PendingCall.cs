@@ -20,7 +20,7 @@ internal sealed class PendingCall<T>(LockActor actor, ReplyConverter<T> read)
     public CancellationTokenRegistration CancelWith(CancellationToken cancellationToken) =>
         cancellationToken.UnsafeRegister(static (call, token) => ((PendingCall<T>)call!).TrySetCanceled(token), this);
 
-    public void Take(in Answer answer)
+    public void SetResult(in Answer answer)
     {
         try
         {
@@ -47,7 +47,7 @@ internal sealed class PendingCall<T>(LockActor actor, ReplyConverter<T> read)
 
     public void AnswerLater(in Answer answer)
     {
-        Take(answer);
+        SetResult(answer);
         ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: true);
     }
 

@@ -17,7 +17,7 @@ public sealed partial class LockMachine
         }
 
         _granting = granting;
-        granting.MayKeep = LeaseCacheState.IsAskedBy(granting.Request) && NextWaiter is null
+        granting.MayCache = LeaseCacheState.IsAskedBy(granting.Request) && NextWaiter is null
             && (_caching ??= new()).TryAllow(granting, Address, _limits, Now);
 
         // If the store refuses a waiter, it refuses every try-acquire behind it as well.
@@ -48,9 +48,9 @@ public sealed partial class LockMachine
         {
             _lease = new(effect, _store.Since, Now);
             _lease.Origin = winner.Request.IsInProcess ? LeaseOrigin.GrantedInProcess : LeaseOrigin.Granted;
-            if (winner.MayKeep && NextWaiter is null && !_caching!.Yields(Now))
+            if (winner.MayCache && NextWaiter is null && !_caching!.Yields(Now))
             {
-                _caching.Begin(winner.Request.Keeper ?? winner.Caller, Now, hasForeignClients: _isDurable);
+                _caching.Begin(winner.Request.Keeper ?? winner.Caller, Now, hasThirdPartyClients: _isDurable);
             }
 
             _holders.Begin(winner.Request.Mode, reserved: SharesReaders ? winner.Request.Permits : null);
@@ -93,7 +93,7 @@ public sealed partial class LockMachine
                 ReturnToQueue(granting);
                 break;
             case StoreRefusalKind.OtherLimit:
-                Refuse(granting, OtherLimit(refusal.Fence.Value, granting.Request));
+                Refuse(granting, OtherLimit(refusal.Limit, granting.Request));
                 break;
             case StoreRefusalKind.Absent:
                 Invariant.Require(effect.Verb == StoreVerb.Replace);
@@ -115,7 +115,7 @@ public sealed partial class LockMachine
                 _staleLeases.Clear(effect.Old);
                 _pause.ForOutside(refusal.HeldFor, _limits, Now);
                 RefuseTries();
-                PutBack(granting, AnswerKind.Busy);
+                RequeueOrDismiss(granting, AnswerKind.Busy);
                 break;
         }
     }
@@ -129,13 +129,13 @@ public sealed partial class LockMachine
         }
         else
         {
-            PutBack(granting, AnswerKind.Busy);
+            RequeueOrDismiss(granting, AnswerKind.Busy);
         }
     }
 
     /// <summary>Handles a request whose lease was not written. It returns to its queue position, or gets
     /// <paramref name="toNoWait"/> if it is a try-acquire.</summary>
-    private void PutBack(Waiter granting, AnswerKind toNoWait)
+    private void RequeueOrDismiss(Waiter granting, AnswerKind toNoWait)
     {
         if (granting.CancelledWhileGranting)
         {
@@ -186,7 +186,7 @@ public sealed partial class LockMachine
         }
         else
         {
-            ExtendHold(waiter, Admit(waiter, Now));
+            ExtendValidity(waiter, Admit(waiter, Now));
         }
     }
 

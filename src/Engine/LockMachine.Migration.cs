@@ -42,7 +42,7 @@ public sealed partial class LockMachine
     /// <see cref="Drain"/>, as the last command.</summary>
     /// <param name="now">The time.</param>
     public LeftKey Leave(TimeSpan now) =>
-        (IsHeldAt(now) ? MigrationState.Of(_lease, _holders, IsLeaseCached ? Kept.Keeper : null, now) : new())
+        (IsHeldAt(now) ? MigrationState.Of(_lease, _holders, IsLeaseCached ? Cached.Owner : null, now) : new())
         with
         {
             Fence = Fence,
@@ -70,13 +70,13 @@ public sealed partial class LockMachine
         _pause.Extend(Now + left.NoGrantFor);
         foreach (var ended in left.Ended)
         {
-            Memory.Add(ended, Now);
+            Outcomes.Add(ended, Now);
         }
 
         // An expired lease is not imported: its epoch is unknown, and it may have been renewed elsewhere.
-        if (ReasonOf(left.LastEnded).IsGivenUp())
+        if (ReasonOf(left.LastEnded).IsReleaseOrRevoke())
         {
-            Memory.LastLease = left.LastEnded;
+            Outcomes.LastLease = left.LastEnded;
         }
 
         // Migrated waiters arrive in order, so their reported waiting times must not reorder them.
@@ -102,9 +102,9 @@ public sealed partial class LockMachine
         if (migration?.Left.Lease is { } held && _lease.IsStoredAs(held.Lease))
         {
             migration.Complete(ref _lease, ref _holders);
-            if (migration.Left.Keeper is { } keeper)
+            if (migration.Left.Keeper is { } cacheOwner)
             {
-                (_caching ??= new()).Begin(keeper, _lease.GrantedAt, _isDurable);
+                (_caching ??= new()).Begin(cacheOwner, _lease.GrantedAt, _isDurable);
             }
         }
         else if (migration?.Left.Lease is { } endedOnTheWay)
@@ -162,7 +162,7 @@ public sealed partial class LockMachine
                     // The request already holds the lock, so it is not a waiter.
                     _queue.Remove(waiter);
                     holder.Confirm();
-                    ExtendHold(waiter, holder);
+                    ExtendValidity(waiter, holder);
                 }
             }
         }

@@ -31,7 +31,7 @@ public sealed partial class LockMachine
         _queue.FirstThatWaits is not null || _granting is { NoWait: false, CancelledWhileGranting: false };
 
     /// <summary>The client that caches the current lease, and the lease's id.</summary>
-    internal (object? Keeper, LeaseId Lease) Kept => (_caching?.Keeper, _lease.Id);
+    internal (object? Owner, LeaseId Lease) Cached => (_caching?.Owner, _lease.Id);
 
     private bool IsLeaseCached => _caching?.IsCached == true;
 
@@ -147,8 +147,8 @@ public sealed partial class LockMachine
         return _pause.Until > now || waitsForStore ? LockState.Paused : LockState.Free;
     }
 
-    /// <summary>The oldest waiter need not be first: a request that waited at another server is queued by its arrival
-    /// here.</summary>
+    /// <summary>How long the oldest waiter has waited. It need not be first: a request that waited at another server is
+    /// queued by its arrival here.</summary>
     private TimeSpan? LongestWaitAt(TimeSpan now) => now - Waiters.MinBy(static waiter => waiter.Since)?.Since;
 
     private IEnumerable<Holder> HoldersAt(TimeSpan now) => IsHeldAt(now) ? _holders.OldestFirst() : [];

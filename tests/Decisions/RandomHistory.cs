@@ -142,8 +142,8 @@ internal sealed class RandomHistory
                 _store.ReleaseElsewhere(_now);
                 break;
             case 1:
-                Say("wanted outside");
-                Follow(_machine.WantedOutside(Moment));
+                Say("wanted elsewhere");
+                Follow(_machine.WantedElsewhere(Moment));
                 break;
             case 2 when _machine.IsWorthAsking:
                 Say("inquire");
@@ -185,7 +185,7 @@ internal sealed class RandomHistory
         var effect = _effect;
         _effect = default;
         var reply = _store.ApplyWithFaults(effect, _now);
-        Say($"  store {reply.Outcome} {reply.Refusal}");
+        Say($"  store {reply.Outcome} {reply.Refusal.Kind} {reply.Refusal.HeldFor} {reply.Refusal.Fence}");
         Follow(_store.Feed(_machine, effect, reply, Moment));
     }
 

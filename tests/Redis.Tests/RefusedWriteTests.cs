@@ -36,7 +36,7 @@ public sealed class RefusedWriteTests
         void Answer(LeaseCommand command, RedisResult result)
         {
             master.Changes.Begin();
-            master.Take(new AwaitedCall<int>(master, command, options.CommandTimeout, static (_, _) => 0), result);
+            master.OnReply(new AwaitedCall<int>(master, command, options.CommandTimeout, static (_, _) => 0), result);
         }
     }
 }

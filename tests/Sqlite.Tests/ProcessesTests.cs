@@ -90,7 +90,7 @@ public sealed class ProcessesTests : FileTestBase
     [InlineData(110, 20)]
     public void Term_OfAnEarlierBoot_LastsItsWholeLengthInThisOneAtLeast(int uptime, int left) => Assert.Equal(
         TimeSpan.FromSeconds(left),
-        new Term(TimeSpan.FromSeconds(100), TimeSpan.FromSeconds(30)).Left(TimeSpan.FromSeconds(uptime)));
+        new MonotonicInterval(TimeSpan.FromSeconds(100), TimeSpan.FromSeconds(30)).Left(TimeSpan.FromSeconds(uptime)));
 
     [Fact]
     public async Task Rows_OfFreeLocks_AreSwept_AndTokensStillRise()

@@ -1,6 +1,6 @@
 namespace LockActors.Actors;
 
-/// <summary>A lease store in which other processes may hold locks.</summary>
+/// <summary>A lease store that can list its locks, including those of other processes.</summary>
 internal interface IListableLeaseStore
 {
     IStoreListing Listing { get; }

@@ -67,6 +67,7 @@ internal sealed class ScanCache(IStoreListing store, TimeProvider time)
         return scan;
     }
 
+    /// <summary>The result of one scan, and how long it may be reused.</summary>
     /// <param name="Prefix">What was scanned for.</param>
     /// <param name="Keys">What was found, in ordinal order.</param>
     /// <param name="Problem">Why keys are missing; null if the scan is complete.</param>

@@ -5,15 +5,15 @@ namespace LockActors.Actors.Monitoring;
 /// <param name="Held">The number of held locks.</param>
 /// <param name="Waiting">The number of waiting requests.</param>
 /// <param name="LongestWait">The age of the oldest waiting request.</param>
-/// <param name="LongestHold">The age of the oldest hold among locks without waiters.</param>
-/// <param name="LongestContendedHold">The age of the oldest hold among locks with waiters.</param>
+/// <param name="LongestHoldTime">The age of the oldest hold among locks without waiters.</param>
+/// <param name="LongestContendedHoldTime">The age of the oldest hold among locks with waiters.</param>
 internal sealed record ActorGauges(
     long At,
     int Held = 0,
     int Waiting = 0,
     TimeSpan LongestWait = default,
-    TimeSpan LongestHold = default,
-    TimeSpan LongestContendedHold = default)
+    TimeSpan LongestHoldTime = default,
+    TimeSpan LongestContendedHoldTime = default)
 {
     private static readonly TimeSpan ServesFor = TimeSpan.FromMilliseconds(100);
 

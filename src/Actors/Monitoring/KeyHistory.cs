@@ -52,9 +52,9 @@ internal sealed class KeyHistory(LockStatisticsStripe stripe, HistoryBudget budg
         {
             Key = key.Value,
             Events = events,
-            Hold = durations.Hold.Summarize(),
+            Hold = durations.HoldTime.Summarize(),
             Wait = durations.Wait.Summarize(),
-            SuggestedTtl = durations.Hold.Count == 0 ? null : Suggest(durations.Hold.Percentile(0.999)),
+            SuggestedTtl = durations.HoldTime.Count == 0 ? null : Suggest(durations.HoldTime.Percentile(0.999)),
         };
     }
 
@@ -115,7 +115,7 @@ internal sealed class KeyHistory(LockStatisticsStripe stripe, HistoryBudget budg
 
     private sealed class Durations
     {
-        public DurationHistogram Hold { get; } = new();
+        public DurationHistogram HoldTime { get; } = new();
 
         public DurationHistogram Wait { get; } = new();
 
@@ -127,7 +127,7 @@ internal sealed class KeyHistory(LockStatisticsStripe stripe, HistoryBudget budg
             }
             else if (fact.Kind == LockEventKind.Released)
             {
-                Hold.Add(fact.Lasted);
+                HoldTime.Add(fact.Lasted);
             }
         }
     }

@@ -41,7 +41,7 @@ internal sealed class LockStatisticsStripe
             switch (end.Kind)
             {
                 case LockEventKind.Released:
-                    MinuteAt(at / 60).Hold.Add(end.Lasted);
+                    MinuteAt(at / 60).HoldTime.Add(end.Lasted);
                     return;
                 case LockEventKind.Expired:
                     _expired++;
@@ -93,7 +93,7 @@ internal sealed class LockStatisticsStripe
                 if (minute is not null && totals.IsRecent(minute.At))
                 {
                     totals.Wait.Add(minute.Wait);
-                    totals.Hold.Add(minute.Hold);
+                    totals.HoldTime.Add(minute.HoldTime);
                 }
             }
         }
@@ -117,7 +117,7 @@ internal sealed class LockStatisticsStripe
         {
             slot.At = minute;
             slot.Wait.Clear();
-            slot.Hold.Clear();
+            slot.HoldTime.Clear();
         }
 
         return slot;
@@ -134,6 +134,6 @@ internal sealed class LockStatisticsStripe
     {
         public long At;
         public readonly DurationHistogram Wait = new();
-        public readonly DurationHistogram Hold = new();
+        public readonly DurationHistogram HoldTime = new();
     }
 }

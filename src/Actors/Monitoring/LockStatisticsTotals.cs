@@ -27,7 +27,7 @@ internal sealed class LockStatisticsTotals(TimeSpan now, TimeSpan runTime)
 
     public DurationHistogram Wait { get; } = new();
 
-    public DurationHistogram Hold { get; } = new();
+    public DurationHistogram HoldTime { get; } = new();
 
     public bool IsRecent(long minute) => (_second / 60) - minute <= LockOverview.Window.TotalMinutes;
 
@@ -59,7 +59,7 @@ internal sealed class LockStatisticsTotals(TimeSpan now, TimeSpan runTime)
         Grants = Grants,
         GrantsPerSecond = Math.Round(_recentGrants / Math.Clamp(runTime.TotalSeconds, 1, RateSeconds), 2),
         Wait = Wait.Summarize(),
-        Hold = Hold.Summarize(),
+        Hold = HoldTime.Summarize(),
         Losses = new LossCounts(Expired, Lost, Revoked),
         Failures = Failures,
         Points = [.. _grants.Zip(_losses, static (grants, losses) => new OverviewPoint(

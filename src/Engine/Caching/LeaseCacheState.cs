@@ -12,7 +12,7 @@ internal sealed class LeaseCacheState
     private static readonly TimeSpan YieldTime = TimeSpan.FromMilliseconds(20);
 
     private TimeSpan _yieldUntil = LongAgo;
-    private bool _isWantedOutside;
+    private bool _isWantedElsewhere;
     private TimeSpan _againAt;
     private TimeSpan _pause;
 
@@ -28,7 +28,7 @@ internal sealed class LeaseCacheState
 
     /// <summary>The client to notify of a recall. A client that cannot receive recalls returns the lease by
     /// itself.</summary>
-    public object? Keeper { get; private set; }
+    public object? Owner { get; private set; }
 
     /// <summary>When the lease was first recalled.</summary>
     public TimeSpan? Since { get; private set; }
@@ -54,13 +54,13 @@ internal sealed class LeaseCacheState
     }
 
     /// <summary>Creates the notification that asks the client to return its cached lease.</summary>
-    public Answer Recall(LeaseId lease) => new() { Caller = Keeper, Kind = AnswerKind.Recalled, Lease = lease };
+    public Answer Recall(LeaseId lease) => new() { Caller = Owner, Kind = AnswerKind.Recalled, Lease = lease };
 
     /// <summary>Whether caching is suspended, so that another process can acquire the lock.</summary>
     public bool Yields(TimeSpan now) => _yieldUntil > now;
 
     /// <summary>Whether the client may go on caching the lease.</summary>
-    public bool MayKeep(TimeSpan now) => IsCached && !_isWantedOutside && _cacheUntil > now;
+    public bool MayCache(TimeSpan now) => IsCached && !_isWantedElsewhere && _cacheUntil > now;
 
     /// <summary>Whether the lease may have no holder. A lease that outlasts a recent recall has one.</summary>
     public bool MayBeIdle(TimeSpan now) => IsCached && _againAt <= now;
@@ -76,30 +76,30 @@ internal sealed class LeaseCacheState
         }
     }
 
-    public void OnWantedOutside(TimeSpan now)
+    public void OnWantedElsewhere(TimeSpan now)
     {
         _yieldUntil = now + YieldTime;
-        _isWantedOutside = IsCached;
+        _isWantedElsewhere = IsCached;
     }
 
-    public void Begin(object? keeper, TimeSpan since, bool hasForeignClients)
+    public void Begin(object? cacheOwner, TimeSpan since, bool hasThirdPartyClients)
     {
         IsCached = true;
-        Keeper = keeper;
+        Owner = cacheOwner;
         if (_pauseEndsAt <= since)
         {
-            _cacheUntil = hasForeignClients ? since + CachedLease.Longest - CachedLease.Rest : Never;
+            _cacheUntil = hasThirdPartyClients ? since + CachedLease.Longest - CachedLease.Rest : Never;
         }
     }
 
     public void End(TimeSpan now)
     {
         _pauseEndsAt = IsCached ? now + CachedLease.Rest : _pauseEndsAt;
-        _yieldUntil = _isWantedOutside ? now + YieldTime : _yieldUntil;
+        _yieldUntil = _isWantedElsewhere ? now + YieldTime : _yieldUntil;
         IsCached = false;
-        Keeper = null;
+        Owner = null;
         Since = null;
-        _isWantedOutside = false;
+        _isWantedElsewhere = false;
         _againAt = default;
         _pause = default;
         _triesUntil = default;
@@ -107,7 +107,7 @@ internal sealed class LeaseCacheState
 
     /// <summary>Whether to send a recall now. It is repeated while a waiter needs the lease, because messages can be
     /// lost.</summary>
-    public bool Try(Waiter? next, in Lease lease, TimeSpan now)
+    public bool TryRecall(Waiter? next, in Lease lease, TimeSpan now)
     {
         var isWanted = next is null ? IdleRecallDue <= now : !next.NoWait || lease.IsUnclaimed || IsAwaited(now);
         if (!MayBeIdle(now) || !isWanted)
@@ -141,11 +141,12 @@ internal sealed class LeaseCacheState
         return next.NoWait && !lease.IsUnclaimed ? Earlier(_againAt, _triesUntil) : _againAt;
     }
 
-    /// <summary>Without a local waiter one recall is enough, because each renewal reply repeats it.</summary>
+    /// <summary>When to recall the lease if no request waits here. One recall is then enough, because each renewal
+    /// reply repeats it.</summary>
     private TimeSpan IdleRecallDue => this switch
     {
         { Since: not null } => Never,
-        { _isWantedOutside: true } => LongAgo,
+        { _isWantedElsewhere: true } => LongAgo,
         _ => _cacheUntil,
     };
 }

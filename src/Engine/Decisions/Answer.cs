@@ -23,7 +23,7 @@ public readonly record struct Answer
     /// <summary>The id of the granted lease.</summary>
     public LeaseId Lease { get; init; }
 
-    /// <summary>The first fencing token of the granted lease.</summary>
+    /// <summary>The first of the fencing tokens reserved for this lease.</summary>
     public FencingToken Token { get; init; }
 
     /// <summary>The number of fencing tokens that are reserved for the granted lease.</summary>

@@ -17,7 +17,7 @@ internal static class DecisionExtensions
         decision.Reply(asked.Call, asked.Request.IsNone ? AnswerKind.Lost : AnswerKind.Ended, asked.Request, reason);
 
     public static void ReplyHeld(
-        this Decision decision, in RenewalRequest asked, Holder holder, int block, bool mayKeep, LockLimits limits) =>
+        this Decision decision, in RenewalRequest asked, Holder holder, int block, bool mayCache, LockLimits limits) =>
         decision.Add(new()
         {
             Call = asked.Call,
@@ -31,7 +31,7 @@ internal static class DecisionExtensions
             CountedFrom = holder.CountedFrom,
             ValidFor = holder.Confirmed ? holder.ValidFor : Earlier(limits.ConfirmWindow, holder.ValidFor),
             Confirmed = holder.Confirmed,
-            MayKeep = mayKeep,
+            MayKeep = mayCache,
         });
 
     /// <summary>Rejects a request. A request without an open call learns of it when it polls.</summary>

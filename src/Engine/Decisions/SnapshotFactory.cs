@@ -3,7 +3,7 @@ namespace LockActors.Engine;
 /// <summary>Builds the snapshots of holders and waiters that operators see.</summary>
 internal static class SnapshotFactory
 {
-    public static HolderSnapshot Of(Holder holder, LockMode mode, bool isKept, TimeSpan now) => new()
+    public static HolderSnapshot Of(Holder holder, LockMode mode, bool isCached, TimeSpan now) => new()
     {
         Name = NameOf(holder.Name, holder.Request),
         ApiKeyName = holder.ApiKeyName,
@@ -11,7 +11,7 @@ internal static class SnapshotFactory
         Mode = mode,
         Permits = mode == LockMode.Semaphore ? holder.Lease.Permits : 0,
         HoldCount = holder.Count,
-        Kept = isKept,
+        Kept = isCached,
         WaitsFor = holder.Awaits?.At(now).Select(static awaited => awaited.Key).Distinct().ToArray() ?? [],
         Ttl = holder.Ttl,
         HeldFor = now - holder.GrantedAt,

@@ -48,8 +48,8 @@ internal struct FencingTokenSource
             // After a cached lease the counter is far ahead of the clock, so the larger limit applies.
             var ahead = _last - now.UnixMicroseconds;
             var wanted = granting.Request.Mode == LockMode.Exclusive ? granting.Request.TokenBlock : 1;
-            var room = granting.MayKeep || ahead > MaxAhead ? MaxAheadWhenCached : MaxAhead;
-            granting.Block = (int)Math.Clamp(room - ahead, 1, granting.MayKeep ? MaxAheadWhenCached : wanted);
+            var room = granting.MayCache || ahead > MaxAhead ? MaxAheadWhenCached : MaxAhead;
+            granting.Block = (int)Math.Clamp(room - ahead, 1, granting.MayCache ? MaxAheadWhenCached : wanted);
         }
 
         _last += granting.Block - 1;

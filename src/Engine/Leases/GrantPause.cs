@@ -1,7 +1,7 @@
 namespace LockActors.Engine;
 
-/// <summary>Why a lock without a holder is not granted, and until when: a lock delay, an external holder, or a lease
-/// that the store lost.</summary>
+/// <summary>Why a lock without a holder here is not granted, and until when: a lock delay, a holder in another process
+/// or library, or a lease that the store lost.</summary>
 internal struct GrantPause()
 {
     /// <summary>Until this time a refusal may be caused by a released lease that another process has yet to remove.
@@ -33,7 +33,7 @@ internal struct GrantPause()
         _lost = null;
     }
 
-    /// <summary>Pauses for an external holder. The store is polled with backoff, and when the holder's key
+    /// <summary>Pauses for an outside holder. The store is polled with backoff, and when the holder's key
     /// expires.</summary>
     public void ForOutside(TimeSpan heldFor, LockLimits limits, TimeSpan now)
     {

@@ -30,7 +30,7 @@ internal sealed class Holder
     /// <summary>The TTL that it was last granted.</summary>
     public TimeSpan Ttl;
 
-    /// <summary>The start of the validity that it was last told.</summary>
+    /// <summary>The start of the validity in the last reply to this holder.</summary>
     public TimeSpan CountedFrom;
     public TimeSpan ValidFor;
 
@@ -68,7 +68,7 @@ internal sealed class Holder
     /// shows this.</summary>
     public bool IsUpgradeable => Lease.Permits > 1;
 
-    /// <summary>Whether it has been told a validity, by this activation or an earlier one.</summary>
+    /// <summary>Whether this activation or an earlier one has sent the holder a validity.</summary>
     public bool HasValidity => FullDeadline > TimeSpan.Zero;
 
     /// <summary>Creates the holder that the store has recorded for a lease.</summary>
@@ -88,7 +88,7 @@ internal sealed class Holder
     public bool Has(RequestId request) =>
         !request.IsNone && (Request == request || (_more?.Contains(request) ?? false));
 
-    public void Hold(params ReadOnlySpan<RequestId> requests)
+    public void SetHolds(params ReadOnlySpan<RequestId> requests)
     {
         Request = requests[0];
         _more = requests.Length > 1 ? [.. requests[1..]] : null;
@@ -119,8 +119,8 @@ internal sealed class Holder
         return true;
     }
 
-    /// <summary>Whether the validity that it was told has run out. The validity of a reader that another activation
-    /// admitted is unknown until it renews.</summary>
+    /// <summary>Whether the holder's validity has run out. The validity of a reader that another activation admitted is
+    /// unknown until it renews.</summary>
     public bool HasOverrun(TimeSpan now) =>
         ValidFor > TimeSpan.Zero && now >= Drift.HolderDeadline(CountedFrom, ValidFor);
 
@@ -150,7 +150,7 @@ internal sealed class Holder
     /// <summary>Extends the holder's validity. It never shortens it.</summary>
     /// <param name="ttl">The TTL that was requested.</param>
     /// <param name="deadline">When the new validity has certainly ended, with clock drift.</param>
-    public void ExtendHold(TimeSpan ttl, TimeSpan countedFrom, TimeSpan validFor, TimeSpan deadline)
+    public void ExtendValidity(TimeSpan ttl, TimeSpan countedFrom, TimeSpan validFor, TimeSpan deadline)
     {
         Ttl = ttl;
         if (countedFrom + validFor >= CountedFrom + ValidFor)
@@ -180,7 +180,7 @@ internal sealed class Holder
         FullDeadline = default;
         Confirmed = true;
         HasAskedBefore = true;
-        Hold(request);
+        SetHolds(request);
     }
 
     /// <summary>Makes a copy that is safe to keep. The original is reused for the next grant.</summary>

@@ -96,7 +96,7 @@ internal struct Holders()
         holder.Deadline = deadline;
         Permits.Limit = request.Limit;
         holder.IsOfThisProcess = request.IsInProcess;
-        holder.Hold(waiter.Id);
+        holder.SetHolds(waiter.Id);
         return Add(holder);
     }
 
@@ -120,7 +120,7 @@ internal struct Holders()
             return new(lease.Fence);
         }
 
-        // The store has reserved the tokens just below the lease's fence for this service.
+        // The store has reserved the tokens just below the lease's fencing counter for this service.
         Permits.TokensLeft--;
         return new(lease.Fence - Permits.TokensLeft);
     }

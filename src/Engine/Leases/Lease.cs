@@ -49,7 +49,7 @@ internal struct Lease
     public bool MayHaveEnded;
 
     /// <summary>Whether the store has reported possible data loss since the last extension.</summary>
-    public bool MayBeForgotten;
+    public bool MayBeLost;
 
     /// <summary>Whether another instance has ended the lease, and has reported that.</summary>
     public bool HasEndedElsewhere;
@@ -142,7 +142,7 @@ internal struct Lease
             LastEnded = lastGivenUp,
             Token = token,
             TokenBlock = waiter.Block,
-            Ttl = waiter.MayKeep ? Earlier(waiter.Request.Ttl, CachedLease.Ttl) : waiter.Request.Ttl,
+            Ttl = waiter.MayCache ? Earlier(waiter.Request.Ttl, CachedLease.Ttl) : waiter.Request.Ttl,
             Limit = waiter.Request.Limit,
             Permits = waiter.Request.Permits,
             Longest = limits.Longest(),
@@ -200,7 +200,7 @@ internal struct Lease
         Ttl = effect.Ttl;
         CountedFrom = askedAt;
         MayHaveEnded = false;
-        MayBeForgotten = false;
+        MayBeLost = false;
         Epoch += Epoch > 0 ? effect.MoreTokens : 0;
         Fence = Math.Max(Math.Max(Fence, fence.Value), effect.Fence.Value + effect.MoreTokens);
         IsReentered |= effect.IsReentered;

@@ -78,7 +78,7 @@ internal struct StaleLeases
     /// <summary>Forgets the leases that have expired in the store.</summary>
     /// <param name="mayBeExtended">Whether an extension is in flight. A released lease may then outlast its deadline,
     /// so it is kept for <see cref="Extend"/>.</param>
-    public readonly void Forget(TimeSpan now, bool mayBeExtended)
+    public readonly void RemoveExpired(TimeSpan now, bool mayBeExtended)
     {
         for (var i = Count - 1; i >= 0; i--)
         {

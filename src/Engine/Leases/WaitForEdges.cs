@@ -7,14 +7,14 @@ namespace LockActors.Engine;
 internal sealed class WaitForEdges
 {
     /// <summary>Bounds the list, because a holder may wait in many tasks at once.</summary>
-    private const int Most = 64;
+    private const int MaxEdges = 64;
 
     private readonly List<(AwaitedLock Awaited, TimeSpan Until)> _all = [];
 
     public void Add(AwaitedLock awaited, TimeSpan memory, TimeSpan now)
     {
         _all.RemoveAll(known => known.Until <= now || known.Awaited == awaited);
-        if (_all.Count == Most)
+        if (_all.Count == MaxEdges)
         {
             _all.RemoveAt(0);
         }

@@ -7,7 +7,7 @@ namespace LockActors.Engine;
 internal sealed record MigrationState(LeftKey Left, TimeSpan At)
 {
     /// <summary>Exports a lease and its holders.</summary>
-    public static LeftKey Of(in Lease lease, in Holders holders, object? keeper, TimeSpan now) => new()
+    public static LeftKey Of(in Lease lease, in Holders holders, object? cacheOwner, TimeSpan now) => new()
     {
         Lease = lease.Describe(now),
         Holds = holders.Only is { MayHaveMoreRequests: false } only ? only.Requests : [],
@@ -15,7 +15,7 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
         ConfirmWithin = holders.Only is { Confirmed: false } silent ? silent.Deadline - now : null,
         Readers = holders.AreSeveral ? [.. holders.Known.Select(holder => Of(holder, now))] : [],
         OtherReadersFor = holders.Unknown?.Deadline - now ?? default,
-        Keeper = keeper,
+        Keeper = cacheOwner,
         HeldFor = now - lease.GrantedAt,
     };
 
@@ -62,7 +62,7 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
                 FullDeadline = full,
                 Deadline = each.ConfirmWithin is { } window ? Earlier(full, At + window) : full,
             };
-            holder.Hold(each.Request);
+            holder.SetHolds(each.Request);
             if (each.IsDone)
             {
                 holder.MarkDone(each.Request);
@@ -91,7 +91,7 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
         if (Left.Holds.Count > 0)
         {
             holder.MayHaveMoreRequests = false;
-            holder.Hold([.. Left.Holds]);
+            holder.SetHolds([.. Left.Holds]);
             lease.Request = holder.Request;
         }
 

@@ -29,7 +29,7 @@ internal sealed class EndedRequests
     public int LastEpoch { get; set; }
 
     /// <summary><see cref="LastLease"/> if it was released or revoked, otherwise none.</summary>
-    public LeaseId LastGivenUp => ReasonOf(LastLease).IsGivenUp() ? LastLease : default;
+    public LeaseId LastGivenUp => ReasonOf(LastLease).IsReleaseOrRevoke() ? LastLease : default;
 
     /// <summary>Records the end of all holds of a holder.</summary>
     public void Add(Holder holder, EndReason reason, TimeSpan now)

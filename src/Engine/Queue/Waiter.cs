@@ -51,9 +51,8 @@ internal sealed class Waiter
     /// position, but is skipped until it calls again.</summary>
     public bool IsDisconnected;
 
-    /// <summary>Whether its liveness window was extended after a pause of the process, and it has not polled
-    /// since.</summary>
-    public bool WasExtended;
+    /// <summary>Whether the waiter's timeout was extended after a process pause. Its next poll resets this.</summary>
+    public bool WasTimeoutExtended;
 
     /// <summary>Whether it has waited in the queue, so that its grant comes later than its first call.</summary>
     public bool HasQueued;
@@ -65,7 +64,7 @@ internal sealed class Waiter
     public bool CancelledWhileGranting;
 
     /// <summary>Whether its client may cache the lease that is written for it.</summary>
-    public bool MayKeep;
+    public bool MayCache;
 
     /// <summary>Since when a try-acquire has polled a cached lease of another process.</summary>
     private TimeSpan? _triesSince;
@@ -148,7 +147,7 @@ internal sealed class Waiter
         _name = null;
         _triesSince = null;
         IsDisconnected = false;
-        WasExtended = false;
+        WasTimeoutExtended = false;
         HasQueued = false;
         MayBeStored = false;
         CancelledWhileGranting = false;

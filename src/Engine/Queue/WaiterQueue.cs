@@ -70,9 +70,9 @@ internal struct WaiterQueue()
     /// ever.</summary>
     public readonly void ExtendLiveness(TimeSpan until)
     {
-        foreach (var waiter in All.Where(static waiter => waiter.Call.IsNone && !waiter.WasExtended))
+        foreach (var waiter in All.Where(static waiter => waiter.Call.IsNone && !waiter.WasTimeoutExtended))
         {
-            waiter.WasExtended = true;
+            waiter.WasTimeoutExtended = true;
             waiter.LiveUntil = until;
         }
     }

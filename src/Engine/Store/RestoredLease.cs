@@ -8,7 +8,7 @@ public sealed partial record RestoredLease
     /// <summary>The lease id.</summary>
     public required LeaseId Lease { get; init; }
 
-    /// <summary>The lease's first fencing token.</summary>
+    /// <summary>The first of the fencing tokens reserved for the lease.</summary>
     public required FencingToken Token { get; init; }
 
     /// <summary>The number of fencing tokens that are reserved for the lease. Default: 1.</summary>
@@ -29,7 +29,8 @@ public sealed partial record RestoredLease
     /// <summary>The number of semaphore permits that the lease holds, or 0 if the store does not count them.</summary>
     internal int Permits { get; init; }
 
-    /// <summary>Whether the store may have lost the end of this shared lease, and higher tokens after it.</summary>
+    /// <summary>Whether this shared lease may have ended before a failover in which the store lost that
+    /// change.</summary>
     internal bool MayHaveEnded { get; init; }
 
     /// <summary>The mode of the lease.</summary>

@@ -56,7 +56,7 @@ public readonly partial record struct StoreEffect
     /// still have it, and may then replace it. Default: none.</summary>
     public LeaseId LastEnded { get; init; }
 
-    /// <summary>The first fencing token of the lease.</summary>
+    /// <summary>The first of the fencing tokens reserved for the lease.</summary>
     public FencingToken Token { get; init; }
 
     /// <summary>The number of fencing tokens that are reserved for the lease.</summary>

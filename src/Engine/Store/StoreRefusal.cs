@@ -8,6 +8,14 @@ namespace LockActors.Engine;
 public readonly record struct StoreRefusal(
     StoreRefusalKind Kind, TimeSpan HeldFor = default, FencingToken Fence = default)
 {
+    /// <summary>The limit with which the semaphore is in use, or 0 unless the kind is
+    /// <see cref="StoreRefusalKind.OtherLimit"/>. Such a refusal has the same number in <see cref="Fence"/>.</summary>
+    public long Limit => Kind == StoreRefusalKind.OtherLimit ? Fence.Value : 0;
+
     /// <summary>The cache tag of the lease that was found.</summary>
     internal CacheTag Tag { get; init; }
+
+    /// <summary>Creates the refusal of a semaphore that is in use with a different limit.</summary>
+    /// <param name="limit">The limit that is in use.</param>
+    public static StoreRefusal OtherLimit(long limit) => new(StoreRefusalKind.OtherLimit, Fence: new(limit));
 }

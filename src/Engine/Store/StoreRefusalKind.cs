@@ -12,7 +12,6 @@ public enum StoreRefusalKind
     /// <summary>The store's fencing counter is at least as high as the proposed token.</summary>
     FenceTooLow,
 
-    /// <summary>The semaphore is in use with a different limit, which <see cref="StoreRefusal.Fence"/>
-    /// carries.</summary>
+    /// <summary>The semaphore is in use with a different limit, which is <see cref="StoreRefusal.Limit"/>.</summary>
     OtherLimit,
 }

@@ -132,7 +132,7 @@ internal sealed class RedisLeaseStore
         (await AskAsync(key).ConfigureAwait(false))?.ToStoredState() ?? StoredState.Unanswered(_master.Failure);
 
     public async ValueTask<TimeSpan?> LookOutsideAsync(LockKey key) =>
-        (await AskAsync(key).ConfigureAwait(false))?.Outside;
+        (await AskAsync(key).ConfigureAwait(false))?.ThirdPartyLeft;
 
     /// <summary>Checks with a renewal that restores a missing lease, because holders need this service during a grace
     /// period too. The lease must be missing, since a full Redis still extends existing keys.</summary>
@@ -171,7 +171,7 @@ internal sealed class RedisLeaseStore
     public ValueTask<TimeSpan> ReadAgeAsync()
     {
         var shards = Grace?.Monitor.Periods.All.Select(static shard => shard.Tag) ?? [KeyPrefix];
-        return DataAge.ReadAsync(shards.Select(tag => (_master, tag)), MasterHealth.Limit(Timeout), _time);
+        return DataAgeReader.ReadAsync(shards.Select(tag => (_master, tag)), MasterHealth.Limit(Timeout), _time);
     }
 
     public ValueTask DisposeAsync()
@@ -299,7 +299,7 @@ internal sealed class RedisLeaseStore
             Permits = (int)reply.Fence.Value,
             Fence = reply.LastToken,
         },
-        MasterResultCode.OtherLimit => StoreReply.Refused(StoreRefusalKind.OtherLimit, fence: reply.Fence),
+        MasterResultCode.OtherLimit => new(StoreOutcome.Refused, StoreRefusal.OtherLimit(reply.Fence.Value)),
         MasterResultCode.HeldByOther => new(
             StoreOutcome.Refused, new(StoreRefusalKind.HeldByOther, reply.HeldFor, reply.Fence) { Tag = reply.Tag }),
         MasterResultCode.FenceTooLow => StoreReply.Refused(StoreRefusalKind.FenceTooLow, fence: reply.Fence),

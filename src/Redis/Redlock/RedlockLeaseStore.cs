@@ -103,7 +103,7 @@ internal sealed class RedlockLeaseStore
             .WaitAsync(cancellationToken).ConfigureAwait(false);
 
     /// <summary>Any majority of the voters may grant a lock, so the youngest voter counts.</summary>
-    public ValueTask<TimeSpan> ReadAgeAsync() => DataAge.ReadAsync(
+    public ValueTask<TimeSpan> ReadAgeAsync() => DataAgeReader.ReadAsync(
         _masters.Where((_, at) => _voters[at].Status == VoterStatus.Voter).Select(master => (master, KeyPrefix)),
         MasterHealth.Limit(_options.CommandTimeout),
         _time);

@@ -64,7 +64,7 @@ internal sealed class RedlockReader(
         var load = commands.Load(key);
         var states = await Task.WhenAll(
             masters.Select(master => master.LoadAsync(load, options.NodeTimeout).AsTask())).ConfigureAwait(false);
-        return MasterState.OutsideOn(states.OfType<MasterState>(), Majority);
+        return MasterState.ThirdPartyLeftOn(states.OfType<MasterState>(), Majority);
     }
 
     /// <summary>Combines the masters' states. A lease that cannot have a majority was never granted, or is being

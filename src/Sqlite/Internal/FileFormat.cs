@@ -27,7 +27,7 @@ internal static class FileFormat
         if (database.Scalar("SELECT count(*) FROM sqlite_master") is "0")
         {
             database.Run(Tables);
-            database.Ask("INSERT INTO created VALUES (?1)").With(1, now.ToUnixTimeMilliseconds()).Run();
+            database.Prepare("INSERT INTO created VALUES (?1)").With(1, now.ToUnixTimeMilliseconds()).Run();
         }
 
         if (database.Scalar("PRAGMA application_id") is not ApplicationId)
@@ -79,6 +79,6 @@ internal static class FileFormat
     public static void WriteBoot(SqliteDatabase database, string id)
     {
         database.Run("CREATE TABLE IF NOT EXISTS boot (id TEXT NOT NULL); DELETE FROM boot");
-        database.Ask("INSERT INTO boot VALUES (?1)").With(1, id).Run();
+        database.Prepare("INSERT INTO boot VALUES (?1)").With(1, id).Run();
     }
 }

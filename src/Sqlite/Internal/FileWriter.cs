@@ -6,7 +6,7 @@ namespace LockActors.Sqlite;
 /// one flush to disk (group commit).</summary>
 internal sealed class FileWriter
 {
-    private const int MostTogether = 1024;
+    private const int MaxBatchSize = 1024;
 
     /// <summary>After this many changes, twice as many rows are checked for deletion.</summary>
     private const int SweepEvery = 256;
@@ -91,7 +91,7 @@ internal sealed class FileWriter
         while (!_isClosing || !_changes.IsEmpty)
         {
             _signal.Reset();
-            while (batch.Count < MostTogether && _changes.TryDequeue(out var change))
+            while (batch.Count < MaxBatchSize && _changes.TryDequeue(out var change))
             {
                 batch.Add(change);
             }
@@ -143,7 +143,7 @@ internal sealed class FileWriter
 
     private void Begin(List<Change> batch)
     {
-        if (RealTime - _wroteAt > Polling.Interval)
+        if (RealTime - _wroteAt > BlockingPoller.Interval)
         {
             _runsSince = RealTime;
         }
@@ -165,7 +165,7 @@ internal sealed class FileWriter
 
     private void Pause()
     {
-        Polling.Pause();
+        BlockingPoller.Pause();
         _runsSince = RealTime;
     }
 

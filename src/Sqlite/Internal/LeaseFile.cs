@@ -53,7 +53,7 @@ internal sealed class LeaseFile : IDisposable
         get
         {
             const int Full = 2;
-            using var level = Ask("PRAGMA synchronous");
+            using var level = Prepare("PRAGMA synchronous");
             return level.Next() && level.Number(0) >= Full;
         }
     }
@@ -63,7 +63,7 @@ internal sealed class LeaseFile : IDisposable
     {
         get
         {
-            using var version = Ask("PRAGMA data_version");
+            using var version = Prepare("PRAGMA data_version");
             return version.Next() ? version.Number(0) : 0;
         }
     }
@@ -121,7 +121,7 @@ internal sealed class LeaseFile : IDisposable
 
     public void Commit()
     {
-        Ask("COMMIT").Run();
+        Prepare("COMMIT").Run();
         _guard?.EndWrite();
     }
 
@@ -145,7 +145,7 @@ internal sealed class LeaseFile : IDisposable
     public List<(string Key, bool IsInUse)> ReadKeys(string after, int rows)
     {
         var keys = new List<(string, bool)>();
-        using var next = Ask("SELECT key, state IS NOT NULL FROM locks WHERE key > ?1 ORDER BY key LIMIT ?2")
+        using var next = Prepare("SELECT key, state IS NOT NULL FROM locks WHERE key > ?1 ORDER BY key LIMIT ?2")
             .With(1, after).With(2, rows);
         while (next.Next())
         {
@@ -162,7 +162,7 @@ internal sealed class LeaseFile : IDisposable
             lease.Term = lease.Term.Dated(now, _time.UnixMicroseconds());
         }
 
-        Ask("REPLACE INTO locks VALUES (?1, ?2, ?3)")
+        Prepare("REPLACE INTO locks VALUES (?1, ?2, ?3)")
             .With(1, key)
             .With(2, row.Fence)
             .With(3, row.IsFree ? null : JsonSerializer.SerializeToUtf8Bytes(row, RowJson.Default.LockRow))
@@ -174,7 +174,7 @@ internal sealed class LeaseFile : IDisposable
     public void Sweep(int rows, long below, TimeSpan now)
     {
         var old = new List<string>();
-        using (var next = Ask("SELECT key, fence FROM locks WHERE key > ?1 ORDER BY key LIMIT ?2")
+        using (var next = Prepare("SELECT key, fence FROM locks WHERE key > ?1 ORDER BY key LIMIT ?2")
             .With(1, _sweptTo).With(2, rows))
         {
             for (; next.Next(); rows--)
@@ -190,9 +190,9 @@ internal sealed class LeaseFile : IDisposable
         _sweptTo = rows > 0 ? "" : _sweptTo;
         foreach (var key in old.Where(key => Read(key, now).IsFree))
         {
-            Ask("UPDATE swept SET fence = max(fence, (SELECT fence FROM locks WHERE key = ?1))").With(1, key)
+            Prepare("UPDATE swept SET fence = max(fence, (SELECT fence FROM locks WHERE key = ?1))").With(1, key)
                 .Run();
-            Ask("DELETE FROM locks WHERE key = ?1").With(1, key).Run();
+            Prepare("DELETE FROM locks WHERE key = ?1").With(1, key).Run();
         }
     }
 
@@ -243,7 +243,7 @@ internal sealed class LeaseFile : IDisposable
     private void Prepare()
     {
         _database.Run("PRAGMA busy_timeout = 1000; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON");
-        Polling.Until(() => _guard?.TryBeginWrite() != false);
+        BlockingPoller.Until(() => _guard?.TryBeginWrite() != false);
         FileFormat.CreateOrVerify(_database, _time.GetUtcNow());
         _guard?.EndWrite();
         FileFormat.OpenLog(_database);
@@ -261,12 +261,12 @@ internal sealed class LeaseFile : IDisposable
     /// release 0.4 still reads them correctly.</summary>
     private void AdoptLeasesOfOtherBoots()
     {
-        Polling.Until(() => TryBegin(flushes: true));
+        BlockingPoller.Until(() => TryBegin(flushes: true));
         var recorded = FileFormat.ReadBoot(_database);
         var now = _time.Monotonic();
         var wall = _time.UnixMicroseconds();
         var keys = new List<string>();
-        using (var held = Ask("SELECT key FROM locks WHERE state IS NOT NULL"))
+        using (var held = Prepare("SELECT key FROM locks WHERE state IS NOT NULL"))
         {
             while (held.Next())
             {
@@ -296,7 +296,8 @@ internal sealed class LeaseFile : IDisposable
 
     private LockRow ReadAsStored(string key)
     {
-        using var found = Ask("SELECT coalesce(locks.fence, swept.fence), state FROM swept LEFT JOIN locks ON key = ?1")
+        using var found = Prepare(
+                "SELECT coalesce(locks.fence, swept.fence), state FROM swept LEFT JOIN locks ON key = ?1")
             .With(1, key);
         if (!found.Next())
         {
@@ -310,5 +311,5 @@ internal sealed class LeaseFile : IDisposable
         return row;
     }
 
-    private SqlStatement Ask(string sql) => _database.Ask(sql);
+    private SqlStatement Prepare(string sql) => _database.Prepare(sql);
 }

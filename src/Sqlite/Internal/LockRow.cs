@@ -27,7 +27,8 @@ internal sealed class LockRow
     /// <summary>One lease, or one for each lock service that shares the lock.</summary>
     public List<StoredLease> Leases { get; set; } = [];
 
-    /// <summary>The wait queue: the waiting processes, in the order of their oldest waiters.</summary>
+    /// <summary>The wait queue: the waiting processes, in the order of their oldest waiters. The property's name is
+    /// part of the stored format.</summary>
     public List<Waiting> Line { get; set; } = [];
 
     [JsonIgnore]
@@ -39,7 +40,7 @@ internal sealed class LockRow
         Leases.RemoveAll(lease => lease.Term.Left(now) <= TimeSpan.Zero)
         + Line.RemoveAll(waiting => waiting.Term.Left(now) <= TimeSpan.Zero) > 0;
 
-    /// <summary>Moves the terms of another boot to this one's clock, and drops its waiters.</summary>
+    /// <summary>Moves the intervals of another boot to this one's clock, and drops its waiters.</summary>
     /// <param name="isOtherBoot">Whether all terms are of another boot. Otherwise only those in the future are.</param>
     /// <param name="wall">The wall clock, in microseconds since 1970.</param>
     /// <returns>Whether the row changed.</returns>
@@ -70,7 +71,7 @@ internal sealed class LockRow
             && lease.IsOfGroup && other.IsOfGroup && lease.IsOfSemaphore == other.IsOfSemaphore;
         if (joins && Limit != effect.Limit)
         {
-            return StoreReply.Refused(StoreRefusalKind.OtherLimit, fence: new(Limit));
+            return new(StoreOutcome.Refused, StoreRefusal.OtherLimit(Limit));
         }
 
         var permits = lease.IsOfSemaphore ? effect.Permits : 0;
@@ -147,8 +148,8 @@ internal sealed class LockRow
         Leave(process);
         if (Line.Count < MaxQueueLength)
         {
-            var place = Line.FindLastIndex(each => each.Since <= now - waited) + 1;
-            Line.Insert(place, new(process, now - waited, new(now, 3 * StoreWaitQueue.MaxPollInterval)));
+            var position = Line.FindLastIndex(each => each.Since <= now - waited) + 1;
+            Line.Insert(position, new(process, now - waited, new(now, 3 * StoreWaitQueue.MaxPollInterval)));
             IsChanged = true;
         }
     }
@@ -175,7 +176,7 @@ internal sealed class LockRow
     /// <param name="Process">The id of the waiting process.</param>
     /// <param name="Since">When its oldest waiter asked.</param>
     /// <param name="Term">How long the entry lasts.</param>
-    internal readonly record struct Waiting(Guid Process, TimeSpan Since, Term Term);
+    internal readonly record struct Waiting(Guid Process, TimeSpan Since, MonotonicInterval Term);
 }
 
 [JsonSourceGenerationOptions(

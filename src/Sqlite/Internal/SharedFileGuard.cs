@@ -52,7 +52,7 @@ internal sealed class SharedFileGuard : IDisposable
         _memoryPath = $"{RealPath}-shm";
         try
         {
-            Polling.Until(() => _file.TryLock(ByteLock.Exclusive, Opening));
+            BlockingPoller.Until(() => _file.TryLock(ByteLock.Exclusive, Opening));
             if (FindConflict() is { } conflict)
             {
                 throw new IOException(conflict);
@@ -144,7 +144,7 @@ internal sealed class SharedFileGuard : IDisposable
         }
 
         if (LogClaim(Linux.Identify(_logPath), Linux.Identify(_memoryPath)).IsContradicted(_file)
-            || !Polling.Within(LongestOpening, SharesWithUnguardedConnections))
+            || !BlockingPoller.Within(LongestOpening, SharesWithUnguardedConnections))
         {
             return OtherLog;
         }

@@ -20,7 +20,7 @@ internal sealed class SqliteDatabase : IDisposable
     }
 
     /// <summary>Prepares a statement once for each string instance, so pass a literal.</summary>
-    public SqlStatement Ask(string sql)
+    public SqlStatement Prepare(string sql)
     {
         if (!_prepared.TryGetValue(sql, out var statement))
         {
@@ -33,7 +33,7 @@ internal sealed class SqliteDatabase : IDisposable
 
     /// <summary>Runs statements, and waits while another process has the database locked. They are then all run
     /// again.</summary>
-    public void Run(string sql) => Polling.Until(() => TryRun(sql));
+    public void Run(string sql) => BlockingPoller.Until(() => TryRun(sql));
 
     /// <returns>False if another process has the database locked.</returns>
     public bool TryRun(string sql)
@@ -48,11 +48,11 @@ internal sealed class SqliteDatabase : IDisposable
     public string? Scalar(string sql)
     {
         string? first = null;
-        Polling.Until(() =>
+        BlockingPoller.Until(() =>
         {
             try
             {
-                using var query = Ask(sql);
+                using var query = Prepare(sql);
                 first = query.Next() ? query.Text(0) : null;
                 return true;
             }

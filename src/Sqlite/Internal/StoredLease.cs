@@ -8,7 +8,7 @@ internal sealed class StoredLease
 {
     public required Guid Id { get; set; }
 
-    public required Term Term { get; set; }
+    public required MonotonicInterval Term { get; set; }
 
     public required Guid Request { get; set; }
 

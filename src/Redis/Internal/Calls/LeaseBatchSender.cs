@@ -119,7 +119,7 @@ internal sealed class LeaseBatchSender
         var isAlone = Interlocked.Add(ref _inFlight, -calls.Count) == 0 && calls.Count == 1;
         for (var i = 0; i < calls.Count; i++)
         {
-            calls[i].Master.Take(calls[i], LeaseBatch.ReplyTo(i, replies), isAlone: isAlone);
+            calls[i].Master.OnReply(calls[i], LeaseBatch.ReplyTo(i, replies), isAlone: isAlone);
         }
     }
 

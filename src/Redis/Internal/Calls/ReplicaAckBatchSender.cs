@@ -99,7 +99,7 @@ internal sealed class ReplicaAckBatchSender(
         try
         {
             var database = (await connection.OpenAsync().ConfigureAwait(false)).GetDatabase();
-            calls.RemoveAll(static call => call.Master.Guard is GracePeriodGuard guard && guard.TakesBack(call));
+            calls.RemoveAll(static call => call.Master.Guard is GracePeriodGuard guard && guard.TryWithdraw(call));
             if (calls.Count == 0)
             {
                 return;
@@ -109,7 +109,7 @@ internal sealed class ReplicaAckBatchSender(
             Judge(calls[0].Master.Name, acknowledged);
             for (var i = 0; i < calls.Count; i++)
             {
-                calls[i].Master.Take(calls[i], LeaseBatch.ReplyTo(i, replies), _missing);
+                calls[i].Master.OnReply(calls[i], LeaseBatch.ReplyTo(i, replies), _missing);
             }
         }
         catch (Exception error) when (LeaseBatch.IsServerChange(error))

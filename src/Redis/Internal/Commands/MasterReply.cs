@@ -48,7 +48,7 @@ internal readonly record struct MasterReply(
 
         return new(
             (MasterResultCode)code,
-            milliseconds < 0 ? TimeSpan.MaxValue : Expiry.In(milliseconds),
+            milliseconds < 0 ? TimeSpan.MaxValue : TtlConverter.In(milliseconds),
             new FencingToken(fence))
         {
             Detail = reply.Length == 4 && TryRead(reply[3], out var detail) ? detail : 0,

@@ -11,7 +11,7 @@ namespace LockActors.Redis;
 internal readonly record struct MasterState(string Held, TimeSpan Left, string Fence, bool MayHaveEnded = false)
 {
     /// <summary>How much longer a third-party client holds the key, or null if none does.</summary>
-    public TimeSpan? Outside =>
+    public TimeSpan? ThirdPartyLeft =>
         Held.Length == 0 || FenceRecord.LeaseOf(Fence, Held, Left) is not null ? null : LeftOrForever;
 
     /// <summary>The key's remaining time, or <see cref="TimeSpan.MaxValue"/> if it has no expiry.</summary>
@@ -19,8 +19,8 @@ internal readonly record struct MasterState(string Held, TimeSpan Left, string F
 
     /// <summary>How much longer a third-party client holds the key on a majority of the masters, or null if none
     /// does.</summary>
-    public static TimeSpan? OutsideOn(IEnumerable<MasterState> states, int majority) =>
-        states.Select(static state => state.Outside).OrderDescending().ElementAtOrDefault(majority - 1);
+    public static TimeSpan? ThirdPartyLeftOn(IEnumerable<MasterState> states, int majority) =>
+        states.Select(static state => state.ThirdPartyLeft).OrderDescending().ElementAtOrDefault(majority - 1);
 
     /// <summary>The leases of the lock, on a Redis that is not part of a quorum.</summary>
     public StoredState ToStoredState()
@@ -47,7 +47,7 @@ internal readonly record struct MasterState(string Held, TimeSpan Left, string F
 
         return new MasterState(
             (string?)reply[0] ?? "",
-            left < 0 ? TimeSpan.Zero : Expiry.In(left),
+            left < 0 ? TimeSpan.Zero : TtlConverter.In(left),
             (string?)reply[2] ?? "",
             MayHaveEnded: reply.Length == 4);
     }

@@ -7,7 +7,7 @@ namespace LockActors.Redis;
 /// part of it may belong to a password.</summary>
 internal static class ConnectionStrings
 {
-    private const int MostTypos = 2;
+    private const int MaxTypos = 2;
 
     private static readonly TimeSpan ReconnectEvery = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan ShortestLimit = TimeSpan.FromSeconds(1);
@@ -160,7 +160,7 @@ internal static class ConnectionStrings
             return $"has a value of {name} that StackExchange.Redis does not understand ({place})";
         }
 
-        return Options.MinBy(option => Typos(option, name)) is { } meant && Typos(meant, name) <= MostTypos
+        return Options.MinBy(option => Typos(option, name)) is { } meant && Typos(meant, name) <= MaxTypos
                 ? $"has an option that StackExchange.Redis does not know ({place}: did you mean {meant}?)"
                 : $"has an option that StackExchange.Redis does not know ({place})";
     }
@@ -201,7 +201,7 @@ internal static class ConnectionStrings
     }
 
     /// <summary>The case-insensitive edit distance, which is not computed if the lengths differ too much.</summary>
-    private static int Typos(string option, string name) => Math.Abs(option.Length - name.Length) > MostTypos
+    private static int Typos(string option, string name) => Math.Abs(option.Length - name.Length) > MaxTypos
         ? int.MaxValue
         : EditDistance.Distance(option.ToUpperInvariant(), name.ToUpperInvariant());
 }

@@ -97,12 +97,12 @@ internal sealed class MasterRediscovery
         await Task.WhenAll(Connected.Select(static connection => connection.ConfigureAsync())).ConfigureAwait(false);
 
         // While the address leads to no master either, the connections stay open, so that errors name the cause.
-        var isElsewhere = !IsFound() && await LeadsToMasterAsync().ConfigureAwait(false);
+        var leadsToNewMaster = !IsFound() && await LeadsToMasterAsync().ConfigureAwait(false);
         if (IsFound())
         {
             Found?.Invoke();
         }
-        else if (isElsewhere)
+        else if (leadsToNewMaster)
         {
             _sockets.Reconnect();
         }

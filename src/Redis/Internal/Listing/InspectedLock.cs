@@ -26,7 +26,7 @@ internal sealed record InspectedLock(MasterState State, IReadOnlyList<TimeSpan> 
                 && long.TryParse(last, CultureInfo.InvariantCulture, out var until)
                 && until > now)
             {
-                yield return Expiry.In(Math.Max(0, now - since));
+                yield return TtlConverter.In(Math.Max(0, now - since));
             }
         }
     }

@@ -54,7 +54,7 @@ internal sealed class RedisListing(
     private StoredLock Describe(LockKey key, InspectedLock[] votes)
     {
         MasterState[] states = [.. votes.Select(static vote => vote.State)];
-        var thirdPartyLeft = MasterState.OutsideOn(states, Majority);
+        var thirdPartyLeft = MasterState.ThirdPartyLeftOn(states, Majority);
         return new StoredLock(key, judge(states))
         {
             ThirdPartyLeft = thirdPartyLeft,

@@ -213,7 +213,7 @@ internal sealed class RedisMaster : IAsyncDisposable
     /// <param name="result"><see cref="RedisScript.Done"/>, the verb's result, or <c>{error}</c>.</param>
     /// <param name="missing">Describes the replicas that did not acknowledge the change, or null.</param>
     /// <param name="isAlone">Whether no other call is in flight, so that the caller may resume on this thread.</param>
-    internal void Take(LeaseCall call, RedisResult result, string? missing = null, bool isAlone = false)
+    internal void OnReply(LeaseCall call, RedisResult result, string? missing = null, bool isAlone = false)
     {
         if (result.Length == 1)
         {

@@ -3,7 +3,7 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>Keeps the map of a Redis Cluster current, the client library's and that of the grace periods. By itself the
+/// <summary>Refreshes the slot map of a Redis Cluster, for StackExchange.Redis and for the grace periods. By itself the
 /// library can take longer to find a promoted replica than holders have to restore their leases, and it learns of a
 /// moved slot only by using it.</summary>
 internal sealed class ClusterTopology(ShardGracePeriods periods, TimeProvider time)

@@ -82,7 +82,7 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
     }
 
     /// <summary>Withdraws a call that waited for its connection, if the server may have changed meanwhile.</summary>
-    public bool TakesBack(LeaseCall call)
+    public bool TryWithdraw(LeaseCall call)
     {
         if (!call.Command.Places || PeriodOf(call).IsOver)
         {

@@ -20,7 +20,8 @@ internal sealed class MaxTtlRecord(RedisLeaseOptions options, ILogger log)
         if (((RedisValue)reply).TryParse(out long other) && other != own && options.YoungMasters == YoungMasters.Exclude
             && !Interlocked.Exchange(ref _hasWarned, true))
         {
-            log.MaxTtlDiffers(OptionRanges.Show(options.MaxTtl), OptionRanges.Show(Expiry.In(other)), master.Name);
+            log.MaxTtlDiffers(
+                OptionRanges.Show(options.MaxTtl), OptionRanges.Show(TtlConverter.In(other)), master.Name);
         }
     }
 }

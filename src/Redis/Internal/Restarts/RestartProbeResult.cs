@@ -2,7 +2,8 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>What <see cref="Scripts.ServerScripts.Serving"/> reports of a server.</summary>
+/// <summary>The reply to <see cref="Scripts.ServerScripts.Serving"/>, which shows whether a server has restarted or
+/// failed over.</summary>
 /// <param name="Marker">The value of its marker; empty if the server does not let the client use one.</param>
 /// <param name="Elapsed">How long ago its grace period began.</param>
 /// <param name="Uptime">How long it has run; null if it does not say.</param>
@@ -23,8 +24,8 @@ internal sealed record RestartProbeResult(string Marker, TimeSpan Elapsed, TimeS
         ? throw RedisErrorParser.Of(reply[0])
         : new RestartProbeResult(
             (string?)reply[0] ?? "",
-            Expiry.In((long)reply[1]),
-            (long)reply[2] < 0 ? null : Expiry.In((long)reply[2]),
+            TtlConverter.In((long)reply[1]),
+            (long)reply[2] < 0 ? null : TtlConverter.In((long)reply[2]),
             ShowsFailovers: (long)reply[3] == 1)
         {
             IsReplicated = (long)reply[4] == 1,

@@ -1,7 +1,7 @@
 namespace LockActors.Sqlite;
 
 /// <summary>Blocks a thread while it polls for another process, which sends no notification.</summary>
-internal static class Polling
+internal static class BlockingPoller
 {
     /// <summary>The interval between two polls.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(1);

@@ -1,9 +1,9 @@
 namespace LockActors.Engine;
 
 /// <summary>Helpers for <see cref="EndReason"/>.</summary>
-internal static class EndReasons
+internal static class EndReasonExtensions
 {
     /// <summary>Whether the holder or an operator ended the lease. A lease that expired here may have been renewed by
     /// another process.</summary>
-    public static bool IsGivenUp(this EndReason reason) => reason is EndReason.Released or EndReason.Revoked;
+    public static bool IsReleaseOrRevoke(this EndReason reason) => reason is EndReason.Released or EndReason.Revoked;
 }

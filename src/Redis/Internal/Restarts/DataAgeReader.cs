@@ -4,7 +4,7 @@ using StackExchange.Redis;
 namespace LockActors.Redis;
 
 /// <summary>Reads for how long Redis servers have certainly kept their data.</summary>
-internal static class DataAge
+internal static class DataAgeReader
 {
     /// <summary>Reads the age of the youngest of several servers; zero if one of them does not answer.</summary>
     /// <param name="servers">Each server's connection, and a hash tag of one of its slots.</param>
@@ -30,6 +30,6 @@ internal static class DataAge
         var reply = await master.Link
             .EvaluateAsync(connection, ServerScripts.DataAge, [now, RedisValue.Null], [RedisKeys.Since(tag)])
             .ConfigureAwait(false);
-        return Expiry.In((long)reply);
+        return TtlConverter.In((long)reply);
     }
 }

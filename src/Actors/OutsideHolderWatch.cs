@@ -5,7 +5,7 @@ namespace LockActors.Actors;
 /// <summary>An actor's subscription to the lease store, while its requests wait for a lock that another process or a
 /// third-party client holds. The subscription is also this process's entry in the store's wait queue.</summary>
 /// <remarks>It is a field of its actor, and is used only within the actor's turns.</remarks>
-internal struct ExternalHolderWatch
+internal struct OutsideHolderWatch
 {
     private IDisposable? _subscription;
 
@@ -21,10 +21,10 @@ internal struct ExternalHolderWatch
 
     public void OnStoreReply(in StoreReply reply)
     {
-        var isHeldElsewhere = reply.Outcome == StoreOutcome.Done
+        var isHeldOutside = reply.Outcome == StoreOutcome.Done
             ? _queueingVerb == StoreVerb.Extend
             : reply.Refusal.Kind == StoreRefusalKind.HeldByOther;
-        _isQueuedUnwatched |= _subscription is null && _queueingVerb != StoreVerb.None && isHeldElsewhere;
+        _isQueuedUnwatched |= _subscription is null && _queueingVerb != StoreVerb.None && isHeldOutside;
     }
 
     /// <summary>Subscribes or unsubscribes, as the state of the machine requires.</summary>
@@ -57,7 +57,7 @@ internal struct ExternalHolderWatch
         }
     }
 
-    /// <summary>A subscription continues from one external holder to the next, because ending it gives up the position
+    /// <summary>A subscription continues from one outside holder to the next, because ending it gives up the position
     /// in the store's wait queue.</summary>
     private readonly bool IsNeeded(LockMachine machine) =>
         machine.WaitsForOutside || (_subscription is not null && machine.MayWaitForOutside);
@@ -70,7 +70,7 @@ internal struct ExternalHolderWatch
         _subscription = NullKeyWatch.Instance;
         try
         {
-            _subscription = store.WatchOutside(actor.Key, actor.OnExternalRelease) ?? NullKeyWatch.Instance;
+            _subscription = store.WatchOutside(actor.Key, actor.OnOutsideEnded) ?? NullKeyWatch.Instance;
         }
         catch (Exception error) when (error is not InvariantViolationException)
         {
