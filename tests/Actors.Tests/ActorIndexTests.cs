@@ -62,7 +62,7 @@ public sealed class ActorIndexTests
     }
 
     [Fact]
-    public async Task Page_OfManyFreeAndHeldKeys_LooksNoFurtherThanItMust()
+    public async Task Page_OfManyFreeAndHeldKeys_ReadsNoFurtherThanItMust()
     {
         using var service = new LocalLockService(time: new SimClock());
         for (var i = 0; i < 3_000; i++)

@@ -38,7 +38,7 @@ internal sealed class GatedLeaseStore(TimeProvider time) : ILeaseStore
 
     public TimeSpan Linger { get; init; }
 
-    /// <summary>To be called when the outsider's key ends; null without a watcher.</summary>
+    /// <summary>To be called when a third-party client's key ends; null without a watcher.</summary>
     public Action? OutsideWatch { get; private set; }
 
     /// <summary>How often the actor has left the store's wait queue.</summary>
@@ -97,7 +97,7 @@ internal sealed class GatedLeaseStore(TimeProvider time) : ILeaseStore
 
     private TimeSpan Now() => time.Monotonic();
 
-    /// <summary>There from the second look on.</summary>
+    /// <summary>Completed from the second check on.</summary>
     private sealed class LateReply(StoreReply reply) : IValueTaskSource<StoreReply>
     {
         private int _looks;

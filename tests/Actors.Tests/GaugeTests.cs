@@ -3,7 +3,7 @@ using LockActors.TestKit;
 
 namespace LockActors.Actors.Tests;
 
-/// <summary>What the gauges tell of the locks of a process.</summary>
+/// <summary>What the gauges report about the locks of a process.</summary>
 public sealed class GaugeTests : IDisposable
 {
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(9);
@@ -16,7 +16,7 @@ public sealed class GaugeTests : IDisposable
     public void Dispose() => _service.Dispose();
 
     [Fact]
-    public async Task Holds_AreToldApartByWhetherRequestsWait()
+    public async Task Holds_AreDistinguishedByWhetherRequestsWait()
     {
         await TakeAsync("quiet", "one");
         _clock.Advance(10);

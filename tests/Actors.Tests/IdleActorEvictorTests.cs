@@ -2,7 +2,7 @@ using LockActors.TestKit;
 
 namespace LockActors.Actors.Tests;
 
-/// <summary>What free keys cost: nothing, as soon as there is nothing left to remember.</summary>
+/// <summary>The actor of a free key is evicted as soon as it has nothing left to remember.</summary>
 public sealed class IdleActorEvictorTests : IDisposable
 {
     private readonly SimClock _clock = new();
@@ -13,7 +13,7 @@ public sealed class IdleActorEvictorTests : IDisposable
     public void Dispose() => _service.Dispose();
 
     [Fact]
-    public async Task Look_AtAKeyNotInUse_LeavesNothing()
+    public async Task Get_OfAKeyNotInUse_LeavesNothing()
     {
         for (var i = 0; i < 2_000; i++)
         {
@@ -99,7 +99,7 @@ public sealed class IdleActorEvictorTests : IDisposable
             }
         }
 
-        // A look tells what the actor itself has seen; what an actor leaves behind is kept for the last 1,000 keys.
+        // A read shows what the actor itself has seen; what an actor leaves behind is kept for the last 1,000 keys.
         Assert.Equal(1 + (5 * IdleActorEvictor.Capacity / 100), (await _service.ActivityAsync("often")).Hold.Count);
         Assert.Empty((await _service.ActivityAsync("once")).Events);
     }

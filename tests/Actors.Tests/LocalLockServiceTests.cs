@@ -59,7 +59,7 @@ public sealed class LocalLockServiceTests : IDisposable
     }
 
     [Fact]
-    public async Task Acquire_WhenItsHoldEnds_AnswersQueuedByTheTimer()
+    public async Task Acquire_WhenItsLongPollEnds_AnswersQueuedByTheTimer()
     {
         await GrantAsync(1);
         var second = _service.AcquireAsync(Some.Key, Some.LockRequest(2, wait: 30, hold: 2)).AsTask();
@@ -68,7 +68,7 @@ public sealed class LocalLockServiceTests : IDisposable
     }
 
     [Fact]
-    public async Task Acquire_WithAHoldBeyondAllTime_IsHeldForTheWaitOnly()
+    public async Task Acquire_WithAnEndlessLongPoll_StaysOpenForTheWaitOnly()
     {
         await GrantAsync(1);
         var request = Some.LockRequest(2, wait: 3) with { Hold = TimeSpan.MaxValue };

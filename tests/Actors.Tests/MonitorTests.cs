@@ -14,7 +14,7 @@ public sealed class MonitorTests : IDisposable
     public void Dispose() => _service.Dispose();
 
     [Fact]
-    public async Task Activity_TellsQueueGrantsAndEnds_NewestFirst()
+    public async Task Activity_ReportsQueueGrantsAndEnds_NewestFirst()
     {
         var first = await GrantAsync("k", "one");
         var second = _service.AcquireAsync("k", Request("two") with { Wait = TimeSpan.FromMinutes(1) }).AsTask();
@@ -119,7 +119,7 @@ public sealed class MonitorTests : IDisposable
     }
 
     [Fact]
-    public async Task Events_WithoutAListener_AreToldAsMissed()
+    public async Task Events_WithoutAListener_AreReportedAsMissed()
     {
         var monitor = new ProcessMonitor(_clock, "here");
         using var table = Tables.New(_clock, monitor);

@@ -4,7 +4,7 @@ using LockActors.TestKit;
 
 namespace LockActors.Actors.Tests;
 
-/// <summary>Requests that come while the store has yet to tell what it knows of the key.</summary>
+/// <summary>Requests that arrive before the key has been loaded from the store.</summary>
 public sealed class QueueBeforeLoadTests : IDisposable
 {
     private readonly SimClock _clock = new();
@@ -80,7 +80,7 @@ public sealed class QueueBeforeLoadTests : IDisposable
     }
 
     [Fact]
-    public async Task Requests_ThatWaitedElsewhereBefore_StandByTheirFirstCall()
+    public async Task Requests_ThatWaitedElsewhereBefore_AreOrderedByTheirFirstCall()
     {
         var late = await AskAsync(1, wait: 60);
         var early = _service.AcquireAsync(

@@ -25,7 +25,7 @@ public class SequencedRingBufferTests
     }
 
     [Fact]
-    public void Add_ToAFullRing_OverwritesTheOldestAndTellsWhich()
+    public void Add_ToAFullRing_OverwritesTheOldestAndReportsWhich()
     {
         for (var i = 1; i <= Capacity; i++)
         {

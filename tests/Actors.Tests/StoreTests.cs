@@ -133,7 +133,7 @@ public sealed class StoreTests : IDisposable
     }
 
     [Fact]
-    public async Task Acquire_WhenAnOutsiderHoldsTheKey_WaitsForItsEnd()
+    public async Task Acquire_WhenAThirdPartyClientHoldsTheKey_WaitsForItsEnd()
     {
         _store.IsGated = false;
         _store.Contents.TakeFromOutside(TimeSpan.FromSeconds(3), _clock.Now);
@@ -148,7 +148,7 @@ public sealed class StoreTests : IDisposable
     }
 
     [Fact]
-    public async Task Acquire_WhenTheOutsidersKeyEnds_IsToldByTheStoreAndStopsWatching()
+    public async Task Acquire_WhenTheThirdPartyKeyEnds_IsNotifiedByTheStoreAndStopsWatching()
     {
         _store.IsGated = false;
         _store.Contents.TakeFromOutside(TimeSpan.FromSeconds(30), _clock.Now);
@@ -164,7 +164,7 @@ public sealed class StoreTests : IDisposable
     }
 
     [Fact]
-    public async Task Acquire_WhenTheStoreCannotWatch_LooksByItself()
+    public async Task Acquire_WhenTheStoreCannotWatch_PollsByItself()
     {
         _store.Contents.TakeFromOutside(TimeSpan.FromSeconds(3), _clock.Now);
         var waits = _service.AcquireAsync(Some.Key, Some.LockRequest(2, wait: 60)).AsTask();

@@ -45,7 +45,7 @@ public class AcquireTests
     }
 
     [Fact]
-    public void Acquire_WhenHeldAndNotWilling_IsBusyWithThePlaceItWouldHave()
+    public void Acquire_WhenHeldAndNotWilling_IsBusyWithThePositionItWouldHave()
     {
         _rig.Acquire(1);
         _rig.Acquire(2, wait: 10);
@@ -53,7 +53,7 @@ public class AcquireTests
     }
 
     [Fact]
-    public void Acquire_WhenOnlyWaitersStand_TryDoesNotOvertake()
+    public void Acquire_WhenThereAreOnlyWaiters_TryDoesNotOvertake()
     {
         var rig = new Rig(manualStore: true);
         rig.Acquire(1, wait: 10);
@@ -77,7 +77,7 @@ public class AcquireTests
     }
 
     [Fact]
-    public void Acquire_WhenHoldIsShorterThanWait_AnswersQueuedAndKeepsThePlace()
+    public void Acquire_WhenTheLongPollIsShorterThanWait_AnswersQueuedAndKeepsThePosition()
     {
         _rig.Acquire(1);
         _rig.Acquire(2, wait: 20, hold: 1);
@@ -111,7 +111,7 @@ public class AcquireTests
     }
 
     [Fact]
-    public void Acquire_SameRequestAgainInTheQueue_KeepsOnePlaceAndSupersedesTheCall()
+    public void Acquire_SameRequestAgainInTheQueue_KeepsOnePositionAndSupersedesTheCall()
     {
         _rig.Acquire(1);
         _rig.Acquire(2, wait: 10);
@@ -140,7 +140,7 @@ public class AcquireTests
     }
 
     [Fact]
-    public void Acquire_SameRequestAfterItsLeaseEnded_IsToldHow()
+    public void Acquire_SameRequestAfterItsLeaseEnded_GetsTheReason()
     {
         _rig.Acquire(1, ttl: 1);
         _rig.Advance(2);
@@ -259,7 +259,7 @@ public class AcquireTests
     }
 
     [Fact]
-    public void Acquire_ByACallThatIsNotListenedTo_DoesNotHoldItsPlaceForEver()
+    public void Acquire_ByACallThatIsNotListenedTo_DoesNotKeepItsPositionForEver()
     {
         _rig.Acquire(1, ttl: 60);
         var request = new LockRequest

@@ -3,7 +3,7 @@ using LockActors.TestKit;
 
 namespace LockActors.Engine.Tests;
 
-/// <summary>What a lock tells of who keeps whom waiting.</summary>
+/// <summary>Which holders a lock reports as blocking a waiter.</summary>
 public class DeadlockTests
 {
     private static readonly TimeSpan Memory = DeadlockQuery.LongestMemory;
@@ -86,7 +86,7 @@ public class DeadlockTests
         Note(upgradeable, "b");
         Assert.Equal("b", Assert.Single(Assert.Single(BlockersOf(3)).Awaits).Key.Value);
 
-        _rig.Raise(upgradeable, 4, wait: 60);
+        _rig.Upgrade(upgradeable, 4, wait: 60);
 
         Assert.Equal("a", Assert.Single(Assert.Single(BlockersOf(4)).Awaits).Key.Value);
         Assert.Equal(2, BlockersOf(3).Count);

@@ -11,7 +11,7 @@ public class DetachTests
     private readonly Rig _rig = new();
 
     [Fact]
-    public void Waiter_Detached_KeepsItsPlaceForTheLivenessWindow()
+    public void Waiter_Detached_KeepsItsPositionForTheLivenessWindow()
     {
         _rig.Acquire(1);
         var call = Waits(2);

@@ -2,7 +2,7 @@ using LockActors.TestKit;
 
 namespace LockActors.Engine.Tests;
 
-/// <summary>A machine whose process is about to end grants nothing, and owes the store nothing for long.</summary>
+/// <summary>A machine that shuts down grants nothing, and removes its released leases from the store at once.</summary>
 public class DrainTests
 {
     private readonly Rig _rig = new(manualStore: true);
@@ -23,7 +23,7 @@ public class DrainTests
     }
 
     [Fact]
-    public void Drain_WhileALeaseIsPlaced_AnswersItsCallAndRemovesIt()
+    public void Drain_WhileALeaseIsWritten_AnswersItsCallAndRemovesIt()
     {
         _rig.Acquire(1);
 
@@ -35,7 +35,7 @@ public class DrainTests
     }
 
     [Fact]
-    public void Drain_WhileALeaseIsPlaced_AndTheStoreDoesNotAnswer_RemovesIt()
+    public void Drain_WhileALeaseIsWritten_AndTheStoreDoesNotAnswer_RemovesIt()
     {
         _rig.Acquire(1);
         _rig.Drain();
@@ -75,7 +75,7 @@ public class DrainTests
     }
 
     [Fact]
-    public void Drain_TellsOpenCallsThatWait_AndGrantsToNoWaiter()
+    public void Drain_AnswersOpenCallsThatWait_AndGrantsToNoWaiter()
     {
         _rig.Acquire(1);
         _rig.Placed();

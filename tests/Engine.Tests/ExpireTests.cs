@@ -84,7 +84,7 @@ public class ExpireTests
     }
 
     [Fact]
-    public void Waiter_ThatStopsPolling_IsDroppedAndToldSo()
+    public void Waiter_ThatStopsPolling_IsDroppedAndNotified()
     {
         _rig.Acquire(1);
         _rig.Acquire(2, wait: 60, hold: 0);
@@ -97,7 +97,7 @@ public class ExpireTests
     }
 
     [Fact]
-    public void Waiter_ThatPolls_KeepsItsPlace()
+    public void Waiter_ThatPolls_KeepsItsPosition()
     {
         _rig.Acquire(1, ttl: 120);
         for (var poll = 0; poll < 10; poll++)

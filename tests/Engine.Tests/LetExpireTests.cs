@@ -125,7 +125,7 @@ public class LetExpireTests
                 }
                 else
                 {
-                    rig.Move();
+                    rig.Migrate();
                     rig.Renew(1).Only(AnswerKind.Renewed);
                 }
             }
@@ -148,7 +148,7 @@ public class LetExpireTests
         _rig.LetExpire(done.Lease).Only(AnswerKind.Noted);
         if (moves)
         {
-            _rig.Move();
+            _rig.Migrate();
         }
 
         _rig.Advance(60);
@@ -161,7 +161,7 @@ public class LetExpireTests
     public void Release_OfAReaderThatHasNotRenewedSinceAMigration_IsARelease()
     {
         var reader = _rig.Read(1).Only(AnswerKind.Granted);
-        _rig.Move();
+        _rig.Migrate();
 
         _rig.Release(reader.Lease);
 
@@ -173,7 +173,7 @@ public class LetExpireTests
     {
         _rig.Acquire(1);
         _rig.LetExpire(First);
-        _rig.Move();
+        _rig.Migrate();
 
         _rig.Advance(31);
 

@@ -33,7 +33,7 @@ public class LoadTests
     [Theory]
     [InlineData(600, 600)]
     [InlineData(-600, 0)]
-    public void Load_OfALease_TellsHowLongItIsHeldByItsToken(int grantedBefore, int heldFor)
+    public void Load_OfALease_ReportsHowLongItIsHeldByItsToken(int grantedBefore, int heldFor)
     {
         var granted = _rig.Moment.UnixMicroseconds - (grantedBefore * 1_000_000L);
 
@@ -53,7 +53,7 @@ public class LoadTests
     }
 
     [Fact]
-    public void Load_OfAFreeKey_KeepsItsFence()
+    public void Load_OfAFreeKey_KeepsItsFencingCounter()
     {
         _rig.Load(null, fence: 1L << 52);
         _rig.Acquire(2);
@@ -69,7 +69,7 @@ public class LoadTests
         _rig.Placed().Only(AnswerKind.Renewed);
     }
 
-    /// <summary>The activation that granted it allows for drift when it looks whether the lease was extended.</summary>
+    /// <summary>The activation that granted it allows for drift when it tests whether the lease was extended.</summary>
     [Fact]
     public void Confirm_OfARestoredLease_ExtendsItBeyondTheDriftOfItsGrant()
     {
@@ -169,7 +169,7 @@ public class LoadTests
     }
 
     [Fact]
-    public void Try_OnARestoredLease_LooksIntoTheStoreFirst()
+    public void Try_OnARestoredLease_ReadsTheStoreFirst()
     {
         _rig.Load(Found);
         Assert.Empty(_rig.Acquire(2));
@@ -182,7 +182,7 @@ public class LoadTests
     }
 
     [Fact]
-    public void Wait_OnARestoredLeaseThatWasReleasedElsewhere_EndsAtTheNextLook()
+    public void Wait_OnARestoredLeaseThatWasReleasedElsewhere_EndsAtTheNextPoll()
     {
         _rig.Load(Found);
         _rig.Acquire(2, wait: 60);
@@ -198,7 +198,7 @@ public class LoadTests
     }
 
     [Fact]
-    public void Wait_OnARestoredLeaseThatTheStoreForgot_LastsAsLongAsItsHolderMayHoldIt()
+    public void Wait_OnARestoredLeaseThatTheStoreLost_LastsAsLongAsItsHolderMayHoldIt()
     {
         _rig.Load(Found);
         _rig.Acquire(2, wait: 60);
@@ -216,7 +216,7 @@ public class LoadTests
     /// <summary>The process that granted the lease restores it, which raises the fencing counter, and then releases it.
     /// </summary>
     [Fact]
-    public void Wait_OnARestoredLeaseThatTheStoreForgot_EndsWhenItIsReleasedElsewhere()
+    public void Wait_OnARestoredLeaseThatTheStoreLost_EndsWhenItIsReleasedElsewhere()
     {
         _rig.Load(Found);
         _rig.Acquire(2, wait: 60);
@@ -229,7 +229,7 @@ public class LoadTests
     }
 
     [Fact]
-    public void Renewal_OfARestoredLeaseThatTheStoreForgot_WritesItAgain()
+    public void Renewal_OfARestoredLeaseThatTheStoreLost_WritesItAgain()
     {
         _rig.Load(Found);
         _rig.Acquire(2, wait: 60);

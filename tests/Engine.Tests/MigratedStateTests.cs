@@ -13,7 +13,7 @@ public sealed class MigratedStateTests
         _rig.Acquire(1, ttl: 1);
         _rig.Advance(2);
 
-        _rig.Move();
+        _rig.Migrate();
 
         _rig.Advance(3.9);
         _rig.Acquire(2).Only(AnswerKind.Busy);
@@ -28,7 +28,7 @@ public sealed class MigratedStateTests
         _rig.Release(1);
         _rig.WallStep = TimeSpan.FromSeconds(-100);
 
-        _rig.Move(storeForgot: true);
+        _rig.Migrate(storeLostData: true);
 
         Assert.True(_rig.Acquire(2).Only(AnswerKind.Granted).Token > first.Token);
     }
@@ -68,7 +68,7 @@ public sealed class MigratedStateTests
             Left = TimeSpan.FromSeconds(10),
         });
 
-        rig.Move();
+        rig.Migrate();
 
         rig.Advance(9);
         rig.Acquire(2).Only(AnswerKind.Busy);
@@ -98,7 +98,7 @@ public sealed class MigratedStateTests
         _rig.Release(1);
         _rig.Advance(1);
 
-        _rig.Move();
+        _rig.Migrate();
 
         _rig.Advance(0.9);
         Assert.Equal(1, _rig.Snapshot().HolderCount);

@@ -2,7 +2,7 @@ using LockActors.TestKit;
 
 namespace LockActors.Engine.Tests;
 
-/// <summary>The order of waiters that stood in a queue before this machine's.</summary>
+/// <summary>The order of waiters that were queued at an earlier activation.</summary>
 public class OrderTests
 {
     private readonly Rig _rig = new();
@@ -23,7 +23,7 @@ public class OrderTests
     }
 
     [Fact]
-    public void Acquire_ThatWasLongOnItsWay_TakesItsPlaceWhenItSaysSo()
+    public void Acquire_ThatWasLongOnItsWay_TakesItsPositionWhenItSaysSo()
     {
         var rig = WithLeaseFor(3);
         rig.Acquire(1, wait: 60, hold: 0, waited: 1);
@@ -46,7 +46,7 @@ public class OrderTests
     }
 
     [Fact]
-    public void Snapshot_TellsTheLongestWait_WhereverThatRequestStands()
+    public void Snapshot_ReportsTheLongestWait_WhereverThatRequestIsQueued()
     {
         Assert.Null(_rig.Snapshot().LongestWait);
         _rig.Acquire(1);

@@ -2,7 +2,7 @@ using LockActors.TestKit;
 
 namespace LockActors.Engine.Tests;
 
-/// <summary>A key that stands in the store for longer than any lease can: the store's clock went back.</summary>
+/// <summary>A stored key that lasts longer than any lease can, because the store's clock went back.</summary>
 public class OverlongTests
 {
     private const double AnHour = 3600;
@@ -56,7 +56,7 @@ public class OverlongTests
     }
 
     [Fact]
-    public void ForeignKey_IsShown_AndRevokedWithoutATokenOnly()
+    public void ThirdPartyKey_IsShown_AndRevokedWithoutATokenOnly()
     {
         MeetForeign();
         Assert.Equal(LockState.HeldOverlong, _rig.Snapshot().State);
@@ -85,7 +85,7 @@ public class OverlongTests
 
     /// <summary>The operator meant what stood there, not the one that is granted meanwhile.</summary>
     [Fact]
-    public void Revoke_WhileALeaseIsPlaced_DoesNotEndIt()
+    public void Revoke_WhileALeaseIsWritten_DoesNotEndIt()
     {
         _rig.Acquire(1);
         Assert.Empty(_rig.Revoke());
@@ -116,7 +116,7 @@ public class OverlongTests
     [Theory]
     [InlineData(true, StoreVerb.Replace)]
     [InlineData(false, StoreVerb.None)]
-    public void Move_TakesTheLastEndedLeaseAlong_IfItWasGivenUp(bool isReleased, StoreVerb next)
+    public void Migration_TakesTheLastEndedLeaseAlong_IfItWasGivenUp(bool isReleased, StoreVerb next)
     {
         _rig.Acquire(1, ttl: 30);
         _rig.Placed();
@@ -127,19 +127,19 @@ public class OverlongTests
         }
 
         _rig.Advance(isReleased ? 1 : 31);
-        _rig.Move();
+        _rig.Migrate();
         _rig.Acquire(2, wait: 10);
         _rig.Refused(StoreRefusalKind.HeldByOther, heldFor: AnHour);
 
         Assert.Equal((next, isReleased ? Some.Lease(1) : default), (_rig.Effect.Verb, _rig.Effect.Old));
     }
 
-    /// <summary>A waiter whose placing is unknown, and that is cancelled while another is placed, leaves stale leases:
+    /// <summary>A waiter whose write failed, and that is cancelled while another is written, leaves stale leases:
     /// two are too many for one replacement.</summary>
     [Theory]
     [InlineData(StoreRefusalKind.FenceTooLow)]
     [InlineData(StoreRefusalKind.Absent)]
-    public void RefusedPlacing_WithMoreToRemove_RemovesThatFirst(StoreRefusalKind kind)
+    public void RefusedLeaseWrite_WithMoreToRemove_RemovesThatFirst(StoreRefusalKind kind)
     {
         _rig.Acquire(9);
         _rig.Placed();

@@ -34,12 +34,12 @@ public class PropertyTests
 
     [Fact]
     public void Histories_OfASemaphore_KeepEveryRule() => CheckHistories(new Alphabet(
-        (All & ~StepKind.Revoke) | StepKind.Move, Alphabet.Takes, null, Alphabet.Takes));
+        (All & ~StepKind.Revoke) | StepKind.Migrate, Alphabet.Takes, null, Alphabet.Takes));
 
     [Fact]
     public void Histories_OfReadersWhoseKeyMigrates_KeepEveryRule() =>
         CheckHistories(new Alphabet(
-            (All & ~StepKind.Revoke) | StepKind.Move, Alphabet.Reads, Alphabet.Reads, Alphabet.Reads, null));
+            (All & ~StepKind.Revoke) | StepKind.Migrate, Alphabet.Reads, Alphabet.Reads, Alphabet.Reads, null));
 
     [Fact]
     public void Histories_OverAStoreThatAnswersAtOnce_KeepEveryRule() => CheckHistories(new Alphabet(

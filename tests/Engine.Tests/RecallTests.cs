@@ -1,12 +1,12 @@
 namespace LockActors.Engine.Tests;
 
-/// <summary>Leases that clients keep when their last holder is done.</summary>
+/// <summary>Leases that clients cache after their last holder, and their recalls.</summary>
 public class RecallTests
 {
     private readonly Rig _rig = new();
 
     [Fact]
-    public void Acquire_ByAClientThatKeeps_GetsAShortLeaseWithManyTokens()
+    public void Acquire_ByAClientThatCaches_GetsAShortLeaseWithManyTokens()
     {
         var granted = Keep(1);
         Assert.True(granted.MayKeep);
@@ -14,13 +14,13 @@ public class RecallTests
     }
 
     [Fact]
-    public void Acquire_ByAClientThatKeeps_GetsNoLongerLeaseThanItAskedFor() =>
+    public void Acquire_ByAClientThatCaches_GetsNoLongerLeaseThanItAskedFor() =>
         Assert.Equal(TimeSpan.FromSeconds(1), Keep(1, ttl: 1).Ttl);
 
     [Theory]
     [InlineData(LockMode.Shared, null)]
     [InlineData(LockMode.Exclusive, "scope")]
-    public void Acquire_ThatOthersMayJoin_IsNotKept(LockMode mode, string? scope)
+    public void Acquire_ThatOthersMayJoin_IsNotCached(LockMode mode, string? scope)
     {
         var granted = _rig.Acquire(1, mode: mode, scope: scope, keeper: this).Only(AnswerKind.Granted);
         Assert.Equal((false, TimeSpan.FromSeconds(30)), (granted.MayKeep, granted.Ttl));
@@ -36,10 +36,10 @@ public class RecallTests
         Assert.Equal((false, TimeSpan.FromSeconds(30)), (granted.MayKeep, granted.Ttl));
     }
 
-    /// <summary>Nothing tells how many tokens of a kept lease were used, and the next one must have enough for its own
+    /// <summary>No call says how many tokens of a cached lease were used, and the next one must have enough for its own
     /// client.</summary>
     [Fact]
-    public void Acquire_SoonAfterAKeptLease_GetsHigherTokens_AndABlock()
+    public void Acquire_SoonAfterACachedLease_GetsHigherTokens_AndABlock()
     {
         var kept = Keep(1);
         _rig.Release(1);
@@ -69,7 +69,7 @@ public class RecallTests
     }
 
     [Fact]
-    public void Renewal_WhileAWaiterIsThere_SaysThatTheLeaseMayNotBeKept()
+    public void Renewal_WhileAWaiterIsThere_SaysThatTheLeaseMayNotBeCached()
     {
         Keep(1);
         Assert.True(_rig.Renew(1).Only(AnswerKind.Renewed).MayKeep);
@@ -78,7 +78,7 @@ public class RecallTests
     }
 
     [Fact]
-    public void Try_OfAKeptLease_WaitsForItsReturn()
+    public void Try_OfACachedLease_WaitsForItsReturn()
     {
         Keep(1);
         _rig.Acquire(2).Only(AnswerKind.Recalled);
@@ -90,7 +90,7 @@ public class RecallTests
     }
 
     [Fact]
-    public void Try_OfAKeptLeaseInUse_IsToldAfter100Milliseconds_WithTheTriesThatJoinedIt()
+    public void Try_OfACachedLeaseInUse_IsRefusedAfter100Milliseconds_WithTheTriesThatJoinedIt()
     {
         Keep(1);
         _rig.Acquire(2).Only(AnswerKind.Recalled);
@@ -104,14 +104,14 @@ public class RecallTests
     }
 
     [Fact]
-    public void Revoke_OfAKeptLease_TellsItsClient()
+    public void Revoke_OfACachedLease_NotifiesItsClient()
     {
         Keep(1);
         Assert.Contains(_rig.Revoke(), static answer => answer.Kind == AnswerKind.Recalled);
     }
 
     [Fact]
-    public void Release_AfterARecall_TellsHowLongItTook()
+    public void Release_AfterARecall_ReportsHowLongItTook()
     {
         Keep(1);
         _rig.Advance(1);

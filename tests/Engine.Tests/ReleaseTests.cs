@@ -53,7 +53,7 @@ public class ReleaseTests
         _rig.Release(3);
         if (moves)
         {
-            _rig.Move();
+            _rig.Migrate();
         }
 
         Assert.Equal(EndReason.Released, _rig.Acquire(2, wait: 10).Only(AnswerKind.Ended).Reason);
@@ -75,7 +75,7 @@ public class ReleaseTests
     [InlineData(LockMode.Exclusive, 9.8, LockEventKind.Released)]
     [InlineData(LockMode.Exclusive, 9.95, LockEventKind.Expired)]
     [InlineData(LockMode.Shared, 9.95, LockEventKind.Expired)]
-    public void Release_AfterTheHoldersOwnTime_IsToldAsALoss(LockMode mode, double after, LockEventKind told)
+    public void Release_AfterTheHoldersOwnTime_IsReportedAsALoss(LockMode mode, double after, LockEventKind told)
     {
         var lease = _rig.Acquire(1, ttl: 10, mode: mode).Only(AnswerKind.Granted).Lease;
         _rig.Advance(after);
@@ -101,7 +101,7 @@ public class ReleaseTests
     }
 
     [Fact]
-    public void Release_OfAForeignLease_IsNotHeld()
+    public void Release_OfAnotherLease_IsNotHeld()
     {
         _rig.Acquire(1);
         _rig.Release(2).Only(AnswerKind.NotHeld);

@@ -40,7 +40,7 @@ internal sealed class Rig
 
     public long LastCall => _calls;
 
-    /// <summary>What the machine told for the log and the metrics.</summary>
+    /// <summary>The events that the machine reported for the log and the metrics.</summary>
     public List<Fact> Facts { get; } = [];
 
     public Moment Moment => new(Now, (Now + WallStep).Ticks / TimeSpan.TicksPerMicrosecond);
@@ -79,7 +79,7 @@ internal sealed class Rig
     public Answer[] Take(int request, int limit, int permits = 1, double wait = 0, double ttl = 30) => Acquire(
         request, wait, ttl: ttl, mode: LockMode.Semaphore, limit: limit, permits: permits);
 
-    public Answer[] Raise(Answer reader, int request, double wait = 0) => Acquire(
+    public Answer[] Upgrade(Answer reader, int request, double wait = 0) => Acquire(
         request, wait, mode: LockMode.Upgradeable, raises: reader.Lease);
 
     public Answer[] Renew(LeaseId lease, double ttl = 30) =>
@@ -128,13 +128,13 @@ internal sealed class Rig
 
     /// <summary>The key goes to another process, where the store tells of the lease that is held, unless it forgot
     /// it.</summary>
-    public Answer[] Move(double seconds = 0, double clocksDiffer = 0, bool storeForgot = false)
+    public Answer[] Migrate(double seconds = 0, double clocksDiffer = 0, bool storeLostData = false)
     {
         var left = Leave();
         Now += TimeSpan.FromSeconds(seconds + clocksDiffer);
         TakeOver(left);
         var stored = left.Lease is { } lease ? lease with { Left = lease.Left - TimeSpan.FromSeconds(seconds) } : null;
-        return storeForgot ? Load(null) : Load(stored, left.Fence.Value);
+        return storeLostData ? Load(null) : Load(stored, left.Fence.Value);
     }
 
     /// <summary>The first half of a migration.</summary>
@@ -210,7 +210,7 @@ internal sealed class Rig
         Now = target;
     }
 
-    /// <summary>Time passes without a call: the process stands still.</summary>
+    /// <summary>Time passes without a call: the process is paused.</summary>
     public void Freeze(double seconds) => Now += TimeSpan.FromSeconds(seconds);
 
     private CallId NextCall() => new(++_calls);

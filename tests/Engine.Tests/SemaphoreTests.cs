@@ -95,12 +95,12 @@ public class SemaphoreTests
     }
 
     [Fact]
-    public void Move_TakesTheHoldersAlong()
+    public void Migration_TakesTheHoldersAlong()
     {
         var held = _rig.Take(1, limit: 2).Only(AnswerKind.Granted);
         _rig.Take(2, limit: 2);
 
-        _rig.Move(seconds: 1);
+        _rig.Migrate(seconds: 1);
 
         _rig.Take(3, limit: 2).Only(AnswerKind.Busy);
         _rig.Release(held.Lease).Only(AnswerKind.Released);

@@ -77,7 +77,7 @@ public sealed class SharedStoreTests
 
     /// <summary>The store orders its wait queue by that time.</summary>
     [Fact]
-    public void Wait_BehindALeaseOfAnotherProcess_TellsTheStoreHowLongItHasLasted()
+    public void Wait_BehindALeaseOfAnotherProcess_SendsTheStoreHowLongItHasLasted()
     {
         _rig.Load(Found);
 
@@ -196,7 +196,7 @@ public sealed class SharedStoreTests
     {
         _rig.Load(null);
         _rig.Acquire(1, mode: LockMode.Upgradeable);
-        _rig.Raise(_rig.Placed().Only(AnswerKind.Granted), 2, wait: 10);
+        _rig.Upgrade(_rig.Placed().Only(AnswerKind.Granted), 2, wait: 10);
         Assert.Equal(StoreVerb.Replace, _rig.Effect.Verb);
         return _rig.Effect;
     }

@@ -51,7 +51,7 @@ public class StoreTests
     }
 
     [Fact]
-    public void Place_FailedWhileCallsHoldEnded_AnswersQueued()
+    public void Place_FailedWhileTheLongPollEnded_AnswersQueued()
     {
         _rig.Acquire(1, wait: 10, hold: 1);
         _rig.Advance(2);
@@ -89,7 +89,7 @@ public class StoreTests
     }
 
     [Fact]
-    public void Failures_TellATryThatTheStoreIsDown()
+    public void Failures_AnswerATryThatTheStoreIsDown()
     {
         _rig.Acquire(1, wait: 10);
         _rig.Failed();
@@ -140,7 +140,7 @@ public class StoreTests
     }
 
     [Fact]
-    public void Place_RefusedByAnOutsider_KeepsTheWaiterFirstAndLooksAgainWithGrowingPauses()
+    public void Place_RefusedByAThirdPartyClient_KeepsTheWaiterFirstAndPollsAgainWithGrowingPauses()
     {
         _rig.Acquire(1, wait: 60);
         _rig.Acquire(2, wait: 60);
@@ -159,7 +159,7 @@ public class StoreTests
     }
 
     [Fact]
-    public void Place_RefusedByAnOutsiderThatEndsSoon_LooksAgainThen()
+    public void Place_RefusedByAThirdPartyClientThatEndsSoon_PollsAgainThen()
     {
         _rig.Acquire(1, wait: 60);
         _rig.Refused(StoreRefusalKind.HeldByOther, heldFor: 0.02);
@@ -167,7 +167,7 @@ public class StoreTests
     }
 
     [Fact]
-    public void Place_RefusedByAnOutsiderForATry_IsBusyAndTheNextTryAsksAgain()
+    public void Place_RefusedByAThirdPartyClientForATry_IsBusyAndTheNextTryAsksAgain()
     {
         _rig.Acquire(1);
         _rig.Refused(StoreRefusalKind.HeldByOther, heldFor: 30).Only(AnswerKind.Busy);

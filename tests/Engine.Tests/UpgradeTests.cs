@@ -1,6 +1,6 @@
 namespace LockActors.Engine.Tests;
 
-/// <summary>One reader at a time may become the writer without letting go.</summary>
+/// <summary>One reader at a time may become the writer without releasing the lock.</summary>
 public class UpgradeTests
 {
     private readonly Rig _rig = new();
@@ -10,8 +10,8 @@ public class UpgradeTests
     {
         var raises = Upgradeable(1);
         var reader = _rig.Read(2).Only(AnswerKind.Granted);
-        _rig.Raise(raises, 9).Only(AnswerKind.Busy);
-        Assert.Empty(_rig.Raise(raises, 3, wait: 60));
+        _rig.Upgrade(raises, 9).Only(AnswerKind.Busy);
+        Assert.Empty(_rig.Upgrade(raises, 3, wait: 60));
         _rig.Read(4).Only(AnswerKind.Busy);
 
         var writer = _rig.Release(reader.Lease).To(3, AnswerKind.Granted);
@@ -30,7 +30,7 @@ public class UpgradeTests
         var raises = Upgradeable(1);
         _rig.Acquire(2, wait: 60);
 
-        var writer = _rig.Raise(raises, 3, wait: 60).To(3, AnswerKind.Granted);
+        var writer = _rig.Upgrade(raises, 3, wait: 60).To(3, AnswerKind.Granted);
 
         Assert.True(_rig.Release(writer.Lease).To(2, AnswerKind.Granted).Token > writer.Token);
     }
@@ -40,7 +40,7 @@ public class UpgradeTests
     {
         var raises = Upgradeable(1);
         _rig.Read(2);
-        _rig.Raise(raises, 3, wait: 5);
+        _rig.Upgrade(raises, 3, wait: 5);
 
         _rig.Advance(6).To(3, AnswerKind.TimedOut);
 
@@ -64,15 +64,15 @@ public class UpgradeTests
         Upgradeable(1);
         var reader = _rig.Read(2).Only(AnswerKind.Granted);
 
-        Assert.Equal("raises", _rig.Raise(reader, 3, wait: 60).Only(AnswerKind.Rejected).Violation!.Field);
+        Assert.Equal("raises", _rig.Upgrade(reader, 3, wait: 60).Only(AnswerKind.Rejected).Violation!.Field);
     }
 
     [Fact]
     public void Cancel_OfAnUpgradeThatWasGranted_TakesNothingAway()
     {
-        var writer = _rig.Raise(Upgradeable(1), 2, wait: 60).To(2, AnswerKind.Granted);
+        var writer = _rig.Upgrade(Upgradeable(1), 2, wait: 60).To(2, AnswerKind.Granted);
 
-        _rig.Raise(writer, 2, wait: 60).To(2, AnswerKind.Granted);
+        _rig.Upgrade(writer, 2, wait: 60).To(2, AnswerKind.Granted);
         _rig.Cancel(2);
 
         _rig.Renew(writer.Lease).Only(AnswerKind.Renewed);
@@ -83,7 +83,7 @@ public class UpgradeTests
     {
         var held = _rig.Take(1, limit: 3, permits: 2).Only(AnswerKind.Granted);
 
-        Assert.Equal("raises", _rig.Raise(held, 2, wait: 60).Only(AnswerKind.Rejected).Violation!.Field);
+        Assert.Equal("raises", _rig.Upgrade(held, 2, wait: 60).Only(AnswerKind.Rejected).Violation!.Field);
 
         _rig.Take(3, limit: 3).Only(AnswerKind.Granted);
     }

@@ -54,12 +54,12 @@ public sealed class AccessRuleTests
     }
 
     [RedisFact]
-    public async Task User_WithTheDocumentedRules_IsToldOfTheEndOfAForeignHold()
+    public async Task User_WithTheDocumentedRules_IsNotifiedOfAThirdPartyRelease()
     {
         await using var rig = await StartAsync(1, Documented);
         var plain = await rig.PlainAsync();
 
-        // A service whose clock stands still never looks by itself.
+        // A service whose clock is paused never polls by itself.
         var store = rig.Store(AsUser);
         await Poll.UntilAsync(
             async () => await store.CheckAsync("spare") is null, "a store that grants", LockRequests.Patience);
@@ -78,7 +78,7 @@ public sealed class AccessRuleTests
     [RedisTheory]
     [InlineData(" +subscribe +unsubscribe")]
     [InlineData(" &__keyspace@*__:lock:*")]
-    public async Task User_WithoutTheChannel_TakesWhatAForeignClientFreed(string rule)
+    public async Task User_WithoutTheChannel_TakesWhatAThirdPartyClientFreed(string rule)
     {
         await using var rig = await StartAsync(1, Documented.Replace(rule, "", StringComparison.Ordinal));
         var plain = await rig.PlainAsync();
@@ -109,7 +109,7 @@ public sealed class AccessRuleTests
         Assert.True(second.Token > first.Token);
     }
 
-    /// <summary>As the documentation had it before processes waited in line.</summary>
+    /// <summary>As the documentation had it before processes queued in Redis.</summary>
     [RedisFact]
     public async Task User_WithoutTimeAndPublish_QueuesAndTakesAllTheSame()
     {

@@ -4,13 +4,13 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis.Tests;
 
-/// <summary>Calls that come together go together, and each has an answer of its own.</summary>
+/// <summary>Concurrent calls are sent in one batch, and each gets its own reply.</summary>
 public sealed class BatchTests
 {
     private const int Keys = 200;
 
     [RedisFact]
-    public async Task Placings_ThatComeTogether_NeedFewerScriptsThanLocks()
+    public async Task LeaseWrites_ThatComeTogether_NeedFewerScriptsThanLocks()
     {
         await using var rig = await RedisRig.StartAsync();
         var plain = await rig.PlainAsync();
@@ -22,9 +22,9 @@ public sealed class BatchTests
         Assert.All(replies, static reply => Assert.Equal(StoreOutcome.Done, reply.Outcome));
         for (var i = 0; i < Keys; i++)
         {
-            Assert.Equal(Placings.Of(i).Lease.Reveal(), await plain.StringGetAsync($"lock:{KeyOf(i)}"));
+            Assert.Equal(LeaseWrites.Of(i).Lease.Reveal(), await plain.StringGetAsync($"lock:{KeyOf(i)}"));
             Assert.StartsWith(
-                $"{Placings.Of(i).Token.Value}|",
+                $"{LeaseWrites.Of(i).Token.Value}|",
                 await plain.StringGetAsync($"{{lock:{KeyOf(i)}}}:fence"),
                 StringComparison.Ordinal);
         }
@@ -33,7 +33,7 @@ public sealed class BatchTests
     }
 
     [RedisFact]
-    public async Task Placings_OfWhichRedisRefusesSome_TakeTheOthersAllTheSame()
+    public async Task LeaseWrites_OfWhichRedisRefusesSome_TakeTheOthersAllTheSame()
     {
         await using var rig = await RedisRig.StartAsync();
         var plain = await rig.PlainAsync();
@@ -60,7 +60,7 @@ public sealed class BatchTests
     }
 
     [RedisFact]
-    public async Task Placings_OfWhichAnAccessRuleForbidsSome_TakeTheOthersAllTheSame()
+    public async Task LeaseWrites_OfWhichAnAccessRuleForbidsSome_TakeTheOthersAllTheSame()
     {
         await using var rig = await RedisRig.StartAsync();
         var plain = await rig.PlainAsync();
@@ -81,7 +81,7 @@ public sealed class BatchTests
     }
 
     [RedisFact]
-    public async Task Placings_OnARedisCluster_GoOneByOne()
+    public async Task LeaseWrites_OnARedisCluster_GoOneByOne()
     {
         await using var rig = await RedisRig.StartAsync(
             options: new RedisServerOptions { ExtraArguments = ["--cluster-enabled", "yes"] });
@@ -99,7 +99,7 @@ public sealed class BatchTests
     }
 
     [RedisFact]
-    public async Task Placings_AfterRedisForgotTheScript_AreMade()
+    public async Task LeaseWrites_AfterRedisLostTheScript_AreMade()
     {
         await using var rig = await RedisRig.StartAsync();
         var store = await WarmAsync(rig.Store());
@@ -117,7 +117,7 @@ public sealed class BatchTests
     }
 
     private static async Task<StoreReply[]> PlaceAllAsync(ILeaseStore store) => await Task.WhenAll(
-        Enumerable.Range(0, Keys).Select(i => store.PlaceAsync(KeyOf(i), Placings.Of(i)).AsTask()));
+        Enumerable.Range(0, Keys).Select(i => store.PlaceAsync(KeyOf(i), LeaseWrites.Of(i)).AsTask()));
 
     private static async Task<long> ScriptsAsync(IDatabase plain)
     {

@@ -54,7 +54,7 @@ public sealed class ClockTests
     [RedisTheory]
     [InlineData(1)]
     [InlineData(3)]
-    public async Task StepBack_UnderAForeignKey_IsShownAndToldOnce_AndARevokeRemovesIt(int masters)
+    public async Task StepBack_UnderAThirdPartyKey_IsShownAndLoggedOnce_AndARevokeRemovesIt(int masters)
     {
         await using var rig = await RedisRig.StartAsync(masters);
         var service = Service(rig);
@@ -88,7 +88,7 @@ public sealed class ClockTests
     [RedisTheory]
     [InlineData(1)]
     [InlineData(3)]
-    public async Task Revoke_OfAForeignKeyThatLastsNoLongerThanALease_LeavesItAlone(int masters)
+    public async Task Revoke_OfAThirdPartyKeyThatLastsNoLongerThanALease_LeavesItAlone(int masters)
     {
         await using var rig = await RedisRig.StartAsync(masters);
         await SetAsync(rig, "theirs", LockLimits.Default.MaxTtl);
@@ -100,7 +100,7 @@ public sealed class ClockTests
 
     /// <summary>What has no end is no doing of a clock: under a short prefix it may be an application's data.</summary>
     [RedisFact]
-    public async Task Revoke_OfAForeignKeyWithoutAnEnd_LeavesItAlone()
+    public async Task Revoke_OfAThirdPartyKeyWithoutAnEnd_LeavesItAlone()
     {
         await using var rig = await RedisRig.StartAsync();
         var plain = await rig.PlainAsync();
@@ -131,7 +131,7 @@ public sealed class ClockTests
     [RedisTheory]
     [InlineData(1)]
     [InlineData(3)]
-    public async Task StepForward_LetsAForeignClientIn_TellsTheHolder_AndExcludesOurOwn(int masters)
+    public async Task StepForward_LetsAThirdPartyClientIn_NotifiesTheHolder_AndExcludesOurOwn(int masters)
     {
         await using var rig = await RedisRig.StartAsync(masters);
         var service = Service(rig);
@@ -151,7 +151,7 @@ public sealed class ClockTests
     [RedisTheory]
     [InlineData(1)]
     [InlineData(3)]
-    public async Task StepForward_WithoutOtherClients_IsToldAtTheNextRenewal(int masters)
+    public async Task StepForward_WithoutOtherClients_IsReportedAtTheNextRenewal(int masters)
     {
         await using var rig = await RedisRig.StartAsync(masters);
         var service = Service(rig);

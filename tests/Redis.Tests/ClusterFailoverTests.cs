@@ -48,7 +48,7 @@ public sealed class ClusterFailoverTests(ClusterFailoverTests.TwoShards cluster)
     /// knows the script, as one does that was the master before. The paused clock keeps the store from probing.
     /// </summary>
     [RedisFact]
-    public async Task Takeover_ThatNoProbeHasSeen_StopsTheNextGrant()
+    public async Task Failover_ThatNoProbeHasSeen_StopsTheNextGrant()
     {
         await using var redis = await RedisCluster.StartAsync(masters: 2);
         var replica = redis.Servers[await redis.AddReplicaAsync(master: 0)];

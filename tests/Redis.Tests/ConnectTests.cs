@@ -3,7 +3,8 @@ using LockActors.TestKit;
 
 namespace LockActors.Redis.Tests;
 
-/// <summary>How connections come about. A lost one is tried again soon, and still each attempt has its time.</summary>
+/// <summary>Connecting and reconnecting. A lost connection is retried soon, and each attempt gets its full
+/// timeout.</summary>
 public sealed class ConnectTests
 {
     private static readonly LockKey Key = "connect";

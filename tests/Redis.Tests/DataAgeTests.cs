@@ -34,7 +34,7 @@ public sealed class DataAgeTests
     private static async Task BackdateAsync(RedisRig rig) => await (await rig.PlainAsync()).StringSetAsync(
         RedisKeys.Since("lock:"), (TimeProvider.System.GetUtcNow() - Day).ToUnixTimeMilliseconds());
 
-    /// <summary>The store's clock stands still, so a slow answer counts too.</summary>
+    /// <summary>The store's clock is paused, so a slow answer counts too.</summary>
     private static Task<TimeSpan> ReadAgeAsync(RedisRig rig) =>
         ((IMayLoseData)rig.Store(time: new SimClock())).ReadAgeAsync().AsTask().Soon();
 }

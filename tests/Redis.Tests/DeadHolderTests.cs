@@ -18,7 +18,7 @@ public sealed class DeadHolderTests : OneRedisTestBase
         var renewed = (await service.AcquireAsync("renewed", LockRequests.In(mode))).Grant!;
         var released = (await service.AcquireAsync("released", LockRequests.In(mode))).Grant!;
 
-        // Its clock stands still, so it removes nothing.
+        // Its clock is paused, so it removes nothing.
         using var dead = new LocalLockService(new LocalLockOptions { Store = Rig.Store() }, new SimClock());
         Assert.True((await dead.AcquireAsync(renewed.Key, LockRequests.In(mode, Short)).Soon()).IsGranted);
         Assert.True((await dead.AcquireAsync(released.Key, LockRequests.In(mode, Short)).Soon()).IsGranted);

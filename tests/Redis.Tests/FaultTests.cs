@@ -166,7 +166,7 @@ public sealed class FaultTests
     [RedisTheory]
     [InlineData(1)]
     [InlineData(3)]
-    public async Task AFenceAtTheHighestToken_IsNeverPassed(int masters)
+    public async Task AFencingCounterAtTheHighestToken_IsNeverPassed(int masters)
     {
         await using var rig = await RedisRig.StartAsync(masters);
         var known = rig.Service();
@@ -191,7 +191,7 @@ public sealed class FaultTests
     [InlineData("9007199254740993")]
     [InlineData("-5")]
     [InlineData("nonsense")]
-    public async Task AFenceThatIsNoToken_IsNoFence(string text)
+    public async Task AFencingCounterThatIsNoToken_IsNoFencingCounter(string text)
     {
         await using var rig = await RedisRig.StartAsync();
         var known = rig.Service();

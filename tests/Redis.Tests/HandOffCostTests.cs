@@ -63,7 +63,7 @@ public sealed class HandOffCostTests : OneRedisTestBase
     }
 
     [RedisFact]
-    public async Task Watch_ThatBeginsAfterTheMessageOfItsTurn_PollsAtOnce()
+    public async Task Watch_ThatBeginsAfterTheMessageOfItsReservation_PollsAtOnce()
     {
         var store = await QueuedStoreAsync();
         var heard = Watch(store, "other", polls: 2);
@@ -95,7 +95,7 @@ public sealed class HandOffCostTests : OneRedisTestBase
     private static async Task<bool> WasRefusedAsync(LocalLockService service) =>
         (await service.ListAsync(new LockQuery())).Locks is [{ State: LockState.HeldOutside }];
 
-    private static StoreEffect Waiting(int number) => Placings.Of(number) with { WaitedFor = TimeSpan.Zero };
+    private static StoreEffect Waiting(int number) => LeaseWrites.Of(number) with { WaitedFor = TimeSpan.Zero };
 
     /// <summary>Completes when the store has asked for so many polls.</summary>
     private static Task Watch(ILeaseStore store, LockKey key, int polls = 1)
@@ -111,7 +111,7 @@ public sealed class HandOffCostTests : OneRedisTestBase
         var store = Rig.Store();
         await store.WarmAsync();
         await Watch(store, "first").Soon();
-        var placing = Placings.Of(1);
+        var placing = LeaseWrites.Of(1);
         await store.PlaceAsync(Key, placing);
         await Plain.StringSetAsync(Line, $"1 other {long.MaxValue / 2}");
         await store.RemoveAsync(Key, placing with { Verb = StoreVerb.Remove, OldLeftAtMost = TimeSpan.MaxValue });

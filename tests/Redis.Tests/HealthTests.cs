@@ -5,7 +5,8 @@ using LockActors.TestKit;
 
 namespace LockActors.Redis.Tests;
 
-/// <summary>What a store tells of its masters, one (redis) or three (redlock), the last of which fails.</summary>
+/// <summary>The health that a store reports for one master (redis) or three (redlock), the last of which
+/// fails.</summary>
 public sealed class HealthTests
 {
     /// <summary>Longer than the patience of the caller.</summary>
@@ -107,7 +108,7 @@ public sealed class HealthTests
     }
 
     [RedisFact]
-    public async Task Young_AsTheOnlyOne_Votes()
+    public async Task RestartedMaster_AsTheOnlyOne_Votes()
     {
         await using var rig = await RedisRig.StartAsync();
         var health = Excluding(rig);
@@ -124,7 +125,7 @@ public sealed class HealthTests
     private static ILeaseStoreHealth Excluding(RedisRig rig) => (ILeaseStoreHealth)rig.Store(
         options => options with { YoungMasters = YoungMasters.Exclude, MaxTtl = Longest });
 
-    /// <summary>The answer once so many are up: connecting may take longer than a look.</summary>
+    /// <summary>The answer once so many are up: connecting may take longer than a probe.</summary>
     private static async Task<IReadOnlyList<StoreMaster>> AskWhenUpAsync(ILeaseStoreHealth health, int count)
     {
         IReadOnlyList<StoreMaster> all = [];
@@ -150,7 +151,7 @@ public sealed class HealthTests
     {
         Assert.Equal((true, true, null), (master.Up, master.Votes, master.VotesIn));
 
-        // A clock that stands still with the machine may not have moved at all.
+        // A clock that is paused with the machine may not have moved at all.
         Assert.InRange(master.Latency!.Value, TimeSpan.Zero, LockRequests.Patience);
         Assert.InRange(master.RunTime!.Value, TimeSpan.Zero, TimeSpan.FromHours(1));
     }
@@ -166,7 +167,7 @@ public sealed class HealthTests
 
         await Task.WhenAll(Enumerable.Range(0, Many).Select(i => service.TakeAsync($"key-{i}")));
 
-        // The client library asks a few times by itself when it connects, and so does this look.
+        // The client library asks a few times by itself when it connects, and so does this probe.
         var server = (await rig.PlainAsync()).Multiplexer.GetServers()[0];
         var line = (await server.InfoAsync("commandstats")).Single().Single(item => item.Key == "cmdstat_info").Value;
         var calls = int.Parse(line.Split('=', ',')[1], CultureInfo.InvariantCulture);

@@ -4,7 +4,7 @@ using LockActors.TestKit;
 
 namespace LockActors.Redis.Tests;
 
-/// <summary>Runs the outside clients of the folder <c>interop</c>.</summary>
+/// <summary>Runs the third-party clients of the folder <c>interop</c>.</summary>
 internal static class Interop
 {
     private static readonly string Scripts = Path.Combine(AppContext.BaseDirectory, "interop");

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace LockActors.Redis.Tests;
 
-/// <summary>Seconds of mixed contention with clients of other make, on one key: never two inside.</summary>
+/// <summary>Mutual exclusion with third-party clients, during seconds of contention on one key.</summary>
 public sealed class InteropTests(ITestOutputHelper output)
 {
     private const string Resource = "lock:interop";

@@ -3,8 +3,8 @@ using LockActors.TestKit;
 
 namespace LockActors.Redis.Tests;
 
-/// <summary>A master that restarted empty may have lost leases. How long it runs it counts in whole seconds, on a
-/// clock that may step.</summary>
+/// <summary>A master that restarted empty may have lost leases. It reports its uptime in whole seconds, on a clock that
+/// may step.</summary>
 public sealed class MasterAgeTests
 {
     private static readonly LockKey Key = "age";

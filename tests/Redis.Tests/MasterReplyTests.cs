@@ -19,7 +19,7 @@ public sealed class MasterReplyTests
 
     [Theory]
     [MemberData(nameof(Impossible))]
-    public void Of_AReplyThatThePlacingCannotGive_IsUnknown(string what, object[] reply)
+    public void Of_AReplyThatTheLeaseWriteCannotGive_IsUnknown(string what, object[] reply)
     {
         Assert.NotEmpty(what);
         var elements = reply.Select(element => element is RedisValue[] list

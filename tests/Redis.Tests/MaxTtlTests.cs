@@ -94,9 +94,9 @@ public sealed class MaxTtlTests
         Assert.All(warnings, line => Assert.Contains(warning!, line, StringComparison.Ordinal));
     }
 
-    /// <summary>Each master's refusal says that it is too young, once that master has been asked.</summary>
+    /// <summary>Each master's refusal says that it has just restarted, once that master has been asked.</summary>
     private static Task ConnectAsync(ILeaseStore store) => Poll.UntilAsync(
-        async () => (await store.PlaceAsync(Key, Placings.Of(1))).Cause is { } cause
+        async () => (await store.PlaceAsync(Key, LeaseWrites.Of(1))).Cause is { } cause
             && cause.StartsWith("0 of 3", StringComparison.Ordinal)
             && !cause.Contains("has not reported", StringComparison.Ordinal),
         "all masters",

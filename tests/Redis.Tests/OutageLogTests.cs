@@ -7,13 +7,13 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis.Tests;
 
-/// <summary>What the log says of a Redis that is away, back, or another one than before.</summary>
+/// <summary>What is logged when Redis is unreachable, returns, or has been replaced.</summary>
 public sealed class OutageLogTests
 {
     private static readonly LockKey Key = "outage";
 
     [RedisFact]
-    public async Task Redis_ThatIsFrozen_IsToldOnceAndWhenItIsBack()
+    public async Task Redis_ThatIsFrozen_IsLoggedOnceAndWhenItIsBack()
     {
         await using var server = await RedisServer.StartAsync();
         using var log = new LogLines(LogLevel.Information);
@@ -47,7 +47,7 @@ public sealed class OutageLogTests
     }
 
     [RedisFact]
-    public async Task Redis_ThatIsYoungerThanALease_IsToldOnceForEachRestart()
+    public async Task Redis_ThatRecentlyRestarted_IsLoggedOnceForEachRestart()
     {
         const int Broken = 5;
         await using var server = await RedisServer.StartAsync();
@@ -80,7 +80,7 @@ public sealed class OutageLogTests
     /// <summary>The connection outlives the request that made it, whose logging scope and trace would go on for
     /// good.</summary>
     [RedisFact]
-    public async Task Redis_ThatEnds_IsToldOutsideTheRequestThatConnectedFirst()
+    public async Task Redis_ThatEnds_IsLoggedOutsideTheRequestThatConnectedFirst()
     {
         var request = new AsyncLocal<string?> { Value = "first" };
         var told = new ConcurrentQueue<string?>();

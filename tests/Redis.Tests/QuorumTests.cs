@@ -139,7 +139,7 @@ public sealed class QuorumTests
     [InlineData("x|y|z|u|v")]
     [InlineData("12|13|LEASE|REQUEST|")]
     [InlineData("12|0|LEASE|REQUEST|")]
-    public void FenceText_ThatIsNotOurs_RestoresNothing(string text)
+    public void FenceRecord_ThatIsNotOurs_RestoresNothing(string text)
     {
         var lease = Guid.NewGuid().ToString("N");
         text = text.Replace("LEASE", lease, StringComparison.Ordinal)
@@ -150,7 +150,7 @@ public sealed class QuorumTests
     }
 
     [Fact]
-    public void FenceText_OfTheLongestParts_RestoresThemAll()
+    public void FenceRecord_OfTheLongestParts_RestoresThemAll()
     {
         var effect = new StoreEffect
         {

@@ -3,7 +3,7 @@ using LockActors.TestKit;
 
 namespace LockActors.Redis.Tests;
 
-/// <summary>Each recipe beside the naive way, which loses.</summary>
+/// <summary>Each recipe, compared with the naive write that it corrects.</summary>
 public sealed class RecipeTests
 {
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
@@ -42,7 +42,7 @@ public sealed class RecipeTests
     [RedisTheory]
     [InlineData(0)]
     [InlineData(-1)]
-    public async Task Writes_WithATimeToLiveOfNothing_AreRefusedAndKeepTheFence(double milliseconds)
+    public async Task Writes_WithATimeToLiveOfNothing_AreRefusedAndKeepTheFencingCounter(double milliseconds)
     {
         await using var rig = await RedisRig.StartAsync();
         var plain = await rig.PlainAsync();

@@ -92,7 +92,7 @@ public sealed class RedlockTests
     }
 
     [RedisFact]
-    public async Task ALeaseThatTheMajorityForgot_IsLostAndItsRestIsRemoved()
+    public async Task ALeaseThatTheMajorityLost_IsLostAndItsRestIsRemoved()
     {
         await using var rig = await RedisRig.StartAsync(3);
         var service = rig.Service();
@@ -133,7 +133,7 @@ public sealed class RedlockTests
     }
 
     [RedisFact]
-    public async Task YoungMasters_HaveNoVoteUntilTheyAreOlderThanTheLongestLease()
+    public async Task RestartedMasters_HaveNoVoteUntilTheyAreOlderThanTheLongestLease()
     {
         await using var rig = await RedisRig.StartAsync(3);
         var longest = TimeSpan.FromSeconds(2);
@@ -156,7 +156,7 @@ public sealed class RedlockTests
     }
 
     [RedisFact]
-    public async Task YoungMasters_ExtendTheLeasesThatTheyKept()
+    public async Task RestartedMasters_ExtendTheLeasesThatTheyKept()
     {
         await using var rig = await RedisRig.StartAsync(3);
         var service = rig.Service();
@@ -172,7 +172,7 @@ public sealed class RedlockTests
         Assert.Equal(
             StoreOutcome.Failed, (await store.PlaceAsync("other", Effect(StoreVerb.Place, Some.Lease(2)))).Outcome);
 
-        // What two of them lost is lost, and no young one places it again.
+        // What two of them lost is lost, and no restarted one writes it again.
         await (await rig.PlainAsync(0)).KeyDeleteAsync($"lock:{Key}");
         await (await rig.PlainAsync(1)).KeyDeleteAsync($"lock:{Key}");
         var lost = await store.ExtendAsync(Key, Effect(StoreVerb.Extend, grant.LeaseId));

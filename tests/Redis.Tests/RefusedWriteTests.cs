@@ -13,14 +13,14 @@ public sealed class RefusedWriteTests
     [InlineData("READONLY You can't write against a read only replica.", Replica)]
     [InlineData("@user_script: 12: -READONLY You can't write against a read only replica.\r\n", Replica)]
     [InlineData("@user_script: 12: -OOM command not allowed\r\n", "OOM command not allowed")]
-    public async Task Refusal_InTheWordsOfRedis6Or7_IsToldOnceUntilAWriteChangesSomething(string error, string cause)
+    public async Task Refusal_InTheWordsOfRedis6Or7_IsLoggedOnceUntilAWriteChangesSomething(string error, string cause)
     {
         using var log = new LogLines(LogLevel.Information);
 
         // It never connects.
         var options = new RedisLeaseOptions { Masters = ["127.0.0.1:1"], YoungMasters = YoungMasters.Allow };
         await using var master = new RedisMaster(options, new SimClock(), log);
-        var (commands, lease) = (new RedisCommands(options), Placings.Of(1));
+        var (commands, lease) = (new RedisCommands(options), LeaseWrites.Of(1));
         var done = RedisResult.Create([(RedisValue)1, 0, 0]);
         for (var i = 0; i < 2; i++)
         {

@@ -27,7 +27,7 @@ public sealed class ReplicaTests : IAsyncLifetime
     public Task DisposeAsync() => _rig?.DisposeAsync().AsTask() ?? Task.CompletedTask;
 
     [RedisFact]
-    public async Task Grant_IsOnTheReplicaWhenItIsTold()
+    public async Task Grant_IsOnTheReplicaWhenItIsAnswered()
     {
         var service = Service();
         var replica = await _rig.PlainAsync(1);
@@ -97,7 +97,7 @@ public sealed class ReplicaTests : IAsyncLifetime
     [RedisTheory]
     [InlineData(1, LockOutcome.Granted)]
     [InlineData(2, LockOutcome.Unavailable)]
-    public async Task Grant_BeforeAReplicaTakesOverThatLagged_CountsWhereItNeedNotHaveIt(
+    public async Task Grant_BeforeALaggingReplicaIsPromoted_CountsWhereItNeedNotHaveIt(
         int replicas, LockOutcome outcome)
     {
         var late = await FollowAsync(2);

@@ -166,7 +166,7 @@ public sealed class RestartDetectionTests : IAsyncLifetime
         LockRequests.Patience);
 
     /// <param name="address">Where it connects. Default: to the first server.</param>
-    /// <param name="time">The store's clock. One that stands still never polls.</param>
+    /// <param name="time">The store's clock. One that is paused never polls.</param>
     private LocalLockService Service(string? address = null, TimeProvider? time = null) => _rig.Service(_rig.Store(
         options => options with
         {

@@ -140,7 +140,7 @@ public sealed class RevokedLeaseTests
     public async Task Renew_OnAQuorumAfterARevoke_WritesTheLeaseToNoMaster()
     {
         await using var rig = await RedisRig.StartAsync(masters: 2);
-        var lease = Placings.Of(1);
+        var lease = LeaseWrites.Of(1);
         await rig.Store().PlaceAsync(Key, lease);
         await RevokeByAProcessThatEndsAsync(rig);
 
@@ -154,7 +154,7 @@ public sealed class RevokedLeaseTests
     [RedisTheory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Fence_OfARevokedLease_IsNotShortenedByAnInstanceWithLessRetention(bool shortFences)
+    public async Task FencingCounter_OfARevokedLease_IsNotShortenedByAnInstanceWithLessRetention(bool shortFences)
     {
         await using var rig = await RedisRig.StartAsync();
         var brief = TimeSpan.FromSeconds(30);

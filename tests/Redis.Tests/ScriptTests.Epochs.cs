@@ -5,7 +5,7 @@ namespace LockActors.Redis.Tests;
 public sealed partial class ScriptTests
 {
     [RedisFact]
-    public async Task Lease_InAnotherEpoch_IsNeitherPlacedAgainNorReplaced()
+    public async Task Lease_InAnotherEpoch_IsNeitherWrittenAgainNorReplaced()
     {
         await PlaceAsync(First);
         await ExtendAsync(First with { MoreTokens = 1 }, MissingLeasePolicy.Refuse);
@@ -17,7 +17,7 @@ public sealed partial class ScriptTests
     }
 
     [RedisFact]
-    public async Task Extend_BelowTheFence_GivesTheLeaseNoOtherId()
+    public async Task Extend_BelowTheFencingCounter_GivesTheLeaseNoOtherId()
     {
         await PlaceAsync(Second);
 

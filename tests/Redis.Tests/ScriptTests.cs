@@ -45,7 +45,7 @@ public sealed partial class ScriptTests : IAsyncLifetime
     }
 
     [RedisFact]
-    public async Task Place_WhereNothingIs_SetsLeaseFenceAndBothTimes()
+    public async Task Place_WhereNothingIs_SetsLeaseFencingCounterAndBothTimes()
     {
         Assert.Equal(MasterResultCode.Done, (await PlaceAsync(First)).Answer);
 
@@ -56,7 +56,7 @@ public sealed partial class ScriptTests : IAsyncLifetime
     }
 
     [RedisFact]
-    public async Task Place_OfTheSameLease_IsTheSamePlacing()
+    public async Task Place_OfTheSameLease_IsTheSameLeaseWrite()
     {
         await PlaceAsync(First);
         await _plain.KeyExpireAsync("lock:script", First.Ttl / 2);
@@ -66,7 +66,7 @@ public sealed partial class ScriptTests : IAsyncLifetime
     }
 
     [RedisFact]
-    public async Task Extend_ByNothing_OnlyLooks_AlsoAtALeaseMadeEndlessElsewhere()
+    public async Task Extend_ByNothing_OnlyVerifies_AlsoALeaseMadeEndlessElsewhere()
     {
         await PlaceAsync(First);
         await _plain.KeyPersistAsync("lock:script");
@@ -103,7 +103,7 @@ public sealed partial class ScriptTests : IAsyncLifetime
     [InlineData(100, 1)]
     [InlineData(99, 1)]
     [InlineData(98, 3)]
-    public async Task Place_OfATokenThatIsNotHigher_IsRefusedWithTheFence(long token, int block)
+    public async Task Place_OfATokenThatIsNotHigher_IsRefusedWithTheFencingCounter(long token, int block)
     {
         await PlaceAsync(First);
         await RemoveAsync(First.Lease);
@@ -163,7 +163,7 @@ public sealed partial class ScriptTests : IAsyncLifetime
     }
 
     [RedisFact]
-    public async Task Extend_WhoseFenceIsGone_WritesItAgain()
+    public async Task Extend_WhoseFencingCounterIsGone_WritesItAgain()
     {
         await PlaceAsync(First);
         await _plain.KeyDeleteAsync("{lock:script}:fence");
@@ -183,9 +183,9 @@ public sealed partial class ScriptTests : IAsyncLifetime
     }
 
     /// <summary>Without the fence, masters on which another client is about to place something would look as if they
-    /// had forgotten the lease, and its lock would pause.</summary>
+    /// had lost the lease, and its lock would pause.</summary>
     [RedisFact]
-    public async Task Extend_WhereAnotherIs_SaysHowHighTheFenceIs()
+    public async Task Extend_WhereAnotherIs_SaysHowHighTheFencingCounterIs()
     {
         await PlaceAsync(Second);
 
@@ -195,7 +195,7 @@ public sealed partial class ScriptTests : IAsyncLifetime
     }
 
     [RedisFact]
-    public async Task Extend_AfterALaterHolder_IsNotPlacedAgain()
+    public async Task Extend_AfterALaterHolder_IsNotWrittenAgain()
     {
         await PlaceAsync(Second);
         await RemoveAsync(Second.Lease);
@@ -207,7 +207,7 @@ public sealed partial class ScriptTests : IAsyncLifetime
     }
 
     [RedisFact]
-    public async Task Remove_TakesAwayOnlyTheLeaseThatItNames()
+    public async Task Remove_RemovesOnlyTheLeaseThatItNames()
     {
         await PlaceAsync(First);
 
@@ -218,7 +218,7 @@ public sealed partial class ScriptTests : IAsyncLifetime
     }
 
     [RedisFact]
-    public async Task Remove_OfAnEarlierPlacing_LeavesTheLaterOneAlone()
+    public async Task Remove_OfAnEarlierLeaseWrite_LeavesTheLaterOneAlone()
     {
         var again = First with { Token = new FencingToken(150) };
         await PlaceAsync(First);

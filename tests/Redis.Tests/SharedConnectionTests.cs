@@ -103,14 +103,14 @@ public sealed class SharedConnectionTests
 
     /// <summary>The application puts a prefix before the names of its own channels.</summary>
     [RedisFact]
-    public async Task KeyspaceEvents_TellOfTheEndOfAForeignHolder()
+    public async Task KeyspaceEvents_ReportTheEndOfAThirdPartyHolder()
     {
         await using var rig = await RedisRig.StartAsync(
             options: new RedisServerOptions { ExtraArguments = ["--notify-keyspace-events", "KA"] });
         var plain = await rig.PlainAsync();
         var shared = await rig.ConnectAsync("channelPrefix=app:");
 
-        // A service whose clock stands still never looks by itself.
+        // A service whose clock is paused never polls by itself.
         var store = rig.Store(options => Over(options, shared));
         using var service = new LocalLockService(new LocalLockOptions { Store = store }, new SimClock());
         await plain.StringSetAsync(Name, "theirs", Minute, When.NotExists);
@@ -156,10 +156,10 @@ public sealed class SharedConnectionTests
         await rig.Server.KillAsync();
         await Poll.UntilAsync(() => !shared.IsConnected, "the connection to be lost", LockRequests.Patience);
 
-        var lost = await store.PlaceAsync(Key, Placings.Of(1)).AsTask().Soon();
+        var lost = await store.PlaceAsync(Key, LeaseWrites.Of(1)).AsTask().Soon();
         await rig.Server.RestartAsync(keepData: false);
         await Poll.UntilAsync(
-            async () => (await store.PlaceAsync("after", Placings.Of(2))).Outcome == StoreOutcome.Done,
+            async () => (await store.PlaceAsync("after", LeaseWrites.Of(2))).Outcome == StoreOutcome.Done,
             "the connection to be back",
             TimeSpan.FromMinutes(1));
 

@@ -57,7 +57,7 @@ public sealed class SharedReaderTests : OneRedisTestBase
             .AcquireAsync(request with { Mode = LockMode.Upgradeable }, service, CancellationToken.None).Soon();
     }
 
-    /// <summary>A process that stands still for a second loses its place, and the next round shows the
+    /// <summary>A process that is paused for a second loses its position, and the next round shows the
     /// order.</summary>
     [RedisFact]
     public async Task Writer_OfAnotherProcess_ComesBeforeReadersThatAskLater()
@@ -158,7 +158,7 @@ public sealed class SharedReaderTests : OneRedisTestBase
         }
     }
 
-    /// <summary>Also of its own process, which looks now and then whether others wait.</summary>
+    /// <summary>Also of its own process, which checks now and then whether others wait.</summary>
     private static async Task<bool> IsRefusedAsync(LocalLockService service)
     {
         if ((await service.AcquireAsync(Key, Reading with { Wait = TimeSpan.Zero })).Grant is not { } more)
@@ -179,7 +179,7 @@ public sealed class SharedReaderTests : OneRedisTestBase
         };
 
     [RedisFact]
-    public async Task Redis_ThatForgotTheReaders_IsToldOfAllOfThem()
+    public async Task Redis_ThatLostTheReaders_GetsAllOfThemRestored()
     {
         var (one, two) = (Rig.Service(), Rig.Service());
         var first = (await one.AcquireAsync(Key, Reading)).Grant!;

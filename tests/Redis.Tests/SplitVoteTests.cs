@@ -87,7 +87,7 @@ public sealed class SplitVoteTests
         var store = await ConnectAsync(rig);
         _clock.Close();
 
-        var reply = await store.PlaceAsync(Key, Placings.Of(1)).Soon();
+        var reply = await store.PlaceAsync(Key, LeaseWrites.Of(1)).Soon();
 
         _clock.Open();
         Assert.Equal((StoreOutcome.Refused, StoreRefusalKind.HeldByOther), (reply.Outcome, reply.Refusal.Kind));
@@ -101,7 +101,7 @@ public sealed class SplitVoteTests
         var masters = await VoteAsync(rig, LeaseA, LeaseA);
         var store = await ConnectAsync(rig, failing: 1);
 
-        var reply = await store.PlaceAsync(Key, Placings.Of(1)).Soon();
+        var reply = await store.PlaceAsync(Key, LeaseWrites.Of(1)).Soon();
 
         Assert.Equal((StoreOutcome.Refused, StoreRefusalKind.HeldByOther), (reply.Outcome, reply.Refusal.Kind));
         Assert.False(await masters[2].KeyExistsAsync(LockName));
@@ -113,7 +113,7 @@ public sealed class SplitVoteTests
         await using var rig = await RedisRig.StartAsync(3);
         var masters = await VoteAsync(rig);
         var store = await ConnectAsync(rig);
-        var effect = Placings.Of(1);
+        var effect = LeaseWrites.Of(1);
         var rounds = 0;
         StoreReply reply;
         do
@@ -190,7 +190,7 @@ public sealed class SplitVoteTests
             async () =>
             {
                 var key = $"warm/{++tries}";
-                await store.PlaceAsync(key, Placings.Of(1_000));
+                await store.PlaceAsync(key, LeaseWrites.Of(1_000));
                 var votes = await Task.WhenAll(masters.Select(master => master.KeyExistsAsync($"lock:{key}")));
                 return !votes.Contains(false);
             },

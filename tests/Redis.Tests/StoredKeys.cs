@@ -4,8 +4,8 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis.Tests;
 
-/// <summary>Puts back into Redis what an earlier release had there: a key a line, with its type, its time to live in
-/// milliseconds (-1: none) and its value.</summary>
+/// <summary>Restores the Redis keys of an earlier release. Each line has a key, its type, its TTL in milliseconds (-1:
+/// none) and its value.</summary>
 internal static class StoredKeys
 {
     public static async Task LoadAsync(IDatabase database, string release, string name)

@@ -3,7 +3,7 @@ using LockActors.TestKit;
 
 namespace LockActors.Redis.Tests;
 
-/// <summary>What earlier releases stored in Redis opens in this one, whole.</summary>
+/// <summary>This release reads everything that earlier releases stored in Redis.</summary>
 public sealed class StoredTests
 {
     private const string First = "d3c6adf";
@@ -68,7 +68,7 @@ public sealed class StoredTests
     [RedisTheory]
     [InlineData(First)]
     [InlineData(Second)]
-    public async Task Fence_OfAnEarlierRelease_IsBelowTheNextToken(string release)
+    public async Task FencingCounter_OfAnEarlierRelease_IsBelowTheNextToken(string release)
     {
         await using var rig = await StartAsync(release, Leases);
         var then = StoredData.Grant(release, Leases, "stored/released");

@@ -5,7 +5,7 @@ using LockActors.TestKit;
 
 namespace LockActors.Redis.Tests;
 
-/// <summary>A certificate for 127.0.0.1 that signs itself, and what has a redis-server use it.</summary>
+/// <summary>A self-signed certificate for 127.0.0.1, and the redis-server options that use it.</summary>
 internal sealed class TlsFiles : IDisposable
 {
     /// <summary>Where the client library looks for an authority that the machine does not know.</summary>

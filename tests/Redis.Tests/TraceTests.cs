@@ -4,7 +4,7 @@ using LockActors.TestKit;
 
 namespace LockActors.Redis.Tests;
 
-/// <summary>The spans of calls to Redis have OpenTelemetry's names for what they tell.</summary>
+/// <summary>The spans of calls to Redis follow OpenTelemetry's naming conventions.</summary>
 public sealed class TraceTests
 {
     [RedisFact]

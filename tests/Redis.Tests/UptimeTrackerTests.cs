@@ -1,6 +1,6 @@
 namespace LockActors.Redis.Tests;
 
-/// <summary>How old a master can be, by what it says and by what was seen of it.</summary>
+/// <summary>A master's uptime is estimated from what it reports and what this process has observed.</summary>
 public sealed class UptimeTrackerTests
 {
     private static readonly TimeSpan Start = TimeSpan.FromHours(10);
@@ -52,7 +52,7 @@ public sealed class UptimeTrackerTests
     }
 
     [Fact]
-    public void OneThatTellsNoId_MayBeAnother()
+    public void OneThatReportsNoId_MayBeAnother()
     {
         _run.Record("", Minute, Start);
 

@@ -22,7 +22,7 @@ public sealed class WaitingKeysTests
         var store = await WatchAllAsync(rig, relay);
         var polls = PollAll(store, poll);
 
-        var placing = store.PlaceAsync("free", Placings.Of(0)).AsTask();
+        var placing = store.PlaceAsync("free", LeaseWrites.Of(0)).AsTask();
         await UntilSentAsync(relay, "free");
 
         Assert.InRange(Enumerable.Range(0, Keys).Count(key => IsSent(relay, $"waited/{key}")), 0, MostPollsAhead);
@@ -73,7 +73,7 @@ public sealed class WaitingKeysTests
     [
         .. Enumerable.Range(0, Keys).Select(key =>
         {
-            var effect = Placings.Of(key + 1) with { Verb = verb, WaitedFor = TimeSpan.FromSeconds(1) };
+            var effect = LeaseWrites.Of(key + 1) with { Verb = verb, WaitedFor = TimeSpan.FromSeconds(1) };
             return verb == StoreVerb.Place
                 ? store.PlaceAsync($"waited/{key}", effect).AsTask()
                 : store.ExtendAsync($"waited/{key}", effect with { Ttl = TimeSpan.Zero }).AsTask();

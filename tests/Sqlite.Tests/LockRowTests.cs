@@ -107,7 +107,7 @@ public sealed class LockRowTests
     }
 
     [Fact]
-    public void Place_BehindReaders_IsToldWhenTheLastOfThemExpires()
+    public void Place_BehindReaders_LearnsWhenTheLastOfThemExpires()
     {
         Place(Shared(1, token: 1));
         Place(Shared(2, token: 2) with { Ttl = 2 * Ttl });

@@ -30,8 +30,8 @@ public class ReaderHistoryTests(ITestOutputHelper output) : HistoryTestBase(outp
         Takes, null, Takes));
 
     [Fact]
-    public void Histories_OfASemaphoreWhoseKeyMoves() => Enumerate(Steps, new Alphabet(
-        StepKind.Poll | StepKind.AskAgain | StepKind.Renew | StepKind.Release | StepKind.Cancel | StepKind.Move
+    public void Histories_OfASemaphoreWhoseKeyMigrates() => Enumerate(Steps, new Alphabet(
+        StepKind.Poll | StepKind.AskAgain | StepKind.Renew | StepKind.Release | StepKind.Cancel | StepKind.Migrate
             | Store | StepKind.WaitABit,
         Takes, Takes, null));
 
@@ -58,9 +58,9 @@ public class ReaderHistoryTests(ITestOutputHelper output) : HistoryTestBase(outp
         Reads, Reads, null));
 
     [Fact]
-    public void Histories_OfReadersWhoseKeyMoves() => Enumerate(Steps, new Alphabet(
+    public void Histories_OfReadersWhoseKeyMigrates() => Enumerate(Steps, new Alphabet(
         StepKind.Poll | StepKind.AskAgain | StepKind.Try | StepKind.Confirm | StepKind.Renew | StepKind.Release
-            | StepKind.Cancel | StepKind.Move | StepKind.WaitABit | StepKind.Freeze,
+            | StepKind.Cancel | StepKind.Migrate | StepKind.WaitABit | StepKind.Freeze,
         Reads, Reads, null));
 
     [Fact]

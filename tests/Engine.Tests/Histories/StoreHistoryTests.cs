@@ -2,7 +2,7 @@ using Xunit.Abstractions;
 
 namespace LockActors.Engine.Tests.Histories;
 
-/// <summary>Histories of the lease store: it fails, loses keys, has holders from outside.</summary>
+/// <summary>Histories in which the lease store fails, loses keys, or has third-party holders.</summary>
 public class StoreHistoryTests(ITestOutputHelper output) : HistoryTestBase(output)
 {
     [Fact]
@@ -10,7 +10,7 @@ public class StoreHistoryTests(ITestOutputHelper output) : HistoryTestBase(outpu
         Calls | StepKind.Try | StepKind.AskAgain | StepKind.Renew | Store | StepKind.WaitABit, null, null, null));
 
     [Fact]
-    public void Histories_OfClientsThatArePlacedBeforeTheStoreIsAsked() => Enumerate(Steps, new Alphabet(
+    public void Histories_OfClientsWhoseLeasesAreWrittenBeforeTheLoad() => Enumerate(Steps, new Alphabet(
         Calls | StepKind.Try | StepKind.AskAgain | StepKind.Renew | Store | StepKind.Outsider | StepKind.WaitABit
             | StepKind.WaitLong,
         null, null)
@@ -25,7 +25,7 @@ public class StoreHistoryTests(ITestOutputHelper output) : HistoryTestBase(outpu
         null, null));
 
     [Fact]
-    public void Histories_OfTwoClientsWhileTheStoreForgetsAndIsTold() => Enumerate(Steps, new Alphabet(
+    public void Histories_OfTwoClientsWhileTheStoreLosesDataAndIsRewritten() => Enumerate(Steps, new Alphabet(
         Calls | StepKind.Renew | Store | StepKind.StoreLosesAll | StepKind.StoreRestarts | StepKind.Outsider
             | StepKind.WaitABit | StepKind.WaitLong,
         null, null));

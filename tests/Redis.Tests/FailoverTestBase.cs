@@ -1,0 +1,26 @@
+using LockActors.TestKit;
+
+namespace LockActors.Redis.Tests;
+
+/// <summary>Each test has a master with a replica, and an address that leads to the master.</summary>
+public abstract class FailoverTestBase : IAsyncLifetime
+{
+    private protected RedisRig Rig { get; } = new() { Servers = [] };
+
+    private protected ReplicatedRedis Pair { get; private set; } = null!;
+
+    private protected RedisPath Address { get; private set; } = null!;
+
+    public async Task InitializeAsync()
+    {
+        Pair = await ReplicatedRedis.StartAsync();
+        Address = RedisPath.To(Pair.Master);
+    }
+
+    public async Task DisposeAsync()
+    {
+        await Rig.DisposeAsync();
+        await Address.DisposeAsync();
+        await Pair.DisposeAsync();
+    }
+}
