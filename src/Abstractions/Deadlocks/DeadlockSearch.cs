@@ -23,7 +23,7 @@ internal sealed class DeadlockSearch(
         ArgumentNullException.ThrowIfNull(query);
         var origin = new AwaitedLock(key, query.Request.ToString(), query.AskedAt);
         await Task.WhenAll(query.Held.Select(held =>
-            graph.NoteAsync(held, origin, query.RememberFor, cancellationToken)))
+            held.Context.Call(each => graph.NoteAsync(each, origin, query.RememberFor, cancellationToken), held)))
             .ConfigureAwait(false);
         return await new DeadlockSearch(graph, origin, query.Request, cancellationToken).RunAsync()
             .ConfigureAwait(false);

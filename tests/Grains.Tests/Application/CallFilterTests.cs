@@ -114,6 +114,22 @@ public sealed class CallFilterTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task DeadlockQuery_OfACallerThatChangedItsTenant_ReachesEachLockWithItsOwnTenant()
+    {
+        await using var blocker = await AcquireAsync("bob", "second", Lasting with { Holder = "blocker" });
+        RequestContext.Set(TenantFilter.Entry, "ann");
+        await using var first = await _locks.AcquireAsync("first", Lasting);
+        var waiting = AcquireAsync("bob", "second");
+
+        _clock.Advance(0.25);
+
+        await UntilAdmittedAsync(nameof(ILockWaitsGrain.BlockersOfAsync), "second");
+        Assert.Equal("ann", Assert.Single(_filter.TenantsOf(nameof(ILockWaitsGrain.NoteAsync), "first")));
+        Assert.Equal("bob", Assert.Single(_filter.TenantsOf(nameof(ILockWaitsGrain.BlockersOfAsync), "second")));
+        Assert.False(waiting.IsCompleted);
+    }
+
+    [Fact]
     public async Task Recall_ByAnotherTenant_IsSentAndAnsweredForTheTenantThatCachedTheLease()
     {
         await (await AcquireAsync("ann", "k", Lasting with { KeepIdle = TimeSpan.FromSeconds(10) })).DisposeAsync();

@@ -22,7 +22,7 @@ internal sealed partial class HeldLease
             }
 
             _claimedBy = detector;
-            return new HeldLock(Key, Id);
+            return new HeldLock(Key, Id) { Context = Context };
         }
     }
 
