@@ -43,7 +43,7 @@ public sealed class RedlockTurnTests
     {
         await using var rig = await RedisRig.StartAsync(masters: 3);
         using var busy = NewService(rig, takesTurns: true);
-        var first = await busy.TakeAsync(Key);
+        var first = await TakeAgainAsync(busy);
         _clock.Advance(3);
         await busy.ReleaseAsync(first);
 
@@ -59,13 +59,32 @@ public sealed class RedlockTurnTests
         Assert.True((await next.Soon()).IsGranted);
     }
 
+    [RedisFact]
+    public async Task Lock_AfterOneLongHold_IsGrantedWithoutAGap()
+    {
+        await using var rig = await RedisRig.StartAsync(masters: 3);
+        using var service = NewService(rig, takesTurns: true);
+        var first = await service.TakeAsync(Key);
+        _clock.Advance(5);
+        await service.ReleaseAsync(first);
+
+        Assert.True((await service.TakeAsync(Key, wait: LockRequests.Patience)).Token > first.Token);
+    }
+
+    /// <summary>Takes the lock twice in a row, which begins a turn.</summary>
+    private static async Task<LockGrant> TakeAgainAsync(LocalLockService busy)
+    {
+        await busy.ReleaseAsync(await busy.TakeAsync(Key));
+        return await busy.TakeAsync(Key);
+    }
+
     private LocalLockService NewService(RedisRig rig, bool takesTurns) =>
         new(new LocalLockOptions { Store = rig.Store(options => options with { TakeTurns = takesTurns }) }, _clock);
 
     /// <summary>Holds the lock for a whole turn, and releases it with a local waiter in the queue.</summary>
     private async Task<Task<AcquireReply>> QueueAfterThreeSecondsAsync(LocalLockService busy)
     {
-        var first = await busy.TakeAsync(Key);
+        var first = await TakeAgainAsync(busy);
         _clock.Advance(3);
         var next = busy.AcquireAsync(Key, LockRequests.New(wait: LockRequests.Patience)).AsTask();
         await Poll.UntilAsync(

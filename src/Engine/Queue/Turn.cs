@@ -16,10 +16,19 @@ internal sealed class Turn
     private TimeSpan _since = LongAgo;
     private bool _isHeld;
 
+    /// <summary>Whether the last grant followed a break. Its holder does not count as busy time, because a process that
+    /// holds a lock once, however long, has passed no other process.</summary>
+    private bool _isFirstGrant;
+
     public void OnGranted(TimeSpan now)
     {
-        var busy = _isHeld ? BusyAt(now) : _since + Gap <= now ? TimeSpan.Zero : _busy - (2 * (now - _since));
-        (_busy, _since, _isHeld) = (Later(busy, TimeSpan.Zero), now, true);
+        var followsBreak = !_isHeld && _since + Gap <= now;
+        _busy = followsBreak ? TimeSpan.Zero
+            : _isHeld ? BusyAt(now)
+            : Later(_busy - (2 * (now - _since)), TimeSpan.Zero);
+        _since = now;
+        _isHeld = true;
+        _isFirstGrant = followsBreak;
     }
 
     /// <summary>Notes that the store has no lease of this process.</summary>
@@ -27,7 +36,9 @@ internal sealed class Turn
     {
         if (_isHeld)
         {
-            (_busy, _since, _isHeld) = (BusyAt(now), now, false);
+            _busy = BusyAt(now);
+            _since = now;
+            _isHeld = false;
         }
     }
 
@@ -37,5 +48,6 @@ internal sealed class Turn
         ? LongAgo
         : Earlier((_isHeld ? now : _since) + Gap, waiter.Since + ((waiter.WaitUntil - waiter.Since) / 2));
 
-    private TimeSpan BusyAt(TimeSpan now) => _isHeld ? Earlier(_busy + (now - _since), Length) : _busy;
+    private TimeSpan BusyAt(TimeSpan now) =>
+        _isHeld && !_isFirstGrant ? Earlier(_busy + (now - _since), Length) : _busy;
 }
