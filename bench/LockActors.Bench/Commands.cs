@@ -24,6 +24,7 @@ internal static class Commands
         ["leases"] = LeasesBench.RunAsync,
         ["fences"] = static (options, token) => FencesBench.RunAsync(options.Keys ?? ManyKeys, token),
         ["listing"] = static (options, _) => ListingBench.RunAsync(options.Keys ?? ManyKeys),
+        ["hot-key"] = HotKeyBench.RunAsync,
         ["shares"] = SharesBench.RunAsync,
     };
 

@@ -19,6 +19,7 @@ internal sealed record RunOptions
           leases               the cost of holding and renewing many leases      (--keys, default 100,000)
           fences               memory that used keys leave in Redis              (--keys, default 1,000,000)
           listing              lockctl ls --store in a large Redis               (--keys, default 1,000,000)
+          hot-key              one key, from grains and from tasks, with and without lease reuse
           shares               three processes that loop on one lock
 
         Flags:

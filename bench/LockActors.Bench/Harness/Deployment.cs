@@ -74,7 +74,7 @@ internal sealed class Deployment : IAsyncDisposable
     {
         while (_clients.Count < count)
         {
-            var opening = JsonSerializer.Serialize(Backend.OpeningFor(Contender.Kind));
+            var opening = JsonSerializer.Serialize(Backend.OpeningFor(Contender.Kind) with { Reuse = Contender.Reuse });
             _clients.Add(Child.StartSelf(Contender.Name, [ClientRole.Command, opening]));
             await _clients[^1].HearAsync<Usage>(_cancellationToken);
         }

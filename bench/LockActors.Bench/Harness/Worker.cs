@@ -24,7 +24,7 @@ internal sealed class Worker(Scenario scenario, ILockTaker taker, PreciseDelay? 
     public Task RunAsync(long end) => scenario.Rate > 0
         ? Task.Factory.StartNew(() => Arrive(end), default, TaskCreationOptions.LongRunning, TaskScheduler.Default)
             .Unwrap()
-        : Task.Run(() => RepeatAsync(Stopwatch.GetTimestamp(), end));
+        : taker.RunWorkerAsync(() => RepeatAsync(Stopwatch.GetTimestamp(), end));
 
     /// <summary>Times count from when a request was due, so a stall shows in every request that it delays.</summary>
     private Task Arrive(long end)

@@ -54,33 +54,63 @@ internal static class ClientRole
     {
         Kind.DistributedLock => new DistributedLockTaker([(await ConnectAsync(opening.Redis)).GetDatabase()]),
         Kind.RedLockNet => new RedLockNetTaker([await ConnectAsync(opening.Redis)]),
-        Kind.InProcess => OpenInProcess(opening.Redis),
-        Kind.CoHosted => await StartHostAsync(host => host.UseOrleans(silo => ConfigureSilo(silo, opening.Redis))),
-        Kind.Orleans => await StartHostAsync(
-            host => host.UseOrleansClient(client => ConfigureClient(client, opening.Ports))),
+        Kind.InProcess => OpenInProcess(opening),
+        Kind.CoHosted => TakerOf(await StartSiloAsync(opening)),
+        Kind.Grains or Kind.GrainsWithDistributedLock => await OpenGrainsAsync(opening),
+        Kind.Orleans => TakerOf(await StartHostAsync(
+            opening, host => host.UseOrleansClient(client => ConfigureClient(client, opening.Ports)))),
         Kind.Http => OpenHttp(opening.Ports[0]),
         Kind.Etcd => new EtcdTaker(opening.Ports[0]),
         _ => throw new ArgumentOutOfRangeException(nameof(opening)),
     };
 
-    private static ClientTaker OpenInProcess(string redis)
+    private static ClientTaker OpenInProcess(Opening opening)
     {
-        var store = RedisLeaseStores.Create(new RedisLeaseOptions { Masters = [redis] });
-        return new ClientTaker(new LockClient(new LocalLockService(new LocalLockOptions { Store = store })));
+        var store = RedisLeaseStores.Create(new RedisLeaseOptions { Masters = [opening.Redis] });
+        var options = new LockClientOptions();
+        ConfigureReuse(options, opening.Reuse);
+        return new ClientTaker(new LockClient(new LocalLockService(new LocalLockOptions { Store = store }), options));
+    }
+
+    private static async Task<ILockTaker> OpenGrainsAsync(Opening opening)
+    {
+        var silo = await StartSiloAsync(opening);
+        var taker = opening.Kind == Kind.Grains
+            ? TakerOf(silo)
+            : await OpenAsync(opening with { Kind = Kind.DistributedLock });
+        return new GrainTaker(silo.GetRequiredService<IGrainFactory>(), taker);
     }
 
     private static ClientTaker OpenHttp(int port) =>
         new(new LockClient(new HttpLockService(new Uri($"http://{IPAddress.Loopback}:{port}"))));
 
-    private static async Task<ILockTaker> StartHostAsync(Action<HostApplicationBuilder> useOrleans)
+    private static ClientTaker TakerOf(IServiceProvider services) => new(services.GetRequiredService<ILockClient>());
+
+    private static Task<IServiceProvider> StartSiloAsync(Opening opening) =>
+        StartHostAsync(opening, host => host.UseOrleans(silo => ConfigureSilo(silo, opening.Redis)));
+
+    private static async Task<IServiceProvider> StartHostAsync(
+        Opening opening, Action<HostApplicationBuilder> useOrleans)
     {
         var builder = Host.CreateApplicationBuilder();
         builder.Logging.ClearProviders();
         useOrleans(builder);
-        builder.Services.AddLockClient().UseOrleans();
+        builder.Services.AddLockClient(options => ConfigureReuse(options, opening.Reuse)).UseOrleans();
         var host = builder.Build();
         await host.StartAsync();
-        return new ClientTaker(host.Services.GetRequiredService<ILockClient>());
+        return host.Services;
+    }
+
+    private static void ConfigureReuse(LockClientOptions options, Reuse reuse)
+    {
+        if (reuse == Reuse.None)
+        {
+            options.MaxLocalHandoffs = 0;
+        }
+        else if (reuse == Reuse.Caching)
+        {
+            options.Acquire = new() { KeepIdle = TimeSpan.FromSeconds(1) };
+        }
     }
 
     private static void ConfigureClient(IClientBuilder client, int[] gateways)

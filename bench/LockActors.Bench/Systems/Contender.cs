@@ -13,6 +13,8 @@ internal sealed record Contender(string Name, Kind Kind)
     public static readonly Contender Http = new("HTTP", Kind.Http) { Silos = 1 };
     public static readonly Contender Etcd = new("etcd", Kind.Etcd) { Shards = 0 };
 
+    public Reuse Reuse { get; init; }
+
     /// <summary>How many processes of the LockActors server it needs.</summary>
     public int Silos { get; init; }
 

@@ -9,6 +9,9 @@ internal interface ILockTaker
         set { }
     }
 
+    /// <summary>Runs the loop of one worker.</summary>
+    Task RunWorkerAsync(Func<Task> loop) => Task.Run(loop);
+
     /// <summary>Takes the lock, however long that takes. What it returns is needed to release it.</summary>
     ValueTask<object> TakeAsync(LockKey key);
 

@@ -12,6 +12,12 @@ internal enum Kind
     /// <summary>LockActors in a silo in the client's process.</summary>
     CoHosted,
 
+    /// <summary>Grains that call lock grains, in a silo in the client's process.</summary>
+    Grains,
+
+    /// <summary>The same grains with DistributedLock.Redis.</summary>
+    GrainsWithDistributedLock,
+
     /// <summary>The LockActors server, through an Orleans client.</summary>
     Orleans,
 
