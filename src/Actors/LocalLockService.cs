@@ -9,7 +9,7 @@ namespace LockActors.Actors;
 /// <summary>A lock service that runs its lock actors in the calling process, without Orleans. It applies the same rules
 /// as a cluster.</summary>
 public sealed class LocalLockService
-    : ILockService, ILockMonitor, IAcquireRetrier, ISharesLeaseStore, ILeaseDurabilityInfo, IHasStoreReader,
+    : ILockService, ILockMonitor, IAcquireRetrier, IStoreBackedLockService, ILeaseDurabilityInfo, IHasStoreReader,
         IDisposable, IAsyncDisposable
 {
     private static readonly TimeSpan EventTick = TimeSpan.FromMilliseconds(50);
@@ -43,7 +43,7 @@ public sealed class LocalLockService
 
     internal ActorTable Table => _table;
 
-    TimeSpan ISharesLeaseStore.LongestDefaultTtl =>
+    TimeSpan IStoreBackedLockService.LongestDefaultTtl =>
         _table.Limits.LongestDefaultTtl < _table.Limits.MaxTtl
             ? _table.Limits.LongestDefaultTtl.Value
             : _table.Limits.MaxTtl;
@@ -121,7 +121,7 @@ public sealed class LocalLockService
     ValueTask<TimeSpan> ILeaseDurabilityInfo.ReadStoreAgeAsync(CancellationToken cancellationToken) =>
         _table.Monitor.ReadAgeAsync(_table.Store);
 
-    ValueTask<bool> ISharesLeaseStore.RefreshAsync(LockKey key) =>
+    ValueTask<bool> IStoreBackedLockService.RefreshAsync(LockKey key) =>
         _table.Store.IsDurable ? _table.Get(key).RefreshAsync(new()) : new(true);
 
     /// <inheritdoc/>

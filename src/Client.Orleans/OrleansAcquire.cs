@@ -51,6 +51,8 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
             WaitedFor = request.WaitedFor,
             TokenBlock = request.TokenBlock,
             MayKeep = request is { MayKeep: true, Keeper: not null },
+            IsExtra = request.IsExtra,
+            BacklogId = request.Backlog?.Id ?? 0,
             Ask = Random.Shared.NextInt64(1, long.MaxValue),
         };
         if (request is { MayKeep: true, Keeper: { } cache })
@@ -114,6 +116,11 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         if (_mayBeRecalled)
         {
             _call = _call with { Observer = await _transport.GetObserverAsync().ConfigureAwait(false) };
+        }
+
+        if (Request.Backlog?.Count is { } backlog && backlog != _call.BacklogCount)
+        {
+            _call = _call with { BacklogCount = backlog };
         }
 
         var sent = Time.Monotonic();

@@ -6,14 +6,14 @@ namespace LockActors.Client;
 
 /// <summary>The default implementation of <see cref="ILockClient"/>, on top of any
 /// <see cref="ILockService"/>.</summary>
-public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposable
+public sealed class LockClient : ILockClient, IDisposable, IAsyncDisposable
 {
     private readonly ILockService _service;
     private readonly LockClientOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
-    private readonly SharedClientState _runtime;
-    private readonly LocalQueues _queues = new();
+    private readonly ClientRuntime _runtime;
+    private readonly LocalAdmission _admission;
 
     /// <summary>Overrides the default TTL if the service's maximum is shorter; otherwise null.</summary>
     private readonly AcquireOptions? _shorterTtl;
@@ -37,8 +37,9 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
         _options.Validate();
         _time = time ?? TimeProvider.System;
         _log = log ?? NullLogger<LockClient>.Instance;
-        _runtime = new SharedClientState(service, _options, _time, _log);
-        if (service is ISharesLeaseStore { LongestDefaultTtl: var longest } && longest < LockRequest.DefaultTtl)
+        _runtime = new ClientRuntime(service, _options, _time, _log);
+        _admission = new LocalAdmission(_runtime, _options);
+        if (service is IStoreBackedLockService { LongestDefaultTtl: var longest } && longest < LockRequest.DefaultTtl)
         {
             _shorterTtl = new AcquireOptions { Ttl = longest };
         }
@@ -125,7 +126,7 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
     private Task End()
     {
         _runtime.Dispose();
-        _queues.Close();
+        _admission.Close();
         return StopCachingAsync();
     }
 
@@ -186,26 +187,43 @@ public sealed partial class LockClient : ILockClient, IDisposable, IAsyncDisposa
 
         options = options.WithContextFor(_service);
         var begun = _time.Monotonic();
+        var call = new AcquireArguments(key, options, begun.After(options.WaitOrMaxValue), flow, cancellationToken);
         return ClientInstruments.WatchesAcquires
-            ? AcquireInstrumentedAsync(key, options, begun, flow, cancellationToken)
-            : AcquireCoreAsync(key, options, begun, flow, cancellationToken);
+            ? AcquireInstrumentedAsync(call, begun)
+            : _admission.AcquireAsync(call);
     }
 
-    private ValueTask<ILockHandle?> AcquireCoreAsync(
-        LockKey key, AcquireOptions options, TimeSpan begun, AmbientLocks flow, CancellationToken cancellationToken)
+    /// <summary>Acquires a lock, and records the outcome in metrics and traces.</summary>
+    private async ValueTask<ILockHandle?> AcquireInstrumentedAsync(AcquireArguments call, TimeSpan begun)
     {
-        var wait = options.WaitOrMaxValue;
-        var waitUntil = begun.After(wait);
-
-        // Some acquires bypass the local queue: the service counts re-entrant and shared holds, a holder that renews
-        // manually needs a full TTL, and a lock with MinHold must not be handed off.
-        var mayReuse = options.KeepIdle > TimeSpan.Zero
-            || (_options.MaxLocalHandoffs > 0 && options.Wait != TimeSpan.Zero);
-        var bypassesQueue = !mayReuse || _blocksRefused || options.Mode != LockMode.Exclusive
-            || !options.ReentrancyScope.IsNone || options.Renewal != Renewal.Auto
-            || options.MinHold > TimeSpan.Zero;
-        return bypassesQueue
-            ? AcquireFromServiceAsync(key, options, wait, waitUntil, null, flow, cancellationToken)
-            : AcquireViaQueueAsync(key, options, waitUntil, flow, cancellationToken);
+        using var activity = ClientInstruments.StartAcquire(call.Key, call.Options.Mode);
+        var outcome = "unavailable";
+        try
+        {
+            var handle = await _admission.AcquireAsync(call).ConfigureAwait(false);
+            outcome = handle switch
+            {
+                not null => "granted",
+                _ when call.Flow.Deadlock is not null => "deadlock",
+                _ when call.Options.Wait <= TimeSpan.Zero => "busy",
+                _ => "timedOut",
+            };
+            activity?.SetTag("lock.token", handle?.Token.Value);
+            return handle;
+        }
+        catch (LockRejectedException)
+        {
+            outcome = "rejected";
+            throw;
+        }
+        catch (OperationCanceledException)
+        {
+            outcome = "cancelled";
+            throw;
+        }
+        finally
+        {
+            ClientInstruments.OnAcquired(activity, call.Options.Mode, outcome, _time.Monotonic() - begun);
+        }
     }
 }

@@ -111,4 +111,16 @@ public sealed record AcquireCall
     /// receives the call, and takes it along when it migrates.</summary>
     [Id(18)]
     internal Dictionary<string, object>? Context { get; init; }
+
+    /// <summary>See <see cref="LockRequest.IsExtra"/>.</summary>
+    [Id(19)]
+    internal bool IsExtra { get; init; }
+
+    /// <summary>The <see cref="IClientBacklog.Id"/> of the caller's silo; 0 if the caller reports no backlog.</summary>
+    [Id(20)]
+    internal long BacklogId { get; init; }
+
+    /// <summary>How many grains wait for this lock on the caller's silo, without a request of their own.</summary>
+    [Id(21)]
+    internal int BacklogCount { get; init; }
 }

@@ -57,6 +57,8 @@ internal static class GrainMessageMapper
             TokenBlock = call.TokenBlock,
             NeedsConfirm = true,
             Caller = call,
+            IsExtra = call.IsExtra,
+            Backlog = call.BacklogId == 0 ? null : new ReportedBacklog(call.BacklogId, call.BacklogCount),
             MayKeep = call is { MayKeep: true, Observer: not null },
         };
         return true;
@@ -109,4 +111,6 @@ internal static class GrainMessageMapper
         var left = countedFrom + validFor - time.Monotonic();
         return left > TimeSpan.Zero ? left : TimeSpan.Zero;
     }
+
+    private sealed record ReportedBacklog(long Id, int Count) : IClientBacklog;
 }

@@ -201,6 +201,23 @@ public abstract partial class StoreConformanceSuite
         }
     }
 
+    [SkippableFact]
+    public async Task Read_BehindAWriterThatWaitsInTheSameClient_IsServedAfterIt()
+    {
+        SkipWithout(LockMode.Shared, Route.SameService);
+        using var client = Connect(Route.SameService);
+        var holder = await client.AcquireAsync(Key, Waiting);
+        var writer = client.AcquireAsync(Key, Waiting);
+        var reader = client.AcquireAsync(Key, InMode(Waiting, LockMode.Shared));
+
+        await Subject.PassAsync(LongHold);
+        await client.ReleaseAsync(holder);
+
+        Assert.Same(writer, await Task.WhenAny(writer, reader));
+        await client.ReleaseAsync(await writer);
+        await client.ReleaseAsync(await reader);
+    }
+
     /// <summary>A queue in the store may be passed now and then, so this asks only that the other instance is not
     /// served last.</summary>
     [SkippableTheory]

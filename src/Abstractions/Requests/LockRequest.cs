@@ -84,6 +84,14 @@ public sealed partial record LockRequest
     /// <see cref="Caller"/>.</summary>
     internal ILeaseCache? Keeper { get; init; }
 
+    /// <summary>Whether the client already holds or requests the lock for another caller, behind which this caller can
+    /// wait locally. A full queue rejects such a request without a retry, and such a request never causes the rejection
+    /// of an ordinary one.</summary>
+    internal bool IsExtra { get; init; }
+
+    /// <summary>The grains that wait on the caller's silo, which the service counts for operators.</summary>
+    internal IClientBacklog? Backlog { get; init; }
+
     /// <summary>Whether a grant that had to wait is provisional until the caller confirms it, within
     /// <see cref="LockLimits.ConfirmWindow"/>. Default: false.</summary>
     public bool NeedsConfirm { get; init; }

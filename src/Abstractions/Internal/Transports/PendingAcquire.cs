@@ -47,10 +47,10 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
             ? !MustConfirm(request, reply.Grant, now)
             : reply.Outcome != LockOutcome.Unavailable && !IsTransientRejection(request, reply);
 
-    /// <summary>Whether a rejection is transient and should be retried. A caller that polls by itself gets the
-    /// rejection at once.</summary>
+    /// <summary>Whether a rejection is transient and should be retried. A caller that polls by itself, or that
+    /// can wait in its client, gets the rejection at once.</summary>
     public static bool IsTransientRejection(LockRequest request, in AcquireReply reply) =>
-        reply.Violation is { MayPass: true } && !request.OutlivesCall && request.Wait > TimeSpan.Zero;
+        reply.Violation is { MayPass: true } && request is { OutlivesCall: false, IsExtra: false, Wait.Ticks: > 0 };
 
     /// <summary>Combines a grant with the reply to its confirmation.</summary>
     public static AcquireReply Confirmed(LockGrant grant, in RenewReply confirm) => confirm.Outcome switch

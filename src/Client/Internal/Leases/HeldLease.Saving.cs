@@ -26,13 +26,13 @@ internal sealed partial class HeldLease
                     + "resumed handle could release it too early.");
             }
 
-            _reuse = default;
-            RemoveFromCache();
+            _reuse?.OnEnded();
+            _reuse = null;
             queue = _queue;
             _queue = null;
         }
 
-        queue?.ActivateNext();
+        queue?.FreeSlot();
     }
 
     public SavedLock Save(int tenure)

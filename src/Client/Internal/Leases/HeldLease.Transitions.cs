@@ -53,7 +53,7 @@ internal sealed partial class HeldLease
             }
 
             var isDue = _schedule.IsAttemptDueAt(now);
-            wasIdle = _state == State.Idle && (now >= _idleUntil || !_schedule.IsFreshAt(now));
+            wasIdle = _reuse?.IsIdleTooLong_NeedsLock(now) == true;
             confirms = isDue && _schedule.NeedsConfirm;
             abandoned = isDue && !confirms && _state == State.Held && _handle.IsCollected();
             if (abandoned)
@@ -77,7 +77,7 @@ internal sealed partial class HeldLease
         // Outside the lock: the calls start synchronously, and must not block threads that read the handle.
         if (wasIdle)
         {
-            ReleaseIdle();
+            _reuse?.ReleaseIdle();
         }
         else if (confirms)
         {
@@ -142,10 +142,40 @@ internal sealed partial class HeldLease
     public void Apply(in RenewReply reply)
     {
         ApplyTimes(reply);
-        if (reply.Outcome == RenewOutcome.Lost || (reply.Outcome == RenewOutcome.Renewed && !reply.MayKeep))
-        {
-            BackgroundWork.Watch(RecallAsync().AsTask(), _runtime.Log.BackgroundWorkFailed);
-        }
+        _reuse?.OnRenewalReply(reply);
+    }
+
+    /// <summary>Ends a tenure without releasing the lease. Another tenure or an idle time must begin at once.</summary>
+    public void EndTenure_NeedsLock(TimeSpan now)
+    {
+        ClientInstruments.OnHeld(Mode, EndReason.Released, now - _since);
+        _tenure++;
+    }
+
+    public ILockHandle BeginTenure_NeedsLock(AcquireOptions options, TimeSpan now)
+    {
+        _state = State.Held;
+        _since = now;
+        _options = options;
+        _lost = default;
+        _schedule.BeginTenure(options, now);
+        ScheduleNext_NeedsLock();
+        return NewHandle_NeedsLock();
+    }
+
+    public void BeginIdle_NeedsLock()
+    {
+        _state = State.Idle;
+        ScheduleNext_NeedsLock();
+    }
+
+    /// <summary>Ends a lease that has no holder, and returns what the caller must release.</summary>
+    public LeaseHold EndIdle_NeedsLock()
+    {
+        _state = State.Released;
+        _timer.Stop(this, _runtime.Timer);
+        _queue = null;
+        return new LeaseHold(_grant, _hold, Context);
     }
 
     /// <summary>Releases a tenure in the background, on behalf of a holder that can no longer do so.</summary>
@@ -201,7 +231,7 @@ internal sealed partial class HeldLease
     private void ScheduleNext_NeedsLock()
     {
         var due = _schedule.NextDue;
-        _timer.MoveTo(_state == State.Idle && _idleUntil < due ? _idleUntil : due, this, _runtime.Timer);
+        _timer.MoveTo(_reuse?.NextDue is { } idleUntil && idleUntil < due ? idleUntil : due, this, _runtime.Timer);
     }
 
     /// <summary>Ends the last tenure.</summary>
@@ -219,7 +249,7 @@ internal sealed partial class HeldLease
         _state = State.Released;
         _handle.Clear();
         _timer.Stop(this, _runtime.Timer);
-        RemoveFromCache();
+        _reuse?.OnEnded();
         return !wasLost || _reason is EndReason.Lost or EndReason.None || (_reason == EndReason.Expired && !IsSaved);
     }
 
@@ -229,12 +259,12 @@ internal sealed partial class HeldLease
     {
         // The service accepts these two calls in either order, so they are sent concurrently.
         var extended = isHeld && (_schedule.NeedsConfirm || _hold is not null)
-            ? MinHoldRelease.ExtendAsync(_runtime, hold, Ttl)
+            ? DelayedRelease.ExtendAsync(_runtime, hold, Ttl)
             : Task.CompletedTask;
-        var announced = isHeld ? MinHoldRelease.AnnounceAsync(_runtime, hold) : Task.CompletedTask;
+        var announced = isHeld ? DelayedRelease.AnnounceAsync(_runtime, hold) : Task.CompletedTask;
         await extended.ConfigureAwait(false);
         BackgroundWork.Watch(
-            BackgroundWork.Detach(() => MinHoldRelease.SendAsync(_runtime, hold, _minHoldUntil)),
+            BackgroundWork.Detach(() => DelayedRelease.SendAsync(_runtime, hold, _minHoldUntil)),
             _runtime.Log.BackgroundWorkFailed);
         await announced.ConfigureAwait(false);
         return isHeld;
@@ -252,7 +282,7 @@ internal sealed partial class HeldLease
     {
         _state = State.Lost;
         _reason = reason;
-        RemoveFromCache();
+        _reuse?.OnEnded();
         _schedule.MarkLost(now);
 
         // Signal the holder first, because a logger or a listener may throw.
@@ -261,7 +291,7 @@ internal sealed partial class HeldLease
         // The next local waiter sends its own request to the service.
         var queue = _queue;
         _queue = null;
-        queue?.ActivateNext();
+        queue?.FreeSlot();
         if (!IsSaved || reason != EndReason.Released)
         {
             _runtime.Log.LockLost(Key, TokenOf(_tenure), reason, LockLostException.DescribeFailure(_renewalFailure));

@@ -2,14 +2,14 @@ using System.Runtime.CompilerServices;
 
 namespace LockActors.Client;
 
-/// <summary>A lease that this client holds, renews and monitors. Several local holders may use it in succession. Each
-/// has a numbered tenure, and a handle whose tenure has ended can no longer affect the lease.</summary>
-/// <remarks>The state goes from Held to Lost or Released, and a late reply never reverses that. Between two tenures it
-/// may be Idle.</remarks>
+/// <summary>A lease that this client holds, renews and releases, and whose loss it signals.</summary>
+/// <remarks>The state goes from Held to Lost or Released, and a late reply never reverses that. A plain lease has one
+/// holder. With <see cref="LeaseReuse"/> it has several in succession, and may be Idle in between. Each holder has a
+/// numbered tenure, and a handle whose tenure has ended can no longer affect the lease.</remarks>
 internal sealed partial class HeldLease : IDeadlineOwner
 {
     private readonly Lock _gate = new();
-    private readonly SharedClientState _runtime;
+    private readonly ClientRuntime _runtime;
     private readonly LockGrant _grant;
 
     // Null outside a re-entrancy scope: there is only one hold, and the lease id identifies it even if a replacement
@@ -22,15 +22,17 @@ internal sealed partial class HeldLease : IDeadlineOwner
 
     private FencingToken _token;
 
-    // Null once no further tenure can follow.
+    // The local queue in which the holder occupies a slot, if any.
     private LocalQueue? _queue;
-    private LeaseReusePolicy _reuse;
+
+    // Null for a plain lease.
+    private LeaseReuse? _reuse;
 
     // The state of the current tenure, or of the next one while the lease is idle.
     private int _tenure;
     private AcquireOptions _options;
     private TimeSpan _since;
-    private LostTokenSource _lost;
+    private LossSignal _lost;
     private WeakHandleReference _handle;
 
     private LeaseTimer _timer;
@@ -44,7 +46,7 @@ internal sealed partial class HeldLease : IDeadlineOwner
     private EndReason _reason;
 
     public HeldLease(
-        SharedClientState runtime, LockGrant grant, RequestId? hold, AcquireOptions options, LocalQueue? queue)
+        ClientRuntime runtime, LockGrant grant, RequestId? hold, AcquireOptions options, Admission admission = default)
     {
         _runtime = runtime;
         _grant = grant;
@@ -54,12 +56,12 @@ internal sealed partial class HeldLease : IDeadlineOwner
         _schedule = new RenewalSchedule(grant, options);
         _since = Now();
         _minHoldUntil = _since.After(options.MinHold);
-        _ttl = options.MinHold > options.Ttl || (queue is not null && options.KeepIdle > TimeSpan.Zero)
+        _ttl = options.MinHold > options.Ttl || (admission.MayReuse && options.KeepIdle > TimeSpan.Zero)
             ? options.Ttl
             : grant.Ttl;
         _timer = LeaseTimer.None;
-        _queue = queue;
-        _reuse = queue is null ? default : new LeaseReusePolicy(runtime, grant, options, _since);
+        _queue = admission.Queue;
+        _reuse = admission.MayReuse ? new LeaseReuse(runtime, this, admission.Queue, _since) : null;
     }
 
     private enum State
@@ -72,6 +74,22 @@ internal sealed partial class HeldLease : IDeadlineOwner
 
     int IDeadlineOwner.DeadlinePlace { get; set; }
 
+    /// <summary>Guards the lease's state, and that of its <see cref="LeaseReuse"/>.</summary>
+    public Lock Gate => _gate;
+
+    public LockGrant Grant => _grant;
+
+    public RenewalSchedule Schedule => _schedule;
+
+    public int Tenure => _tenure;
+
+    /// <summary>The options of the current or last holder.</summary>
+    public AcquireOptions Options => _options;
+
+    public bool IsIdle => _state == State.Idle;
+
+    public bool IsAlive => _state is State.Held or State.Idle;
+
     public LockKey Key => _grant.Key;
 
     public LeaseId Id => _grant.LeaseId;
@@ -81,10 +99,8 @@ internal sealed partial class HeldLease : IDeadlineOwner
     {
         get
         {
-            // A cacheable lease has a short TTL. It is extended to the full TTL only for a long-running holder.
             var now = Now();
-            var isBrief = _state == State.Idle || now - _since < (now - _schedule.CountedFrom) / 2;
-            var ttl = _reuse.MayCache && isBrief ? _grant.Ttl : _ttl;
+            var ttl = _reuse?.KeepsShortTtl(now - _since, now) == true ? _grant.Ttl : _ttl;
             var minHoldLeft = _minHoldUntil - now;
             return minHoldLeft > ttl ? minHoldLeft : ttl;
         }
@@ -150,12 +166,7 @@ internal sealed partial class HeldLease : IDeadlineOwner
             handle = NewHandle_NeedsLock();
         }
 
-        if (_reuse.MayCache)
-        {
-            _queue?.Hold(this);
-            _runtime.Cache.Add(this);
-        }
-
+        _reuse?.OnBegun();
         return handle;
     }
 
@@ -200,7 +211,7 @@ internal sealed partial class HeldLease : IDeadlineOwner
 
             now = Now();
             LoseIfOver_NeedsLock(now);
-            if (_state == State.Held && TryReuse_NeedsLock(now))
+            if (_state == State.Held && _claimedBy is null && _reuse?.TryPassOn_NeedsLock(now) == true)
             {
                 return new(true);
             }
@@ -235,7 +246,7 @@ internal sealed partial class HeldLease : IDeadlineOwner
 
         // Only after the release is sent, so that the next local waiter finds the lock free or queues behind the other
         // waiters.
-        queue?.ActivateNext();
+        queue?.FreeSlot();
         if (!needsAnswer)
         {
             BackgroundWork.Watch(release.AsTask(), _runtime.Log.BackgroundWorkFailed);

@@ -12,7 +12,7 @@ internal static class LeaseRelease
 
     /// <returns>Whether the lock was still held. An exception from the service counts as no reply.</returns>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public static async ValueTask<bool> SendAsync(SharedClientState runtime, LeaseHold hold)
+    public static async ValueTask<bool> SendAsync(ClientRuntime runtime, LeaseHold hold)
     {
         var begun = runtime.Time.Monotonic();
         var reply = new ReleaseReply(ReleaseOutcome.Unavailable);
@@ -51,9 +51,9 @@ internal static class LeaseRelease
 
     /// <summary>Releases a lease for a caller that needs an accurate result. It first checks the store, where another
     /// process may have revoked the lease.</summary>
-    public static async ValueTask<bool> VerifyAndSendAsync(SharedClientState runtime, LeaseHold hold)
+    public static async ValueTask<bool> VerifyAndSendAsync(ClientRuntime runtime, LeaseHold hold)
     {
-        if (runtime.Service is ISharesLeaseStore service)
+        if (runtime.Service is IStoreBackedLockService service)
         {
             await service.RefreshAsync(hold.Key).ConfigureAwait(false);
         }
@@ -65,7 +65,7 @@ internal static class LeaseRelease
         reply is { Outcome: not ReleaseOutcome.Unavailable, AwaitsStore: false };
 
     private static async ValueTask<bool> RetryAsync(
-        SharedClientState runtime, LeaseHold hold, Task<ReleaseReply>? late, TimeSpan begun)
+        ClientRuntime runtime, LeaseHold hold, Task<ReleaseReply>? late, TimeSpan begun)
     {
         var wasHeld = false;
         var answered = await runtime.BestEffortRetry.GoOnAsync(
@@ -91,7 +91,7 @@ internal static class LeaseRelease
 
     /// <summary>Keeps retrying in the background, because the service may recover long before the lease expires, as
     /// after a silo crash.</summary>
-    private static async Task RepeatUntilExpiryAsync(SharedClientState runtime, LeaseHold hold, TimeSpan expiry)
+    private static async Task RepeatUntilExpiryAsync(ClientRuntime runtime, LeaseHold hold, TimeSpan expiry)
     {
         var share = hold.Grant.Ttl / LateAttempts;
         var pause = share > ShortestLatePause ? share : ShortestLatePause;

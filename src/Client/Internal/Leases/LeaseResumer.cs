@@ -10,7 +10,7 @@ internal static class LeaseResumer
 
     /// <returns>Null if the lease has ended.</returns>
     public static async ValueTask<ILockHandle?> TryResumeAsync(
-        SharedClientState runtime, SavedLock saved, AcquireOptions options, CancellationToken cancellationToken)
+        ClientRuntime runtime, SavedLock saved, AcquireOptions options, CancellationToken cancellationToken)
     {
         if (!saved.TryReadSecret(out var lease, out var hold))
         {
@@ -41,12 +41,12 @@ internal static class LeaseResumer
             CountedFrom = reply.CountedFrom,
         };
         options = options with { Mode = saved.Mode, MinHold = TimeSpan.Zero };
-        return new HeldLease(runtime, grant, hold, options, queue: null) { IsSaved = true }.Begin();
+        return new HeldLease(runtime, grant, hold, options) { IsSaved = true }.Begin();
     }
 
     /// <summary>Retries until the lease is renewed or known to be lost.</summary>
     private static async Task<RenewReply> RenewAsync(
-        SharedClientState runtime,
+        ClientRuntime runtime,
         LockKey key,
         LeaseId lease,
         AcquireOptions options,

@@ -5,7 +5,7 @@ internal static class LeaseRenewer
 {
     /// <summary>Sends one renewal.</summary>
     public static ValueTask<RenewReply> RenewAsync(
-        SharedClientState runtime, HeldLease lease, ICallerContext? context, CancellationToken cancellationToken) =>
+        ClientRuntime runtime, HeldLease lease, ICallerContext? context, CancellationToken cancellationToken) =>
         context.Call(
             static it => it.Service.RenewAsync(it.lease.Key, it.lease.Id, it.lease.Ttl, it.cancellationToken),
             (runtime.Service, lease, cancellationToken));
@@ -16,7 +16,7 @@ internal static class LeaseRenewer
 
     /// <summary>Renews or confirms a lease in the background, subject to the throttle. An exception from the service
     /// counts as no reply.</summary>
-    public static async Task RunAsync(SharedClientState runtime, HeldLease lease, bool confirm)
+    public static async Task RunAsync(ClientRuntime runtime, HeldLease lease, bool confirm)
     {
         RenewReply? reply;
         try
@@ -43,7 +43,7 @@ internal static class LeaseRenewer
     }
 
     /// <summary>Returns null if the lease ended while the renewal was throttled.</summary>
-    private static async Task<RenewReply?> SendAsync(SharedClientState runtime, HeldLease lease, bool confirm)
+    private static async Task<RenewReply?> SendAsync(ClientRuntime runtime, HeldLease lease, bool confirm)
     {
         if (!lease.TryBeginRenewal())
         {

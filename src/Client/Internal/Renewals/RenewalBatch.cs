@@ -1,7 +1,7 @@
 namespace LockActors.Client;
 
 /// <summary>Batches renewals that are due at the same time, up to the service's maximum batch size.</summary>
-internal sealed class RenewalBatch(SharedClientState runtime)
+internal sealed class RenewalBatch(ClientRuntime runtime)
 {
     private readonly Lock _gate = new();
     private List<HeldLease> _due = [];

@@ -15,7 +15,7 @@ internal sealed class DeadlockDetector : IDisposable
     // Timers treat a shorter delay as zero.
     private static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(1);
 
-    private readonly SharedClientState _runtime;
+    private readonly ClientRuntime _runtime;
     private readonly LockKey _key;
     private readonly RequestId _request;
     private readonly AmbientLocks _flow;
@@ -24,7 +24,7 @@ internal sealed class DeadlockDetector : IDisposable
     private readonly TimeSpan _begun;
 
     private DeadlockDetector(
-        SharedClientState runtime, LockKey key, RequestId request, AmbientLocks flow, CancellationTokenSource acquire)
+        ClientRuntime runtime, LockKey key, RequestId request, AmbientLocks flow, CancellationTokenSource acquire)
     {
         _runtime = runtime;
         _key = key;
@@ -41,7 +41,7 @@ internal sealed class DeadlockDetector : IDisposable
     /// out".</summary>
     /// <param name="flow">The caller's held locks; receives the deadlock cycle.</param>
     public static ValueTask<AcquireReply> AcquireAsync(
-        SharedClientState runtime,
+        ClientRuntime runtime,
         LockKey key,
         LockRequest request,
         AcquireOptions options,
@@ -51,7 +51,7 @@ internal sealed class DeadlockDetector : IDisposable
             : runtime.Service.AcquireAsync(key, request, cancellationToken);
 
     private static async ValueTask<AcquireReply> AcquireWatchedAsync(
-        SharedClientState runtime,
+        ClientRuntime runtime,
         LockKey key,
         LockRequest request,
         TimeSpan patience,

@@ -7,13 +7,20 @@ internal sealed class LocalWaiter
     private readonly TaskCompletionSource<ILockHandle?> _result =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public LocalWaiter(AcquireOptions options)
+    public LocalWaiter(AcquireOptions options, long arrival)
     {
         Options = options;
+        Arrival = arrival;
         Node = new LinkedListNode<LocalWaiter>(this);
     }
 
     public AcquireOptions Options { get; }
+
+    /// <summary>The waiter's number in its queue, which rises with each arrival.</summary>
+    public long Arrival { get; }
+
+    /// <summary>Whether another caller had a slot when this one got its own.</summary>
+    public bool IsExtra { get; private set; }
 
     /// <summary>The waiter's node in the queue; unlinked once it is dequeued or gives up.</summary>
     public LinkedListNode<LocalWaiter> Node { get; }
@@ -26,5 +33,9 @@ internal sealed class LocalWaiter
 
     public void Abort() => _result.SetException(new ObjectDisposedException(nameof(LockClient)));
 
-    public void Activate() => _result.SetResult(null);
+    public void Admit(bool isExtra)
+    {
+        IsExtra = isExtra;
+        _result.SetResult(null);
+    }
 }

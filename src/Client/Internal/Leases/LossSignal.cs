@@ -1,7 +1,7 @@
 namespace LockActors.Client;
 
 /// <summary>The source of a holder's LostToken, allocated only if the holder reads the token.</summary>
-internal struct LostTokenSource
+internal struct LossSignal
 {
     private CancellationTokenSource? _source;
 

@@ -10,7 +10,7 @@ internal sealed class LeaseCache : ILeaseCache
 
     private static readonly ConditionalWeakTable<LeaseCache, object?> Caches = [];
 
-    private readonly ConcurrentDictionary<LeaseId, HeldLease> _leases = new();
+    private readonly ConcurrentDictionary<LeaseId, LeaseReuse> _leases = new();
     private readonly ILockService _service;
     private readonly Action<Exception> _onFailure;
 
@@ -46,7 +46,7 @@ internal sealed class LeaseCache : ILeaseCache
         ending.ForEach(static cache => Caches.Remove(cache));
     }
 
-    public void Add(HeldLease lease)
+    public void Add(LeaseReuse lease)
     {
         _leases[lease.Id] = lease;
         if (_isClosed || WasRecalled(lease.Id))
@@ -55,7 +55,7 @@ internal sealed class LeaseCache : ILeaseCache
         }
     }
 
-    public void Remove(HeldLease lease) => _leases.TryRemove(lease.Id, out _);
+    public void Remove(LeaseReuse lease) => _leases.TryRemove(lease.Id, out _);
 
     public void Recall(LeaseId lease)
     {
@@ -80,7 +80,7 @@ internal sealed class LeaseCache : ILeaseCache
         return Task.WhenAll(_leases.Values.Select(static lease => lease.RecallAsync().AsTask()));
     }
 
-    private void Recall(HeldLease lease) => BackgroundWork.Watch(lease.RecallAsync().AsTask(), _onFailure);
+    private void Recall(LeaseReuse lease) => BackgroundWork.Watch(lease.RecallAsync().AsTask(), _onFailure);
 
     private bool WasRecalled(LeaseId lease)
     {

@@ -3,11 +3,11 @@ using Microsoft.Extensions.Logging;
 namespace LockActors.Client;
 
 /// <summary>The services and settings that all leases of one client share.</summary>
-internal sealed class SharedClientState : IDisposable
+internal sealed class ClientRuntime : IDisposable
 {
     private readonly CancellationTokenSource _closing = new();
 
-    public SharedClientState(ILockService service, LockClientOptions options, TimeProvider time, ILogger log)
+    public ClientRuntime(ILockService service, LockClientOptions options, TimeProvider time, ILogger log)
     {
         HandoffTime = options.LocalHandoffTime ?? LockClientOptions.DefaultHandoffTime;
         MaxHandoffs = options.MaxLocalHandoffs;
@@ -19,7 +19,7 @@ internal sealed class SharedClientState : IDisposable
         ActivationEnds = new ActivationEndLog(log, time);
         Batch = new RenewalBatch(this);
         Cache = new LeaseCache(service, log.BackgroundWorkFailed);
-        LongestIdle = service is ISharesLeaseStore ? CachedLease.LongestIdleInSharedStore : CachedLease.Longest;
+        LongestIdle = service is IStoreBackedLockService ? CachedLease.LongestIdleInSharedStore : CachedLease.Longest;
         Timer = new DeadlineTimer<HeldLease>(
             time,
             static (lease, due) => lease.OnDue(due),

@@ -1,7 +1,7 @@
 namespace LockActors;
 
 /// <summary>A lock service whose lease store is shared with other processes, which can end its leases.</summary>
-internal interface ISharesLeaseStore
+internal interface IStoreBackedLockService
 {
     /// <summary>The longest TTL that a client may use where its caller has set none.</summary>
     TimeSpan LongestDefaultTtl { get; }

@@ -1,10 +1,10 @@
 namespace LockActors.Client;
 
 /// <summary>Defers the release of a lease until <see cref="AcquireOptions.MinHold"/> has elapsed.</summary>
-internal static class MinHoldRelease
+internal static class DelayedRelease
 {
     /// <summary>Extends the lease so that it covers MinHold even if this process exits.</summary>
-    public static Task ExtendAsync(SharedClientState runtime, LeaseHold hold, TimeSpan ttl) =>
+    public static Task ExtendAsync(ClientRuntime runtime, LeaseHold hold, TimeSpan ttl) =>
         runtime.BestEffortRetry.RunAsync(
             async () => (await hold.RenewAsync(runtime.Service, ttl).ConfigureAwait(false))
                 .Outcome != RenewOutcome.Unavailable,
@@ -12,7 +12,7 @@ internal static class MinHoldRelease
 
     /// <summary>Notifies the service that the holder is done, so that the lease's expiry is not reported as a loss. A
     /// failure only affects that report, so it is not logged as a warning.</summary>
-    public static Task AnnounceAsync(SharedClientState runtime, LeaseHold hold) =>
+    public static Task AnnounceAsync(ClientRuntime runtime, LeaseHold hold) =>
         runtime.BestEffortRetry.RunAsync(
             async () =>
             {
@@ -31,7 +31,7 @@ internal static class MinHoldRelease
 
     /// <summary>Releases the lease when MinHold has elapsed. If the client is disposed first, the lease is left to
     /// expire, because it must not be released early.</summary>
-    public static async Task SendAsync(SharedClientState runtime, LeaseHold hold, TimeSpan until)
+    public static async Task SendAsync(ClientRuntime runtime, LeaseHold hold, TimeSpan until)
     {
         var left = until - runtime.Time.Monotonic();
         if (left > TimeSpan.Zero)

@@ -1,0 +1,10 @@
+namespace LockActors;
+
+/// <summary>The callers that wait for a lock inside one client, and have no request at the lock service yet.</summary>
+internal interface IClientBacklog
+{
+    /// <summary>Identifies the backlog, because several requests may report it.</summary>
+    long Id { get; }
+
+    int Count { get; }
+}

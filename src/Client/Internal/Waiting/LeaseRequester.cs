@@ -1,0 +1,120 @@
+using System.Runtime.CompilerServices;
+
+namespace LockActors.Client;
+
+/// <summary>Builds the request of an acquire, sends it to the lock service, and turns its grant into a held lease.
+/// </summary>
+internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions clientOptions)
+{
+    private volatile bool _blocksRefused;
+
+    /// <summary>Whether the service has rejected a block of fencing tokens, which lease reuse needs.</summary>
+    public bool AreBlocksRefused => _blocksRefused;
+
+    /// <summary>The id of the calling grain, unless the application has chosen a name. A cached lease serves every
+    /// grain of its silo, so it has the name of the process.</summary>
+    public HolderName? GrainNameOf(AcquireOptions options) =>
+        options is { Activation: { } activation, Holder.IsNone: true, KeepIdle.Ticks: 0 } && !clientOptions.IsHolderSet
+            ? activation.Name
+            : (HolderName?)null;
+
+    /// <summary>Requests the lock from the service, which retries, cancels and confirms until the wait timeout. A
+    /// request that was dropped from the queue is replaced by a new one.</summary>
+    /// <param name="admission">The caller's slot. A granted lease takes it over; otherwise the caller keeps it.</param>
+    /// <returns>Null if the lock was not acquired in time.</returns>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<ILockHandle?> RequestAsync(
+        AcquireArguments call, TimeSpan wait, Admission admission = default)
+    {
+        using var either = call.CancellationToken.CanBeCanceled
+            ? CancellationTokenSource.CreateLinkedTokenSource(call.CancellationToken, runtime.Closing)
+            : null;
+        while (true)
+        {
+            ObjectDisposedException.ThrowIf(runtime.IsClosed, typeof(LockClient));
+            var request = RequestOf(call.Options, wait, admission);
+            AcquireReply reply;
+            try
+            {
+                var ended = either?.Token ?? runtime.Closing;
+                reply = await DeadlockDetector.AcquireAsync(runtime, call.Key, request, call.Options, call.Flow, ended)
+                    .ConfigureAwait(false);
+            }
+            catch (OperationCanceledException) when (call.CancellationToken.IsCancellationRequested || runtime.IsClosed)
+            {
+                throw WhyCancelled(call.CancellationToken);
+            }
+
+            wait = call.WaitUntil - runtime.Time.Monotonic();
+            switch (reply.Outcome)
+            {
+                case LockOutcome.Granted:
+                    return Hold(request, reply.Grant!, call.Options, admission);
+                case LockOutcome.Unavailable:
+                    throw new LockUnavailableException(call.Key, reply.Cause?.TrimEnd('.'));
+                case LockOutcome.Rejected when request.TokenBlock > 1 && reply.Violation!.Field == "tokenBlock":
+                    _blocksRefused = true;
+                    break;
+                case LockOutcome.Rejected:
+                    throw new LockRejectedException(call.Key, call.Options.Explain(call.Key, reply.Violation!));
+                case LockOutcome.Ended when wait > TimeSpan.Zero:
+                    break;
+                case LockOutcome.TimedOut when request.Wait > TimeSpan.Zero && call.Options.EndsWithATry:
+                    wait = TimeSpan.Zero;
+                    break;
+                default:
+                    return null;
+            }
+
+            wait = wait > TimeSpan.Zero ? wait : TimeSpan.Zero;
+        }
+    }
+
+    /// <summary>Returns the exception for a cancelled request: either its caller cancelled, or the client was
+    /// disposed.</summary>
+    private static Exception WhyCancelled(CancellationToken cancellationToken) =>
+        cancellationToken.IsCancellationRequested
+            ? new OperationCanceledException(cancellationToken)
+            : new ObjectDisposedException(nameof(LockClient));
+
+    private LockRequest RequestOf(AcquireOptions options, TimeSpan wait, Admission admission)
+    {
+        var mayCache = admission.MayReuse && options.KeepIdle > TimeSpan.Zero;
+        return new()
+        {
+            Id = RequestId.New(),
+            Holder = GrainNameOf(options) ?? (options.Holder.IsNone ? clientOptions.Holder : options.Holder),
+            ReentrancyScope = options.ReentrancyScope,
+            Mode = options.Mode,
+            Limit = options.Limit,
+            Permits = options.Permits,
+            Ttl = options.FirstTtl,
+            Wait = wait,
+            TokenBlock = admission.MayReuse && !_blocksRefused ? clientOptions.MaxLocalHandoffs + 1 : 1,
+            NeedsConfirm = true,
+            MayKeep = mayCache,
+            Keeper = mayCache ? runtime.Cache : null,
+            IsExtra = admission.IsExtra,
+            Backlog = admission.Queue is { IsOfGrains: true } queue ? queue : null,
+
+            // Only a local lock service sees this. Transports do not send it.
+            IsInProcess = true,
+        };
+    }
+
+    /// <summary>Starts holding a lease, or releases it if the client was disposed in the meantime.</summary>
+    private ILockHandle Hold(LockRequest request, LockGrant grant, AcquireOptions options, Admission admission)
+    {
+        RequestId? hold = options.ReentrancyScope.IsNone ? null : request.Id;
+        if (runtime.IsClosed)
+        {
+            GiveBack(new HeldLease(runtime, grant, hold, options).Begin());
+            throw new ObjectDisposedException(nameof(LockClient));
+        }
+
+        return new HeldLease(runtime, grant, hold, options, admission).Begin();
+    }
+
+    private void GiveBack(ILockHandle handle) =>
+        BackgroundWork.Run(() => LockHandle.GiveBackAsync(handle).AsTask(), runtime.Log.BackgroundWorkFailed);
+}

@@ -1,0 +1,282 @@
+using System.Runtime.CompilerServices;
+
+namespace LockActors.Client;
+
+/// <summary>Decides whether a caller asks the lock service at once, or first waits in its own process. A caller waits
+/// locally to get a hand-off, to protect the service from thousands of requests, or to stay behind such a waiter.
+/// </summary>
+internal sealed class LocalAdmission(ClientRuntime runtime, LockClientOptions clientOptions)
+{
+    /// <summary>How many grains of one silo may hold a lock or wait at its grain. Each waiter polls once a second.
+    /// </summary>
+    private const int GrainSlots = 32;
+
+    private const int YieldInterval = 64;
+
+    // System timers accept at most 49 days.
+    private static readonly TimeSpan LongestTimer = TimeSpan.FromDays(30);
+
+    // A zero wait would turn the request into a try-acquire.
+    private static readonly TimeSpan ShortestWait = TimeSpan.FromMilliseconds(1);
+
+    private readonly LocalQueues _queues = new();
+    private readonly LeaseRequester _requester = new(runtime, clientOptions);
+
+    /// <returns>Null if the lock was not acquired in time.</returns>
+    public ValueTask<ILockHandle?> AcquireAsync(in AcquireArguments call)
+    {
+        var options = call.Options;
+        if (!UsesLocalQueue(options))
+        {
+            // A re-entry must not wait for callers that are waiting for its own scope.
+            return options.Wait != TimeSpan.Zero && options.ReentrancyScope.IsNone
+                && _queues.OrderOf(call.Key).Follow(call.Key) is { } position
+                    ? FollowLocalWaitersAsync(call, position)
+                    : _requester.RequestAsync(call, options.WaitOrMaxValue);
+        }
+
+        call.CancellationToken.ThrowIfCancellationRequested();
+        var isGrain = _requester.GrainNameOf(options) is not null;
+        var entry = _queues.Enter(new(call.Key, options.Ttl, options.Holder, isGrain), SlotsFor(isGrain), options);
+        return entry switch
+        {
+            { Queue: { } queue, Waiter: { } waiter } => WaitAndAcquireAsync(call, queue, waiter),
+            { Queue: { } queue } => AcquireAloneAsync(call, queue, entry.Cached),
+
+            // Asking the service would only recall this client's own lease.
+            { Cached.IsHeld: true } => default,
+            _ => _requester.RequestAsync(call, TimeSpan.Zero),
+        };
+    }
+
+    /// <summary>Fails all local waiters, and rejects new ones.</summary>
+    public void Close() => _queues.Close();
+
+    private static TimeSpan TimeoutOf(TimeSpan wait) => wait < LongestTimer ? wait : Timeout.InfiniteTimeSpan;
+
+    /// <summary>Releases the lease of a request that was granted just before it was cancelled.</summary>
+    private static async Task GiveBackAsync(Task<ILockHandle?> asked)
+    {
+        await ((Task)asked).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (asked is { IsCompletedSuccessfully: true, Result: { } handle })
+        {
+            await LockHandle.GiveBackAsync(handle).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Passes on the lease or the slot that a waiter received after it was cancelled.</summary>
+    private static async Task PassToNextAsync(LocalQueue queue, LocalWaiter waiter)
+    {
+        try
+        {
+            if (await waiter.Task.ConfigureAwait(false) is { } handle)
+            {
+                await handle.DisposeAsync().ConfigureAwait(false);
+            }
+            else
+            {
+                queue.FreeSlot();
+            }
+        }
+        catch (ObjectDisposedException)
+        {
+            // The client was disposed, so the waiter received nothing.
+        }
+    }
+
+    /// <summary>Some acquires have no local queue: the service counts re-entrant and shared holds, a holder that renews
+    /// manually needs a full TTL, and a lock with MinHold must not be handed off.</summary>
+    private bool UsesLocalQueue(AcquireOptions options) =>
+        options is { Mode: LockMode.Exclusive, ReentrancyScope.IsNone: true, Renewal: Renewal.Auto, MinHold.Ticks: 0 }
+        && (options.KeepIdle > TimeSpan.Zero || (clientOptions.MaxLocalHandoffs > 0 && options.Wait != TimeSpan.Zero))
+        && !_requester.AreBlocksRefused;
+
+    /// <summary>Callers that hand off a lease need only one request. Without hand-offs, each makes its own.</summary>
+    private int SlotsFor(bool isGrain) => isGrain ? GrainSlots : clientOptions.MaxLocalHandoffs > 0 ? 1 : int.MaxValue;
+
+    private bool HasTimedOut(in AcquireArguments call) => runtime.Time.Monotonic() >= call.WaitUntil;
+
+    private TimeSpan WaitLeft(in AcquireArguments call) =>
+        call.WaitUntil - runtime.Time.Monotonic() is var left && left > ShortestWait ? left : ShortestWait;
+
+    /// <summary>Acquires for the only caller of a queue, from an idle lease if there is one.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<ILockHandle?> AcquireAloneAsync(AcquireArguments call, LocalQueue queue, LeaseReuse? idle)
+    {
+        var handle = idle?.TryTakeIdle(call.Options);
+        if (handle?.Token.Value % YieldInterval == 0)
+        {
+            // A loop that never waits would starve other work on its thread, including renewals.
+            await BackgroundWork.YieldAsync().ConfigureAwait(false);
+        }
+
+        try
+        {
+            handle ??= await _requester.RequestAsync(call, call.Options.WaitOrMaxValue, new(queue, IsExtra: false))
+                .ConfigureAwait(false);
+            return handle;
+        }
+        finally
+        {
+            if (handle is null)
+            {
+                queue.FreeSlot();
+            }
+        }
+    }
+
+    /// <summary>Acquires for a caller whose queue is in use. It gets a hand-off, or a slot with which it asks the
+    /// service. If the service has no room for an extra request, the caller waits locally again.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<ILockHandle?> WaitAndAcquireAsync(
+        AcquireArguments call, LocalQueue queue, LocalWaiter waiter)
+    {
+        ArrivalOrder.Position? position = null;
+        ILockHandle? handle = null;
+        var hasSlot = false;
+        try
+        {
+            for (var wait = call.Options.WaitOrMaxValue; ; wait = WaitLeft(call))
+            {
+                position ??= waiter.Task.IsCompleted ? null : _queues.OrderOf(call.Key).AddLocalWaiter(call.Key);
+                (handle, hasSlot) = call.MayDeadlock
+                    ? await WaitInBothQueuesAsync(call, queue, waiter).ConfigureAwait(false)
+                    : await WaitLocallyAsync(queue, waiter, wait, call.CancellationToken).ConfigureAwait(false);
+                if (!hasSlot)
+                {
+                    return handle;
+                }
+
+                call.CancellationToken.ThrowIfCancellationRequested();
+                if (HasTimedOut(call))
+                {
+                    return null;
+                }
+
+                try
+                {
+                    handle = await _requester.RequestAsync(call, WaitLeft(call), new(queue, waiter.IsExtra))
+                        .ConfigureAwait(false);
+                    return handle;
+                }
+                catch (LockRejectedException full) when (waiter.IsExtra && full.Violation.MayPass)
+                {
+                    waiter = queue.Requeue(waiter);
+                    hasSlot = false;
+                }
+            }
+        }
+        finally
+        {
+            position?.Dispose();
+            if (hasSlot && handle is null)
+            {
+                queue.FreeSlot();
+            }
+        }
+    }
+
+    /// <summary>Waits in the local queue for a hand-off or a slot. After a timeout, the caller has neither.</summary>
+    private async ValueTask<(ILockHandle? Handle, bool HasSlot)> WaitLocallyAsync(
+        LocalQueue queue, LocalWaiter waiter, TimeSpan wait, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var handle = await waiter.Task.WaitAsync(TimeoutOf(wait), runtime.Time, cancellationToken)
+                .ConfigureAwait(false);
+            return (handle, handle is null);
+        }
+        catch (TimeoutException)
+        {
+            if (queue.TryLeave(waiter))
+            {
+                return (null, false);
+            }
+
+            // The waiter was dequeued just as it timed out.
+            var handle = await waiter.Task.ConfigureAwait(false);
+            return (handle, handle is null);
+        }
+        catch (OperationCanceledException)
+        {
+            Leave(queue, waiter);
+            throw;
+        }
+    }
+
+    /// <summary>Waits in the local queue, and after a short time also at the service, which must see every waiter to
+    /// detect deadlocks. The result is as for <see cref="WaitLocallyAsync"/>.</summary>
+    private async ValueTask<(ILockHandle? Handle, bool HasSlot)> WaitInBothQueuesAsync(
+        AcquireArguments call, LocalQueue queue, LocalWaiter waiter)
+    {
+        await ((Task)waiter.Task).WaitAsync(DeadlockDetector.FirstCheck, runtime.Time, call.CancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (waiter.Task.IsCompleted || call.CancellationToken.IsCancellationRequested)
+        {
+            return await WaitLocallyAsync(queue, waiter, WaitLeft(call), call.CancellationToken).ConfigureAwait(false);
+        }
+
+        using var ask = CancellationTokenSource.CreateLinkedTokenSource(call.CancellationToken);
+        var asked = _requester.RequestAsync(call with { CancellationToken = ask.Token }, WaitLeft(call)).AsTask();
+        queue.AddAlsoAtService(1);
+        var first = await Task.WhenAny(waiter.Task, asked).ConfigureAwait(false);
+        queue.AddAlsoAtService(-1);
+        if (first == asked)
+        {
+            Leave(queue, waiter);
+        }
+        else if (await waiter.Task.ConfigureAwait(false) is { } handle)
+        {
+            await ask.CancelAsync().ConfigureAwait(false);
+            BackgroundWork.Watch(GiveBackAsync(asked), runtime.Log.BackgroundWorkFailed);
+            return (handle, false);
+        }
+        else
+        {
+            // This waiter already has its own request queued at the service.
+            queue.FreeSlot();
+        }
+
+        return (await asked.ConfigureAwait(false), false);
+    }
+
+    /// <summary>Asks the service once the earlier local waiters have had their turn. A caller that may be part of a
+    /// deadlock asks sooner, so that the service sees it, and gives back a grant that comes too early.</summary>
+    private async ValueTask<ILockHandle?> FollowLocalWaitersAsync(AcquireArguments call, ArrivalOrder.Position position)
+    {
+        using (position)
+        {
+            do
+            {
+                var left = WaitLeft(call);
+                var asksSooner = call.MayDeadlock && left > DeadlockDetector.FirstCheck;
+                var timeout = asksSooner ? DeadlockDetector.FirstCheck : TimeoutOf(left);
+                await position.Reached.WaitAsync(timeout, runtime.Time, call.CancellationToken)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                call.CancellationToken.ThrowIfCancellationRequested();
+                if (!asksSooner && !position.Reached.IsCompleted)
+                {
+                    break;
+                }
+
+                var handle = await _requester.RequestAsync(call, WaitLeft(call)).ConfigureAwait(false);
+                if (handle is null || position.Reached.IsCompleted)
+                {
+                    return handle;
+                }
+
+                await LockHandle.GiveBackAsync(handle).ConfigureAwait(false);
+            }
+            while (!HasTimedOut(call));
+            return null;
+        }
+    }
+
+    private void Leave(LocalQueue queue, LocalWaiter waiter)
+    {
+        if (!queue.TryLeave(waiter))
+        {
+            BackgroundWork.Watch(PassToNextAsync(queue, waiter), runtime.Log.BackgroundWorkFailed);
+        }
+    }
+}

@@ -1,0 +1,94 @@
+using LockActors.Client;
+using LockActors.Contracts;
+using LockActors.TestKit;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace LockActors.Grains.Tests;
+
+/// <summary>Grains wait at the lock grain, which shows them and serves them in order of arrival.</summary>
+public sealed class GrainOrderTests : IAsyncLifetime
+{
+    private static readonly AcquireOptions Write = new() { Wait = TimeSpan.FromMinutes(5) };
+
+    private readonly List<Task<ILockHandle>> _waits = [];
+    private ApplicationCluster _cluster = null!;
+
+    private ILockGrain Lock => _cluster.Client.GetGrain<ILockGrain>("k");
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+
+    [Fact]
+    public async Task Grains_OnTwoSilos_AreShownAndServedInOrderOfArrival()
+    {
+        await StartAsync();
+        for (var count = 1; count <= 20; count++)
+        {
+            await AskAsync(silo: count < 20 ? 0 : 1);
+            await UntilWaitingAsync(count);
+        }
+
+        Assert.Equal(
+            Enumerable.Range(1, 20).Select(static number => $"holder/{number}"),
+            (await Lock.DescribeAsync())!.Waiters.Select(static waiter => waiter.Name));
+        await ReleaseInOrderAsync();
+    }
+
+    [Fact]
+    public async Task Reader_BehindAGrainThatWaitsToWrite_DoesNotPassIt()
+    {
+        await StartAsync();
+        await AskAsync(silo: 0);
+        await UntilWaitingAsync(1);
+        await AskAsync(silo: 0, Write with { Mode = LockMode.Shared });
+        await UntilWaitingAsync(2);
+
+        await ReleaseInOrderAsync();
+    }
+
+    /// <summary>Starts two silos, and lets grain 0 on the first one hold the lock.</summary>
+    private async Task StartAsync(int maxWaiters = 1024)
+    {
+        _cluster = await ApplicationCluster.StartAsync(
+            [true, true],
+            silo => silo.Configure<LockGrainOptions>(
+                options => options.Limits = options.Limits with { MaxWaiters = maxWaiters }));
+        await AskAsync(silo: 0);
+        await _waits[0].Soon();
+    }
+
+    /// <summary>Lets the next grain begin to wait.</summary>
+    private async Task AskAsync(int silo, AcquireOptions? options = null)
+    {
+        var grain = _cluster.Client.GetGrain<IHolderGrain>($"{_waits.Count}");
+        _waits.Add(await ApplicationCluster.PlacedOnAsync<Task<ILockHandle>>(
+            _cluster.Silos[silo],
+            () => new(HolderGrain.RunAsync(grain, services => ValueTask.FromResult(
+                services.GetRequiredService<IGrainFactory>().GetGrain<ILockGrain>("k")
+                    .AcquireAsync(options ?? Write, default).AsTask())))));
+    }
+
+    private Task UntilWaitingAsync(int count) => Poll.UntilAsync(
+        async () => (await Lock.DescribeAsync())!.WaiterCount == count,
+        $"{count} waiters",
+        ApplicationCluster.Patience);
+
+    private async Task ReleaseInOrderAsync()
+    {
+        while (_waits.Count > 0)
+        {
+            Assert.Equal(0, await ReleaseNextAsync());
+        }
+    }
+
+    /// <summary>Releases the lock of the next holder, and returns how many grains it has passed.</summary>
+    private async Task<int> ReleaseNextAsync()
+    {
+        var granted = await Task.WhenAny(_waits).Soon();
+        var passed = _waits.IndexOf(granted);
+        _waits.RemoveAt(passed);
+        Assert.True(await (await granted).ReleaseAsync());
+        return passed;
+    }
+}
