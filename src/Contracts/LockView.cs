@@ -52,6 +52,11 @@ public sealed record LockView
     [Id(10)]
     public bool IsHeldElsewhere { get; init; }
 
+    /// <summary>How many grains wait on their own silos for a position in the queue. They count in
+    /// <see cref="WaiterCount"/>, but are not among the <see cref="Waiters"/>.</summary>
+    [Id(11)]
+    public int WaitingOnSilos { get; init; }
+
     /// <summary>Converts a lock snapshot to its serializable form.</summary>
     /// <param name="snapshot">The snapshot.</param>
     public static LockView Of(LockSnapshot snapshot)
@@ -63,6 +68,7 @@ public sealed record LockView
             State = snapshot.State,
             Holder = snapshot.Holder is null ? null : HolderView.Of(snapshot.Holder),
             WaiterCount = snapshot.WaiterCount,
+            WaitingOnSilos = snapshot.WaitingOnSilos,
             Waiters = [.. snapshot.Waiters.Select(WaiterView.Of)],
             HeldOutsideFor = snapshot.HeldOutsideFor,
             IsHeldElsewhere = snapshot.IsHeldElsewhere,
@@ -82,6 +88,7 @@ public sealed record LockView
         HolderCount = HolderCount,
         Holders = Holders is { Length: > 0 } several ? [.. several.Select(holder => holder.ToSnapshot())] : null!,
         WaiterCount = WaiterCount,
+        WaitingOnSilos = WaitingOnSilos,
         Waiters = [.. Waiters.Select(waiter => waiter.ToSnapshot())],
         HeldOutsideFor = HeldOutsideFor,
         IsHeldElsewhere = IsHeldElsewhere,

@@ -78,6 +78,7 @@ public sealed partial class LockMachine
             HolderCount = holders.Length == 0 ? 0 : _holders.Count,
             IsHeldElsewhere = holders.Length > 0 && _lease.Origin == LeaseOrigin.Recovered,
             WaiterCount = Tally(now).Waiting,
+            WaitingOnSilos = _queue.Backlog,
             LongestWait = LongestWaitAt(now),
             Waiters = withWaiters ? [.. Waiters.Select((waiter, at) => SnapshotFactory.Of(waiter, at + 1, now))] : [],
         };
@@ -86,7 +87,7 @@ public sealed partial class LockMachine
     /// <summary>Gets whether the lock is held, and the number of its waiters.</summary>
     /// <param name="now">The time.</param>
     public (bool Held, int Waiting) Tally(TimeSpan now) =>
-        (IsHeldAt(now), _queue.Count + (_granting is { HasQueued: true } ? 1 : 0));
+        (IsHeldAt(now), _queue.Count + _queue.Backlog + (_granting is { HasQueued: true } ? 1 : 0));
 
     /// <summary>Gets how long the lock has been held and how long its oldest waiter has waited. Each is zero if there
     /// is no holder or no waiter.</summary>

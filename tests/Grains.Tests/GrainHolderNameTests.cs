@@ -15,18 +15,21 @@ public sealed class GrainHolderNameTests(RegisteredClientSilo silo) : IClassFixt
     /// <summary>More grains wait than the lock's queue has places, as they could under the name of the process.
     /// </summary>
     [Fact]
-    public async Task Acquire_ByGrainsOfOneSilo_TakesOnePlaceInTheQueueAndNamesEachHolder()
+    public async Task Acquire_ByMoreGrainsThanTheQueueTakes_NamesEachHolder()
     {
-        var waits = new List<Task<ILockHandle>>();
+        var waits = new Dictionary<Task<ILockHandle>, int>();
         for (var number = 0; number < 4; number++)
         {
-            waits.Add(await HolderGrain.RunAsync(Grain($"{number}"), services => ValueTask.FromResult(
-                services.GetRequiredService<ILockClient>().AcquireAsync(_key, Patient).AsTask())));
+            var wait = await HolderGrain.RunAsync(Grain($"{number}"), services => ValueTask.FromResult(
+                services.GetRequiredService<ILockClient>().AcquireAsync(_key, Patient).AsTask()));
+            waits.Add(wait, number);
         }
 
-        foreach (var (number, wait) in waits.Index())
+        while (waits.Count > 0)
         {
-            await using var handle = await wait.Soon();
+            var granted = await Task.WhenAny(waits.Keys).Soon();
+            waits.Remove(granted, out var number);
+            await using var handle = await granted;
             Assert.Equal($"holder/{number}", await ShownAsync());
         }
     }

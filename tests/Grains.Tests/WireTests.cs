@@ -12,7 +12,7 @@ public sealed class WireTests
         """
         AcquireCall: 0 RequestId, 1 ReentrantOwner, 2 Mode, 3 Ttl, 4 Wait, 5 TokenBlock, 6 Observer, 7 WaitedFor,
           8 Ask, 9 Scope, 10 Hold, 11 Holder, 12 Limit, 13 Permits,
-          14 Raises, 15 MayKeep, 16 MayLinger, 17 ApiKeyName, 18 Context
+          14 Raises, 15 MayKeep, 16 MayLinger, 17 ApiKeyName, 18 Context, 19 IsExtra, 20 BacklogId, 21 BacklogCount
         AcquireResult: 0 Outcome, 1 Grant, 2 Position, 3 Reason, 4 Field, 5 Message
         AwaitedView: 0 Key, 1 Request, 2 AskedAt
         BlockerView: 0 Name, 1 Token, 2 Awaits
@@ -25,7 +25,7 @@ public sealed class WireTests
         LockQueryView: 0 Prefix, 1 After, 2 Limit, 3 State, 4 Holder, 5 HeldLongerThan, 6 Count,
           7 Waiter
         LockView: 0 Key, 1 State, 2 Holder, 3 WaiterCount, 4 Waiters, 5 HeldOutsideFor,
-          6 Member, 7 LongestWait, 8 Holders, 9 HolderCount, 10 IsHeldElsewhere
+          6 Member, 7 LongestWait, 8 Holders, 9 HolderCount, 10 IsHeldElsewhere, 11 WaitingOnSilos
         ReleaseResult: 0 Outcome, 1 Reason, 2 HoldsLeft
         RenewCall: 0 Key, 1 LeaseId, 2 Ttl, 3 Context
         RenewResult: 0 Outcome, 1 ValidFor, 2 Reason, 3 Field, 4 Message, 5 MayKeep, 6 WasFiltered

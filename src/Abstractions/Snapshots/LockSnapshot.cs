@@ -32,6 +32,10 @@ public sealed record LockSnapshot
     /// has no wait queue.</summary>
     public int WaitingProcesses { get; init; }
 
+    /// <summary>How many grains wait on their own silos for a position in the queue, as those silos last reported.
+    /// They count in <see cref="WaiterCount"/>, but are not among the <see cref="Waiters"/>.</summary>
+    public int WaitingOnSilos { get; init; }
+
     /// <summary>The <see cref="Monitoring.LockMember.Address"/> of the process that hosts the lock; null if
     /// unknown.</summary>
     public string? Member { get; init; }

@@ -35,6 +35,10 @@ public sealed record LockItem
     /// Omitted without <c>includeStore</c>, and when none waits.</summary>
     public int? WaitingProcesses { get; init; }
 
+    /// <summary>How many grains wait on their own silos for a position in the queue. They count in <c>waiterCount</c>,
+    /// but are not among the <c>waiters</c>. Omitted when none waits.</summary>
+    public int? WaitingOnSilos { get; init; }
+
     /// <summary>The address of the process that hosts the lock, as in <c>GET /v1/cluster</c>; omitted if
     /// unknown.</summary>
     public string? Member { get; init; }
@@ -65,6 +69,7 @@ public sealed record LockItem
                 : null,
             HeldElsewhere = snapshot.IsHeldElsewhere ? true : null,
             WaitingProcesses = snapshot.WaitingProcesses > 0 ? snapshot.WaitingProcesses : null,
+            WaitingOnSilos = snapshot.WaitingOnSilos > 0 ? snapshot.WaitingOnSilos : null,
             Member = snapshot.Member,
             WaiterCount = snapshot.WaiterCount,
             LongestWaitMs = snapshot.LongestWait is { } wait ? WireDurations.Floor(wait) : null,
@@ -84,6 +89,7 @@ public sealed record LockItem
         HeldOutsideFor = HeldOutsideForMs is { } left ? WireDurations.Read(left) : null,
         IsHeldElsewhere = HeldElsewhere ?? false,
         WaitingProcesses = WaitingProcesses ?? 0,
+        WaitingOnSilos = WaitingOnSilos ?? 0,
         Member = Member,
         WaiterCount = WaiterCount,
         LongestWait = LongestWaitMs is { } wait ? WireDurations.Read(wait) : null,

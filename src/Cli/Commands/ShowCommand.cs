@@ -100,6 +100,11 @@ internal static class ShowCommand
             rows.Add([$"  {waiter.Position}.", $"{name}, since {Durations.Show(waiter.WaitedFor)}"]);
         }
 
+        if (found.WaitingOnSilos > 0)
+        {
+            rows.Add(["", $"and {found.WaitingOnSilos} more on their silos"]);
+        }
+
         if (found is { WaitingProcesses: > 0, LongestWait: { } longest })
         {
             rows.Add(["", $"the store counts each process once; the longest wait is {Durations.Show(longest)}"]);

@@ -10,6 +10,8 @@ internal struct WaiterQueue()
     private Dictionary<RequestId, Waiter>? _byRequest;
     private Waiter? _last;
     private int _tryCount;
+    private int _extraCount;
+    private ClientBacklogs? _backlogs;
 
     public Waiter? First { get; private set; }
 
@@ -17,6 +19,9 @@ internal struct WaiterQueue()
     public long LastNumber { get; private set; }
 
     public readonly int Count => _byRequest?.Count ?? 0;
+
+    /// <summary>How many further callers wait inside the clients of the queued requests.</summary>
+    public readonly int Backlog => _backlogs?.Total ?? 0;
 
     /// <summary>A lower bound of the next deadline of any waiter, so that a poll need not search the queue.</summary>
     public TimeSpan NextDue { get; private set; } = TimeSpan.MaxValue;
@@ -39,6 +44,11 @@ internal struct WaiterQueue()
 
     public readonly Waiter? Find(Predicate<Waiter> matches) => Find(matches, static (waiter, test) => test(waiter));
 
+    /// <summary>Whether the queue can take a request. An extra request gets only a position that is spare, and does not
+    /// count against ordinary ones, which have nowhere else to wait.</summary>
+    public readonly bool HasRoomFor(LockRequest request, int maxWaiters) =>
+        (request.IsExtra ? Count : Count - _extraCount) < maxWaiters;
+
     /// <summary>Whether a waiter excludes a later request.</summary>
     public readonly bool Precludes(LockRequest later) =>
         Find(later, static (waiter, request) => waiter.Precludes(request)) is not null;
@@ -52,8 +62,9 @@ internal struct WaiterQueue()
         return waiter;
     }
 
-    /// <summary>Moves a waiter forward if a later call shows that it has waited longer than was known.</summary>
-    public void Reorder(Waiter waiter, LockRequest request, TimeSpan now)
+    /// <summary>Takes in what a later call of a waiter reports: that it has waited longer than was known, which moves
+    /// it forward, and the backlog of its client.</summary>
+    public void OnPolled(Waiter waiter, LockRequest request, TimeSpan now)
     {
         var since = now - Waiter.WaitedOf(request);
         if (OrderUntil > now && since < waiter.Since && !waiter.NoWait)
@@ -62,6 +73,11 @@ internal struct WaiterQueue()
             waiter.Since = since;
             waiter.Order = since;
             Add(waiter);
+        }
+
+        if (request.Backlog is { } backlog)
+        {
+            _backlogs?.OnPolled(backlog);
         }
     }
 
@@ -92,6 +108,11 @@ internal struct WaiterQueue()
     {
         (_byRequest ??= []).Add(waiter.Id, waiter);
         _tryCount += waiter.NoWait ? 1 : 0;
+        _extraCount += waiter.Request.IsExtra ? 1 : 0;
+        if (waiter.Request.Backlog is { } backlog)
+        {
+            (_backlogs ??= new()).OnQueued(backlog);
+        }
 
         // Usually a new waiter belongs at the end, and one whose write failed at the head.
         var before = First is not null && waiter.AskedBefore(First) ? null : _last;
@@ -110,6 +131,12 @@ internal struct WaiterQueue()
     {
         Invariant.Require(_byRequest is not null && _byRequest.Remove(waiter.Id));
         _tryCount -= waiter.NoWait ? 1 : 0;
+        _extraCount -= waiter.Request.IsExtra ? 1 : 0;
+        if (waiter.Request.Backlog is { } backlog)
+        {
+            _backlogs!.OnDequeued(backlog);
+        }
+
         Link(waiter.Previous, waiter.Next);
         waiter.Previous = null;
         waiter.Next = null;

@@ -152,7 +152,7 @@ internal sealed class TenantUsage(ApiKeyEntry entry, ILockService service, TimeP
             foreach (var found in page.Locks)
             {
                 keys.Add(found.Key);
-                waiters += found.WaiterCount;
+                waiters += found.WaiterCount - found.WaitingOnSilos;
             }
         }
 

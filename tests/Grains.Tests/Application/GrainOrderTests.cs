@@ -1,6 +1,7 @@
 using LockActors.Client;
 using LockActors.Contracts;
 using LockActors.TestKit;
+using LockActors.Wire;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace LockActors.Grains.Tests;
@@ -47,6 +48,60 @@ public sealed class GrainOrderTests : IAsyncLifetime
         await ReleaseInOrderAsync();
     }
 
+    /// <summary>The holder has one of its silo's 32 slots.</summary>
+    [Fact]
+    public async Task Grains_BeyondTheSlotsOfTheirSilo_AreCountedAndServedInOrder()
+    {
+        var (grains, queued) = (40, 31);
+        await StartAsync();
+        for (var count = 1; count <= grains; count++)
+        {
+            await AskAsync(silo: 0);
+            await UntilQueuedAsync(Math.Min(count, queued));
+        }
+
+        await UntilWaitingAsync(grains);
+
+        var shown = (await Lock.DescribeAsync())!;
+        Assert.Equal((queued, grains - queued), (shown.Waiters.Length, shown.WaitingOnSilos));
+        Assert.Equal(grains - queued, LockItem.Of(shown.ToSnapshot()).ToSnapshot().WaitingOnSilos);
+        for (var left = grains - 1; left >= 0; left--)
+        {
+            Assert.Equal(0, await ReleaseNextAsync());
+            await Task.WhenAny(_waits).Soon();
+            await UntilQueuedAsync(Math.Min(left, queued));
+        }
+
+        await UntilWaitingAsync(0);
+    }
+
+    /// <summary>In release 0.5, such a grain waited on its silo, and never met the full queue.</summary>
+    [Fact]
+    public async Task Grain_ThatFindsTheQueueFull_TimesOutOrIsServedInsteadOfBeingRejected()
+    {
+        await StartAsync(maxWaiters: 0);
+        await AskAsync(silo: 0, new() { Wait = TimeSpan.FromMilliseconds(300) });
+
+        await Assert.ThrowsAsync<LockTimeoutException>(() => _waits[1].Soon());
+
+        await AskAsync(silo: 0);
+        _waits.RemoveAt(1);
+        await ReleaseInOrderAsync();
+    }
+
+    [Fact]
+    public async Task Grains_ThatFillTheQueue_LeaveRoomForAnotherSilo()
+    {
+        await StartAsync(maxWaiters: 2);
+        foreach (var (earlier, silo) in ((int[])[0, 0, 1]).Index())
+        {
+            await AskAsync(silo);
+            await UntilQueuedAsync(earlier + 1);
+        }
+
+        await ReleaseInOrderAsync();
+    }
+
     /// <summary>Starts two silos, and lets grain 0 on the first one hold the lock.</summary>
     private async Task StartAsync(int maxWaiters = 1024)
     {
@@ -72,6 +127,11 @@ public sealed class GrainOrderTests : IAsyncLifetime
     private Task UntilWaitingAsync(int count) => Poll.UntilAsync(
         async () => (await Lock.DescribeAsync())!.WaiterCount == count,
         $"{count} waiters",
+        ApplicationCluster.Patience);
+
+    private Task UntilQueuedAsync(int count) => Poll.UntilAsync(
+        async () => (await Lock.DescribeAsync())!.Waiters.Length == count,
+        $"{count} requests in the queue",
         ApplicationCluster.Patience);
 
     private async Task ReleaseInOrderAsync()

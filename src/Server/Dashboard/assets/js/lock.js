@@ -70,6 +70,8 @@ export function lockPage(main, key) {
     text(queueTitle, lock.waiterCount ? plural(lock.waiterCount, "request") : "");
     replace(queue, lock.waiterCount === 0
       ? h("li", {}, h("div", { class: "empty" }, "No waiters")) : lock.waiters?.map(row),
+    lock.waitingOnSilos > 0 && h("li", { id: "waiting-on-silos" }, h("div", { class: "empty" },
+      plural(lock.waitingOnSilos, "more grain waits on its silo", "more grains wait on their silos"))),
     lock.waitingProcesses > 0 && h("li", { id: "waiting-processes" }, h("div", { class: "empty" },
       `${plural(lock.waitingProcesses, "other process waits", "other processes wait")} in the lease store`)));
     tick();
