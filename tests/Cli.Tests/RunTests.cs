@@ -76,7 +76,7 @@ public sealed class RunTests(SharedServer shared) : IClassFixture<SharedServer>
         Assert.Contains("was lost while the command ran", await run.Error, StringComparison.Ordinal);
     }
 
-    /// <summary>Every day KilledTests of tests/Processes shows it, with another client.</summary>
+    /// <summary>The everyday WaiterTests of tests/Processes cover this with another client.</summary>
     [Fact]
     [Trait(TestLength.Name, TestLength.Long)]
     public async Task Waiter_KilledHard_CostsTheNextItsConfirmWindowAtMost()
@@ -97,7 +97,7 @@ public sealed class RunTests(SharedServer shared) : IClassFixture<SharedServer>
         Assert.Equal("", await killed.ReadToEndAsync());
     }
 
-    /// <summary>Every day KilledTests of tests/Processes shows it, with another client.</summary>
+    /// <summary>The everyday HolderTests of tests/Processes cover this with another client.</summary>
     [Fact]
     [Trait(TestLength.Name, TestLength.Long)]
     public async Task Holder_KilledHard_LetsTheNextRunWhenItsTtlEnds()

@@ -13,7 +13,7 @@ internal sealed class WaitProgress : IDisposable
 
     private readonly Session _session;
     private readonly string _target;
-    private readonly IWaitDiagnoser _monitor;
+    private readonly IWaitDiagnoser _diagnoser;
     private readonly CancellationTokenSource _end = new();
     private readonly Lock _gate = new();
     private bool _shown;
@@ -23,7 +23,7 @@ internal sealed class WaitProgress : IDisposable
     {
         _session = session;
         _target = target.Name;
-        _monitor = target.CreateMonitor();
+        _diagnoser = target.CreateDiagnoser();
     }
 
     /// <summary>Starts reporting.</summary>
@@ -58,7 +58,7 @@ internal sealed class WaitProgress : IDisposable
 
         _end.Cancel();
         _end.Dispose();
-        _monitor.Dispose();
+        _diagnoser.Dispose();
     }
 
     private async Task PollAsync(Func<LockKey> key, string name, TimeSpan wait)
@@ -77,7 +77,7 @@ internal sealed class WaitProgress : IDisposable
             {
                 await timer.WaitForNextTickAsync(end).ConfigureAwait(false);
                 timer.Period = period;
-                var (found, suspectsStore) = await _monitor.ReadAsync(key(), end).ConfigureAwait(false);
+                var (found, suspectsStore) = await _diagnoser.ReadAsync(key(), end).ConfigureAwait(false);
                 if (isTerminal && found is not null)
                 {
                     Show(Describe(found, name, time.GetElapsedTime(begun)));
@@ -85,7 +85,7 @@ internal sealed class WaitProgress : IDisposable
 
                 // Read the lock first, because the readiness check attempts a write in the store.
                 if (!isStoreReported && poll % pollsPerStoreCheck == 0 && suspectsStore
-                    && await _monitor.WhyNotReadyAsync(end).ConfigureAwait(false) is { } why)
+                    && await _diagnoser.WhyNotReadyAsync(end).ConfigureAwait(false) is { } why)
                 {
                     isStoreReported = true;
                     SayNotReady(why, wait - time.GetElapsedTime(begun));

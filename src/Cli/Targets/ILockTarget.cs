@@ -18,7 +18,7 @@ internal interface ILockTarget : IAsyncDisposable
     Task<TimeSpan> ConnectAsync(TimeSpan wait, bool isAsked, CancellationToken cancellationToken);
 
     /// <summary>Creates a monitor for one wait.</summary>
-    IWaitDiagnoser CreateMonitor();
+    IWaitDiagnoser CreateDiagnoser();
 
     ValueTask<LockSnapshot> GetAsync(LockKey key);
 

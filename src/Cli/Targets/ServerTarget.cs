@@ -51,7 +51,7 @@ internal sealed class ServerTarget : ILockTarget
         }
     }
 
-    public IWaitDiagnoser CreateMonitor() =>
+    public IWaitDiagnoser CreateDiagnoser() =>
         new ServerWaitDiagnoser(new HttpSender(new Uri(Name), _session.HttpOptions(), _session.Time));
 
     public ValueTask<LockSnapshot> GetAsync(LockKey key) => _service.GetAsync(key);

@@ -7,7 +7,7 @@ namespace LockActors.Cli.Targets;
 /// of the request for the lock.</summary>
 internal sealed class ServerWaitDiagnoser(HttpSender calls) : IWaitDiagnoser
 {
-    private const int RedisErrorParser = 500;
+    private const int InternalServerError = 500;
     private static readonly TimeSpan Timeout = new HttpLockOptions().Timeout;
 
     /// <summary>A lock that no silo has loaded yet cannot be read without the store. If the server is unreachable, the
@@ -18,7 +18,7 @@ internal sealed class ServerWaitDiagnoser(HttpSender calls) : IWaitDiagnoser
         var answer = await GetAsync(HttpSender.PathOf(key), cancellationToken).ConfigureAwait(false);
         return answer.Read(WireJson.Default.LockItem)?.ToSnapshot() is { } found
             ? (found, found.State is LockState.Paused or LockState.Granting)
-            : (null, answer.Status >= RedisErrorParser);
+            : (null, answer.Status >= InternalServerError);
     }
 
     public async Task<string?> WhyNotReadyAsync(CancellationToken cancellationToken)

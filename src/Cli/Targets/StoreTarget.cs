@@ -42,7 +42,7 @@ internal sealed class StoreTarget : ILockTarget
         return isAsked && left > TimeSpan.Zero ? left : throw new LockUnavailableException(default, failure);
     }
 
-    public IWaitDiagnoser CreateMonitor() => new StoreWaitDiagnoser(_store, Reader);
+    public IWaitDiagnoser CreateDiagnoser() => new StoreWaitDiagnoser(_store, Reader);
 
     public ValueTask<LockSnapshot> GetAsync(LockKey key) => Reader.GetAsync(key, CancellationToken.None);
 

@@ -2,7 +2,7 @@ using LockActors.Monitoring;
 
 namespace LockActors.Server.Api;
 
-/// <summary>A reader's position in the <see cref="EventBuffer"/> buffer.</summary>
+/// <summary>A reader's position in the <see cref="EventBuffer"/>.</summary>
 internal sealed class EventCursor
 {
     public long Next { get; set; }

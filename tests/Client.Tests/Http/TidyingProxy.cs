@@ -6,7 +6,7 @@ namespace LockActors.Client.Tests.Http;
 /// slashes, goes the steps <c>.</c> and <c>..</c>, and escapes what is left.</summary>
 internal sealed class TidyingProxy() : DelegatingHandler(new SocketsHttpHandler { UseProxy = false })
 {
-    private const string LockKeyHeader = "X-LockActors-Key";
+    private const string KeyHeader = "X-LockActors-Key";
     private readonly List<string> _sent = [];
 
     /// <summary>Whether the server behind it is of a release that does not know the header.</summary>
@@ -28,7 +28,7 @@ internal sealed class TidyingProxy() : DelegatingHandler(new SocketsHttpHandler 
             new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true });
         if (IsServerOld)
         {
-            request.Headers.Remove(LockKeyHeader);
+            request.Headers.Remove(KeyHeader);
         }
 
         return base.SendAsync(request, cancellationToken);
