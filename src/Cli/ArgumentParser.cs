@@ -8,7 +8,8 @@ internal static class ArgumentParser
     /// <summary>Hides a word from the parser. No argument of a process can contain it.</summary>
     private const char Mask = '\0';
 
-    /// <summary>Earlier releases passed these on to the command of <c>run</c>, also without '--' before it.</summary>
+    /// <summary>The options that earlier releases did not know, and passed on to the command of <c>run</c> even without
+    /// '--' before it.</summary>
     private static readonly string[] LaterOptions = ["--store", "--key-prefix", "--max-ttl", "--redis-young"];
 
     /// <summary>Disables response files and bundling, because a key may start with '@' or look like '-abc'.</summary>

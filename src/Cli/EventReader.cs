@@ -17,8 +17,9 @@ internal sealed class EventReader : IDisposable
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    /// <summary>By default a server sends a heartbeat every 15 s.</summary>
-    private static readonly TimeSpan Silence = TimeSpan.FromMinutes(1);
+    /// <summary>How long a stream may be silent before it counts as broken. By default a server sends a heartbeat every
+    /// 15 s.</summary>
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(1);
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false })
     {
@@ -81,8 +82,8 @@ internal sealed class EventReader : IDisposable
     {
         var time = found switch
         {
-            { WaitedFor: { } waited } => $" after waiting {Durations.Show(waited)}",
-            { HeldFor: { } held } => $" after {Durations.Show(held)}",
+            { WaitedFor: { } waited } => $" after waiting {DurationText.Show(waited)}",
+            { HeldFor: { } held } => $" after {DurationText.Show(held)}",
             _ => "",
         };
         var mode = found.Mode is null ? "" : $" mode {DisplayText.Line(found.Mode)}";
@@ -182,7 +183,7 @@ internal sealed class EventReader : IDisposable
         HttpResponseMessage response, bool json, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var stream = await response.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
-        var watched = new IdleTimeoutStream(stream, Silence, _time);
+        var watched = new IdleTimeoutStream(stream, IdleTimeout, _time);
         var parser = SseParser.Create(watched);
         var reader = parser.EnumerateAsync(cancellationToken).GetAsyncEnumerator(cancellationToken);
         await using (reader.ConfigureAwait(false))

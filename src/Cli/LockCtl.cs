@@ -25,7 +25,7 @@ internal static class LockCtl
             BenchCommand.Create(common),
             KeyCommand.Create(common),
         };
-        foreach (var option in common.Target.All.Append(common.KeyFile).Append(common.Json))
+        foreach (var option in common.Backend.All.Append(common.KeyFile).Append(common.Json))
         {
             root.Add(option);
         }
@@ -33,7 +33,7 @@ internal static class LockCtl
         root.Add(CompletionCommand.Create(root, session));
         root.Add(CompleteKeysCommand.Create(root, common));
         root.Add(HelpCommand.Create(root, session));
-        root.Options.OfType<HelpOption>().Single().Action = new Help();
+        root.Options.OfType<HelpOption>().Single().Action = new HelpPrinter();
         return root;
     }
 
@@ -64,7 +64,7 @@ internal static class LockCtl
         }
         catch (LockException error)
         {
-            session.Say(await ServerDiagnosis.ExplainAsync(session, error).ConfigureAwait(false));
+            session.Say(await ServerAddressDiagnoser.ExplainAsync(session, error).ConfigureAwait(false));
             return CodeOf(error);
         }
         catch (UsageException error)

@@ -122,7 +122,7 @@ internal sealed record ServerStatus
     {
         { Up: false } => "does not answer",
         { ReadOnly: true } => "refuses writes: it is a replica",
-        { Votes: false, VotesIn: { } left } => $"answers, and votes in {Durations.Show(left)}: it has just started",
+        { Votes: false, VotesIn: { } left } => $"answers, and votes in {DurationText.Show(left)}: it has just started",
         { Votes: false } => "answers, and does not vote",
         _ when Reasons?.GetValueOrDefault("store")?.Contains($"{master.EndPoint}: ", StringComparison.Ordinal) is true
             => "answers, and takes no writes",

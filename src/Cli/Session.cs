@@ -16,9 +16,9 @@ internal sealed class Session
     private readonly bool? _isErrorTerminal;
     private string? _key;
     private HttpLockService? _service;
-    private StderrLog<HttpLockService>? _log;
+    private StderrLogger<HttpLockService>? _log;
     private HttpFailure? _failure;
-    private Signals? _signals;
+    private SignalHandler? _signals;
 
     /// <summary>Where results go. Default: standard output, which is not opened before it is needed.</summary>
     public TextWriter Output
@@ -41,9 +41,9 @@ internal sealed class Session
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>The signal handling for this run. Default: that of the process, registered on first access.</summary>
-    public Signals Signals
+    public SignalHandler Signals
     {
-        get => _signals ??= Signals.OfThisProcess();
+        get => _signals ??= SignalHandler.OfThisProcess();
         init => _signals = value;
     }
 
@@ -55,7 +55,7 @@ internal sealed class Session
     }
 
     /// <summary>Whether the reader of standard output has closed it.</summary>
-    public bool IsOutputGone => _output is null && Native.IsOutputGone();
+    public bool IsOutputGone => _output is null && Libc.IsOutputGone();
 
     /// <summary>The server of this run; null until one is opened.</summary>
     public string? Opened { get; private set; }
@@ -71,7 +71,8 @@ internal sealed class Session
 
     /// <summary>The API key, from the key file or the environment. It is never taken from the command line, which other
     /// users of the machine can read.</summary>
-    public string? Key => _key ??= Variable(KeyVariable) is { Length: > 0 } text ? ApiKeyText.Find(text, out _) : null;
+    public string? Key =>
+        _key ??= Variable(KeyVariable) is { Length: > 0 } text ? ApiKeyExtractor.Find(text, out _) : null;
 
     /// <summary>Why the environment variable contains no valid API key, as the end of a sentence; null if it is valid
     /// or unset.</summary>
@@ -82,7 +83,7 @@ internal sealed class Session
             var problem = default(string);
             if (Key is null && Variable(KeyVariable) is { Length: > 0 } text)
             {
-                ApiKeyText.Find(text, out problem);
+                ApiKeyExtractor.Find(text, out problem);
             }
 
             return problem;
@@ -95,7 +96,7 @@ internal sealed class Session
     {
         if (_output is null && !OperatingSystem.IsWindows())
         {
-            Native.WriteOutput(Console.OutputEncoding.GetBytes($"{result}\n"));
+            Libc.WriteOutput(Console.OutputEncoding.GetBytes($"{result}\n"));
             return;
         }
 
@@ -141,7 +142,7 @@ internal sealed class Session
 
     /// <summary>Creates a logger that prints the client library's warnings.</summary>
     /// <param name="wait">How long the command waits for a lock.</param>
-    public StderrLog<T> Log<T>(TimeSpan wait = default) =>
+    public StderrLogger<T> Log<T>(TimeSpan wait = default) =>
         new(Say, () => LastFailure?.Reason ?? StoreFailure, Time, wait);
 
     /// <summary>Records the failure of a request that was not made through the lock service.</summary>
@@ -207,7 +208,7 @@ internal sealed class Session
     {
         try
         {
-            _key = ApiKeyText.Find(File.ReadAllText(file), out var problem);
+            _key = ApiKeyExtractor.Find(File.ReadAllText(file), out var problem);
             return problem is null ? null : $"--key-file '{file}' {problem}";
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

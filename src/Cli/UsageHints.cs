@@ -5,11 +5,11 @@ namespace LockActors.Cli;
 /// <summary>Explains command line errors, with "did you mean" suggestions.</summary>
 internal static class UsageHints
 {
-    /// <summary>What is wrong with a command line, one line a fault; empty if it is correct.</summary>
+    /// <summary>Returns one line for each error in a command line; empty if it is correct.</summary>
     public static IEnumerable<string> Explain(ParseResult parsed)
     {
         // An unknown option shifts the following words, so the parser's errors would blame the wrong ones.
-        if (UnknownOptions.Explain(parsed) is { } unknown)
+        if (UnknownOptionDetector.Explain(parsed) is { } unknown)
         {
             return [unknown];
         }
@@ -81,7 +81,7 @@ internal static class UsageHints
     private static string AddTo(string error, ParseResult parsed)
     {
         var unknown = parsed.UnmatchedTokens.FirstOrDefault(word =>
-            UnknownOptions.LooksLikeOption(word) && error.Contains($"'{word}'", StringComparison.Ordinal));
+            UnknownOptionDetector.LooksLikeOption(word) && error.Contains($"'{word}'", StringComparison.Ordinal));
         var suggestion = unknown is null ? null : ForOption(unknown, parsed);
         return suggestion is null ? error : $"{error.TrimEnd('.')}; {suggestion}";
     }

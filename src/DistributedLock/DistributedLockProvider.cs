@@ -19,14 +19,15 @@ public sealed class DistributedLockProvider(ILockClient client)
     /// <summary>Creates an exclusive lock object without acquiring it.</summary>
     /// <param name="name">Any string. Names are compared ordinally.</param>
     /// <exception cref="ArgumentNullException">The name is null.</exception>
-    public IDistributedLock CreateLock(string name) => new NamedLock(_client, name, LockMode.Exclusive);
+    public IDistributedLock CreateLock(string name) => new LockAdapter(_client, name, LockMode.Exclusive);
 
     /// <summary>Creates a reader-writer lock object without acquiring it. Readers and writers wait in one FIFO queue,
     /// so neither starves. A Redlock quorum without silos does not support read locks, and throws
     /// <see cref="LockRejectedException"/>.</summary>
     /// <param name="name">Any string. Names are compared ordinally.</param>
     /// <exception cref="ArgumentNullException">The name is null.</exception>
-    public IDistributedReaderWriterLock CreateReaderWriterLock(string name) => new NamedReaderWriterLock(_client, name);
+    public IDistributedReaderWriterLock CreateReaderWriterLock(string name) =>
+        new ReaderWriterLockAdapter(_client, name);
 
     /// <summary>Creates a reader-writer lock object like <see cref="CreateReaderWriterLock"/>, in which one reader at a
     /// time may upgrade to the write lock without releasing. <c>UseRedis</c> does not support upgradeable read locks,
@@ -34,7 +35,7 @@ public sealed class DistributedLockProvider(ILockClient client)
     /// <param name="name">Any string. Names are compared ordinally.</param>
     /// <exception cref="ArgumentNullException">The name is null.</exception>
     public IDistributedUpgradeableReaderWriterLock CreateUpgradeableReaderWriterLock(string name) =>
-        new NamedUpgradeableLock(_client, name);
+        new UpgradeableLockAdapter(_client, name);
 
     /// <summary>Creates a semaphore object without acquiring it. A Redlock quorum without silos does not support
     /// semaphores, and throws <see cref="LockRejectedException"/>.</summary>
@@ -47,6 +48,6 @@ public sealed class DistributedLockProvider(ILockClient client)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(maxCount, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(maxCount, MostPermits);
-        return new NamedSemaphore(_client, name, maxCount);
+        return new SemaphoreAdapter(_client, name, maxCount);
     }
 }

@@ -13,7 +13,7 @@ public static class DistributedSynchronizationHandleExtensions
     public static ILockHandle AsLockHandle(this IDistributedSynchronizationHandle handle)
     {
         ArgumentNullException.ThrowIfNull(handle);
-        return handle is NamedLockHandle held
+        return handle is LockHandleAdapter held
             ? held.Handle
             : throw new ArgumentException(
                 $"A {handle.GetType().Name} is not a lock of LockActors and has no fencing token.", nameof(handle));

@@ -137,6 +137,6 @@ internal sealed class FenceInterceptor(FenceTable table) : DbTransactionIntercep
     private UnitOfWork? UnitOf(DbContext context) =>
         _units.TryGetValue(context, out var unit) && unit.Id == context.ContextId ? unit : null;
 
-    /// <summary>The fences are sorted by key, so that two units of work cannot deadlock.</summary>
+    /// <summary>The fences of one context, sorted by key so that two units of work cannot deadlock.</summary>
     private sealed record UnitOfWork(DbContextId Id, SortedDictionary<LockKey, FencingToken> Fences);
 }

@@ -12,7 +12,8 @@ internal sealed class CronSchedule : JobSchedule
 
     private const int FieldsWithSeconds = 6;
 
-    /// <summary>No zone changes its offset twice within this time, or by more.</summary>
+    /// <summary>A bound on offset changes: no time zone changes its offset twice within this time, or by
+    /// more.</summary>
     private static readonly TimeSpan Day = TimeSpan.FromDays(1);
 
     private readonly CronExpression _expression;

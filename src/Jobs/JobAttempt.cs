@@ -222,8 +222,9 @@ internal sealed class JobAttempt(
         return false;
     }
 
-    /// <summary>A free claim shows that the occurrence has not run only if the store has lost no data since it was due.
-    /// The age is read after the claim was granted, so that it covers a loss up to that moment.</summary>
+    /// <summary>Whether the store has kept its data since the due time. Only then does a free claim show that the
+    /// occurrence has not run. The age is read after the claim was granted, so that it covers a loss until
+    /// then.</summary>
     private async Task<bool> IsStoreOlderThanOccurrenceAsync() =>
         Locks.Service is ILeaseDurabilityInfo service
         && await RetryAsync(() => service.ReadStoreAgeAsync(stopping).AsTask()).ConfigureAwait(false)

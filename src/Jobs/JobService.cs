@@ -89,7 +89,8 @@ internal sealed class JobService(
         }
     }
 
-    /// <summary>Hosted services that start later may still prepare what the job needs.</summary>
+    /// <summary>Waits until the host has started, because later hosted services may prepare what the job
+    /// needs.</summary>
     private async Task WaitForHostAsync(CancellationToken stopping)
     {
         if (host is not null)

@@ -57,7 +57,7 @@ public static class LockedJobExtensions
         where TJob : class, ILockedJob
     {
         ArgumentNullException.ThrowIfNull(section);
-        var (schedule, options) = JobSettings.Read(section);
+        var (schedule, options) = JobSettingsReader.Read(section);
         return Add<TJob>(services, key, schedule, options);
     }
 

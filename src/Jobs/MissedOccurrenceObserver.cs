@@ -4,7 +4,8 @@ namespace LockActors.Jobs;
 /// reads, so instances that start together do not mistake each other for a run.</summary>
 internal sealed class MissedOccurrenceObserver(Occurrence occurrence, JobLocks locks, TimeProvider time)
 {
-    /// <summary>An instance that only checks the occurrence holds the turn lock for less than this.</summary>
+    /// <summary>The first delay between polls. An instance that only checks the occurrence holds the turn lock for less
+    /// than this.</summary>
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(1);
 
     /// <returns>Null if no run is known.</returns>

@@ -10,8 +10,8 @@ internal sealed class SiloConfigurator : ISiloConfigurator
 {
     private const string Section = "LockActors.TestingHost";
 
-    /// <summary>Keyed by the very string that a cluster's configuration holds, so an entry is collected with its
-    /// cluster, and not before.</summary>
+    /// <summary>The state of each test cluster. Its key is the very string that the cluster's configuration holds, so
+    /// an entry is collected with its cluster, and not before.</summary>
     private static readonly ConditionalWeakTable<string, TestClusterLockState> Clusters = [];
 
     public static void Register(IConfigurationBuilder configuration, TestClusterLockState locks)

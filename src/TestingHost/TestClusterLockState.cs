@@ -11,7 +11,7 @@ internal sealed class TestClusterLockState(Action<LockGrainOptions>? configure)
 {
     private const string StorageName = "LockActors.TestingHost";
 
-    private readonly ConcurrentDictionary<(string State, GrainId Grain), SharedStorage.Row> _rows = new();
+    private readonly ConcurrentDictionary<(string State, GrainId Grain), ClusterMemoryStorage.Row> _rows = new();
 
     public void AddTo(ISiloBuilder silo)
     {
@@ -23,7 +23,7 @@ internal sealed class TestClusterLockState(Action<LockGrainOptions>? configure)
 
         silo.Services.Configure<LockGrainOptions>(static options => options.IsInTestCluster = true);
         silo.Services.AddKeyedSingleton<IGrainStorage>(
-            StorageName, (services, _) => new SharedStorage(_rows, services.GetRequiredService<Serializer>()));
+            StorageName, (services, _) => new ClusterMemoryStorage(_rows, services.GetRequiredService<Serializer>()));
         grains.StoreIn(StorageName);
     }
 }

@@ -28,7 +28,7 @@ internal sealed class Called
     }
 
     /// <summary>The signals that this run alone gets.</summary>
-    public Signals Signals { get; } = new();
+    public SignalHandler Signals { get; } = new();
 
     public bool HasEnded => _code.IsCompleted;
 

@@ -19,7 +19,7 @@ public sealed class ExecutableTests
     [InlineData("npm", ".EXE", "a/npm.cmd", null)]
     public void Search_OnWindows_FollowsPathExt(string name, string? pathExt, string files, string? found)
     {
-        var candidates = Executable.CandidatesOnWindows([$"a/{name}", $"b/{name}"], pathExt);
+        var candidates = ExecutableFinder.CandidatesOnWindows([$"a/{name}", $"b/{name}"], pathExt);
 
         var first = candidates.Intersect(files.Split(' '), StringComparer.OrdinalIgnoreCase).FirstOrDefault();
 

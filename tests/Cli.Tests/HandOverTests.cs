@@ -34,7 +34,7 @@ public sealed class HandOverTests(SharedServer shared) : IClassFixture<SharedSer
         acquire.CloseOutput();
         await _server.Service.ReleaseAsync("piped", holder.LeaseId);
 
-        Assert.Equal(ExitCodes.Signal + Native.SigPipe, await acquire.ExitCodeAsync());
+        Assert.Equal(ExitCodes.Signal + Libc.SigPipe, await acquire.ExitCodeAsync());
         Assert.Equal(LockState.Free, (await _server.Service.GetAsync("piped")).State);
     }
 

@@ -64,7 +64,7 @@ public sealed class OutageTests
     [Fact]
     public void Renewal_ThatFails_IsToldWithWhatIsLeft()
     {
-        var log = new StderrLog<LockClient>(_said.Add, () => "Connection refused", new SimClock());
+        var log = new StderrLogger<LockClient>(_said.Add, () => "Connection refused", new SimClock());
 
         Log(log, "RenewalFailed", ("Key", "k"), ("Left", TimeSpan.FromSeconds(3.336)));
 
@@ -78,7 +78,7 @@ public sealed class OutageTests
     [InlineData(3600, "http://a does not answer (Connection refused); retrying for 1h00m")]
     public void Attempts_OfManyRequests_AreToldOnce(int wait, string said)
     {
-        var log = new StderrLog<LockClient>(_said.Add, () => null, new SimClock(), TimeSpan.FromSeconds(wait));
+        var log = new StderrLogger<LockClient>(_said.Add, () => null, new SimClock(), TimeSpan.FromSeconds(wait));
 
         Log(log, "TryingAgain", ("Server", "http://a"), ("Failure", "Connection refused"));
         Log(log, "TryingAgain", ("Server", "http://a"), ("Failure", "Connection refused"));
@@ -89,7 +89,7 @@ public sealed class OutageTests
     [Fact]
     public void Release_WithoutAnAnswer_IsToldUnlessTheLockIsLost()
     {
-        var log = new StderrLog<LockClient>(_said.Add, () => null, new SimClock());
+        var log = new StderrLogger<LockClient>(_said.Add, () => null, new SimClock());
 
         Log(log, "ReleaseGivenUp", ("Key", "k"), ("Ttl", TimeSpan.FromSeconds(5)));
         Log(log, "LockLost", ("Key", "k"));
@@ -182,7 +182,7 @@ public sealed class OutageTests
     }
 
     private static void Log(
-        StderrLog<LockClient> log, string name, params IEnumerable<(string Name, object? Value)> values) => log.Log(
+        StderrLogger<LockClient> log, string name, params IEnumerable<(string Name, object? Value)> values) => log.Log(
         LogLevel.Warning,
         new EventId(1, name),
         values.Select(static value => KeyValuePair.Create(value.Name, value.Value)),

@@ -14,7 +14,7 @@ public sealed class RealTimeSignalTests
     [InlineData(OfMusl)]
     public void Run_PassesOnTheSignalsAboveTheFirst(int first)
     {
-        var realTime = Signals.OnLinux(first).Where(static signal => signal > 31).ToList();
+        var realTime = SignalHandler.OnLinux(first).Where(static signal => signal > 31).ToList();
 
         Assert.Equal((first + 1, ProcSignalMask.Last), (realTime.Min(), realTime.Max()));
     }

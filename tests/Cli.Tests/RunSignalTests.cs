@@ -33,8 +33,8 @@ public sealed class RunSignalTests(SharedServer shared) : IClassFixture<SharedSe
     /// <summary>One that asks for an end, one that lockctl itself acts on and one that does neither; the long run has
     /// all.</summary>
     public static TheoryData<int> EndingSignals => new(TestLength.Of<int[]>(
-        [SigInt, Native.SigTerm, SigUsr1],
-        [SigHup, SigInt, SigQuit, Native.SigTerm, SigUsr1, SigUsr2, SigRt5]));
+        [SigInt, Libc.SigTerm, SigUsr1],
+        [SigHup, SigInt, SigQuit, Libc.SigTerm, SigUsr1, SigUsr2, SigRt5]));
 
     [Theory]
     [MemberData(nameof(EndingSignals))]
@@ -74,9 +74,9 @@ public sealed class RunSignalTests(SharedServer shared) : IClassFixture<SharedSe
         using var run = Run("200ms", "trap '' TERM; echo $$; while :; do sleep 0.05; done");
         var command = await ReadIdAsync(run);
 
-        run.Signal(Native.SigTerm);
+        run.Signal(Libc.SigTerm);
 
-        Assert.Equal(ExitCodes.Signal + Native.SigKill, await run.ExitCodeAsync());
+        Assert.Equal(ExitCodes.Signal + Libc.SigKill, await run.ExitCodeAsync());
         AssertGone(command);
     }
 
@@ -125,7 +125,7 @@ public sealed class RunSignalTests(SharedServer shared) : IClassFixture<SharedSe
         }
         finally
         {
-            Native.Send(daemon, Native.SigKill);
+            Libc.Send(daemon, Libc.SigKill);
         }
     }
 
@@ -165,7 +165,7 @@ public sealed class RunSignalTests(SharedServer shared) : IClassFixture<SharedSe
             "sleep 1; echo $$; sh -c 'echo $$; exec sleep 996'; true");
         int[] processes = [await ReadIdAsync(run), await ReadIdAsync(run)];
 
-        run.Signal(Native.SigKill);
+        run.Signal(Libc.SigKill);
 
         await Poll.UntilAsync(
             () => processes.All(id => !ProcessTree.Of(id).Any(member => member.IsRunning)),
@@ -186,7 +186,7 @@ public sealed class RunSignalTests(SharedServer shared) : IClassFixture<SharedSe
             () => Task.FromResult(IsStopped(command) && IsStopped(run.Id)),
             () => $"the stop; the command: {StatOf(command)}; lockctl: {StatOf(run.Id)}",
             Started.Patience);
-        run.Signal(Native.SigContinue);
+        run.Signal(Libc.SigContinue);
         run.CloseInput();
 
         Assert.Equal(0, await run.ExitCodeAsync());

@@ -88,7 +88,7 @@ public sealed class RunTests(SharedServer shared) : IClassFixture<SharedServer>
         using var next = Started.LockCtl(_server.Address, "run", _key, "--", "echo", "next");
         await _server.WaitersAsync(_key, 2);
 
-        killed.Signal(Native.SigKill);
+        killed.Signal(Libc.SigKill);
         var since = LivedTime.Now;
         holder.CloseInput();
 
@@ -107,7 +107,7 @@ public sealed class RunTests(SharedServer shared) : IClassFixture<SharedServer>
         using var next = Started.LockCtl(_server.Address, "run", _key, "--", "echo", "next");
         await _server.WaitersAsync(_key, 1);
 
-        holder.Signal(Native.SigKill);
+        holder.Signal(Libc.SigKill);
         var since = LivedTime.Now;
 
         Assert.Equal("next", await next.ReadLineAsync());
@@ -139,7 +139,7 @@ public sealed class RunTests(SharedServer shared) : IClassFixture<SharedServer>
             "trap 'exit 9' TERM; echo ready; while :; do sleep 0.05; done");
         Assert.Equal("ready", await run.ReadLineAsync());
 
-        run.Signal(Native.SigTerm);
+        run.Signal(Libc.SigTerm);
 
         Assert.Equal(9, await run.ExitCodeAsync());
         Assert.Equal(LockState.Free, (await _server.Service.GetAsync(_key)).State);
@@ -185,7 +185,7 @@ public sealed class RunTests(SharedServer shared) : IClassFixture<SharedServer>
     [InlineData(0, 0)]
     [InlineData(75 << 8, 75)]
     [InlineData(255 << 8, 255)]
-    [InlineData(Native.SigTerm, 143)]
+    [InlineData(Libc.SigTerm, 143)]
     public void ExitCode_OfAWaitStatus_IsThatOfAShell(int status, int expected) =>
         Assert.Equal(expected, WaitStatus.ExitCodeOf(status));
 

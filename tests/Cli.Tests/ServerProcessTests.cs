@@ -30,7 +30,7 @@ public sealed class ServerProcessTests : IDisposable
         await Poll.UntilAsync(
             async () => (await service.GetAsync("k")).WaiterCount == 1, "a waiter", Started.Patience);
 
-        server.Signal(Native.SigTerm);
+        server.Signal(Libc.SigTerm);
 
         // A server that waited for the held request would be cut short after 25 s, and its exit code would say so.
         Assert.Equal(0, await server.ExitCodeAsync());

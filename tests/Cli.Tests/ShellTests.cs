@@ -38,7 +38,7 @@ public sealed class ShellTests(SharedServer shared) : IClassFixture<SharedServer
         watch.CloseOutput();
 
         await _server.UseUntilAsync(() => watch.HasExited, "the end of watch", "piped/1");
-        Assert.Equal(ExitCodes.Signal + Native.SigPipe, await watch.ExitCodeAsync());
+        Assert.Equal(ExitCodes.Signal + Libc.SigPipe, await watch.ExitCodeAsync());
     }
 
     [Fact]

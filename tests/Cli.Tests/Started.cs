@@ -110,7 +110,7 @@ internal sealed class Started : IDisposable
     /// <summary>What is written from now on is not read.</summary>
     public void CloseOutput() => _process.StandardOutput.Close();
 
-    public void Signal(int signal) => Native.Send(_process.Id, signal);
+    public void Signal(int signal) => Libc.Send(_process.Id, signal);
 
     public async Task<int> ExitCodeAsync()
     {

@@ -78,7 +78,7 @@ public abstract class StoreTests(int masters) : IAsyncLifetime
         using var run = Run("--at-least", "5m", "k", "--", "sh", "-c", "ls -l /proc/$$/fd; echo end; read end");
         var descriptors = await run.ReadUntilAsync("end\n");
 
-        run.Signal(Processes.Native.SigTerm);
+        run.Signal(Processes.Libc.SigTerm);
         await run.ExitCodeAsync();
 
         Assert.DoesNotMatch("locks.db|socket:", descriptors);

@@ -157,7 +157,7 @@ public sealed class UsageTests
     [InlineData("1h", 3_600_000)]
     public void Duration_OfAKnownForm_IsRead(string text, long milliseconds)
     {
-        Assert.True(Durations.TryParse(text, out var duration));
+        Assert.True(DurationText.TryParse(text, out var duration));
         Assert.Equal(milliseconds, duration.TotalMilliseconds);
     }
 
@@ -169,12 +169,12 @@ public sealed class UsageTests
     [InlineData("5 s")]
     [InlineData("5d")]
     [InlineData("1e3s")]
-    public void Duration_OfAnotherForm_IsNone(string text) => Assert.False(Durations.TryParse(text, out _));
+    public void Duration_OfAnotherForm_IsNone(string text) => Assert.False(DurationText.TryParse(text, out _));
 
     [Theory]
     [InlineData(1_500, "1500ms")]
     [InlineData(30_000, "30s")]
     [InlineData(86_400_000, "24h")]
     public void Duration_IsWrittenAsItIsRead(long milliseconds, string text) =>
-        Assert.Equal(text, Durations.Write(TimeSpan.FromMilliseconds(milliseconds)));
+        Assert.Equal(text, DurationText.Write(TimeSpan.FromMilliseconds(milliseconds)));
 }

@@ -31,7 +31,7 @@ public sealed class HealthTests
         using var log = new LogLines(LogLevel.Warning);
         await using var server = await RunningServer.StartAsync(services: services => services
             .AddSingleton<ILoggerProvider>(log)
-            .AddHostedService<StartupCheck>()
+            .AddHostedService<StartupReadinessCheck>()
             .AddHealthChecks()
             .AddCheck(
                 "store", static () => HealthCheckResult.Unhealthy("redis-1: down"), [LockServerHealthChecks.Tag]));

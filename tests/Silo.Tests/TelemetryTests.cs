@@ -17,10 +17,10 @@ public sealed class TelemetryTests
             "test.size", advice: new InstrumentAdvice<int> { HistogramBucketBoundaries = [10, 20] });
         using var points = new Points();
         var builder = Sdk.CreateMeterProviderBuilder();
-        Telemetry.AddMetrics(builder, sends: false);
+        TelemetrySetup.AddMetrics(builder, sends: false);
         using var provider = builder.AddReader(new BaseExportingMetricReader(points)).Build();
 
-        for (var number = 0; number < 3 * Telemetry.MaxTagSets; number++)
+        for (var number = 0; number < 3 * TelemetrySetup.MaxTagSets; number++)
         {
             counter.Add(1, KeyValuePair.Create<string, object?>("n", number));
         }
@@ -29,8 +29,8 @@ public sealed class TelemetryTests
         provider.ForceFlush();
 
         var counts = points.Of("test.tags");
-        Assert.InRange(counts.Count, Telemetry.MaxTagSets, Telemetry.MaxTagSets + 1);
-        Assert.Equal(3 * Telemetry.MaxTagSets, counts.Sum(static point => point.GetSumLong()));
+        Assert.InRange(counts.Count, TelemetrySetup.MaxTagSets, TelemetrySetup.MaxTagSets + 1);
+        Assert.Equal(3 * TelemetrySetup.MaxTagSets, counts.Sum(static point => point.GetSumLong()));
         Assert.Single(counts, static point => HasOverflow(point));
         var bounds = new List<double>();
         foreach (var bucket in Assert.Single(points.Of("test.size")).GetHistogramBuckets())
@@ -50,7 +50,7 @@ public sealed class TelemetryTests
         using var service = new LocalLockService(new LocalLockOptions());
         using var points = new Points();
         var builder = Sdk.CreateMeterProviderBuilder();
-        Telemetry.AddMetrics(builder, sends: false);
+        TelemetrySetup.AddMetrics(builder, sends: false);
         using var provider = builder.AddReader(new BaseExportingMetricReader(points)).Build();
 
         provider.ForceFlush();

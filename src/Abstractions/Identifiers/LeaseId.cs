@@ -19,10 +19,9 @@ public readonly record struct LeaseId
     /// <summary>Whether this is the default value, which identifies no lease.</summary>
     public bool IsNone => _bits == Guid.Empty;
 
-    /// <summary>Whether this is a group id: the id under which the lease store records a lock that has several holders.
-    /// The holders' own ids share its first half, which starts with the id of the granting service. The second half of
-    /// a group id is small: a semaphore bit, and a number that identifies the process that maintains the group's
-    /// lease.</summary>
+    /// <summary>Whether this id names the stored lease that several holders share.</summary>
+    /// <remarks>The holders' own ids share its first half, which starts with the id of the granting service. Its second
+    /// half is small: a semaphore bit, and a number that identifies the process that maintains the lease.</remarks>
     internal bool IsOfGroup => !IsNone && Halves.GetElement(1) <= ushort.MaxValue;
 
     /// <summary>Whether this is the group id of a semaphore rather than of a read lock.</summary>

@@ -20,7 +20,7 @@ public readonly record struct ReentrancyScope
     /// <summary>Whether this is the default value: no scope, so the lock is not re-entrant.</summary>
     public bool IsNone => _bits == Guid.Empty;
 
-    /// <summary>For Newtonsoft.Json, which Orleans' grain storage uses by default.</summary>
+    /// <summary>Exposes the secret to Newtonsoft.Json, which Orleans' grain storage uses by default.</summary>
     [DataMember]
     internal Guid Secret
     {

@@ -15,7 +15,8 @@ internal sealed class DurationHistogram
     private const int Growth = Subs;
     private const long UnitTicks = TimeSpan.TicksPerMillisecond / 16;
 
-    /// <summary>Not allocated while all samples fall into one bucket, as for a key that is used once.</summary>
+    /// <summary>The number of samples in each bucket. Not allocated while all samples fall into one bucket, as for a
+    /// key that is used once.</summary>
     private uint[] _counts = [];
     private int _only;
 

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace LockActors.Monitoring;
 
-/// <summary>Kinds are camel case on the wire; a kind of a newer version is read as
+/// <summary>Serializes an event kind in camel case. A kind of a newer release is read as
 /// <see cref="LockEventKind.Unknown"/>.</summary>
 internal sealed class LockEventKindConverter : JsonConverter<LockEventKind>
 {

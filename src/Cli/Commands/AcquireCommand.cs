@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
+using LockActors.Cli.Backends;
 using LockActors.Cli.Processes;
-using LockActors.Cli.Targets;
 using LockActors.Wire;
 
 namespace LockActors.Cli.Commands;
@@ -32,7 +32,7 @@ internal static class AcquireCommand
             var (kind, limit, permits) = mode.Read(parsed);
             return RunAsync(
                 common.Session,
-                common.Target.ServerOf(parsed),
+                common.Backend.ServerOf(parsed),
                 parsed.GetValue(common.Json),
                 parsed.GetValue(key),
                 new LockRequest
@@ -54,18 +54,18 @@ internal static class AcquireCommand
     private static async Task<int> RunAsync(
         Session session, string? server, bool json, LockKey key, LockRequest request, bool isWaitAsked)
     {
-        var target = new ServerTarget(session, server, request.Wait);
-        await using var disposal = target.ConfigureAwait(false);
-        var service = target.Service;
+        var backend = new ServerBackend(session, server, request.Wait);
+        await using var disposal = backend.ConfigureAwait(false);
+        var service = backend.Service;
         var signals = session.Signals;
         AcquireReply reply;
         try
         {
             request = request with
             {
-                Wait = await target.ConnectAsync(request.Wait, isWaitAsked, signals.Ended).ConfigureAwait(false),
+                Wait = await backend.ConnectAsync(request.Wait, isWaitAsked, signals.Ended).ConfigureAwait(false),
             };
-            using var progress = WaitProgress.Begin(session, target, () => key, request.Holder, request.Wait);
+            using var progress = WaitProgress.Begin(session, backend, () => key, request.Holder, request.Wait);
             reply = await service.AcquireAsync(key, request, signals.Ended).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (signals.Ended.IsCancellationRequested)
@@ -125,11 +125,11 @@ internal static class AcquireCommand
             session.Say(isReleased
                 ? $"lock '{grant.Key}' was released, because its lease could not be printed"
                 : $"the release of lock '{grant.Key}' was not answered; its lease expires within "
-                    + Durations.Show(grant.Ttl));
+                    + DurationText.Show(grant.Ttl));
 
             if (session.IsOutputGone)
             {
-                return ExitCodes.Signal + Native.SigPipe;
+                return ExitCodes.Signal + Libc.SigPipe;
             }
 
             throw;

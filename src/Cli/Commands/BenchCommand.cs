@@ -44,7 +44,7 @@ internal static class BenchCommand
         };
         command.SetAction((parsed, cancelled) => RunAsync(
             common.Session,
-            common.Target.ServerOf(parsed),
+            common.Backend.ServerOf(parsed),
             parsed.GetValue(common.Json),
             parsed.GetValue(workers),
             parsed.GetValue(time),

@@ -17,7 +17,7 @@ internal sealed class CommonOptions
     public CommonOptions(Session session)
     {
         Session = session;
-        Target = new TargetOptions(session);
+        Backend = new BackendOptions(session);
         KeyFile = new("--key-file")
         {
             Description = $"A file with the API key (default: {Session.KeyVariable}).",
@@ -29,7 +29,7 @@ internal sealed class CommonOptions
 
     public Session Session { get; }
 
-    public TargetOptions Target { get; }
+    public BackendOptions Backend { get; }
 
     public Option<string?> KeyFile { get; }
 
@@ -147,7 +147,7 @@ internal sealed class CommonOptions
         string name, string description, TimeSpan value, TimeSpan limit, string? shown = null) =>
         new(name)
         {
-            Description = $"{description} (default: {shown ?? Durations.Write(value)}).",
+            Description = $"{description} (default: {shown ?? DurationText.Write(value)}).",
             HelpName = "TIME",
             DefaultValueFactory = _ => value,
             CustomParser = result => ReadDuration(result, name, limit),
@@ -183,13 +183,13 @@ internal sealed class CommonOptions
     private static TimeSpan ReadDuration(ArgumentResult result, string name, TimeSpan limit)
     {
         var text = result.Tokens[0].Value;
-        if (!Durations.TryParse(text, out var duration))
+        if (!DurationText.TryParse(text, out var duration))
         {
             result.AddError($"{name} takes a time such as 5 (seconds), 500ms, 5s, 2m or 1h, not '{text}'");
         }
         else if (duration > limit)
         {
-            result.AddError($"{name} takes a time of at most {Durations.Write(limit)}, not '{text}'");
+            result.AddError($"{name} takes a time of at most {DurationText.Write(limit)}, not '{text}'");
         }
 
         return duration;

@@ -46,12 +46,12 @@ internal static class CompleteKeysCommand
         }
 
         var parsed = root.Parse(words, ArgumentParser.Configuration);
-        if (!IsKey(parsed.CommandResult, words) || common.Target.NamesStore(parsed))
+        if (!IsKey(parsed.CommandResult, words) || common.Backend.NamesStore(parsed))
         {
             return ExitCodes.Ok;
         }
 
-        var server = parsed.GetResult(common.Target.Server)?.Tokens is [.., var named] ? named.Value : null;
+        var server = parsed.GetResult(common.Backend.Server)?.Tokens is [.., var named] ? named.Value : null;
         foreach (var key in await FindAsync(common.Session, server, typed).ConfigureAwait(false))
         {
             common.Session.Output.WriteLine(key[kept..]);

@@ -6,7 +6,8 @@ namespace LockActors.Cli.Commands;
 /// <summary>lockctl completion: prints a shell script that completes commands and options.</summary>
 internal static class CompletionCommand
 {
-    /// <summary>bashcompinit needs zsh's own completion system, which not every .zshrc initializes.</summary>
+    /// <summary>The script that enables bash completion in zsh. bashcompinit needs zsh's own completion system, which
+    /// not every .zshrc initializes.</summary>
     private const string BashInZsh = """
         (( $+functions[compdef] )) || { autoload -Uz compinit && compinit -i; }
         autoload -U +X bashcompinit && bashcompinit

@@ -33,6 +33,6 @@ internal static class HelpCommand
             command = found;
         }
 
-        return Help.Show(command, parsed);
+        return HelpPrinter.Show(command, parsed);
     }
 }

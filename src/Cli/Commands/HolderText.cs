@@ -9,5 +9,5 @@ internal static class HolderText
         holder.Ttl > TimeSpan.Zero && holder.ExpiresIn > holder.Ttl ? holder.Ttl : holder.ExpiresIn;
 
     /// <summary>Formats the remaining TTL of a third-party client's key.</summary>
-    public static string ShowOutside(TimeSpan left) => left == TimeSpan.MaxValue ? "forever" : Durations.Show(left);
+    public static string ShowOutside(TimeSpan left) => left == TimeSpan.MaxValue ? "forever" : DurationText.Show(left);
 }

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
-using LockActors.Cli.Targets;
+using LockActors.Cli.Backends;
 using LockActors.Wire;
 
 namespace LockActors.Cli.Commands;
@@ -56,7 +56,7 @@ internal static class ListCommand
         var command = new Command("ls", "Lists the locks in use.") { prefix, state, owner, held, sort, all };
         command.SetAction((parsed, cancelled) => RunAsync(
             common.Session,
-            common.Target.Open(parsed),
+            common.Backend.Open(parsed),
             parsed.GetValue(common.Json),
             new LockQuery
             {
@@ -87,18 +87,18 @@ internal static class ListCommand
     }
 
     private static async Task<int> RunAsync(
-        Session session, ILockTarget target, bool json, LockQuery query, LockSortOrder? order)
+        Session session, ILockBackend backend, bool json, LockQuery query, LockSortOrder? order)
     {
-        await using var disposal = target.ConfigureAwait(false);
+        await using var disposal = backend.ConfigureAwait(false);
         var locks = new List<LockSnapshot>();
         string? storeProblem = null;
         for (var isFirst = true; ; isFirst = false)
         {
-            var page = await target.ListAsync(query).ConfigureAwait(false);
+            var page = await backend.ListAsync(query).ConfigureAwait(false);
             storeProblem ??= page.StoreProblem;
             if (isFirst && page.StoreScanAge is { } age)
             {
-                session.Say($"locks that other processes took in the last {Durations.Show(age)} may be missing");
+                session.Say($"locks that other processes took in the last {DurationText.Show(age)} may be missing");
             }
 
             if (json && order is null)
@@ -131,7 +131,7 @@ internal static class ListCommand
         else if (storeProblem is null || locks.Count > 0)
         {
             // In a store, every lock is held by another process.
-            var marksOthers = target is ServerTarget && query.IncludeStore;
+            var marksOthers = backend is ServerBackend && query.IncludeStore;
             session.Output.WriteLine(Output.Table(sorted.Select(found => RowOf(found, marksOthers)).Prepend(Columns)));
         }
 
@@ -169,13 +169,13 @@ internal static class ListCommand
         found.Holder?.Token.ToString() ?? "-",
         TimeLeftOf(found),
         found.WaiterCount.ToString(CultureInfo.InvariantCulture),
-        found.Holder is { HeldFor: var time } ? Durations.Show(time) : "-",
-        found.LongestWait is { } wait ? Durations.Show(wait) : "-",
+        found.Holder is { HeldFor: var time } ? DurationText.Show(time) : "-",
+        found.LongestWait is { } wait ? DurationText.Show(wait) : "-",
     ];
 
     private static string TimeLeftOf(LockSnapshot found) => found switch
     {
-        { Holder: { } holder } => Durations.Show(holder.TimeLeft()),
+        { Holder: { } holder } => DurationText.Show(holder.TimeLeft()),
         { HeldOutsideFor: { } left } => HolderText.ShowOutside(left),
         _ => "-",
     };

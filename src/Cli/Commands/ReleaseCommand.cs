@@ -13,7 +13,7 @@ internal static class ReleaseCommand
         var command = new Command("release", "Releases a lock from lockctl acquire.") { key, lease };
         command.SetAction((parsed, cancelled) => RunAsync(
             common.Session,
-            common.Target.ServerOf(parsed),
+            common.Backend.ServerOf(parsed),
             parsed.GetValue(common.Json),
             parsed.GetValue(key),
             common.LeaseOf(parsed, lease, parsed.GetValue(key))));

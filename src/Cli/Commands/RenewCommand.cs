@@ -14,7 +14,7 @@ internal static class RenewCommand
         var command = new Command("renew", "Renews a lease with a new TTL, which starts now.") { key, lease, ttl };
         command.SetAction((parsed, cancelled) => RunAsync(
             common.Session,
-            common.Target.ServerOf(parsed),
+            common.Backend.ServerOf(parsed),
             parsed.GetValue(common.Json),
             parsed.GetValue(key),
             common.LeaseOf(parsed, lease, parsed.GetValue(key)),
@@ -45,7 +45,7 @@ internal static class RenewCommand
             answer,
             WireJson.Default.RenewAnswer,
             reply.Outcome == RenewOutcome.Renewed
-                ? $"renewed, valid for {Durations.Show(left)}"
+                ? $"renewed, valid for {DurationText.Show(left)}"
                 : $"lost ({answer.Reason ?? "unknown"})");
         return reply.Outcome == RenewOutcome.Renewed ? ExitCodes.Ok : ExitCodes.Lost;
     }

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using LockActors.Cli.Targets;
+using LockActors.Cli.Backends;
 using LockActors.Monitoring;
 using LockActors.Wire;
 
@@ -56,22 +56,22 @@ internal static class RevokeCommand
             }
 
             FencingToken? named = parsed.GetValue(token) is { } number ? new FencingToken(number) : null;
-            var target = common.Target.Open(parsed);
-            await using var disposal = target.ConfigureAwait(false);
+            var backend = common.Backend.Open(parsed);
+            await using var disposal = backend.ConfigureAwait(false);
             var revoking = parsed.GetValue(thirdParty)
-                ? DeleteThirdPartyKeyAsync(target, parsed.GetValue(key), named)
-                : RevokeAsync(common.Session, target, parsed.GetValue(key), named, note);
+                ? DeleteThirdPartyKeyAsync(backend, parsed.GetValue(key), named)
+                : RevokeAsync(common.Session, backend, parsed.GetValue(key), named, note);
             return Report(common.Session, parsed.GetValue(common.Json), await revoking.ConfigureAwait(false));
         });
         return command;
     }
 
     private static async Task<RevokeOutcome> RevokeAsync(
-        Session session, ILockTarget target, LockKey key, FencingToken? token, RevokeNote note)
+        Session session, ILockBackend backend, LockKey key, FencingToken? token, RevokeNote note)
     {
-        var outcome = await target.RevokeAsync(key, token, note).ConfigureAwait(false);
-        if (outcome == RevokeOutcome.NotHeld && target is StoreTarget
-            && await target.GetAsync(key).ConfigureAwait(false) is { State: LockState.HeldOutside })
+        var outcome = await backend.RevokeAsync(key, token, note).ConfigureAwait(false);
+        if (outcome == RevokeOutcome.NotHeld && backend is DirectStoreBackend
+            && await backend.GetAsync(key).ConfigureAwait(false) is { State: LockState.HeldOutside })
         {
             session.Say($"a third-party client holds '{key}'; {ThirdParty} deletes its key");
         }
@@ -82,9 +82,9 @@ internal static class RevokeCommand
     /// <summary>This is not offered through a server: with an empty key prefix, its admins could delete any string in
     /// that Redis.</summary>
     private static async Task<RevokeOutcome> DeleteThirdPartyKeyAsync(
-        ILockTarget target, LockKey key, FencingToken? token)
+        ILockBackend backend, LockKey key, FencingToken? token)
     {
-        if (target is not StoreTarget store || token is not null)
+        if (backend is not DirectStoreBackend store || token is not null)
         {
             throw new UsageException($"{ThirdParty} needs --store, and takes no --token");
         }

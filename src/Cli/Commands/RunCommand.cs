@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Diagnostics.CodeAnalysis;
+using LockActors.Cli.Backends;
 using LockActors.Cli.Processes;
-using LockActors.Cli.Targets;
 using LockActors.Client;
 
 namespace LockActors.Cli.Commands;
@@ -44,7 +44,7 @@ internal static class RunCommand
         command.SetAction((parsed, cancelled) =>
         {
             var (kind, limit, permits) = mode.Read(parsed);
-            if (!parsed.GetValue(scope).IsNone && common.Target.NamesStore(parsed))
+            if (!parsed.GetValue(scope).IsNone && common.Backend.NamesStore(parsed))
             {
                 throw new UsageException(
                     "--scope and LOCK_SCOPE need a lock server: with a store, a scope is limited to one process");
@@ -52,7 +52,7 @@ internal static class RunCommand
 
             return RunAsync(
                 common.Session,
-                () => common.Target.Open(parsed, parsed.GetValue(wait)),
+                () => common.Backend.Open(parsed, parsed.GetValue(wait)),
                 ReadKeys(parsed, key, and),
                 [.. parsed.GetValue(words)!.Select(ArgumentParser.Unmask)],
                 new AcquireOptions
@@ -84,7 +84,7 @@ internal static class RunCommand
 
     private static async Task<int> RunAsync(
         Session session,
-        Func<ILockTarget> open,
+        Func<ILockBackend> open,
         LockKey[] keys,
         string[] words,
         AcquireOptions options,
@@ -98,15 +98,15 @@ internal static class RunCommand
         }
 
         var signals = session.Signals;
-        var target = open();
-        await using var disposal = target.ConfigureAwait(false);
-        var locks = new TrackingLockService(target.Service);
+        var backend = open();
+        await using var disposal = backend.ConfigureAwait(false);
+        var locks = new TrackingLockService(backend.Service);
         using var client = new LockClient(locks, time: session.Time, log: session.Log<LockClient>());
         LockSet held;
         try
         {
-            var wait = await target.ConnectAsync(options.Wait, isWaitAsked, signals.Ended).ConfigureAwait(false);
-            using var progress = WaitProgress.Begin(session, target, () => locks.Asked, options.Holder, wait);
+            var wait = await backend.ConnectAsync(options.Wait, isWaitAsked, signals.Ended).ConfigureAwait(false);
+            using var progress = WaitProgress.Begin(session, backend, () => locks.Asked, options.Holder, wait);
             held = await client.AcquireAllAsync(keys, options with { Wait = wait }, signals.Ended)
                 .ConfigureAwait(false);
         }
@@ -150,9 +150,9 @@ internal static class RunCommand
     /// <summary>Finds the command. Prints the reason and returns false if it cannot be run.</summary>
     private static bool TryFind(Session session, string word, [NotNullWhen(true)] out string? path, out int code)
     {
-        if (!Executable.TryFind(word, out path, out code))
+        if (!ExecutableFinder.TryFind(word, out path, out code))
         {
-            session.Say($"{word}: {Executable.Explain(word, code)}");
+            session.Say($"{word}: {ExecutableFinder.Explain(word, code)}");
             return false;
         }
 

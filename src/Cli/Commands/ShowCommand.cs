@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
-using LockActors.Cli.Targets;
+using LockActors.Cli.Backends;
 using LockActors.Wire;
 
 namespace LockActors.Cli.Commands;
@@ -13,14 +13,14 @@ internal static class ShowCommand
         var key = CommonOptions.Key();
         var command = new Command("show", "Shows one lock with its holder and its waiters.") { key };
         command.SetAction((parsed, cancelled) => RunAsync(
-            common.Session, common.Target.Open(parsed), parsed.GetValue(common.Json), parsed.GetValue(key)));
+            common.Session, common.Backend.Open(parsed), parsed.GetValue(common.Json), parsed.GetValue(key)));
         return command;
     }
 
-    private static async Task<int> RunAsync(Session session, ILockTarget target, bool json, LockKey key)
+    private static async Task<int> RunAsync(Session session, ILockBackend backend, bool json, LockKey key)
     {
-        await using var disposal = target.ConfigureAwait(false);
-        var found = await target.GetAsync(key).ConfigureAwait(false);
+        await using var disposal = backend.ConfigureAwait(false);
+        var found = await backend.GetAsync(key).ConfigureAwait(false);
         Output.Write(session.Output, json, LockItem.Of(found), WireJson.Default.LockItem, Describe(found));
         return ExitCodes.Ok;
     }
@@ -61,9 +61,9 @@ internal static class ShowCommand
             }
 
             rows.Add(["token", holder.Token.ToString()]);
-            rows.Add(["held for", Durations.Show(holder.HeldFor)]);
-            var ofTtl = found.IsHeldElsewhere ? "" : $" of {Durations.Show(holder.Ttl)}";
-            rows.Add(["time left", Durations.Show(holder.TimeLeft()) + ofTtl]);
+            rows.Add(["held for", DurationText.Show(holder.HeldFor)]);
+            var ofTtl = found.IsHeldElsewhere ? "" : $" of {DurationText.Show(holder.Ttl)}";
+            rows.Add(["time left", DurationText.Show(holder.TimeLeft()) + ofTtl]);
             if (found.HolderCount > 1)
             {
                 rows.Add(["shared by", string.Create(CultureInfo.InvariantCulture, $"{found.HolderCount} holders")]);
@@ -71,7 +71,7 @@ internal static class ShowCommand
                 {
                     "",
                     DisplayText.Name(other.Name) + ModeText.SuffixOf(other.Mode, other.Permits)
-                        + $", since {Durations.Show(other.HeldFor)}"
+                        + $", since {DurationText.Show(other.HeldFor)}"
                         + (other.WaitsFor.Count > 0 ? $", waits for {NamesOf(other.WaitsFor)}" : ""),
                 }));
             }
@@ -97,7 +97,7 @@ internal static class ShowCommand
         foreach (var waiter in found.Waiters)
         {
             var name = DisplayText.Name(waiter.Name) + ModeText.SuffixOf(waiter.Mode, waiter.Permits);
-            rows.Add([$"  {waiter.Position}.", $"{name}, since {Durations.Show(waiter.WaitedFor)}"]);
+            rows.Add([$"  {waiter.Position}.", $"{name}, since {DurationText.Show(waiter.WaitedFor)}"]);
         }
 
         if (found.WaitingOnSilos > 0)
@@ -107,7 +107,7 @@ internal static class ShowCommand
 
         if (found is { WaitingProcesses: > 0, LongestWait: { } longest })
         {
-            rows.Add(["", $"the store counts each process once; the longest wait is {Durations.Show(longest)}"]);
+            rows.Add(["", $"the store counts each process once; the longest wait is {DurationText.Show(longest)}"]);
         }
     }
 

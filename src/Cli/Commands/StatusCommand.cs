@@ -21,9 +21,9 @@ internal static class StatusCommand
         command.SetAction(async (parsed, cancelled) =>
         {
             var session = common.Session;
-            var reading = common.Target.StoreOf(parsed) is { } store
+            var reading = common.Backend.StoreOf(parsed) is { } store
                 ? StoreStatusReader.ReadAsync(session, store)
-                : ReadAsync(session, parsed.GetValue(common.Target.Server));
+                : ReadAsync(session, parsed.GetValue(common.Backend.Server));
             var status = await reading.ConfigureAwait(false);
             session.Output.WriteLine(parsed.GetValue(common.Json) ? status.ToJson().ToJsonString() : status.Describe());
             return status is { IsReady: true, Refusal: null } ? ExitCodes.Ok : ExitCodes.NoServer;
@@ -38,7 +38,7 @@ internal static class StatusCommand
         var live = await GetAsync(calls, "/health/live").ConfigureAwait(false);
         if (live.Status != Ok || live.Read(WireJson.Default.HealthAnswer) is null)
         {
-            var found = await ServerDiagnosis.FindAsync(calls.Server, live, session.Time).ConfigureAwait(false);
+            var found = await ServerAddressDiagnoser.FindAsync(calls.Server, live, session.Time).ConfigureAwait(false);
             return status with { Problem = found ?? live.Explain() };
         }
 

@@ -1,4 +1,4 @@
-using LockActors.Cli.Targets;
+using LockActors.Cli.Backends;
 using LockActors.Wire;
 
 namespace LockActors.Cli.Commands;
@@ -12,9 +12,9 @@ internal static class StoreStatusReader
     {
         try
         {
-            var target = store.Open(session, StoreAccessKind.Check);
-            await using var disposal = target.ConfigureAwait(false);
-            return await ReadAsync(target, session.Time).ConfigureAwait(false);
+            var backend = store.Open(session, StoreAccessKind.Check);
+            await using var disposal = backend.ConfigureAwait(false);
+            return await ReadAsync(backend, session.Time).ConfigureAwait(false);
         }
         catch (LockUnavailableException error)
         {
@@ -22,32 +22,33 @@ internal static class StoreStatusReader
         }
     }
 
-    private static async Task<ServerStatus> ReadAsync(StoreTarget target, TimeProvider time)
+    private static async Task<ServerStatus> ReadAsync(DirectStoreBackend backend, TimeProvider time)
     {
-        var problem = await target.WhyUnreachableAsync().ConfigureAwait(false);
-        var cluster = await target.DescribeAsync().ConfigureAwait(false);
-        var status = new ServerStatus { Server = target.Name, IsStore = true, Cluster = cluster };
+        var problem = await backend.WhyUnreachableAsync().ConfigureAwait(false);
+        var cluster = await backend.DescribeAsync().ConfigureAwait(false);
+        var status = new ServerStatus { Server = backend.Name, IsStore = true, Cluster = cluster };
         if (problem is not null && !cluster.Masters.Any(static master => master.Up))
         {
             return status with { Problem = problem };
         }
 
-        problem ??= await target.WhyNotWritableAsync().ConfigureAwait(false);
+        problem ??= await backend.WhyNotWritableAsync().ConfigureAwait(false);
         status = status with { IsReachable = true, IsReady = problem is null };
         if (problem is not null)
         {
             status = status with { Failing = [Check], Reasons = new Dictionary<string, string> { [Check] = problem } };
         }
 
-        return await AddCountsAsync(status, target, time).ConfigureAwait(false);
+        return await AddCountsAsync(status, backend, time).ConfigureAwait(false);
     }
 
-    private static async Task<ServerStatus> AddCountsAsync(ServerStatus status, StoreTarget target, TimeProvider time)
+    private static async Task<ServerStatus> AddCountsAsync(
+        ServerStatus status, DirectStoreBackend backend, TimeProvider time)
     {
         var locks = new List<LockSnapshot>();
         for (var after = ""; after is not null;)
         {
-            var page = await target.ListAsync(new LockQuery { After = after, Limit = LockQuery.MaxLimit })
+            var page = await backend.ListAsync(new LockQuery { After = after, Limit = LockQuery.MaxLimit })
                 .ConfigureAwait(false);
             if (page.StoreProblem is { } problem)
             {

@@ -1,4 +1,4 @@
-using LockActors.Cli.Targets;
+using LockActors.Cli.Backends;
 
 namespace LockActors.Cli.Commands;
 
@@ -12,27 +12,27 @@ internal sealed class WaitProgress : IDisposable
     private static readonly TimeSpan StoreStep = TimeSpan.FromSeconds(5);
 
     private readonly Session _session;
-    private readonly string _target;
+    private readonly string _backend;
     private readonly IWaitDiagnoser _diagnoser;
     private readonly CancellationTokenSource _end = new();
     private readonly Lock _gate = new();
     private bool _shown;
     private bool _ended;
 
-    private WaitProgress(Session session, ILockTarget target)
+    private WaitProgress(Session session, ILockBackend backend)
     {
         _session = session;
-        _target = target.Name;
-        _diagnoser = target.CreateDiagnoser();
+        _backend = backend.Name;
+        _diagnoser = backend.CreateDiagnoser();
     }
 
     /// <summary>Starts reporting.</summary>
     /// <param name="key">Returns the lock that is currently awaited.</param>
     /// <param name="wait">The remaining wait time.</param>
     public static WaitProgress Begin(
-        Session session, ILockTarget target, Func<LockKey> key, HolderName holder, TimeSpan wait)
+        Session session, ILockBackend backend, Func<LockKey> key, HolderName holder, TimeSpan wait)
     {
-        var progress = new WaitProgress(session, target);
+        var progress = new WaitProgress(session, backend);
         _ = progress.PollAsync(key, holder.Value, wait);
         return progress;
     }
@@ -43,9 +43,9 @@ internal sealed class WaitProgress : IDisposable
         var position = found.Waiters.FirstOrDefault(waiter => waiter.Name == name)?.Position;
         var queue = position is null ? "waiting" : $"place {position} of {found.WaiterCount}";
         var holder = found.Holder is { } held
-            ? $", held by {DisplayText.Name(held.Name)} for {Durations.Show(held.HeldFor)}"
+            ? $", held by {DisplayText.Name(held.Name)} for {DurationText.Show(held.HeldFor)}"
             : "";
-        return $"lock '{found.Key}': {queue}, {Durations.Show(waited)}{holder}";
+        return $"lock '{found.Key}': {queue}, {DurationText.Show(waited)}{holder}";
     }
 
     public void Dispose()
@@ -109,7 +109,7 @@ internal sealed class WaitProgress : IDisposable
             if (!_ended)
             {
                 Hide_NeedsLock();
-                _session.Say($"{_target} is not ready: {why}; {Durations.Retrying(left)}");
+                _session.Say($"{_backend} is not ready: {why}; {DurationText.Retrying(left)}");
             }
         }
     }

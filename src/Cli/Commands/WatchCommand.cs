@@ -32,7 +32,7 @@ internal static class WatchCommand
             parsed.GetValue(common.Json),
             new EventReader(
                 common.Session,
-                common.Target.ServerOf(parsed),
+                common.Backend.ServerOf(parsed),
                 parsed.GetValue(prefix)!,
                 parsed.GetValue(kinds) ?? []),
             parsed.GetValue(count)));
@@ -67,7 +67,7 @@ internal static class WatchCommand
             {
                 if (session.IsOutputGone)
                 {
-                    return ExitCodes.Signal + Native.SigPipe;
+                    return ExitCodes.Signal + Libc.SigPipe;
                 }
 
                 session.Output.WriteLine(line);

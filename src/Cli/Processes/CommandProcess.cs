@@ -7,7 +7,7 @@ internal abstract class CommandProcess : IDisposable
     /// <summary>Completes with the command's exit code, or 128 plus the signal that ended it.</summary>
     public abstract Task<int> Ended { get; }
 
-    /// <summary>Whether a signal ended the command, which then had no chance to end what it started.</summary>
+    /// <summary>Whether a signal killed the command, so its children may still run.</summary>
     public virtual bool EndedBySignal => false;
 
     /// <summary>Whether <see cref="Send"/> and <see cref="StopAsync"/> reach all descendants of the command, including
@@ -21,13 +21,13 @@ internal abstract class CommandProcess : IDisposable
     public static CommandProcess? Start(
         string path, string[] words, IReadOnlyDictionary<string, string> environment, Action<string> say) =>
         OperatingSystem.IsLinux()
-            ? LinuxChild.Start(path, words, environment, say)
-            : PortableChild.Start(path, words, environment, say);
+            ? LinuxCommandProcess.Start(path, words, environment, say)
+            : PortableCommandProcess.Start(path, words, environment, say);
 
     /// <summary>Forwards a signal to the command.</summary>
     public abstract void Send(int signal);
 
-    /// <summary>Called when the user presses Ctrl-C or Ctrl-Break.</summary>
+    /// <summary>Handles Ctrl-C or Ctrl-Break from the console.</summary>
     /// <returns>True if the command has received the key from its console as a request to end, so that
     /// <see cref="StopAsync"/> must follow. False where the key is an ordinary signal.</returns>
     public virtual bool TryBeginConsoleStop() => false;

@@ -25,7 +25,7 @@ internal sealed class CommandWatchdog
     /// minimize the unprotected time.</summary>
     public static CommandWatchdog? Start()
     {
-        if (!Native.TryOpenPipe(out var reader, out var writer))
+        if (!Libc.TryOpenPipe(out var reader, out var writer))
         {
             return null;
         }
@@ -39,19 +39,19 @@ internal sealed class CommandWatchdog
             0,
             out _,
             reader);
-        Native.Close(reader);
+        Libc.Close(reader);
         if (id is { } shell)
         {
             return new CommandWatchdog(shell, writer);
         }
 
-        Native.Close(writer);
+        Libc.Close(writer);
         return null;
     }
 
     /// <summary>Sets the target to kill.</summary>
     /// <param name="target">A process, or a process group as a negative number.</param>
-    public void Watch(int target) => Native.WriteLine(_pipe, $"{target}");
+    public void Watch(int target) => Libc.WriteLine(_pipe, $"{target}");
 
     /// <summary>Ends the watchdog without killing the command.</summary>
     public void Dismiss()
@@ -59,9 +59,9 @@ internal sealed class CommandWatchdog
         if (Interlocked.Exchange(ref _dismissed, 1) == 0)
         {
             // Two lines, in case the watchdog was never given a target.
-            Native.WriteLine(_pipe, "");
-            Native.WriteLine(_pipe, "");
-            Native.Close(_pipe);
+            Libc.WriteLine(_pipe, "");
+            Libc.WriteLine(_pipe, "");
+            Libc.Close(_pipe);
         }
     }
 }

@@ -14,5 +14,5 @@ internal static class ControllingTerminal
         ? ProcessTree.Fields() is { } fields
             && int.Parse(fields[ProcessTree.ForegroundField], CultureInfo.InvariantCulture) > 0
             && fields[ProcessTree.ForegroundField] == fields[ProcessTree.GroupField]
-        : Native.IsInForeground();
+        : Libc.IsInForeground();
 }

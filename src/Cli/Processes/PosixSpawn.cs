@@ -15,8 +15,9 @@ internal static class PosixSpawn
     private const short SetDefaults = 0x04;
     private const short SetMask = 0x08;
 
-    /// <summary>More than glibc's and musl's attributes (336 bytes), file actions (80) and signal sets (128).</summary>
-    private const int Room = 1024;
+    /// <summary>The size of the buffer for an opaque libc structure. It exceeds glibc's and musl's attributes (336
+    /// bytes), file actions (80) and signal sets (128).</summary>
+    private const int BufferSize = 1024;
 
     /// <summary>Starts a program, and returns its process id, or null on failure.</summary>
     /// <param name="words">The program's name and arguments.</param>
@@ -35,9 +36,9 @@ internal static class PosixSpawn
         out int error,
         int? input = null)
     {
-        var attributes = new byte[Room];
-        var actions = new byte[Room];
-        var signals = new byte[Room];
+        var attributes = new byte[BufferSize];
+        var actions = new byte[BufferSize];
+        var signals = new byte[BufferSize];
         _ = InitAttributes(attributes);
         _ = InitActions(actions);
         try

@@ -9,7 +9,7 @@ internal static class ProcSignalMask
 
     public static bool Has(ulong set, int signal) => (set & Bit(signal)) != 0;
 
-    /// <summary>The signals that this process ignores; none elsewhere than on Linux.</summary>
+    /// <summary>Reads the signals that this process ignores; none on systems other than Linux.</summary>
     public static ulong ReadIgnored()
     {
         const string Name = "SigIgn:";
@@ -24,7 +24,7 @@ internal static class ProcSignalMask
 
     /// <summary>Returns the ignored signals that this process inherited, as from nohup. SIGPIPE is excluded, because
     /// .NET ignores it itself.</summary>
-    public static ulong ReadInherited() => ReadIgnored() & ~Bit(Native.SigPipe);
+    public static ulong ReadInherited() => ReadIgnored() & ~Bit(Libc.SigPipe);
 
     private static ulong Bit(int signal) => 1UL << (signal - 1);
 }

@@ -76,7 +76,7 @@ internal static class ProcessTree
         {
             if (IsRunning)
             {
-                Native.Send(Id, signal);
+                Libc.Send(Id, signal);
             }
         }
 
@@ -85,7 +85,7 @@ internal static class ProcessTree
         {
             if (FieldsOf(Id) is { } fields && fields[StartField] == Start && fields[StateField] == "T")
             {
-                Native.Send(Id, Native.SigContinue);
+                Libc.Send(Id, Libc.SigContinue);
             }
         }
     }

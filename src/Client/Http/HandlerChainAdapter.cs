@@ -10,7 +10,8 @@ internal static class HandlerChainAdapter
         "Microsoft.Extensions.Http.PolicyHttpMessageHandler",
     ];
 
-    /// <summary>Not a request option, because a handler in the chain may send a copy of the request.</summary>
+    /// <summary>Whether the current async flow is sending a lock request. This is not a request option, because a
+    /// handler in the chain may send a copy of the request.</summary>
     private static readonly AsyncLocal<bool> IsForLocks = new();
 
     /// <summary>Routes lock requests around retry handlers. They treat 408, "not acquired in time", as a failure and

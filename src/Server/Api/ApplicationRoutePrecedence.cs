@@ -5,7 +5,8 @@ using Microsoft.AspNetCore.Routing.Matching;
 
 namespace LockActors.Server.Api;
 
-/// <summary>Where the application maps a path of the lock server too, the application's endpoint is served.</summary>
+/// <summary>Gives the application's endpoint precedence if the application and the lock server map the same
+/// path.</summary>
 internal sealed class ApplicationRoutePrecedence : MatcherPolicy, IEndpointSelectorPolicy
 {
     public override int Order => int.MaxValue;

@@ -20,8 +20,8 @@ internal sealed class BodyReader
     /// accepted.</summary>
     public const int MaxBytesUnderWay = 4 * MaxBytesOfMany;
 
-    /// <summary>Far more than a valid body has. A million empty objects would take many times their size in
-    /// memory.</summary>
+    /// <summary>The maximum number of JSON tokens in a body, which is far more than a valid one has. A million empty
+    /// objects would take many times their size in memory.</summary>
     private const int MaxTokens = 100_000;
 
     private const string Json = "application/json";

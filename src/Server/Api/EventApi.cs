@@ -104,8 +104,8 @@ internal sealed class EventApi(
         }
     }
 
-    /// <summary>A reconnecting browser sends the last event id in a header; other clients may use a
-    /// parameter.</summary>
+    /// <summary>Reads the position at which the stream resumes. A reconnecting browser sends the last event id in a
+    /// header; other clients may use a parameter.</summary>
     private static LimitViolation? ReadPosition(HttpRequest request, out LockEventPosition? position)
     {
         position = null;

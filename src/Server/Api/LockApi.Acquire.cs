@@ -42,7 +42,7 @@ internal sealed partial class LockApi
             OutlivesCall = true,
             AnswersWhenCancelled = true,
         };
-        if (TenantLimits.CheckTtl(caller, request.Ttl) is { } tooLong)
+        if (TenantQuotaEnforcer.CheckTtl(caller, request.Ttl) is { } tooLong)
         {
             return Refuse(ApiError.Of(tooLong));
         }

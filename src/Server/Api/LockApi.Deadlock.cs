@@ -22,9 +22,9 @@ internal sealed partial class LockApi
         }
 
         var caller = CallerIdentity.Of(context.User)!.Entry;
-        if (FindForeign(caller, "held", [.. query.Held.Select(static one => one.Key)]) is { } foreign)
+        if (FindForbiddenKey(caller, "held", [.. query.Held.Select(static one => one.Key)]) is { } forbidden)
         {
-            await context.Response.WriteProblemAsync(foreign).ConfigureAwait(false);
+            await context.Response.WriteProblemAsync(forbidden).ConfigureAwait(false);
             return;
         }
 

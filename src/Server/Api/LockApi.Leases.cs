@@ -105,12 +105,12 @@ internal sealed partial class LockApi
         }
     }
 
-    /// <summary>The lease may have been granted by a server that knew its request by this other id.</summary>
+    /// <summary>Returns the request's alternative id, under which another server may have granted the lease.</summary>
     private static RequestId OtherIdOf(ApiKeyEntry caller, RequestId sent, RequestId? tried) =>
         tried == sent ? caller.Bind(sent) : sent;
 
     private static LimitViolation? CheckTtl(HttpContext context, TimeSpan ttl) =>
-        TenantLimits.CheckTtl(CallerIdentity.Of(context.User)!.Entry, ttl);
+        TenantQuotaEnforcer.CheckTtl(CallerIdentity.Of(context.User)!.Entry, ttl);
 
     private async ValueTask AnswerAsync(HttpContext context, RenewReply reply)
     {

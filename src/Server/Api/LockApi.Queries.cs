@@ -54,7 +54,7 @@ internal sealed partial class LockApi
         }
 
         var reader = CallerIdentity.Of(context.User)!.Entry;
-        var prefixes = TenantScope.Narrow(reader, query.Prefix);
+        var prefixes = TenantListFilter.Narrow(reader, query.Prefix);
         if (prefixes.IsEmpty)
         {
             await context.Response.WriteProblemAsync(new ApiError(

@@ -27,9 +27,9 @@ internal sealed partial class LockApi
         }
 
         var caller = CallerIdentity.Of(context.User)!.Entry;
-        if (FindForeign(caller, "renewals", [.. renewals.Select(static one => one.Key)]) is { } foreign)
+        if (FindForbiddenKey(caller, "renewals", [.. renewals.Select(static one => one.Key)]) is { } forbidden)
         {
-            await context.Response.WriteProblemAsync(foreign).ConfigureAwait(false);
+            await context.Response.WriteProblemAsync(forbidden).ConfigureAwait(false);
             return;
         }
 
@@ -47,7 +47,7 @@ internal sealed partial class LockApi
     }
 
     /// <summary>Returns an error if a list names a lock outside the API key's prefixes; otherwise null.</summary>
-    private static ApiError? FindForeign(ApiKeyEntry caller, string field, LockKey[] keys)
+    private static ApiError? FindForbiddenKey(ApiKeyEntry caller, string field, LockKey[] keys)
     {
         var at = keys.TakeWhile(caller.Covers).Count();
         return at == keys.Length ? null : new ApiError(
@@ -57,7 +57,7 @@ internal sealed partial class LockApi
     /// <summary>Renews one lease of a batch. Its failure does not affect the other renewals.</summary>
     private async Task<RenewReply> RenewOneAsync(ApiKeyEntry caller, LeaseRenewal renewal)
     {
-        if (TenantLimits.CheckTtl(caller, renewal.Ttl) is { } violation)
+        if (TenantQuotaEnforcer.CheckTtl(caller, renewal.Ttl) is { } violation)
         {
             return new RenewReply(RenewOutcome.Rejected, Violation: violation);
         }

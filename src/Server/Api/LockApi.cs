@@ -14,7 +14,7 @@ namespace LockActors.Server.Api;
 /// called.</summary>
 internal sealed partial class LockApi(
     ILockService service,
-    TenantLimits tenants,
+    TenantQuotaEnforcer tenants,
     BodyReader bodies,
     TimeProvider time,
     IOptions<LockServerOptions> options,
@@ -37,7 +37,7 @@ internal sealed partial class LockApi(
     /// <summary>Returns the request's lock key, or null after writing an error response.</summary>
     internal static async ValueTask<LockKey?> KeyOfAsync(HttpContext context)
     {
-        var raw = LockKeyFeature.KeyOf(context);
+        var raw = KeyMaskingRequestFeature.KeyOf(context);
         if (raw is { Error: null })
         {
             return raw.Key;
@@ -63,7 +63,7 @@ internal sealed partial class LockApi(
         where T : class
     {
         var (body, refusal) = await bodies.ReadAsync(context.Request, type, maxBytes).ConfigureAwait(false);
-        if (body is not null && QueryBodyConflicts.Find(context.Request, body) is { } conflict)
+        if (body is not null && QueryStringValidator.Find(context.Request, body) is { } conflict)
         {
             body = null;
             refusal = ApiError.Of(conflict);

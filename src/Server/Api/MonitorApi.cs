@@ -11,7 +11,7 @@ namespace LockActors.Server.Api;
 
 /// <summary>The monitoring endpoints: the overview, the cluster, the store's age and a lock's activity.</summary>
 internal sealed class MonitorApi(
-    ILockService service, IServiceProvider services, TenantOverviews tenants, ILogger<MonitorApi> log)
+    ILockService service, IServiceProvider services, TenantOverviewCache tenants, ILogger<MonitorApi> log)
 {
     private readonly ILockMonitor? _monitor = Find(service, services);
 

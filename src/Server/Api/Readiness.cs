@@ -46,8 +46,8 @@ internal sealed class Readiness(
         ];
     }
 
-    /// <summary>Exception messages go only to the log, because a library's message may reveal more than dashboard users
-    /// should see.</summary>
+    /// <summary>Returns the reason that clients see for a failed check. Exception messages go only to the log, because
+    /// a library's message may reveal more than dashboard users should see.</summary>
     private string ReasonOf(string name, HealthReportEntry entry)
     {
         if (name != LockServerHealthChecks.Draining)

@@ -14,9 +14,9 @@ internal sealed class LockKeyStartupFilter : IStartupFilter
         app.Use(static next => context =>
         {
             var request = context.Features.Get<IHttpRequestFeature>();
-            if (request is not null && LockKeyFeature.MayNameALock(request.RawTarget))
+            if (request is not null && KeyMaskingRequestFeature.MayNameALock(request.RawTarget))
             {
-                LockKeyFeature.Watch(
+                KeyMaskingRequestFeature.Watch(
                     context, request, context.RequestServices.GetRequiredService<LockKeyPathLocator>());
             }
 

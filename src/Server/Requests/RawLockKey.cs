@@ -10,7 +10,7 @@ namespace LockActors.Server.Requests;
 /// server's parsed path has already been altered: escapes other than <c>%2F</c> are decoded, and <c>..</c> is resolved.
 /// A proxy may have altered the target too, but not <see cref="LockKeyHeader"/>.</summary>
 /// <remarks>The key lies between <c>/v1/locks/</c> and the final verb, if there is one. Routing sees a dash in its
-/// place (<see cref="LockKeyFeature"/>).</remarks>
+/// place (<see cref="KeyMaskingRequestFeature"/>).</remarks>
 internal sealed class RawLockKey
 {
     public const string Root = "/v1/locks";

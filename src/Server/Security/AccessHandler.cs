@@ -7,7 +7,7 @@ namespace LockActors.Server.Security;
 
 /// <summary>Authorizes a request by its API key's role and prefixes, and by its origin if it comes from a
 /// browser.</summary>
-internal sealed class AccessHandler(Csrf csrf, OriginPolicy origins) : AuthorizationHandler<AccessRule>
+internal sealed class AccessHandler(CsrfProtection csrf, OriginPolicy origins) : AuthorizationHandler<AccessRule>
 {
     public const string ForeignKey = "The API key does not allow this lock: it is outside the prefixes of the key.";
 
@@ -45,9 +45,9 @@ internal sealed class AccessHandler(Csrf csrf, OriginPolicy origins) : Authoriza
         }
 
         var isSafe = IsSafe(http.Request.Method);
-        if (LockKeyFeature.KeyOf(http) is { Error: null } raw
+        if (KeyMaskingRequestFeature.KeyOf(http) is { Error: null } raw
             && !caller.Entry.Covers(raw.Key)
-            && !(isSafe && LockKeyFeature.IsHealthProbe(http)))
+            && !(isSafe && KeyMaskingRequestFeature.IsHealthProbe(http)))
         {
             return (ForeignKey, "key");
         }
@@ -64,7 +64,8 @@ internal sealed class AccessHandler(Csrf csrf, OriginPolicy origins) : Authoriza
 
         return caller.Session is null || await csrf.IsValidAsync(http).ConfigureAwait(false)
             ? null
-            : ($"The header {Csrf.HeaderName} must repeat the cookie {Csrf.CookieName}.", Csrf.HeaderName);
+            : ($"The header {CsrfProtection.HeaderName} must repeat the cookie {CsrfProtection.CookieName}.",
+                CsrfProtection.HeaderName);
     }
 
     private static bool IsSafe(string method) => HttpMethods.IsGet(method) || HttpMethods.IsHead(method);

@@ -75,11 +75,11 @@ internal sealed class ApiKeyHandler(ILogger<ApiKeyHandler> log, KeyRing ring, IO
             StatusCodes.Status403Forbidden, why?.Message ?? "The application does not allow this.", why?.Field));
     }
 
-    /// <summary>An Authorization header takes precedence over cookies. A server without API keys ignores
-    /// both.</summary>
+    /// <summary>Whether the request is authenticated by its session cookie. An Authorization header takes precedence
+    /// over cookies. A server without API keys ignores both.</summary>
     private bool HasSession() => _takesSessions && !ring.HasNoKeys
         && Request.Headers.Authorization.Count == 0
-        && Request.Cookies.ContainsKey(SecurityServices.CookieName);
+        && Request.Cookies.ContainsKey(SecuritySetup.CookieName);
 
     private AuthenticateResult Authenticate()
     {

@@ -24,7 +24,7 @@ internal sealed class CallerIdentity : ClaimsIdentity
 
     public ApiKeyEntry Entry { get; }
 
-    /// <summary>Null for a request that carries the key itself.</summary>
+    /// <summary>The id of the browser session; null for a request that carries the key itself.</summary>
     public string? Session { get; }
 
     public static CallerIdentity? Of(ClaimsPrincipal user) => user.Identity as CallerIdentity;

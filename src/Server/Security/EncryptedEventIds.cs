@@ -15,7 +15,7 @@ internal sealed class EncryptedEventIds(IOptions<LockServerOptions> options)
 {
     private const char Mark = '~';
 
-    /// <summary>Padding to this size keeps an id's length from revealing more than the approximate number of
+    /// <summary>The size to which ids are padded, so that their length reveals no more than the approximate number of
     /// processes.</summary>
     private const int Block = 64;
 

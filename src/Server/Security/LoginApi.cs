@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Http;
 namespace LockActors.Server.Security;
 
 /// <summary>The login and logout endpoints for browser sessions.</summary>
-internal sealed class LoginApi(KeyRing ring, SessionStore sessions, OriginPolicy origins, Csrf csrf)
+internal sealed class LoginApi(KeyRing ring, SessionStore sessions, OriginPolicy origins, CsrfProtection csrf)
 {
     private const int MaxFormBytes = 4096;
 
@@ -90,7 +90,7 @@ internal sealed class LoginApi(KeyRing ring, SessionStore sessions, OriginPolicy
         {
             sessions.End(session);
             await context.SignOutAsync(AuthSchemes.Session).ConfigureAwait(false);
-            Csrf.Withdraw(context);
+            CsrfProtection.Withdraw(context);
         }
 
         context.Response.StatusCode = StatusCodes.Status204NoContent;
@@ -137,7 +137,7 @@ internal sealed class LoginApi(KeyRing ring, SessionStore sessions, OriginPolicy
         if (path != "/" && !ServerPathPrefix.Of(context).HasValue)
         {
             // Cookies that an earlier release set for the whole host would hide the new ones.
-            string[] names = [SecurityServices.CookieName, Csrf.CookieName, Csrf.PairName];
+            string[] names = [SecuritySetup.CookieName, CsrfProtection.CookieName, CsrfProtection.PairName];
             foreach (var name in names.Where(context.Request.Cookies.ContainsKey))
             {
                 context.Response.Cookies.Delete(name);

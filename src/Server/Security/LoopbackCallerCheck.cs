@@ -41,7 +41,8 @@ internal static class LoopbackCallerCheck
                 + $"pages. {Help}";
     }
 
-    /// <summary>A connection without addresses is a Unix socket or an in-process server.</summary>
+    /// <summary>Whether an address is local. A connection without addresses is a Unix socket or an in-process
+    /// server.</summary>
     private static bool IsThisMachine(IPAddress? local, IPAddress? remote) =>
         local is null || remote is null ? local == remote : IsLoopback(local) && IsLoopback(remote);
 

@@ -8,8 +8,9 @@ internal sealed class TenantUsage(ApiKeyEntry entry, ILockService service, TimeP
 {
     private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(1);
 
-    /// <summary>Longer than any long poll, so an active waiter always returns sooner.</summary>
-    private static readonly TimeSpan Remembered = TimeSpan.FromMinutes(2);
+    /// <summary>How long a waiter stays admitted after its last request. This is longer than any long poll, so an
+    /// active waiter always returns sooner.</summary>
+    private static readonly TimeSpan WaiterRetention = TimeSpan.FromMinutes(2);
 
     private readonly SemaphoreSlim _reading = new(1);
     private readonly Lock _gate = new();
@@ -46,7 +47,7 @@ internal sealed class TenantUsage(ApiKeyEntry entry, ILockService service, TimeP
         lock (_gate)
         {
             var now = time.Monotonic();
-            if (_waiting.TryGetValue((key, request.Id), out var known) && now - known.Last <= Remembered)
+            if (_waiting.TryGetValue((key, request.Id), out var known) && now - known.Last <= WaiterRetention)
             {
                 _waiting[(key, request.Id)] = known with { Last = now };
                 return null;
@@ -164,7 +165,7 @@ internal sealed class TenantUsage(ApiKeyEntry entry, ILockService service, TimeP
             _readAt = time.Monotonic();
             foreach (var (request, seen) in _waiting.ToList())
             {
-                if (asked - seen.Last > Remembered)
+                if (asked - seen.Last > WaiterRetention)
                 {
                     _waiting.Remove(request);
                 }

@@ -60,8 +60,8 @@ internal sealed class PostgresConnections(string given, bool mayPrepare = false)
         }
     }
 
-    /// <summary>Each statement may use a different server connection, which has no prepared statements and needs no
-    /// reset.</summary>
+    /// <summary>Adapts the connection settings to a pooler. Each statement may use a different server connection, which
+    /// has no prepared statements and needs no reset.</summary>
     private static void ForPooler(NpgsqlConnectionStringBuilder connection)
     {
         connection.MaxAutoPrepare = 0;

@@ -20,8 +20,8 @@ internal sealed class PostgresRetention(
         ON CONFLICT (service, kind, lock) DO UPDATE SET modified = now()
         """;
 
-    /// <summary>A retention record is renewed at each sweep, and applies until its server's last rows may be
-    /// deleted.</summary>
+    /// <summary>The query for the longest retention that any server has recorded. A retention record is renewed at each
+    /// sweep, and applies until its server's last rows may be deleted.</summary>
     private const string FindLongestRetention =
         """
         SELECT coalesce(max(version), 0) FROM lease
@@ -36,7 +36,8 @@ internal sealed class PostgresRetention(
             LIMIT @batch FOR UPDATE SKIP LOCKED))
         """;
 
-    /// <summary>Oldest first, so that each sweep sees the same rows until they are deleted.</summary>
+    /// <summary>The query for rows that may be due for deletion. It returns the oldest first, so that each sweep sees
+    /// the same rows until they are deleted.</summary>
     private const string FindLeases =
         """
         SELECT service, kind, lock, version,
@@ -152,8 +153,8 @@ internal sealed class PostgresRetention(
 
     private readonly record struct Row(string Service, string Kind, string Lock, int Version, TimeSpan Ttl)
     {
-        /// <summary>Servers of earlier releases record no retention, so the lease's own TTL is checked as
-        /// well.</summary>
+        /// <summary>Whether the row may be deleted. Servers of earlier releases record no retention, so the lease's own
+        /// TTL is checked as well.</summary>
         public bool IsOver(TimeSpan unchangedFor, TimeSpan retention) =>
             unchangedFor >= retention && unchangedFor >= 2 * Ttl;
     }

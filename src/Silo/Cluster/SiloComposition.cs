@@ -29,7 +29,7 @@ internal static class SiloComposition
 
         // A failed start is reported in one line, not also by the silo and its lifecycle.
         builder.Logging.AddFilter("Orleans.Runtime.Silo", LogLevel.None);
-        Telemetry.Add(builder);
+        TelemetrySetup.Add(builder);
         builder.Services.AddLeaseStore(settings);
         builder.UseOrleans(silo =>
         {
@@ -54,7 +54,7 @@ internal static class SiloComposition
         });
         builder.Services.AddOrleansLockService();
         builder.Services.AddSiloHealth();
-        builder.Services.AddHostedService<StartupCheck>();
+        builder.Services.AddHostedService<StartupReadinessCheck>();
         builder.Services.AddHostedService<ReadinessGauge>();
         if (cluster.Clustering == ClusteringKind.Redis)
         {

@@ -88,7 +88,8 @@ internal sealed class AppendOnlyFile : IDisposable
         ? new FileInfo($"/proc/self/fd/{handle.DangerousGetHandle()}").LinkTarget
         : null;
 
-    /// <summary>.NET's own append mode seeks to the end once, and leaves a gap in a file that is truncated.</summary>
+    /// <summary>Opens the file so that every write goes to its current end. .NET's own append mode seeks to the end
+    /// once, and leaves a gap in a file that is truncated.</summary>
     private static SafeFileHandle Open(string path)
     {
         if (!OperatingSystem.IsLinux())

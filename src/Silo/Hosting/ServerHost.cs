@@ -184,7 +184,8 @@ internal static class ServerHost
         return 0;
     }
 
-    /// <summary>HTTP starts last, and a server that cannot listen must not join a cluster first.</summary>
+    /// <summary>Fails early if the HTTP port is unavailable. HTTP starts last, and a server that cannot listen must not
+    /// join a cluster first.</summary>
     private static void RequirePort(ServerSettings settings)
     {
         using var listener = new TcpListener(settings.Http.Address, settings.Http.Port);

@@ -1,6 +1,6 @@
 namespace LockActors.Silo.Settings;
 
-/// <summary>Where a server keeps its leases.</summary>
+/// <summary>The kinds of lease store that a server can use.</summary>
 internal enum LeaseStoreKind
 {
     /// <summary>In memory only.</summary>

@@ -9,8 +9,9 @@ internal static class PostgresConnectionString
     /// <summary>Where the tables are unless <c>Search Path</c> says otherwise.</summary>
     public const string Schema = "lockactors";
 
-    /// <summary>Three silos with this pool size fit within PostgreSQL's default of 100 connections.</summary>
-    private const int MostConnections = 30;
+    /// <summary>The default size of the connection pool. Three such pools fit within PostgreSQL's default of 100
+    /// connections.</summary>
+    private const int DefaultPoolSize = 30;
 
     /// <summary>Returns why a connection string is invalid, without quoting it; null if Npgsql accepts it.</summary>
     public static string? ProblemOf(string text)
@@ -59,7 +60,7 @@ internal static class PostgresConnectionString
             ApplicationName = "lockactors",
             CommandTimeout = seconds,
             MaxAutoPrepare = 10,
-            MaxPoolSize = MostConnections,
+            MaxPoolSize = DefaultPoolSize,
             SearchPath = Schema,
             Timeout = seconds,
         };

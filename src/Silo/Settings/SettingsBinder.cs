@@ -21,7 +21,7 @@ internal sealed class SettingsBinder
     static SettingsBinder()
     {
         TypeDescriptor.AddAttributes(typeof(TimeSpan), new TypeConverterAttribute(typeof(DurationConverter)));
-        TypeDescriptor.AddAttributes(typeof(IPAddress), new TypeConverterAttribute(typeof(AddressConverter)));
+        TypeDescriptor.AddAttributes(typeof(IPAddress), new TypeConverterAttribute(typeof(IPAddressConverter)));
     }
 
     private SettingsBinder(SettingsSources sources) => _sources = sources;

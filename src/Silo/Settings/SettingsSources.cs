@@ -19,8 +19,8 @@ internal sealed class SettingsSources
     private readonly bool _hasUndecodedBytes;
     private readonly IConfigurationRoot _root;
 
-    /// <summary>Unknown names in this source are not errors, because they may be meant for a client in another
-    /// program.</summary>
+    /// <summary>The environment variables in .NET's usual form. Unknown names in this source are not errors, because
+    /// they may be meant for a client in another program.</summary>
     private readonly IConfigurationProvider _usualVariables;
 
     /// <exception cref="ServerHostException">The JSON file is missing or is no JSON.</exception>
@@ -109,8 +109,8 @@ internal sealed class SettingsSources
     private static string Value(IConfigurationProvider provider, string path) =>
         provider.TryGet(path, out var value) ? value ?? "" : "";
 
-    /// <summary>Only values in use are checked: comments and other programs' sections may be in any code
-    /// page.</summary>
+    /// <summary>Validates a value's encoding. Only values in use are checked: comments and other programs' sections may
+    /// be in any code page.</summary>
     private (string Value, string Origin) Checked(IConfigurationProvider provider, string path, string value)
     {
         var origin = OriginOf(provider, path);

@@ -3,7 +3,7 @@ using LockActors.Redis;
 
 namespace LockActors.Silo.Settings;
 
-/// <summary>Where a server keeps its leases.</summary>
+/// <summary>The settings of the lease store.</summary>
 internal sealed record StoreSettings : IValidatableObject
 {
     /// <summary>The most masters that may be named: 15.</summary>

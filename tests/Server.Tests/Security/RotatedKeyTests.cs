@@ -57,7 +57,7 @@ public sealed class RotatedKeyTests
     public async Task Counts_AreKeptForWhatAKeyMaySee()
     {
         using var service = new LocalLockService();
-        var overviews = new TenantOverviews(service, TimeProvider.System);
+        var overviews = new TenantOverviewCache(service, TimeProvider.System);
         await service.AcquireAsync("a/1", new LockRequest { Id = RequestId.New(), Ttl = TimeSpan.FromMinutes(1) });
 
         var ofA = await overviews.OfAsync(new ApiKeyEntry { Name = "x", Prefixes = ["a/"] }, default);

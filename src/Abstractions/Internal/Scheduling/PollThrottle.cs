@@ -14,7 +14,8 @@ internal sealed class PollThrottle(TimeProvider time)
     private readonly Lock _lock = new();
     private readonly Queue<Ticket> _queue = new();
 
-    /// <summary>Expedited polls do not count, or a few busy locks could delay the next batch for ever.</summary>
+    /// <summary>The number of polls in flight. Expedited polls do not count, or a few busy locks could delay the next
+    /// batch for ever.</summary>
     private int _inFlight;
     private bool _isBatchAnswered;
 

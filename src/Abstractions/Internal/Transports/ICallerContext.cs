@@ -13,7 +13,7 @@ internal interface ICallerContext
     ICallerContext ForCurrentCaller();
 }
 
-/// <summary>Calls for leases whose transport may have no <see cref="ICallerContext"/>.</summary>
+/// <summary>Makes a lease's calls in its <see cref="ICallerContext"/>, or directly if it has none.</summary>
 internal static class CallerContextExtensions
 {
     /// <summary>Starts a call in a context, or directly if there is none.</summary>

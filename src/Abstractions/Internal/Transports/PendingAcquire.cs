@@ -196,8 +196,9 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
         _ => new(reply),
     };
 
-    /// <summary>A provisional grant is confirmed here unless the caller confirms it itself. A grant that arrived late
-    /// has little validity left, so it is always confirmed, which returns its actual validity.</summary>
+    /// <summary>Whether a grant must be confirmed before it is returned. A provisional grant is confirmed here unless
+    /// the caller confirms it itself. A grant that arrived late has little validity left, so it is always confirmed,
+    /// which returns its actual validity.</summary>
     private static bool MustConfirm(LockRequest request, LockGrant grant, TimeSpan now)
     {
         var isLate = grant.ValidUntil - now < grant.ValidFor / 2;

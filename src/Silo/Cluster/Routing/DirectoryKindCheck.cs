@@ -13,7 +13,8 @@ internal sealed class DirectoryKindCheck(
 {
     private const string ColocatedPrefix = "Colocated_";
 
-    /// <summary>At this stage the membership table is available, but this silo has not yet announced itself.</summary>
+    /// <summary>The lifecycle stage at which the membership table is available, but this silo has not yet announced
+    /// itself.</summary>
     private const int BeforeJoining = ServiceLifecycleStage.RuntimeGrainServices + 1;
 
     public static string NewColocatedName() => ColocatedPrefix + Guid.NewGuid().ToString("N")[..5];

@@ -8,11 +8,13 @@ namespace LockActors.Silo.Cluster.Routing;
 /// <summary>Configures how a call finds its grain: the grain directory, its cache, and placement.</summary>
 internal static class GrainRoutingSetup
 {
-    /// <summary>An entry of the directory cache takes about 340 bytes, and most locks are used once.</summary>
+    /// <summary>The capacity of the directory cache. An entry takes about 340 bytes, and most locks are used
+    /// once.</summary>
     private const int CachedLocations = 100_000;
 
-    /// <summary>With Orleans' default of one partition, the largest of four silos owns half of the entries on average.
-    /// Silos with different numbers cannot form a cluster, so this one must never change.</summary>
+    /// <summary>The number of directory partitions of each silo. With Orleans' default of one partition, the largest of
+    /// four silos owns half of the entries on average. Silos with different numbers cannot form a cluster, so this one
+    /// must never change.</summary>
     private const int ColocatedPartitions = 32;
 
     public static void UseRouting(this ISiloBuilder silo, SiloSettings settings)

@@ -26,9 +26,9 @@ internal sealed class GuessingDirectoryCache(
 
     public IEnumerable<(GrainAddress ActivationAddress, int Version)> KeyValues => known.KeyValues;
 
-    /// <summary>A registration on this silo corrects a wrong guess, but a gateway is never told that another silo
-    /// forwarded its call. So a guess of another silo serves one acquire and one release, and the third call asks the
-    /// directory.</summary>
+    /// <summary>Returns a grain's cached or guessed location. A registration on this silo corrects a wrong guess, but a
+    /// gateway is never told that another silo forwarded its call. So a guess of another silo serves one acquire and
+    /// one release, and the third call asks the directory.</summary>
     public bool LookUp(GrainId key, [NotNullWhen(true)] out GrainAddress? result, out int version)
     {
         if (!known.LookUp(key, out result, out version))

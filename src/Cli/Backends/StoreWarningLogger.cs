@@ -1,0 +1,40 @@
+using Microsoft.Extensions.Logging;
+
+namespace LockActors.Cli.Backends;
+
+/// <summary>Writes the warnings of a lease store to standard error. Failed commands and masters without a vote are left
+/// out: the command reports them itself if they keep it from its lock, and cron mails every line.</summary>
+internal sealed class StoreWarningLogger(Session session) : ILoggerFactory, ILogger
+{
+    public ILogger CreateLogger(string categoryName) => this;
+
+    public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
+
+    public void Log<TState>(
+        LogLevel logLevel,
+        EventId eventId,
+        TState state,
+        Exception? exception,
+        Func<TState, Exception?, string> formatter)
+    {
+        if (eventId.Name is "CommandFailed" or "NotConnected")
+        {
+            var values = state as IEnumerable<KeyValuePair<string, object?>> ?? [];
+            session.StoreFailure = values.FirstOrDefault(static value => value.Key == "Cause").Value?.ToString();
+        }
+        else if (IsEnabled(logLevel) && eventId.Name is not ("MasterIsYoung" or "AgeUnknown"))
+        {
+            session.Say(formatter(state, exception));
+        }
+    }
+
+    public IDisposable? BeginScope<TState>(TState state)
+        where TState : notnull => null;
+
+    public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
+
+    public void Dispose()
+    {
+        // Standard error stays open.
+    }
+}
