@@ -7,7 +7,7 @@ public sealed class ServerTests(ServerFixture server) : ProcessTestBase, IClassF
 {
     private protected override Uri Address => server.Address;
 
-    /// <summary>Every day FreezeTests of tests/Cluster shows it.</summary>
+    /// <summary>Every day PausedSiloTests of tests/Cluster shows it.</summary>
     [Fact]
     [Trait(TestLength.Name, TestLength.Long)]
     public async Task Server_FrozenForLessThanTheTtl_LosesNoLock()

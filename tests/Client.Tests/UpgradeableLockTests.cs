@@ -1,0 +1,99 @@
+using LockActors.TestKit;
+
+namespace LockActors.Client.Tests;
+
+/// <summary>Readers that become the writer while their service changes.</summary>
+public sealed class UpgradeableLockTests : IDisposable
+{
+    private static readonly AcquireReply Refused = new(
+        LockOutcome.Rejected, Violation: new("raises", "raises must be an upgradeable lease that is held."));
+
+    private readonly SimClock _clock = new();
+    private readonly ScriptedLockService _service;
+    private readonly LockClient _client;
+
+    public UpgradeableLockTests()
+    {
+        _service = new(_clock);
+        _client = new LockClient(_service, time: _clock);
+    }
+
+    public void Dispose() => _client.Dispose();
+
+    /// <summary>A service that took over knows a reader from its first renewal on.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Upgrade_ThatItsServiceDoesNotKnow_RenewsAndAsksAgain(bool isEnded)
+    {
+        await using var raises = await _client.AcquireAsync(Some.Key, new() { Mode = LockMode.Upgradeable });
+        AnswerUntilRenewed(isEnded ? new(LockOutcome.Ended, Reason: EndReason.Dropped) : Refused);
+
+        Assert.True(await raises.TryUpgradeAsync(TimeSpan.FromMinutes(1)).AsTask().Soon());
+
+        Assert.Single(_service.Renewals);
+        Assert.Equal(LockMode.Exclusive, raises.Mode);
+    }
+
+    [Fact]
+    public async Task Upgrade_RefusedAfterARenewal_Throws()
+    {
+        await using var raises = await _client.AcquireAsync(Some.Key, new() { Mode = LockMode.Upgradeable });
+        _service.OnAcquire = static (_, _) => new(Refused);
+
+        var error = await Assert.ThrowsAsync<LockRejectedException>(() => raises.TryUpgradeAsync().AsTask().Soon());
+
+        Assert.Equal("raises", error.Violation?.Field);
+        Assert.True(raises.IsHeld);
+    }
+
+    [Fact]
+    public async Task Upgrade_AfterAFrozenProcess_ThrowsWithoutAsking()
+    {
+        await using var raises = await _client.AcquireAsync(Some.Key, new() { Mode = LockMode.Upgradeable });
+        _clock.Pause(TimeSpan.FromMinutes(1));
+
+        await Assert.ThrowsAsync<LockLostException>(() => raises.TryUpgradeAsync().AsTask().Soon());
+
+        Assert.Single(_service.Acquires);
+    }
+
+    [Fact]
+    public async Task Upgrade_ThatIsRefusedAfterTheLeaseHasExpired_ReportsTheLoss()
+    {
+        await using var raises = await _client.AcquireAsync(Some.Key, new() { Mode = LockMode.Upgradeable });
+        _service.OnAcquire = (_, _) =>
+        {
+            _clock.Pause(TimeSpan.FromMinutes(1));
+            return new(new AcquireReply(LockOutcome.Busy));
+        };
+
+        await Assert.ThrowsAsync<LockLostException>(() => raises.TryUpgradeAsync(TimeSpan.Zero).AsTask().Soon());
+    }
+
+    [Fact]
+    public async Task Upgrade_ThatIsGranted_RenewsTheLease()
+    {
+        await using var raises = await _client.AcquireAsync(Some.Key, new() { Mode = LockMode.Upgradeable });
+        var whole = raises.ValidFor;
+        _clock.Advance(5);
+
+        Assert.True(await raises.TryUpgradeAsync().AsTask().Soon());
+
+        Assert.Equal(whole, raises.ValidFor);
+    }
+
+    [Fact]
+    public async Task Upgrade_WithANegativeWait_IsRejected()
+    {
+        await using var raises = await _client.AcquireAsync(Some.Key, new() { Mode = LockMode.Upgradeable });
+
+        await Assert.ThrowsAsync<LockRejectedException>(
+            () => raises.TryUpgradeAsync(TimeSpan.FromSeconds(-5)).AsTask().Soon());
+
+        Assert.Single(_service.Acquires);
+    }
+
+    private void AnswerUntilRenewed(AcquireReply answer) => _service.OnAcquire =
+        (request, _) => new(_service.Renewals.Count > 0 ? _service.Granted(request) : answer);
+}
