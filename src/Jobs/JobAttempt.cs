@@ -137,14 +137,14 @@ internal sealed class JobAttempt(
                 return new(isResumed ? JobOutcome.Interrupted : JobOutcome.Missed);
             }
 
-            if (await IsOvertakenAsync().ConfigureAwait(false))
-            {
-                return Overtaken;
-            }
-
             if (IsCatchUp && claim is not null && !await IsStoreOlderThanOccurrenceAsync().ConfigureAwait(false))
             {
                 return new(JobOutcome.Missed) { MayHaveRun = true };
+            }
+
+            if (await IsOvertakenAsync().ConfigureAwait(false))
+            {
+                return Overtaken;
             }
 
             return await TryRunAsync(open, claim).ConfigureAwait(false);

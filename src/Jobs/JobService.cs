@@ -116,6 +116,18 @@ internal sealed class JobService(
         {
             // The lock service may be reachable by the time the job is due. Until then the health check reports it.
         }
+
+        await RecordStoreAgeAsync(stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    /// <summary>Makes Redis record since when it has its data, which it does when its age is first read. A later
+    /// catch-up needs a record from before the due time, if Redis has restarted or was ever flushed.</summary>
+    private async Task RecordStoreAgeAsync(CancellationToken stopping)
+    {
+        if (runner.Locks.Service is ILeaseDurabilityInfo { LeasesOutliveProcess: true } service)
+        {
+            await service.ReadStoreAgeAsync(stopping).AsTask().WaitAsync(stopping).ConfigureAwait(false);
+        }
     }
 
     private void Refuse(string cause)

@@ -73,6 +73,47 @@ public sealed class CatchUpTests : JobTestBase
         Assert.Equal(runs ? 1 : 0, one.Runs.Count);
     }
 
+    /// <summary>Without that record, a Redis with an append-only file looks new after its next restart.</summary>
+    [RedisFact]
+    public async Task Start_WithNothingToCatchUp_RecordsSinceWhenRedisHasItsData()
+    {
+        await using var server = await RedisServer.StartAsync();
+        await using var client = RedisLocks.Create(new RedisLeaseOptions
+        {
+            Masters = [$"{server.EndPoint},{PatientRedis.Words}"],
+            CommandTimeout = TimeSpan.FromSeconds(20),
+            GracePeriod = TimeSpan.Zero,
+        });
+        await using var instance = new JobInstance();
+
+        await instance.StartAsync(client, Night.AddHours(-1), "0 2 * * *", new());
+
+        await Poll.UntilAsync(
+            async () => await server.AskAsync("EXISTS {lock:}:since") == "1", "the record", RunningServer.Patience);
+    }
+
+    [Fact]
+    public async Task Occurrence_OlderThanTheStoreAndOvertakenByTheNext_IsNotReportedAsMissed()
+    {
+        await using var server = await RunningServer.StartAsync(
+            Service, services: services => services.AddSingleton<TimeProvider>(Clock));
+        using var service = new HttpLockService(server.Address, time: Clock);
+        await using var other = new LockClient(Service, new(), Clock);
+        var turn = await other.AcquireAsync("job@20260101T020000/turn");
+        await using var nextClaim = await other.AcquireAsync("job@2026-01-01T02:00:02Z");
+        await using var one = await StartAsync(
+            service, TimeSpan.FromSeconds(2), Night.AddSeconds(1), instance: new() { Log = new(LogLevel.Information) });
+        await UntilWaitingAsync();
+        one.SetClock(Night.AddSeconds(2.5));
+
+        await turn.DisposeAsync();
+
+        await one.UntilLoggedAsync("of 2026-01-01 02:00:00Z");
+        Assert.DoesNotContain(one.Log.All, static line => line.Contains("missed job", StringComparison.Ordinal));
+        await UntilDecidedAsync(one);
+        Assert.Empty(one.Runs);
+    }
+
     private static Task UntilDecidedAsync(JobInstance instance) => Poll.UntilAsync(
         () => Task.FromResult(!instance.Runs.IsEmpty
             || instance.Log.All.Any(static line => line.Contains("is not caught up", StringComparison.Ordinal))),
