@@ -13,7 +13,7 @@ public sealed class ClusterFailoverTests(ClusterFailoverTests.TwoShards cluster)
     {
         await using var rig = new RedisRig { Servers = [] };
         var redis = cluster.Redis;
-        var (failing, healthy) = (await KeysOfAsync(0), await KeysOfAsync(1));
+        var (failing, healthy) = (await KeysOfAsync(redis, 0), await KeysOfAsync(redis, 1));
         var (holder, other) = (Service(rig), Service(rig));
         var grant = await holder.TakeSoonAsync(failing[0], 2 * LockRequests.Patience);
         await other.ReleaseAsync(await other.TakeSoonAsync(healthy[0]));
@@ -55,7 +55,7 @@ public sealed class ClusterFailoverTests(ClusterFailoverTests.TwoShards cluster)
         await redis.UntilSettledAsync();
         await TwoShards.EndGracePeriodsAsync(redis);
         await using var rig = new RedisRig { Servers = [replica] };
-        var keys = await KeysOfAsync(0);
+        var keys = await KeysOfAsync(redis, 0);
         var service = rig.Service(rig.Store(options => WithLongGrace(options, redis), time: new SimClock()));
         await service.ReleaseAsync(await service.TakeSoonAsync(keys[0]));
         await (await rig.ConnectAsync()).GetServer(replica.EndPoint).ScriptLoadAsync(LeaseScripts.Leases.Text);
@@ -83,12 +83,12 @@ public sealed class ClusterFailoverTests(ClusterFailoverTests.TwoShards cluster)
         GracePeriod = TimeSpan.FromMinutes(5),
     };
 
-    private async Task<LockKey[]> KeysOfAsync(int shard)
+    private static async Task<LockKey[]> KeysOfAsync(RedisCluster redis, int shard)
     {
         List<LockKey> keys = [];
         for (var number = 0; keys.Count < 2; number++)
         {
-            if (await cluster.Redis.OwnerOfAsync($"lock:key/{number}") == shard)
+            if (await redis.OwnerOfAsync($"lock:key/{number}") == shard)
             {
                 keys.Add($"key/{number}");
             }
