@@ -31,6 +31,17 @@ public sealed class DataAgeTests
         Assert.True((long)await (await rig.PlainAsync()).StringGetAsync(RedisKeys.Since("lock:")) >= flushed);
     }
 
+    /// <summary>A snapshot may have brought the record back, without what was written later.</summary>
+    [RedisFact]
+    public async Task Age_OfARedisThatHidesItsUptime_IsZero()
+    {
+        await using var rig = await RedisRig.StartAsync();
+        await BackdateAsync(rig);
+        await rig.Server.AskAsync("ACL SETUSER default -info");
+
+        Assert.Equal(TimeSpan.Zero, await ReadAgeAsync(rig));
+    }
+
     private static async Task BackdateAsync(RedisRig rig) => await (await rig.PlainAsync()).StringSetAsync(
         RedisKeys.Since("lock:"), (TimeProvider.System.GetUtcNow() - Day).ToUnixTimeMilliseconds());
 
