@@ -30,6 +30,7 @@ missing_tools() {
   has docker-compose || echo docker-compose
   has initdb || compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || echo postgresql
   has pgbouncer || echo pgbouncer
+  has nutcracker || echo nutcracker
   has faketime || echo faketime
   has promtool || echo prometheus
   has nginx || echo nginx-light
@@ -64,8 +65,8 @@ install_tools() {
   ((${#missing[@]} > 0)) || return 0
   echo "Installing ${missing[*]}."
 
-  # Where systemd runs, these two packages start servers that listen on every address.
-  [[ ! -d /run/systemd/system ]] || mapfile -t missing < <(missing_tools | grep -vxE 'prometheus|nginx-light')
+  # Where systemd runs, these packages start servers that listen on every address.
+  [[ ! -d /run/systemd/system ]] || mapfile -t missing < <(missing_tools | grep -vxE 'prometheus|nginx-light|nutcracker')
   ((${#missing[@]} == 0)) || apt_install "${missing[@]}"
   mapfile -t missing < <(missing_tools)
   ((${#missing[@]} == 0)) || conda_install "${missing[@]}"

@@ -65,11 +65,12 @@ public sealed class BatchTests
         await using var rig = await RedisRig.StartAsync();
         var plain = await rig.PlainAsync();
         await plain.ExecuteAsync(
-            "ACL", "SETUSER", "some", "on", ">secret", "+@all", "&*", "~lock:batch/1*", "~{lock:batch/1*", "~*warm*");
+            "ACL", "SETUSER", "some", "on", ">secret", "+@all", "&*", "~*");
         var store = await WarmAsync(rig.Store(options => options with
         {
             Masters = [$"{rig.Server.EndPoint},user=some,password=secret"],
         }));
+        await plain.ExecuteAsync("ACL", "SETUSER", "some", "resetkeys", "~lock:batch/1*", "~{lock:batch/1*");
 
         var replies = await PlaceAllAsync(store);
 
@@ -113,6 +114,7 @@ public sealed class BatchTests
     private static async Task<ILeaseStore> WarmAsync(ILeaseStore store)
     {
         await store.WarmAsync();
+        await store.ProbeRoutingAsync();
         return store;
     }
 

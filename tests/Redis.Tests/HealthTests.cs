@@ -160,17 +160,18 @@ public sealed class HealthTests
     [RedisFact]
     public async Task Masters_AreAskedOncePerConnection_HoweverManyWait()
     {
-        const int Many = 50;
+        const int Many = 200;
         await using var rig = await RedisRig.StartAsync(3);
         var service = rig.Service();
         await (await rig.PlainAsync()).ExecuteAsync("CONFIG", "RESETSTAT");
 
         await Task.WhenAll(Enumerable.Range(0, Many).Select(i => service.TakeAsync($"key-{i}")));
 
-        // The client library asks a few times by itself when it connects, and so does this probe.
+        // The client library asks a few times by itself when it connects, and so does this test. The routing is probed
+        // again if the library reports the first connection as restored.
         var server = (await rig.PlainAsync()).Multiplexer.GetServers()[0];
         var line = (await server.InfoAsync("commandstats")).Single().Single(item => item.Key == "cmdstat_info").Value;
         var calls = int.Parse(line.Split('=', ',')[1], CultureInfo.InvariantCulture);
-        Assert.InRange(calls, 1, Many / 2);
+        Assert.InRange(calls, 1, 25 + (2 * KeyRoutingProbe.Samples));
     }
 }

@@ -71,6 +71,22 @@ public static class FreePorts
         return listener is not null;
     }
 
+    /// <summary>Whether a server accepts connections on a port. Unlike <see cref="IsFree"/>, this cannot take the port
+    /// from a server that is starting.</summary>
+    public static async Task<bool> AcceptsAsync(int port)
+    {
+        using var client = new TcpClient();
+        try
+        {
+            await client.ConnectAsync(IPAddress.Loopback, port);
+            return true;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
+    }
+
     private static TcpListener TakeBlock() =>
         Enumerable.Range(0, Blocks).Select(static block => TryListen(Lowest + (block * BlockSize)))
             .FirstOrDefault(static listener => listener is not null)

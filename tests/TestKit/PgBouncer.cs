@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Net;
-using System.Net.Sockets;
 
 namespace LockActors.TestKit;
 
@@ -88,15 +87,6 @@ public sealed class PgBouncer : IAsyncDisposable
             throw new InvalidOperationException($"pgbouncer ended at its start on port {_port}.");
         }
 
-        using var client = new TcpClient();
-        try
-        {
-            await client.ConnectAsync(IPAddress.Loopback, _port);
-            return true;
-        }
-        catch (SocketException)
-        {
-            return false;
-        }
+        return await FreePorts.AcceptsAsync(_port);
     }
 }

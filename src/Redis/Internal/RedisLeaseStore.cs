@@ -139,7 +139,8 @@ internal sealed class RedisLeaseStore
     public ValueTask<string?> CheckAsync(LockKey spare) => _probe.RunAsync(
         async (key, effect) =>
         {
-            var reply = await ExtendAsync(key, effect).ConfigureAwait(false);
+            var reply = await ChangeAsync(_commands.Extend(key, effect, MissingLeasePolicy.Place))
+                .ConfigureAwait(false);
             await RemoveAsync(key, effect).ConfigureAwait(false);
             return reply;
         },
@@ -303,7 +304,8 @@ internal sealed class RedisLeaseStore
         MasterResultCode.HeldByOther => new(
             StoreOutcome.Refused, new(StoreRefusalKind.HeldByOther, reply.HeldFor, reply.Fence) { Tag = reply.Tag }),
         MasterResultCode.FenceTooLow => StoreReply.Refused(StoreRefusalKind.FenceTooLow, fence: reply.Fence),
-        MasterResultCode.Absent => StoreReply.Refused(StoreRefusalKind.Absent, fence: reply.Fence),
+        MasterResultCode.Absent or MasterResultCode.MayBeEvicted =>
+            StoreReply.Refused(StoreRefusalKind.Absent, fence: reply.Fence),
         _ => StoreReply.Unanswered(reply.Cause),
     };
 
@@ -340,6 +342,12 @@ internal sealed class RedisLeaseStore
         {
             // A renewal may reach a new master before this process has detected the failover.
             var reply = await ChangeAsync(renewal).ConfigureAwait(false);
+            if (Grace is not null && reply is { Outcome: StoreOutcome.Refused, Refusal.Fence.Value: 0 })
+            {
+                // A server that evicts restores leases only in a grace period, and a flush closes no connection.
+                await Grace.ProbeAsync(renewal.Keys[0], Timeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+
             var isTooEarly = reply.Outcome == StoreOutcome.Refused
                 ? await IsInGracePeriodAsync(key, Timeout).ConfigureAwait(false)
                 : false;
@@ -375,8 +383,10 @@ internal sealed class RedisLeaseStore
     /// <summary>Restores a lease during a grace period, while no new leases are written.</summary>
     private async ValueTask<StoreReply> ReclaimAsync(LockKey key, StoreEffect effect)
     {
-        var reply = await PutAsync(effect, MissingLeasePolicy.PutBack).ConfigureAwait(false);
-        if (reply.Outcome != StoreOutcome.Refused)
+        var putBack = await _master.RunAsync(Reclaim(effect, MissingLeasePolicy.PutBack), Timeout)
+            .ConfigureAwait(false);
+        var reply = Reply(putBack);
+        if (reply.Outcome != StoreOutcome.Refused || putBack.Answer == MasterResultCode.MayBeEvicted)
         {
             return reply;
         }
@@ -398,7 +408,10 @@ internal sealed class RedisLeaseStore
             : reply;
 
         ValueTask<StoreReply> PutAsync(StoreEffect lease, MissingLeasePolicy ifMissing) =>
-            ChangeAsync(Extension(key, lease, ifMissing) with { IsReclaim = true });
+            ChangeAsync(Reclaim(lease, ifMissing));
+
+        LeaseCommand Reclaim(StoreEffect lease, MissingLeasePolicy ifMissing) =>
+            Extension(key, lease, ifMissing) with { IsReclaim = true };
     }
 
     /// <summary>Whether the lock's server is in a grace period, or null if it does not answer in time.</summary>

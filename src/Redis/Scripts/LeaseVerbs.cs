@@ -19,7 +19,10 @@ internal static class LeaseVerbs
 
     /// <summary>Extends a lease, or checks that it exists.</summary>
     public static readonly LeaseVerb Extend = new(
-        nameof(Extend), 'E', IsVote: true, [.. Place.Answers, MasterResultCode.Absent, MasterResultCode.PlacedAgain]);
+        nameof(Extend),
+        'E',
+        IsVote: true,
+        [.. Place.Answers, MasterResultCode.Absent, MasterResultCode.PlacedAgain, MasterResultCode.MayBeEvicted]);
 
     /// <summary>Extends a shared lease, and reports whether other processes are waiting.</summary>
     public static readonly LeaseVerb ExtendShared = new(

@@ -10,6 +10,9 @@ internal static class ServerScripts
     /// <summary>Reports for how long the server has kept its data. Its key is <see cref="RedisKeys.Since"/>.</summary>
     public static readonly RedisScript DataAge = new(LuaFiles.Read("data-age.lua"));
 
+    /// <summary>Identifies the server to which its first key leads.</summary>
+    public static readonly RedisScript Identify = new(LuaFiles.Read("identify-server.lua"));
+
     /// <summary>Writes a value to a key, and returns the previous one.</summary>
     public static readonly RedisScript Exchange = new(LuaFiles.Read("exchange.lua"));
 

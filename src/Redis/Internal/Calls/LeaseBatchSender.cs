@@ -12,14 +12,11 @@ internal sealed class LeaseBatchSender
     private List<LeaseCall>? _waiting;
     private int _inFlight;
 
-    /// <summary>A Redis Cluster cannot run batches, because their keys are in different hash slots.</summary>
-    private volatile bool _isCluster;
-
     /// <summary>Sends a call that has a connection. The call always ends, with a reply or a failure.</summary>
     public void Send(LeaseCall call)
     {
         var isAlone = Interlocked.Increment(ref _inFlight) == 1;
-        if (isAlone || _isCluster)
+        if (isAlone || !call.MayBeBatched)
         {
             _ = SendAsync([call]);
         }
@@ -97,7 +94,6 @@ internal sealed class LeaseBatchSender
         catch (Exception error) when (calls.Count > 1 && error is RedisCommandException or RedisServerException)
         {
             // Retry the calls one by one: an ACL may forbid one key, or the keys are in different hash slots.
-            _isCluster |= error is RedisCommandException;
             foreach (var call in calls)
             {
                 _ = SendAsync([call]);

@@ -26,6 +26,9 @@ internal abstract class LeaseCall(RedisMaster master, LeaseCommand command, Time
     /// <summary>For a new lease, the marker of the server that admitted it. Null if no marker is compared.</summary>
     public RestartMarker? Marker { get; set; }
 
+    /// <summary>Whether the call may share a script with other locks. It needs a connection.</summary>
+    public bool MayBeBatched => master.Link.Routing.MayBatch(Connection!);
+
     public Activity? Trace { get; set; }
 
     /// <summary>The master's raw reply, or null if there was none.</summary>

@@ -75,7 +75,8 @@ internal sealed class ReplicaAckBatchSender(
         lock (_gate)
         {
             var calls = new List<LeaseCall>();
-            while (calls.Count < LeaseBatch.MaxSize && _waiting.TryDequeue(out var call))
+            var size = _waiting.Count > 1 && _waiting.Peek().MayBeBatched ? LeaseBatch.MaxSize : 1;
+            while (calls.Count < size && _waiting.TryDequeue(out var call))
             {
                 if (!call.IsOver)
                 {

@@ -37,4 +37,8 @@ internal enum MasterResultCode
 
     /// <summary>The semaphore is in use with a different limit, which the reply carries.</summary>
     OtherLimit = 10,
+
+    /// <summary>Like <see cref="Absent"/>, on a server that has evicted keys and may evict any. Its restart marker may
+    /// have been evicted too, so not even a grace period shows that the lock had no other holder.</summary>
+    MayBeEvicted = 11,
 }

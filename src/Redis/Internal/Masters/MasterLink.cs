@@ -15,10 +15,13 @@ internal sealed class MasterLink : IAsyncDisposable
     private bool _isLost;
     private bool _hasWarnedOfGarnet;
 
-    public MasterLink(ConnectionSource source, ILogger log)
+    public MasterLink(ConnectionSource source, string keyPrefix, TimeProvider time, ILogger log)
     {
         Source = source;
         _log = log;
+        MarkerKey = RedisKeys.Serving(keyPrefix)[0];
+        Routing = new KeyRoutingProbe(this, keyPrefix, time);
+        Changed += _ => Routing.Invalidate();
         source.Search.Found += () => Changed?.Invoke(ServerChangeSignal.Reconnected);
     }
 
@@ -29,6 +32,11 @@ internal sealed class MasterLink : IAsyncDisposable
     public event Action<ServerChangeSignal>? Changed;
 
     public ConnectionSource Source { get; }
+
+    /// <summary>The restart marker of a server that is not in a cluster.</summary>
+    public RedisKey MarkerKey { get; }
+
+    public KeyRoutingProbe Routing { get; }
 
     public MasterRediscovery Search => Source.Search;
 
@@ -106,8 +114,8 @@ internal sealed class MasterLink : IAsyncDisposable
     {
         try
         {
-            return await script.RunAnewAsync(connection.GetDatabase(), keys ?? [], values, byAny)
-                .ConfigureAwait(false);
+            keys = keys is { Length: > 0 } ? keys : NeedsKey(connection) ? [MarkerKey] : [];
+            return await script.RunAnewAsync(connection.GetDatabase(), keys, values, byAny).ConfigureAwait(false);
         }
         catch (MismatchedReplyException)
         {
@@ -169,6 +177,10 @@ internal sealed class MasterLink : IAsyncDisposable
             await Source.CloseAsync(connection).ConfigureAwait(false);
         }
     }
+
+    /// <summary>Whether a script needs a key to be routed. Twemproxy closes the connection otherwise.</summary>
+    private static bool NeedsKey(IConnectionMultiplexer connection) => connection.GetServers()
+        .Any(static server => server.ServerType is ServerType.Twemproxy or ServerType.Envoyproxy);
 
     /// <summary>Makes StackExchange.Redis run its handshake, in which it replaces a socket that gives a wrong
     /// reply.</summary>

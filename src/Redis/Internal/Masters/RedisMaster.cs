@@ -50,7 +50,7 @@ internal sealed class RedisMaster : IAsyncDisposable
     {
         _time = time;
         _log = log;
-        Link = new MasterLink(source, log);
+        Link = new MasterLink(source, options.KeyPrefix, time, log);
         Link.Opened += isUp => Guard?.OnConnected(isUp);
         Link.Changed += change => Guard?.Invalidate(change);
         _replicated = options.Replicas > 0 ? new ReplicaAckBatchSender(options, Link.OpenAsync, log) : null;

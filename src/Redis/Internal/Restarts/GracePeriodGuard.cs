@@ -37,6 +37,10 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
     public bool IsInGracePeriod(RedisKey key) =>
         monitor.Periods.Of(key) is { IsOver: false } grace && grace.Left() > TimeSpan.Zero;
 
+    /// <summary>Probes the key's server now, instead of at the next poll.</summary>
+    public Task ProbeAsync(RedisKey key, TimeSpan timeout) =>
+        monitor.ProbeAsync(monitor.Periods.Of(key)).WaitAsync(timeout, time);
+
     /// <summary>Probes the key's server if necessary, and returns whether it is in its grace period; null after the
     /// timeout.</summary>
     public async ValueTask<bool?> IsInGracePeriodAsync(RedisKey key, TimeSpan timeout)

@@ -6,13 +6,13 @@ namespace LockActors.Redis;
 /// only if <c>notify-keyspace-events</c> includes <c>K</c> with <c>g</c> and <c>x</c> (or <c>A</c>).</summary>
 internal sealed class KeyWatch : IDisposable
 {
-    private readonly ISubscriber _subscriber;
+    private readonly IConnectionMultiplexer _connection;
     private readonly RedisChannel _channel;
     private readonly Action<RedisChannel, RedisValue> _handler;
 
-    private KeyWatch(ISubscriber subscriber, RedisChannel channel, Action onFreed)
+    private KeyWatch(IConnectionMultiplexer connection, RedisChannel channel, Action onFreed)
     {
-        _subscriber = subscriber;
+        _connection = connection;
         _channel = channel;
         _handler = (_, what) =>
         {
@@ -32,12 +32,13 @@ internal sealed class KeyWatch : IDisposable
 
         // A keyspace channel, because the application's connection may add a prefix to other channel names.
         var channel = RedisChannel.KeySpaceSingleKey(name, connection.GetDatabase().Database);
-        var watch = new KeyWatch(connection.GetSubscriber(), channel, onFreed);
-        BackgroundWork.Run(() => watch._subscriber.SubscribeAsync(channel, watch._handler), Ignore);
+        var watch = new KeyWatch(connection, channel, onFreed);
+        BackgroundWork.Run(() => connection.GetSubscriber().SubscribeAsync(channel, watch._handler), Ignore);
         return watch;
     }
 
-    public void Dispose() => BackgroundWork.Run(() => _subscriber.UnsubscribeAsync(_channel, _handler), Ignore);
+    public void Dispose() =>
+        BackgroundWork.Run(() => _connection.GetSubscriber().UnsubscribeAsync(_channel, _handler), Ignore);
 
     /// <summary>Notifications are only hints, because the actor also polls.</summary>
     private static void Ignore(Exception error)

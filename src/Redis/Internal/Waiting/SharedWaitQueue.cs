@@ -133,13 +133,16 @@ internal sealed class SharedWaitQueue
             if (_connection != connection || _listening is null or { IsFaulted: true })
             {
                 _connection = connection;
-                _listening = BackgroundWork.Detach(
-                    () => connection.GetSubscriber().SubscribeAsync(_channel, OnNotification));
+                _listening = BackgroundWork.Detach(() => SubscribeAsync(connection));
             }
 
             return _listening;
         }
     }
+
+    /// <summary>An async method, because the client library throws at once behind a proxy without pub/sub.</summary>
+    private async Task SubscribeAsync(IConnectionMultiplexer connection) =>
+        await connection.GetSubscriber().SubscribeAsync(_channel, OnNotification).ConfigureAwait(false);
 
     private void OnNotification(RedisChannel channel, RedisValue message)
     {

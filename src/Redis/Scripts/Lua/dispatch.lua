@@ -4,6 +4,17 @@
 -- It returns true if every verb did, and otherwise the list of their replies. A Redis error in one verb becomes the
 -- reply {error}, and does not stop the other calls.
 
+local function run(verb, key, keys, first, last)
+  local ran, reply
+  if keys == 2 then
+    ran, reply = pcall(verb, KEYS[key], KEYS[key + 1], unpack(ARGV, first, last))
+  else
+    ran, reply = pcall(verb, KEYS[key], KEYS[key + 1], KEYS[key + 2], unpack(ARGV, first, last))
+  end
+  if ran then return reply end
+  return {type(reply) == 'table' and reply.err or reply}
+end
+
 local replies
 local key, first = 1, 4
 for i = 1, #ARGV[1] do
@@ -26,15 +37,14 @@ for i = 1, #ARGV[1] do
   elseif letter == 'X' then verb, keys, values = queue_verbs().leave, 2, 2
   elseif letter == 'Z' then verb, keys, values = revoke, 3, 4
   end
-  local last, ran, reply = first + values - 1
-  if served[i] then
-    ran, reply = true, true
-  elseif keys == 2 then
-    ran, reply = pcall(verb, KEYS[key], KEYS[key + 1], unpack(ARGV, first, last))
-  else
-    ran, reply = pcall(verb, KEYS[key], KEYS[key + 1], KEYS[key + 2], unpack(ARGV, first, last))
+  local last = first + values - 1
+  local reply = served[i] or run(verb, key, keys, first, last)
+  -- A full Redis refuses a SET only if it is a script's first write. A held lock must still be renewed and released,
+  -- so those verbs run again after a write that changes nothing.
+  if reply ~= true and #reply == 1 and string.find(reply[1], 'OOM') and string.find('EKNMZX', letter) then
+    local left = redis.call('PTTL', KEYS[key])
+    if left > 0 and redis.pcall('PEXPIRE', KEYS[key], left) == 1 then reply = run(verb, key, keys, first, last) end
   end
-  if not ran then reply = {type(reply) == 'table' and reply.err or reply} end
   if reply ~= true and not replies then
     replies = {}
     for done = 1, i - 1 do replies[done] = true end

@@ -22,6 +22,16 @@ local function lease_verbs()
     return counter
   end
 
+  -- The keys that this server may have evicted: 'volatile', 'allkeys', or false for none or if INFO is forbidden.
+  local evicted
+  local function evicted_keys()
+    if evicted == nil then
+      evicted = string.find(tostring(redis.pcall('INFO', 'stats')), 'evicted_keys:[1-9]')
+        and string.match(tostring(redis.pcall('INFO', 'memory')), 'maxmemory_policy:(%a+)%-') or false
+    end
+    return evicted
+  end
+
   -- Extends a lease. Guarantees: it never overwrites a live lease of another holder, and it shortens a lease only if
   -- the clock went back. With PUT_BACK it never restores a lease that was released, revoked or succeeded by another.
   -- ttl: the new TTL, or 1 to check only that the lease exists.
@@ -64,6 +74,10 @@ local function lease_verbs()
     end
     if if_missing == REFUSE then return {ABSENT, 0, counter} end
     local first = verbs.first_token(text)
+    -- Another holder may have had the lock after an eviction, and its fence may have been evicted too.
+    if if_missing == PUT_BACK and not held and evicted_keys() then
+      return {evicted == 'allkeys' and MAY_BE_EVICTED or ABSENT, 0, counter}
+    end
     if if_missing == PUT_BACK and counter >= first then return {ABSENT, 0, counter} end
     if counter > first and verbs.first_token(known) ~= first then return {FENCE_TOO_LOW, 0, counter} end
     redis.call('SET', lock, lease, 'PX', ttl)

@@ -6,7 +6,7 @@
 -- last two forms as a third-party client's key.
 --
 -- The first token in the fence record is the token of all readers, and identifies the leases that belong together.
--- Holders of permits take further tokens from the counter. Without the right to run TIME no lease joins another.
+-- Holders of permits take further tokens from the counter. Without the right to run TIME, joining is an error.
 
 local shared_module
 
@@ -100,6 +100,12 @@ function shared_verbs()
     if next then redis.pcall('PUBLISH', channel .. next[2], lock) end
   end
 
+  -- Whether a lock has leases of the same kind as a request, which may leave room for it.
+  local function might_join(lock, limit, permits)
+    local id = string.match(tostring(redis.pcall('GET', lock)), '%x+000000000000')
+    return id and #id == 32 and is_of_readers(id) == (limit == 0) and (limit == 0 or permits < limit)
+  end
+
   -- Writes a shared lease, or replaces one. Guarantees: a lease joins only leases of its own kind and limit, never
   -- exceeds the limit, and never passes a process that has waited longer, so that writers do not starve. An exclusive
   -- lease replaces this service's shared lease only if there is no other.
@@ -144,6 +150,9 @@ function shared_verbs()
     local reply = queue(
       lock, fence, wait_queue, limit, permits, ticket, waited, channel, lease, ttl, first, last, text, retention, old,
       old_left, old_epoch, ...)
+    if not now and shares and reply ~= true and reply[1] == HELD_BY_OTHER and might_join(lock, limit, permits) then
+      return {'NOPERM this user may not run TIME, which readers and permits of several processes need; allow +time'}
+    end
     if reply == true and shares and now then
       write(lock, {{lease, now + ttl, permits}}, now, limit)
       note_alive(lock)
