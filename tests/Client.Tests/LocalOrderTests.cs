@@ -24,6 +24,21 @@ public class LocalOrderTests : LocalTestBase
     }
 
     [Fact]
+    public async Task Readers_BetweenWriters_HoldTogetherAndAreNotPassedByAHandOff()
+    {
+        var (holder, earlier) = (AskAsync(Write), AskAsync(Write));
+        var readers = Task.WhenAll(AskAsync(Read), AskAsync(Read));
+        var later = AskAsync(Write);
+
+        await (await holder).DisposeAsync();
+        await (await earlier.Soon()).DisposeAsync();
+
+        Assert.Same(readers, await Task.WhenAny(readers, later).Soon());
+        await Task.WhenAll((await readers).Select(static reader => reader.DisposeAsync().AsTask()));
+        await ReleaseInOrderAsync(later);
+    }
+
+    [Fact]
     public async Task Reader_ThatAsksJustAfterARelease_WaitsBehindTheNextWriter()
     {
         var holder = await AskAsync(Write);
@@ -48,7 +63,7 @@ public class LocalOrderTests : LocalTestBase
     }
 
     [Fact]
-    public async Task Reader_BehindAWriterThatIsCancelled_QueuesAtTheService()
+    public async Task Reader_BehindAWriterThatIsCancelled_IsServedNext()
     {
         using var cancellation = new CancellationTokenSource();
         var (holder, writer, reader) = (AskAsync(Write), AskAsync(Write, cancellation.Token), AskAsync(Read));
@@ -56,7 +71,6 @@ public class LocalOrderTests : LocalTestBase
         await cancellation.CancelAsync();
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => writer.Soon());
-        await UntilWaitingAsync(Service, 1);
         await ReleaseInOrderAsync(holder, reader);
     }
 

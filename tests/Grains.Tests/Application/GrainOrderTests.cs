@@ -56,7 +56,7 @@ public sealed class GrainOrderTests : IAsyncLifetime
         await StartAsync();
         for (var count = 1; count <= grains; count++)
         {
-            await AskAsync(silo: 0);
+            await AskAsync(silo: 0, count == grains ? Write with { Mode = LockMode.Shared } : Write);
             await UntilQueuedAsync(Math.Min(count, queued));
         }
 

@@ -60,7 +60,7 @@ internal sealed partial class HeldLease : IDeadlineOwner
             ? options.Ttl
             : grant.Ttl;
         _timer = LeaseTimer.None;
-        _queue = admission.Queue;
+        _queue = admission.IsFollower ? null : admission.Queue;
         _reuse = admission.MayReuse ? new LeaseReuse(runtime, this, admission.Queue, _since) : null;
     }
 

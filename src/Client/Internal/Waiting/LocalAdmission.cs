@@ -30,8 +30,8 @@ internal sealed class LocalAdmission(ClientRuntime runtime, LockClientOptions cl
         {
             // A re-entry must not wait for callers that are waiting for its own scope.
             return options.Wait != TimeSpan.Zero && options.ReentrancyScope.IsNone
-                && _queues.OrderOf(call.Key).Follow(call.Key) is { } position
-                    ? FollowLocalWaitersAsync(call, position)
+                && _queues.Follow(call.Key, options) is { Queue: { } ahead, Waiter: { } follower }
+                    ? WaitAndAcquireAsync(call, ahead, follower)
                     : _requester.RequestAsync(call, options.WaitOrMaxValue);
         }
 
@@ -54,7 +54,7 @@ internal sealed class LocalAdmission(ClientRuntime runtime, LockClientOptions cl
 
     private static TimeSpan TimeoutOf(TimeSpan wait) => wait < LongestTimer ? wait : Timeout.InfiniteTimeSpan;
 
-    /// <summary>Releases the lease of a request that was granted just before it was cancelled.</summary>
+    /// <summary>Releases the lease of a request that is no longer needed, if it was granted.</summary>
     private static async Task GiveBackAsync(Task<ILockHandle?> asked)
     {
         await ((Task)asked).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -112,7 +112,7 @@ internal sealed class LocalAdmission(ClientRuntime runtime, LockClientOptions cl
 
         try
         {
-            handle ??= await _requester.RequestAsync(call, call.Options.WaitOrMaxValue, new(queue, IsExtra: false))
+            handle ??= await _requester.RequestAsync(call, call.Options.WaitOrMaxValue, new(queue))
                 .ConfigureAwait(false);
             return handle;
         }
@@ -131,14 +131,12 @@ internal sealed class LocalAdmission(ClientRuntime runtime, LockClientOptions cl
     private async ValueTask<ILockHandle?> WaitAndAcquireAsync(
         AcquireArguments call, LocalQueue queue, LocalWaiter waiter)
     {
-        ArrivalOrder.Position? position = null;
         ILockHandle? handle = null;
         var hasSlot = false;
         try
         {
             for (var wait = call.Options.WaitOrMaxValue; ; wait = WaitLeft(call))
             {
-                position ??= waiter.Task.IsCompleted ? null : _queues.OrderOf(call.Key).AddLocalWaiter(call.Key);
                 (handle, hasSlot) = call.MayDeadlock
                     ? await WaitInBothQueuesAsync(call, queue, waiter).ConfigureAwait(false)
                     : await WaitLocallyAsync(queue, waiter, wait, call.CancellationToken).ConfigureAwait(false);
@@ -155,8 +153,8 @@ internal sealed class LocalAdmission(ClientRuntime runtime, LockClientOptions cl
 
                 try
                 {
-                    handle = await _requester.RequestAsync(call, WaitLeft(call), new(queue, waiter.IsExtra))
-                        .ConfigureAwait(false);
+                    var admission = new Admission(queue, waiter.IsExtra, waiter.IsFollower);
+                    handle = await _requester.RequestAsync(call, WaitLeft(call), admission).ConfigureAwait(false);
                     return handle;
                 }
                 catch (LockRejectedException full) when (waiter.IsExtra && full.Violation.MayPass)
@@ -168,8 +166,8 @@ internal sealed class LocalAdmission(ClientRuntime runtime, LockClientOptions cl
         }
         finally
         {
-            position?.Dispose();
-            if (hasSlot && handle is null)
+            queue.OnAcquireEnded(waiter);
+            if (hasSlot && (handle is null || waiter.IsFollower))
             {
                 queue.FreeSlot();
             }
@@ -221,6 +219,14 @@ internal sealed class LocalAdmission(ClientRuntime runtime, LockClientOptions cl
         queue.AddAlsoAtService(1);
         var first = await Task.WhenAny(waiter.Task, asked).ConfigureAwait(false);
         queue.AddAlsoAtService(-1);
+        if (waiter is { IsFollower: true, Task.IsCompleted: false } && !HasTimedOut(call)
+            && asked is { IsCompletedSuccessfully: true, Result: not null })
+        {
+            // The grant came ahead of the local waiters.
+            await GiveBackAsync(asked).ConfigureAwait(false);
+            return await WaitInBothQueuesAsync(call, queue, waiter).ConfigureAwait(false);
+        }
+
         if (first == asked)
         {
             Leave(queue, waiter);
@@ -238,38 +244,6 @@ internal sealed class LocalAdmission(ClientRuntime runtime, LockClientOptions cl
         }
 
         return (await asked.ConfigureAwait(false), false);
-    }
-
-    /// <summary>Asks the service once the earlier local waiters have had their turn. A caller that may be part of a
-    /// deadlock asks sooner, so that the service sees it, and gives back a grant that comes too early.</summary>
-    private async ValueTask<ILockHandle?> FollowLocalWaitersAsync(AcquireArguments call, ArrivalOrder.Position position)
-    {
-        using (position)
-        {
-            do
-            {
-                var left = WaitLeft(call);
-                var asksSooner = call.MayDeadlock && left > DeadlockDetector.FirstCheck;
-                var timeout = asksSooner ? DeadlockDetector.FirstCheck : TimeoutOf(left);
-                await position.Reached.WaitAsync(timeout, runtime.Time, call.CancellationToken)
-                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                call.CancellationToken.ThrowIfCancellationRequested();
-                if (!asksSooner && !position.Reached.IsCompleted)
-                {
-                    break;
-                }
-
-                var handle = await _requester.RequestAsync(call, WaitLeft(call)).ConfigureAwait(false);
-                if (handle is null || position.Reached.IsCompleted)
-                {
-                    return handle;
-                }
-
-                await LockHandle.GiveBackAsync(handle).ConfigureAwait(false);
-            }
-            while (!HasTimedOut(call));
-            return null;
-        }
     }
 
     private void Leave(LocalQueue queue, LocalWaiter waiter)

@@ -10,6 +10,9 @@ internal sealed class LocalQueue(LocalQueues.Shard shard, LocalQueues.QueueKey q
     private long _lastArrival;
     private int _occupied;
 
+    /// <summary>How many callers have waited here, and are still acquiring. Followers do not count.</summary>
+    private int _delayed;
+
     /// <summary>The number of slots while the service's queue is full; otherwise null.</summary>
     private int? _reducedSlots;
 
@@ -38,6 +41,8 @@ internal sealed class LocalQueue(LocalQueues.Shard shard, LocalQueues.QueueKey q
 
     int IClientBacklog.Count => Math.Max(0, Count - Volatile.Read(ref _alsoAtService));
 
+    private bool IsFollowerNext => _waiting?.First?.Value.IsFollower == true;
+
     public LocalQueueEntry Enter_NeedsLock(AcquireOptions options)
     {
         if (_occupied == 0 || _isIdle)
@@ -47,15 +52,37 @@ internal sealed class LocalQueue(LocalQueues.Shard shard, LocalQueues.QueueKey q
             return new LocalQueueEntry(this, Cached: _cached);
         }
 
-        if (options.Wait == TimeSpan.Zero)
+        return options.Wait == TimeSpan.Zero
+            ? new LocalQueueEntry(null, Cached: _cached)
+            : Enqueue_NeedsLock(options, isFollower: false);
+    }
+
+    public LocalQueueEntry Enqueue_NeedsLock(AcquireOptions options, bool isFollower)
+    {
+        // An idle lease has no waiter ahead of it, and only a request to the service recalls it.
+        if (_isIdle || _occupied == 0)
         {
-            return new LocalQueueEntry(null, Cached: _cached);
+            return default;
         }
 
-        var waiter = new LocalWaiter(options, ++_lastArrival);
+        var waiter = new LocalWaiter(options, ++_lastArrival) { IsFollower = isFollower };
         (_waiting ??= new()).AddLast(waiter.Node);
         Admit_NeedsLock();
+        NoteDelay_NeedsLock(waiter);
         return new LocalQueueEntry(this, waiter);
+    }
+
+    /// <summary>Reports the end of a waiter's acquire. Until then, its request may still be on its way to the service,
+    /// where a later one could overtake it.</summary>
+    public void OnAcquireEnded(LocalWaiter waiter)
+    {
+        lock (shard.Gate)
+        {
+            if (waiter.WasDelayed && --_delayed == 0 && shard.Contended.GetValueOrDefault(queueKey.Key) == this)
+            {
+                shard.Contended.Remove(queueKey.Key);
+            }
+        }
     }
 
     /// <summary>Frees a caller's slot for the first waiter.</summary>
@@ -74,7 +101,7 @@ internal sealed class LocalQueue(LocalQueues.Shard shard, LocalQueues.QueueKey q
         lock (shard.Gate)
         {
             ObjectDisposedException.ThrowIf(shard.IsClosed, typeof(LockClient));
-            var waiter = new LocalWaiter(rejected.Options, rejected.Arrival);
+            var waiter = new LocalWaiter(rejected.Options, rejected.Arrival) { WasDelayed = rejected.WasDelayed };
             var later = _waiting!.First;
             while (later is not null && later.Value.Arrival < waiter.Arrival)
             {
@@ -90,6 +117,7 @@ internal sealed class LocalQueue(LocalQueues.Shard shard, LocalQueues.QueueKey q
                 _waiting.AddBefore(later, waiter.Node);
             }
 
+            NoteDelay_NeedsLock(waiter);
             _reducedSlots = Math.Max(1, _occupied - 1);
             FreeSlot_NeedsLock();
             return waiter;
@@ -124,7 +152,7 @@ internal sealed class LocalQueue(LocalQueues.Shard shard, LocalQueues.QueueKey q
     }
 
     /// <summary>Passes a holder's slot to the first waiter, or else to its idle lease. Returns false if there is
-    /// neither, or if an earlier caller is waiting at the service.</summary>
+    /// neither, or if the next caller gets its lease from the service.</summary>
     /// <param name="cacheable">The holder's lease if it may become idle; otherwise null.</param>
     /// <param name="next">The dequeued waiter; null if the lease becomes idle.</param>
     public bool TryPassOn(LeaseReuse? cacheable, out LocalWaiter? next)
@@ -132,7 +160,7 @@ internal sealed class LocalQueue(LocalQueues.Shard shard, LocalQueues.QueueKey q
         lock (shard.Gate)
         {
             next = null;
-            if (_occupied > 1)
+            if (_occupied > 1 || IsFollowerNext)
             {
                 return false;
             }
@@ -182,12 +210,26 @@ internal sealed class LocalQueue(LocalQueues.Shard shard, LocalQueues.QueueKey q
         }
     }
 
+    /// <summary>Gives a free slot to the first waiter. Followers in a row go together, because they may share the
+    /// lock.</summary>
     private void Admit_NeedsLock()
     {
-        if (_occupied < (_reducedSlots ?? slots) && Dequeue_NeedsLock() is { } next)
+        var mayAdmit = _occupied < (_reducedSlots ?? slots);
+        while (mayAdmit && Dequeue_NeedsLock() is { } next)
         {
             _occupied++;
             next.Admit(isExtra: _occupied > 1);
+            mayAdmit = next.IsFollower && IsFollowerNext;
+        }
+    }
+
+    private void NoteDelay_NeedsLock(LocalWaiter waiter)
+    {
+        if (waiter is { Node.List: not null, IsFollower: false, WasDelayed: false })
+        {
+            waiter.WasDelayed = true;
+            _delayed++;
+            shard.Contended[queueKey.Key] = this;
         }
     }
 

@@ -26,7 +26,18 @@ internal sealed class LocalQueues
         }
     }
 
-    public ArrivalOrder OrderOf(LockKey key) => ShardOf(key).Order;
+    /// <summary>Enqueues a caller that needs no local queue, such as a reader, if it would otherwise pass callers that
+    /// the service does not see yet. Returns the default value if there are none.</summary>
+    public LocalQueueEntry Follow(LockKey key, AcquireOptions options)
+    {
+        var shard = ShardOf(key);
+        lock (shard.Gate)
+        {
+            return !shard.IsClosed && shard.Contended.TryGetValue(key, out var queue)
+                ? queue.Enqueue_NeedsLock(options, isFollower: true)
+                : default;
+        }
+    }
 
     /// <summary>Fails all local waiters, and rejects new ones.</summary>
     public void Close()
@@ -58,7 +69,8 @@ internal sealed class LocalQueues
 
         public Dictionary<QueueKey, LocalQueue> Queues { get; } = [];
 
-        public ArrivalOrder Order { get; } = new();
+        /// <summary>For each key, the queue that last delayed a caller, while any such caller is waiting.</summary>
+        public Dictionary<LockKey, LocalQueue> Contended { get; } = [];
 
         public bool IsClosed { get; set; }
     }

@@ -19,6 +19,13 @@ internal sealed class LocalWaiter
     /// <summary>The waiter's number in its queue, which rises with each arrival.</summary>
     public long Arrival { get; }
 
+    /// <summary>Whether the caller is in the queue only to keep its order. It takes no hand-off, and frees its slot
+    /// as soon as it has the lock.</summary>
+    public bool IsFollower { get; init; }
+
+    /// <summary>Whether the caller has had to wait locally, so that later callers follow it.</summary>
+    public bool WasDelayed { get; set; }
+
     /// <summary>Whether another caller had a slot when this one got its own.</summary>
     public bool IsExtra { get; private set; }
 
@@ -35,7 +42,7 @@ internal sealed class LocalWaiter
 
     public void Admit(bool isExtra)
     {
-        IsExtra = isExtra;
+        IsExtra = isExtra && !IsFollower;
         _result.SetResult(null);
     }
 }

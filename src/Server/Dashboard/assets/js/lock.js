@@ -67,11 +67,10 @@ export function lockPage(main, key) {
       replace(holder, empty(...noHolder(lock, cause)));
     }
 
-    text(queueTitle, lock.waiterCount ? plural(lock.waiterCount, "request") : "");
+    const onSilos = lock.waitingOnSilos ? `, with ${plural(lock.waitingOnSilos, "grain")} waiting on silos` : "";
+    text(queueTitle, lock.waiterCount ? plural(lock.waiterCount, "request") + onSilos : "");
     replace(queue, lock.waiterCount === 0
       ? h("li", {}, h("div", { class: "empty" }, "No waiters")) : lock.waiters?.map(row),
-    lock.waitingOnSilos > 0 && h("li", { id: "waiting-on-silos" }, h("div", { class: "empty" },
-      plural(lock.waitingOnSilos, "more grain waits on its silo", "more grains wait on their silos"))),
     lock.waitingProcesses > 0 && h("li", { id: "waiting-processes" }, h("div", { class: "empty" },
       `${plural(lock.waitingProcesses, "other process waits", "other processes wait")} in the lease store`)));
     tick();
