@@ -205,7 +205,7 @@ public sealed class ActorIndex
 /// <summary>The position of an actor in its <see cref="ActorIndex"/>. The lock of that index protects it.</summary>
 internal struct ActorIndexEntry
 {
-    /// <summary>Distinguishes sorted actors that have the same key. Zero for an actor that is not sorted.</summary>
+    /// <summary>A tie-breaker for actors with the same key in the sorted index; 0 if it is not in it.</summary>
     public long Number;
 
     /// <summary>Whether the actor was added after the last read, and is still in the list of unsorted actors.</summary>

@@ -108,10 +108,10 @@ public sealed partial class OrleansLockService
         LockKey key, LeaseId lease, RequestId? hold = null, CancellationToken cancellationToken = default)
     {
         var (result, _) = await _transport.CallAsync(
-            static (grain, it) => LetExpireCall.SendAsync(grain, it.Lease, it.Hold),
+            static (grain, it) => LetExpireEncoding.SendAsync(grain, it.Lease, it.Hold),
             (Lease: lease, Hold: hold), key, cancellationToken)
             .ConfigureAwait(false);
-        return LetExpireCall.OutcomeOf(result);
+        return LetExpireEncoding.OutcomeOf(result);
     }
 
     /// <inheritdoc/>

@@ -85,9 +85,9 @@ internal sealed partial class LockGrain
 
     public async ValueTask<RenewResult> RenewAsync(Guid leaseId, TimeSpan ttl)
     {
-        if (LetExpireCall.TryRead(ttl, out var hold))
+        if (LetExpireEncoding.TryRead(ttl, out var hold))
         {
-            return LetExpireCall.ResultOf(await Actor.LetExpireAsync(LeaseId.FromBits(leaseId), hold));
+            return LetExpireEncoding.ResultOf(await Actor.LetExpireAsync(LeaseId.FromBits(leaseId), hold));
         }
 
         if (_silo.Table.Limits.CheckTtl(ttl) is { } violation)

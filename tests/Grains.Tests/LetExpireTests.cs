@@ -17,7 +17,7 @@ public sealed class LetExpireTests(OneSilo silo) : IClassFixture<OneSilo>
 
         var result = await grain.RenewAsync(lease, TimeSpan.Zero);
 
-        Assert.Equal(LetExpireOutcome.Unsupported, LetExpireCall.OutcomeOf(result));
+        Assert.Equal(LetExpireOutcome.Unsupported, LetExpireEncoding.OutcomeOf(result));
         Assert.Equal(LockOutcome.Busy, (await grain.AcquireAsync(new AcquireCall())).Outcome);
     }
 
@@ -29,6 +29,6 @@ public sealed class LetExpireTests(OneSilo silo) : IClassFixture<OneSilo>
 
         Assert.Equal(LetExpireOutcome.Noted, await service.LetExpireAsync(grant.Key, grant.LeaseId));
 
-        Assert.False(LetExpireCall.TryRead(TimeSpan.Zero, out _));
+        Assert.False(LetExpireEncoding.TryRead(TimeSpan.Zero, out _));
     }
 }

@@ -2,8 +2,9 @@ using Microsoft.Extensions.Logging;
 
 namespace LockActors.Cli.Backends;
 
-/// <summary>Writes the warnings of a lease store to standard error. Failed commands and masters without a vote are left
-/// out: the command reports them itself if they keep it from its lock, and cron mails every line.</summary>
+/// <summary>Writes the warnings of a lease store to standard error.</summary>
+/// <remarks>It omits Redis failures, because cron mails every line. Those that prevent an acquire are reported by
+/// lockctl itself.</remarks>
 internal sealed class StoreWarningLogger(Session session) : ILoggerFactory, ILogger
 {
     public ILogger CreateLogger(string categoryName) => this;

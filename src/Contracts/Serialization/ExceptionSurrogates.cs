@@ -7,12 +7,13 @@ namespace LockActors.Contracts;
 
 /// <summary>Lets the lock exceptions cross a grain call with their type and data.</summary>
 internal sealed class ExceptionSurrogates() : DefaultConverters(
-    typeof(OfTimeout), typeof(OfDeadlock), typeof(OfLost), typeof(OfRejected), typeof(OfUnavailable))
+    typeof(TimeoutConverter), typeof(DeadlockConverter), typeof(LostConverter), typeof(RejectedConverter),
+    typeof(UnavailableConverter))
 {
     protected override Type? CodecOf(Type type, Type? ownSurrogate) =>
         ownSurrogate is null ? typeof(LockExceptionCodec<>).MakeGenericType(type) : null;
 
-    internal sealed class OfTimeout : IConverter<LockTimeoutException, LockExceptionSurrogate>
+    internal sealed class TimeoutConverter : IConverter<LockTimeoutException, LockExceptionSurrogate>
     {
         public LockExceptionSurrogate ConvertToSurrogate(in LockTimeoutException value) =>
             LockExceptionSurrogate.Of(value) with
@@ -31,7 +32,7 @@ internal sealed class ExceptionSurrogates() : DefaultConverters(
             });
     }
 
-    internal sealed class OfDeadlock : IConverter<LockDeadlockException, LockExceptionSurrogate>
+    internal sealed class DeadlockConverter : IConverter<LockDeadlockException, LockExceptionSurrogate>
     {
         public LockExceptionSurrogate ConvertToSurrogate(in LockDeadlockException value) =>
             LockExceptionSurrogate.Of(value) with
@@ -47,7 +48,7 @@ internal sealed class ExceptionSurrogates() : DefaultConverters(
                 [.. (surrogate.Cycle ?? []).Select(static link => new DeadlockLink(link.Key, link.Holder))]));
     }
 
-    internal sealed class OfLost : IConverter<LockLostException, LockExceptionSurrogate>
+    internal sealed class LostConverter : IConverter<LockLostException, LockExceptionSurrogate>
     {
         public LockExceptionSurrogate ConvertToSurrogate(in LockLostException value) =>
             LockExceptionSurrogate.Of(value) with
@@ -61,7 +62,7 @@ internal sealed class ExceptionSurrogates() : DefaultConverters(
             surrogate.Restore(new LockLostException(surrogate.Key, surrogate.Reason, surrogate.Inner, surrogate.Text));
     }
 
-    internal sealed class OfRejected : IConverter<LockRejectedException, LockExceptionSurrogate>
+    internal sealed class RejectedConverter : IConverter<LockRejectedException, LockExceptionSurrogate>
     {
         public LockExceptionSurrogate ConvertToSurrogate(in LockRejectedException value) =>
             LockExceptionSurrogate.Of(value) with { Field = value.Violation.Field, Text = value.Violation.Message };
@@ -70,7 +71,7 @@ internal sealed class ExceptionSurrogates() : DefaultConverters(
             new LockRejectedException(surrogate.Key, new(surrogate.Field ?? "", surrogate.Text ?? "")));
     }
 
-    internal sealed class OfUnavailable : IConverter<LockUnavailableException, LockExceptionSurrogate>
+    internal sealed class UnavailableConverter : IConverter<LockUnavailableException, LockExceptionSurrogate>
     {
         public LockExceptionSurrogate ConvertToSurrogate(in LockUnavailableException value) =>
             LockExceptionSurrogate.Of(value) with { Text = value.Detail };

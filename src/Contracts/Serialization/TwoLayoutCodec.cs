@@ -61,8 +61,8 @@ internal static class TwoLayoutCodec
     /// <summary>Returns the codec of a type, or null if the application's surrogate may use field 0 itself.</summary>
     public static Type? For(Type type, Type surrogate) =>
         !LeavesFieldZeroFree(surrogate) ? null
-        : type == typeof(FencingToken) ? typeof(OfFencingToken)
-        : type == typeof(LockKey) ? typeof(OfLockKey)
+        : type == typeof(FencingToken) ? typeof(FencingTokenCodec)
+        : type == typeof(LockKey) ? typeof(LockKeyCodec)
         : null;
 
     /// <summary>Orleans gives an implicit id, from 0 up, to members such as the parameters of a record.</summary>
@@ -74,14 +74,14 @@ internal static class TwoLayoutCodec
         return numbered == surrogate.GetFields(Members).Length;
     }
 
-    internal sealed class OfFencingToken(ICodecProvider codecs) : TwoLayoutCodec<FencingToken, long>(codecs)
+    internal sealed class FencingTokenCodec(ICodecProvider codecs) : TwoLayoutCodec<FencingToken, long>(codecs)
     {
         protected override long ToField(FencingToken value) => value.Value;
 
         protected override FencingToken FromField(long content) => new(content);
     }
 
-    internal sealed class OfLockKey(ICodecProvider codecs) : TwoLayoutCodec<LockKey, string>(codecs)
+    internal sealed class LockKeyCodec(ICodecProvider codecs) : TwoLayoutCodec<LockKey, string>(codecs)
     {
         protected override string ToField(LockKey value) => value.Value;
 

@@ -9,7 +9,8 @@ namespace LockActors.Contracts;
 /// <summary>Lets Orleans serialize the values of LockActors.Abstractions, which does not reference Orleans.
 /// Applications store them in grain state, so the ids never change.</summary>
 internal sealed class ValueSurrogates() : DefaultConverters(
-    typeof(OfLockKey), typeof(OfFencingToken), typeof(OfHolderName), typeof(OfReentrancyScope), typeof(OfSavedLock))
+    typeof(LockKeyConverter), typeof(FencingTokenConverter), typeof(HolderNameConverter),
+    typeof(ReentrancyScopeConverter), typeof(SavedLockConverter))
 {
     protected override Type? CodecOf(Type type, Type? ownSurrogate) =>
         ownSurrogate is null ? null : TwoLayoutCodec.For(type, ownSurrogate);
@@ -18,7 +19,7 @@ internal sealed class ValueSurrogates() : DefaultConverters(
         $"A {type} cannot be read, because its field 0 is missing. It was probably written with an Orleans converter "
         + "of your application. Register that converter in this process too.");
 
-    internal sealed class OfLockKey : IConverter<LockKey, LockKeySurrogate>
+    internal sealed class LockKeyConverter : IConverter<LockKey, LockKeySurrogate>
     {
         public LockKey ConvertFromSurrogate(in LockKeySurrogate surrogate) => surrogate.Value switch
         {
@@ -30,7 +31,7 @@ internal sealed class ValueSurrogates() : DefaultConverters(
         public LockKeySurrogate ConvertToSurrogate(in LockKey value) => new() { Value = value.Value };
     }
 
-    internal sealed class OfFencingToken : IConverter<FencingToken, FencingTokenSurrogate>
+    internal sealed class FencingTokenConverter : IConverter<FencingToken, FencingTokenSurrogate>
     {
         public FencingToken ConvertFromSurrogate(in FencingTokenSurrogate surrogate) =>
             new(surrogate.Value ?? throw Unreadable(nameof(FencingToken)));
@@ -38,14 +39,14 @@ internal sealed class ValueSurrogates() : DefaultConverters(
         public FencingTokenSurrogate ConvertToSurrogate(in FencingToken value) => new() { Value = value.Value };
     }
 
-    internal sealed class OfHolderName : IConverter<HolderName, HolderNameSurrogate>
+    internal sealed class HolderNameConverter : IConverter<HolderName, HolderNameSurrogate>
     {
         public HolderName ConvertFromSurrogate(in HolderNameSurrogate surrogate) => new() { Value = surrogate.Name };
 
         public HolderNameSurrogate ConvertToSurrogate(in HolderName value) => new() { Name = value.Value };
     }
 
-    internal sealed class OfReentrancyScope : IConverter<ReentrancyScope, ReentrancyScopeSurrogate>
+    internal sealed class ReentrancyScopeConverter : IConverter<ReentrancyScope, ReentrancyScopeSurrogate>
     {
         public ReentrancyScope ConvertFromSurrogate(in ReentrancyScopeSurrogate surrogate) =>
             ReentrancyScope.FromBits(surrogate.Bits);
@@ -53,7 +54,7 @@ internal sealed class ValueSurrogates() : DefaultConverters(
         public ReentrancyScopeSurrogate ConvertToSurrogate(in ReentrancyScope value) => new() { Bits = value.ToBits() };
     }
 
-    internal sealed class OfSavedLock : IConverter<SavedLock, SavedLockSurrogate>
+    internal sealed class SavedLockConverter : IConverter<SavedLock, SavedLockSurrogate>
     {
         public SavedLock ConvertFromSurrogate(in SavedLockSurrogate surrogate) => new()
         {

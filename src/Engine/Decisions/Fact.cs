@@ -27,8 +27,7 @@ public readonly record struct Fact
     /// <summary>How long the request waited, or the lease was held.</summary>
     public TimeSpan Lasted { get; init; }
 
-    /// <summary>For the end of a cached lease, the time since it was first recalled. Null if it was not
-    /// recalled.</summary>
+    /// <summary>The time from a cached lease's first recall to its end; null if it was never recalled.</summary>
     public TimeSpan? SinceRecall { get; init; }
 
     /// <summary>The position in the wait queue, or the number of holds after a re-entrant acquire.</summary>

@@ -51,7 +51,7 @@ internal sealed class Holder
     /// <summary>Its first request. None if an earlier activation granted the hold and the id is unknown.</summary>
     public RequestId Request { get; private set; }
 
-    /// <summary>The number of its holds.</summary>
+    /// <summary>How many times this holder holds the lock, counting re-entries.</summary>
     public int Count => 1 + (_more?.Count ?? 0);
 
     public RequestId[] Requests => [Request, .. _more ?? []];

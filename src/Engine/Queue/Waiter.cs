@@ -18,7 +18,7 @@ internal sealed class Waiter
     /// <summary>The lease id for the store.</summary>
     public LeaseId Lease;
 
-    /// <summary>The lease id for the holder, unless it joins a shared lease.</summary>
+    /// <summary>The lease id that the waiter gets. In a shared lease, it is combined with that lease's id.</summary>
     public LeaseId Own;
 
     /// <summary>The number of tokens of its lease. It is the same in every attempt, because it is the lease's
@@ -66,7 +66,7 @@ internal sealed class Waiter
     /// <summary>Whether its client may cache the lease that is written for it.</summary>
     public bool MayCache;
 
-    /// <summary>Since when a try-acquire has polled a cached lease of another process.</summary>
+    /// <summary>When this try-acquire began to wait for another process to release its cached lease.</summary>
     private TimeSpan? _triesSince;
 
     /// <summary>Whether the store refused it for a different semaphore limit.</summary>

@@ -24,7 +24,7 @@ internal static class ApiKeyIdBinding
     {
         const int IdBytes = 16;
         Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
-        var name = CallerComparer.NameOf(caller);
+        var name = ApiKeyIdentityComparer.NameOf(caller);
         var text = new byte[1 + IdBytes + Encoding.UTF8.GetByteCount(name)];
         text[0] = kind;
         id.TryWriteBytes(text.AsSpan(1));

@@ -37,7 +37,7 @@ internal sealed class KeyRing(IOptions<LockServerOptions> options, ILogger<KeyRi
 
     private static IEnumerable<ApiKeyEntry> MarkAmbiguous(LockServerOptions options, ILogger log)
     {
-        var ambiguous = CallerComparer.AmbiguousNames(options.Keys).ToList();
+        var ambiguous = ApiKeyIdentityComparer.AmbiguousNames(options.Keys).ToList();
         ambiguous.ForEach(log.KeyNameAmbiguous);
         return options.Keys.Select(key => key with { HasAmbiguousName = ambiguous.Contains(key.Name) });
     }

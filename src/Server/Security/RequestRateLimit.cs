@@ -99,6 +99,6 @@ internal static class RequestRateLimit
 
     private static string CallerOf(HttpContext context) =>
         CallerIdentity.Of(context.User) is { Entry: var entry } && entry != CallerIdentity.Anyone
-            ? $"key {CallerComparer.NameOf(entry)}"
+            ? $"key {ApiKeyIdentityComparer.NameOf(entry)}"
             : AddressOf(context);
 }

@@ -14,7 +14,7 @@ internal sealed class TenantOverviewCache(ILockService service, TimeProvider tim
 
     public Task<OverviewAnswer> OfAsync(ApiKeyEntry caller, CancellationToken cancellationToken)
     {
-        var name = CallerComparer.Of(caller);
+        var name = ApiKeyIdentityComparer.Of(caller);
         lock (_gate)
         {
             var now = time.Monotonic();

@@ -18,5 +18,5 @@ internal sealed class TenantQuotaEnforcer(ILockService service, TimeProvider tim
     /// <summary>Returns the tracked usage of an API key; null if it has no quota of locks or waiters.</summary>
     public TenantUsage? UsageOf(ApiKeyEntry caller) => caller is { MaxLocks: null, MaxWaiters: null }
         ? null
-        : _usages.GetOrAdd(CallerComparer.Of(caller), _ => new TenantUsage(caller, service, time));
+        : _usages.GetOrAdd(ApiKeyIdentityComparer.Of(caller), _ => new TenantUsage(caller, service, time));
 }

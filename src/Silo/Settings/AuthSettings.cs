@@ -41,7 +41,7 @@ internal sealed record AuthSettings : IValidatableObject
             entries.AddRange(ReadFile(problems));
         }
 
-        if (CallerComparer.AmbiguousNames(entries).FirstOrDefault() is { } name)
+        if (ApiKeyIdentityComparer.AmbiguousNames(entries).FirstOrDefault() is { } name)
         {
             problems.Add(new($"has two keys named {name} whose roles or prefixes differ", [nameof(Keys)]));
         }

@@ -3,7 +3,7 @@ namespace LockActors.Silo.Settings;
 /// <summary>The placement strategy for lock grains.</summary>
 internal enum PlacementKind
 {
-    /// <summary>On the silo that is asked first; for an Orleans client that is the key's gateway.</summary>
+    /// <summary>Activates a lock grain on the silo that gets its first call, such as a client's gateway.</summary>
     Local = 0,
 
     /// <summary>Where memory and processor are least used; Orleans' default.</summary>

@@ -11,7 +11,8 @@ internal static class BlockingPoller
     /// <summary>Without spinning, which takes the processor from the process that is waited for.</summary>
     private static readonly ManualResetEventSlim Never = new(false, spinCount: 0);
 
-    /// <summary>A timer would be coarser, and need the thread pool.</summary>
+    /// <summary>Blocks the thread for one poll interval.</summary>
+    /// <remarks>A timer would be coarser, and need the thread pool.</remarks>
     public static void Pause() => Never.Wait(Interval);
 
     /// <exception cref="TimeoutException">The condition did not hold within 30 s.</exception>

@@ -39,8 +39,8 @@ internal static class NetworkFileSystemDetector
         return new DriveInfo(place) is { DriveType: DriveType.Network } other ? other.DriveFormat : null;
     }
 
-    /// <summary>Whether a shared file system exists to serve several machines, or .NET classes it as a network drive.
-    /// Any other is usually used by one machine, and release 0.4 accepted it.</summary>
+    /// <summary>Whether a file system is a network or cluster one, by its type or by .NET's drive type.</summary>
+    /// <remarks>Any other is usually used by one machine, and release 0.4 accepted it.</remarks>
     /// <param name="name">The result of <see cref="SharedNameOf"/>.</param>
     public static bool IsNetworkDrive(string path, string name) =>
         (Shared.Contains(name)

@@ -17,7 +17,7 @@ internal sealed class UptimeTracker
     /// one.</summary>
     public bool IsKnown(string id) => id.Length > 0 && id == _id;
 
-    /// <summary>Records that the server of the last report was still running.</summary>
+    /// <summary>Records that the Redis process that last reported its uptime is still running.</summary>
     public void See(TimeSpan now) => _lastSeen = now;
 
     /// <summary>Records a report of Redis, and returns the latest time at which it can have started.</summary>

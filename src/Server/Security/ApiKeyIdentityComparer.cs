@@ -4,7 +4,7 @@ namespace LockActors.Server.Security;
 
 /// <summary>Decides which API keys belong to the same caller: keys with the same name, role and prefixes, as during key
 /// rotation.</summary>
-internal static class CallerComparer
+internal static class ApiKeyIdentityComparer
 {
     /// <summary>The names that several callers have.</summary>
     public static IEnumerable<string> AmbiguousNames(IEnumerable<ApiKeyEntry> keys) => keys

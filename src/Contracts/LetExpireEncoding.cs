@@ -5,7 +5,7 @@ namespace LockActors.Contracts;
 /// <remarks>A gateway or silo of an earlier release cannot deserialize a call to a new grain method, and logs a warning
 /// for each. It can read this message: it ignores the entry, and rejects the renewal without changing or logging
 /// anything.</remarks>
-internal static class LetExpireCall
+internal static class LetExpireEncoding
 {
     private const string HoldEntry = "lockactors.let-expire";
 
