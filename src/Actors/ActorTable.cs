@@ -62,6 +62,9 @@ internal sealed class ActorTable : IDisposable
     /// and wait ignore them.</summary>
     public IReadOnlyList<string> LongHeld { get; init; } = [];
 
+    /// <summary>See <see cref="LockMachine.LeavesRecoveredLeases"/>.</summary>
+    public bool LeavesRecoveredLeases { get; init; }
+
     /// <summary>Whether the actors leave gaps for other processes.</summary>
     public bool TakesTurns { get; init; }
 

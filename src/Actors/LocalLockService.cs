@@ -34,6 +34,7 @@ public sealed class LocalLockService
             limits, options.Store, options.IdleAfter, time, new ProcessMonitor(time, audit: options.Audit))
         {
             LongHeld = options.LongHeld,
+            LeavesRecoveredLeases = true,
             TakesTurns = options.Store is IHasNoWaitQueue { TakesTurns: true },
         };
     }

@@ -50,6 +50,7 @@ public sealed partial class LockActor : IDeadlineOwner
             SharesReaders = store.SharesReaders,
             Address = table.Recalls?.Address,
             AsksToLoad = true,
+            LeavesRecoveredLeases = table.LeavesRecoveredLeases,
             Turn = table.TakesTurns ? new() : null,
         };
     }
@@ -225,6 +226,10 @@ public sealed partial class LockActor : IDeadlineOwner
                 // The client's release needs a turn of its own.
                 ThreadPool.UnsafeQueueUserWorkItem(
                     static it => it.keeper.Recall(it.Lease), (keeper, answer.Lease), preferLocal: false);
+            }
+            else if (answer.Caller is ILeaseLossListener client)
+            {
+                client.OnLost(answer.Lease);
             }
             else if (answer is { Kind: AnswerKind.Granted or AnswerKind.Recalled, Caller: not null })
             {

@@ -25,7 +25,7 @@ public sealed class MemoryLimitTests
         await rig.UntilAllVotedAsync(first, grant);
         await GrantToAnotherBetweenEvictionsAsync(rig, policy);
 
-        var renewal = await first.RenewAsync(Key, grant.LeaseId, LockLimits.Default.MaxTtl);
+        var renewal = await first.RenewAsync(Key, grant.LeaseId, LockRequests.Ttl);
 
         Assert.Equal(RenewOutcome.Lost, renewal.Outcome);
     }

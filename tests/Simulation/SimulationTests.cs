@@ -22,6 +22,7 @@ public class SimulationTests(ITestOutputHelper output)
     [InlineData("11000040-11000070")]
     [InlineData("12000001-12000030")]
     [InlineData("13000440-13000490")]
+    [InlineData("13000633-13000634")]
     [InlineData("14000001-14000030")]
     [InlineData("20000001-20000100")]
     [InlineData("21000001-21000050")]

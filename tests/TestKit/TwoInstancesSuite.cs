@@ -9,6 +9,7 @@ namespace LockActors.TestKit;
 public abstract class TwoInstancesSuite : IAsyncLifetime
 {
     private static readonly TimeSpan Ttl = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan ShortTtl = TimeSpan.FromMinutes(1);
     private static readonly LockKey Key = "shared/by/two";
 
     private readonly SimClock _clock = new();
@@ -110,10 +111,53 @@ public abstract class TwoInstancesSuite : IAsyncLifetime
         Assert.Equal(LockState.Free, (await b.GetAsync(Key)).State);
     }
 
+    [SkippableTheory]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public async Task Renewal_OfAShortHolderAfterARevokeAtTheOtherInstance_ReportsTheLoss(LockMode mode)
+    {
+        var (a, b) = (StartSharing(), StartSharing());
+        await TakeAsync(a, Request(mode));
+        var brief = await TakeAsync(a, Request(mode) with { Ttl = ShortTtl });
+
+        Assert.Equal(RevokeOutcome.Revoked, await b.RevokeAsync(Key).Soon());
+
+        Assert.Equal(RenewOutcome.Lost, (await a.RenewAsync(Key, brief.LeaseId, ShortTtl).Soon()).Outcome);
+    }
+
+    /// <summary>If its process dies, the lock is blocked for as long as the store keeps the lease.</summary>
+    [SkippableTheory]
+    [InlineData(LockMode.Shared, false)]
+    [InlineData(LockMode.Shared, true)]
+    [InlineData(LockMode.Semaphore, false)]
+    [InlineData(LockMode.Semaphore, true)]
+    public async Task Lease_AfterItsLongestHolderHasLeft_LastsOnlyForTheRest(LockMode mode, bool isShared)
+    {
+        var (a, b, observer) = (StartSharing(), StartSharing(), StartSharing());
+        var lasting = await TakeAsync(a, Request(mode));
+        var brief = await TakeAsync(a, Request(mode) with { Ttl = ShortTtl });
+        var other = isShared ? await TakeAsync(b, Request(mode) with { Ttl = ShortTtl }) : null;
+        await a.RenewAsync(Key, brief.LeaseId, ShortTtl).Soon();
+        Assert.True(await StoredForAsync() > 2 * ShortTtl);
+
+        await ReleaseAsync(a, lasting);
+
+        await Poll.UntilAsync(async () => await StoredForAsync() < 1.1 * ShortTtl, "a shorter lease", ShortTtl);
+        Assert.Equal(RenewOutcome.Renewed, (await a.RenewAsync(Key, brief.LeaseId, ShortTtl).Soon()).Outcome);
+        await (other is null ? Task.CompletedTask : ReleaseAsync(b, other));
+        Assert.Equal(LockOutcome.Busy, (await b.AcquireAsync(Key, Request()).Soon()).Outcome);
+        await ReleaseAsync(a, brief);
+        await TakeAsync(b);
+
+        async Task<TimeSpan> StoredForAsync() =>
+            (await observer.GetAsync(Key).Soon()).Holders.Max(static holder => holder.ExpiresIn);
+    }
+
     /// <summary>Opens the store once more, as another process would.</summary>
     protected abstract ILeaseStore OpenStore();
 
-    private static LockRequest Request() => new() { Id = RequestId.New(), Ttl = Ttl };
+    private static LockRequest Request(LockMode mode = LockMode.Exclusive) =>
+        new() { Id = RequestId.New(), Ttl = Ttl, Mode = mode, Limit = mode == LockMode.Semaphore ? 3 : 0 };
 
     private static async Task<LockGrant> TakeAsync(LocalLockService service, LockRequest? request = null)
     {
@@ -125,9 +169,16 @@ public abstract class TwoInstancesSuite : IAsyncLifetime
     private static async Task ReleaseAsync(LocalLockService service, LockGrant grant) =>
         Assert.Equal(new(ReleaseOutcome.Released), await service.ReleaseAsync(Key, grant.LeaseId).Soon());
 
-    private LocalLockService Start()
+    private LocalLockService StartSharing()
     {
-        _services.Add(new(new() { Store = OpenStore(), Audit = _warnings }, _clock));
+        var store = OpenStore();
+        Skip.IfNot(store.SharesReaders, "Independent instances share only exclusive locks in this store.");
+        return Start(store);
+    }
+
+    private LocalLockService Start(ILeaseStore? store = null)
+    {
+        _services.Add(new(new() { Store = store ?? OpenStore(), Audit = _warnings }, _clock));
         return _services[^1];
     }
 }

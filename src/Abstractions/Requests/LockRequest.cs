@@ -84,6 +84,9 @@ public sealed partial record LockRequest
     /// <see cref="Caller"/>.</summary>
     internal ILeaseCache? Keeper { get; init; }
 
+    /// <summary>The client, for a service in its own process. Transports do not carry it.</summary>
+    internal ILeaseLossListener? LossListener { get; init; }
+
     /// <summary>Whether the client already holds or requests the lock for another caller, behind which this caller can
     /// wait locally. A full queue rejects such a request without a retry, and such a request never causes the rejection
     /// of an ordinary one.</summary>

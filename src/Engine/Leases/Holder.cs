@@ -25,6 +25,8 @@ internal sealed class Holder
     /// <summary>Whether its client calls the actor directly.</summary>
     public bool IsOfThisProcess;
 
+    public ILeaseLossListener? LossListener;
+
     public bool Confirmed = true;
 
     /// <summary>The TTL that it was last granted.</summary>
@@ -124,6 +126,10 @@ internal sealed class Holder
     public bool HasOverrun(TimeSpan now) =>
         ValidFor > TimeSpan.Zero && now >= Drift.HolderDeadline(CountedFrom, ValidFor);
 
+    /// <summary>For how long the lease must last for this holder: until its validity ends, and for at least its TTL.
+    /// </summary>
+    public TimeSpan Needs(TimeSpan now) => Later(FullDeadline - now, Ttl);
+
     public void AddHold(RequestId request)
     {
         Invariant.Require(!Has(request));
@@ -192,6 +198,7 @@ internal sealed class Holder
         Name = default;
         Scope = default;
         Awaits = null;
+        LossListener = null;
         _more = null;
         _done = null;
         MayHaveMoreRequests = false;

@@ -96,6 +96,7 @@ internal struct Holders()
         holder.Deadline = deadline;
         Permits.Limit = request.Limit;
         holder.IsOfThisProcess = request.IsInProcess;
+        holder.LossListener = request.LossListener;
         holder.SetHolds(waiter.Id);
         return Add(holder);
     }

@@ -14,6 +14,9 @@ internal struct Lease
     /// process that uses the old id is refused after that, because neither knows all holders.</summary>
     public LeaseId Former;
 
+    /// <summary>Whether the extension that replaces <see cref="Former"/> may shorten the lease.</summary>
+    public bool IsShortening;
+
     public FencingToken Token;
     public int TokenBlock;
 
@@ -166,7 +169,7 @@ internal struct Lease
         IsReentered = IsReentered,
     };
 
-    /// <summary>Creates one extension that serves all pending renewals, and never shortens the lease.</summary>
+    /// <summary>Creates one extension that serves all pending renewals, and keeps the time that is left.</summary>
     public readonly StoreEffect Extension(
         ReadOnlySpan<RenewalRequest> wanted, bool takesTokens, LockLimits limits, Moment now)
     {
@@ -179,6 +182,7 @@ internal struct Lease
         var epochTokens = IsUnclaimed && Epoch > 0 ? 1 : 0;
         return Verification() with
         {
+            Shortens = IsShortening,
             OldLeftAtMost = Former.IsNone ? default : Deadline - now.Monotonic,
             Fence = new(takesTokens ? Math.Max(Fence, now.UnixMicroseconds) : Fence),
             MoreTokens = takesTokens ? Permits.TokensAtOnce : epochTokens,
@@ -192,11 +196,25 @@ internal struct Lease
         };
     }
 
+    /// <summary>Lets the next extension shorten a shared lease. The store does that only while it changes the id, so a
+    /// call that arrives late cannot undo a later extension.</summary>
+    public void BeginShortening(TimeSpan ttl, Moment now)
+    {
+        Former = Id;
+        Id = Id.OfNextProcess((ushort)now.UnixMicroseconds);
+        IsShortening = true;
+        LimitTo(ttl, now.Monotonic);
+    }
+
+    /// <summary>Stops relying on more than a TTL from now, because a change in flight may set it.</summary>
+    public void LimitTo(TimeSpan ttl, TimeSpan now) => Ttl = Earlier(Ttl, now + ttl - CountedFrom);
+
     /// <summary>Applies a successful extension. The deadline never moves back.</summary>
     public void OnExtended(in StoreEffect effect, FencingToken fence, TimeSpan askedAt, TimeSpan now)
     {
         Origin = IsUnclaimed ? LeaseOrigin.Claimed : Origin;
         Former = default;
+        IsShortening = false;
         Ttl = effect.Ttl;
         CountedFrom = askedAt;
         MayHaveEnded = false;
@@ -217,7 +235,7 @@ internal struct Lease
         OldLeftAtMost = Deadline - now,
         Token = token,
         TokenBlock = 1,
-        Ttl = Later(waiter.Request.Ttl, Left(now)),
+        Ttl = Later(waiter.Request.Ttl, Earlier(Left(now), reader.FullDeadline - now)),
         Holder = reader.Name,
         ReentrancyScope = reader.Scope,
 

@@ -17,6 +17,10 @@ public readonly partial record struct StoreEffect
     /// that; the store then changes the id to <see cref="Lease"/>. Default: none.</summary>
     public LeaseId Old { get; init; }
 
+    /// <summary>Whether an extension that finds the lease under its <see cref="Old"/> id may set a TTL that is shorter
+    /// than the time left. A store may ignore it.</summary>
+    internal bool Shortens { get; init; }
+
     /// <summary>The most time that the old lease may have left. If it has more, another activation has extended it, and
     /// the store must refuse to replace, remove or rename it.</summary>
     public TimeSpan OldLeftAtMost { get; init; }

@@ -411,16 +411,17 @@ internal sealed class RedisLeaseStore
             ChangeAsync(Reclaim(lease, ifMissing));
 
         LeaseCommand Reclaim(StoreEffect lease, MissingLeasePolicy ifMissing) =>
-            Extension(key, lease, ifMissing) with { IsReclaim = true };
+            Extension(key, lease, ifMissing, isReclaim: true) with { IsReclaim = true };
     }
 
     /// <summary>Whether the lock's server is in a grace period, or null if it does not answer in time.</summary>
     private ValueTask<bool?> IsInGracePeriodAsync(LockKey key, TimeSpan timeout) =>
         Grace?.IsInGracePeriodAsync(_commands.NameOf(key), timeout) ?? new(false);
 
-    private LeaseCommand Extension(LockKey key, in StoreEffect effect, MissingLeasePolicy ifMissing) =>
+    private LeaseCommand Extension(
+        LockKey key, in StoreEffect effect, MissingLeasePolicy ifMissing, bool isReclaim = false) =>
         WaitQueue is { } queue && effect.Lease.IsOfGroup
-            ? _commands.ExtendShared(key, effect, queue, ifMissing)
+            ? _commands.ExtendShared(key, effect, queue, ifMissing, isReclaim)
             : _commands.Extend(key, effect, ifMissing);
 
     public event Action<LockKey>? Wanted

@@ -121,7 +121,7 @@ internal sealed class LockRow
         var free = Limit - Leases.Sum(static each => each.Permits) + own.Permits;
         own.Permits = effect.Permits > 0 && effect.Permits <= free ? effect.Permits : own.Permits;
         own.Id = effect.Lease.ToBits();
-        own.Term = new(now, left > effect.Ttl ? left : effect.Ttl);
+        own.Term = new(now, left > effect.Ttl && !(isRenamed && effect.Shortens) ? left : effect.Ttl);
         own.IsReentered |= effect.IsReentered;
         Token = isRenamed && Leases.Count == 1 ? effect.Token.Value : Token;
         Fence = Math.Max(Fence, effect.Fence.Value) + effect.MoreTokens;

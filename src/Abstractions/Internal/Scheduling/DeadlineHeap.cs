@@ -13,6 +13,8 @@ internal sealed class DeadlineHeap<T>
 
     public int Count { get; private set; }
 
+    public T[] Owners() => [.. _entries.Skip(1).Take(Count).Select(static entry => entry.Owner!)];
+
     public bool TryPeek([NotNullWhen(true)] out T? owner, out TimeSpan due)
     {
         (owner, due) = Count == 0 ? default : _entries[1];

@@ -44,6 +44,15 @@ internal sealed class DeadlineTimer<T> : IDisposable
         }
     }
 
+    /// <summary>Returns the owners that have a deadline.</summary>
+    public T[] Owners()
+    {
+        lock (_gate)
+        {
+            return _heap.Owners();
+        }
+    }
+
     /// <summary>Sets or replaces an owner's deadline.</summary>
     public void Set(T owner, TimeSpan due)
     {

@@ -6,6 +6,7 @@ namespace LockActors.Client;
 /// </summary>
 internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions clientOptions)
 {
+    private readonly ReportedLosses _losses = new(runtime);
     private volatile bool _blocksRefused;
 
     /// <summary>Whether the service has rejected a block of fencing tokens, which lease reuse needs.</summary>
@@ -97,8 +98,9 @@ internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions cl
             IsExtra = admission.IsExtra,
             Backlog = admission.Queue is { IsOfGrains: true } queue ? queue : null,
 
-            // Only a local lock service sees this. Transports do not send it.
+            // Only a local lock service sees these. Transports do not send them.
             IsInProcess = true,
+            LossListener = _losses,
         };
     }
 

@@ -112,15 +112,20 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
     };
 
     /// <summary>Extends a shared lease, or checks that it exists.</summary>
+    /// <param name="isReclaim">Whether it restores the lease in a grace period.</param>
     public LeaseCommand ExtendShared(
-        LockKey key, in StoreEffect effect, SharedWaitQueue queue, MissingLeasePolicy ifMissing)
+        LockKey key, in StoreEffect effect, SharedWaitQueue queue, MissingLeasePolicy ifMissing, bool isReclaim = false)
     {
         var extend = Extend(key, effect, ifMissing);
         return extend with
         {
             Verb = LeaseVerbs.ExtendShared,
             Keys = _keys.AllOf(key),
-            Values = [.. extend.Values, queue.Ticket, queue.Channel, effect.Limit, effect.Permits],
+            Values =
+            [
+                .. extend.Values, queue.Ticket, queue.Channel, effect.Limit, effect.Permits,
+                isReclaim ? effect.PermitsInUse : 0, effect.Shortens ? 1 : 0,
+            ],
         };
     }
 

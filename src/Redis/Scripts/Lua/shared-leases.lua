@@ -162,14 +162,17 @@ function shared_verbs()
   end
 
   -- Extends a shared lease like extend() in renewals.lua, and reports whether other processes are waiting. Guarantees:
-  -- it changes no other service's lease, and the permits of all leases stay within the limit. A lost lease is restored
+  -- it changes no other service's lease, and it grants no further permit beyond the limit. A lost lease is restored
   -- only beside leases with the same first token.
   -- permits: the quota that this service wants, or 0 to keep its current one.
+  -- in_use: in a grace period, the permits that its holders have; otherwise 0. They are restored even beyond the limit,
+  --   because the surplus belongs to leases whose release Redis has lost.
+  -- shortens: 1 if the TTL replaces a longer one, provided that the lease still has its former id.
   function verbs.extend(
       lock, fence, wait_queue, lease, ttl, last, text, retention, if_missing, more, longest, old, former, most_left,
-      ticket, channel, limit, permits)
+      ticket, channel, limit, permits, in_use, shortens)
     local now, all, stored_limit = read_shares(lock)
-    limit, permits = tonumber(limit), tonumber(permits)
+    limit, permits, in_use = tonumber(limit), tonumber(permits), tonumber(in_use)
     local own = find(all, lease)
     if not own and former ~= '' then
       own = find(all, former)
@@ -177,11 +180,12 @@ function shared_verbs()
         return {HELD_BY_OTHER, all[own][2] - now, 0}
       end
     end
+    shortens = shortens == '1' and own and all[own][1] == former
     if not own and if_missing == PUT_BACK and verbs.drop_ended(lock, fence, text) then all = nil end
     local reply
     if all and all[1] and (all[2] or not own or stored_limit > 0) then
       local record, counter = read_fence(fence)
-      local fits = stored_limit == 0 or (permits > 0 and permits_taken(all) + permits <= stored_limit)
+      local fits = stored_limit == 0 or in_use > 0 or (permits > 0 and permits_taken(all) + permits <= stored_limit)
       if not own and (if_missing == REFUSE or first_token(record) ~= first_token(text) or not fits) then
         return {HELD_BY_OTHER, redis.call('PTTL', lock), counter}
       end
@@ -192,7 +196,8 @@ function shared_verbs()
         local before = all[own] or {lease, 0, 0}
         local free = stored_limit - permits_taken(all, own)
         local has = permits == 0 and before[3] or permits <= free and permits or math.min(before[3], permits)
-        local promised = before[2] - now > tonumber(longest) and 0 or before[2]
+        has = math.max(has, in_use)
+        local promised = (shortens or before[2] - now > tonumber(longest)) and 0 or before[2]
         all[own] = {lease, math.max(promised, now + ttl), has}
         write(lock, all, now, stored_limit)
         note_alive(lock)
@@ -206,6 +211,7 @@ function shared_verbs()
     else
       reply = lease_verbs().extend(
         lock, fence, lease, ttl, last, text, retention, if_missing, more, longest, old, former, most_left)
+      if shortens and reply == true then redis.call('PEXPIRE', lock, ttl) end
       if tonumber(ttl) > 1 and (reply == true or reply[1] == PLACED_AGAIN) then note_alive(lock) end
       -- A semaphore lease that Redis had lost is back as a plain id, and needs its permits.
       if limit > 0 and now and type(reply) == 'table' and reply[1] == PLACED_AGAIN then
