@@ -41,6 +41,25 @@ public abstract class StoreListingTests(int masters) : StoreListingSuite
             "SECRET", System.Text.Json.JsonSerializer.Serialize(Wire.LockItemPage.Of(page)), StringComparison.Ordinal);
     }
 
+    [SkippableFact]
+    public async Task List_InSmallPages_ReadsEachLockAboutOnce()
+    {
+        const int Locks = 200;
+        await OnAllAsync($"MSET {string.Join(' ', Enumerable.Range(0, Locks).Select(static at => $"lock:{at} 1"))}");
+        var service = Rig.Service();
+        var listed = 0;
+
+        for (var after = ""; after is not null;)
+        {
+            var page = await service.ListAsync(new LockQuery { IncludeStore = true, Limit = 20, After = after });
+            listed += page.Locks.Count;
+            after = page.Next;
+        }
+
+        Assert.Equal(Locks, listed);
+        Assert.InRange((await CommandCounts.ReadAsync(await Rig.PlainAsync())).Of("pttl"), Locks, Locks + 10);
+    }
+
     [SkippableTheory]
     [InlineData("", "a*[b]x", "aXbx", "report")]
     [InlineData("a*[b]", "x")]

@@ -18,4 +18,8 @@ public sealed record LockPage(
     /// <summary>How long ago the store was scanned, if an earlier scan of a large store was reused. Locks that other
     /// processes took since then may be missing. Null if the store was scanned for this page, or not at all.</summary>
     public TimeSpan? StoreScanAge { get; init; }
+
+    /// <summary>How many third-party keys with the query's prefix are on no page, because their names are not valid
+    /// lock keys. Zero without <see cref="LockQuery.IncludeStore"/>.</summary>
+    public int UnlistedKeys { get; init; }
 }

@@ -26,6 +26,10 @@ public sealed record LockItemPage
     /// processes took since then may be missing.</summary>
     public long? StoreScanAgeMs { get; init; }
 
+    /// <summary>How many third-party keys with the query's prefix are on no page, because their names are not valid
+    /// lock keys; omitted if there are none.</summary>
+    public int? UnlistedKeys { get; init; }
+
     /// <summary>Converts a page of locks to its HTTP representation.</summary>
     /// <param name="page">The page.</param>
     public static LockItemPage Of(LockPage page)
@@ -39,6 +43,7 @@ public sealed record LockItemPage
             Total = page.Total,
             StoreProblem = page.StoreProblem,
             StoreScanAgeMs = page.StoreScanAge is { } age ? WireDurations.Floor(age) : null,
+            UnlistedKeys = page.UnlistedKeys > 0 ? page.UnlistedKeys : null,
         };
     }
 
@@ -49,5 +54,6 @@ public sealed record LockItemPage
         Total = Total,
         StoreProblem = StoreProblem,
         StoreScanAge = StoreScanAgeMs is { } age ? WireDurations.Read(age) : null,
+        UnlistedKeys = UnlistedKeys ?? 0,
     };
 }

@@ -7,9 +7,13 @@ internal sealed class KeyScan
     public const int MaxKeys = 250_000;
 
     private readonly HashSet<string> _keys = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _unlisted = new(StringComparer.Ordinal);
 
     /// <summary>In no particular order.</summary>
     public IReadOnlyCollection<string> Keys => _keys;
+
+    /// <summary>The names of third-party keys that are not valid lock keys.</summary>
+    public IReadOnlyCollection<string> Unlisted => _unlisted;
 
     /// <summary>Whether the scan was so much work for the store that its result should be reused.</summary>
     public bool IsCostly { get; set; }
@@ -26,6 +30,14 @@ internal sealed class KeyScan
         if (IsFull)
         {
             Problem = $"more than {MaxKeys} keys match, and only some of them are listed; name a longer prefix";
+        }
+    }
+
+    public void AddUnlisted(string name)
+    {
+        if (_unlisted.Count < MaxKeys)
+        {
+            _unlisted.Add(name);
         }
     }
 }

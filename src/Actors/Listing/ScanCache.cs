@@ -54,7 +54,10 @@ internal sealed class ScanCache(IStoreListing store, TimeProvider time)
         var found = await store.ScanAsync(prefix).ConfigureAwait(false);
         var end = time.Monotonic();
         string[] keys = [.. found.Keys.Order(StringComparer.Ordinal)];
-        var scan = new Scan(prefix, keys, found.Problem, start, end + ((end - start) * ReuseFactor));
+        var scan = new Scan(prefix, keys, found.Problem, start, end + ((end - start) * ReuseFactor))
+        {
+            Unlisted = found.Unlisted,
+        };
         if (found.IsCostly)
         {
             lock (_gate)
@@ -76,6 +79,9 @@ internal sealed class ScanCache(IStoreListing store, TimeProvider time)
     internal sealed record Scan(
         string Prefix, string[] Keys, string? Problem, TimeSpan StartedAt, TimeSpan ReusableUntil)
     {
+        /// <inheritdoc cref="KeyScan.Unlisted"/>
+        public IReadOnlyCollection<string> Unlisted { get; init; } = [];
+
         /// <summary>A scan for a longer prefix may find what an incomplete one has missed.</summary>
         public bool Covers(string prefix) =>
             Problem is null ? prefix.StartsWith(Prefix, StringComparison.Ordinal) : prefix == Prefix;

@@ -29,6 +29,7 @@ internal sealed class StoreReader(IStoreListing store, TimeProvider time) : ISto
         {
             StoreProblem = scan.Problem ?? read.Problem,
             StoreScanAge = age,
+            UnlistedKeys = scan.Unlisted.Count(name => name.StartsWith(query.Prefix, StringComparison.Ordinal)),
         };
     }
 

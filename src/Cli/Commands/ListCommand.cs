@@ -101,6 +101,12 @@ internal static class ListCommand
                 session.Say($"locks that other processes took in the last {DurationText.Show(age)} may be missing");
             }
 
+            if (page is { Next: null, UnlistedKeys: > 0 })
+            {
+                session.Say("third-party keys that are not listed, because their names are not valid lock keys: "
+                    + page.UnlistedKeys.ToString(CultureInfo.InvariantCulture));
+            }
+
             if (json && order is null)
             {
                 Write(session, page.Locks);

@@ -46,6 +46,7 @@ internal static class TenantListFilter
             {
                 StoreProblem = page.StoreProblem ?? more.StoreProblem,
                 StoreScanAge = page.StoreScanAge ?? more.StoreScanAge,
+                UnlistedKeys = page.UnlistedKeys + more.UnlistedKeys,
             };
         }
 

@@ -4,6 +4,10 @@ namespace LockActors;
 /// and waiters in detail; only the store knows about other processes.</summary>
 internal static class MergedLockList
 {
+    /// <summary>How much more each further range reads for a lock that the page lacks. A few released locks then cost a
+    /// few reads, and a filter that rarely matches soon gets whole ranges.</summary>
+    private const int Growth = 8;
+
     /// <summary>Runs a query that has <see cref="LockQuery.IncludeStore"/> set. The service is queried without that
     /// option.</summary>
     public static async ValueTask<LockPage> ListAsync(
@@ -21,11 +25,12 @@ internal static class MergedLockList
         {
             Prefix = query.Prefix,
             After = query.Count ? "" : query.After,
-            Limit = LockQuery.MaxLimit,
+            Limit = query.Count ? LockQuery.MaxLimit : Math.Min(query.Limit + 1, LockQuery.MaxLimit),
         };
         var page = new LockPage([], Next: null, Unreachable: []);
         var locks = new List<LockSnapshot>();
         var total = 0;
+        var readsPerLock = 1;
         while (true)
         {
             var part = await ReadRangeAsync(service, store, range, cancellationToken).ConfigureAwait(false);
@@ -38,13 +43,16 @@ internal static class MergedLockList
                 Unreachable = [.. page.Unreachable.Union(part.Unreachable)],
                 StoreProblem = page.StoreProblem ?? part.StoreProblem,
                 StoreScanAge = page.StoreScanAge ?? part.StoreScanAge,
+                UnlistedKeys = part.UnlistedKeys,
             };
             if (part.Next is null || (locks.Count > query.Limit && !query.Count))
             {
                 break;
             }
 
-            range = range with { After = part.Next };
+            readsPerLock = Math.Min(readsPerLock * Growth, LockQuery.MaxLimit);
+            var wanted = query.Count ? LockQuery.MaxLimit : (query.Limit + 1 - locks.Count) * readsPerLock;
+            range = range with { After = part.Next, Limit = Math.Min(wanted, LockQuery.MaxLimit) };
         }
 
         return page with

@@ -26,6 +26,11 @@ internal sealed class KeyScanner(string keyPrefix, TimeSpan timeout, TimeProvide
         {
             // Connecting has a time limit of its own, which it uses up if a node of a cluster is down.
             var connection = await master.Link.ConnectAsync().ConfigureAwait(false);
+            if (MasterOf(connection).ServerType is ServerType.Twemproxy or ServerType.Envoyproxy)
+            {
+                return $"{master.Name}: a proxy does not forward SCAN; list each Redis behind it by its own address";
+            }
+
             var database = connection.GetDatabase().Database;
             var limit = master.TimeFor(timeout);
             if (await ShardsOfAsync(connection, limit).ConfigureAwait(false) is not { } shards)
@@ -133,9 +138,13 @@ internal sealed class KeyScanner(string keyPrefix, TimeSpan timeout, TimeProvide
                 scan.IsCostly |= commands > CheapCommands;
                 foreach (var name in (string?[]?)reply[1] ?? [])
                 {
-                    if (RedisKeys.KeyOf(name ?? "", keyPrefix) is { } key)
+                    if (RedisKeys.KeyOf(name ?? "", keyPrefix) is { } key && LockKey.TryParse(key, out _, out _))
                     {
                         scan.Add(key);
+                    }
+                    else if (name?.StartsWith(keyPrefix, StringComparison.Ordinal) == true)
+                    {
+                        scan.AddUnlisted(name[keyPrefix.Length..]);
                     }
                 }
             }

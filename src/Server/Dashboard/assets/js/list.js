@@ -12,12 +12,14 @@ export async function loadAll(signal, onFirst, filter = "") {
   const silent = new Set();
   let after = "";
   let store = {};
+  let unlisted = 0;
   while (after !== undefined && found.length < MOST) {
     const page = await get(`v1/locks?limit=${PAGE}&after=${encodeURIComponent(after)}${filter}`, signal);
     const at = performance.now();
     for (const lock of page.locks) found.push(Object.assign(lock, { at }));
     for (const member of page.unreachable ?? []) silent.add(member);
     store = { problem: store.problem ?? page.storeProblem, age: after === "" ? page.storeScanAgeMs : store.age };
+    unlisted = page.unlistedKeys ?? 0;
     if (after === "" && page.next !== undefined) onFirst?.([...found]);
     after = page.next;
   }
@@ -25,6 +27,7 @@ export async function loadAll(signal, onFirst, filter = "") {
   const gaps = [
     silent.size > 0 && `no answer from ${[...silent].join(", ")}, whose locks are missing`,
     store.problem && `locks of other processes are missing: ${store.problem}`,
+    unlisted > 0 && `third-party keys that are not listed, because their names are not valid lock keys: ${unlisted}`,
     store.age >= 1000 && `locks that other processes took in the last ${span(store.age)} may be missing`,
     after !== undefined && `only the first ${number(MOST)} locks`,
   ];
