@@ -6,6 +6,12 @@ using LockActors.ClientProcess;
 
 // SERVER KEY TTL-MS: a client that takes the lock, says what it sees, and does what it is told on standard input.
 // The tests freeze and kill it. "starved-pool" and "pool-of-callers" do what their classes say.
+if (args is ["starved-pool", var redis])
+{
+    await StarvedPool.RunAsync(redis);
+    return;
+}
+
 if (args is ["starved-pool"])
 {
     await StarvedPool.RunAsync();

@@ -13,4 +13,14 @@ public sealed class StarvedPoolTests
         Assert.Equal("True", await process.HearAsync("over "));
         Assert.Equal("True", await process.HearAsync("held "));
     }
+
+    [RedisFact]
+    public async Task Lock_InRedisWhileThePoolIsBlocked_IsReportedLost()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        using var process = new ChildProcess(
+            "LockActors.ClientProcess", "starved-pool", $"{redis.EndPoint},{PatientRedis.Words}");
+
+        Assert.Equal("True", await process.HearAsync("lost "));
+    }
 }
