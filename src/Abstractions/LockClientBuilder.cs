@@ -29,7 +29,8 @@ public sealed class LockClientBuilder(IServiceCollection services, string? name 
             throw new InvalidOperationException(
                 $"{(Name is null ? "The lock client" : $"The lock client \"{Name}\"")} has two transports: "
                 + $"{Chosen ?? Describe(first)} and {transport}. Remove one, or use the second for a separate client: "
-                + "AddLockClient(name).");
+                + "AddLockClient(name)."
+                + (HasChosenStore ? " In a test, call services.ReplaceLeaseStoreWithMemory() instead." : ""));
         }
 
         if (Name is null)
@@ -55,6 +56,9 @@ public sealed class LockClientBuilder(IServiceCollection services, string? name 
     /// <summary>Whether one of these transports is already registered, so that registering it again does
     /// nothing.</summary>
     internal bool HasChosen(params ReadOnlySpan<string> transports) => transports.Contains(Chosen);
+
+    /// <summary>Whether the registered transport has brought its own lease store.</summary>
+    internal bool HasChosenStore => HasChosen("UseRedis()", "UseFile()");
 
     private string? Chosen => Services
         .Select(static service => service.IsKeyedService ? null : service.ImplementationInstance as Choice)

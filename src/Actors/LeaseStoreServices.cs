@@ -2,9 +2,19 @@ using LockActors.Actors;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Resolves the lease store that an application registered for dependency injection.</summary>
+/// <summary>Resolves or replaces the lease store that an application registered for dependency injection.</summary>
 public static class LeaseStoreServices
 {
+    /// <summary>For tests: makes every lock client and silo of this application keep its leases in memory, whichever
+    /// store is configured before or after this call. It does not affect a lock server or a cluster that a client
+    /// connects to.</summary>
+    /// <param name="services">The service collection.</param>
+    public static IServiceCollection ReplaceLeaseStoreWithMemory(this IServiceCollection services)
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        return services.AddSingleton(new Replacement());
+    }
+
     /// <summary>Selects the lease store for a lock service: the store in its options, otherwise the registered one,
     /// otherwise <see cref="NoLeaseStore"/>.</summary>
     /// <param name="services">The application's service provider.</param>
@@ -20,6 +30,11 @@ public static class LeaseStoreServices
     {
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(named);
+        if (services.IsLeaseStoreReplaced())
+        {
+            return NoLeaseStore.Instance;
+        }
+
         if (named is not NoLeaseStore)
         {
             return named;
@@ -41,4 +56,9 @@ public static class LeaseStoreServices
                 + "all but one, or use each for a separate client: AddLockClient(name)."),
         };
     }
+
+    internal static bool IsLeaseStoreReplaced(this IServiceProvider services) =>
+        services.GetServices<Replacement>().Any();
+
+    private sealed class Replacement;
 }

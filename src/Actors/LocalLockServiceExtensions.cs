@@ -54,6 +54,11 @@ public static class LocalLockServiceExtensions
         options ??= defaults;
         var services = builder.Services;
         services.TryAddSingleton(TimeProvider.System);
+        if (transport is Add or Choose && builder.HasChosenStore)
+        {
+            services.AddSingleton(new LeftoverStore(builder.Name));
+        }
+
         if (builder.Name is { } name)
         {
             return builder.UseService(transport, provider => Create(provider, name, transport, options));
@@ -69,10 +74,12 @@ public static class LocalLockServiceExtensions
         IServiceProvider provider, string? name, string transport, Func<IServiceProvider, LocalLockOptions>? options)
     {
         var chosen = options?.Invoke(provider) ?? new LocalLockOptions();
+        var store = provider.ChooseLeaseStore(chosen.Store, transport, name);
+        LeftoverStore.WarnIfUsed(provider, name, store);
         return new LocalLockService(
             chosen with
             {
-                Store = provider.ChooseLeaseStore(chosen.Store, transport, name),
+                Store = store,
                 Audit = chosen.Audit ?? provider.GetService<ILoggerFactory>()?.CreateLogger(LockAudit.Category),
             },
             provider.GetRequiredService<TimeProvider>());
