@@ -71,7 +71,8 @@ public static class LeaseStoreHostingExtensions
             services.AddKeyedSingleton(name, (provider, _) => Create(provider, OptionsOf(provider, name)));
         }
 
-        return services.AddCheckedOptions(name, static options => options.Validate(), configure);
+        return services.AddCheckedOptions(name, ValidateUnlessReplaced, configure).Configure<IServiceProvider>(
+            static (options, provider) => options.IsReplaced = provider.IsLeaseStoreReplaced());
     }
 
     internal static void ConnectBy(
@@ -82,6 +83,20 @@ public static class LeaseStoreHostingExtensions
     internal static RedisLeaseOptions OptionsOf(IServiceProvider provider, string? name) =>
         provider.GetRequiredService<IOptionsMonitor<RedisLeaseOptions>>().Get(name);
 
-    private static ILeaseStore Create(IServiceProvider provider, RedisLeaseOptions options) => RedisLeaseStores.Create(
-        options, provider.GetService<TimeProvider>(), provider.GetService<ILoggerFactory>());
+    private static ILeaseStore Create(IServiceProvider provider, RedisLeaseOptions options)
+    {
+        var time = provider.GetService<TimeProvider>() ?? TimeProvider.System;
+        return RedisLeaseStores.Create(
+            time == TimeProvider.System ? options : options with { MayHaveFakeClock = true },
+            time,
+            provider.GetService<ILoggerFactory>());
+    }
+
+    private static void ValidateUnlessReplaced(RedisLeaseOptions options)
+    {
+        if (!options.IsReplaced)
+        {
+            options.Validate();
+        }
+    }
 }

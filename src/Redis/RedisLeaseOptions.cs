@@ -18,11 +18,12 @@ public sealed record RedisLeaseOptions
     /// <c>host[:port][,user=...,password=...,ssl=true]</c>. The port defaults to 6379, or 6380 with TLS. Several
     /// independent masters, preferably 3 or 5, form a Redlock quorum. Default: none, in which case
     /// <see cref="Connections"/> must be set.</summary>
+    /// <remarks>With <c>passwordFile=PATH</c>, the password is read from a file before each connect.</remarks>
     public IReadOnlyList<string> Masters { get; set; } = [];
 
     /// <summary>The application's own connections to masters, one for each, in addition to <see cref="Masters"/>. Each
-    /// function is called once, when the store is created, and the store never closes the connection. Default:
-    /// none.</summary>
+    /// function is called when the store is created, and again only if the application disposes of the connection. The
+    /// store never closes it. Default: none.</summary>
     /// <remarks>Leases are stored in the connection's default database, which must be the same in every instance of the
     /// application. The connection's own settings determine how fast it reconnects, and its other traffic, such as
     /// large values, delays locks.</remarks>
@@ -130,6 +131,12 @@ public sealed record RedisLeaseOptions
         }
     }
 
+    /// <summary>Whether a test has replaced the store, so that these options need not name a Redis.</summary>
+    internal bool IsReplaced { get; set; }
+
+    /// <summary>Whether the store has an application's own clock, which a test may never advance.</summary>
+    internal bool MayHaveFakeClock { get; init; }
+
     /// <summary>The limits of a lock service that is configured only by these options.</summary>
     internal LockLimits Limits => Masters.Count + Connections.Count == 1 && MaxTtl < LockLimits.Default.MaxTtl
         ? LockLimits.Default with { LongestDefaultTtl = LockLimits.Default.WithMaxTtl(MaxTtl).MaxTtl }
@@ -146,7 +153,7 @@ public sealed record RedisLeaseOptions
         .. Masters.Select(master => new ConnectionSource(
             ConnectionStrings.Read(master, CommandTimeout > NodeTimeout ? CommandTimeout : NodeTimeout, watchesRole),
             time)),
-        .. Connections.Select(connection => new ConnectionSource(connection(), time)),
+        .. Connections.Select(connection => new ConnectionSource(new ApplicationConnection(connection), time)),
     ];
 
     /// <summary>The addresses of a connection string, with the default port where none is given.</summary>

@@ -22,6 +22,11 @@ public static class RedisLeaseStores
         options.Validate();
         var clocks = time ?? TimeProvider.System;
         var logger = (log ?? NullLoggerFactory.Instance).CreateLogger("LockActors.Redis");
+        if (TrailingWhiteSpace.Of(options.KeyPrefix) is { } end)
+        {
+            logger.PrefixEndsWithWhiteSpace(options.KeyPrefix.TrimEnd(), end);
+        }
+
         return options.Masters.Count + options.Connections.Count == 1
             ? new RedisLeaseStore(options, clocks, logger)
             : new RedlockLeaseStore(options, clocks, logger);

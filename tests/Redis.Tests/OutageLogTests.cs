@@ -33,6 +33,40 @@ public sealed class OutageLogTests
         Assert.Contains("accepts commands again", log.All.Last(), StringComparison.Ordinal);
     }
 
+    [RedisFact]
+    public async Task Redis_ThatIsBlockedUntilItsConnectionIsReplaced_IsLoggedAFewTimes()
+    {
+        await using var rig = await RedisRig.StartAsync();
+        using var log = new LogLines(LogLevel.Warning);
+        var store = rig.Store(
+            options => options with { Masters = [$"{rig.Server.EndPoint},asyncTimeout=240"] }, log: log);
+        await UntilKnownAsync(store);
+        await rig.Server.FreezeAsync();
+        log.All.Clear();
+        await Poll.UntilAsync(
+            async () => !(await store.LoadAsync(Key)).IsKnown
+                && log.All.Any(static line => line.StartsWith("There is no connection", StringComparison.Ordinal)),
+            "the connection to be given up",
+            LockRequests.Patience);
+
+        for (var round = 0; round < 5; round++)
+        {
+            await Task.WhenAll(Enumerable.Range(0, 100).Select(at => store.LoadAsync($"k{at}").AsTask()));
+        }
+
+        Assert.InRange(log.All.Count, 1, 4);
+        await rig.Server.ThawAsync();
+    }
+
+    [Fact]
+    public void Causes_ThatAlternateOrKeepChanging_AreLimited()
+    {
+        var logged = new LoggedCauses();
+
+        Assert.Equal("abcd", string.Concat("ababcdef".Where(cause => logged.TryAdd($"{cause}", TimeSpan.Zero))));
+        Assert.Equal("e", string.Concat("aef".Where(cause => logged.TryAdd($"{cause}", TimeSpan.FromMinutes(1)))));
+    }
+
     [Fact]
     public void Refusal_FollowedByTheEndOfItsSocket_StaysTheCause()
     {

@@ -12,9 +12,12 @@ internal sealed class TlsFiles : IDisposable
     private const string Issuer = "SERedis_IssuerCertPath";
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("lockactors-tls-");
+    private readonly bool _isTrusted;
 
-    public TlsFiles()
+    /// <param name="isTrusted">Whether the whole process trusts it, which only one test at a time may ask.</param>
+    public TlsFiles(bool isTrusted = true)
     {
+        _isTrusted = isTrusted;
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest("CN=127.0.0.1", key, HashAlgorithmName.SHA256);
         var names = new SubjectAlternativeNameBuilder();
@@ -25,7 +28,7 @@ internal sealed class TlsFiles : IDisposable
         using var certificate = request.CreateSelfSigned(now.AddDays(-1), now.AddDays(1));
         File.WriteAllText(Certificate, certificate.ExportCertificatePem());
         File.WriteAllText(Key, key.ExportPkcs8PrivateKeyPem());
-        Environment.SetEnvironmentVariable(Issuer, Certificate);
+        Trust(Certificate);
     }
 
     /// <summary>The port that speaks TLS.</summary>
@@ -44,7 +47,15 @@ internal sealed class TlsFiles : IDisposable
 
     public void Dispose()
     {
-        Environment.SetEnvironmentVariable(Issuer, null);
+        Trust(null);
         _folder.Delete(recursive: true);
+    }
+
+    private void Trust(string? certificate)
+    {
+        if (_isTrusted)
+        {
+            Environment.SetEnvironmentVariable(Issuer, certificate);
+        }
     }
 }

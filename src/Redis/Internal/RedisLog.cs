@@ -112,4 +112,9 @@ internal static partial class RedisLog
         "The answers of Redis {Master} do not match the commands that were sent. The connection is closed; the "
         + "outcome of pending commands is unknown.", EventName = nameof(ConnectionAbandoned))]
     public static partial void ConnectionAbandoned(this ILogger log, string master);
+
+    [LoggerMessage(2040, LogLevel.Warning,
+        "The key prefix '{Prefix}' ends with {Character}. Processes that omit it use other keys, and can hold the same "
+        + "locks.", EventName = nameof(PrefixEndsWithWhiteSpace))]
+    public static partial void PrefixEndsWithWhiteSpace(this ILogger log, string prefix, string character);
 }

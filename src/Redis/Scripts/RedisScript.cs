@@ -63,6 +63,13 @@ internal sealed class RedisScript(string body)
         return Read(await database.ScriptEvaluateAsync(Text, keys, values, flags).ConfigureAwait(false), values);
     }
 
+    /// <summary>Runs the script by its text, without keys, on one node of a cluster.</summary>
+    public async Task<RedisResult> RunOnAsync(IServer node, RedisValue argument)
+    {
+        RedisValue call = Interlocked.Increment(ref _lastCall);
+        return Read(await node.ExecuteAsync(0, "EVAL", [Text, 0, argument, call]).ConfigureAwait(false), [call]);
+    }
+
     /// <summary>Whether Redis refused because it does not know the script (<c>NOSCRIPT</c>). Nothing was run.</summary>
     public static bool IsUnknown(Exception error) =>
         error is RedisServerException && error.Message.StartsWith("NOSCRIPT", StringComparison.Ordinal);

@@ -4,7 +4,7 @@ using LockActors.Redis;
 namespace LockActors.Silo.Settings;
 
 /// <summary>Validates that a string is empty or starts like a Redis connection string: <c>HOST:PORT</c>, a host with
-/// the default port, or a Redis URL. URLs are validated in detail later.</summary>
+/// the default port, or a Redis URL. URLs and quoted values are validated in detail later.</summary>
 [AttributeUsage(AttributeTargets.Property)]
 internal sealed class HostAndPortAttribute : ValidationAttribute
 {
@@ -20,7 +20,7 @@ internal sealed class HostAndPortAttribute : ValidationAttribute
         }
 
         var first = text.Split(',')[0];
-        return ConnectionUrl.IsUrl(text)
+        return ConnectionUrl.IsUrl(text) || ConnectionStrings.IsQuoted(text)
             || (first.Length > 0 && !first.Contains('=') && ConnectionStrings.IsAddress(first));
     }
 }

@@ -19,6 +19,7 @@ public sealed class ConnectionSettingsTests : IDisposable
     [InlineData("a:1", "a:1")]
     [InlineData("a:1,b:2,c:3", "a:1|b:2|c:3")]
     [InlineData("a", "a")]
+    [InlineData("valkey://a,unix:///b,password=p,c:3", "valkey://a|unix:///b,password=p|c:3")]
     [InlineData("a, b:2,c,password=p", "a|b:2|c,password=p")]
     [InlineData("a:1,password=p", "a:1,password=p")]
     [InlineData("a:1,user=u,password=p==,ssl=true", "a:1,user=u,password=p==,ssl=true")]
@@ -55,6 +56,8 @@ public sealed class ConnectionSettingsTests : IDisposable
         "--redis is '(not shown)'; it must be HOST:PORT, or several separated by commas.")]
     [InlineData("--redis redis://:some,s3cret",
         "--redis is '(not shown)'; it must be HOST:PORT, or several separated by commas.")]
+    [InlineData("--redis 'redis://:s3cret@h'", "--redis begins with a quotation mark")]
+    [InlineData("--redis h:1,passwordFile=/no/s3cret", "--redis has a passwordFile that is missing")]
     [InlineData("--redis password=s3cret", "--redis is '(not shown)'; it must be HOST:PORT")]
     [InlineData("--redis http://user:s3cret@h:6379", "--redis is '(not shown)'; it must be HOST:PORT")]
     [InlineData("--redis redis://user:s3cret@h:x",

@@ -8,6 +8,7 @@ internal sealed class ConnectionSource : IAsyncDisposable
     private readonly Func<Task<IConnectionMultiplexer>> _connect;
     private readonly ConnectionFailureRecorder? _failures;
     private readonly SentinelTunnel? _sentinel;
+    private readonly ConfigurationOptions? _configuration;
 
     /// <summary>Creates a source that opens its own connections.</summary>
     public ConnectionSource(ConfigurationOptions configuration, TimeProvider time)
@@ -26,6 +27,7 @@ internal sealed class ConnectionSource : IAsyncDisposable
         // The client library refuses CLUSTER NODES otherwise. This grants no right on the server.
         configuration.AllowAdmin = true;
 
+        _configuration = configuration;
         _failures = new ConnectionFailureRecorder();
         configuration.LoggerFactory = _failures;
         _sentinel = configuration.Tunnel as SentinelTunnel;
@@ -36,13 +38,18 @@ internal sealed class ConnectionSource : IAsyncDisposable
     }
 
     /// <summary>Creates a source for the application's connection, which is never closed here.</summary>
-    public ConnectionSource(IConnectionMultiplexer connection, TimeProvider time)
+    public ConnectionSource(ApplicationConnection shared, TimeProvider time)
     {
         IsShared = true;
-        Name = NameOf(connection.GetEndPoints(configuredOnly: true));
+        Name = NameOf(shared.Current.GetEndPoints(configuredOnly: true));
         Search = new MasterRediscovery(options: null, time);
-        Search.Add(connection);
-        _connect = () => Task.FromResult(connection);
+        Search.Add(shared.Current);
+        _connect = async () =>
+        {
+            var connection = await shared.GetAsync().ConfigureAwait(false);
+            Search.Add(connection);
+            return connection;
+        };
     }
 
     /// <summary>The master's address, for logs and the dashboard.</summary>
@@ -60,6 +67,10 @@ internal sealed class ConnectionSource : IAsyncDisposable
     /// <summary>Why the last connection attempt failed. Null if none has, and for the application's
     /// connection.</summary>
     public Exception? LastFailure => _failures?.Last;
+
+    /// <inheritdoc cref="HandshakeAdvice.Of"/>
+    public string AdviceOn(Exception error) =>
+        _configuration is null ? "" : HandshakeAdvice.Of(LastFailure ?? error, _configuration);
 
     /// <summary>Opens a connection, or returns the application's. StackExchange.Redis reconnects by itself.</summary>
     public Task<IConnectionMultiplexer> ConnectAsync() => _connect();

@@ -18,7 +18,7 @@ internal static class ConnectionStrings
     [
         "abortConnect", "allowAdmin", "asyncTimeout", "channelPrefix", "checkCertificateRevocation", "configChannel",
         "connectRetry", "connectTimeout", "defaultDatabase", "keepAlive", "name", "password", "protocol", "resolveDns",
-        "ssl", "sslHost", "sslProtocols", "syncTimeout", "tiebreaker", "user",
+        "ssl", "sslHost", "sslProtocols", "syncTimeout", "tiebreaker", "user", PasswordFile.Option,
     ];
 
     /// <summary>Parses a connection string, and shortens the timeouts that it does not set, because locks cannot wait
@@ -48,17 +48,29 @@ internal static class ConnectionStrings
             options.ConfigCheckSeconds = 1;
         }
 
+        PasswordFile.Of(text)?.Install(options);
         SentinelTunnel.Install(options);
         return options;
     }
 
     /// <summary>Validates a connection string.</summary>
     /// <returns>The problem as the end of a sentence, or null if there is none.</returns>
-    public static string? ProblemOf(string text)
+    public static string? ProblemOf(string text) =>
+        ProblemOfSyntax(text) ?? PasswordFile.Of(text)?.ProblemWith(Parse(text));
+
+    /// <summary>Whether a text still has its quotation marks, which Docker's environment files keep.</summary>
+    public static bool IsQuoted(string text) => text is ['"' or '\'', ..];
+
+    private static string? ProblemOfSyntax(string text)
     {
+        if (IsQuoted(text))
+        {
+            return "begins with a quotation mark; remove the quotation marks from the value";
+        }
+
         if (ConnectionUrl.IsUrl(text))
         {
-            return (ConnectionUrl.Read(text, out var url) ?? ProblemOf(url.Rest)) is { } wrong
+            return (ConnectionUrl.Read(text, out var url) ?? ProblemOfSyntax(url.Rest)) is { } wrong
                 ? $"{wrong}; special characters of a password in a URL are percent-encoded, such as a comma as %2C"
                 : null;
         }
@@ -171,6 +183,7 @@ internal static class ConnectionStrings
 
     private static ConfigurationOptions Parse(string text)
     {
+        text = PasswordFile.RemoveFrom(text);
         if (!ConnectionUrl.IsUrl(text))
         {
             return ConfigurationOptions.Parse(text);
@@ -191,7 +204,7 @@ internal static class ConnectionStrings
     {
         try
         {
-            ConfigurationOptions.Parse(text, ignoreUnknown);
+            ConfigurationOptions.Parse(PasswordFile.RemoveFrom(text), ignoreUnknown);
             return true;
         }
         catch (Exception error) when (error is ArgumentException or FormatException or OverflowException)

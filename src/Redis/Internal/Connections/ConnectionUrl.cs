@@ -4,13 +4,15 @@ using StackExchange.Redis;
 namespace LockActors.Redis;
 
 /// <summary>Parses a connection string that begins with a URL, as hosting providers issue them:
-/// <c>redis://USER:PASSWORD@HOST:PORT/DATABASE</c>, or <c>rediss://</c> for TLS, optionally followed by options. Error
-/// messages never quote the text.</summary>
+/// <c>redis://USER:PASSWORD@HOST:PORT/DATABASE</c>, or <c>rediss://</c> for TLS, optionally followed by options. It
+/// also reads Valkey's schemes, and <c>unix:///PATH</c>. Error messages never quote the text.</summary>
 internal sealed class ConnectionUrl
 {
-    private const string Plain = "redis://";
-    private const string Tls = "rediss://";
+    private const string Unix = "unix://";
     private const int DefaultPort = 6379;
+
+    private static readonly string[] TlsSchemes = ["rediss://", "valkeys://"];
+    private static readonly string[] Schemes = ["redis://", "valkey://", Unix, .. TlsSchemes];
 
     private string? _user;
     private string? _password;
@@ -26,9 +28,7 @@ internal sealed class ConnectionUrl
     public string Rest { get; private set; } = "";
 
     /// <summary>Whether a text begins with a Redis URL scheme.</summary>
-    public static bool IsUrl(string text) =>
-        text.StartsWith(Plain, StringComparison.OrdinalIgnoreCase)
-        || text.StartsWith(Tls, StringComparison.OrdinalIgnoreCase);
+    public static bool IsUrl(string text) => SchemeOf(text) is not null;
 
     /// <summary>Parses a connection string that begins with a URL.</summary>
     /// <param name="url">The result, which is valid only if there is no problem.</param>
@@ -38,8 +38,17 @@ internal sealed class ConnectionUrl
         var comma = text.IndexOf(',', StringComparison.Ordinal);
         var first = comma < 0 ? text : text[..comma];
         var options = text[first.Length..];
-        url = new ConnectionUrl { _isTls = first.StartsWith(Tls, StringComparison.OrdinalIgnoreCase) };
-        first = first[(url._isTls ? Tls : Plain).Length..].TrimEnd();
+        var scheme = SchemeOf(first)!;
+        url = new ConnectionUrl { _isTls = TlsSchemes.Contains(scheme) };
+        first = first[scheme.Length..].TrimEnd();
+        if (scheme == Unix)
+        {
+            url.Rest = $"!{first}{options}";
+            return first is ['/', _, ..] && !first.Contains('?')
+                ? null
+                : "has a socket URL that is not unix:///PATH; options, such as password=, follow after a comma";
+        }
+
         var at = first.LastIndexOf('@');
         var slash = first.IndexOf('/', at + 1);
         var database = slash < 0 ? "" : first[(slash + 1)..];
@@ -76,6 +85,9 @@ internal sealed class ConnectionUrl
         options.DefaultDatabase ??= _database;
         options.Ssl |= _isTls;
     }
+
+    private static string? SchemeOf(string text) =>
+        Array.Find(Schemes, scheme => text.StartsWith(scheme, StringComparison.OrdinalIgnoreCase));
 
     private string? ReadUser(string? text)
     {

@@ -34,6 +34,9 @@ internal sealed class SentinelTunnel : Tunnel, IAsyncDisposable
         _sentinels.AbortOnConnectFail = false;
         _sentinels.BacklogPolicy = BacklogPolicy.FailFast;
 
+        // The Sentinels may share the master's password, which may come from a file that changes.
+        _sentinels.BeforeSocketConnect += (_, _, _) => _sentinels.Password = options.SentinelPassword;
+
         // Every Sentinel is asked, and one that hangs must leave time to connect to the master.
         _sentinels.AsyncTimeout = Math.Min(options.AsyncTimeout, options.ConnectTimeout / 2);
     }

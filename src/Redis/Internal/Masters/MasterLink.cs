@@ -12,6 +12,7 @@ internal sealed class MasterLink : IAsyncDisposable
     private readonly Lock _gate = new();
     private Task<IConnectionMultiplexer>? _connecting;
     private volatile bool _disposed;
+    private volatile bool _hasConnected;
     private bool _isLost;
     private bool _hasWarnedOfGarnet;
 
@@ -69,6 +70,7 @@ internal sealed class MasterLink : IAsyncDisposable
     /// itself.</summary>
     public Task<IConnectionMultiplexer> ConnectAsync()
     {
+        ForgetIfDisposed();
         lock (_gate)
         {
             ObjectDisposedException.ThrowIf(_disposed, this);
@@ -80,6 +82,30 @@ internal sealed class MasterLink : IAsyncDisposable
             return _connecting;
         }
     }
+
+    /// <summary>Forgets a connection that the application has disposed of, so that it is asked for another.</summary>
+    public void ForgetIfDisposed()
+    {
+        if (!Source.IsShared || Connection is not { } connection || !ApplicationConnection.IsDisposed(connection))
+        {
+            return;
+        }
+
+        lock (_gate)
+        {
+            if (Connection != connection)
+            {
+                return;
+            }
+
+            _connecting = null;
+        }
+
+        Changed?.Invoke(ServerChangeSignal.Reconnected);
+    }
+
+    /// <inheritdoc cref="HandshakeAdvice.Of"/>
+    public string AdviceOn(Exception error) => _hasConnected || IsConnected ? "" : Source.AdviceOn(error);
 
     /// <summary>Opens a further connection, whose events are reported too.</summary>
     public async Task<IConnectionMultiplexer> OpenAsync()
@@ -99,6 +125,7 @@ internal sealed class MasterLink : IAsyncDisposable
         connection.ConnectionRestored += OnRestored;
         connection.ConfigurationChanged += OnConfigurationChanged;
         WarnOnceOfGarnet(connection);
+        _hasConnected |= connection.IsConnected;
         Opened?.Invoke(connection.IsConnected);
         return connection;
     }
@@ -206,6 +233,7 @@ internal sealed class MasterLink : IAsyncDisposable
 
     private void OnRestored(object? sender, ConnectionFailedEventArgs change)
     {
+        _hasConnected = true;
         OnStateChanged(isLost: false);
         WarnOnceOfGarnet(Connection);
     }

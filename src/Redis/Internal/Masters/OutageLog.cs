@@ -3,8 +3,8 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>Tracks why calls to a master fail. It logs an outage when it begins, when its cause changes and when it
-/// ends, and not for each call.</summary>
+/// <summary>Tracks why calls to a master fail. It logs an outage when it begins, when it has a new cause and when
+/// it ends, and not for each call.</summary>
 /// <param name="replicated">Knows which replicas are missing; null if replicas are not awaited.</param>
 /// <param name="tolerance">How long calls may time out in a row before that is logged. The timeout of a Redlock vote is
 /// so short that a healthy master misses one now and then, which a quorum is there to absorb.</param>
@@ -14,12 +14,11 @@ internal sealed class OutageLog(
     private const string IsReplica = "it is a replica now and refuses writes (READONLY)";
 
     private readonly Lock _gate = new();
+    private readonly LoggedCauses _logged = new();
     private volatile string? _failure;
 
     /// <summary>When the first call failed since the last answer.</summary>
     private TimeSpan _failingSince;
-
-    private bool _isLogged;
 
     /// <summary>Whether the failure is that of a server which may still answer reads.</summary>
     private volatile bool _refusesWrites;
@@ -63,7 +62,10 @@ internal sealed class OutageLog(
     }
 
     /// <summary>Describes an error briefly. The client library's messages bury the cause in pool statistics.</summary>
-    public string CauseOf(Exception error, TimeSpan timeout, params RedisKey[] keys) => error switch
+    public string CauseOf(Exception error, TimeSpan timeout, params RedisKey[] keys) =>
+        Describe(error, timeout, keys) + link.AdviceOn(error);
+
+    private string Describe(Exception error, TimeSpan timeout, RedisKey[] keys) => error switch
     {
         // A lock key of another type counts as held by a third-party client, so this is the fencing counter.
         RedisServerException when error.Message.Contains("WRONGTYPE", StringComparison.Ordinal) && keys.Length > 1 =>
@@ -87,14 +89,14 @@ internal sealed class OutageLog(
             var previous = _failure;
             _failure = failure;
             _failingSince = previous is null ? now : _failingSince;
-            if (_isLogged)
+            if (!_logged.IsEmpty)
             {
                 // Calls with different timeouts describe the same outage differently.
-                return failure != previous && !isTimeout;
+                return !isTimeout && _logged.TryAdd(failure, now);
             }
 
-            _isLogged = !isTimeout || !link.IsConnected || now - _failingSince >= tolerance;
-            return _isLogged;
+            return (!isTimeout || !link.IsConnected || now - _failingSince >= tolerance)
+                && _logged.TryAdd(failure, now);
         }
     }
 
@@ -103,8 +105,8 @@ internal sealed class OutageLog(
     {
         lock (_gate)
         {
-            var wasLogged = _isLogged;
-            _isLogged = false;
+            var wasLogged = !_logged.IsEmpty;
+            _logged.Clear();
             _failure = null;
             return wasLogged;
         }
@@ -113,6 +115,17 @@ internal sealed class OutageLog(
     private static string NameOf(Exception error)
     {
         var root = error.GetBaseException();
+        if (root is RedisConnectionException { FailureType: ConnectionFailureType.SocketClosed })
+        {
+            return "the server closed the connection";
+        }
+
+        // The rest of this message is the command and statistics, which differ for each call.
+        if (root.Message.StartsWith("No connection is active", StringComparison.Ordinal) && !root.Message.Contains(';'))
+        {
+            return "a new connection has not been answered yet";
+        }
+
         return root.GetType() == typeof(Exception) ? root.Message : $"{root.GetType().Name}: {root.Message}";
     }
 }

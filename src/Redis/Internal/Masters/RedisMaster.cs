@@ -41,7 +41,10 @@ internal sealed class RedisMaster : IAsyncDisposable
     {
         if (options.YoungMasters != YoungMasters.Allow)
         {
-            Guard = new GracePeriodGuard(this, new RestartMonitor(this, Link.Search, options, time, log), time);
+            Guard = new GracePeriodGuard(this, new RestartMonitor(this, Link.Search, options, time, log), time)
+            {
+                MayHaveFakeClock = options.MayHaveFakeClock,
+            };
         }
     }
 
@@ -104,6 +107,7 @@ internal sealed class RedisMaster : IAsyncDisposable
     {
         Changes.Begin();
         BeginTrace(call);
+        Link.ForgetIfDisposed();
         if (Guard is null)
         {
             Send(call);

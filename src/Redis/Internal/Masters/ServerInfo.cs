@@ -10,9 +10,11 @@ internal readonly struct ServerInfo(string text)
         Field("uptime_in_seconds:") ?? throw new FormatException("INFO does not name uptime_in_seconds"),
         CultureInfo.InvariantCulture));
 
-    /// <summary>An id that changes with each start; empty if Redis reports none. All nodes of a cluster count as one
-    /// server, because whichever is asked, only one of them has a given lock.</summary>
-    public string RunId => Field("redis_mode:") == "cluster" ? "cluster" : Field("run_id:") ?? "";
+    /// <summary>An id that changes with each start; empty if Redis reports none.</summary>
+    public string RunId => Field("run_id:") ?? "";
+
+    /// <summary>Whether the server is a node of a cluster. Valkey has its own name for the field.</summary>
+    public bool IsClusterNode => (Field("redis_mode:") ?? Field("server_mode:")) == "cluster";
 
     /// <summary>Every Redis version calls this field <c>slave_read_only</c>, and has it only on a replica.</summary>
     public bool IsReadOnly => text.Contains("slave_read_only:1", StringComparison.Ordinal);

@@ -55,6 +55,23 @@ internal sealed class GracePeriod(string tag, TimeSpan length, TimeProvider time
         }
     }
 
+    /// <summary>Waits until the rest of the grace period has passed on the store's clock or in real time. Real time is
+    /// enough, because holders restore their leases in it.</summary>
+    public async Task WaitOnEitherClockAsync()
+    {
+        var server = (Generation, Marker);
+        var left = Left() ?? TimeSpan.Zero;
+        await Task.WhenAny(Task.Delay(left, time), Task.Delay(left, TimeProvider.System)).ConfigureAwait(false);
+        lock (_gate)
+        {
+            if (left > TimeSpan.Zero && server == (_generation, _marker))
+            {
+                _until = time.Monotonic();
+                IsOver = true;
+            }
+        }
+    }
+
     /// <summary>Forgets the server, because the next reply may come from another one.</summary>
     public void Invalidate()
     {

@@ -16,7 +16,7 @@ internal sealed class QuorumGuard(RedisMaster master, QuorumMembers members, Tim
     private static readonly TimeSpan MinProbeTimeout = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
-    private readonly UptimeTracker _uptime = new();
+    private readonly Dictionary<string, UptimeTracker> _uptimes = [];
     private readonly InFlightWrites _writes = new();
 
     /// <summary>Changes whenever another server may answer.</summary>
@@ -29,6 +29,9 @@ internal sealed class QuorumGuard(RedisMaster master, QuorumMembers members, Tim
     private TimeSpan _nextProbeAt = TimeSpan.MinValue;
     private bool _isDuplicate;
     private bool _hasLoggedUnknownAge;
+
+    /// <summary>The <see cref="HandshakeAdvice"/> for the last probe, if it failed.</summary>
+    private volatile string _advice = "";
 
     /// <summary>Whether the master has been connected since the last invalidation.</summary>
     private volatile bool _wasUp;
@@ -71,7 +74,7 @@ internal sealed class QuorumGuard(RedisMaster master, QuorumMembers members, Tim
     {
         VoterStatus.Young => StoreMaster.DescribeYoung(master.Name, _votesFrom - time.Monotonic()),
         VoterStatus.Duplicate => $"{master.Name} is the same Redis as another master",
-        VoterStatus.Unknown => $"{master.Name} has not reported its uptime",
+        VoterStatus.Unknown => $"{master.Name} has not reported its uptime{_advice}",
         _ => null,
     };
 
@@ -137,7 +140,9 @@ internal sealed class QuorumGuard(RedisMaster master, QuorumMembers members, Tim
         lock (_gate)
         {
             var now = time.Monotonic();
-            var left = _uptime.StartOf(info.RunId, info.Uptime, now) + members.MinimumAge - now;
+            var left = info.IsClusterNode && _votesFrom != TimeSpan.MaxValue
+                ? _votesFrom - now
+                : UptimeOf(VoterReport.OnlyServer).StartOf(info.RunId, info.Uptime, now) + members.MinimumAge - now;
             return left > TimeSpan.Zero ? left : TimeSpan.Zero;
         }
     }
@@ -196,7 +201,10 @@ internal sealed class QuorumGuard(RedisMaster master, QuorumMembers members, Tim
 
             if (_wasUp)
             {
-                _uptime.See(time.Monotonic());
+                foreach (var uptime in _uptimes.Values)
+                {
+                    uptime.See(time.Monotonic());
+                }
             }
 
             _wasUp = master.Link.IsConnected;
@@ -247,7 +255,8 @@ internal sealed class QuorumGuard(RedisMaster master, QuorumMembers members, Tim
             var info = await master.Link.InfoAsync(connection, "server").WaitAsync(timeout, time).ConfigureAwait(false);
             await loading.WaitAsync(timeout, time).ConfigureAwait(false);
             await comparing.WaitAsync(timeout, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            Apply(generation, info.Uptime, info.RunId);
+            var reading = VoterReport.ReadAsync(master.Link, connection, info);
+            Apply(generation, await reading.WaitAsync(timeout, time).ConfigureAwait(false));
         }
         catch (RedisServerException error) when (members.MinimumAge == TimeSpan.Zero)
         {
@@ -266,15 +275,23 @@ internal sealed class QuorumGuard(RedisMaster master, QuorumMembers members, Tim
             }
 
             master.Link.Search.BeginIfLost();
+            _advice = master.Link.AdviceOn(error);
             if (!Interlocked.Exchange(ref _hasLoggedUnknownAge, true) && !master.Link.IsDisposed)
             {
-                log.AgeUnknown(master.Name, error is TimeoutException ? "no answer in time" : error.Message);
+                var cause = error is TimeoutException ? "no answer in time" : error.Message;
+                log.AgeUnknown(master.Name, cause + _advice);
             }
         }
     }
 
-    private void Apply(long generation, TimeSpan uptime, string runId)
+    private UptimeTracker UptimeOf(string server) =>
+        _uptimes.TryGetValue(server, out var uptime) ? uptime : _uptimes[server] = new();
+
+    private void Apply(long generation, VoterReport report)
     {
+        // This throws if a server reports no uptime, so it comes before any change.
+        var runs = report.Servers.Select(static run => (run.Name, run.Info.RunId, run.Info.Uptime)).ToList();
+        _advice = "";
         Volatile.Write(ref _hasLoggedUnknownAge, false);
         RedisMaster first;
         TimeSpan age;
@@ -286,15 +303,17 @@ internal sealed class QuorumGuard(RedisMaster master, QuorumMembers members, Tim
             }
 
             _wasUp = true;
-            first = runId.Length > 0 ? members.Register(master, runId) : master;
+            first = members.Register(master, report.Ids);
             _isDuplicate = first != master;
             var now = time.Monotonic();
-            var started = _uptime.Record(runId, uptime, now);
+
+            // A cluster is as young as its youngest shard.
+            var started = runs.Max(run => UptimeOf(run.Name).Record(run.RunId, run.Uptime, now));
             age = now - started;
             _votesFrom = started + members.MinimumAge;
         }
 
-        if (runId.Length == 0)
+        if (report.Ids.Count == 0)
         {
             log.IdentityUnknown(master.Name, "INFO does not name run_id");
         }

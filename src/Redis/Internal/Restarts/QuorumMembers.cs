@@ -8,15 +8,33 @@ namespace LockActors.Redis;
 /// <param name="maxTtl">Compares <c>MaxTtl</c> with that of other instances.</param>
 internal sealed class QuorumMembers(TimeSpan minimumAge, MaxTtlRecord maxTtl)
 {
+    private readonly Lock _gate = new();
     private readonly ConcurrentDictionary<string, RedisMaster> _byRunId = new();
 
     public TimeSpan MinimumAge => minimumAge;
 
     public MaxTtlRecord MaxTtl => maxTtl;
 
-    /// <summary>Registers a master under its run id.</summary>
-    /// <returns>The master that registered this run id first.</returns>
-    public RedisMaster Register(RedisMaster master, string runId) => _byRunId.GetOrAdd(runId, master);
+    /// <summary>Registers a master under its <see cref="VoterReport.Ids"/>.</summary>
+    /// <returns>The master that registered any of them first.</returns>
+    public RedisMaster Register(RedisMaster master, IReadOnlyList<string> ids)
+    {
+        lock (_gate)
+        {
+            var known = ids.Select(id => _byRunId.GetValueOrDefault(id));
+            if (known.FirstOrDefault(other => other is not null && other != master) is { } first)
+            {
+                return first;
+            }
+
+            foreach (var id in ids)
+            {
+                _byRunId[id] = master;
+            }
+
+            return master;
+        }
+    }
 
     /// <summary>Unregisters a master, because its next connection may lead to another Redis.</summary>
     public void Forget(RedisMaster master)

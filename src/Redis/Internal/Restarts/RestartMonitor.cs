@@ -89,6 +89,7 @@ internal sealed class RestartMonitor : IDisposable
 
     private void Poll()
     {
+        _master.Link.ForgetIfDisposed();
         if (_master.Link.Connection is not { IsConnected: true } connection)
         {
             return;
