@@ -24,6 +24,9 @@ internal sealed class DirectStoreBackend : ILockBackend
 
     public string Name { get; }
 
+    /// <summary>Runs before a command acquires a lock, and throws if the store contradicts the options.</summary>
+    public Func<Task> CheckOptionsAsync { get; init; } = static () => Task.CompletedTask;
+
     public ILockService Service => _service;
 
     private IStoreReader Reader => _service.Table.StoreReader!;
@@ -31,6 +34,7 @@ internal sealed class DirectStoreBackend : ILockBackend
     public async Task<TimeSpan> ConnectAsync(TimeSpan wait, bool isAsked, CancellationToken cancellationToken)
     {
         var begun = _time.Monotonic();
+        await CheckOptionsAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
         var failure = await WhyUnreachableAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
         if (failure is null)
         {

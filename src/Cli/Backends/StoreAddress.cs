@@ -48,7 +48,25 @@ internal sealed record StoreAddress(string Source, IReadOnlyList<string> Address
     }
 
     private static bool IsRedis(string address) =>
-        ConnectionUrl.IsUrl(address) || ConnectionStrings.IsHostAndPort(address.Split(',')[0]);
+        HasPortOrScheme(address) || (ConnectionStrings.IsQuoted(address) && !File.Exists(address));
+
+    /// <summary>StackExchange.Redis writes a Unix socket as <c>!/PATH</c>.</summary>
+    private static bool HasPortOrScheme(string address) => ConnectionUrl.IsUrl(address) || address is ['!', '/', ..]
+        || ConnectionStrings.IsHostAndPort(address.Split(',')[0].TrimEnd());
+
+    private static bool HasPassword(string address) => ConnectionStrings.Names(address.Replace(';', ','), "password");
+
+    private static async Task CheckKeyPrefixAsync(RedisLeaseOptions options, TimeProvider time)
+    {
+        // A single Redis without restart detection has no marker that would show an earlier use of the prefix.
+        var leavesMarker = options.Masters.Count > 1 || options.YoungMasters != Redis.YoungMasters.Allow;
+        if (leavesMarker && await KeyPrefixCheck.IsMistypedAsync(options, time).ConfigureAwait(false))
+        {
+            throw new UsageException(
+                $"--key-prefix ends with {TrailingWhiteSpace.Of(options.KeyPrefix)}, but the other processes on this "
+                + $"Redis use '{options.KeyPrefix.TrimEnd()}' without it; remove it");
+        }
+    }
 
     private static bool LooksLikeFile(string path) => Path.GetFileName(path) != path
         || FileEndings.Contains(Path.GetExtension(path), StringComparer.OrdinalIgnoreCase);
@@ -62,6 +80,14 @@ internal sealed record StoreAddress(string Source, IReadOnlyList<string> Address
     private DirectStoreBackend OpenRedis(Session session, StoreAccessKind use)
     {
         var options = new RedisLeaseOptions { Masters = [.. Addresses.SelectMany(ConnectionStrings.Split)] };
+        if (options.Masters is [var first, _, ..] && HasPassword(first)
+            && !options.Masters.Skip(1).Any(static master => HasPortOrScheme(master) || HasPassword(master)))
+        {
+            // The rest of the password would be printed as the name of a host.
+            throw new UsageException(
+                $"{Source}: a password cannot contain a comma here, and an address after it needs its port");
+        }
+
         options.KeyPrefix = KeyPrefix ?? options.KeyPrefix;
         options.MaxTtl = MaxTtl ?? options.MaxTtl;
         options.YoungMasters = YoungMasters ?? options.YoungMasters;
@@ -79,7 +105,10 @@ internal sealed record StoreAddress(string Source, IReadOnlyList<string> Address
             var store = RedisLeaseStores.Create(options, session.Time, new StoreWarningLogger(session));
             session.Store = store.ToString();
             return new DirectStoreBackend(
-                session.Store!, store, LockLimits.Default.WithMaxTtl(options.MaxTtl), session.Time);
+                session.Store!, store, LockLimits.Default.WithMaxTtl(options.MaxTtl), session.Time)
+            {
+                CheckOptionsAsync = () => CheckKeyPrefixAsync(options, session.Time),
+            };
         }
         catch (ArgumentException error)
         {
@@ -89,6 +118,11 @@ internal sealed record StoreAddress(string Source, IReadOnlyList<string> Address
 
     private DirectStoreBackend OpenFile(Session session, string path, bool mayCreate)
     {
+        if (!File.Exists(path) && (HasPassword(path) || ConnectionStrings.Names(path, PasswordFile.Option)))
+        {
+            throw new UsageException($"{Source}: write a Redis with its port, as HOST:PORT,OPTION=VALUE");
+        }
+
         if (KeyPrefix is not null || YoungMasters is not null)
         {
             throw new UsageException($"--key-prefix and --redis-young are for Redis, and {Source} names a file");
@@ -97,6 +131,11 @@ internal sealed record StoreAddress(string Source, IReadOnlyList<string> Address
         // A host name that was mistaken for a new file would not exclude other machines.
         if (!File.Exists(path) && !LooksLikeFile(path))
         {
+            if (TrailingWhiteSpace.Of(path) is { } end)
+            {
+                throw new UsageException($"{Source} ends with {end}; remove it");
+            }
+
             var name = ConnectionStrings.IsShowable(path) ? path : "NAME";
             throw new UsageException($"{Source}: write redis://{name} for a Redis, or ./{name} for a new lease file");
         }
@@ -109,14 +148,17 @@ internal sealed record StoreAddress(string Source, IReadOnlyList<string> Address
 
     private static FileLeaseStore OpenFile(string path, bool mayCreate, Session session)
     {
+        // A path that does not exist may be a mistyped address.
+        var shown = ConnectionStrings.IsShowable(path) ? path.TrimEnd() : "the path (not shown, it may have a secret)";
         if (!mayCreate && !Path.Exists(path))
         {
-            throw new LockUnavailableException(default, $"{path}: there is no such file; lockctl run creates it");
+            var hint = TrailingWhiteSpace.Of(path) is { } end ? $"the path ends with {end}" : "lockctl run creates it";
+            throw new LockUnavailableException(default, $"{shown}: there is no such file; {hint}");
         }
 
         if (!Directory.Exists(Path.GetDirectoryName(path) ?? path))
         {
-            throw new LockUnavailableException(default, $"{path}: its folder does not exist");
+            throw new LockUnavailableException(default, $"{shown}: its folder does not exist");
         }
 
         if (NetworkFileSystemDetector.SharedNameOf(path) is { } system)
@@ -135,7 +177,8 @@ internal sealed record StoreAddress(string Source, IReadOnlyList<string> Address
         }
         catch (IOException error)
         {
-            throw new LockUnavailableException(default, error.Message);
+            var hint = Path.GetExtension(path) is ".sock" or ".socket" ? $"; for a Redis, write unix://{path}" : "";
+            throw new LockUnavailableException(default, error.Message + hint);
         }
     }
 }

@@ -20,7 +20,7 @@ internal static class ServerAddress
 
         return address.Contains('@')
             ? "must be an address without a user name and password, which logs would show; use an API key"
-            : $"'{address}' must be an address such as http://127.0.0.1:8080";
+            : $"{(address.Contains('=') ? "" : $"'{address}' ")}must be an address such as http://127.0.0.1:8080";
     }
 
     /// <summary>Parses a configured address. If it is missing, the error shows an example.</summary>

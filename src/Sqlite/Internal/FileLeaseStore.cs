@@ -23,6 +23,12 @@ internal sealed class FileLeaseStore
     public FileLeaseStore(string path, TimeProvider time, TimeSpan timeout)
     {
         _path = Path.GetFullPath(path);
+        if (TrailingWhiteSpace.Of(_path) is { } end && !Path.Exists(_path) && Path.Exists(_path.TrimEnd()))
+        {
+            throw new IOException(
+                $"{_path.TrimEnd()}: the path ends with {end}, so it would create a second lease file; remove it");
+        }
+
         _time = time;
         _watches = new(_process);
         _file = new(_path, time);
@@ -67,13 +73,18 @@ internal sealed class FileLeaseStore
         return store;
     }
 
-    /// <summary>Warns if the file may be shared with other machines, or its latest commits are kept outside its mount.
-    /// </summary>
+    /// <summary>Warns if the file may be shared with other machines, its path seems mistyped, or its latest commits are
+    /// kept outside its mount.</summary>
     public void WarnOfUnsafePlace(ILoggerFactory? log)
     {
         if (SharedFileSystem is { } type)
         {
             log?.CreateLogger<FileLeaseStore>().FileMayBeShared(_path, type);
+        }
+
+        if (TrailingWhiteSpace.Of(_path) is { } end)
+        {
+            log?.CreateLogger<FileLeaseStore>().PathEndsWithWhiteSpace(_path.TrimEnd(), end);
         }
 
         if (_file.IsMountedAlone)

@@ -15,4 +15,9 @@ internal static partial class FileLog
         + "holders. Move it to a local disk. If only this machine opens it, set AllowNetworkFileSystem.",
         EventName = nameof(FileMayBeShared))]
     public static partial void FileMayBeShared(this ILogger log, string path, string type);
+
+    [LoggerMessage(2103, LogLevel.Warning,
+        "The path of the lease file {Path} ends with {Character}. Processes that omit it use another file, and can "
+        + "hold the same locks.", EventName = nameof(PathEndsWithWhiteSpace))]
+    public static partial void PathEndsWithWhiteSpace(this ILogger log, string path, string character);
 }
