@@ -87,7 +87,7 @@ public static class LeaseStoreHostingExtensions
     {
         var time = provider.GetService<TimeProvider>() ?? TimeProvider.System;
         return RedisLeaseStores.Create(
-            time == TimeProvider.System ? options : options with { MayHaveFakeClock = true },
+            time == TimeProvider.System ? options : options with { RealClock = TimeProvider.System },
             time,
             provider.GetService<ILoggerFactory>());
     }

@@ -134,8 +134,9 @@ public sealed record RedisLeaseOptions
     /// <summary>Whether a test has replaced the store, so that these options need not name a Redis.</summary>
     internal bool IsReplaced { get; set; }
 
-    /// <summary>Whether the store has an application's own clock, which a test may never advance.</summary>
-    internal bool MayHaveFakeClock { get; init; }
+    /// <summary>A second clock for the grace period, if the store has the application's clock, which a test may never
+    /// advance.</summary>
+    internal TimeProvider? RealClock { get; init; }
 
     /// <summary>The limits of a lock service that is configured only by these options.</summary>
     internal LockLimits Limits => Masters.Count + Connections.Count == 1 && MaxTtl < LockLimits.Default.MaxTtl

@@ -23,6 +23,26 @@ public sealed class ServiceReplacementTests
         Assert.True(held.IsHeld);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task GracePeriod_OnTheRealClock_EndsUnlessTheServerHasChanged(bool changes)
+    {
+        var real = new SimClock();
+        var grace = new GracePeriod("lock:", TimeSpan.FromSeconds(3), new SimClock());
+        var report = RestartProbeResult.Forbidden with { Marker = "first", Elapsed = TimeSpan.Zero };
+        grace.Update(report, grace.Generation);
+        var waiting = grace.WaitOnEitherClockAsync(real);
+
+        real.Advance(2);
+        grace.Update(changes ? report with { Marker = "second" } : report, grace.Generation);
+        Assert.False(grace.IsOver);
+        real.Advance(1);
+        await waiting;
+
+        Assert.Equal(!changes, grace.IsOver);
+    }
+
     [Fact]
     public async Task UseLocal_AfterUseRedis_NamesTheReplacement()
     {

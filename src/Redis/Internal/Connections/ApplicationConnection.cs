@@ -10,8 +10,8 @@ internal sealed class ApplicationConnection(Func<IConnectionMultiplexer> resolve
 
     public IConnectionMultiplexer Current => _current;
 
-    /// <summary>The client library has no property for this. A disposed connection throws when it is asked for
-    /// a server, which sends nothing.</summary>
+    /// <summary>The client library has no property for this. A disposed connection still lists its addresses, but
+    /// rejects them as unknown. Asking sends nothing.</summary>
     public static bool IsDisposed(IConnectionMultiplexer connection)
     {
         try
@@ -25,7 +25,7 @@ internal sealed class ApplicationConnection(Func<IConnectionMultiplexer> resolve
         }
         catch (Exception error) when (error is ObjectDisposedException or ArgumentException or NotSupportedException)
         {
-            return error is ObjectDisposedException;
+            return error is not NotSupportedException;
         }
     }
 

@@ -43,7 +43,7 @@ internal sealed class RedisMaster : IAsyncDisposable
         {
             Guard = new GracePeriodGuard(this, new RestartMonitor(this, Link.Search, options, time, log), time)
             {
-                MayHaveFakeClock = options.MayHaveFakeClock,
+                RealClock = options.RealClock,
             };
         }
     }

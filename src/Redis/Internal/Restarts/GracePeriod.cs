@@ -57,11 +57,11 @@ internal sealed class GracePeriod(string tag, TimeSpan length, TimeProvider time
 
     /// <summary>Waits until the rest of the grace period has passed on the store's clock or in real time. Real time is
     /// enough, because holders restore their leases in it.</summary>
-    public async Task WaitOnEitherClockAsync()
+    public async Task WaitOnEitherClockAsync(TimeProvider real)
     {
         var server = (Generation, Marker);
         var left = Left() ?? TimeSpan.Zero;
-        await Task.WhenAny(Task.Delay(left, time), Task.Delay(left, TimeProvider.System)).ConfigureAwait(false);
+        await Task.WhenAny(Task.Delay(left, time), Task.Delay(left, real)).ConfigureAwait(false);
         lock (_gate)
         {
             if (left > TimeSpan.Zero && server == (_generation, _marker))

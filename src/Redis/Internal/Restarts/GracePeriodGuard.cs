@@ -13,8 +13,8 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
 
     public RestartMonitor Monitor => monitor;
 
-    /// <inheritdoc cref="RedisLeaseOptions.MayHaveFakeClock"/>
-    public bool MayHaveFakeClock { get; init; }
+    /// <inheritdoc cref="RedisLeaseOptions.RealClock"/>
+    public TimeProvider? RealClock { get; init; }
 
     /// <summary>The longest remaining grace period of any shard, as far as is known.</summary>
     public TimeSpan AdmitsIn(ServerInfo info) => monitor.Periods.All.Max(static grace => grace.Left() ?? TimeSpan.Zero);
@@ -159,7 +159,7 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
             {
                 // The lease's TTL counts from before the request, so the actor is made to ask again, with a new token.
                 master.SetTimeout(call, left + call.Timeout);
-                await (MayHaveFakeClock ? grace.WaitOnEitherClockAsync() : Task.Delay(left, time))
+                await (RealClock is { } real ? grace.WaitOnEitherClockAsync(real) : Task.Delay(left, time))
                     .ConfigureAwait(false);
                 master.End(call, new MasterReply(MasterResultCode.FenceTooLow, Fence: call.Command.Token));
             }
