@@ -1,4 +1,5 @@
 using System.CommandLine;
+using LockActors.Redis;
 
 namespace LockActors.Cli;
 
@@ -6,7 +7,19 @@ namespace LockActors.Cli;
 internal static class UsageHints
 {
     /// <summary>Returns one line for each error in a command line; empty if it is correct.</summary>
-    public static IEnumerable<string> Explain(ParseResult parsed)
+    public static IEnumerable<string> Explain(ParseResult parsed) =>
+        ErrorsOf(parsed).Select(error => parsed.UnmatchedTokens.Aggregate(error, HideSecret));
+
+    /// <summary>A word that the parser did not expect may be a misplaced address with its password.</summary>
+    private static string HideSecret(string error, string word)
+    {
+        var option = word.StartsWith('-') && word.Contains('=') ? $"{NameOf(word)}=" : "";
+        return ConnectionStrings.IsShowable(word[option.Length..])
+            ? error
+            : error.Replace($"'{word}'", $"'{option}(not shown)'", StringComparison.Ordinal);
+    }
+
+    private static IEnumerable<string> ErrorsOf(ParseResult parsed)
     {
         // An unknown option shifts the following words, so the parser's errors would blame the wrong ones.
         if (UnknownOptionDetector.Explain(parsed) is { } unknown)

@@ -13,6 +13,8 @@ public sealed class StoreAddressTests
     [InlineData("--store", "redis:/:hush@127.0.0.1:1", "there is no such file")]
     [InlineData("--store", "127.0.0.1:1,password=a,hush now", "a password cannot contain a comma")]
     [InlineData("--store", "\"redis://:hush@127.0.0.1:1\"", "quotation mark")]
+    [InlineData("--json", "redis://:hush@127.0.0.1:1", "'(not shown)'")]
+    [InlineData("--json", "--stor=127.0.0.1:1,password=hush", "did you mean '--store'?")]
     [InlineData("--server", "127.0.0.1:1,password=hush", "must be an address")]
     public async Task Address_ThatIsWrong_IsExplainedWithoutItsSecret(string option, string address, string cause)
     {
