@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace LockActors.Cli.Backends;
 
 /// <summary>Writes the warnings of a lease store to standard error.</summary>
-/// <remarks>It omits Redis failures, because cron mails every line. Those that prevent an acquire are reported by
-/// lockctl itself.</remarks>
+/// <remarks>It omits Redis failures, because cron mails every line. If one prevents an acquire, lockctl reports it
+/// itself.</remarks>
 internal sealed class StoreWarningLogger(Session session) : ILoggerFactory, ILogger
 {
     public ILogger CreateLogger(string categoryName) => this;
