@@ -10,7 +10,7 @@ namespace LockActors.Actors;
 /// as a cluster.</summary>
 public sealed class LocalLockService
     : ILockService, ILockMonitor, IAcquireRetrier, IStoreBackedLockService, ILeaseDurabilityInfo, IHasStoreReader,
-        IDisposable, IAsyncDisposable
+        IHasStoreFindings, IDisposable, IAsyncDisposable
 {
     private static readonly TimeSpan EventTick = TimeSpan.FromMilliseconds(50);
 
@@ -121,6 +121,9 @@ public sealed class LocalLockService
 
     ValueTask<TimeSpan> ILeaseDurabilityInfo.ReadStoreAgeAsync(CancellationToken cancellationToken) =>
         _table.Monitor.ReadAgeAsync(_table.Store);
+
+    ValueTask<IReadOnlyList<StoreFinding>?> IHasStoreFindings.ReadFindingsAsync(CancellationToken cancellationToken) =>
+        StoreFindingReader.ReadAsync(_table.Store, cancellationToken);
 
     ValueTask<bool> IStoreBackedLockService.RefreshAsync(LockKey key) =>
         _table.Store.IsDurable ? _table.Get(key).RefreshAsync(new()) : new(true);

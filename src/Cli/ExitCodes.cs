@@ -21,6 +21,9 @@ internal static class ExitCodes
     /// <summary>EX_TEMPFAIL: the lock was not acquired in time.</summary>
     public const int NotAcquired = 75;
 
+    /// <summary>EX_CONFIG: with <c>status --strict</c>, the store check has a warning or an error.</summary>
+    public const int UnfitStore = 78;
+
     public const int CannotExecute = 126;
     public const int CommandNotFound = 127;
 

@@ -36,6 +36,9 @@ internal sealed record ServerStatus
     /// <summary>The silos and masters, if reported.</summary>
     public LockCluster? Cluster { get; init; }
 
+    /// <summary>The findings of the store check, if reported.</summary>
+    public IReadOnlyList<StoreFinding>? Findings { get; init; }
+
     /// <summary>Why no statistics were reported.</summary>
     public string? Refusal { get; init; }
 
@@ -63,7 +66,7 @@ internal sealed record ServerStatus
                 new[] { index == 0 && cluster.Store != "file" ? "masters" : "", Describe(master) }));
         }
 
-        return Output.Table(rows);
+        return Findings is { Count: > 0 } ? $"{Output.Table(rows)}\n\n{Describe(Findings)}" : Output.Table(rows);
     }
 
     public JsonObject ToJson() => new()
@@ -80,6 +83,9 @@ internal sealed record ServerStatus
         ["waiting"] = Overview?.Waiting,
         ["contended"] = Overview?.Contended,
         ["cluster"] = Cluster is null ? null : JsonSerializer.SerializeToNode(Cluster, MonitorJson.Default.LockCluster),
+        ["findings"] = Findings is null
+            ? null
+            : JsonSerializer.SerializeToNode(Findings, MonitorJson.Default.IReadOnlyListStoreFinding),
     };
 
     private string State() => this switch
@@ -93,6 +99,10 @@ internal sealed record ServerStatus
     private static string Contended(OverviewAnswer counts) => counts.Contended == 1
         ? "1 lock has waiters"
         : string.Create(CultureInfo.InvariantCulture, $"{counts.Contended} locks have waiters");
+
+    private static string Describe(IEnumerable<StoreFinding> findings) => Output.Table(
+        findings.OrderByDescending(static one => one.Level)
+            .Select(static one => new[] { one.Level.ToString().ToLowerInvariant(), one.Subject, one.Message }));
 
     private static string Describe(LockMember member)
     {

@@ -72,7 +72,20 @@ public sealed partial class OrleansLockMonitor(IGrainFactory grains, TimeProvide
             Store = asked?.Store ?? "unknown",
             StoreAge = asked?.StoreAge,
             Masters = asked?.Masters ?? [],
+            Findings = asked?.Findings,
         };
+    }
+
+    /// <summary>Asks one silo for the findings of the store. It is a random one, because any may be down.</summary>
+    internal async ValueTask<IReadOnlyList<StoreFinding>?> ReadFindingsAsync(CancellationToken cancellationToken)
+    {
+        var silos = await _silos.ActiveAsync(cancellationToken).ConfigureAwait(false);
+        var answer = await _silos.CallAsync<ILockMonitorGrain, byte[]>(
+            silos[Random.Shared.Next(silos.Count)], StoreFindingsCall.SendAsync, cancellationToken)
+            .ConfigureAwait(false);
+        return answer.Value is { } json
+            ? JsonSerializer.Deserialize(json, MonitorJson.Default.StoreFindingsAnswer)!.Findings
+            : throw new LockUnavailableException(default, $"the silo {answer.Silo} did not answer");
     }
 
     private static LockMember MemberOf(MembershipEntry silo, LockCluster? answer) =>

@@ -9,7 +9,7 @@ namespace LockActors.Client.Orleans;
 /// heartbeat.</summary>
 /// <remarks>Failed calls are retried with the same request id until the wait timeout.</remarks>
 public sealed partial class OrleansLockService
-    : ILockService, IDetectsCallingGrain, ILeaseDurabilityInfo, IHasStoreReader, IDisposable
+    : ILockService, IDetectsCallingGrain, ILeaseDurabilityInfo, IHasStoreReader, IHasStoreFindings, IDisposable
 {
     private readonly OrleansTransport _transport;
     private readonly OrleansRenewer _renewer;
@@ -169,6 +169,9 @@ public sealed partial class OrleansLockService
 
     async ValueTask<TimeSpan> ILeaseDurabilityInfo.ReadStoreAgeAsync(CancellationToken cancellationToken) =>
         (await _monitor.ClusterAsync(cancellationToken).ConfigureAwait(false)).StoreAge ?? TimeSpan.Zero;
+
+    ValueTask<IReadOnlyList<StoreFinding>?> IHasStoreFindings.ReadFindingsAsync(CancellationToken cancellationToken) =>
+        _localSilo?.ReadFindingsAsync(cancellationToken) ?? _monitor.ReadFindingsAsync(cancellationToken);
 
     ICallerContext? IDetectsCallingGrain.CaptureContext() => OrleansCallerContext.Capture();
 

@@ -1,3 +1,4 @@
+using LockActors.Monitoring;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace LockActors.Grains;
@@ -17,6 +18,9 @@ internal sealed class LocalSilo(IServiceProvider services, ISiloStatusOracle sta
 
     /// <summary>Resolved lazily, because the options must be validated first.</summary>
     private LockGrainServices Silo => field ??= services.GetRequiredService<LockGrainServices>();
+
+    public ValueTask<IReadOnlyList<StoreFinding>?> ReadFindingsAsync(CancellationToken cancellationToken) =>
+        StoreFindingReader.ReadAsync(Silo.Table.Store, cancellationToken);
 
     public void Participate(ISiloLifecycle lifecycle)
     {

@@ -32,6 +32,13 @@ internal sealed class LockMonitorGrain(IGrainContext context, ILocalSiloDetails 
             return null;
         }
 
+        if (StoreFindingsCall.IsCurrent)
+        {
+            var findings = await StoreFindingReader.ReadAsync(services.Table.Store, CancellationToken.None);
+            return JsonSerializer.SerializeToUtf8Bytes(
+                new StoreFindingsAnswer { Findings = findings }, MonitorJson.Default.StoreFindingsAnswer);
+        }
+
         var cluster = await services.Table.Monitor.DescribeAsync(
             Silo.SiloAddress.ToString(), Silo.Name, services.Table.Index.All(), services.Table.Store, withMasters);
         return JsonSerializer.SerializeToUtf8Bytes(cluster, MonitorJson.Default.LockCluster);

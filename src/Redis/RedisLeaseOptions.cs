@@ -52,6 +52,11 @@ public sealed record RedisLeaseOptions
     /// 0.3 uses this Redis, because those ignore the marks. Default: false.</summary>
     public bool ShortFences { get; set; }
 
+    /// <summary>Whether a Redis that may evict keys grants no lock, instead of causing a warning. That is a Redis with
+    /// a memory limit and a <c>maxmemory-policy</c> other than <c>noeviction</c>. Held locks are still renewed, and a
+    /// Redis that hides its policy is accepted. Default: false.</summary>
+    public bool RequireNoEviction { get; set; }
+
     /// <summary>Accepted for programs of earlier releases, and ignored. Default: zero; range: 0 to 1 s.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public TimeSpan Linger { get; set; }
@@ -137,6 +142,8 @@ public sealed record RedisLeaseOptions
     /// <summary>A second clock for the grace period, if the store has the application's clock, which a test may never
     /// advance.</summary>
     internal TimeProvider? RealClock { get; init; }
+
+    internal bool IsQuorum => Masters.Count + Connections.Count > 1;
 
     /// <summary>The limits of a lock service that is configured only by these options.</summary>
     internal LockLimits Limits => Masters.Count + Connections.Count == 1 && MaxTtl < LockLimits.Default.MaxTtl

@@ -1,3 +1,5 @@
+using System.Net;
+using LockActors.Client.Http;
 using LockActors.TestKit;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -31,5 +33,24 @@ public class LockClientHealthCheckTests
 
         Assert.Equal(HealthStatus.Unhealthy, report.Status);
         Assert.IsType<LockUnavailableException>(report.Entries["lock-client"].Exception);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Findings_OfAServerThatLacksTheRouteOrHangs_AreNone(bool hangs)
+    {
+        using var service = new HttpLockService(
+            new Uri("http://127.0.0.1"), new() { CreateHandler = () => new ServerWithoutFindings(hangs) });
+
+        Assert.Empty(await StoreFindingReader.ReadProblemsAsync(service, CancellationToken.None).Soon());
+    }
+
+    private sealed class ServerWithoutFindings(bool hangs) : HttpMessageHandler
+    {
+        protected override Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken cancellationToken) => hangs
+            ? new TaskCompletionSource<HttpResponseMessage>().Task.WaitAsync(cancellationToken)
+            : Task.FromResult(new HttpResponseMessage(HttpStatusCode.NotFound));
     }
 }

@@ -1,7 +1,7 @@
 namespace LockActors;
 
 /// <summary>The silo that hosts lock grains in the same process as a lock client.</summary>
-internal interface ILocalSilo : IHasStoreReader
+internal interface ILocalSilo : IHasStoreReader, IHasStoreFindings
 {
     /// <inheritdoc cref="ILeaseDurabilityInfo.LeasesOutliveProcess"/>
     bool LeasesOutliveProcess { get; }

@@ -12,6 +12,7 @@ namespace LockActors.Monitoring;
 [JsonSerializable(typeof(LockActivity))]
 [JsonSerializable(typeof(LockCluster))]
 [JsonSerializable(typeof(StoreAgeAnswer))]
+[JsonSerializable(typeof(StoreFindingsAnswer))]
 [JsonSerializable(typeof(LockEvent))]
 [JsonSerializable(typeof(List<LockEvent>))]
 internal sealed partial class MonitorJson : JsonSerializerContext;

@@ -15,4 +15,8 @@ public sealed record HealthAnswer
     /// <summary>A human-readable reason for each failing check. It names the lease store's servers, so it is only sent
     /// to callers that may read <c>/v1/cluster</c>.</summary>
     public IReadOnlyDictionary<string, string>? Reasons { get; init; }
+
+    /// <summary>The subjects in which the store check finds an error although the server is ready, such as
+    /// <c>eviction</c>; null if there are none.</summary>
+    public IReadOnlyList<string>? Degraded { get; init; }
 }

@@ -6,8 +6,8 @@ namespace LockActors.Wire;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ServiceProblem
 {
-    /// <summary>The source of the problem: the name of a health check of <c>GET /health/ready</c>, <c>silo</c> or
-    /// <c>master</c>.</summary>
+    /// <summary>The source of the problem: the name of a health check of <c>GET /health/ready</c>, <c>silo</c>,
+    /// <c>master</c>, or the subject of a finding of the store check.</summary>
     public required string Check { get; init; }
 
     /// <summary>A human-readable description of the problem.</summary>

@@ -101,6 +101,7 @@ public sealed class ProcessMonitor
         var (held, waiting, _) = Count(actors);
         var health = store as ILeaseStoreHealth;
         var age = withMasters ? ReadAgeAsync(store).AsTask() : null;
+        var findings = withMasters ? StoreFindingReader.ReadAsync(store, cancellationToken).AsTask() : null;
         return new LockCluster
         {
             Members =
@@ -120,6 +121,7 @@ public sealed class ProcessMonitor
             Masters = health is null || !withMasters
                 ? []
                 : await health.AskAsync(cancellationToken).ConfigureAwait(false),
+            Findings = findings is null ? null : await findings.ConfigureAwait(false),
             StoreAge = age is null ? null : await age.WaitAsync(cancellationToken).ConfigureAwait(false),
         };
     }

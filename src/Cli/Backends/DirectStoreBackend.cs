@@ -7,6 +7,8 @@ namespace LockActors.Cli.Backends;
 /// <c>UseFile</c> does.</summary>
 internal sealed class DirectStoreBackend : ILockBackend
 {
+    private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(5);
+
     private readonly ILeaseStore _store;
     private readonly LocalLockService _service;
     private readonly TimeProvider _time;
@@ -82,6 +84,11 @@ internal sealed class DirectStoreBackend : ILockBackend
         var health = (ILeaseStoreHealth)_store;
         return new() { Members = [], Store = health.Kind, Masters = await health.AskAsync().ConfigureAwait(false) };
     }
+
+    /// <summary>Runs the store check. It waits longer than a health check, which has earlier findings.</summary>
+    public async Task<IReadOnlyList<StoreFinding>?> ReadFindingsAsync() => _store is Redis.IHasMasterChecks redis
+        ? await redis.CheckMastersAsync(CheckTimeout).ConfigureAwait(false)
+        : await StoreFindingReader.ReadAsync(_store, CancellationToken.None).ConfigureAwait(false);
 
     public async ValueTask DisposeAsync()
     {

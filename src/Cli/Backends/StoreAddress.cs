@@ -102,7 +102,8 @@ internal sealed record StoreAddress(string Source, IReadOnlyList<string> Address
 
         try
         {
-            var store = RedisLeaseStores.Create(options, session.Time, new StoreWarningLogger(session));
+            var log = new StoreWarningLogger(session, takesLocks: use == StoreAccessKind.Lock);
+            var store = RedisLeaseStores.Create(options, session.Time, log);
             session.Store = store.ToString();
             return new DirectStoreBackend(
                 session.Store!, store, LockLimits.Default.WithMaxTtl(options.MaxTtl), session.Time)

@@ -5,7 +5,8 @@ namespace LockActors.Cli.Backends;
 /// <summary>Writes the warnings of a lease store to standard error.</summary>
 /// <remarks>It omits Redis failures, because cron mails every line. If one prevents an acquire, lockctl reports it
 /// itself.</remarks>
-internal sealed class StoreWarningLogger(Session session) : ILoggerFactory, ILogger
+/// <param name="takesLocks">Whether the command takes locks, so that a risk of two holders concerns it.</param>
+internal sealed class StoreWarningLogger(Session session, bool takesLocks = false) : ILoggerFactory, ILogger
 {
     public ILogger CreateLogger(string categoryName) => this;
 
@@ -23,7 +24,7 @@ internal sealed class StoreWarningLogger(Session session) : ILoggerFactory, ILog
             var values = state as IEnumerable<KeyValuePair<string, object?>> ?? [];
             session.StoreFailure = values.FirstOrDefault(static value => value.Key == "Cause").Value?.ToString();
         }
-        else if (IsEnabled(logLevel) && eventId.Name is not ("MasterIsYoung" or "AgeUnknown"))
+        else if (IsEnabled(logLevel) && IsShown(eventId))
         {
             session.Say(formatter(state, exception));
         }
@@ -38,4 +39,14 @@ internal sealed class StoreWarningLogger(Session session) : ILoggerFactory, ILog
     {
         // Standard error stays open.
     }
+
+    private bool IsShown(EventId eventId) => eventId.Name switch
+    {
+        "MasterIsYoung" or "AgeUnknown" => false,
+
+        // lockctl status lists these findings.
+        "MemoryLow" or "CannotServe" or "AccessLimited" => false,
+        "MayEvict" or "KeysEvicted" or "BehindShardingProxy" => takesLocks,
+        _ => true,
+    };
 }

@@ -10,6 +10,7 @@ namespace LockActors.Cli.Commands;
 internal static class StatusCommand
 {
     private const int Ok = 200;
+    private const int Forbidden = 403;
     private static readonly TimeSpan Timeout = new HttpLockOptions().Timeout;
 
     public static Command Create(CommonOptions common)
@@ -17,7 +18,13 @@ internal static class StatusCommand
         var command = new Command(
             "status",
             "Shows the state of a server or a store: whether it answers and is ready, its locks, silos and Redis "
-            + "masters. Exit codes: 0 ready, 69 not ready, no answer or no access.");
+            + "masters, and whether the store is fit for locks. Exit codes: 0 ready, 69 not ready, no answer or no "
+            + "access.");
+        var strict = new Option<bool>("--strict")
+        {
+            Description = "Exit with 78 if the store check has a warning or an error.",
+        };
+        command.Options.Add(strict);
         command.SetAction(async (parsed, cancelled) =>
         {
             var session = common.Session;
@@ -26,9 +33,24 @@ internal static class StatusCommand
                 : ReadAsync(session, parsed.GetValue(common.Backend.Server));
             var status = await reading.ConfigureAwait(false);
             session.Output.WriteLine(parsed.GetValue(common.Json) ? status.ToJson().ToJsonString() : status.Describe());
-            return status is { IsReady: true, Refusal: null } ? ExitCodes.Ok : ExitCodes.NoServer;
+            if (status is not { IsReady: true, Refusal: null })
+            {
+                return ExitCodes.NoServer;
+            }
+
+            return parsed.GetValue(strict) ? StrictCodeOf(session, status) : ExitCodes.Ok;
         });
         return command;
+    }
+
+    private static int StrictCodeOf(Session session, ServerStatus status)
+    {
+        if (status.Findings is null)
+        {
+            session.Say($"{status.Server} reports no store check, so --strict has no effect");
+        }
+
+        return status.Findings?.Any(static one => one.IsProblem()) == true ? ExitCodes.UnfitStore : ExitCodes.Ok;
     }
 
     private static async Task<ServerStatus> ReadAsync(Session session, string? server)
@@ -55,13 +77,22 @@ internal static class StatusCommand
         var counting = GetAsync(calls, "/v1/overview");
         var members = await GetAsync(calls, "/v1/cluster").ConfigureAwait(false);
         var counts = await counting.ConfigureAwait(false);
+        var cluster = Read(members, MonitorJson.Default.LockCluster);
         return status with
         {
             Overview = Read(counts, OverviewJson.Default.OverviewAnswer),
-            Cluster = Read(members, MonitorJson.Default.LockCluster),
+            Cluster = cluster,
+            Findings = members.Status == Forbidden
+                ? await ReadTenantFindingsAsync(calls).ConfigureAwait(false)
+                : cluster?.Findings,
             Refusal = RefusalOf(counts, hasKey: session.Key is not null),
         };
     }
+
+    /// <summary>An API key with prefixes may not read the cluster, but gets the findings without details.</summary>
+    private static async Task<IReadOnlyList<StoreFinding>?> ReadTenantFindingsAsync(HttpSender calls) =>
+        Read(await GetAsync(calls, "/v1/store-findings").ConfigureAwait(false), MonitorJson.Default.StoreFindingsAnswer)
+            ?.Findings;
 
     private static Task<HttpResult> GetAsync(HttpSender calls, string path) =>
         calls.SendAsync(HttpMethod.Get, path, null, Timeout, CancellationToken.None).AsTask();

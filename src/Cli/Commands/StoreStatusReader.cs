@@ -33,7 +33,8 @@ internal static class StoreStatusReader
         }
 
         problem ??= await backend.WhyNotWritableAsync().ConfigureAwait(false);
-        status = status with { IsReachable = true, IsReady = problem is null };
+        var findings = await backend.ReadFindingsAsync().ConfigureAwait(false);
+        status = status with { IsReachable = true, IsReady = problem is null, Findings = findings };
         if (problem is not null)
         {
             status = status with { Failing = [Check], Reasons = new Dictionary<string, string> { [Check] = problem } };

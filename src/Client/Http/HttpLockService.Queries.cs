@@ -64,6 +64,16 @@ public sealed partial class HttpLockService
         };
     }
 
+    async ValueTask<IReadOnlyList<StoreFinding>?> IHasStoreFindings.ReadFindingsAsync(
+        CancellationToken cancellationToken)
+    {
+        // A server up to release 0.5 lacks the route.
+        var answer = await _calls
+            .SendAsync(HttpMethod.Get, "/v1/store-findings", null, _options.Timeout, cancellationToken)
+            .ConfigureAwait(false);
+        return answer.Status == 200 ? answer.Read(MonitorJson.Default.StoreFindingsAnswer)?.Findings : null;
+    }
+
     private static string FiltersOf(LockQuery query)
     {
         var state = query.State is { } wanted ? $"&state={WireEnumNames.Of(wanted)}" : "";

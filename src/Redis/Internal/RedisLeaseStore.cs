@@ -11,7 +11,7 @@ namespace LockActors.Redis;
 /// <remarks>A failover to a replica may lose the newest leases. docs/SAFETY.md states the guarantees.</remarks>
 internal sealed class RedisLeaseStore
     : ILeaseStore, ILeaseStoreHealth, IHasKeyPrefix, IListableLeaseStore, IHasThirdPartyKeys, ILeaseRecallChannel,
-        IMayLoseData, IAsyncDisposable, IDisposable
+        IMayLoseData, IHasMasterChecks, IAsyncDisposable, IDisposable
 {
     private readonly RecallChannel _recalls;
     private readonly RedisLeaseOptions _options;
@@ -136,7 +136,7 @@ internal sealed class RedisLeaseStore
 
     /// <summary>Checks with a renewal that restores a missing lease, because holders need this service during a grace
     /// period too. The lease must be missing, since a full Redis still extends existing keys.</summary>
-    public ValueTask<string?> CheckAsync(LockKey spare) => _probe.RunAsync(
+    public async ValueTask<string?> CheckAsync(LockKey spare) => await _probe.RunAsync(
         async (key, effect) =>
         {
             var reply = await ChangeAsync(_commands.Extend(key, effect, MissingLeasePolicy.Place))
@@ -144,7 +144,9 @@ internal sealed class RedisLeaseStore
             await RemoveAsync(key, effect).ConfigureAwait(false);
             return reply;
         },
-        spare);
+        spare).ConfigureAwait(false) ?? await _master.Check.WhyRefusedAsync().ConfigureAwait(false);
+
+    public Task<IReadOnlyList<StoreFinding>> CheckMastersAsync(TimeSpan wait) => _master.Check.ReadAsync(wait);
 
     public IDisposable? WatchOutside(LockKey key, Action onFreed)
     {

@@ -12,7 +12,7 @@ namespace LockActors.Redis.Redlock;
 /// never decrease. docs/SAFETY.md states the guarantees, and when only fencing protects a resource.</remarks>
 internal sealed class RedlockLeaseStore
     : ILeaseStore, ILeaseStoreHealth, IHasKeyPrefix, IListableLeaseStore, IHasThirdPartyKeys, IMayLoseData,
-        IHasNoWaitQueue, IAsyncDisposable, IDisposable
+        IHasNoWaitQueue, IHasMasterChecks, IAsyncDisposable, IDisposable
 {
     /// <summary>The advice in the error for recently started masters, which a new installation need not wait
     /// for.</summary>
@@ -35,6 +35,7 @@ internal sealed class RedlockLeaseStore
     private readonly OverlongKeyRemover _overlong;
     private readonly Action<RedlockRound, int, MasterReply> _heal;
     private readonly Lazy<Task> _connecting;
+    private readonly ReportedFindings _findings;
     private volatile bool _hasVoted;
 
     public RedlockLeaseStore(RedisLeaseOptions options, TimeProvider time, ILogger log)
@@ -45,9 +46,10 @@ internal sealed class RedlockLeaseStore
         _commands = new RedisCommands(options);
         _probe = new WriteProbe(time);
         _cleanup = new RedlockCleanup(_commands, time, log);
+        _findings = new ReportedFindings(log);
         var members = new QuorumMembers(
             options.YoungMasters == YoungMasters.Exclude ? options.MaxTtl : TimeSpan.Zero,
-            new MaxTtlRecord(options, log));
+            new MaxTtlRecord(options, _findings));
         _masters = [.. options.Sources(time).Select(source => new RedisMaster(source, options, time, log, members))];
         _voters = [.. _masters.Select(static master => (QuorumGuard)master.Guard!)];
         _contention = new RedlockContention(_commands, _masters.Length, time);
@@ -57,7 +59,10 @@ internal sealed class RedlockLeaseStore
         Listing = new RedisListing(_masters, states => RedlockReader.Judge(states, _masters.Length), options, time);
         if (_masters.Length % 2 == 0)
         {
-            log.EvenMasters(_masters.Length, _masters.Length - 1);
+            _findings.Add(
+                FindingSubjects.Quorum,
+                StoreFindingLevel.Warning,
+                logger => logger.EvenMasters(_masters.Length, _masters.Length - 1));
         }
     }
 
@@ -89,6 +94,12 @@ internal sealed class RedlockLeaseStore
         _overlong.RemoveAsync(key, effect);
 
     public ValueTask<string?> CheckAsync(LockKey spare) => _probe.RunAsync(PlaceAsync, spare);
+
+    public async Task<IReadOnlyList<StoreFinding>> CheckMastersAsync(TimeSpan wait)
+    {
+        var each = await Task.WhenAll(_masters.Select(master => master.Check.ReadAsync(wait))).ConfigureAwait(false);
+        return [.. each.SelectMany(static found => found), .. _findings.All.Select(static one => one.Value)];
+    }
 
     public IDisposable? WatchOutside(LockKey key, Action onFreed) => null;
 

@@ -13,6 +13,9 @@ internal static class ServerScripts
     /// <summary>Identifies the server to which its first key leads.</summary>
     public static readonly RedisScript Identify = new(LuaFiles.Read("identify-server.lua"));
 
+    /// <summary>Reads the facts for the store check. Its key is <see cref="RedisKeys.Check"/>.</summary>
+    public static readonly RedisScript Check = new(LuaFiles.Read("check-store.lua"));
+
     /// <summary>Writes a value to a key, and returns the previous one.</summary>
     public static readonly RedisScript Exchange = new(LuaFiles.Read("exchange.lua"));
 

@@ -1,3 +1,4 @@
+using LockActors.Monitoring;
 using LockActors.Server.Requests;
 using LockActors.Server.Security;
 using LockActors.Wire;
@@ -7,18 +8,22 @@ using Microsoft.AspNetCore.Http;
 namespace LockActors.Server.Api;
 
 /// <summary>The liveness and readiness endpoints.</summary>
-internal sealed class HealthApi(Readiness readiness)
+internal sealed class HealthApi(Readiness readiness, ILockService service)
 {
     public static Task LiveAsync(HttpContext context) =>
         WriteAsync(context, StatusCodes.Status200OK, new HealthAnswer { Status = WireStatus.Live });
 
     public async Task ReadyAsync(HttpContext context)
     {
+        var degraded = DegradedAsync(context.RequestAborted);
         var failing = await readiness.FailingAsync(context.RequestAborted).ConfigureAwait(false);
         if (failing.Count == 0)
         {
-            await WriteAsync(context, StatusCodes.Status200OK, new HealthAnswer { Status = WireStatus.Ready })
-                .ConfigureAwait(false);
+            await WriteAsync(context, StatusCodes.Status200OK, new HealthAnswer
+            {
+                Status = WireStatus.Ready,
+                Degraded = await degraded.ConfigureAwait(false),
+            }).ConfigureAwait(false);
             return;
         }
 
@@ -30,6 +35,13 @@ internal sealed class HealthApi(Readiness readiness)
                 ? failing.ToDictionary(static problem => problem.Check, static problem => problem.Reason)
                 : null,
         }).ConfigureAwait(false);
+    }
+
+    private async Task<string[]?> DegradedAsync(CancellationToken cancellationToken)
+    {
+        var problems = await StoreFindingReader.ReadProblemsAsync(service, cancellationToken).ConfigureAwait(false);
+        var errors = problems.Where(static one => one.Level == StoreFindingLevel.Error).ToList();
+        return errors.Count == 0 ? null : [.. errors.Select(static one => one.Subject).Distinct()];
     }
 
     /// <summary>Reasons name the servers of the lease store, so they are for callers that may read

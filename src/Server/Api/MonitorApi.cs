@@ -9,7 +9,8 @@ using Microsoft.Extensions.Logging;
 
 namespace LockActors.Server.Api;
 
-/// <summary>The monitoring endpoints: the overview, the cluster, the store's age and a lock's activity.</summary>
+/// <summary>The monitoring endpoints: the overview, the cluster, the store's age and findings, and a lock's
+/// activity.</summary>
 internal sealed class MonitorApi(
     ILockService service, IServiceProvider services, TenantOverviewCache tenants, ILogger<MonitorApi> log)
 {
@@ -43,6 +44,15 @@ internal sealed class MonitorApi(
             StoreAge = (await monitor.ClusterAsync(aborted).ConfigureAwait(false)).StoreAge,
         },
         MonitorJson.Default.StoreAgeAnswer);
+
+    public Task StoreFindingsAsync(HttpContext context) => AnswerAsync(
+        context,
+        async (_, _, aborted) => new StoreFindingsAnswer
+        {
+            Findings = (await StoreFindingReader.ReadAsync(service, aborted).ConfigureAwait(false))
+                ?.For(CallerIdentity.Of(context.User)!.Entry),
+        },
+        MonitorJson.Default.StoreFindingsAnswer);
 
     public async Task ActivityAsync(HttpContext context)
     {

@@ -49,6 +49,9 @@ internal static class MonitorRoutes
         MapQuery<StoreAgeAnswer>("/v1/store-age", monitor.StoreAgeAsync)
             .Describe("storeAge", Tag, "For how long the lease store has certainly kept its data.")
             .RequireAuthorization(AccessRule.Read);
+        MapQuery<StoreFindingsAnswer>("/v1/store-findings", monitor.StoreFindingsAsync)
+            .Describe("storeFindings", Tag, "Whether the lease store is fit for locks.")
+            .RequireAuthorization(AccessRule.Read);
 
         // HEAD is not mapped, because a stream has only a body.
         routes.Map([HttpMethods.Get], "/v1/events", events.StreamAsync).InDocument(events.StreamAsync)

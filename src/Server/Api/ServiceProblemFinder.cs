@@ -3,8 +3,9 @@ using LockActors.Wire;
 
 namespace LockActors.Server.Api;
 
-/// <summary>Finds the service's current problems: failing checks, dead or unresponsive silos, and masters without a
-/// vote. Checking attempts a write in the lease store, so the result is cached briefly for all readers.</summary>
+/// <summary>Finds the service's current problems: failing checks, dead or unresponsive silos, masters without a vote,
+/// and the store check's warnings and errors. Checking attempts a write in the lease store, so the result is cached
+/// briefly for all readers.</summary>
 internal sealed class ServiceProblemFinder(
     Readiness readiness, ILockService service, IServiceProvider services, TimeProvider time)
 {
@@ -44,6 +45,8 @@ internal sealed class ServiceProblemFinder(
             .. found,
             .. Silos(cluster?.Members ?? []).Select(static why => Problem("silo", why)),
             .. masters.Where(static master => !master.Votes).Select(static master => Problem("master", Why(master))),
+            .. (cluster?.Findings ?? []).Where(static finding => finding.IsProblem())
+                .Select(static finding => Problem(finding.Subject, finding.Message)),
         ];
     }
 

@@ -37,6 +37,14 @@ internal static class TenantRedaction
     public static LockUnavailableException For(this LockUnavailableException error, ApiKeyEntry reader) =>
         reader.Prefixes.IsEmpty ? error : new LockUnavailableException(error.Key, Cause);
 
+    public static IReadOnlyList<StoreFinding> For(this IReadOnlyList<StoreFinding> findings, ApiKeyEntry reader) =>
+        reader.Prefixes.IsEmpty ? findings :
+        [
+            .. findings.Where(static one => one.IsProblem())
+                .Select(static one => one with { Message = $"The lease store has a problem ({one.Subject}); {Cause}." })
+                .Distinct(),
+        ];
+
     /// <summary>Removes an event's source and sequence number, which reveal activity on other locks.</summary>
     public static LockEvent ForTenants(this LockEvent found) => found with { Source = "", Sequence = 0 };
 

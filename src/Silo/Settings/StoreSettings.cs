@@ -50,6 +50,9 @@ internal sealed record StoreSettings : IValidatableObject
     /// false.</summary>
     public bool ShortFences { get; init; }
 
+    /// <summary>Whether a Redis that may evict keys grants no lock. Default: false.</summary>
+    public bool RequireNoEviction { get; init; }
+
     /// <summary>Accepted for configurations of earlier releases, and ignored. Range: 0 to 1 s.</summary>
     [Range(typeof(TimeSpan), "00:00:00", "00:00:01")]
     [Obsolete("A released lease is removed at once; leave it out.")]
@@ -88,6 +91,7 @@ internal sealed record StoreSettings : IValidatableObject
             NodeTimeout = NodeTimeout ?? usual.NodeTimeout,
             FenceRetention = FenceRetention ?? retention,
             ShortFences = ShortFences,
+            RequireNoEviction = RequireNoEviction,
             Replicas = Replicas,
             GracePeriod = GracePeriod ?? usual.GracePeriod,
             MaxTtl = limits.MaxTtl,

@@ -1,4 +1,5 @@
 using LockActors.Actors;
+using LockActors.Actors.Monitoring;
 using LockActors.Engine;
 using LockActors.Monitoring;
 using Microsoft.Extensions.Logging;
@@ -8,7 +9,8 @@ namespace LockActors.Sqlite;
 /// <summary>Stores leases in a SQLite file that the processes of one machine share. A grant or a renewal is answered
 /// once it is on disk.</summary>
 internal sealed class FileLeaseStore
-    : ILeaseStore, ILeaseStoreHealth, IListableLeaseStore, IMayLoseData, IAsyncDisposable, IDisposable
+    : ILeaseStore, ILeaseStoreHealth, IListableLeaseStore, IMayLoseData, IHasStoreFindings, IAsyncDisposable,
+        IDisposable
 {
     public static readonly TimeSpan UsualTimeout = TimeSpan.FromSeconds(5);
 
@@ -77,19 +79,30 @@ internal sealed class FileLeaseStore
     /// kept outside its mount.</summary>
     public void WarnOfUnsafePlace(ILoggerFactory? log)
     {
+        foreach (var finding in log is null ? [] : Findings())
+        {
+            finding.LogIfNew(log!.CreateLogger<FileLeaseStore>(), earlier: []);
+        }
+    }
+
+    public ValueTask<IReadOnlyList<StoreFinding>?> ReadFindingsAsync(CancellationToken cancellationToken) =>
+        new([.. Findings().Select(static finding => finding.Value)]);
+
+    private IEnumerable<LoggedFinding> Findings()
+    {
         if (SharedFileSystem is { } type)
         {
-            log?.CreateLogger<FileLeaseStore>().FileMayBeShared(_path, type);
+            yield return new(Kind, StoreFindingLevel.Warning, log => log.FileMayBeShared(_path, type));
         }
 
         if (TrailingWhiteSpace.Of(_path) is { } end)
         {
-            log?.CreateLogger<FileLeaseStore>().PathEndsWithWhiteSpace(_path.TrimEnd(), end);
+            yield return new(Kind, StoreFindingLevel.Warning, log => log.PathEndsWithWhiteSpace(_path.TrimEnd(), end));
         }
 
         if (_file.IsMountedAlone)
         {
-            log?.CreateLogger<FileLeaseStore>().FileMountedAlone(_path);
+            yield return new(Kind, StoreFindingLevel.Warning, log => log.FileMountedAlone(_path));
         }
     }
 

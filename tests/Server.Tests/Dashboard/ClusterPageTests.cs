@@ -41,6 +41,20 @@ public sealed class ClusterPageTests(Browser browser)
     }
 
     [ChromiumFact]
+    public async Task Findings_AreListedAsText_TheMostSeriousFirst()
+    {
+        using var local = new LocalLockService();
+        var findings = Enum.GetValues<StoreFindingLevel>()
+            .Select(static level => new StoreFinding { Subject = "memory", Level = level, Message = $"<{level}>" });
+        await using var server =
+            await StartAsync(local, new LockCluster { Members = [], Store = "redis", Findings = [.. findings] });
+        await using var open = await OpenPage.OpenAsync(browser, server.Address, "#/cluster");
+
+        await open.Expect("#findings p").ToHaveTextAsync(["<Error>", "<Warning>", "<Unknown>", "<Info>"]);
+        open.HasNoComplaints();
+    }
+
+    [ChromiumFact]
     public async Task File_HasNeitherAVoteNorARunTime()
     {
         using var local = new LocalLockService();

@@ -28,6 +28,10 @@ internal sealed class RedisKeys(string prefix)
     /// <param name="tag">As for <see cref="Serving"/>.</param>
     public static RedisKey Since(string tag) => $"{{{tag}}}:since";
 
+    /// <summary>The key that routes the store check to a server. It is never written.</summary>
+    /// <param name="tag">As for <see cref="Serving"/>.</param>
+    public static RedisKey Check(string tag) => $"{{{tag}}}:check";
+
     /// <summary>The key with the <c>MaxTtl</c> of the instance that connected to a Redlock master last.</summary>
     public static RedisKey MaxTtl(string prefix) => $"{{{prefix}}}:maxttl";
 

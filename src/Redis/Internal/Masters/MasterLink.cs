@@ -14,7 +14,6 @@ internal sealed class MasterLink : IAsyncDisposable
     private volatile bool _disposed;
     private volatile bool _hasConnected;
     private bool _isLost;
-    private bool _hasWarnedOfGarnet;
 
     public MasterLink(ConnectionSource source, string keyPrefix, TimeProvider time, ILogger log)
     {
@@ -28,6 +27,9 @@ internal sealed class MasterLink : IAsyncDisposable
 
     /// <summary>Raised for each new connection, with whether it has reached the server.</summary>
     public event Action<bool>? Opened;
+
+    /// <summary>Raised when a connection has reached the server, with whether it had been lost.</summary>
+    public event Action<IConnectionMultiplexer, bool>? Reached;
 
     /// <summary>Raised when another server may answer from now on.</summary>
     public event Action<ServerChangeSignal>? Changed;
@@ -124,8 +126,10 @@ internal sealed class MasterLink : IAsyncDisposable
         connection.ConnectionFailed += OnLost;
         connection.ConnectionRestored += OnRestored;
         connection.ConfigurationChanged += OnConfigurationChanged;
-        WarnOnceOfGarnet(connection);
         _hasConnected |= connection.IsConnected;
+
+        // The application is asked for another connection only when its last one is gone.
+        ReportIfReached(connection, wasLost: Source.IsShared);
         Opened?.Invoke(connection.IsConnected);
         return connection;
     }
@@ -206,7 +210,7 @@ internal sealed class MasterLink : IAsyncDisposable
     }
 
     /// <summary>Whether a script needs a key to be routed. Twemproxy closes the connection otherwise.</summary>
-    private static bool NeedsKey(IConnectionMultiplexer connection) => connection.GetServers()
+    public static bool NeedsKey(IConnectionMultiplexer connection) => connection.GetServers()
         .Any(static server => server.ServerType is ServerType.Twemproxy or ServerType.Envoyproxy);
 
     /// <summary>Makes StackExchange.Redis run its handshake, in which it replaces a socket that gives a wrong
@@ -218,14 +222,11 @@ internal sealed class MasterLink : IAsyncDisposable
         return connection;
     }
 
-    /// <summary>Neither <c>INFO</c> nor <c>CONFIG GET</c> shows the mode in which Garnet runs scripts. The client
-    /// library learns the product when it connects, so this costs no round trip.</summary>
-    private void WarnOnceOfGarnet(IConnectionMultiplexer? connection)
+    private void ReportIfReached(IConnectionMultiplexer? connection, bool wasLost)
     {
-        if (connection?.GetServers().Any(static server => server.GetProductVariant(out _) == ProductVariant.Garnet)
-            == true && !Interlocked.Exchange(ref _hasWarnedOfGarnet, true))
+        if (connection is { IsConnected: true })
         {
-            _log.ScriptsMayNotBeAtomic(Source.Name);
+            Reached?.Invoke(connection, wasLost);
         }
     }
 
@@ -234,8 +235,9 @@ internal sealed class MasterLink : IAsyncDisposable
     private void OnRestored(object? sender, ConnectionFailedEventArgs change)
     {
         _hasConnected = true;
+        var wasLost = Volatile.Read(ref _isLost);
         OnStateChanged(isLost: false);
-        WarnOnceOfGarnet(Connection);
+        ReportIfReached(Connection ?? sender as IConnectionMultiplexer, wasLost);
     }
 
     /// <summary>A replica that was already connected may have become the master.</summary>

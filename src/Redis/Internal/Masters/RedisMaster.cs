@@ -58,6 +58,7 @@ internal sealed class RedisMaster : IAsyncDisposable
         Link.Changed += change => Guard?.Invalidate(change);
         _replicated = options.Replicas > 0 ? new ReplicaAckBatchSender(options, Link.OpenAsync, log) : null;
         Outages = new OutageLog(Link, _replicated, toleratedTimeouts, time, log);
+        Check = new MasterCheck(this, options, time, log);
         _deadlines = new DeadlineTimer<LeaseCall>(time, static (call, _) => TimeOut(call), static _ => { });
     }
 
@@ -67,6 +68,8 @@ internal sealed class RedisMaster : IAsyncDisposable
     public MasterLink Link { get; }
 
     public OutageLog Outages { get; }
+
+    public MasterCheck Check { get; }
 
     /// <summary>Null for a single Redis that is configured never to lose data.</summary>
     public IRestartGuard? Guard { get; }
@@ -128,6 +131,7 @@ internal sealed class RedisMaster : IAsyncDisposable
         }
 
         Guard?.Dispose();
+        Check.Dispose();
         await Link.DisposeAsync().ConfigureAwait(false);
         if (_replicated is not null)
         {
@@ -173,7 +177,11 @@ internal sealed class RedisMaster : IAsyncDisposable
     internal void Send(LeaseCall call)
     {
         SetTimeout(call, call.Timeout);
-        if (Link.Connection is { } connection)
+        if (Check.MayRefuse && call.Command.Places)
+        {
+            Follow(call, SendUnlessRefusedAsync(call));
+        }
+        else if (Link.Connection is { } connection)
         {
             Send(call, connection);
         }
@@ -185,6 +193,18 @@ internal sealed class RedisMaster : IAsyncDisposable
 
     /// <summary>Fails a call if the background work that is to send it throws.</summary>
     internal void Follow(LeaseCall call, Task work) => BackgroundWork.Watch(work, error => Fail(call, error));
+
+    private async Task SendUnlessRefusedAsync(LeaseCall call)
+    {
+        if (await Check.WhyRefusedAsync().ConfigureAwait(false) is { } cause)
+        {
+            End(call, MasterReply.Unanswered(cause));
+        }
+        else if (Guard is not GracePeriodGuard grace || !grace.TryWithdraw(call))
+        {
+            await ConnectAndSendAsync(call).ConfigureAwait(false);
+        }
+    }
 
     private async Task ConnectAndSendAsync(LeaseCall call)
     {

@@ -19,13 +19,13 @@ internal readonly struct ServerInfo(string text)
     /// <summary>Every Redis version calls this field <c>slave_read_only</c>, and has it only on a replica.</summary>
     public bool IsReadOnly => text.Contains("slave_read_only:1", StringComparison.Ordinal);
 
-    private string? Field(string name)
+    public string? Field(string name)
     {
-        foreach (var line in text.Split('\n'))
+        foreach (var line in text.AsSpan().EnumerateLines())
         {
             if (line.StartsWith(name, StringComparison.Ordinal))
             {
-                return line[name.Length..].Trim();
+                return line[name.Length..].Trim().ToString();
             }
         }
 

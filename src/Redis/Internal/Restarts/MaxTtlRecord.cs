@@ -1,5 +1,5 @@
+using LockActors.Monitoring;
 using LockActors.Redis.Scripts;
-using Microsoft.Extensions.Logging;
 using StackExchange.Redis;
 
 namespace LockActors.Redis;
@@ -7,7 +7,7 @@ namespace LockActors.Redis;
 /// <summary>Records this instance's <c>MaxTtl</c> on the masters of a quorum, and warns once if the previous instance
 /// had a different one. The instance with the smaller value would let a restarted master vote while longer leases are
 /// still valid.</summary>
-internal sealed class MaxTtlRecord(RedisLeaseOptions options, ILogger log)
+internal sealed class MaxTtlRecord(RedisLeaseOptions options, ReportedFindings findings)
 {
     private bool _hasWarned;
 
@@ -20,8 +20,8 @@ internal sealed class MaxTtlRecord(RedisLeaseOptions options, ILogger log)
         if (((RedisValue)reply).TryParse(out long other) && other != own && options.YoungMasters == YoungMasters.Exclude
             && !Interlocked.Exchange(ref _hasWarned, true))
         {
-            log.MaxTtlDiffers(
-                OptionRanges.Show(options.MaxTtl), OptionRanges.Show(TtlConverter.In(other)), master.Name);
+            findings.Add(FindingSubjects.Quorum, StoreFindingLevel.Warning, log => log.MaxTtlDiffers(
+                OptionRanges.Show(options.MaxTtl), OptionRanges.Show(TtlConverter.In(other)), master.Name));
         }
     }
 }

@@ -214,6 +214,7 @@ internal sealed class QuorumGuard(RedisMaster master, QuorumMembers members, Tim
             _probe = null;
             _isDuplicate = false;
             members.Forget(master);
+            master.Check.Reported.Clear(FindingSubjects.Quorum);
         }
     }
 
@@ -261,7 +262,7 @@ internal sealed class QuorumGuard(RedisMaster master, QuorumMembers members, Tim
         catch (RedisServerException error) when (members.MinimumAge == TimeSpan.Zero)
         {
             // The server answers, but may not run INFO. Only its address identifies it.
-            log.IdentityUnknown(master.Name, error.Message);
+            Report(StoreFindingLevel.Unknown, logger => logger.IdentityUnknown(master.Name, error.Message));
             lock (_gate)
             {
                 _votesFrom = _generation == generation ? startedAt : _votesFrom;
@@ -315,16 +316,20 @@ internal sealed class QuorumGuard(RedisMaster master, QuorumMembers members, Tim
 
         if (report.Ids.Count == 0)
         {
-            log.IdentityUnknown(master.Name, "INFO does not name run_id");
+            Report(
+                StoreFindingLevel.Unknown, logger => logger.IdentityUnknown(master.Name, "INFO does not name run_id"));
         }
 
         if (first != master)
         {
-            log.MasterIsTwin(master.Name, first.Name);
+            Report(StoreFindingLevel.Error, logger => logger.MasterIsTwin(master.Name, first.Name));
         }
         else if (age < members.MinimumAge)
         {
             log.MasterIsYoung(master.Name, age, members.MinimumAge - age);
         }
     }
+
+    private void Report(StoreFindingLevel level, Action<ILogger> write) =>
+        master.Check.Reported.Add(FindingSubjects.Quorum, level, write);
 }

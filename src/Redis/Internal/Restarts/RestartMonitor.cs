@@ -1,3 +1,4 @@
+using LockActors.Monitoring;
 using LockActors.Redis.Scripts;
 using Microsoft.Extensions.Logging;
 using StackExchange.Redis;
@@ -254,6 +255,14 @@ internal sealed class RestartMonitor : IDisposable
 
     private void WarnOnceIfFailoversAreUndetected(RestartProbeResult report)
     {
+        var findings = _master.Check.Reported;
+
+        // In a cluster, the finding may be about another shard.
+        if (report.ShowsFailovers && !Periods.IsCluster && Interlocked.Exchange(ref _hasWarned, false))
+        {
+            findings.Clear(FindingSubjects.Failover);
+        }
+
         if (report.ShowsFailovers || _poll is null || Interlocked.Exchange(ref _hasWarned, true))
         {
             return;
@@ -261,11 +270,16 @@ internal sealed class RestartMonitor : IDisposable
 
         if (report == RestartProbeResult.Forbidden)
         {
-            _log.RestartsUndetected(_master.Name, Periods.All[0].Keys[0].ToString());
+            var marker = Periods.All[0].Keys[0].ToString();
+            findings.Add(
+                FindingSubjects.Failover,
+                StoreFindingLevel.Warning,
+                log => log.RestartsUndetected(_master.Name, marker));
         }
         else
         {
-            _log.FailoversUndetected(_master.Name);
+            findings.Add(
+                FindingSubjects.Failover, StoreFindingLevel.Unknown, log => log.FailoversUndetected(_master.Name));
         }
     }
 

@@ -1,6 +1,7 @@
 import { empty, h, replace, skeleton, text } from "./dom.js";
 import { ago, full, number, span } from "./format.js";
 import { get, oneAtATime } from "./api.js";
+import { findingsCard } from "./findings.js";
 import { listen } from "./live.js";
 import { hrefOfMember } from "./view.js";
 
@@ -18,11 +19,12 @@ export function clusterPage(main) {
   const members = h("div", { class: "grid members", id: "members" }, skeleton(140));
   const title = h("h2", { class: "section-title" }, "Lease store");
   const masters = h("div", { class: "grid members masters", id: "masters" }, skeleton(110));
+  const findings = findingsCard();
   const limits = h("div", { class: "card limits", id: "limits", hidden: true });
   const version = h("span", { class: "muted small", id: "version" });
   main.append(
     h("div", { class: "head" }, h("h1", {}, "Cluster"), summary, trouble, h("span", { class: "end" }, version, link)),
-    members, title, masters, limits);
+    members, title, masters, findings.element, limits);
   get("v1/status", stop.signal).then(status => {
     text(version, `version ${status.version.split("+")[0]}`);
     version.title = status.version;
@@ -48,6 +50,7 @@ export function clusterPage(main) {
           ? empty("No silo answered", "Only a silo knows where leases are kept.")
           : empty("No servers", "Leases are kept in memory; there is nothing else to watch."))
         : cluster.masters.map(master => masterCard(master, cluster.store === "file")));
+      findings.paint(cluster.findings ?? []);
       link.hidden = !cluster.members.some(member => member.address.includes("@") || member.address.includes(":"));
     } catch (error) {
       if (error.status) text(summary, error.status === 403 ? "" : error.message);

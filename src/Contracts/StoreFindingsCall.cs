@@ -1,0 +1,19 @@
+namespace LockActors.Contracts;
+
+/// <summary>Asks a silo only for the findings of its store, as <see cref="ILockMonitorGrain.DescribeAsync"/> with a
+/// request context entry. A silo of an earlier release ignores the entry, and reports no findings.</summary>
+internal static class StoreFindingsCall
+{
+    private const string Entry = "lockactors.store-findings";
+
+    /// <summary>Whether the current grain call is such a call.</summary>
+    public static bool IsCurrent => RequestContext.Get(Entry) is true;
+
+    /// <summary>Makes the call. The method is asynchronous so that the entry does not stay in its caller's context.
+    /// </summary>
+    public static async ValueTask<byte[]?> SendAsync(ILockMonitorGrain grain)
+    {
+        RequestContext.Set(Entry, true);
+        return await grain.DescribeAsync(withMasters: false).ConfigureAwait(false);
+    }
+}

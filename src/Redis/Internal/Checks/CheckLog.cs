@@ -1,0 +1,48 @@
+using Microsoft.Extensions.Logging;
+
+namespace LockActors.Redis;
+
+/// <summary>The log events of the store check. Their messages are also the texts of its findings.</summary>
+internal static partial class CheckLog
+{
+    [LoggerMessage(2022, LogLevel.Debug, "Redis {Master} {Fact}.", EventName = nameof(StoreFact))]
+    public static partial void StoreFact(this ILogger log, string master, string fact);
+
+    [LoggerMessage(2023, LogLevel.Information,
+        "Redis {Master} does not report {Hidden}. {Advice}.", EventName = nameof(StoreFactHidden))]
+    public static partial void StoreFactHidden(this ILogger log, string master, string hidden, string advice);
+
+    [LoggerMessage(2024, LogLevel.Debug,
+        "Redis {Master} could not be checked: {Cause}.", EventName = nameof(StoreNotChecked))]
+    public static partial void StoreNotChecked(this ILogger log, string master, string cause);
+
+    [LoggerMessage(2025, LogLevel.Warning,
+        "Redis {Master} has maxmemory-policy {Policy}, so it evicts leases when it is full, and a lock may be granted "
+        + "twice. Set maxmemory-policy noeviction, or use a separate Redis for locks.", EventName = nameof(MayEvict))]
+    public static partial void MayEvict(this ILogger log, string master, string policy);
+
+    [LoggerMessage(2026, LogLevel.Warning,
+        "Redis {Master} is evicting keys: evicted_keys rose by {Count}. A lock whose lease was evicted may have two "
+        + "holders. Set maxmemory-policy noeviction, or use a separate Redis for locks.",
+        EventName = nameof(KeysEvicted))]
+    public static partial void KeysEvicted(this ILogger log, string master, long count);
+
+    [LoggerMessage(2027, LogLevel.Warning,
+        "Redis {Master} uses {Used} of {Limit}. When it is full, it refuses or evicts leases. {Remedy}.",
+        EventName = nameof(MemoryLow))]
+    public static partial void MemoryLow(this ILogger log, string master, string used, string limit, string remedy);
+
+    [LoggerMessage(2028, LogLevel.Warning,
+        "Redis {Master} cannot serve locks, because {Cause}. {Remedy}.", EventName = nameof(CannotServe))]
+    public static partial void CannotServe(this ILogger log, string master, string cause, string remedy);
+
+    [LoggerMessage(2029, LogLevel.Warning,
+        "Redis {Master} restricts this user, so {Effect}. Add {Rules} to its ACL.", EventName = nameof(AccessLimited))]
+    public static partial void AccessLimited(this ILogger log, string master, string effect, string rules);
+
+    [LoggerMessage(2030, LogLevel.Warning,
+        "Redis {Master} is a proxy that spreads keys over several servers. Only one of them is checked and watched for "
+        + "restarts. If another loses its data, or the proxy moves keys, a lock may be granted twice. Connect to one "
+        + "Redis or to a Redis Cluster directly.", EventName = nameof(BehindShardingProxy))]
+    public static partial void BehindShardingProxy(this ILogger log, string master);
+}

@@ -1,0 +1,28 @@
+using System.Globalization;
+
+namespace LockActors.Redis;
+
+/// <summary>What the store check has read from one Redis, or from one shard of a cluster.</summary>
+/// <param name="Name">The server's address.</param>
+/// <param name="Info">The reply to <c>INFO</c>. Any field may be missing.</param>
+internal sealed record ServerFacts(string Name, ServerInfo Info)
+{
+    /// <summary>The error with which the server refuses a write; empty if it did not.</summary>
+    public string WriteError { get; init; } = "";
+
+    /// <summary>The <see cref="AclRequirement.Test"/> of each unmet requirement; null if the server cannot tell.
+    /// </summary>
+    public IReadOnlyList<string>? Denied { get; init; }
+
+    public string? Policy => Info.Field("maxmemory_policy:");
+
+    /// <summary>Without a memory limit no policy evicts. A service that hides its limit still has one.</summary>
+    public bool MayEvict => Policy is not (null or "noeviction") && Number("maxmemory") != 0;
+
+    public long? Number(string field) =>
+        long.TryParse(Info.Field($"{field}:"), CultureInfo.InvariantCulture, out var number) ? number : null;
+
+    public bool RefusesWith(string code) => WriteError.Contains(code, StringComparison.Ordinal);
+
+    public FindingFactory About(string subject) => new(Name, subject);
+}

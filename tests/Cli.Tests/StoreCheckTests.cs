@@ -1,0 +1,38 @@
+using System.Text.Json.Nodes;
+using LockActors.TestKit;
+
+namespace LockActors.Cli.Tests;
+
+/// <summary>The findings of the store check in <c>lockctl status</c>.</summary>
+public sealed class StoreCheckTests
+{
+    [RedisTheory]
+    [InlineData("noeviction", "info", ExitCodes.Ok)]
+    [InlineData("volatile-lru", "warning", ExitCodes.UnfitStore)]
+    public async Task Status_ListsTheFindings_AndFailsForThemOnlyIfStrict(string policy, string level, int code)
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.AskAsync($"CONFIG SET maxmemory 1gb maxmemory-policy {policy}");
+        var store = $"{redis.EndPoint},{PatientRedis.Words}";
+
+        var plain = await Called.LockCtlAsync(null, "status", "--store", store);
+        var strict = await Called.LockCtlAsync(null, "status", "--store", store, "--strict", "--json");
+
+        Assert.Equal((ExitCodes.Ok, "", code), (plain.Code, plain.Error, strict.Code));
+        Assert.Matches($"\n{level} +eviction +Redis .*{policy}", plain.Output);
+        Assert.Contains(
+            JsonNode.Parse(strict.Output)!["findings"]!.AsArray(),
+            one => $"{one!["level"]} {one["subject"]}" == $"{level} eviction");
+    }
+
+    [Fact]
+    public async Task Strict_WithAServerThatReportsNoCheck_SaysSo()
+    {
+        var server = await Server.SharedAsync();
+
+        var told = await Called.LockCtlAsync(server.Address, "status", "--strict");
+
+        Assert.Equal(ExitCodes.Ok, told.Code);
+        Assert.Contains("reports no store check", told.Error, StringComparison.Ordinal);
+    }
+}
