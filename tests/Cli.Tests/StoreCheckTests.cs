@@ -25,6 +25,16 @@ public sealed class StoreCheckTests
             one => $"{one!["level"]} {one["subject"]}" == $"{level} eviction");
     }
 
+    [RedisFact]
+    public async Task Strict_ForAUserThatMayLockButNotList_Passes()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.AskAsync("ACL SETUSER default -scan");
+        var store = $"{redis.EndPoint},{PatientRedis.Words}";
+
+        Assert.Equal(ExitCodes.Ok, (await Called.LockCtlAsync(null, "status", "--store", store, "--strict")).Code);
+    }
+
     [Fact]
     public async Task Strict_WithAServerThatReportsNoCheck_SaysSo()
     {

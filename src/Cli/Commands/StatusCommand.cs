@@ -33,12 +33,15 @@ internal static class StatusCommand
                 : ReadAsync(session, parsed.GetValue(common.Backend.Server));
             var status = await reading.ConfigureAwait(false);
             session.Output.WriteLine(parsed.GetValue(common.Json) ? status.ToJson().ToJsonString() : status.Describe());
-            if (status is not { IsReady: true, Refusal: null })
+
+            // Locks need no SCAN, so a store may be fit although its locks cannot be counted.
+            var isStrict = parsed.GetValue(strict);
+            if (!status.IsReady || (status.Refusal is not null && !(isStrict && status.IsStore)))
             {
                 return ExitCodes.NoServer;
             }
 
-            return parsed.GetValue(strict) ? StrictCodeOf(session, status) : ExitCodes.Ok;
+            return isStrict ? StrictCodeOf(session, status) : ExitCodes.Ok;
         });
         return command;
     }
