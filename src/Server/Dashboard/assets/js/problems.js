@@ -6,8 +6,8 @@ import { tabStorage } from "./storage.js";
 
 const REFRESH = 5000;
 
-// Countdowns do not make a problem another one.
-const nameOf = problem => `${problem.check}: ${problem.reason.replace(/\b\d+ (min|s|ms)\b/g, "")}`;
+// Countdowns and measurements do not make a problem another one.
+const nameOf = problem => `${problem.check}: ${problem.reason.replace(/\b[\d.]+ (min|s|ms|MB)\b|rose by \d+/g, "")}`;
 
 export function problemsBanner(signal) {
   const title = h("h2");
