@@ -50,8 +50,11 @@ public static class Replies
 
     internal static ReleaseReply ToRelease(in Answer answer) => answer.Kind switch
     {
-        AnswerKind.Released =>
-            new(ReleaseOutcome.Released, HoldsLeft: answer.HoldsLeft) { AwaitsStore = answer.AwaitsStore },
+        AnswerKind.Released => new(ReleaseOutcome.Released, HoldsLeft: answer.HoldsLeft)
+        {
+            AwaitsStore = answer.AwaitsStore,
+            StaysHeldFor = answer.StaysHeldFor,
+        },
         AnswerKind.NotHeld => new(ReleaseOutcome.NotHeld, answer.Reason),
         AnswerKind.Unavailable => new(ReleaseOutcome.Unavailable),
         _ => throw Unexpected(answer),

@@ -100,7 +100,9 @@ public sealed partial class OrleansLockService
         var (result, _) = await _transport.CallAsync(
             static (grain, it) => grain.ReleaseAsync(it.Lease, it.Hold),
             (Lease: lease.ToBits(), Hold: hold?.Value), key, cancellationToken).ConfigureAwait(false);
-        return result is null ? new(ReleaseOutcome.Unavailable) : new(result.Outcome, result.Reason, result.HoldsLeft);
+        return result is null
+            ? new(ReleaseOutcome.Unavailable)
+            : new(result.Outcome, result.Reason, result.HoldsLeft) { StaysHeldFor = result.StaysHeldFor };
     }
 
     /// <inheritdoc/>

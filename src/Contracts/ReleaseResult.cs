@@ -16,4 +16,8 @@ public sealed record ReleaseResult
     /// <summary>The number of re-entrant holds that remain.</summary>
     [Id(2)]
     public int HoldsLeft { get; init; }
+
+    /// <inheritdoc cref="ReleaseReply.StaysHeldFor"/>
+    [Id(3)]
+    public TimeSpan StaysHeldFor { get; init; }
 }

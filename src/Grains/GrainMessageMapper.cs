@@ -84,8 +84,13 @@ internal static class GrainMessageMapper
         Message = reply.Violation?.Message ?? reply.Cause,
     };
 
-    public static ReleaseResult Of(in ReleaseReply reply) =>
-        new() { Outcome = reply.Outcome, Reason = reply.Reason, HoldsLeft = reply.HoldsLeft };
+    public static ReleaseResult Of(in ReleaseReply reply) => new()
+    {
+        Outcome = reply.Outcome,
+        Reason = reply.Reason,
+        HoldsLeft = reply.HoldsLeft,
+        StaysHeldFor = reply.StaysHeldFor,
+    };
 
     public static AcquireResult Reject(LimitViolation violation) =>
         new() { Outcome = LockOutcome.Rejected, Field = violation.Field, Message = violation.Message };

@@ -7,6 +7,10 @@ namespace LockActors;
 public readonly record struct ReleaseReply(
     ReleaseOutcome Outcome, EndReason Reason = EndReason.None, int HoldsLeft = 0)
 {
+    /// <summary>For how long a released read lock or permit still counts as held; normally zero. A service that has
+    /// restarted does not know all holders of a shared lease, so it waits until their leases have expired.</summary>
+    public TimeSpan StaysHeldFor { get; init; }
+
     /// <summary>Whether the released lease is still in the lease store, because the store is unreachable. Transports do
     /// not carry this: a server keeps retrying after its client has exited.</summary>
     internal bool AwaitsStore { get; init; }

@@ -12,6 +12,10 @@ public sealed record ReleaseAnswer
     /// <summary>The number of re-entrant holds that remain, when released; the lock is free at 0.</summary>
     public int? HoldsLeft { get; init; }
 
+    /// <summary>For how long a released read lock or permit still counts as held, because the server has restarted and
+    /// does not know all holders. Omitted otherwise.</summary>
+    public long? StaysHeldForMs { get; init; }
+
     /// <summary>How the lease ended, when not held and known.</summary>
     public string? Reason { get; init; }
 
@@ -19,7 +23,12 @@ public sealed record ReleaseAnswer
     /// <param name="reply">The reply.</param>
     public static ReleaseAnswer Of(in ReleaseReply reply) => reply.Outcome switch
     {
-        ReleaseOutcome.Released => new() { Status = WireStatus.Released, HoldsLeft = reply.HoldsLeft },
+        ReleaseOutcome.Released => new()
+        {
+            Status = WireStatus.Released,
+            HoldsLeft = reply.HoldsLeft,
+            StaysHeldForMs = reply.StaysHeldFor > TimeSpan.Zero ? WireDurations.Floor(reply.StaysHeldFor) : null,
+        },
         ReleaseOutcome.NotHeld => new() { Status = WireStatus.NotHeld, Reason = WireEnumNames.Of(reply.Reason) },
         _ => new() { Status = WireStatus.Unavailable },
     };
@@ -28,7 +37,10 @@ public sealed record ReleaseAnswer
     /// <see cref="ReleaseOutcome.Unavailable"/>.</summary>
     public ReleaseReply ToReply() => Status switch
     {
-        WireStatus.Released => new(ReleaseOutcome.Released, HoldsLeft: HoldsLeft ?? 0),
+        WireStatus.Released => new(ReleaseOutcome.Released, HoldsLeft: HoldsLeft ?? 0)
+        {
+            StaysHeldFor = WireDurations.Read(StaysHeldForMs ?? 0),
+        },
         WireStatus.NotHeld => new(ReleaseOutcome.NotHeld, WireEnumNames.ReasonOf(Reason)),
         _ => new(ReleaseOutcome.Unavailable),
     };

@@ -38,6 +38,8 @@ internal static class ReleaseCommand
     {
         { Outcome: ReleaseOutcome.NotHeld } => $"not held ({answer.Reason ?? "unknown"})",
         { HoldsLeft: > 0 } => $"released; its scope still holds it {reply.HoldsLeft} times",
+        { StaysHeldFor.Ticks: > 0 } =>
+            $"released; it counts as held for {DurationText.Show(reply.StaysHeldFor)}, because the server restarted",
         _ => "released",
     };
 }

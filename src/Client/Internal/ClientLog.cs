@@ -75,6 +75,11 @@ internal static partial class ClientLog
         EventName = nameof(CallbackQueued))]
     public static partial void CallbackQueued(this ILogger log);
 
+    [LoggerMessage(3015, LogLevel.Information,
+        "Lock {Key} was released, but counts as held for another {Left}: its lock service has restarted, and does not "
+        + "know all its holders.", EventName = nameof(ReleaseStaysHeld))]
+    public static partial void ReleaseStaysHeld(this ILogger log, LoggedName key, TimeSpan left);
+
     [LoggerMessage(3040, LogLevel.Error,
         "Background work of the lock client failed; the client continues.",
         EventName = nameof(BackgroundWorkFailed))]

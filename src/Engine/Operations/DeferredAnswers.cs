@@ -4,11 +4,13 @@ namespace LockActors.Engine;
 /// Until then other processes would find the lock taken, and a crash would leave it so.</summary>
 internal struct DeferredAnswers
 {
-    private CallsAwaitingStore<(CallId Call, AnswerKind Kind, RequestId Request, int HoldsLeft)> _answers;
+    private CallsAwaitingStore<(CallId Call, AnswerKind Kind, RequestId Request, int HoldsLeft, TimeSpan HeldFor)>
+        _answers;
 
     public readonly bool Any => _answers.Any;
 
-    public void Add(in Answer answer) => _answers.Add((answer.Call, answer.Kind, answer.Request, answer.HoldsLeft));
+    public void Add(in Answer answer) =>
+        _answers.Add((answer.Call, answer.Kind, answer.Request, answer.HoldsLeft, answer.StaysHeldFor));
 
     /// <summary>The store call that begins now serves all answers so far.</summary>
     public void MarkAsked() => _answers.MarkAsked();
@@ -16,7 +18,7 @@ internal struct DeferredAnswers
     /// <summary>Sends the answers that the completed store call served.</summary>
     public void SendAsked(Decision decision, bool awaitsStore = false)
     {
-        foreach (var (call, kind, request, holdsLeft) in _answers.Asked)
+        foreach (var (call, kind, request, holdsLeft, heldFor) in _answers.Asked)
         {
             decision.Add(new Answer
             {
@@ -24,6 +26,7 @@ internal struct DeferredAnswers
                 Kind = kind,
                 Request = request,
                 HoldsLeft = holdsLeft,
+                StaysHeldFor = heldFor,
                 AwaitsStore = awaitsStore,
             });
         }

@@ -40,7 +40,7 @@ internal static class LeaseRelease
             runtime.Log.ReleaseThrew(error, hold.Key);
         }
 
-        var wasHeld = reply.Outcome == ReleaseOutcome.Released;
+        var wasHeld = ReadReply(runtime, hold, reply);
         if (!IsFinal(reply))
         {
             wasHeld |= await RetryAsync(runtime, hold, late, begun).ConfigureAwait(false);
@@ -61,6 +61,17 @@ internal static class LeaseRelease
         return await SendAsync(runtime, hold).ConfigureAwait(false);
     }
 
+    /// <summary>Returns whether the lock was still held, and logs a release that has not freed it.</summary>
+    private static bool ReadReply(ClientRuntime runtime, in LeaseHold hold, in ReleaseReply reply)
+    {
+        if (reply.StaysHeldFor > TimeSpan.Zero)
+        {
+            runtime.Log.ReleaseStaysHeld(hold.Key, reply.StaysHeldFor);
+        }
+
+        return reply.Outcome == ReleaseOutcome.Released;
+    }
+
     private static bool IsFinal(in ReleaseReply reply) =>
         reply is { Outcome: not ReleaseOutcome.Unavailable, AwaitsStore: false };
 
@@ -73,7 +84,7 @@ internal static class LeaseRelease
             {
                 var again = hold.ReleaseAsync(runtime.Service).AsTask();
                 var reply = await FirstAnswerAsync(late, again).ConfigureAwait(false);
-                wasHeld |= reply.Outcome == ReleaseOutcome.Released;
+                wasHeld |= ReadReply(runtime, hold, reply);
                 return IsFinal(reply);
             },
             error => runtime.Log.ReleaseThrew(error, hold.Key),
