@@ -16,13 +16,13 @@ public sealed class FirstAcquireTests
         await using var rig = await RedisRig.StartAsync(masters);
         var service = rig.Service();
         await rig.UntilAllVotedAsync(service, await service.TakeSoonAsync(Warm));
-        var before = await ScriptsAsync(rig);
+        await Task.WhenAll(rig.Servers.Select(static redis => redis.AskAsync("CONFIG SET slowlog-max-len 100000")));
+        await Task.WhenAll(rig.Servers.Select(static redis => redis.AskAsync("CONFIG SET slowlog-log-slower-than 0")));
 
         await service.TakeAsync(Key);
 
-        await Poll.UntilAsync(
-            async () => await ScriptsAsync(rig) >= before + masters, "a script each", LockRequests.Patience);
-        Assert.Equal(before + masters, await ScriptsAsync(rig));
+        await Poll.UntilAsync(async () => await ScriptsAsync(rig) >= masters, "a script each", LockRequests.Patience);
+        Assert.Equal(masters, await ScriptsAsync(rig));
     }
 
     [RedisTheory]
@@ -43,16 +43,15 @@ public sealed class FirstAcquireTests
         Assert.True((await next).Token > holder.Token);
     }
 
+    /// <summary>Counts the scripts for the key, because probes of the server may run at any time.</summary>
     private static async Task<long> ScriptsAsync(RedisRig rig)
     {
         var calls = 0L;
         for (var i = 0; i < rig.Servers.Count; i++)
         {
-            var stats = (string)(await (await rig.PlainAsync(i)).ExecuteAsync("INFO", "commandstats"))!;
-            calls += stats.Split('\n')
-                .Where(static line => line.StartsWith("cmdstat_eval", StringComparison.Ordinal))
-                .Sum(static line => long.Parse(
-                    line.Split("calls=")[1].Split(',')[0], System.Globalization.CultureInfo.InvariantCulture));
+            var commands = await (await rig.PlainAsync(i)).Multiplexer.GetServers()[0].SlowlogGetAsync(100_000);
+            calls += commands.Count(static command => command.Arguments.Contains($"lock:{Key}")
+                && command.Arguments[0].ToString().StartsWith("EVAL", StringComparison.OrdinalIgnoreCase));
         }
 
         return calls;
