@@ -3,7 +3,8 @@ namespace LockActors.Engine;
 /// <summary>A request that is waiting in the queue, or whose lease is being written to the store.</summary>
 internal sealed class Waiter
 {
-    private const int MaxSpares = 16;
+    /// <summary>The reply to one batch of store calls can return this many waiters to one thread.</summary>
+    private const int MaxSpares = 64;
 
     /// <summary>This thread's pool of waiters, shared by all machines. An uncontended lock needs a waiter only
     /// briefly.</summary>

@@ -19,13 +19,14 @@ internal sealed partial class HeldLease : IDeadlineOwner
     // The end of MinHold. An earlier release is deferred until then.
     private readonly TimeSpan _minHoldUntil;
     private readonly TimeSpan _ttl;
+    private readonly bool _mayReuse;
 
     private FencingToken _token;
 
     // The local queue in which the holder occupies a slot, if any.
     private LocalQueue? _queue;
 
-    // Null for a plain lease.
+    // Null for a plain lease. One that may only be handed off gets it when it is released with a local waiter.
     private LeaseReuse? _reuse;
 
     // The state of the current tenure, or of the next one while the lease is idle.
@@ -61,7 +62,8 @@ internal sealed partial class HeldLease : IDeadlineOwner
             : grant.Ttl;
         _timer = LeaseTimer.None;
         _queue = admission.IsFollower ? null : admission.Queue;
-        _reuse = admission.MayReuse ? new LeaseReuse(runtime, this, admission.Queue, _since) : null;
+        _mayReuse = admission.MayReuse;
+        _reuse = admission.MayReuse && grant.MayKeep ? new LeaseReuse(runtime, this, admission.Queue, _since) : null;
     }
 
     private enum State
@@ -199,9 +201,33 @@ internal sealed partial class HeldLease : IDeadlineOwner
     public ValueTask<bool> ReleaseAsync(
         int tenure, CancellationToken cancellationToken, bool unused = false, bool verifies = false)
     {
+        var release = BeginRelease(tenure, unused, verifies, out var isSent, cancellationToken);
+        if (!isSent)
+        {
+            return release;
+        }
+
+        var finished = FinishReleaseAsync(release);
+        return cancellationToken.CanBeCanceled ? new(finished.AsTask().WaitAsync(cancellationToken)) : finished;
+    }
+
+    /// <summary>Ends a tenure, and waits for at most <see cref="LockClientOptions.CleanupTimeout"/> until the lock is
+    /// free.</summary>
+    public ValueTask DisposeAsync(int tenure, bool unused = false)
+    {
+        var release = BeginRelease(tenure, unused, verifies: false, out var isSent, CancellationToken.None);
+        return release.IsCompletedSuccessfully && !isSent ? default : FinishDisposeAsync(release, isSent);
+    }
+
+    /// <param name="isSent">Whether the result is a release that this call has sent. The caller must report its end
+    /// with <see cref="OnReleaseEnded"/>.</param>
+    private ValueTask<bool> BeginRelease(
+        int tenure, bool unused, bool verifies, out bool isSent, CancellationToken cancellationToken)
+    {
         TimeSpan now;
         LocalQueue? queue;
         bool needsAnswer;
+        isSent = false;
         lock (_gate)
         {
             if (tenure != _tenure || _state is State.Released or State.Idle)
@@ -211,6 +237,7 @@ internal sealed partial class HeldLease : IDeadlineOwner
 
             now = Now();
             LoseIfOver_NeedsLock(now);
+            _reuse ??= _mayReuse && _queue?.Count > 0 ? new LeaseReuse(_runtime, this, _queue, _since) : null;
             if (_state == State.Held && _claimedBy is null && _reuse?.TryPassOn_NeedsLock(now) == true)
             {
                 return new(true);
@@ -253,29 +280,8 @@ internal sealed partial class HeldLease : IDeadlineOwner
             return new(false);
         }
 
-        var finished = FinishReleaseAsync(release);
-        return cancellationToken.CanBeCanceled ? new(finished.AsTask().WaitAsync(cancellationToken)) : finished;
-    }
-
-    /// <summary>Ends a tenure, and waits for at most <see cref="LockClientOptions.CleanupTimeout"/> until the lock is
-    /// free.</summary>
-    public ValueTask DisposeAsync(int tenure, bool unused = false)
-    {
-        var release = ReleaseAsync(tenure, CancellationToken.None, unused);
-        return release.IsCompletedSuccessfully ? default : WaitAsync(release);
-
-        // Not pooled, because callers may block on the result.
-        static async ValueTask WaitAsync(ValueTask<bool> release)
-        {
-            try
-            {
-                await release.ConfigureAwait(false);
-            }
-            catch (Exception)
-            {
-                // Disposing never throws: the lease expires.
-            }
-        }
+        isSent = true;
+        return release;
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
@@ -287,10 +293,33 @@ internal sealed partial class HeldLease : IDeadlineOwner
         }
         finally
         {
-            lock (_gate)
-            {
-                _release.Finish();
-            }
+            OnReleaseEnded();
+        }
+    }
+
+    // Not pooled, because callers may block on the result.
+    private async ValueTask FinishDisposeAsync(ValueTask<bool> release, bool isSent)
+    {
+        try
+        {
+            await release.ConfigureAwait(false);
+        }
+        catch (Exception)
+        {
+            // Disposing never throws: the lease expires.
+        }
+
+        if (isSent)
+        {
+            OnReleaseEnded();
+        }
+    }
+
+    private void OnReleaseEnded()
+    {
+        lock (_gate)
+        {
+            _release.Finish();
         }
     }
 

@@ -21,53 +21,69 @@ internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions cl
 
     /// <summary>Requests the lock from the service, which retries, cancels and confirms until the wait timeout. A
     /// request that was dropped from the queue is replaced by a new one.</summary>
-    /// <param name="admission">The caller's slot. A granted lease takes it over; otherwise the caller keeps it.</param>
+    /// <param name="admission">The caller's slot, which is freed unless a granted lease takes it over. If a full queue
+    /// rejects an extra request, its caller keeps the slot, to return to the local queue.</param>
     /// <returns>Null if the lock was not acquired in time.</returns>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<ILockHandle?> RequestAsync(
         AcquireArguments call, TimeSpan wait, Admission admission = default)
     {
-        using var either = call.CancellationToken.CanBeCanceled
-            ? CancellationTokenSource.CreateLinkedTokenSource(call.CancellationToken, runtime.Closing)
-            : null;
-        while (true)
+        var keepsSlot = false;
+        try
         {
-            ObjectDisposedException.ThrowIf(runtime.IsClosed, typeof(LockClient));
-            var request = RequestOf(call.Options, wait, admission);
-            AcquireReply reply;
-            try
+            using var either = call.CancellationToken.CanBeCanceled
+                ? CancellationTokenSource.CreateLinkedTokenSource(call.CancellationToken, runtime.Closing)
+                : null;
+            while (true)
             {
-                var ended = either?.Token ?? runtime.Closing;
-                reply = await DeadlockDetector.AcquireAsync(runtime, call.Key, request, call.Options, call.Flow, ended)
-                    .ConfigureAwait(false);
-            }
-            catch (OperationCanceledException) when (call.CancellationToken.IsCancellationRequested || runtime.IsClosed)
-            {
-                throw WhyCancelled(call.CancellationToken);
-            }
+                ObjectDisposedException.ThrowIf(runtime.IsClosed, typeof(LockClient));
+                var request = RequestOf(call.Options, wait, admission);
+                AcquireReply reply;
+                try
+                {
+                    var ended = either?.Token ?? runtime.Closing;
+                    reply = await DeadlockDetector
+                        .AcquireAsync(runtime, call.Key, request, call.Options, call.Flow, ended).ConfigureAwait(false);
+                }
+                catch (OperationCanceledException)
+                    when (call.CancellationToken.IsCancellationRequested || runtime.IsClosed)
+                {
+                    throw WhyCancelled(call.CancellationToken);
+                }
 
-            wait = call.WaitUntil - runtime.Time.Monotonic();
-            switch (reply.Outcome)
-            {
-                case LockOutcome.Granted:
-                    return Hold(request, reply.Grant!, call.Options, admission);
-                case LockOutcome.Unavailable:
-                    throw new LockUnavailableException(call.Key, reply.Cause?.TrimEnd('.'));
-                case LockOutcome.Rejected when request.TokenBlock > 1 && reply.Violation!.Field == "tokenBlock":
-                    _blocksRefused = true;
-                    break;
-                case LockOutcome.Rejected:
-                    throw new LockRejectedException(call.Key, call.Options.Explain(call.Key, reply.Violation!));
-                case LockOutcome.Ended when wait > TimeSpan.Zero:
-                    break;
-                case LockOutcome.TimedOut when request.Wait > TimeSpan.Zero && call.Options.EndsWithATry:
-                    wait = TimeSpan.Zero;
-                    break;
-                default:
-                    return null;
-            }
+                wait = call.WaitUntil - runtime.Time.Monotonic();
+                switch (reply.Outcome)
+                {
+                    case LockOutcome.Granted:
+                        var handle = Hold(request, reply.Grant!, call.Options, admission);
+                        keepsSlot = !admission.IsFollower;
+                        return handle;
+                    case LockOutcome.Unavailable:
+                        throw new LockUnavailableException(call.Key, reply.Cause?.TrimEnd('.'));
+                    case LockOutcome.Rejected when request.TokenBlock > 1 && reply.Violation!.Field == "tokenBlock":
+                        _blocksRefused = true;
+                        break;
+                    case LockOutcome.Rejected:
+                        keepsSlot = admission.IsExtra && reply.Violation!.MayPass;
+                        throw new LockRejectedException(call.Key, call.Options.Explain(call.Key, reply.Violation!));
+                    case LockOutcome.Ended when wait > TimeSpan.Zero:
+                        break;
+                    case LockOutcome.TimedOut when request.Wait > TimeSpan.Zero && call.Options.EndsWithATry:
+                        wait = TimeSpan.Zero;
+                        break;
+                    default:
+                        return null;
+                }
 
-            wait = wait > TimeSpan.Zero ? wait : TimeSpan.Zero;
+                wait = wait > TimeSpan.Zero ? wait : TimeSpan.Zero;
+            }
+        }
+        finally
+        {
+            if (!keepsSlot)
+            {
+                admission.Queue?.FreeSlot();
+            }
         }
     }
 

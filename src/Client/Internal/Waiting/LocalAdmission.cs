@@ -100,28 +100,20 @@ internal sealed class LocalAdmission(ClientRuntime runtime, LockClientOptions cl
         call.WaitUntil - runtime.Time.Monotonic() is var left && left > ShortestWait ? left : ShortestWait;
 
     /// <summary>Acquires for the only caller of a queue, from an idle lease if there is one.</summary>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<ILockHandle?> AcquireAloneAsync(AcquireArguments call, LocalQueue queue, LeaseReuse? idle)
+    private ValueTask<ILockHandle?> AcquireAloneAsync(in AcquireArguments call, LocalQueue queue, LeaseReuse? idle)
     {
-        var handle = idle?.TryTakeIdle(call.Options);
-        if (handle?.Token.Value % YieldInterval == 0)
+        if (idle?.TryTakeIdle(call.Options) is not { } handle)
         {
-            // A loop that never waits would starve other work on its thread, including renewals.
-            await BackgroundWork.YieldAsync().ConfigureAwait(false);
+            return _requester.RequestAsync(call, call.Options.WaitOrMaxValue, new(queue));
         }
 
-        try
+        // A loop that never waits would starve other work on its thread, including renewals.
+        return handle.Token.Value % YieldInterval == 0 ? YieldAsync(handle) : new(handle);
+
+        static async ValueTask<ILockHandle?> YieldAsync(ILockHandle handle)
         {
-            handle ??= await _requester.RequestAsync(call, call.Options.WaitOrMaxValue, new(queue))
-                .ConfigureAwait(false);
+            await BackgroundWork.YieldAsync().ConfigureAwait(false);
             return handle;
-        }
-        finally
-        {
-            if (handle is null)
-            {
-                queue.FreeSlot();
-            }
         }
     }
 
@@ -131,13 +123,11 @@ internal sealed class LocalAdmission(ClientRuntime runtime, LockClientOptions cl
     private async ValueTask<ILockHandle?> WaitAndAcquireAsync(
         AcquireArguments call, LocalQueue queue, LocalWaiter waiter)
     {
-        ILockHandle? handle = null;
-        var hasSlot = false;
         try
         {
             for (var wait = call.Options.WaitOrMaxValue; ; wait = WaitLeft(call))
             {
-                (handle, hasSlot) = call.MayDeadlock
+                var (handle, hasSlot) = call.MayDeadlock
                     ? await WaitInBothQueuesAsync(call, queue, waiter).ConfigureAwait(false)
                     : await WaitLocallyAsync(queue, waiter, wait, call.CancellationToken).ConfigureAwait(false);
                 if (!hasSlot)
@@ -145,32 +135,27 @@ internal sealed class LocalAdmission(ClientRuntime runtime, LockClientOptions cl
                     return handle;
                 }
 
-                call.CancellationToken.ThrowIfCancellationRequested();
-                if (HasTimedOut(call))
+                if (call.CancellationToken.IsCancellationRequested || HasTimedOut(call))
                 {
+                    queue.FreeSlot();
+                    call.CancellationToken.ThrowIfCancellationRequested();
                     return null;
                 }
 
                 try
                 {
                     var admission = new Admission(queue, waiter.IsExtra, waiter.IsFollower);
-                    handle = await _requester.RequestAsync(call, WaitLeft(call), admission).ConfigureAwait(false);
-                    return handle;
+                    return await _requester.RequestAsync(call, WaitLeft(call), admission).ConfigureAwait(false);
                 }
                 catch (LockRejectedException full) when (waiter.IsExtra && full.Violation.MayPass)
                 {
                     waiter = queue.Requeue(waiter);
-                    hasSlot = false;
                 }
             }
         }
         finally
         {
             queue.OnAcquireEnded(waiter);
-            if (hasSlot && (handle is null || waiter.IsFollower))
-            {
-                queue.FreeSlot();
-            }
         }
     }
 
