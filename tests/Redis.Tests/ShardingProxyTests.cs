@@ -28,6 +28,7 @@ public sealed class ShardingProxyTests : IAsyncLifetime
     [InlineData(Declared, YoungMasters.Allow)]
     [InlineData(Declared, YoungMasters.Exclude)]
     [InlineData(Undeclared, YoungMasters.Allow)]
+    [InlineData(Undeclared, YoungMasters.Exclude)]
     public async Task Locks_ThatAreTakenAtOnce_HaveOneHolderEach(string settings, YoungMasters youngMasters)
     {
         await StartAsync();

@@ -150,6 +150,21 @@ public sealed class StoreCheckTests
         Assert.Equal(level, worst.Level);
     }
 
+    /// <summary>The client library ignores the refusal, and stays in database 0.</summary>
+    [RedisTheory]
+    [InlineData("-select", Warning)]
+    [InlineData("+select", Info)]
+    public async Task Check_InAnotherDatabase_WarnsIfTheUserMayNotSelectIt(string change, StoreFindingLevel level)
+    {
+        await using var rig = await RedisRig.StartAsync();
+        await AccessRuleTests.AllowAsync(rig.Server, change);
+
+        var findings = await CheckAsync(rig.Store(static options =>
+            options with { Masters = [$"{options.Masters[0]},{AccessRuleTests.User},defaultDatabase=3"] }));
+
+        Assert.Equal(level, findings.Where(static one => one.Subject == "access").Max(static one => one.Level));
+    }
+
     [RedisFact]
     public async Task Check_OfAServerThatTellsScriptsNothing_ReadsInfoDirectly()
     {

@@ -18,7 +18,7 @@ internal sealed record AclRequirement(
     public bool IsCommand => Test is not (LeaseKeys or AuxiliaryKeys);
 
     /// <summary>The permissions that a store with these options uses.</summary>
-    public static IEnumerable<AclRequirement> Of(RedisLeaseOptions options, bool isCluster)
+    public static IEnumerable<AclRequirement> Of(RedisLeaseOptions options, bool isCluster, bool selectsDatabase)
     {
         const StoreFindingLevel Warning = StoreFindingLevel.Warning;
         const StoreFindingLevel Info = StoreFindingLevel.Info;
@@ -44,7 +44,7 @@ internal sealed record AclRequirement(
         if (!options.IsQuorum)
         {
             var channels = $"&__keyspace@*__:{prefix}*";
-            yield return new("TIME", "+time", Warning, NoQueue);
+            yield return new("TIME", "+time", Warning, "processes share neither read locks, permits nor a queue");
             yield return new("PUBLISH CHANNEL x", $"+publish {channels}", Warning, NoQueue);
             yield return new("SUBSCRIBE CHANNEL", $"+subscribe {channels}", Warning, NoQueue);
             yield return new("UNSUBSCRIBE CHANNEL", "+unsubscribe", Warning, "subscriptions pile up");
@@ -54,6 +54,12 @@ internal sealed record AclRequirement(
         {
             yield return new("WAIT 1 1", "+wait");
             yield return new("SELECT 0", "+select");
+        }
+        else if (selectsDatabase)
+        {
+            const string Elsewhere = "its leases are in database 0, where a process that may select the database does "
+                + "not see them";
+            yield return new("SELECT 0", "+select", Warning, Elsewhere);
         }
 
         if (isCluster)

@@ -162,8 +162,8 @@ internal sealed class ServerAssessment(ServerFacts facts, RedisLeaseOptions opti
         {
             null => [about.Hidden("what this user may do", "Compare its ACL with the one in the manual")],
             [] => [about.Fact("allows every command, key and channel that locks need")],
-            var denied => AclRequirement.Of(options, isCluster: true).Where(need => denied.Contains(need.Test))
-                .GroupBy(static need => need.Level).Select(Unmet),
+            var denied => AclRequirement.Of(options, isCluster: true, selectsDatabase: true)
+                .Where(need => denied.Contains(need.Test)).GroupBy(static need => need.Level).Select(Unmet),
         };
     }
 

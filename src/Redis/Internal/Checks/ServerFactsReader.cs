@@ -61,7 +61,7 @@ internal sealed class ServerFactsReader(MasterLink link, RedisLeaseOptions optio
         [
             $"{options.KeyPrefix}{LockKey.HealthProbe}",
             $"__keyspace@{connection.GetDatabase().Database}__:{options.KeyPrefix}~",
-            .. AclRequirement.Of(options, MasterLink.IsCluster(connection))
+            .. AclRequirement.Of(options, MasterLink.IsCluster(connection), connection.GetDatabase().Database != 0)
                 .Where(static need => need.IsCommand).Select(static need => need.Test),
             RedisValue.Null,
         ];
