@@ -28,6 +28,27 @@ public sealed class LossCallbackDispatcherTests
             TimeSpan.FromMinutes(1));
     }
 
+    [Fact]
+    public async Task Cancel_OfMoreBlockingCallbacksThanThreads_CancelsAllTokensAndRunsAllCallbacks()
+    {
+        var (gate, called) = (new TaskCompletionSource(), 0);
+        var sources = Enumerable.Range(0, 4).Select(static _ => new CancellationTokenSource()).ToList();
+        sources.ForEach(source => source.Token.Register(Block));
+
+        _dispatcher.Cancel(sources.ConvertAll(static source => (source, (Action<Exception>)(static _ => { }))));
+
+        var cancelled = sources.Count(static source => source.IsCancellationRequested);
+        gate.SetResult();
+        Assert.Equal(4, cancelled);
+        await Poll.UntilAsync(() => Volatile.Read(ref called) == 4, "all callbacks", TimeSpan.FromMinutes(1));
+
+        void Block()
+        {
+            gate.Task.Wait();
+            Interlocked.Increment(ref called);
+        }
+    }
+
     private Task<bool> IsCalledOnThePoolAsync(Task blockUntil)
     {
         var called = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -18,13 +18,18 @@ internal sealed class ClientRuntime : IDisposable
         Throttle = new RenewalThrottle(options.MaxConcurrentRenewals, time);
         ActivationEnds = new ActivationEndLog(log, time);
         Batch = new RenewalBatch(this);
+        Expiries = new ExpiryBatch(log.BackgroundWorkFailed);
         Cache = new LeaseCache(service, log.BackgroundWorkFailed);
         LongestIdle = service is IStoreBackedLockService ? CachedLease.LongestIdleInSharedStore : CachedLease.Longest;
         Timer = new DeadlineTimer<HeldLease>(
             time,
             static (lease, due) => lease.OnDue(due),
             log.BackgroundWorkFailed,
-            Batch.Send);
+            () =>
+            {
+                BackgroundWork.Guard(Expiries.Signal, log.BackgroundWorkFailed);
+                Batch.Send();
+            });
     }
 
     public ILockService Service { get; }
@@ -40,6 +45,8 @@ internal sealed class ClientRuntime : IDisposable
     public ActivationEndLog ActivationEnds { get; }
 
     public RenewalBatch Batch { get; }
+
+    public ExpiryBatch Expiries { get; }
 
     public DeadlineTimer<HeldLease> Timer { get; }
 

@@ -41,9 +41,9 @@ internal sealed partial class HeldLease
             }
 
             var now = Now();
-            LoseIfOver_NeedsLock(now);
-            if (!IsAlive)
+            if (HasExpired_NeedsLock(now))
             {
+                _runtime.Expiries.Add(this);
                 return;
             }
 
@@ -92,6 +92,26 @@ internal sealed partial class HeldLease
         {
             _runtime.Log.HandleAbandoned(Key, TokenOf(tenure));
             ReleaseForHolder(tenure);
+        }
+    }
+
+    /// <summary>The source of the LostToken, if a loss has yet to cancel it.</summary>
+    public CancellationTokenSource? UnfiredLossSource()
+    {
+        lock (_gate)
+        {
+            return CancelsWhenLost ? _lost.Unfired : null;
+        }
+    }
+
+    public void OnLossCallbackFailed(Exception error) => _runtime.Log.LostCallbackThrew(error, Key);
+
+    /// <summary>Records the loss of the lease, if its validity has ended.</summary>
+    public void LoseIfOver()
+    {
+        lock (_gate)
+        {
+            LoseIfOver_NeedsLock(Now());
         }
     }
 
@@ -199,7 +219,7 @@ internal sealed partial class HeldLease
                 case RenewOutcome.Renewed:
                     _renewalFailure = null;
                     _failedRenewals = 0;
-                    _schedule.MarkRenewed(reply, now);
+                    _schedule.MarkRenewed(reply, now, _runtime.Timer.Count);
                     break;
                 case RenewOutcome.Lost when _state == State.Idle:
                     return;
@@ -270,9 +290,11 @@ internal sealed partial class HeldLease
         return isHeld;
     }
 
+    private bool HasExpired_NeedsLock(TimeSpan now) => _state == State.Held && !_schedule.IsValidAt(now);
+
     private void LoseIfOver_NeedsLock(TimeSpan now)
     {
-        if (_state == State.Held && !_schedule.IsValidAt(now))
+        if (HasExpired_NeedsLock(now))
         {
             Lose_NeedsLock(EndReason.Expired, now);
         }
@@ -304,7 +326,7 @@ internal sealed partial class HeldLease
     {
         if (CancelsWhenLost)
         {
-            _lost.Fire(error => _runtime.Log.LostCallbackThrew(error, Key));
+            _lost.Fire(OnLossCallbackFailed);
         }
     }
 }

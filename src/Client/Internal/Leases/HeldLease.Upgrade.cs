@@ -80,7 +80,8 @@ internal sealed partial class HeldLease
         {
             _token = grant.Token;
             _options = _options with { Mode = LockMode.Exclusive };
-            _schedule.MarkRenewed(new RenewReply(RenewOutcome.Renewed, grant.ValidFor, grant.CountedFrom), Now());
+            _schedule.MarkRenewed(
+                new RenewReply(RenewOutcome.Renewed, grant.ValidFor, grant.CountedFrom), Now(), _runtime.Timer.Count);
             ScheduleNext_NeedsLock();
             return _state == State.Held;
         }

@@ -54,7 +54,7 @@ internal sealed partial class HeldLease : IDeadlineOwner
         _token = grant.Token;
         _hold = hold;
         _options = options;
-        _schedule = new RenewalSchedule(grant, options);
+        _schedule = new RenewalSchedule(grant, options, runtime.Timer.Count);
         _since = Now();
         _minHoldUntil = _since.After(options.MinHold);
         _ttl = options.MinHold > options.Ttl || (admission.MayReuse && options.KeepIdle > TimeSpan.Zero)
@@ -152,6 +152,7 @@ internal sealed partial class HeldLease : IDeadlineOwner
     {
         lock (_gate)
         {
+            LoseIfOver_NeedsLock(Now());
             return tenure == _tenure
                 ? new LockLostException(Key, _reason, inner, _renewalFailure)
                 : new LockLostException(Key, EndReason.None, inner);

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace LockActors.Client;
 
 /// <summary>Runs the callbacks of a <see cref="ILockHandle.LostToken"/> on dedicated threads. On the thread pool,
@@ -12,27 +14,41 @@ internal sealed class LossCallbackDispatcher(int maxThreads)
 
     /// <summary>Cancels a token source immediately, and runs its callbacks on another thread.</summary>
     /// <param name="onFailure">Called if a callback throws.</param>
-    public void Cancel(CancellationTokenSource source, Action<Exception> onFailure)
+    public void Cancel(CancellationTokenSource source, Action<Exception> onFailure) => Cancel([(source, onFailure)]);
+
+    /// <summary>Cancels many token sources immediately. Starting a thread for each would take too long, so one thread
+    /// works through them, and another joins it every millisecond, because a callback may block.</summary>
+    public void Cancel(IReadOnlyList<(CancellationTokenSource Source, Action<Exception> OnFailure)> losses)
     {
-        if (Interlocked.Increment(ref _busy) > maxThreads)
+        var waiting = new ConcurrentQueue<(CancellationTokenSource Source, Action<Exception> OnFailure)>(losses);
+        for (var threads = 0; threads < losses.Count && !waiting.IsEmpty; threads++)
         {
-            Interlocked.Decrement(ref _busy);
-            BackgroundWork.Run(source.CancelAsync, onFailure);
-            return;
+            if (Interlocked.Increment(ref _busy) > maxThreads)
+            {
+                Interlocked.Decrement(ref _busy);
+                while (waiting.TryDequeue(out var loss))
+                {
+                    BackgroundWork.Run(loss.Source.CancelAsync, loss.OnFailure);
+                }
+
+                break;
+            }
+
+            new Thread(Drain) { IsBackground = true, Name = "LockActors lost locks" }.Start();
+            SpinWait.SpinUntil(() => waiting.IsEmpty, millisecondsTimeout: 1);
         }
 
-        var thread = new Thread(() =>
-        {
-            BackgroundWork.Guard(source.Cancel, onFailure);
-            Interlocked.Decrement(ref _busy);
-        })
-        {
-            IsBackground = true,
-            Name = "LockActors lost locks",
-        };
-        thread.Start();
+        // The tokens must be cancelled on return, for a holder that polls instead of registering a callback.
+        SpinWait.SpinUntil(() => losses.All(static loss => loss.Source.IsCancellationRequested));
 
-        // The token must be cancelled on return, for a holder that polls it instead of registering a callback.
-        SpinWait.SpinUntil(() => source.IsCancellationRequested);
+        void Drain()
+        {
+            while (waiting.TryDequeue(out var loss))
+            {
+                BackgroundWork.Guard(loss.Source.Cancel, loss.OnFailure);
+            }
+
+            Interlocked.Decrement(ref _busy);
+        }
     }
 }

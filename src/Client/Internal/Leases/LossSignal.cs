@@ -5,6 +5,9 @@ internal struct LossSignal
 {
     private CancellationTokenSource? _source;
 
+    /// <summary>The source, if the holder has read the token and it has not fired yet.</summary>
+    public readonly CancellationTokenSource? Unfired => _source is { IsCancellationRequested: false } ? _source : null;
+
     /// <summary>Returns the token.</summary>
     /// <param name="isOver">Whether to return a cancelled token if none was created before.</param>
     public CancellationToken Token(bool isOver)
@@ -21,7 +24,7 @@ internal struct LossSignal
     /// <param name="onFailure">Called if a callback throws.</param>
     public readonly void Fire(Action<Exception> onFailure)
     {
-        if (_source is { } source)
+        if (Unfired is { } source)
         {
             LossCallbackDispatcher.Shared.Cancel(source, onFailure);
         }

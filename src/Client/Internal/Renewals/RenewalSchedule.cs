@@ -9,6 +9,10 @@ internal sealed class RenewalSchedule
     private const int RenewAfterPart = 3;
     private const int RetryPart = 4;
     private const int WindowPart = 20;
+    private const int ReservePart = 8;
+    private const int LeasesWithoutReserve = 100;
+
+    private static readonly TimeSpan ReservePerLease = TimeSpan.FromMicroseconds(100);
 
     private static readonly TimeSpan LargestWindow = TimeSpan.FromMilliseconds(250);
 
@@ -19,9 +23,11 @@ internal sealed class RenewalSchedule
     private TimeSpan _renewUntil;
     private TimeSpan _countedFrom;
     private TimeSpan _validFor;
+    private TimeSpan _reserve;
     private bool _attempting;
 
-    public RenewalSchedule(LockGrant grant, AcquireOptions options)
+    /// <param name="leases">How many leases the client holds.</param>
+    public RenewalSchedule(LockGrant grant, AcquireOptions options, int leases = 0)
     {
         _auto = options.Renewal == Renewal.Auto;
 
@@ -31,7 +37,8 @@ internal sealed class RenewalSchedule
         _renewUntil = grant.CountedFrom.After(options.MaxHoldOrMaxValue);
         _countedFrom = grant.CountedFrom;
         _validFor = grant.ValidFor;
-        ValidUntil = grant.ValidUntil;
+        _reserve = ReserveFor(leases);
+        ValidUntil = grant.ValidUntil - _reserve;
         NeedsConfirm = !grant.Confirmed;
         NextAttempt = NeedsConfirm ? grant.CountedFrom : RenewAt();
     }
@@ -81,7 +88,8 @@ internal sealed class RenewalSchedule
 
     /// <summary>Records a successful renewal. A late reply never shortens the validity or revives an expired
     /// lease.</summary>
-    public void MarkRenewed(in RenewReply reply, TimeSpan now)
+    /// <param name="leases">How many leases the client holds.</param>
+    public void MarkRenewed(in RenewReply reply, TimeSpan now, int leases = 0)
     {
         if (!IsValidAt(now))
         {
@@ -92,7 +100,9 @@ internal sealed class RenewalSchedule
         NeedsConfirm = false;
         _countedFrom = reply.CountedFrom;
         _validFor = reply.ValidFor;
-        ValidUntil = reply.ValidUntil > ValidUntil ? reply.ValidUntil : ValidUntil;
+        _reserve = ReserveFor(leases);
+        var validUntil = reply.ValidUntil - _reserve;
+        ValidUntil = validUntil > ValidUntil ? validUntil : ValidUntil;
         NextAttempt = RenewAt();
         if (NextAttempt <= now)
         {
@@ -122,6 +132,15 @@ internal sealed class RenewalSchedule
         NextAttempt = TimeSpan.MaxValue;
     }
 
+    /// <summary>By how much the validity is shortened. A client that is cut off loses all its leases together, and the
+    /// allowance for drift is too short to signal thousands of losses. A holder that renews manually has planned with
+    /// the whole validity.</summary>
+    private TimeSpan ReserveFor(int leases)
+    {
+        var needed = _auto ? Math.Max(0, leases - LeasesWithoutReserve) * ReservePerLease.Ticks : 0;
+        return new TimeSpan(Math.Min(needed, _validFor.Ticks / ReservePart));
+    }
+
     private TimeSpan RenewAt()
     {
         // Round down to a grid, so that renewals that are due at about the same time can be batched.
@@ -141,6 +160,9 @@ internal sealed class RenewalSchedule
     private TimeSpan Retry(TimeSpan now)
     {
         var part = (ValidUntil - now) / RetryPart;
-        return part > ShortestRetry ? part : ShortestRetry;
+
+        // Rapid retries of many leases would occupy the timer thread just when it must signal their loss.
+        var shortest = _reserve > ShortestRetry ? _reserve : ShortestRetry;
+        return part > shortest ? part : shortest;
     }
 }
