@@ -77,7 +77,7 @@ public sealed class ActorIndex
     }
 
     /// <summary>Makes every actor rewrite its lease, because the lease store may have lost data. Runs in the
-    /// background.</summary>
+    /// background. It remains for programs of earlier releases; a lock service restores its leases by itself.</summary>
     public void Reclaim() => ThreadPool.UnsafeQueueUserWorkItem(
         static index =>
         {

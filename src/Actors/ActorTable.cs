@@ -13,6 +13,7 @@ internal sealed class ActorTable : IDisposable
     private readonly Action<LockActor> _remove;
     private readonly DeadlineTimer<LockActor> _deadlines;
     private readonly IdleActorEvictor _evictor;
+    private readonly LeaseRestorer _restorer;
     private readonly FenceFloor _fence = new();
 
     /// <param name="memory">How long the outcomes of finished requests are remembered.</param>
@@ -25,7 +26,8 @@ internal sealed class ActorTable : IDisposable
         Memory = memory;
         Time = time;
         Monitor = monitor;
-        store.MayHaveForgotten += Index.Reclaim;
+        _restorer = new LeaseRestorer(Index, store as IHasGracePeriod, time);
+        store.MayHaveForgotten += _restorer.Start;
         Recalls = store as ILeaseRecallChannel;
         Recalls?.Wanted += OnWanted;
         StoreReader = store is IListableLeaseStore shared ? new StoreReader(shared.Listing, time) : null;
@@ -149,7 +151,8 @@ internal sealed class ActorTable : IDisposable
     /// <summary>Stops all timers.</summary>
     public void Dispose()
     {
-        Store.MayHaveForgotten -= Index.Reclaim;
+        Store.MayHaveForgotten -= _restorer.Start;
+        _restorer.Stop();
         Recalls?.Wanted -= OnWanted;
         _evictor.Dispose();
         _deadlines.Dispose();

@@ -21,6 +21,18 @@ public sealed partial class LockActor
     private bool _isHandlingReply;
     private IPendingCall? _answered;
 
+    /// <inheritdoc cref="LockMachine.MayHaveLostLease"/>
+    internal bool MayHaveLostLease
+    {
+        get
+        {
+            lock (_turn)
+            {
+                return !_isOver && _machine.MayHaveLostLease;
+            }
+        }
+    }
+
     private ValueTask<StoreReply> CallStore_NeedsTurn(in StoreEffect effect)
     {
         try
@@ -96,6 +108,18 @@ public sealed partial class LockActor
         lock (_turn)
         {
             Run_NeedsTurn(static (machine, _, now) => machine.Reclaim(now), 0);
+        }
+    }
+
+    /// <summary>Repeats a <see cref="Reclaim"/> whose write has failed.</summary>
+    internal void RetryReclaim()
+    {
+        lock (_turn)
+        {
+            if (_machine is { MayHaveLostLease: true, IsChanging: false })
+            {
+                Run_NeedsTurn(static (machine, _, now) => machine.Reclaim(now), 0);
+            }
         }
     }
 

@@ -30,6 +30,9 @@ public sealed partial class LockMachine
     internal bool IsAwaited =>
         _queue.FirstThatWaits is not null || _granting is { NoWait: false, CancelledWhileGranting: false };
 
+    /// <summary>Whether a held lease has not been rewritten since the store reported possible data loss.</summary>
+    internal bool MayHaveLostLease => _lease is { IsHeld: true, MayBeLost: true };
+
     /// <summary>The client that caches the current lease, and the lease's id.</summary>
     internal (object? Owner, LeaseId Lease) Cached => (_caching?.Owner, _lease.Id);
 

@@ -11,7 +11,7 @@ namespace LockActors.Redis;
 /// <remarks>A failover to a replica may lose the newest leases. docs/SAFETY.md states the guarantees.</remarks>
 internal sealed class RedisLeaseStore
     : ILeaseStore, ILeaseStoreHealth, IHasKeyPrefix, IListableLeaseStore, IHasThirdPartyKeys, ILeaseRecallChannel,
-        IMayLoseData, IHasMasterChecks, IAsyncDisposable, IDisposable
+        IMayLoseData, IHasGracePeriod, IHasMasterChecks, IAsyncDisposable, IDisposable
 {
     private readonly RecallChannel _recalls;
     private readonly RedisLeaseOptions _options;
@@ -176,6 +176,8 @@ internal sealed class RedisLeaseStore
         var shards = Grace?.Monitor.Periods.All.Select(static shard => shard.Tag) ?? [KeyPrefix];
         return DataAgeReader.ReadAsync(shards.Select(tag => (_master, tag)), MasterHealth.Limit(Timeout), _time);
     }
+
+    public IDisposable? ExtendGracePeriod() => Grace?.Monitor.Extend();
 
     public ValueTask DisposeAsync()
     {

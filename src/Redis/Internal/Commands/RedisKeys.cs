@@ -24,6 +24,10 @@ internal sealed class RedisKeys(string prefix)
     /// <param name="tag">The key prefix, or for a shard of a cluster a hash tag of one of its slots.</param>
     public static RedisKey[] Serving(string tag) => [$"{{{tag}}}:server", $"{{{tag}}}:takeover", $"{{{tag}}}:changed"];
 
+    /// <summary>The key that exists while a process is restoring leases, and extends the grace period.</summary>
+    /// <param name="tag">As for <see cref="Serving"/>.</param>
+    public static string Restoring(string tag) => $"{{{tag}}}:restoring";
+
     /// <summary>The key with the time since which a server has kept its data.</summary>
     /// <param name="tag">As for <see cref="Serving"/>.</param>
     public static RedisKey Since(string tag) => $"{{{tag}}}:since";

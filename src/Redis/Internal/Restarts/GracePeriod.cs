@@ -15,6 +15,8 @@ internal sealed class GracePeriod(string tag, TimeSpan length, TimeProvider time
     private volatile string _marker = "";
     private volatile RestartMarker? _expected;
     private TimeSpan? _until;
+    private TimeSpan _regularEnd;
+    private volatile bool _isEndConfirmed;
     private bool _isReplicated;
     private long _generation;
     private Task? _probe;
@@ -23,8 +25,25 @@ internal sealed class GracePeriod(string tag, TimeSpan length, TimeProvider time
 
     public RedisKey[] Keys { get; } = RedisKeys.Serving(tag);
 
-    /// <summary>Whether a new lease may be written now. It is false while the server is unknown.</summary>
+    /// <summary>Whether the last known end has passed. It is false while the server is unknown.</summary>
     public bool IsOver { get; private set => Volatile.Write(ref field, value); }
+
+    /// <summary>Whether a new lease may be written now: a probe has found the grace period over, and not extended.
+    /// </summary>
+    public bool AdmitsLeases => IsOver && _isEndConfirmed;
+
+    /// <summary>Whether the configured length has passed, and only an extension remains.</summary>
+    public bool IsExtended
+    {
+        get
+        {
+            lock (_gate)
+            {
+                var now = time.Monotonic();
+                return _regularEnd <= now && now < _until;
+            }
+        }
+    }
 
     /// <summary>Whether the server has reported when its grace period began.</summary>
     public bool IsKnown => Left() is not null;
@@ -112,14 +131,20 @@ internal sealed class GracePeriod(string tag, TimeSpan length, TimeProvider time
             }
 
             var isNew = report.Marker.Length > 0 && report.Marker != _marker;
-            if (generation != _generation || (!isNew && _until is not null))
+            if (generation != _generation)
             {
                 return false;
             }
 
+            if (!isNew && _until is { } known)
+            {
+                SetEnd(known, report);
+                return false;
+            }
+
             var left = length - new TimeSpan(Math.Clamp(report.Elapsed.Ticks, 0, length.Ticks));
-            _until = time.Monotonic() + left;
-            IsOver = left == TimeSpan.Zero;
+            _regularEnd = time.Monotonic() + left;
+            SetEnd(_regularEnd, report);
             if (!isNew)
             {
                 return false;
@@ -153,6 +178,15 @@ internal sealed class GracePeriod(string tag, TimeSpan length, TimeProvider time
                 _expected = null;
             }
         }
+    }
+
+    private void SetEnd(TimeSpan earliest, RestartProbeResult report)
+    {
+        var now = time.Monotonic();
+        var extended = length > TimeSpan.Zero ? now + report.ExtendedFor : now;
+        _until = extended > earliest ? extended : earliest;
+        _isEndConfirmed = _until <= now;
+        IsOver = _isEndConfirmed;
     }
 
     private RestartMarker NewExpected() => new((byte[]?)Keys[0], _isReplicated ? $"+{_marker}" : _marker);

@@ -7,8 +7,8 @@ namespace LockActors.Redis;
 /// <param name="monitor">Knows the grace periods.</param>
 internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monitor, TimeProvider time) : IRestartGuard
 {
-    /// <summary>The longest time for which a request waits. If more of the grace period is left, it fails with the
-    /// reason.</summary>
+    /// <summary>The longest time for which a request waits. If more of the grace period is left, or it has been
+    /// extended, the request fails with the reason.</summary>
     private static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(3);
 
     public RestartMonitor Monitor => monitor;
@@ -45,14 +45,14 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
         monitor.ProbeAsync(monitor.Periods.Of(key)).WaitAsync(timeout, time);
 
     /// <summary>Probes the key's server if necessary, and returns whether it is in its grace period; null after the
-    /// timeout.</summary>
+    /// timeout. With a zero timeout, it does not ask whether a period that has just ended was extended.</summary>
     public async ValueTask<bool?> IsInGracePeriodAsync(RedisKey key, TimeSpan timeout)
     {
         var until = time.Monotonic() + timeout;
         while (true)
         {
             var grace = monitor.Periods.Of(key);
-            if (grace.Left() is { } left)
+            if (grace.Left() is { } left && (left > TimeSpan.Zero || grace.AdmitsLeases || timeout == TimeSpan.Zero))
             {
                 return left > TimeSpan.Zero;
             }
@@ -91,7 +91,7 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
     /// <summary>Withdraws a call that waited for its connection, if the server may have changed meanwhile.</summary>
     public bool TryWithdraw(LeaseCall call)
     {
-        if (!call.Command.Places || PeriodOf(call).IsOver)
+        if (!call.Command.Places || PeriodOf(call).AdmitsLeases)
         {
             return false;
         }
@@ -125,7 +125,7 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
     {
         // The marker is read first. A marker that is newer than the check would let the call into a new grace period.
         call.Marker = grace.Expected;
-        if (!grace.IsOver)
+        if (!grace.AdmitsLeases)
         {
             return false;
         }
@@ -147,11 +147,11 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
         while (!call.IsOver)
         {
             var grace = PeriodOf(call);
-            if (grace.Left() is not { } left)
+            if (grace.Left() is not { } left || (left == TimeSpan.Zero && !grace.AdmitsLeases))
             {
                 await monitor.ProbeAsync(grace).ConfigureAwait(false);
             }
-            else if (left > MaxDelay)
+            else if (left > MaxDelay || grace.IsExtended)
             {
                 master.End(call, MasterReply.Unanswered(GracePeriod.Describe(master.Name, left)));
             }

@@ -22,6 +22,7 @@ internal sealed class RestartMonitor : IDisposable
     private readonly TimeProvider _time;
     private readonly ILogger _log;
     private readonly ITimer? _poll;
+    private readonly GraceExtension _extension;
 
     private volatile bool _disposed;
     private bool _isRetrying;
@@ -37,6 +38,7 @@ internal sealed class RestartMonitor : IDisposable
         _maxTtl = options.Limits.MaxTtl;
         _time = time;
         _log = log;
+        _extension = new GraceExtension(options.EffectiveGracePeriod);
         Periods = new ShardGracePeriods(options.KeyPrefix, options.EffectiveGracePeriod, time);
         Topology = new ClusterTopology(Periods, time);
         if (options.EffectiveGracePeriod > TimeSpan.Zero)
@@ -76,6 +78,25 @@ internal sealed class RestartMonitor : IDisposable
 
     /// <summary>Asks a server when its grace period began. Concurrent callers share one probe.</summary>
     public Task ProbeAsync(GracePeriod grace) => grace.ProbeOnce(ProbeServerAsync);
+
+    /// <summary>Extends the grace periods that have begun lately, until the result is disposed of.</summary>
+    public IDisposable Extend()
+    {
+        var request = _extension.Begin();
+        foreach (var grace in _disposed ? [] : Periods.All)
+        {
+            BackgroundWork.Watch(AnnounceAsync(grace), OnProbeFailed);
+        }
+
+        return request;
+
+        async Task AnnounceAsync(GracePeriod grace)
+        {
+            // The first probe may have been in flight already.
+            await ProbeAsync(grace).ConfigureAwait(false);
+            await ProbeAsync(grace).ConfigureAwait(false);
+        }
+    }
 
     public void Dispose()
     {
@@ -232,7 +253,11 @@ internal sealed class RestartMonitor : IDisposable
     private async Task<RestartProbeResult> AskAsync(IConnectionMultiplexer connection, GracePeriod grace, bool teaches)
     {
         RedisValue[] values =
-            [grace.Marker, Guid.NewGuid().ToString("N"), _time.GetUtcNow().ToUnixTimeMilliseconds(), RedisValue.Null];
+        [
+            grace.Marker, Guid.NewGuid().ToString("N"), _time.GetUtcNow().ToUnixTimeMilliseconds(),
+            RedisKeys.Restoring(grace.Tag), (long)GraceExtension.Step.TotalMilliseconds,
+            (long)_extension.Limit.TotalMilliseconds, RedisValue.Null,
+        ];
         if (teaches)
         {
             // Load the script first, on the same connection: a server that lacks it later has restarted.

@@ -14,6 +14,9 @@ internal sealed record RestartProbeResult(string Marker, TimeSpan Elapsed, TimeS
     /// <summary>Whether it has a replica, or had one lately.</summary>
     public bool IsReplicated { get; init; }
 
+    /// <summary>For how long its grace period still lasts because a process is restoring leases.</summary>
+    public TimeSpan ExtendedFor { get; init; }
+
     /// <summary>The report of a server that refuses the script.</summary>
     public static RestartProbeResult Forbidden { get; } = new(
         "", TimeSpan.MaxValue, Uptime: null, ShowsFailovers: false);
@@ -29,5 +32,6 @@ internal sealed record RestartProbeResult(string Marker, TimeSpan Elapsed, TimeS
             ShowsFailovers: (long)reply[3] == 1)
         {
             IsReplicated = (long)reply[4] == 1,
+            ExtendedFor = TtlConverter.In((long)reply[5]),
         };
 }

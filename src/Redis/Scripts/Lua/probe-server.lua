@@ -2,9 +2,12 @@
 -- marker changes after every restart, loss of data or promotion that the server or the client can detect.
 --
 -- KEYS: the marker, the last promotion that was seen, and the last marker that was written for a known change.
--- ARGV: the marker that the client read last, or empty; a random id; the client's clock in milliseconds.
+-- ARGV: the marker that the client read last, or empty; a random id; the client's clock in milliseconds; the key that
+-- extends the grace period; the milliseconds of one extension; and the total length to which this client extends the
+-- period, or 0. That key is not in KEYS, so that restarts are detected even if an ACL forbids it.
 -- Returns the marker, the milliseconds since the grace period began, the uptime in milliseconds or -1, 1 if a failover
--- can be detected, and 1 if the server has or recently had a replica. A replica returns {error}.
+-- can be detected, 1 if the server has or recently had a replica, and the milliseconds left of the extension.
+-- A replica returns {error}.
 --
 -- The marker is 'ID SINCE': the server's run id, or the random id if it reports none, and the start of the grace
 -- period. A server without a marker may be a new installation, so the period counts from the server's start. The first
@@ -35,4 +38,12 @@ end
 local elapsed = time.err and knew_another and 0 or now - since
 -- The backlog stays while a replica is cut off, which is when it misses leases.
 local has_replica = string.find(roles, 'repl_backlog_active:1') or string.find(roles, 'connected_slaves:[1-9]')
-return {marker, elapsed, seconds and seconds * 1000 or -1, run and 1 or 0, has_replica and 1 or 0}
+local step, limit = tonumber(ARGV[5]), tonumber(ARGV[6])
+local extension = redis.pcall('PTTL', ARGV[4])
+extension = type(extension) == 'number' and math.max(0, math.min(extension, step)) or 0
+local wanted = math.min(step, limit - elapsed)
+if limit > 0 and wanted > extension then
+  redis.pcall('SET', ARGV[4], '1', 'PX', string.format('%.0f', wanted))
+  extension = wanted
+end
+return {marker, elapsed, seconds and seconds * 1000 or -1, run and 1 or 0, has_replica and 1 or 0, extension}
