@@ -11,6 +11,10 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     /// is repeated sooner, which is safe because its calls return within <see cref="LongestPoll"/>.</summary>
     private static readonly TimeSpan LongestCall = TimeSpan.FromSeconds(5);
 
+    /// <summary>A try-acquire is not repeated, and its call waits for the lease store. It gets as long as over HTTP.
+    /// </summary>
+    private static readonly TimeSpan LongestTry = TimeSpan.FromSeconds(10);
+
     private static readonly TimeSpan LongestPoll = TimeSpan.FromSeconds(1);
 
     /// <summary>A wait this short does not affect the order of the waiters.</summary>
@@ -247,7 +251,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
             call,
             Key,
             cancellationToken,
-            call.Wait > TimeSpan.Zero ? LongestCall : null).ConfigureAwait(false);
+            call.Wait > TimeSpan.Zero ? LongestCall : LongestTry).ConfigureAwait(false);
         _answered = result is not null;
         if (result is null)
         {

@@ -56,8 +56,30 @@ public class ReleaseTests : HandleTestBase
         Clock.Advance(0.1);
         await dispose.Soon();
 
-        // The first call may be lost.
-        Assert.Equal(2, Service.Releases.Count);
+        // Each call may be lost.
+        Assert.Equal([0, 2.55, 3.05, 3.55, 4.05, 4.55], SecondsOf(Service.Releases));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task Release_WhileOtherAttemptsHang_EndsWithTheFirstAnswer(int answered)
+    {
+        var attempts = new List<TaskCompletionSource<ReleaseReply>>();
+        Service.OnRelease = () =>
+        {
+            attempts.Add(new());
+            return new(attempts[^1].Task);
+        };
+        var release = Take().ReleaseAsync().AsTask();
+        Clock.Advance(4);
+
+        attempts[answered].SetResult(new(ReleaseOutcome.Released));
+
+        Assert.True(await release.Soon());
+        Clock.Advance(60);
+        Assert.Equal(4, attempts.Count);
     }
 
     [Fact]

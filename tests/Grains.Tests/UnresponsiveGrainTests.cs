@@ -148,6 +148,24 @@ public sealed class UnresponsiveGrainTests
         Assert.Equal(LockOutcome.Unavailable, (await held.Soon()).Outcome);
     }
 
+    [Fact]
+    public async Task TryAcquire_ThatIsNotAnswered_IsUnavailableAndCancelledAfterTenSeconds()
+    {
+        var clock = new SimClock();
+        var grain = Substitute.For<ILockGrain>();
+        grain.ReturnsForAll(_ => new ValueTask<AcquireResult>(new TaskCompletionSource<AcquireResult>().Task));
+        using var service = new OrleansLockService(Grains(grain), time: clock);
+        var trying = service.AcquireAsync("silent", new() { Id = RequestId.New(), Wait = TimeSpan.Zero }).AsTask();
+
+        clock.Advance(9);
+        Assert.Equal((false, 1), (trying.IsCompleted, clock.ArmedTimers));
+        clock.Advance(1);
+
+        Assert.Equal(LockOutcome.Unavailable, (await trying.Soon()).Outcome);
+        Assert.Contains(
+            grain.ReceivedCalls(), static call => call.GetMethodInfo().Name == nameof(ILockGrain.CancelAsync));
+    }
+
     private static GrantNotice NoticeOf(LockRequest request, Guid lease, long token) => new()
     {
         RequestId = request.Id.Value,

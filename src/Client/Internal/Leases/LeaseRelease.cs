@@ -72,18 +72,18 @@ internal static class LeaseRelease
         return reply.Outcome == ReleaseOutcome.Released;
     }
 
-    private static bool IsFinal(in ReleaseReply reply) =>
+    public static bool IsFinal(in ReleaseReply reply) =>
         reply is { Outcome: not ReleaseOutcome.Unavailable, AwaitsStore: false };
 
     private static async ValueTask<bool> RetryAsync(
         ClientRuntime runtime, LeaseHold hold, Task<ReleaseReply>? late, TimeSpan begun)
     {
         var wasHeld = false;
+        var attempts = new HedgedRelease(runtime, hold, late, begun);
         var answered = await runtime.BestEffortRetry.GoOnAsync(
             async () =>
             {
-                var again = hold.ReleaseAsync(runtime.Service).AsTask();
-                var reply = await FirstAnswerAsync(late, again).ConfigureAwait(false);
+                var reply = await attempts.NextReplyAsync().ConfigureAwait(false);
                 wasHeld |= ReadReply(runtime, hold, reply);
                 return IsFinal(reply);
             },
@@ -133,17 +133,5 @@ internal static class LeaseRelease
                 return new(ReleaseOutcome.Unavailable);
             }
         }
-    }
-
-    private static async Task<ReleaseReply> FirstAnswerAsync(Task<ReleaseReply>? late, Task<ReleaseReply> again)
-    {
-        if (late is not null)
-        {
-            await Task.WhenAny(late, again).ConfigureAwait(false);
-        }
-
-        return late is { IsCompletedSuccessfully: true } && IsFinal(await late.ConfigureAwait(false))
-            ? await late.ConfigureAwait(false)
-            : await again.ConfigureAwait(false);
     }
 }
