@@ -15,6 +15,8 @@ public static class OrleansLockClientExtensions
     private const string Add = "AddOrleansLockService()";
     private const string Choose = "UseOrleans()";
 
+    private static readonly TimeSpan ShortRefresh = TimeSpan.FromSeconds(2);
+
     /// <summary>Registers <see cref="OrleansLockService"/> as the <see cref="ILockService"/>. The application must be a
     /// silo, or add the Orleans client itself (package <c>Microsoft.Orleans.Client</c>,
     /// <c>UseOrleansClient</c>).</summary>
@@ -94,12 +96,16 @@ public static class OrleansLockClientExtensions
         {
             if (!HasStaticGateways(services))
             {
-                gateways.GatewayListRefreshPeriod = TimeSpan.FromSeconds(2);
+                gateways.GatewayListRefreshPeriod = ShortRefresh;
             }
         });
 
         // Inserted first, so that the application's own setting overrides it wherever it is registered.
         services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<GatewayOptions>>(soon));
+        GatewayBackoff.Decorate(
+            services,
+            static provider =>
+                provider.GetRequiredService<IOptions<GatewayOptions>>().Value.GatewayListRefreshPeriod == ShortRefresh);
     }
 
     /// <summary>Orleans also uses the refresh period for how long it avoids a gateway that it could not connect to. A

@@ -60,6 +60,33 @@ public sealed class HangingGatewayTests
     }
 
     [Fact]
+    public async Task UseOrleans_WithMembership_AvoidsAnUnreachableGatewayForAMinuteUnlessTheListChanges()
+    {
+        var (clock, membership) = (new SimClock(), Substitute.For<IGatewayListProvider>());
+        List<Uri> listed = [new("gwy.tcp://127.0.0.1:1/0"), new("gwy.tcp://127.0.0.1:2/0")];
+        membership.MaxStaleness.Returns(TimeSpan.FromSeconds(2));
+        membership.GetGateways().Returns(_ => listed.ToList());
+        _services.AddSingleton<TimeProvider>(clock).AddSingleton(membership).AddLockClient().UseOrleans();
+        _services.AddLockClient("second").UseOrleans();
+        await using var provider = _services.BuildServiceProvider();
+        var gateways = provider.GetRequiredService<IGatewayListProvider>();
+
+        Assert.Equal(2, await SecondsAvoidedAfterAsync(0));
+        Assert.Equal(20, await SecondsAvoidedAfterAsync(20));
+        listed.Reverse();
+        Assert.Equal(60, await SecondsAvoidedAfterAsync(600));
+        listed.RemoveAt(0);
+        Assert.Equal(2, await SecondsAvoidedAfterAsync(2));
+
+        async Task<double> SecondsAvoidedAfterAsync(int seconds)
+        {
+            clock.Advance(seconds);
+            Assert.Equal(listed, await gateways.GetGateways());
+            return gateways.MaxStaleness.TotalSeconds;
+        }
+    }
+
+    [Fact]
     public void UseOrleans_LeavesThePeriodOfTheApplication_EvenIfItIsTheDefault()
     {
         var usual = new GatewayOptions().GatewayListRefreshPeriod;
