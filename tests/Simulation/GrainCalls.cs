@@ -78,7 +78,10 @@ internal sealed class GrainCalls(Simulator simulator)
 
         var acquire = _lastCalls.GetValueOrDefault(change.Request.Value);
         var renewal = _lastCalls.GetValueOrDefault(change.Lease.ToBits());
-        var last = Max(acquire.At, renewal.At);
+
+        // A silo that is paused while a waiter's next poll is due gives that waiter a new window when it resumes.
+        var resumed = _pauses.FindLast(pause => pause.From <= acquire.At + Slack && acquire.At < pause.Until).Until;
+        var last = Max(acquire.At, renewal == default ? resumed : renewal.At);
         var paused = _pauses.Where(pause => pause.Until > last).Sum(static pause => (pause.Until - pause.From).Ticks);
         var until = simulator.Now + change.Ttl;
         if (until > last + Max(acquire.Ttl, renewal.Ttl) + Slack + TimeSpan.FromTicks(paused))
