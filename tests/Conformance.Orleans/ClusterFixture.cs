@@ -96,6 +96,8 @@ public abstract class ClusterFixture(int masters, bool inGrainStorage = false) :
             ? (key, options) => client.GetGrain<ILockGrain>(key.Value).TryAcquireAsync(options)
             : caller.TryAcquireAsync;
 
+        public override bool IsFirstClientAGrain => caller is not null;
+
         public override IEnumerable<string> Warnings => base.Warnings.Concat(SiloLog.All);
 
         public override bool SharesReaders => masters.Length == 1;

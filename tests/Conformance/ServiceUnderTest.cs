@@ -46,6 +46,9 @@ public abstract class ServiceUnderTest : IAsyncDisposable
     /// none. The first client of each case uses it.</summary>
     public virtual Func<LockKey, AcquireOptions, ValueTask<ILockHandle?>>? TryAcquireOtherwise => null;
 
+    /// <summary>Whether that way leads through a grain, whose waiters each have a position in the queue.</summary>
+    public virtual bool IsFirstClientAGrain => false;
+
     /// <summary>The service of <see cref="Route.Distant"/>.</summary>
     public virtual ILockService ConnectDistant() => DelayingProxy.Around(Service);
 

@@ -185,9 +185,8 @@ public abstract partial class StoreConformanceSuite
         var waiters = new List<(RecordedClient Client, Task<ILockHandle> Handle)>();
         foreach (var client in new[] { near, far, near, far })
         {
-            // The second waiter of a client queues locally, within the call.
             waiters.Add((client, client.AcquireAsync(Key, Waiting)));
-            await WaitersAsync(Math.Min(waiters.Count, 2));
+            await WaitersAsync(Positions(holder: null));
         }
 
         await Service.ReleaseAsync(Key, gate.LeaseId);
@@ -195,10 +194,14 @@ public abstract partial class StoreConformanceSuite
         {
             Assert.Same(expected, await Task.WhenAny(waiters.Select(static waiter => waiter.Handle)));
             waiters.RemoveAt(0);
-            await WaitersAsync(Math.Min(waiters.Count, 1));
+            await WaitersAsync(Positions(holder: client));
             await Subject.PassAsync(LongHold);
             await client.ReleaseAsync(await expected);
         }
+
+        // Outside grains, the further waiters of a client queue locally, within the call.
+        int Positions(RecordedClient? holder) => waiters.CountBy(static waiter => waiter.Client).Sum(
+            client => client.Key == near && Subject.IsFirstClientAGrain ? client.Value : client.Key == holder ? 0 : 1);
     }
 
     [SkippableFact]
@@ -208,6 +211,7 @@ public abstract partial class StoreConformanceSuite
         using var client = Connect(Route.SameService);
         var holder = await client.AcquireAsync(Key, Waiting);
         var writer = client.AcquireAsync(Key, Waiting);
+        await WaitersAsync(Subject.IsFirstClientAGrain ? 1 : 0);
         var reader = client.AcquireAsync(Key, InMode(Waiting, LockMode.Shared));
 
         await Subject.PassAsync(LongHold);
