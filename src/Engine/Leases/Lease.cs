@@ -108,6 +108,10 @@ internal struct Lease
     /// </summary>
     public readonly bool IsGrantedHere => Origin is LeaseOrigin.Granted or LeaseOrigin.GrantedInProcess;
 
+    /// <summary>Whether a failed extension may have prolonged this shared lease. No other activation can have done so,
+    /// because it would have changed the id.</summary>
+    public readonly bool MayBeProlongedOnlyHere => Id.IsOfGroup && IsGrantedHere && MayLastUntil > Deadline;
+
     public readonly bool MayBeJoined => IsHeld && !MayHaveEnded;
 
     /// <summary>See <see cref="StoreEffect.UnsharedEpoch"/>.</summary>
@@ -183,7 +187,9 @@ internal struct Lease
         return Verification() with
         {
             Shortens = IsShortening,
-            OldLeftAtMost = Former.IsNone ? default : Deadline - now.Monotonic,
+
+            // A shortening replaces this process's own id, so any extra time is from one of its own failed extensions.
+            OldLeftAtMost = IsShortening ? limits.Longest() : Former.IsNone ? default : Deadline - now.Monotonic,
             Fence = new(takesTokens ? Math.Max(Fence, now.UnixMicroseconds) : Fence),
             MoreTokens = takesTokens ? Permits.TokensAtOnce : epochTokens,
 

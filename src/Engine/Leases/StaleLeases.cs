@@ -18,15 +18,20 @@ internal struct StaleLeases
     }
 
     /// <summary>Adds a lease that ended before it expired in the store.</summary>
-    public void Add(in Lease lease, bool isGivenUp)
+    public void Add(in Lease lease, bool isOursToRemove)
     {
-        Add(isGivenUp
+        Add(isOursToRemove
             ? new(lease.Id, Later(lease.Deadline, lease.MayLastUntil), Guarded: false)
             {
                 UnsharedEpoch = lease.UnsharedEpoch,
             }
             : new(lease.Id, lease.Deadline, Guarded: true, lease.Epoch));
-        if (!lease.Former.IsNone)
+        if (lease.IsShortening && isOursToRemove)
+        {
+            // Both ids are this process's own, and a failed extension may have prolonged either.
+            Add(new(lease.Former, Later(lease.Deadline, lease.MayLastUntil), Guarded: false));
+        }
+        else if (!lease.Former.IsNone)
         {
             Add(new(lease.Former, lease.Deadline, Guarded: true, lease.Former.IsOfGroup ? 0 : 1));
         }

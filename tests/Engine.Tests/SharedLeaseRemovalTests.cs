@@ -1,0 +1,85 @@
+namespace LockActors.Engine.Tests;
+
+/// <summary>An ended shared lease is removed under every id, and for as long as the store may have it.</summary>
+public class SharedLeaseRemovalTests
+{
+    private readonly Rig _rig = new(manualStore: true, durable: true, sharesReaders: true);
+
+    [Theory]
+    [InlineData(LockMode.Shared, 0)]
+    [InlineData(LockMode.Semaphore, 2)]
+    public void Removal_AfterAFailedRenewal_IsRetriedUntilThatRenewalWouldExpire(LockMode mode, int limit)
+    {
+        _rig.Load(null);
+        _rig.Acquire(1, ttl: 10, mode: mode, limit: limit);
+        var holder = _rig.Placed().Only(AnswerKind.Granted);
+        _rig.Advance(9);
+        _rig.Renew(holder.Lease, ttl: 20);
+        _rig.Failed();
+        var releasedAt = _rig.Now;
+
+        _rig.Release(holder.Lease);
+        _rig.AdvanceTo(_rig.Deadline);
+        while (_rig.Effect.Verb == StoreVerb.Remove && _rig.Now < releasedAt + TimeSpan.FromMinutes(1))
+        {
+            _rig.Failed();
+            _rig.AdvanceTo(_rig.Deadline);
+        }
+
+        Assert.InRange((_rig.Now - releasedAt).TotalSeconds, 20, 23);
+    }
+
+    [Fact]
+    public void Lease_WhoseHolderExpiresAfterAFailedRenewal_IsRemoved()
+    {
+        _rig.Load(null);
+        _rig.Read(1, ttl: 3);
+        var reader = _rig.Placed().Only(AnswerKind.Granted);
+        _rig.Renew(reader.Lease, ttl: 30);
+        _rig.Failed();
+
+        _rig.Advance(4);
+
+        Assert.Equal(StoreVerb.Remove, _rig.Effect.Verb);
+        Assert.True(_rig.Effect.OldLeftAtMost >= TimeSpan.FromSeconds(27));
+    }
+
+    [Fact]
+    public void Shortening_AfterAFailedRenewal_AllowsForThatRenewal()
+    {
+        BeginShorteningAfterAFailedRenewal();
+
+        Assert.True(_rig.Effect.OldLeftAtMost >= TimeSpan.FromSeconds(120));
+    }
+
+    [Fact]
+    public void Removal_AfterAFailedRenewalAndAFailedShortening_AllowsForThatRenewal()
+    {
+        var reader = BeginShorteningAfterAFailedRenewal();
+        var former = _rig.Effect.Old;
+
+        _rig.Release(reader);
+        _rig.Failed();
+        _rig.AdvanceTo(_rig.Deadline);
+        _rig.Refused(StoreRefusalKind.HeldByOther, heldFor: 119);
+
+        Assert.Equal((StoreVerb.Remove, former), (_rig.Effect.Verb, _rig.Effect.Lease));
+        Assert.True(_rig.Effect.OldLeftAtMost >= TimeSpan.FromSeconds(119));
+    }
+
+    /// <summary>Returns the remaining reader.</summary>
+    private LeaseId BeginShorteningAfterAFailedRenewal()
+    {
+        _rig.Load(null);
+        _rig.Read(1, ttl: 120);
+        var first = _rig.Placed().Only(AnswerKind.Granted);
+        _rig.Advance(40);
+        _rig.Read(2, ttl: 3);
+        var second = _rig.Placed().Only(AnswerKind.Granted);
+        _rig.Renew(first.Lease, ttl: 120);
+        _rig.Failed();
+        _rig.Release(first.Lease);
+        Assert.True(_rig.Effect.Shortens);
+        return second.Lease;
+    }
+}
