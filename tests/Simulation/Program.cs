@@ -1,4 +1,5 @@
 using LockActors.Simulation.Jobs;
+using LockActors.Simulation.Sharing;
 using LockActors.TestKit.Histories;
 
 namespace LockActors.Simulation;
@@ -11,8 +12,31 @@ internal static class Program
     public static Task<int> Main(string[] args)
     {
         QuietPool.Narrow();
-        return Task.Run(
-            () => args is ["jobs", var seeds] ? RunJobsAsync(Seeds.Parse(seeds)) : RunAsync(Seeds.Parse(args[0])));
+        var seeds = Seeds.Parse(args[^1]);
+        return Task.Run(() => args is ["jobs", _] ? RunJobsAsync(seeds)
+            : seeds.First >= SharingSimulation.FirstSeed ? RunSharingAsync(seeds)
+            : RunAsync(seeds));
+    }
+
+    private static async Task<int> RunSharingAsync(Seeds seeds)
+    {
+        var (grants, refusals, failures) = (0, 0, 0);
+        for (var seed = seeds.First; seed <= seeds.Last; seed++)
+        {
+            var run = new SharingSimulation(seed, hasTrail: seeds.Count == 1);
+            if (await run.RunAsync() is { } finding)
+            {
+                Console.WriteLine($"{Seeds.Repeat(seed)}: {finding}\n{run.Trail}".TrimEnd());
+                failures++;
+            }
+
+            grants += run.History.Attempts.Count(static each => each.Handle is not null);
+            refusals += run.History.Attempts.Count(static each => each.IsRefused);
+        }
+
+        Console.WriteLine($"{seeds.Count} runs, {failures} failed, {grants:N0} grants, {refusals:N0} refusals");
+        var didEnough = grants > 5 * seeds.Count && refusals > seeds.Count;
+        return failures == 0 && (didEnough || seeds.Count == 1) ? 0 : 1;
     }
 
     private static async Task<int> RunJobsAsync(Seeds seeds)

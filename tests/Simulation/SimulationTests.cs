@@ -5,7 +5,8 @@ using Xunit.Abstractions;
 namespace LockActors.Simulation;
 
 /// <summary>Seeded runs of the code that ships: clients, transport, grains and actors, with faults or, from seed
-/// 20,000,001 on, without. LOCKACTORS_SEEDS=FROM-TO or =SEED runs other seeds. Each range runs in a process of its own;
+/// 20,000,001 on, without. Seeds from 30,000,001 on run <see cref="Sharing.SharingSimulation"/>.
+/// LOCKACTORS_SEEDS=FROM-TO or =SEED runs other seeds. Each range runs in a process of its own;
 /// see <see cref="Program"/>.</summary>
 public class SimulationTests(ITestOutputHelper output)
 {
@@ -21,11 +22,18 @@ public class SimulationTests(ITestOutputHelper output)
     [InlineData("10000001-10000030")]
     [InlineData("11000040-11000070")]
     [InlineData("12000001-12000030")]
+    [InlineData("13000134")]
     [InlineData("13000440-13000490")]
     [InlineData("13000633-13000634")]
     [InlineData("14000001-14000030")]
     [InlineData("20000001-20000100")]
     [InlineData("21000001-21000050")]
+    [InlineData("30000001-30000200")]
+    [InlineData("30000201-30000400")]
+    [InlineData("30000949")]
+    [InlineData("30001913")]
+    [InlineData("30002182")]
+    [InlineData("30003178")]
     public async Task Simulation_OfEverySeed_KeepsEveryRule(string usual) =>
         output.WriteLine(await RunAsync(Seeds.AskedForOr(usual)));
 

@@ -24,7 +24,8 @@ internal sealed class Store(SimulationRun run)
     }
 
     /// <summary>The longest TTL that a holder may have since a moment without having asked for it. A process that
-    /// claims another's lease, and an upgrade, never write less than the lease has left. A reader that confirms at a
+    /// claims another's lease never writes less than the lease has left. An upgrade keeps its reader's deadline, which
+    /// includes the allowance for drift. A reader that confirms at a
     /// process which claimed the shared lease gets that lease's TTL, because a confirmation names none.</summary>
     public TimeSpan LongestInheritedTtl(TimeSpan since) =>
         _inherited.Where(lease => lease.Until > since).Select(static lease => lease.Ttl).DefaultIfEmpty().Max();

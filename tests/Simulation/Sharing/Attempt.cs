@@ -1,0 +1,31 @@
+using LockActors.Client;
+
+namespace LockActors.Simulation.Sharing;
+
+/// <summary>One acquire, and the hold that may follow it, in true time.</summary>
+internal sealed class Attempt(Node process, LockMode mode, TimeSpan ttl, TimeSpan asked)
+{
+    private static readonly TimeSpan NotYet = TimeSpan.FromDays(1);
+
+    public Node Process => process;
+
+    public LockMode Mode => mode;
+
+    public TimeSpan Ttl => ttl;
+
+    public TimeSpan Asked => asked;
+
+    public TimeSpan Answered { get; set; } = NotYet;
+
+    public ILockHandle? Handle { get; set; }
+
+    public bool IsRefused { get; set; }
+
+    /// <summary>The last moment at which the holder could rely on the lock.</summary>
+    public TimeSpan HeldUntil { get; set; }
+
+    /// <summary>When its last call completed, or its process was killed.</summary>
+    public TimeSpan Ended { get; set; } = NotYet;
+
+    public override string ToString() => $"{process} {mode} (TTL {ttl.TotalSeconds}, asked {asked.TotalSeconds:0.000})";
+}
