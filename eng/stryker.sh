@@ -17,25 +17,26 @@ report=$artifacts/stryker/$part
 # The project and its files, and the test projects and their tests.
 files=('**/*.cs')
 filter=LockActors
-more_tests=()
+options=()
+left_out=
+recovery=(LockMachine.{Load,Verify,Migration}.cs 'Migration/*.cs' Operations/{KeyLoader,LeaseVerifier}.cs)
 case $part in
-  engine | recovery)
+  engine)
     # The history and property tests would take minutes for each mutant.
+    project=Engine tests=Engine.Tests left_out='Histories/**;PropertyTests.cs;AllocationTests.cs'
+    files+=("${recovery[@]/#/!}")
+    ;;
+  recovery)
+    # Only this part of the engine needs the actors' tests, which often detect a mutant by a slow timeout.
     project=Engine tests=Engine.Tests filter='LockActors&FullyQualifiedName!~Histories&FullyQualifiedName!~Property'
-    recovery=(LockMachine.{Load,Verify,Migration}.cs 'Migration/*.cs' Operations/{KeyLoader,LeaseVerifier}.cs)
-    if [[ $part == engine ]]; then
-      files+=("${recovery[@]/#/!}")
-    else
-      # Only this code needs the actors' tests, which often detect a mutant by a slow timeout.
-      files=("${recovery[@]}")
-      more_tests=(--test-project={LockActors.Engine.Tests,../Actors.Tests/LockActors.Actors.Tests}.csproj)
-    fi
+    files=("${recovery[@]}")
+    options=(--test-project={LockActors.Engine.Tests,../Actors.Tests/LockActors.Actors.Tests}.csproj)
     ;;
   jobs) project=Jobs tests=Client.Tests filter=Tests.Jobs ;;
   leases)
-    # Nearly every test holds a lease, so each mutant would also start the servers and hosts of other features.
-    project=Client tests=Client.Tests files=(LockClient.cs Internal/{Leases,Renewals,Reuse,Waiting}/'*.cs')
-    filter=LockActors$(printf '&FullyQualifiedName!~Tests.%s' Http Jobs Recipes FusionCache Config)
+    # Nearly every test holds a lease, so each mutant would also run the servers and the storms of other features.
+    project=Client tests=Client.Tests files=(Internal/{Leases,Renewals}/'*.cs')
+    left_out='Http/**;../Server.Tests/**;Jobs/**;Recipes/**;FusionCache*;Configuration*;Deadlock*;Ambient*;Duration*'
     ;;
   security) project=Server tests=Server.Tests filter=Tests.Security files=('Security/*.cs') ;;
   sqlite) project=Sqlite tests=Sqlite.Tests ;;
@@ -45,6 +46,10 @@ case $part in
     ;;
 esac
 (($# == 1)) || files=("${@:2}")
+if [[ -n $left_out ]]; then
+  export CustomAfterDirectoryBuildTargets=$root/eng/stryker.targets TestsLeftOut=$left_out
+  options=(--test-runner mtp)
+fi
 
 [[ -x $stryker ]] || dotnet tool install dotnet-stryker --version 5.1.0 --tool-path "${stryker%/*}" >&2 || exit 69
 
@@ -72,5 +77,5 @@ cd "$tree/tests/$tests"
 export DOTNET_INFO_WAIT_TIME=300000
 env RunAnalyzers=false "${short_lived[@]}" "$stryker" --config-file "$report/config.json" --output "$report" \
   --skip-version-check --concurrency "${STRYKER_WORKERS:-$(nproc)}" "${files[@]/#/--mutate=}" \
-  ${more_tests[@]+"${more_tests[@]}"}
+  ${options[@]+"${options[@]}"}
 echo "The survivors are in $report/reports/mutation-report.html."
