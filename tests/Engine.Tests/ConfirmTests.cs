@@ -44,6 +44,19 @@ public class ConfirmTests
     }
 
     [Fact]
+    public void Waiter_WithLongerWindows_KeepsItsPlaceAndHasLongerToConfirm()
+    {
+        var rig = new Rig(new() { LivenessWindow = TimeSpan.FromSeconds(20), ConfirmWindow = TimeSpan.FromSeconds(7) });
+        rig.Acquire(1);
+        rig.Acquire(2, wait: 60, hold: 0, confirm: true);
+        rig.Advance(19);
+        Assert.Equal(1, rig.Snapshot().WaiterCount);
+        rig.Acquire(2, wait: 60, confirm: true, waited: 19);
+
+        Assert.Equal(TimeSpan.FromSeconds(7), rig.Release(1).To(2, AnswerKind.Granted).ValidFor);
+    }
+
+    [Fact]
     public void Grant_ToAWaiterThatMustConfirm_HoldsForTheWindowOnly()
     {
         var granted = GrantedToWaiter();

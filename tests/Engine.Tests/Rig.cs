@@ -14,7 +14,7 @@ internal sealed class Rig
 
     public Rig(
         LockLimits? limits = null, bool manualStore = false, long fence = 0, double linger = 0, bool durable = false,
-        bool sharesReaders = false)
+        bool sharesReaders = false, bool takesTurns = false)
     {
         _limits = limits ?? LockLimits.Default;
         Machine = new LockMachine(
@@ -22,6 +22,8 @@ internal sealed class Rig
         {
             SharesReaders = sharesReaders,
             AsksToLoad = true,
+            LeavesRecoveredLeases = sharesReaders,
+            Turn = takesTurns ? new() : null,
         };
         _manualStore = manualStore;
     }
@@ -44,6 +46,18 @@ internal sealed class Rig
     public List<Fact> Facts { get; } = [];
 
     public Moment Moment => new(Now, (Now + WallStep).Ticks / TimeSpan.TicksPerMicrosecond);
+
+    /// <summary>A machine that has loaded its key from a durable store, which answers only when told to.</summary>
+    public static Rig OnStore(bool sharesReaders = false)
+    {
+        var rig = new Rig(manualStore: true, durable: true, sharesReaders: sharesReaders);
+        rig.Load(null);
+        return rig;
+    }
+
+    /// <summary>An exclusive lease that another process has stored.</summary>
+    public static RestoredLease Foreign { get; } =
+        new() { Lease = Some.Lease(7), Request = Some.Request(7), Token = new(70), Left = TimeSpan.FromSeconds(20) };
 
     public LockSnapshot Snapshot() => Machine.Snapshot(Some.Key, Now, withWaiters: true);
 
@@ -72,6 +86,9 @@ internal sealed class Rig
         };
         return Follow(Machine.Acquire(NextCall(), asked, Some.Lease(lease ?? request), Moment));
     }
+
+    public Answer[] Acquire(LockRequest request) =>
+        Follow(Machine.Acquire(NextCall(), request, Some.LeaseOf(request.Id), Moment));
 
     public Answer[] Read(int request, double wait = 0, double ttl = 30, string? scope = null) =>
         Acquire(request, wait, ttl: ttl, scope: scope, mode: LockMode.Shared);
@@ -107,6 +124,12 @@ internal sealed class Rig
     public Answer[] Revoke(FencingToken? token = null) => Follow(Machine.Revoke(NextCall(), token, Moment));
 
     public Answer[] Drain() => Follow(Machine.Drain(Moment));
+
+    public Answer[] Reclaim() => Follow(Machine.Reclaim(Moment));
+
+    public Answer[] OutsideEnded() => Follow(Machine.OutsideEnded(Moment));
+
+    public Answer[] WantedElsewhere() => Follow(Machine.WantedElsewhere(Moment));
 
     public Answer[] Expire() => Follow(Machine.Expire(Moment));
 

@@ -1,0 +1,67 @@
+namespace LockActors.Engine.Tests;
+
+/// <summary>Requests that a transport repeats, or delivers late.</summary>
+public class RepeatedRequestTests
+{
+    private readonly Rig _rig = new();
+
+    [Theory]
+    [InlineData(LockMode.Shared, 0)]
+    [InlineData(LockMode.Semaphore, 2)]
+    public void Acquire_OfAShare_GetsTheSameLeaseUntilItIsReleased(LockMode mode, int limit)
+    {
+        _rig.Acquire(1, mode: mode, limit: limit, ttl: 100);
+        var first = _rig.Acquire(2, mode: mode, limit: limit).Only(AnswerKind.Granted);
+
+        var again = _rig.Acquire(2, mode: mode, limit: limit, lease: 9).Only(AnswerKind.Granted);
+
+        Assert.Equal((first.Lease, first.Ttl, 2), (again.Lease, again.Ttl, _rig.Snapshot().HolderCount));
+        _rig.Release(first.Lease);
+        _rig.Acquire(2, mode: mode, limit: limit, lease: 10).Only(AnswerKind.Ended);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void AcquireAndRelease_AfterLaterHolders_AreStillKnown(bool migrates)
+    {
+        for (var request = 1; request <= 3; request++)
+        {
+            _rig.Acquire(request);
+            _rig.Release(request);
+        }
+
+        if (migrates)
+        {
+            _rig.Migrate();
+        }
+
+        Assert.Equal(EndReason.Released, _rig.Acquire(1, lease: 9).Only(AnswerKind.Ended).Reason);
+        _rig.Release(1).Only(AnswerKind.Released);
+    }
+
+    [Fact]
+    public void Cancel_IsRememberedThroughManyUncontendedPairs()
+    {
+        _rig.Cancel(1);
+        for (var request = 2; request <= 200; request++)
+        {
+            _rig.Acquire(request);
+            _rig.Release(request);
+        }
+
+        _rig.Acquire(1).Only(AnswerKind.Ended);
+    }
+
+    [Fact]
+    public void Release_OfAReaderThatIsUnknownSinceACrash_CannotBeUndoneByALateRenewal()
+    {
+        var reader = _rig.Read(1).Only(AnswerKind.Granted);
+        var after = new Rig(durable: true);
+        after.Load(_rig.Leave().Lease);
+
+        Assert.InRange(after.Release(reader.Lease).Only(AnswerKind.Released).StaysHeldFor.TotalSeconds, 30, 31);
+
+        after.Renew(reader.Lease).Only(AnswerKind.Lost);
+    }
+}
