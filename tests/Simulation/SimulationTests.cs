@@ -12,9 +12,18 @@ public class SimulationTests(ITestOutputHelper output)
 {
     [Theory]
     [InlineData("1-200")]
+    [InlineData("2000001-2000050")]
+    [InlineData("13000134")]
+    [InlineData("20000001-20000100")]
+    [InlineData("30000001-30000200")]
+    [InlineData("30000949")]
+    public async Task Simulation_OfEverySeed_KeepsEveryRule(string usual) =>
+        output.WriteLine(await RunAsync(Seeds.AskedForOr(usual)));
+
+    /// <summary>The short run of test.sh leaves these out.</summary>
+    [Theory]
     [InlineData("500001-500050")]
     [InlineData("1000001-1000100")]
-    [InlineData("2000001-2000050")]
     [InlineData("3000001-3000050")]
     [InlineData("3000200-3000220")]
     [InlineData("4000001-4000050")]
@@ -22,19 +31,15 @@ public class SimulationTests(ITestOutputHelper output)
     [InlineData("10000001-10000030")]
     [InlineData("11000040-11000070")]
     [InlineData("12000001-12000030")]
-    [InlineData("13000134")]
     [InlineData("13000440-13000490")]
     [InlineData("13000633-13000634")]
     [InlineData("14000001-14000030")]
-    [InlineData("20000001-20000100")]
     [InlineData("21000001-21000050")]
-    [InlineData("30000001-30000200")]
     [InlineData("30000201-30000400")]
-    [InlineData("30000949")]
     [InlineData("30001913")]
     [InlineData("30002182")]
     [InlineData("30003178")]
-    public async Task Simulation_OfEverySeed_KeepsEveryRule(string usual) =>
+    public async Task Simulation_OfFurtherSeeds_KeepsEveryRule(string usual) =>
         output.WriteLine(await RunAsync(Seeds.AskedForOr(usual)));
 
     /// <summary>The output counts events, grants and refusals.</summary>
