@@ -187,7 +187,12 @@ public sealed class FailureCauseTests
     public async Task Replica_FailsTheCheck()
     {
         await using var rig = await RedisRig.StartAsync(2);
-        var store = rig.Store(masters: 1);
+
+        // The client library's own check of the role is off, so only the store can notice the promotion.
+        var store = rig.Store(static options => options with
+        {
+            Masters = [$"{options.Masters[0]},configCheckSeconds=0"],
+        });
         await (await rig.PlainAsync()).ExecuteAsync("REPLICAOF", "127.0.0.1", $"{rig.Servers[1].Port}");
 
         var cause = "";
@@ -198,10 +203,8 @@ public sealed class FailureCauseTests
 
         // As a failover does.
         await (await rig.PlainAsync()).ExecuteAsync("REPLICAOF", "NO", "ONE");
-        var promoted = LivedTime.Now;
         await Poll.UntilAsync(
             async () => await store.CheckAsync(Spare) is null, "the new master to be used", LockRequests.Patience);
-        Assert.InRange(LivedTime.Since(promoted).TotalSeconds, 0, TestLength.Of(double.MaxValue, 30));
     }
 
     [RedisFact]

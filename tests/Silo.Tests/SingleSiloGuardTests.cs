@@ -134,20 +134,21 @@ public sealed class SingleSiloGuardTests : IAsyncLifetime
         await Start(ports).HearAsync(SiloProcess.Listening);
     }
 
-    /// <summary>Orleans goes on for long to tell the membership table that it leaves.</summary>
+    /// <summary>Orleans would wait an hour for the frozen Redis, which is longer than this test waits.</summary>
     [RedisFact]
     public async Task Stop_WhileTheMembershipTableIsAway_EndsWithItsTime()
     {
-        var (silo, _, _) = await SiloProcess.StartAsync(2, ports => [.. ArgumentsOf(ports), "--Drain:Timeout", "1s"]);
+        var (silo, _, _) = await SiloProcess.StartAsync(2, ports =>
+        [
+            .. ArgumentsOf(ports, ",asyncTimeout=3600000,syncTimeout=3600000"), "--Drain:Timeout", "1s",
+        ]);
         _processes.Add(silo);
-        await _membership!.KillAsync();
+        await _membership!.FreezeAsync();
 
-        var told = LivedTime.Now;
         silo.Process.Terminate();
         await silo.Process.WaitForExitAsync().WaitAsync(ChildProcess.Patience);
 
         Assert.Equal(ServerHostException.DrainCutExitCode, silo.Process.ExitCode);
-        Assert.InRange(LivedTime.Since(told).TotalSeconds, 0, TestLength.Of(double.MaxValue, 20));
     }
 
     private SiloSettings Settings => new()
@@ -159,10 +160,12 @@ public sealed class SingleSiloGuardTests : IAsyncLifetime
     private static bool IsIn(ChildProcess silo) =>
         silo.Lines.Any(static line => line.StartsWith(SiloProcess.Listening, StringComparison.Ordinal));
 
-    private string[] ArgumentsOf(int[] ports) =>
+    private string[] ArgumentsOf(int[] ports) => ArgumentsOf(ports, "");
+
+    private string[] ArgumentsOf(int[] ports, string redisOptions) =>
     [
         "--port", "0", "--silo-port", $"{ports[0]}", "--gateway-port", $"{ports[1]}",
-        "--clustering", "redis", "--cluster-redis", _membership!.EndPoint,
+        "--clustering", "redis", "--cluster-redis", _membership!.EndPoint + redisOptions,
     ];
 
     private ChildProcess Start(int[] ports)
