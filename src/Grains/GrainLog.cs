@@ -48,7 +48,7 @@ internal static partial class GrainLog
     public static partial void CrashDetectionTime(this ILogger log, double seconds, TimeSpan probeTimeout);
 
     [LoggerMessage(1017, LogLevel.Warning,
-        "After a silo crashes, the distributed grain directory blocks its locks for {Duration} "
+        "After a silo crashes, the distributed grain directory blocks its locks for up to {Duration} "
         + "(GrainDirectoryOptions.RangeLeaseDuration), so held leases with the default TTL can expire. Use a TTL of "
         + "twice that time, or the default directory. A shorter duration also weakens the guard against duplicate "
         + "activations of all other grains.",
