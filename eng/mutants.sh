@@ -31,7 +31,7 @@ layers_of() { # PATCH
 }
 
 build_layer() { # PROJECT
-  dotnet_build "$tree/tests/$1" -m:1 -p:RunAnalyzers=false -v quiet >"$log" 2>&1
+  dotnet_build "$tree/tests/$1" --no-restore -m:1 -p:RunAnalyzers=false -v quiet >"$log" 2>&1
 }
 
 # Prints the first test that fails; false if none does.
@@ -114,6 +114,8 @@ for name in "$@"; do
 done
 [[ -d $tree ]] || git clone -q --no-checkout "$root" "$tree"
 git -C "$tree" fetch -q "$root" HEAD
+git -C "$tree" checkout -q -f --detach FETCH_HEAD
+restore "$tree/LockActors.sln"
 code=0
 for name in "${@:-}"; do
   for patch in "$root/tests/Mutants/$name"*.patch; do

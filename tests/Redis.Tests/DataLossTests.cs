@@ -66,8 +66,9 @@ public sealed class DataLossTests : OneRedisTestBase
         await RestartAsync();
         await service.RenewSoonAsync(own);
 
+        // A try-acquire is answered by Redis. A short wait could end before Redis is asked.
         var more = await service.AcquireAsync(
-            Key, LockRequests.In(LockMode.Semaphore) with { Wait = TimeSpan.FromMilliseconds(500) }).Soon();
+            Key, LockRequests.In(LockMode.Semaphore) with { Wait = TimeSpan.Zero }).Soon();
 
         Assert.False(more.IsGranted);
         Assert.Matches(@"^permits2:\w+ \d+ 1$", await ValueAsync());
