@@ -22,6 +22,19 @@ public sealed class ActorIdleTimeTests : IDisposable
     }
 
     [Fact]
+    public async Task Actor_WithALongerIdleAfter_StaysThatLong()
+    {
+        using var service = new LocalLockService(new() { IdleAfter = TimeSpan.FromMinutes(10) }, _clock);
+        var reply = await service.AcquireAsync(Some.Key, Some.LockRequest(1));
+        await service.ReleaseAsync(Some.Key, reply.Grant!.LeaseId);
+
+        _clock.Advance(599);
+        Assert.Equal(1, service.ActorCount);
+        _clock.Advance(700);
+        Assert.Equal(0, service.ActorCount);
+    }
+
+    [Fact]
     public async Task Actors_OfLongLeasesThatWereReleased_LeaveNothingBehind()
     {
         var limits = LockLimits.Default with { MaxTtl = TimeSpan.FromDays(1) };

@@ -32,6 +32,27 @@ public sealed class LimitsTests : IDisposable
         Assert.Equal(0, _service.ActorCount);
     }
 
+    [Theory]
+    [InlineData(4, 1, "ttlMs")]
+    [InlineData(5, 3, null)]
+    [InlineData(9, 1, null)]
+    [InlineData(10, 1, "ttlMs")]
+    [InlineData(5, 4, "tokenBlock")]
+    public async Task Acquire_AtAServiceWithOtherLimits_IsCheckedAgainstThose(int ttl, int block, string? field)
+    {
+        var limits = new LockLimits
+        {
+            MinTtl = TimeSpan.FromSeconds(5),
+            MaxTtl = TimeSpan.FromSeconds(9),
+            MaxTokenBlock = 3,
+        };
+        using var service = new LocalLockService(new() { Limits = limits }, new SimClock());
+
+        var reply = await service.AcquireAsync(Some.Key, Some.LockRequest(1, ttl: ttl) with { TokenBlock = block });
+
+        Assert.Equal((field is null, field), (reply.IsGranted, reply.Violation?.Field));
+    }
+
     [Fact]
     public async Task Acquire_OfTheEmptyKey_IsRejected() =>
         Assert.Equal("key", (await _service.AcquireAsync(default, Some.LockRequest(1))).Violation!.Field);

@@ -36,6 +36,41 @@ public sealed class AcquireTests(SharedServer shared) : IClassFixture<SharedServ
     }
 
     [Fact]
+    public async Task Ttl_OfAcquireAndOfRenew_BecomesThatOfTheLease()
+    {
+        var taken = await Called.LockCtlAsync(_server.Address, "acquire", "ttl", "--ttl", "7m");
+        Assert.Equal(TimeSpan.FromMinutes(7), (await _server.Service.GetAsync("ttl")).Holder?.Ttl);
+        var lease = taken.Output.Split('\n')[0]["LOCK_LEASE=".Length..];
+
+        await Called.LockCtlAsync(_server.Address, "renew", "ttl", "--lease", lease, "--ttl", "8m");
+
+        Assert.Equal(TimeSpan.FromMinutes(8), (await _server.Service.GetAsync("ttl")).Holder?.Ttl);
+    }
+
+    [Theory]
+    [InlineData("renew", "renewed")]
+    [InlineData("release", "released")]
+    public async Task Json_OfACommandOnALease_HasItsStatus(string command, string status)
+    {
+        var lease = (await _server.TakeAsync(command)).LeaseId.Reveal();
+
+        var told = await Called.LockCtlAsync(_server.Address, command, command, "--lease", lease, "--json");
+
+        Assert.Equal(status, JsonSerializer.Deserialize<JsonElement>(told.Output).GetProperty("status").GetString());
+    }
+
+    [Theory]
+    [InlineData("acquire", "server/named")]
+    [InlineData("ls")]
+    [InlineData("status")]
+    public async Task Server_OnTheCommandLine_OverridesTheVariable(params string[] line)
+    {
+        var told = await Called.LockCtlAsync("http://127.0.0.1:1", [.. line, "--server", _server.Address]);
+
+        Assert.Equal((0, ""), (told.Code, told.Error));
+    }
+
+    [Fact]
     public async Task Json_IsThatOfTheApi()
     {
         var taken = await Called.LockCtlAsync(_server.Address, "acquire", "j/k", "--json", "--ttl", "10m");

@@ -11,6 +11,18 @@ public sealed class LockOptionTests(SharedServer shared) : IClassFixture<SharedS
     private readonly string _key = $"shared-{Guid.NewGuid():N}";
 
     [Fact]
+    public async Task Run_WithATtlAndAScope_HoldsALeaseThatTheScopeCanEnter()
+    {
+        var scope = ReentrancyScope.New().Reveal();
+        using var run = Started.LockCtl(_server.Address, "run", _key, "--ttl", "7m", "--scope", scope, "cat");
+        await _server.HeldAsync(_key);
+
+        Assert.Equal(TimeSpan.FromMinutes(7), (await _server.Service.GetAsync(_key)).Holder?.Ttl);
+        var again = await Called.LockCtlAsync(_server.Address, "acquire", _key, "--wait", "0", "--scope", scope);
+        Assert.Equal(0, again.Code);
+    }
+
+    [Fact]
     public async Task Acquire_Shared_LetsOtherReadersInAndNoWriter()
     {
         string[] line = ["acquire", _key, "--wait", "0", "--ttl", "10m"];
@@ -57,9 +69,9 @@ public sealed class LockOptionTests(SharedServer shared) : IClassFixture<SharedS
         using var first = Started.LockCtl(_server.Address, [.. line, "--", "cat"]);
         await _server.HeldAsync(_key);
         using var second = Started.LockCtl(_server.Address, [.. line, "--", "true"]);
-        using var both = Started.LockCtl(_server.Address, [.. line, "--permits", "2", "--", "true"]);
-
         Assert.Equal(0, await second.ExitCodeAsync());
+
+        using var both = Started.LockCtl(_server.Address, [.. line, "--permits", "2", "--", "true"]);
         Assert.Equal(ExitCodes.NotAcquired, await both.ExitCodeAsync());
         first.CloseInput();
         Assert.Equal(0, await first.ExitCodeAsync());

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json;
 using LockActors.Cli.Commands;
 using LockActors.TestKit;
@@ -186,6 +187,46 @@ public sealed class OperatorCommandTests(SharedServer shared) : IClassFixture<Sh
         Assert.Equal((0, ""), (code, error));
         Assert.Matches(report, output);
         Assert.Empty((await server.Service.ListAsync(new LockQuery { State = LockState.Held })).Locks);
+    }
+
+    /// <summary>Each count includes the key of the trial pair, which is also the hot key.</summary>
+    [Theory]
+    [InlineData(4)]
+    [InlineData(1, "--hot")]
+    public async Task Bench_OfThreeWorkers_UsesTheirKeysUnderItsPrefix(int keys, params string[] options)
+    {
+        var used = new ConcurrentQueue<LockKey>();
+        await using var server = await Server.StartAsync(null, service => Interposed.Before(service, (method, args) =>
+        {
+            if (method == nameof(ILockService.AcquireAsync))
+            {
+                used.Enqueue((LockKey)args[0]!);
+            }
+
+            return null;
+        }));
+
+        var told = await Called.LockCtlAsync(
+            server.Address, ["bench", "--workers", "3", "--time", "1ms", "--prefix", "mine/", .. options]);
+
+        Assert.Equal(0, told.Code);
+        Assert.Equal(keys, used.Distinct().Count(static key => key.Value.Split('/')[0] == "mine"));
+    }
+
+    [Fact]
+    public async Task Revoke_WithAReason_SendsItToTheServer()
+    {
+        var body = "";
+        await using var server = new FakeServer(async context =>
+        {
+            using var reader = new StreamReader(context.Request.Body);
+            body += await reader.ReadToEndAsync();
+        });
+        await server.StartAsync();
+
+        await Called.LockCtlAsync(server.Address, "revoke", "k", "--reason", "it hangs");
+
+        Assert.Contains("\"reason\":\"it hangs\"", body, StringComparison.Ordinal);
     }
 
     [Fact]

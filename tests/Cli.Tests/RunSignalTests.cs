@@ -81,6 +81,18 @@ public sealed class RunSignalTests(SharedServer shared) : IClassFixture<SharedSe
     }
 
     [Fact]
+    public async Task SigTerm_WithALongGrace_LetsTheCommandTakeLongerThanTheDefault()
+    {
+        using var run = Run(
+            "1h", "trap 'trap \"\" TERM; sleep 6; exit 7' TERM; echo $$; while :; do sleep 0.05; done");
+        await ReadIdAsync(run);
+
+        run.Signal(Libc.SigTerm);
+
+        Assert.Equal(7, await run.ExitCodeAsync());
+    }
+
+    [Fact]
     public async Task SigHup_WhenTheCommandHandlesIt_LetsItGoOn()
     {
         using var run = Run(

@@ -31,7 +31,12 @@ internal sealed class Server : IAsyncDisposable
     public static Task<Server> StartAsync(params string[] args) => StartAsync(null, args);
 
     /// <summary>Starts a server that something stands before.</summary>
-    public static async Task<Server> StartAsync(IStartupFilter? before, params string[] args)
+    public static Task<Server> StartAsync(IStartupFilter? before, params string[] args) =>
+        StartAsync(before, static service => service, args);
+
+    /// <summary>Starts a server whose lock service a test observes.</summary>
+    public static async Task<Server> StartAsync(
+        IStartupFilter? before, Func<ILockService, ILockService> decorate, params string[] args)
     {
         var line = CommandLine.Read(args.Contains("--port") ? args : ["--port", "0", .. args])!;
         Assert.Empty(SettingsBinder.Bind(new SettingsSources(line), out var settings));
@@ -39,7 +44,7 @@ internal sealed class Server : IAsyncDisposable
         var app = ServerHost.Build(settings, builder =>
         {
             builder.Logging.ClearProviders();
-            builder.Services.AddSingleton<ILockService>(service);
+            builder.Services.AddSingleton(decorate(service));
             if (before is not null)
             {
                 builder.Services.AddSingleton(before);

@@ -108,6 +108,18 @@ public sealed class StoreOptionsTests
     }
 
     [RedisFact]
+    public async Task Run_WithATtlAboveMaxTtl_IsRefusedWithTheLimit()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        string[] store = ["--store", $"{redis.EndPoint},{PatientRedis.Words}", "--max-ttl", "2m"];
+
+        var told = await Started.LockCtlAsync(null, [.. store, "run", "k", "--ttl", "3m", "true"]);
+
+        Assert.Equal(ExitCodes.Usage, told.Code);
+        Assert.Contains("is 3m; it must be 100ms to 2m", told.Error, StringComparison.Ordinal);
+    }
+
+    [RedisFact]
     public async Task Key_OfAThirdParty_IsListedWithoutItsValueAndDeletedOnlyWhenAsked()
     {
         await using var redis = await RedisServer.StartAsync();

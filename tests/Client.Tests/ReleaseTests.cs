@@ -60,6 +60,20 @@ public class ReleaseTests : HandleTestBase
         Assert.Equal([0, 2.55, 3.05, 3.55, 4.05, 4.55], SecondsOf(Service.Releases));
     }
 
+    [Fact]
+    public async Task Dispose_WithAShorterCleanupTimeout_WaitsOnlyThatLong()
+    {
+        using var client = new LockClient(Service, new() { CleanupTimeout = TimeSpan.FromSeconds(1) }, Clock);
+        Service.OnRelease = () => new(new TaskCompletionSource<ReleaseReply>().Task);
+        var dispose = (await client.AcquireAsync(Some.Key)).DisposeAsync().AsTask();
+        Clock.Advance(0.9);
+        Assert.False(dispose.IsCompleted);
+
+        Clock.Advance(0.1);
+
+        await dispose.Soon();
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(1)]

@@ -16,6 +16,20 @@ public sealed partial class GrainStorageTests
     private long _token = 100;
 
     [Fact]
+    public async Task Load_FromAStorageThatHangs_FailsAfterTheCallTimeout()
+    {
+        _rows.BeforeRead = static () => new TaskCompletionSource().Task;
+        var options = new GrainStorageOptions { CallTimeout = TimeSpan.FromSeconds(1) };
+        var store = new GrainStorageLeaseStore(_rows, "test", options, _clock, NullLogger.Instance, static () => false);
+        var loading = store.LoadAsync(Key);
+        await Poll.UntilAsync(() => _clock.ArmedTimers > 0, "the timeout's timer", TimeSpan.FromMinutes(1));
+
+        _clock.Advance(options.CallTimeout);
+
+        Assert.Contains("no answer in 1s", (await loading.Soon()).Cause, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Load_OfALease_GivesItItsWholeTimeFromThen()
     {
         var (first, second) = (Silo(), Silo());

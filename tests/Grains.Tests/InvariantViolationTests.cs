@@ -118,8 +118,6 @@ public sealed class InvariantViolationTests : IAsyncLifetime
 
         public bool IsDurable => true;
 
-        public TimeSpan Linger => TimeSpan.Zero;
-
         public ValueTask<StoreReply> PlaceAsync(LockKey key, StoreEffect effect) => Change(key, effect);
 
         public ValueTask<StoreReply> ReplaceAsync(LockKey key, StoreEffect effect) => Change(key, effect);

@@ -64,8 +64,6 @@ public sealed class LastSiloTests
 
         public bool IsDurable => true;
 
-        public TimeSpan Linger => TimeSpan.Zero;
-
         public ValueTask<StoreReply> PlaceAsync(LockKey key, StoreEffect effect)
         {
             _placed = true;

@@ -71,8 +71,6 @@ public sealed class StoreMasterStatusTests : IAsyncLifetime
     {
         public bool IsDurable => false;
 
-        public TimeSpan Linger => TimeSpan.Zero;
-
         public string Kind => "a kind";
 
         public ValueTask<IReadOnlyList<StoreMaster>> AskAsync(CancellationToken cancellationToken = default) =>

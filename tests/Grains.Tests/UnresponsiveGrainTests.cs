@@ -37,6 +37,23 @@ public sealed class UnresponsiveGrainTests
     }
 
     [Fact]
+    public async Task Waiter_WithoutAPush_AsksAgainAfterThePollInterval()
+    {
+        var (clock, grain) = (new SimClock(), Substitute.For<ILockGrain>());
+        grain.ReturnsForAll(_ => ValueTask.FromResult(new AcquireResult { Outcome = LockOutcome.Queued }));
+        var options = new OrleansLockOptions { PollInterval = TimeSpan.FromMilliseconds(300) };
+        using var service = new OrleansLockService(Grains(grain), options, clock);
+        var waiting = service.AcquireAsync("silent", new() { Id = RequestId.New(), Wait = TimeSpan.FromHours(9) });
+        await Poll.UntilAsync(() => clock.ArmedTimers == 1, "the wait", TimeSpan.FromMinutes(1));
+        grain.ClearReceivedCalls();
+
+        clock.Advance(options.PollInterval);
+
+        await Poll.UntilAsync(() => grain.ReceivedCalls().Any(), "the poll", TimeSpan.FromMinutes(1));
+        Assert.False(waiting.IsCompleted);
+    }
+
+    [Fact]
     public async Task Push_WhileAPollIsNotAnswered_IsHeard()
     {
         var (clock, calls, observer) = (new SimClock(), 0, (ILockObserver?)null);

@@ -7,6 +7,7 @@ using LockActors.Monitoring;
 using LockActors.Server.Api;
 using LockActors.TestKit;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace LockActors.Server.Tests;
 
@@ -112,8 +113,10 @@ public sealed class EventTests
     [Fact]
     public async Task Stream_WithNothingToSay_SaysSo()
     {
+        var clock = new SimClock();
         await using var server = await RunningServer.StartAsync(
-            configure: options => options.EventHeartbeat = TimeSpan.FromMilliseconds(100));
+            configure: options => options.EventHeartbeat = TimeSpan.FromMilliseconds(100),
+            services: services => services.AddSingleton<TimeProvider>(clock));
         using var events = await EventReader.OpenAsync(server, "?prefix=none");
         await Poll.UntilAsync(
             () => events.Position != "" && events.Pause == TimeSpan.FromSeconds(1), "the beginning of the stream",
@@ -123,7 +126,14 @@ public sealed class EventTests
 
         // The heartbeat carries the position past what the filter leaves out, and is no event.
         await Poll.UntilAsync(
-            () => events.Position != before, "a heartbeat with a new position", RunningServer.Patience);
+            () =>
+            {
+                // At this pace, the default of 15 s does not pass before the poll gives up.
+                clock.Advance(0.002);
+                return events.Position != before;
+            },
+            "a heartbeat with a new position",
+            RunningServer.Patience);
         Assert.Equal("", events.LastId);
     }
 
@@ -167,8 +177,10 @@ public sealed class EventTests
     [Fact]
     public async Task Stream_OfAReaderThatTakesNothing_Ends()
     {
+        var log = new LogLines(LogLevel.Information);
         await using var server = await RunningServer.StartAsync(
-            configure: options => options.EventWriteTimeout = TimeSpan.FromMilliseconds(200));
+            configure: options => options.EventWriteTimeout = TimeSpan.FromMilliseconds(200),
+            services: services => services.AddSingleton<ILoggerProvider>(log));
         using var stuck = await ConnectAsync(server);
         var hub = server.Services.GetRequiredService<EventHub>();
         var key = new string('k', 500);
@@ -186,6 +198,10 @@ public sealed class EventTests
                 return hub.Streams == 0;
             },
             "the end of the stream",
+            RunningServer.Patience);
+        await Poll.UntilAsync(
+            () => log.All.Any(static line => line.Contains("read nothing for 00:00:00.2", StringComparison.Ordinal)),
+            "the reason in the log",
             RunningServer.Patience);
     }
 

@@ -271,6 +271,21 @@ public sealed class HttpAcquireTests
     }
 
     [Fact]
+    public async Task Renew_AtAServerThatNeverAnswers_EndsAfterTheTimeout()
+    {
+        var clock = new SimClock();
+        await using var server = await RunningServer.StartAsync();
+        await using var proxy = new TcpProxy(server.Address.Port) { Silent = true };
+        var options = new HttpLockOptions { Timeout = TimeSpan.FromSeconds(2), CreateHandler = () => new Trip() };
+        using var service = new HttpLockService(proxy.Address, options, clock);
+        var renewal = service.RenewAsync(Key, Some.Lease(1), LockRequest.DefaultTtl);
+
+        clock.Advance(options.Timeout);
+
+        Assert.Equal(RenewOutcome.Unavailable, (await renewal.Soon()).Outcome);
+    }
+
+    [Fact]
     public async Task Acquire_OfAServerThatNeverAnswers_EndsByItsOwnTimeLimit()
     {
         await using var server = await RunningServer.StartAsync();

@@ -51,8 +51,6 @@ public sealed class StoreFailureCauseTests
     {
         public bool IsDurable => true;
 
-        public TimeSpan Linger => TimeSpan.Zero;
-
         public ValueTask<StoreReply> PlaceAsync(LockKey key, StoreEffect effect) =>
             new(places ? StoreReply.Done : StoreReply.Unanswered(Cause));
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using LockActors.TestKit;
 
 namespace LockActors.Client.Tests.Recipes;
@@ -137,6 +138,40 @@ public sealed class ElectionTests : LocalTestBase
             },
             () => "the next term",
             TimeSpan.FromSeconds(20));
+    }
+
+    [Fact]
+    public async Task Elect_WithOptions_RequestsItsTtlAgainAfterTheRetryPause()
+    {
+        var requests = new ConcurrentQueue<(TimeSpan At, TimeSpan Ttl)>();
+        var service = new ScriptedLockService(Clock)
+        {
+            OnAcquire = (request, _) =>
+            {
+                requests.Enqueue((Clock.Now, request.Ttl));
+                return new(new AcquireReply(LockOutcome.Busy));
+            },
+        };
+        using var client = new LockClient(service, time: Clock);
+        var options = new ElectionOptions
+        {
+            Acquire = new() { Wait = TimeSpan.Zero, Ttl = TimeSpan.FromSeconds(7) },
+            RetryPause = TimeSpan.FromSeconds(40),
+        };
+
+        await using var election = await client.ElectLeaderAsync(
+            Some.Key, (_, _) => Task.CompletedTask, options: options);
+        await Poll.UntilAsync(
+            () =>
+            {
+                Clock.Advance(2);
+                return requests.Count >= 2;
+            },
+            "a second request",
+            TimeSpan.FromMinutes(1));
+
+        Assert.All(requests, request => Assert.Equal(options.Acquire.Ttl, request.Ttl));
+        Assert.InRange(requests.Last().At - requests.First().At, options.RetryPause, TimeSpan.MaxValue);
     }
 
     [Fact]

@@ -69,6 +69,17 @@ public sealed class RoutingTests
     }
 
     [Fact]
+    public async Task IdleAfterAndLongHeld_ReachTheActors()
+    {
+        await using var cluster = await ApplicationCluster.StartAsync([true], static silo => silo.AddLockGrains(
+            static options => (options.IdleAfter, options.LongHeld) = (TimeSpan.FromMinutes(7), ["leader/"])));
+
+        var actors = cluster.Silos[0].ServiceProvider.GetRequiredService<LockGrainServices>().Table;
+
+        Assert.Equal((7, "leader/"), (actors.Memory.TotalMinutes, Assert.Single(actors.LongHeld)));
+    }
+
+    [Fact]
     public async Task MaxRecurringKeys_ReachesTheActors_UnlessItIsOutOfRange()
     {
         await using var cluster = await StartAsync(7);

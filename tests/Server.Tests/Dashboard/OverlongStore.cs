@@ -10,8 +10,6 @@ internal sealed class OverlongStore : ILeaseStore
 
     public bool IsDurable => true;
 
-    public TimeSpan Linger => TimeSpan.Zero;
-
     public ValueTask<StoreReply> PlaceAsync(LockKey key, StoreEffect effect) => new(_isFree
         ? StoreReply.Done
         : StoreReply.Refused(StoreRefusalKind.HeldByOther, heldFor: TimeSpan.FromHours(1)));

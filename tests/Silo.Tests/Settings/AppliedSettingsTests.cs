@@ -5,7 +5,10 @@ using LockActors.Silo.Cluster;
 using LockActors.Silo.Hosting;
 using LockActors.Silo.Settings;
 using LockActors.TestKit;
+using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
@@ -28,6 +31,32 @@ public sealed class AppliedSettingsTests
         Assert.Equal((3, true, 2), (server.LoginsPerMinute, server.Open, server.SessionTime.TotalHours));
         Assert.Equal(["https://a.test"], server.AllowedOrigins);
         Assert.Equal(41, OptionsOf<HostOptions>(app).ShutdownTimeout.TotalSeconds);
+    }
+
+    [Fact]
+    public async Task Timeouts_OfSessionsAndSlowClients_ReachAspNetCore()
+    {
+        await using var app = Build("--Auth:SessionTime 2h --Http:SlowClientTimeout 7s");
+
+        var cookies = app.Services.GetRequiredService<IOptionsMonitor<CookieAuthenticationOptions>>();
+        var schemes = OptionsOf<AuthenticationOptions>(app).Schemes;
+        var session = schemes.Single(static scheme => scheme.HandlerType == typeof(CookieAuthenticationHandler));
+        Assert.Equal(2, cookies.Get(session.Name).ExpireTimeSpan.TotalHours);
+        var limits = OptionsOf<KestrelServerOptions>(app).Limits;
+        Assert.Equal(7, limits.RequestHeadersTimeout.TotalSeconds);
+        Assert.Equal(7, limits.MinRequestBodyDataRate?.GracePeriod.TotalSeconds);
+    }
+
+    [Fact]
+    public async Task Ports_OfTheSiloAndItsGateway_ReachOrleans()
+    {
+        var ports = FreePorts.Find(2);
+        var settings = Read($"--silo-port {ports[0]} --gateway-port {ports[1]}");
+        await using var app = ServerHost.Build(settings, builder => SiloComposition.Compose(builder, settings));
+
+        var endpoints = OptionsOf<EndpointOptions>(app);
+
+        Assert.Equal((ports[0], ports[1]), (endpoints.SiloPort, endpoints.GatewayPort));
     }
 
     [Fact]
