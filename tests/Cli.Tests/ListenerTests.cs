@@ -42,6 +42,15 @@ public sealed class ListenerTests(UserServer server) : IClassFixture<UserServer>
             "a lock that is waited for", Started.Patience);
     }
 
+    [SkippableFact]
+    public async Task Server_WithAnotherAddress_ListensThere()
+    {
+        Skip.If(OperatingSystem.IsMacOS(), "macOS has only one IPv4 loopback address");
+        await using var server = await Server.StartAsync("--Http:Address", "127.0.0.2");
+
+        Assert.StartsWith("http://127.0.0.2:", server.Address, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task EndpointOfTheEnvironment_IsRefusedByName()
     {

@@ -1,3 +1,4 @@
+using System.Net;
 using LockActors.Silo.Settings;
 using LockActors.Wire;
 
@@ -77,6 +78,18 @@ public sealed class ApiKeyEntryTests : IDisposable
         Assert.False(ApiKeyEntry.TryParse(line, out _, out var error));
         Assert.Contains(expected, error, StringComparison.Ordinal);
         Assert.DoesNotContain("lak_", error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Server_WithAKeyInItsSettings_RefusesCallersWithoutOne()
+    {
+        var line = CommandLine.Read(["--Auth:Keys:0", "name=a " + Hash])!;
+        Assert.Empty(SettingsBinder.Bind(new SettingsSources(line), out var settings));
+        await using var server = await RunningServer.StartAsync(settings: settings);
+
+        using var answer = await server.SendAsync(HttpMethod.Get, "/v1/locks");
+
+        Assert.Equal(HttpStatusCode.Unauthorized, answer.StatusCode);
     }
 
     [Theory]
