@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using LockActors.TestKit;
+using Microsoft.Extensions.Logging;
 
 namespace LockActors.Client.Tests;
 
@@ -12,9 +13,11 @@ public abstract class HandleTestBase : IDisposable
     {
         Clock = new SimClock();
         Service = new ScriptedLockService(Clock);
-        Client = new LockClient(Service, time: Clock);
+        Client = new LockClient(Service, time: Clock, log: new Logger<LockClient>(Log));
         Start = Clock.Now;
     }
+
+    private protected LogLines Log { get; } = new(LogLevel.Information);
 
     private protected SimClock Clock { get; }
 

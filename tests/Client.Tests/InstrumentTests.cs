@@ -51,6 +51,41 @@ public class InstrumentTests : HandleTestBase
     }
 
     [Fact]
+    public async Task HoldDuration_CountsEachHolderOfAHandOffAndALoss()
+    {
+        var seen = new ConcurrentQueue<(double Value, string Tags)>();
+        using var listener = Listen("lockactors.hold.duration", seen);
+        var first = Take();
+        var waiting = Client.AcquireAsync(Some.Key).AsTask();
+        Clock.Advance(0.0007);
+        await first.ReleaseAsync();
+        await using var second = await waiting.Soon();
+        Clock.Advance(Unusual);
+        Service.OnRenew = static _ => new(new RenewReply(RenewOutcome.Lost, Reason: EndReason.Revoked));
+
+        await Assert.ThrowsAsync<LockLostException>(() => second.RenewAsync().AsTask());
+
+        Assert.Single(Service.Acquires);
+        Assert.Contains((0.0007, "lock.reason=released"), seen);
+        Assert.Contains((Unusual.TotalSeconds, "lock.reason=revoked"), seen);
+    }
+
+    [Fact]
+    public async Task Renewals_InABatchOrByHand_AreCounted()
+    {
+        var seen = new ConcurrentQueue<(long Value, string Tags)>();
+        using var listener = Listen("lockactors.renewals", seen);
+        Service.MaxRenewals = 2;
+        await using var first = await Client.AcquireAsync("a");
+        await using var second = await Client.AcquireAsync("b");
+
+        Clock.Advance(10);
+        await first.RenewAsync();
+
+        Assert.InRange(seen.Count, 3, int.MaxValue);
+    }
+
+    [Fact]
     public async Task Trace_HasTheKeyTheTokenAndTheOutcome()
     {
         var spans = new ConcurrentQueue<Activity>();
@@ -82,18 +117,7 @@ public class InstrumentTests : HandleTestBase
         };
         ActivitySource.AddActivityListener(listener);
         var seen = new ConcurrentQueue<(double Value, string Tags)>();
-        using var meters = new MeterListener
-        {
-            InstrumentPublished = (instrument, owner) =>
-            {
-                if (instrument.Name == "lockactors.acquire.duration")
-                {
-                    owner.EnableMeasurementEvents(instrument);
-                }
-            },
-        };
-        meters.SetMeasurementEventCallback<double>((_, value, tags, _) => seen.Enqueue((value, Text(tags))));
-        meters.Start();
+        using var meters = Listen("lockactors.acquire.duration", seen);
         var unusual = TimeSpan.FromSeconds(3.21 + (int)mode);
         Service.OnAcquire = async (request, token) =>
         {
@@ -109,6 +133,24 @@ public class InstrumentTests : HandleTestBase
         Assert.Equal(expected, span.GetTagItem("lock.mode"));
         var tags = Assert.Single(seen, one => one.Value == unusual.TotalSeconds).Tags;
         Assert.Equal("lock.outcome=granted" + (expected is null ? "" : $";lock.mode={expected}"), tags);
+    }
+
+    private static MeterListener Listen<T>(string name, ConcurrentQueue<(T Value, string Tags)> seen)
+        where T : struct
+    {
+        var listener = new MeterListener
+        {
+            InstrumentPublished = (instrument, owner) =>
+            {
+                if (instrument.Name == name)
+                {
+                    owner.EnableMeasurementEvents(instrument);
+                }
+            },
+        };
+        listener.SetMeasurementEventCallback<T>((_, value, tags, _) => seen.Enqueue((value, Text(tags))));
+        listener.Start();
+        return listener;
     }
 
     private static string Text(ReadOnlySpan<KeyValuePair<string, object?>> tags) =>

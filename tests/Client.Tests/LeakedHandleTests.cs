@@ -20,6 +20,7 @@ public class LeakedHandleTests : HandleTestBase
         Clock.Advance(60);
         Assert.Equal([10], SecondsOf(Service.Renewals));
         Assert.Equal([20], SecondsOf(Service.Releases));
+        Assert.Contains("was not disposed", Assert.Single(Log.All), StringComparison.Ordinal);
     }
 
     [Fact]
