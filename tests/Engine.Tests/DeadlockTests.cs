@@ -104,6 +104,21 @@ public class DeadlockTests
         Assert.Equal("b", Assert.Single(Assert.Single(BlockersOf(3)).Awaits).Key.Value);
     }
 
+    [Fact]
+    public void Wait_OfAHolder_IsShownUntilItIsNoLongerReported()
+    {
+        var held = _rig.Acquire(1, ttl: 600).Only(AnswerKind.Granted);
+        Note(held, "first");
+        for (var i = 0; i < 100; i++)
+        {
+            Note(held, "second");
+        }
+
+        Assert.Equal(["first", "second"], _rig.Snapshot().Holder!.WaitsFor.Select(static key => key.Value));
+        _rig.Advance(Memory.TotalSeconds);
+        Assert.Empty(_rig.Snapshot().Holder!.WaitsFor);
+    }
+
     /// <summary>Two have one of two permits each, and each wants another.</summary>
     [Fact]
     public void Permits_OfTheWaiterItself_StayTaken()

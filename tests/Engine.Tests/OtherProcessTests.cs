@@ -33,12 +33,27 @@ public class OtherProcessTests
     [Fact]
     public void TryAcquire_OfFewerPermitsThanARefusedOne_AsksTheStoreItself()
     {
-        _rig.Take(1, limit: 5, permits: 3);
-        _rig.Take(2, limit: 5, permits: 1);
+        _rig.Take(1, limit: 9, permits: 3);
+        _rig.Take(2, limit: 9, permits: 3);
+        _rig.Take(3, limit: 9, permits: 1);
 
         _rig.Refused(StoreRefusalKind.HeldByOther, heldFor: 20).Only(AnswerKind.Busy);
+        _rig.Refused(StoreRefusalKind.HeldByOther, heldFor: 20).Only(AnswerKind.Busy);
 
-        _rig.Placed().To(2, AnswerKind.Granted);
+        _rig.Placed().To(3, AnswerKind.Granted);
+    }
+
+    [Fact]
+    public void Writer_AfterReadersThatJoinedAHigherCounter_HasATokenAboveIt()
+    {
+        _rig.Read(1);
+        var counter = _rig.Effect.Token.Value + 5_000;
+        var reader = _rig.Placed(joined: counter - 9, fence: counter).Only(AnswerKind.Granted);
+        _rig.Acquire(2, wait: 60);
+
+        _rig.Release(reader.Lease);
+
+        Assert.Equal(counter + 1, _rig.Effect.Token.Value);
     }
 
     [Fact]

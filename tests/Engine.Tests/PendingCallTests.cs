@@ -60,6 +60,36 @@ public class PendingCallTests
     }
 
     [Fact]
+    public void TryAcquire_OfAPermitWhenTheStoreFails_IsUnavailable()
+    {
+        var rig = Rig.OnStore(sharesReaders: true);
+        rig.Take(1, limit: 2);
+        rig.Placed();
+        rig.Take(2, limit: 2);
+
+        rig.Failed().To(2, AnswerKind.Unavailable);
+    }
+
+    [Fact]
+    public void Refusal_ThatCannotAnswerItsCall_CountsAsAFailure()
+    {
+        _rig.Acquire(1);
+
+        _rig.Refused(StoreRefusalKind.OtherLimit, fence: 3).To(1, AnswerKind.Unavailable);
+    }
+
+    [Fact]
+    public void Reader_ThatCancelsAfterItsGrant_IsRemovedFromTheStore()
+    {
+        _rig.Read(1);
+        _rig.Placed();
+
+        _rig.Cancel(1);
+
+        Assert.Equal(StoreVerb.Remove, _rig.Effect.Verb);
+    }
+
+    [Fact]
     public void Machine_WhileALeaseIsHeldOrLeftInTheStore_IsNeverIdle()
     {
         _rig.Acquire(1);

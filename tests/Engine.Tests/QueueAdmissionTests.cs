@@ -64,6 +64,28 @@ public class QueueAdmissionTests
     }
 
     [Fact]
+    public void Waiter_BetweenItsPollsWhenAConfirmedLeaseExpires_IsNotPassedOver()
+    {
+        _rig.Acquire(1, ttl: 1);
+        _rig.Acquire(2, wait: 60, hold: 0, confirm: true);
+        _rig.Acquire(3, wait: 60);
+
+        _rig.Advance(1.5).To(2, AnswerKind.Granted);
+    }
+
+    [Fact]
+    public void Reader_WhoseGrantWasNotDelivered_BlocksAWriterForTheConfirmWindowOnly()
+    {
+        var grant = _rig.Read(1).Only(AnswerKind.Granted);
+        _rig.Acquire(2, wait: 60);
+
+        _rig.Detach(grant.Call, 1);
+
+        Assert.False(_rig.Snapshot().Holder!.Confirmed);
+        _rig.Advance(2.1).To(2, AnswerKind.Granted);
+    }
+
+    [Fact]
     public void Reentry_ConfirmsTheGrantOfItsScope()
     {
         _rig.Acquire(1);

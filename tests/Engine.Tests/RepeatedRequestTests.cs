@@ -41,6 +41,25 @@ public class RepeatedRequestTests
     }
 
     [Fact]
+    public void Release_OfAReentrantLease_CountsOnlyHoldsThatItHas()
+    {
+        _rig.Acquire(1, scope: "a");
+        _rig.Acquire(2, scope: "a");
+
+        _rig.Release(1, hold: 9).Only(AnswerKind.NotHeld);
+
+        Assert.Equal(1, _rig.Release(1).Only(AnswerKind.Released).HoldsLeft);
+    }
+
+    [Fact]
+    public void Renewal_OfAReaderWithAShorterTtl_TakesNoValidityAway()
+    {
+        var reader = _rig.Read(1).Only(AnswerKind.Granted);
+
+        Assert.Equal(reader.ValidUntil(), _rig.Renew(reader.Lease, ttl: 1).Only(AnswerKind.Renewed).ValidUntil());
+    }
+
+    [Fact]
     public void Cancel_IsRememberedThroughManyUncontendedPairs()
     {
         _rig.Cancel(1);
