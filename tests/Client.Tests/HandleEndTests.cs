@@ -23,6 +23,19 @@ public sealed class HandleEndTests : HandleTestBase
         Assert.Empty(Service.Renewals);
     }
 
+    /// <summary>The timer finds a lease that has already ended, so it signals nothing.</summary>
+    [Fact]
+    public async Task LostToken_WhenACallNoticesTheExpiryBeforeTheTimer_IsCancelled()
+    {
+        var handle = Take();
+        var token = handle.LostToken;
+        Clock.Pause(Validity);
+
+        await Assert.ThrowsAsync<LockLostException>(() => handle.RenewAsync().AsTask());
+
+        Assert.True(token.IsCancellationRequested);
+    }
+
     /// <summary>The service pauses the lock until the holder of a lost lease has released it.</summary>
     [Fact]
     public async Task Release_OfALeaseThatTheStoreLost_IsStillSent()
