@@ -14,7 +14,8 @@ stryker=$artifacts/tools/stryker/dotnet-stryker
 tree=$artifacts/stryker/$part-tree
 report=$artifacts/stryker/$part
 
-# The project and its files, and the test projects and their tests.
+# The project and its files, and the test projects and their tests. A part that names test files to leave out gets the
+# faster runner of eng/stryker.targets, so its other test files must also compile with xunit 3.
 files=('**/*.cs')
 filter=LockActors
 options=()
