@@ -7,7 +7,7 @@ set -uo pipefail
 # eng/tests.sh uses wait -n and mapfile, and macOS ships bash 3.2.
 if ((BASH_VERSINFO[0] * 100 + BASH_VERSINFO[1] < 403)); then
   echo "test.sh needs bash 4.3 or later, and this is bash $BASH_VERSION. On macOS, run 'brew install bash' and put" \
-    "that bash first on PATH. README.md has a 'dotnet test' command that needs no bash." >&2
+    "that bash first on PATH. docs/start/INSTALL.md has a 'dotnet test' command that needs no bash." >&2
   exit 69
 fi
 # shellcheck source-path=SCRIPTDIR source=eng/build.sh
@@ -29,6 +29,10 @@ refuse() {
 parse() {
   while (($# > 0)); do
     case $1 in
+      --help | -h)
+        sed -n '2,5s/^# //p' "${BASH_SOURCE[0]}"
+        exit 0
+        ;;
       --all) short= ;;
       --long) export LOCKACTORS_LONG=1 ;;
       --filter)
@@ -60,7 +64,10 @@ build() {
 count_lint() {
   cat "$artifacts/lint.log"
   case $1 in
-    0) passed=$((passed + 1)) ;;
+    0)
+      echo "ShellCheck and ESLint passed, which counts as one test."
+      passed=$((passed + 1))
+      ;;
     69) if [[ ${CI:-} == true ]]; then fail "lint"; else skipped=$((skipped + 1)); fi ;;
     *) fail "lint" ;;
   esac

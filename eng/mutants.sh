@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Plants the faults of tests/Mutants in a copy of HEAD, one at a time, and names the first layer of tests that fails.
-# Usage: eng/mutants.sh [--layer PROJECT] [NAME...]    A name may be the beginning of several.
-# Exit codes: 0 all were caught, 1 one escapes, only hangs or does not compile, 64 wrong arguments.
+# Injects the bugs of tests/Mutants into a copy of HEAD, one at a time, and names the nearest test project that fails.
+# Usage: eng/mutants.sh [--layer PROJECT] [NAME...]    A name is a prefix. The default is all, which takes over an hour.
+# Exit codes: 0 all were caught; 1 a bug escapes, only causes a hang or does not compile; 64 wrong arguments.
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=build.sh
 source "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/build.sh"
@@ -95,7 +95,7 @@ check_catchers() {
 }
 
 refuse() {
-  echo "mutants.sh: $1" >&2
+  echo "mutants.sh: $1 See eng/mutants.sh --help." >&2
   exit 64
 }
 

@@ -41,8 +41,12 @@ case $part in
     ;;
   security) project=Server tests=Server.Tests filter=Tests.Security files=('Security/*.cs') ;;
   sqlite) project=Sqlite tests=Sqlite.Tests ;;
+  --help | -h)
+    sed -n '2,5s/^# //p' "${BASH_SOURCE[0]}"
+    exit 0
+    ;;
   *)
-    sed -n '2,5s/^# //p' "${BASH_SOURCE[0]}" >&2
+    echo "stryker.sh: the part is '$part'; it must be engine, recovery, jobs, leases, security or sqlite." >&2
     exit 64
     ;;
 esac

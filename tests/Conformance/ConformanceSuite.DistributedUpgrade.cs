@@ -152,7 +152,7 @@ public abstract partial class ConformanceSuite
     [SkippableFact]
     public async Task UpgradeableReadLock_WhereThereIsNone_IsRefused()
     {
-        Skip.If(HasUpgrades, "Readers may become the writer here.");
+        Skip.If(HasUpgrades, "The case is for stores without upgrades.");
         using var client = NewClient();
         var one = new DistributedLockProvider(client).CreateUpgradeableReaderWriterLock(Key.Value);
 
@@ -187,7 +187,7 @@ public abstract partial class ConformanceSuite
     private LockClient NewUpgradeClient(
         out IDistributedUpgradeableReaderWriterLock one, AcquireOptions? acquire = null)
     {
-        Skip.IfNot(HasUpgrades, "Readers cannot become the writer here.");
+        Skip.IfNot(HasUpgrades, "This store has no upgrades.");
         var client = NewClient(acquire);
         one = new DistributedLockProvider(client).CreateUpgradeableReaderWriterLock(Key.Value);
         return client;

@@ -92,7 +92,7 @@ public abstract class StoreListingSuite : IAsyncLifetime
     [SkippableFact]
     public async Task List_OfALockThatProcessesWaitFor_CountsEachOtherProcessOnce()
     {
-        Skip.IfNot(HasQueueAndReaders, "a quorum has no wait queue");
+        Skip.IfNot(HasQueueAndReaders, "A quorum has no wait queue.");
         var holding = Start();
         var waiting = Start();
         var looking = Start();
@@ -123,7 +123,7 @@ public abstract class StoreListingSuite : IAsyncLifetime
     [InlineData(LockMode.Semaphore)]
     public async Task List_OfASharedLock_CountsTheHoldersOfAllProcesses(LockMode mode)
     {
-        Skip.IfNot(HasQueueAndReaders, "a quorum has no shared leases");
+        Skip.IfNot(HasQueueAndReaders, "A quorum has no shared leases.");
         var here = Start();
         var request = Request() with { Mode = mode };
         request = mode == LockMode.Semaphore ? request with { Limit = 9 } : request;
