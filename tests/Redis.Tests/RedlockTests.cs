@@ -92,28 +92,6 @@ public sealed class RedlockTests
     }
 
     [RedisFact]
-    public async Task ALeaseThatTheMajorityLost_IsLostAndItsRestIsRemoved()
-    {
-        await using var rig = await RedisRig.StartAsync(3);
-        var service = rig.Service();
-        var grant = await service.TakeAsync(Key, Minute);
-        await rig.UntilAllVotedAsync(service, grant);
-        await (await rig.PlainAsync(0)).ExecuteAsync("FLUSHALL");
-        await (await rig.PlainAsync(1)).ExecuteAsync("FLUSHALL");
-
-        var renewal = await service.RenewAsync(Key, grant.LeaseId, Minute);
-
-        Assert.Equal((RenewOutcome.Lost, EndReason.Lost), (renewal.Outcome, renewal.Reason));
-        for (var i = 0; i < 3; i++)
-        {
-            var plain = await rig.PlainAsync(i);
-            await Poll.UntilAsync(
-                async () =>
-                    !await plain.KeyExistsAsync($"lock:{Key}"), $"master {i} to be clean", LockRequests.Patience);
-        }
-    }
-
-    [RedisFact]
     public async Task Tokens_AcrossDifferentMajorities_NeverGoBack()
     {
         await using var rig = await RedisRig.StartAsync(3);

@@ -218,8 +218,11 @@ internal sealed class RedlockLeaseStore
             return behind;
         }
 
-        // The lease is definitely lost, and its remaining votes must not block other clients.
-        await _cleanup.RunAsync(_masters, key, effect, timeout).ConfigureAwait(false);
+        // The lease is lost, but its holder may rely on it until it expires. If a master has restarted, only the
+        // remaining votes keep other clients out. So just the votes that this round wrote are withdrawn.
+        await round.AllRepliesAsync().ConfigureAwait(false);
+        var written = round.Read(quorum => _masters.Where((_, at) => quorum.HasPlacedAgain(at)).ToArray());
+        await _cleanup.RunAsync(written, key, effect, timeout).ConfigureAwait(false);
         return StoreReply.Refused(StoreRefusalKind.Absent, fence: round.Read(static quorum => quorum.KnownFence));
     }
 

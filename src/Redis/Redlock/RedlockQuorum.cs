@@ -29,6 +29,8 @@ internal sealed class RedlockQuorum
 
     public bool IsDecided => IsWon || IsLost;
 
+    public bool HasAllReplies => _done + _against == _replies.Length;
+
     /// <summary>Whether so many masters have refused that a majority definitely did not make the change.</summary>
     public bool IsCertainlyRefused =>
         _replies.Count(reply => reply is { IsRefusal: true } or { Answer: MasterResultCode.PlacedAgain })
@@ -82,6 +84,9 @@ internal sealed class RedlockQuorum
 
     /// <summary>Whether a master definitely did not accept the lease, so that it needs no cleanup.</summary>
     public bool HasRefused(int master) => _replies[master] is { IsRefusal: true };
+
+    /// <summary>Whether a master lacked the lease, and has written it again.</summary>
+    public bool HasPlacedAgain(int master) => _replies[master] is { Answer: MasterResultCode.PlacedAgain };
 
     /// <summary>How long until enough masters are free of other holders for a majority.</summary>
     public TimeSpan FreeIn()

@@ -12,6 +12,7 @@ internal sealed class RedlockRound
 
     private readonly Action<RedlockRound, int, MasterReply>? _onReply;
     private readonly bool _refusalIsDone;
+    private TaskCompletionSource? _allReplied;
 
     private RedlockRound(
         int masters, LeaseCommand command, Action<RedlockRound, int, MasterReply>? onReply, bool refusalIsDone)
@@ -54,6 +55,17 @@ internal sealed class RedlockRound
         return Read(read);
     }
 
+    /// <summary>Waits until every master has replied or timed out.</summary>
+    public Task AllRepliesAsync()
+    {
+        lock (_gate)
+        {
+            return _quorum.HasAllReplies
+                ? Task.CompletedTask
+                : (_allReplied ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+        }
+    }
+
     /// <summary>Reads the votes that have arrived so far.</summary>
     public T Read<T>(Func<RedlockQuorum, T> read)
     {
@@ -71,6 +83,11 @@ internal sealed class RedlockRound
             if (_quorum.IsDecided)
             {
                 _decided.TrySetResult();
+            }
+
+            if (_quorum.HasAllReplies)
+            {
+                _allReplied?.SetResult();
             }
         }
 
