@@ -54,6 +54,15 @@ public sealed class RotatedKeyTests
     }
 
     [Fact]
+    public void Key_WithANewRoleAndPrefixes_KeepsItsRequestIds()
+    {
+        var before = new ApiKeyEntry { Name = "app", Role = ApiRole.Lock, Prefixes = ["app/"] };
+        var after = before with { Role = ApiRole.Admin, Prefixes = ["app/", "jobs/"] };
+
+        Assert.Equal(before.Bind(Some.Request(1)), after.Bind(Some.Request(1)));
+    }
+
+    [Fact]
     public async Task Counts_AreKeptForWhatAKeyMaySee()
     {
         using var service = new LocalLockService();
