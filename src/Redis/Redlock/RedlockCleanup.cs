@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 
 namespace LockActors.Redis.Redlock;
 
-/// <summary>Removes the votes of a failed round from the given masters. Those that do not answer are retried in the
-/// background until the votes expire.</summary>
+/// <summary>Removes the votes of a failed round from the given masters. A master that does not answer is retried in the
+/// background until its vote expires.</summary>
 internal sealed class RedlockCleanup(RedisCommands commands, TimeProvider time, ILogger log)
 {
     private static readonly TimeSpan FirstRetry = TimeSpan.FromMilliseconds(50);
