@@ -54,8 +54,9 @@ public sealed class SingleSiloGuardTests : IAsyncLifetime
     [RedisFact]
     public async Task Start_WhereASiloStartedInTheFuture_IsRefusedUntilItsRowIsRemoved()
     {
-        var ports = FreePorts.Find(2);
-        var settings = Settings with { SiloPort = ports[0], GatewayPort = ports[1], MayMovePorts = true };
+        // With spare ports, so that a silo that moves takes none of another test's.
+        var ports = FreePorts.Find(8);
+        var settings = Settings with { SiloPort = ports[0], GatewayPort = ports[4], MayMovePorts = true };
         await (await RunningSilo.StartAsync(settings)).DisposeAsync();
         using var redis = await ConnectionMultiplexer.ConnectAsync(_membership!.EndPoint);
         var table = redis.GetDatabase();

@@ -67,12 +67,21 @@ public static class FreePorts
     /// <summary>Whether nothing listens on a port.</summary>
     public static bool IsFree(int port)
     {
-        using var listener = TryListen(port);
-        return listener is not null;
+        // The probe must not listen. A child process that is being started has a copy of every socket for a moment, and
+        // a listening copy would keep the port from its server.
+        using var probe = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            probe.Bind(new IPEndPoint(IPAddress.Loopback, port));
+            return true;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
     }
 
-    /// <summary>Whether a server accepts connections on a port. Unlike <see cref="IsFree"/>, this cannot take the port
-    /// from a server that is starting.</summary>
+    /// <summary>Whether a server accepts connections on a port.</summary>
     public static async Task<bool> AcceptsAsync(int port)
     {
         using var client = new TcpClient();
