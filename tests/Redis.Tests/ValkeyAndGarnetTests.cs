@@ -39,7 +39,7 @@ public sealed class ValkeyAndGarnetTests
 
         await rig.Server.RestartAsync(keepData: false);
 
-        await UntilRestoredAsync(rig.Server, grant);
+        await UntilRestoredAsync(rig.Server, $"EXISTS lock:{grant.Key}");
         await UntilGracePeriodAsync(holder, "free");
         await UntilGracePeriodAsync(Service(rig, rig.Server.EndPoint), "free");
         await holder.RenewSoonAsync(grant);
@@ -84,7 +84,8 @@ public sealed class ValkeyAndGarnetTests
         await cluster.Servers[0].AskAsync("CLUSTER SAVECONFIG");
         await cluster.Servers[0].RestartWithItsFolderAsync();
 
-        await UntilRestoredAsync(cluster.Servers[0], grant);
+        // A shard refuses commands with keys until it has joined its cluster, so this asks by a pattern.
+        await UntilRestoredAsync(cluster.Servers[0], $"KEYS lock:{grant.Key}");
         await UntilGracePeriodAsync(service, keys[0][1]);
         await service.TakeSoonAsync(keys[1][1]);
     }
@@ -142,10 +143,8 @@ public sealed class ValkeyAndGarnetTests
         return cluster;
     }
 
-    /// <summary>A shard refuses commands with keys until it has joined its cluster, so this asks by a pattern.
-    /// </summary>
-    private static Task UntilRestoredAsync(RedisServer server, LockGrant grant) => Poll.UntilAsync(
-        async () => await server.AskAsync($"KEYS lock:{grant.Key}") == "1", "the lease", LockRequests.Patience);
+    private static Task UntilRestoredAsync(RedisServer server, string countCommand) => Poll.UntilAsync(
+        async () => await server.AskAsync(countCommand) == "1", "the lease", LockRequests.Patience);
 
     private static Task UntilGracePeriodAsync(LocalLockService service, LockKey key) => Poll.UntilAsync(
         async () =>

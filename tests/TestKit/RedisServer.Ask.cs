@@ -12,6 +12,12 @@ public sealed partial class RedisServer
     /// <exception cref="InvalidOperationException">Redis refused; the message says why.</exception>
     public async Task<string> AskAsync(string command)
     {
+        if (IsGarnet && command.StartsWith("KEYS ", StringComparison.OrdinalIgnoreCase))
+        {
+            throw new NotSupportedException(
+                "Garnet 2.2.13 can close the connection if KEYS runs during a write. Use EXISTS.");
+        }
+
         using var socket = new TcpClient();
         await socket.ConnectAsync(IPAddress.Loopback, Port);
         await using var writer = new StreamWriter(socket.GetStream()) { AutoFlush = true };
