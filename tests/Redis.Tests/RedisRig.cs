@@ -114,6 +114,24 @@ internal sealed class RedisRig : IAsyncDisposable
         }
     }
 
+    /// <summary>A grant needs only a majority. A master that is still connecting could miss the next round, and might
+    /// then have the lease of a rival for all that the store knows.</summary>
+    public async Task UntilEveryMasterVotesAsync(ILeaseStore store)
+    {
+        var masters = await Task.WhenAll(Enumerable.Range(0, Servers.Count).Select(PlainAsync));
+        var tries = 0;
+        await Poll.UntilAsync(
+            async () =>
+            {
+                var key = $"warm/{++tries}";
+                await store.PlaceAsync(key, LeaseWrites.Of(1_000));
+                var votes = await Task.WhenAll(masters.Select(master => master.KeyExistsAsync($"lock:{key}")));
+                return !votes.Contains(false);
+            },
+            "a vote of every master",
+            LockRequests.Patience);
+    }
+
     public async ValueTask DisposeAsync()
     {
         _others.ForEach(other => other.Dispose());

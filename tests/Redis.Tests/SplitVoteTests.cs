@@ -180,28 +180,10 @@ public sealed class SplitVoteTests
         "a round to be lost",
         LockRequests.Patience);
 
-    /// <summary>A grant needs only a majority. A master that is still connecting could miss the next round, and might
-    /// then have the lease of a rival for all that the store knows.</summary>
-    private static async Task UntilEveryMasterVotesAsync(RedisRig rig, ILeaseStore store)
-    {
-        var masters = await VoteAsync(rig);
-        var tries = 0;
-        await Poll.UntilAsync(
-            async () =>
-            {
-                var key = $"warm/{++tries}";
-                await store.PlaceAsync(key, LeaseWrites.Of(1_000));
-                var votes = await Task.WhenAll(masters.Select(master => master.KeyExistsAsync($"lock:{key}")));
-                return !votes.Contains(false);
-            },
-            "a vote of every master",
-            LockRequests.Patience);
-    }
-
     private async Task<ILeaseStore> ConnectAsync(RedisRig rig, int? failing = null)
     {
         var store = rig.Store(time: _clock);
-        await UntilEveryMasterVotesAsync(rig, store);
+        await rig.UntilEveryMasterVotesAsync(store);
         if (failing is { } master)
         {
             // Unlike a master that is down, this one fails without a timeout.

@@ -171,7 +171,9 @@ internal sealed class RedlockLeaseStore
         var unsure = round.Read(quorum => _masters.Where((_, at) => !quorum.HasRefused(at)).ToArray());
         var votesLeft = await _cleanup.RunAsync(unsure, key, effect, timeout).ConfigureAwait(false);
 
-        // The cleanup has waited for every reply, even if the round was decided earlier.
+        // The cleanup waits for every vote's call to end, but can finish before the vote is counted. That master would
+        // then look silent, and a rival's single vote like a possible majority.
+        await round.AllRepliesAsync().ConfigureAwait(false);
         var failed = round.Read(
             quorum => new FailedRound(key, effect, quorum, _masters) { Duration = duration, Timeout = timeout });
         return won || votesLeft >= Majority || failed.Voters.Length < Majority
