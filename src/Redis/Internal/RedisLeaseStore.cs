@@ -182,6 +182,7 @@ internal sealed class RedisLeaseStore
     public ValueTask DisposeAsync()
     {
         _recalls.Close();
+        _waitQueue?.Close();
         return _master.DisposeAsync();
     }
 

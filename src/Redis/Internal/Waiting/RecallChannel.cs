@@ -13,8 +13,8 @@ internal sealed class RecallChannel(string prefix, TimeProvider time)
     private static readonly TimeSpan LongestRetry = TimeSpan.FromSeconds(10);
 
     private readonly Lock _gate = new();
-    private IConnectionMultiplexer? _connection;
-    private Task _listening = Task.CompletedTask;
+    private ChannelSubscription? _subscription;
+    private bool _isClosed;
     private TimeSpan _retryAt;
     private TimeSpan _retry;
 
@@ -27,37 +27,34 @@ internal sealed class RecallChannel(string prefix, TimeProvider time)
     {
         lock (_gate)
         {
-            if (_connection != connection || (_listening.IsFaulted && _retryAt <= time.Monotonic()))
+            if (_isClosed)
             {
-                var doubled = _retry < LongestRetry ? 2 * _retry : _retry;
-                _retry = _connection != connection ? FirstRetry : doubled;
-                _connection = connection;
-                _retryAt = time.Monotonic() + _retry;
-                _listening = BackgroundWork.Detach(() => Task.Run(() => SubscribeAsync(connection)));
-                BackgroundWork.Watch(_listening, static _ => { });
+                return false;
             }
 
-            return _listening.IsCompletedSuccessfully;
+            if (_subscription?.Connection != connection
+                || (_subscription.Confirmation.IsFaulted && _retryAt <= time.Monotonic()))
+            {
+                var doubled = _retry < LongestRetry ? 2 * _retry : _retry;
+                _retry = _subscription?.Connection != connection ? FirstRetry : doubled;
+                _retryAt = time.Monotonic() + _retry;
+                _subscription?.Dispose();
+                _subscription = new ChannelSubscription(connection, ChannelOf(connection), OnMessage);
+            }
+
+            return _subscription.Confirmation.IsCompletedSuccessfully;
         }
     }
 
-    /// <summary>Unsubscribes, because the connection may belong to the application and stay open.</summary>
+    /// <summary>Ends the recalls for good.</summary>
     public void Close()
     {
-        if (_connection is { } connection)
+        lock (_gate)
         {
-            BackgroundWork.Run(
-                () => connection.GetSubscriber().UnsubscribeAsync(ChannelOf(connection), OnMessage), static _ => { });
+            _isClosed = true;
+            _subscription?.Dispose();
+            _subscription = null;
         }
-    }
-
-    private async Task SubscribeAsync(IConnectionMultiplexer connection)
-    {
-        // The client library keeps the handler of a failed attempt.
-        var subscriber = connection.GetSubscriber();
-        var channel = ChannelOf(connection);
-        await subscriber.UnsubscribeAsync(channel, OnMessage).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await subscriber.SubscribeAsync(channel, OnMessage).ConfigureAwait(false);
     }
 
     private RedisChannel ChannelOf(IConnectionMultiplexer connection) =>

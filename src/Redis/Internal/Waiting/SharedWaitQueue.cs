@@ -26,8 +26,8 @@ internal sealed class SharedWaitQueue
     private readonly (string? Name, TimeSpan At)[] _checks = new (string?, TimeSpan)[RecentLocks];
     private readonly Lock _gate = new();
     private readonly RedisChannel _channel;
-    private volatile Task? _listening;
-    private IConnectionMultiplexer? _connection;
+    private volatile ChannelSubscription? _subscription;
+    private bool _isClosed;
 
     public SharedWaitQueue(string prefix, int database)
     {
@@ -85,7 +85,7 @@ internal sealed class SharedWaitQueue
     /// entry then needs no initial poll, unless a notification arrives first.</summary>
     public void NoteQueueing(string name, IConnectionMultiplexer? connection)
     {
-        if (_connection == connection && _listening is { IsCompletedSuccessfully: true })
+        if (_subscription is { Confirmation.IsCompletedSuccessfully: true } active && active.Connection == connection)
         {
             Volatile.Write(ref _queued[SlotOf(name)], name);
         }
@@ -116,6 +116,17 @@ internal sealed class SharedWaitQueue
 
     public void Leave(WaitQueueEntry entry) => _entries.TryRemove(KeyValuePair.Create(entry.Name, entry));
 
+    /// <summary>Ends the notifications for good.</summary>
+    public void Close()
+    {
+        lock (_gate)
+        {
+            _isClosed = true;
+            _subscription?.Dispose();
+            _subscription = null;
+        }
+    }
+
     private static int SlotOf(string name) => (int)((uint)name.GetHashCode(StringComparison.Ordinal) % RecentLocks);
 
     /// <summary>Requests the initial poll, which enters the wait queue, once notifications can be received.</summary>
@@ -130,19 +141,20 @@ internal sealed class SharedWaitQueue
     {
         lock (_gate)
         {
-            if (_connection != connection || _listening is null or { IsFaulted: true })
+            if (_isClosed)
             {
-                _connection = connection;
-                _listening = BackgroundWork.Detach(() => SubscribeAsync(connection));
+                return Task.CompletedTask;
             }
 
-            return _listening;
+            if (_subscription?.Connection != connection || _subscription.Confirmation.IsFaulted)
+            {
+                _subscription?.Dispose();
+                _subscription = new ChannelSubscription(connection, _channel, OnNotification);
+            }
+
+            return _subscription.Confirmation;
         }
     }
-
-    /// <summary>An async method, because the client library throws at once behind a proxy without pub/sub.</summary>
-    private async Task SubscribeAsync(IConnectionMultiplexer connection) =>
-        await connection.GetSubscriber().SubscribeAsync(_channel, OnNotification).ConfigureAwait(false);
 
     private void OnNotification(RedisChannel channel, RedisValue message)
     {

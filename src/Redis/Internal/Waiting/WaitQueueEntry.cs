@@ -1,4 +1,5 @@
 using LockActors.Actors;
+using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
@@ -11,7 +12,7 @@ internal sealed class WaitQueueEntry(
     string name, RedisMaster master, PollThrottle polls, Action onFreed, Action<WaitQueueEntry> onEnd) : IDisposable
 {
     private readonly Lock _gate = new();
-    private KeyWatch? _watch;
+    private ChannelSubscription? _keyEvents;
     private bool _disposed;
     private int _notifications;
 
@@ -25,15 +26,18 @@ internal sealed class WaitQueueEntry(
     /// <summary>The number of notifications that the lock may be free.</summary>
     public int Notifications => Volatile.Read(ref _notifications);
 
-    /// <summary>Subscribes once to the deletion of the key. That is needed only for a holder that ignores the wait
-    /// queue, so it is put off until a poll is refused.</summary>
+    /// <summary>Subscribes once to the deletion or expiry of the key. That is needed only for a holder that ignores the
+    /// wait queue, so it is put off until a poll is refused. Redis sends these events only if
+    /// <c>notify-keyspace-events</c> includes <c>K</c> with <c>g</c> and <c>x</c> (or <c>A</c>).</summary>
     public void WatchKey()
     {
         lock (_gate)
         {
-            if (!_disposed)
+            if (!_disposed && _keyEvents is null && master.Link.Connection is { IsConnected: true } connection)
             {
-                _watch ??= KeyWatch.Begin(master, name, OnFreed);
+                // A keyspace channel, because the application's connection may add a prefix to other channel names.
+                var channel = RedisChannel.KeySpaceSingleKey(name, connection.GetDatabase().Database);
+                _keyEvents = new ChannelSubscription(connection, channel, OnKeyEvent);
             }
         }
     }
@@ -58,7 +62,15 @@ internal sealed class WaitQueueEntry(
             _disposed = true;
         }
 
-        _watch?.Dispose();
+        _keyEvents?.Dispose();
         onEnd(this);
+    }
+
+    private void OnKeyEvent(RedisChannel channel, RedisValue what)
+    {
+        if (what == "del" || what == "expired" || what == "evicted")
+        {
+            OnFreed();
+        }
     }
 }

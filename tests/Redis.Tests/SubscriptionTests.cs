@@ -1,0 +1,158 @@
+using LockActors.Actors;
+using LockActors.TestKit;
+using StackExchange.Redis;
+
+namespace LockActors.Redis.Tests;
+
+/// <summary>A store leaves no subscription behind, neither in Redis nor on a connection that the application goes on
+/// using. The client library sends nothing to end a subscription that Redis has not confirmed yet.</summary>
+public sealed class SubscriptionTests : OneRedisTestBase
+{
+    private const string AllChannels = "__keyspace@0__:lock:*";
+    private const string QueueChannel = "__keyspace@0__:lock:~*";
+    private const string KeyChannel = "__keyspace@0__:lock:hot";
+
+    private static readonly LockKey Key = "hot";
+
+    [RedisTheory]
+    [InlineData("resp2")]
+    [InlineData("resp3")]
+    public async Task Watch_ThatEndsBeforeRedisConfirmsIt_IsUnsubscribed(string protocol)
+    {
+        await using var relay = new WithholdingRelay(Rig.Server);
+        await using var connection = await ConnectAsync(relay, $"protocol={protocol}");
+        var store = await StoreOverAsync(connection);
+        relay.Withhold();
+
+        store.WatchOutside(Key, static () => { })!.Dispose();
+        await DeliverAsync(relay, connection);
+
+        await UntilChannelsAsync(KeyChannel, 0);
+    }
+
+    [RedisFact]
+    public async Task Watch_ThatRedisConfirmsAfterItsTimeout_IsUnsubscribed()
+    {
+        await using var relay = new WithholdingRelay(Rig.Server);
+        await using var connection = await ConnectAsync(relay, "asyncTimeout=1500");
+        var store = await StoreOverAsync(connection);
+        relay.Withhold();
+
+        var watch = store.WatchOutside(Key, static () => { })!;
+        Assert.False(await AnswersAsync(connection));
+        watch.Dispose();
+        await DeliverAsync(relay, connection);
+
+        await UntilChannelsAsync(KeyChannel, 0);
+    }
+
+    [RedisFact]
+    public async Task Watch_ThatBeginsBeforeTheLastOneIsUnsubscribed_IsNotified()
+    {
+        await using var relay = new WithholdingRelay(Rig.Server);
+        await using var connection = await ConnectAsync(relay);
+        var store = await StoreOverAsync(connection);
+        relay.Withhold();
+        store.WatchOutside(Key, static () => { })!.Dispose();
+
+        // The first poll is the one that every watch begins with.
+        var polls = 0;
+        var watch = store.WatchOutside(Key, () => Interlocked.Increment(ref polls))!;
+        await DeliverAsync(relay, connection);
+        await Plain.PublishAsync(RedisChannel.Literal(KeyChannel), "del");
+
+        await Poll.UntilAsync(() => Volatile.Read(ref polls) == 2, "the notification", LockRequests.Patience);
+        watch.Dispose();
+        await UntilChannelsAsync(KeyChannel, 0);
+    }
+
+    [RedisFact]
+    public async Task Dispose_OfAStoreThatHasWaited_LeavesNoSubscriptionOnTheApplicationsConnection()
+    {
+        var store = await StoreOverAsync(Plain.Multiplexer);
+        var watch = store.WatchOutside(Key, static () => { })!;
+        ((ILeaseRecallChannel)store).Listen();
+        await UntilChannelsAsync(AllChannels, 3);
+
+        watch.Dispose();
+        await ((IAsyncDisposable)store).DisposeAsync();
+
+        await UntilChannelsAsync(AllChannels, 0);
+    }
+
+    [RedisFact]
+    public async Task Dispose_BeforeRedisConfirmsTheRecallChannel_LeavesNoSubscription()
+    {
+        await using var relay = new WithholdingRelay(Rig.Server);
+        await using var connection = await ConnectAsync(relay);
+        var store = await StoreOverAsync(connection);
+        relay.Withhold();
+        ((ILeaseRecallChannel)store).Listen();
+        await Poll.UntilAsync(
+            () => relay.Withheld.Contains("lock:~", StringComparison.Ordinal), "the request", LockRequests.Patience);
+
+        await ((IAsyncDisposable)store).DisposeAsync();
+        await DeliverAsync(relay, connection);
+
+        await UntilChannelsAsync(AllChannels, 0);
+    }
+
+    /// <summary>The client library keeps the handler of a refused subscription, and each wait subscribes again.
+    /// </summary>
+    [RedisFact]
+    public async Task Dispose_AfterRedisRefusedSubscriptionsForAWhile_LeavesNoHandler()
+    {
+        var store = await StoreOverAsync(await Rig.ConnectAsync());
+        await Plain.ExecuteAsync("ACL", "SETUSER", "default", "-subscribe");
+        await WaitOnceAsync(store);
+        await Plain.ExecuteAsync("ACL", "SETUSER", "default", "+subscribe");
+        await WaitOnceAsync(store);
+        await UntilChannelsAsync(QueueChannel, 1);
+
+        await ((IAsyncDisposable)store).DisposeAsync();
+
+        await UntilChannelsAsync(QueueChannel, 0);
+    }
+
+    private static async Task<ConnectionMultiplexer> ConnectAsync(WithholdingRelay relay, string more = "")
+    {
+        var connection = await ConnectionMultiplexer.ConnectAsync(
+            $"{relay.EndPoint},{PatientRedis.Words},abortConnect=false,{more}");
+        await UntilAnsweredAsync(connection);
+        return connection;
+    }
+
+    /// <summary>Completes when Redis has run the withheld requests.</summary>
+    private static Task DeliverAsync(WithholdingRelay relay, IConnectionMultiplexer connection)
+    {
+        relay.Deliver();
+        return UntilAnsweredAsync(connection);
+    }
+
+    private static Task UntilAnsweredAsync(IConnectionMultiplexer connection) =>
+        Poll.UntilAsync(() => AnswersAsync(connection), "an answer", LockRequests.Patience);
+
+    /// <summary>Sends a ping behind the subscriptions, on their connection.</summary>
+    private static async Task<bool> AnswersAsync(IConnectionMultiplexer connection) =>
+        await Record.ExceptionAsync(() => connection.GetSubscriber().PingAsync()) is null;
+
+    /// <summary>A watch asks for its first poll when Redis has answered the subscription to the wait queue.</summary>
+    private static async Task WaitOnceAsync(ILeaseStore store)
+    {
+        var asked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var watch = store.WatchOutside(Key, () => asked.TrySetResult());
+        await asked.Task.Soon();
+    }
+
+    private async Task<ILeaseStore> StoreOverAsync(IConnectionMultiplexer connection)
+    {
+        var store = Rig.Store(options => options with { Masters = [], Connections = [() => connection] });
+        await store.WarmAsync();
+        return store;
+    }
+
+    private Task UntilChannelsAsync(string pattern, int count) => Poll.UntilAsync(
+        async () => (await Plain.ExecuteAsync("PUBSUB", "CHANNELS", pattern)).Length == count,
+        $"{count} channels named {pattern}",
+        LockRequests.Patience);
+}
