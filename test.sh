@@ -50,7 +50,8 @@ parse() {
 build() {
   local log=$artifacts/build.log
   echo "Restoring packages."
-  if ! restore "$solution"; then
+  # The static graph halves the work of a restore. It ignores solution filters, so run.sh does not use it.
+  if ! restore "$solution" -p:RestoreUseStaticGraphEvaluation=true; then
     fail "restore"
     finish
   fi

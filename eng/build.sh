@@ -19,10 +19,10 @@ compile() { # SOLUTION VERBOSITY
 }
 
 # Restores, or says on stderr in one paragraph why not.
-restore() { # SOLUTION
+restore() { # SOLUTION [OPTION...]
   local log=$artifacts/restore.log missing
   mkdir -p "$artifacts"
-  if dotnet restore "$1" -nologo >"$log" 2>&1; then
+  if dotnet restore "$@" -nologo >"$log" 2>&1; then
     return 0
   fi
 

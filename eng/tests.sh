@@ -15,8 +15,12 @@ short_lived=(
   DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
 )
 
-# The longest first, so that no long one runs alone at the end.
-first=(Server.Tests Redis.Tests Packages Cli.Tests Conformance Conformance.Orleans Cluster Grains.Tests Silo.Tests Simulation)
+# The longest first, so that no long one runs alone at the end. Projects that mostly wait alternate with projects that
+# mostly compute, so that no core is idle.
+first=(
+  Server.Tests Redis.Tests Packages Grains.Tests Conformance Simulation Conformance.Orleans Engine.Tests Cli.Tests
+  Client.Tests Silo.Tests Cluster
+)
 
 finish() {
   if ((passed + failed == 0)); then
