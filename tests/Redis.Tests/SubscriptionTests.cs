@@ -46,6 +46,41 @@ public sealed class SubscriptionTests : OneRedisTestBase
         await UntilChannelsAsync(KeyChannel, 0);
     }
 
+    /// <summary>The store's first subscription fails, because it opens the connection for subscriptions. The client
+    /// library repeats it by itself, as it repeats all subscriptions after a reconnect.</summary>
+    [RedisTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Watch_ThatEndsWhileANewConnectionSubscribes_IsUnsubscribed(bool isReconnect)
+    {
+        await using var relay = new WithholdingRelay(Rig.Server);
+        var store = Rig.Store(options => options with { Masters = [$"{relay.EndPoint},{PatientRedis.Words}"] });
+        await store.WarmAsync();
+        if (!isReconnect)
+        {
+            relay.WithholdFrom(KeyChannel);
+        }
+
+        var watch = store.WatchOutside(Key, static () => { })!;
+        if (isReconnect)
+        {
+            await UntilChannelsAsync(KeyChannel, 1);
+            relay.WithholdFrom(KeyChannel);
+            await Plain.ExecuteAsync("CLIENT", "KILL", "TYPE", "pubsub");
+        }
+
+        await UntilWithheldAsync(relay, KeyChannel);
+        await Plain.ExecuteAsync("CONFIG", "RESETSTAT");
+        watch.Dispose();
+        relay.Deliver();
+
+        await Poll.UntilAsync(
+            async () => (await CommandCounts.ReadAsync(Plain)).Of("unsubscribe") > 0,
+            "the end of the subscription",
+            LockRequests.Patience);
+        await UntilChannelsAsync(KeyChannel, 0);
+    }
+
     [RedisFact]
     public async Task Watch_ThatBeginsBeforeTheLastOneIsUnsubscribed_IsNotified()
     {
@@ -88,8 +123,7 @@ public sealed class SubscriptionTests : OneRedisTestBase
         var store = await StoreOverAsync(connection);
         relay.Withhold();
         ((ILeaseRecallChannel)store).Listen();
-        await Poll.UntilAsync(
-            () => relay.Withheld.Contains("lock:~", StringComparison.Ordinal), "the request", LockRequests.Patience);
+        await UntilWithheldAsync(relay, "lock:~");
 
         await ((IAsyncDisposable)store).DisposeAsync();
         await DeliverAsync(relay, connection);
@@ -121,6 +155,9 @@ public sealed class SubscriptionTests : OneRedisTestBase
         await UntilAnsweredAsync(connection);
         return connection;
     }
+
+    private static Task UntilWithheldAsync(WithholdingRelay relay, string text) => Poll.UntilAsync(
+        () => relay.Withheld.Contains(text, StringComparison.Ordinal), $"a request with {text}", LockRequests.Patience);
 
     /// <summary>Completes when Redis has run the withheld requests.</summary>
     private static Task DeliverAsync(WithholdingRelay relay, IConnectionMultiplexer connection)

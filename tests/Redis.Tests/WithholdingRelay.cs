@@ -12,6 +12,7 @@ internal sealed class WithholdingRelay(RedisServer server) : TcpRelay(server)
     private readonly Lock _lock = new();
     private readonly Dictionary<int, string> _withheld = [];
     private volatile TaskCompletionSource? _gate;
+    private string? _trigger;
 
     /// <summary>The requests since <see cref="Withhold"/>, as text.</summary>
     public string Withheld
@@ -26,6 +27,9 @@ internal sealed class WithholdingRelay(RedisServer server) : TcpRelay(server)
     }
 
     public void Withhold() => _gate = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Withholds the first request that contains a text, and all requests after it.</summary>
+    public void WithholdFrom(string text) => Volatile.Write(ref _trigger, text);
 
     public void Deliver() => _gate?.TrySetResult();
 
@@ -43,16 +47,25 @@ internal sealed class WithholdingRelay(RedisServer server) : TcpRelay(server)
         var buffer = new byte[1 << 16];
         while (await client.ReadAsync(buffer, Stopping) is > 0 and var read)
         {
-            if (_gate is { Task.IsCompleted: false })
+            Note(Encoding.Latin1.GetString(buffer, 0, read), connection);
+            requests.TryWrite(buffer[..read]);
+        }
+    }
+
+    private void Note(string request, int connection)
+    {
+        lock (_lock)
+        {
+            if (_trigger is { } text && request.Contains(text, StringComparison.Ordinal))
             {
-                lock (_lock)
-                {
-                    _withheld[connection] =
-                        _withheld.GetValueOrDefault(connection) + Encoding.Latin1.GetString(buffer, 0, read);
-                }
+                _trigger = null;
+                Withhold();
             }
 
-            requests.TryWrite(buffer[..read]);
+            if (_gate is { Task.IsCompleted: false })
+            {
+                _withheld[connection] = _withheld.GetValueOrDefault(connection) + request;
+            }
         }
     }
 

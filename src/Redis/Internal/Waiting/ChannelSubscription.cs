@@ -36,28 +36,38 @@ internal sealed class ChannelSubscription : IDisposable
     {
     }
 
+    private static async Task<Exception?> FailureOfAsync(Task request)
+    {
+        await request.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return request.Exception?.InnerException;
+    }
+
     /// <summary>An async method, because the client library throws at once behind a proxy without pub/sub.</summary>
     private async Task SubscribeAsync() =>
         await Send(subscriber => subscriber.SubscribeAsync(_channel, _handler)).ConfigureAwait(false);
 
-    /// <summary>Waits for the reply to the subscription first. Before that reply, the client library only forgets the
-    /// handler, and the channel would stay subscribed in Redis for the life of the connection.</summary>
+    /// <summary>Waits for a confirmation first. Without one, the client library only forgets the handler, and a request
+    /// that is on its way would leave the channel subscribed for the life of the connection.</summary>
     private async Task UnsubscribeAsync()
     {
-        // After a timeout the reply may still come. The reply to a ping comes after it.
-        var reply = Confirmation;
-        while (await TimesOutAsync(reply).ConfigureAwait(false) && Connection.IsConnected)
+        // A request may also be on its way after a timeout, and when the library repeats it on a new connection. No
+        // task reports its reply, so it is replaced by a request that can be awaited.
+        var mayBePending = await FailureOfAsync(Confirmation).ConfigureAwait(false)
+            is null or RedisTimeoutException or RedisConnectionException;
+        while (true)
         {
-            reply = Connection.GetSubscriber().PingAsync();
+            var subscriber = Connection.GetSubscriber();
+            var isConfirmed = subscriber.SubscribedEndpoint(_channel) is not null;
+            await Send(it => it.UnsubscribeAsync(_channel, _handler)).ConfigureAwait(false);
+
+            // A connection that opens after the handler is gone repeats nothing.
+            if (isConfirmed || !mayBePending || !subscriber.IsConnected(_channel))
+            {
+                return;
+            }
+
+            mayBePending = await FailureOfAsync(SubscribeAsync()).ConfigureAwait(false) is RedisTimeoutException;
         }
-
-        await Send(subscriber => subscriber.UnsubscribeAsync(_channel, _handler)).ConfigureAwait(false);
-    }
-
-    private static async Task<bool> TimesOutAsync(Task reply)
-    {
-        await reply.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return reply.Exception?.InnerException is RedisTimeoutException;
     }
 
     private Task Send(Func<ISubscriber, Task> request)

@@ -38,7 +38,7 @@ internal sealed class RecallChannel(string prefix, TimeProvider time)
                 var doubled = _retry < LongestRetry ? 2 * _retry : _retry;
                 _retry = _subscription?.Connection != connection ? FirstRetry : doubled;
                 _retryAt = time.Monotonic() + _retry;
-                _subscription?.Dispose();
+                using var previous = _subscription;
                 _subscription = new ChannelSubscription(connection, ChannelOf(connection), OnMessage);
             }
 

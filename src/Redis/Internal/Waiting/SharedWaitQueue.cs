@@ -148,7 +148,8 @@ internal sealed class SharedWaitQueue
 
             if (_subscription?.Connection != connection || _subscription.Confirmation.IsFaulted)
             {
-                _subscription?.Dispose();
+                // The old one ends last, because the client library may have restored it for other waiters.
+                using var previous = _subscription;
                 _subscription = new ChannelSubscription(connection, _channel, OnNotification);
             }
 
