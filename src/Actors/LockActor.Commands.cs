@@ -116,13 +116,13 @@ public sealed partial class LockActor
         {
             // The grant may have raced with the cancellation. Either way, no caller may rely on it.
             DetachCall(call, request.Id);
-            var error = new OperationCanceledException(cancellationToken);
             if (owner is null)
             {
-                throw error;
+                throw new OperationCanceledException(cancellationToken);
             }
 
-            first = Task.FromException<AcquireReply>(error);
+            // The owner sees the token first, and never awaits this task. A faulted one would count as unobserved.
+            first = Task.FromCanceled<AcquireReply>(cancellationToken);
         }
 
         return await owner.ResumeAsync(Key, request, start, first, cancellationToken).ConfigureAwait(false);
