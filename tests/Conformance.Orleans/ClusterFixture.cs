@@ -7,6 +7,7 @@ using LockActors.TestKit;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Orleans.Configuration;
 using Orleans.TestingHost;
 using StackExchange.Redis;
 
@@ -82,9 +83,10 @@ public abstract class ClusterFixture(int masters, bool inGrainStorage = false) :
         return new Subject(Service, inGrainStorage ? [] : _servers, _cluster!.Client, caller);
     }
 
-    /// <summary>A slow machine must not make a release give up.</summary>
-    private static void BePatient(IServiceCollection services) =>
-        services.Configure<LockClientOptions>(static options => options.CleanupTimeout = TimeSpan.FromMinutes(1));
+    /// <summary>A slow machine must not make a release or a handshake give up.</summary>
+    private static void BePatient(IServiceCollection services) => services
+        .Configure<LockClientOptions>(static options => options.CleanupTimeout = TimeSpan.FromMinutes(1))
+        .Configure<ConnectionOptions>(static options => options.OpenConnectionTimeout = TimeSpan.FromMinutes(1));
 
     /// <summary>The other instance is a process that uses the cluster's Redis directly.</summary>
     private sealed class Subject(ILockService service, RedisServer[] masters, IGrainFactory client, CallerGrain? caller)

@@ -6,7 +6,7 @@ namespace LockActors.Grains.Tests;
 /// </summary>
 public sealed class ApplicationSilo : IAsyncLifetime
 {
-    private readonly TestCluster _cluster = new TestClusterBuilder(1).AddSiloBuilderConfigurator<Silo>().Build();
+    private readonly TestCluster _cluster = PatientCluster.Builder(1).AddSiloBuilderConfigurator<Silo>().Build();
 
     public IGrainFactory Grains => _cluster.Client;
 

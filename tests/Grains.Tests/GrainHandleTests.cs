@@ -72,7 +72,7 @@ public sealed class GrainHandleTests(ApplicationSilo silo) : IClassFixture<Appli
     [InlineData(false)]
     public async Task Acquire_BesideARegisteredClient_HasItsOptionsAndReachesTheGrain(bool usesOrleans)
     {
-        var builder = new TestClusterBuilder(1).AddSiloBuilderConfigurator<Silo>();
+        var builder = PatientCluster.Builder(1).AddSiloBuilderConfigurator<Silo>();
         builder.Properties[nameof(usesOrleans)] = $"{usesOrleans}";
         await using var cluster = builder.AddClientBuilderConfigurator<Client>().Build();
         await cluster.DeployAsync();

@@ -19,7 +19,7 @@ public sealed class IdleGrainTests : IAsyncLifetime
 
     public IdleGrainTests()
     {
-        var builder = new TestClusterBuilder(1);
+        var builder = PatientCluster.Builder(1);
         builder.AddSiloBuilderConfigurator<Silo>();
         _cluster = builder.Build();
     }

@@ -8,7 +8,7 @@ public sealed class InProcessTestClusterTests : TestClusterSuite
     protected override async Task<Deployed> BuildAndDeployAsync(
         short silos, IEnumerable<Action<LockGrainOptions>?> calls)
     {
-        var builder = new InProcessTestClusterBuilder(silos);
+        var builder = PatientCluster.InProcessBuilder(silos);
         foreach (var configure in calls)
         {
             builder.AddLockGrains(configure);

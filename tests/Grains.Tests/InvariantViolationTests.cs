@@ -18,7 +18,7 @@ public sealed class InvariantViolationTests : IAsyncLifetime
 
     public InvariantViolationTests()
     {
-        var builder = new TestClusterBuilder(1);
+        var builder = PatientCluster.Builder(1);
         builder.AddSiloBuilderConfigurator<Silo>();
         _cluster = builder.Build();
     }

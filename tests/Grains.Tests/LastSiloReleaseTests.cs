@@ -13,7 +13,7 @@ public sealed class LastSiloReleaseTests
     public async Task Stop_WhileGrainsHoldLocks_RemovesTheirLeases()
     {
         var store = new SharedLeaseStore(TimeProvider.System);
-        var builder = new InProcessTestClusterBuilder(1);
+        var builder = PatientCluster.InProcessBuilder(1);
         builder.ConfigureSilo((_, silo) => silo.AddLockGrains(options => options.Store = store));
         await using var cluster = builder.Build();
         await cluster.DeployAsync();
@@ -39,7 +39,7 @@ public sealed class LastSiloReleaseTests
     public async Task Release_ThatBeginsAfterTheStop_RemovesTheLease()
     {
         var store = new SharedLeaseStore(TimeProvider.System);
-        var builder = new InProcessTestClusterBuilder(1);
+        var builder = PatientCluster.InProcessBuilder(1);
         builder.ConfigureSilo((_, silo) => silo.AddLockGrains(options => options.Store = store));
         await using var cluster = builder.Build();
         await cluster.DeployAsync();

@@ -16,7 +16,7 @@ public sealed class LastSiloTests
     [Fact]
     public async Task Stop_RemovesTheReleasedLeasesThatTheStoreStillHas()
     {
-        var builder = new TestClusterBuilder(1);
+        var builder = PatientCluster.Builder(1);
         builder.AddSiloBuilderConfigurator<Silo>();
         await using var cluster = builder.Build();
         await cluster.DeployAsync();

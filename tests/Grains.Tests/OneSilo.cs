@@ -13,7 +13,7 @@ public sealed class OneSilo : IAsyncLifetime
 
     public OneSilo()
     {
-        var builder = new TestClusterBuilder(1);
+        var builder = PatientCluster.Builder(1);
         builder.AddSiloBuilderConfigurator<Silo>();
         _cluster = builder.Build();
     }

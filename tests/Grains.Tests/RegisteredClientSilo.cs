@@ -6,7 +6,7 @@ namespace LockActors.Grains.Tests;
 /// <summary>A silo with lock grains and a registered lock client. One request may wait for a lock.</summary>
 public sealed class RegisteredClientSilo : IAsyncLifetime
 {
-    private readonly TestCluster _cluster = new TestClusterBuilder(1).AddSiloBuilderConfigurator<Silo>().Build();
+    private readonly TestCluster _cluster = PatientCluster.Builder(1).AddSiloBuilderConfigurator<Silo>().Build();
 
     public IGrainFactory Grains => _cluster.Client;
 

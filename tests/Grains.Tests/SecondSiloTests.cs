@@ -10,7 +10,7 @@ public sealed class SecondSiloTests
     [Fact]
     public async Task Start_OfASecondSiloWithoutAStore_FailsAndTheFirstGoesOn()
     {
-        var builder = new TestClusterBuilder(1);
+        var builder = PatientCluster.Builder(1);
         builder.AddSiloBuilderConfigurator<Silo>();
         await using var cluster = builder.Build();
         await cluster.DeployAsync();

@@ -12,7 +12,7 @@ public sealed class SiloSettingsMismatchCheckTests
     [Fact]
     public async Task Start_WithAnotherStoreAndLimit_WarnsOfEachWithBothValues()
     {
-        var builder = new TestClusterBuilder(1);
+        var builder = PatientCluster.Builder(1);
         builder.AddSiloBuilderConfigurator<Silo>();
         await using var cluster = builder.Build();
         await cluster.DeployAsync();

@@ -18,7 +18,7 @@ public sealed class StoreMasterStatusTests : IAsyncLifetime
 
     public StoreMasterStatusTests()
     {
-        var builder = new TestClusterBuilder(2);
+        var builder = PatientCluster.Builder(2);
         builder.AddSiloBuilderConfigurator<Silo>();
         _cluster = builder.Build();
     }

@@ -24,7 +24,7 @@ public sealed class TestClusterTests : TestClusterSuite
     protected override async Task<Deployed> BuildAndDeployAsync(
         short silos, IEnumerable<Action<LockGrainOptions>?> calls)
     {
-        var builder = new TestClusterBuilder(silos);
+        var builder = PatientCluster.Builder(silos);
         foreach (var configure in calls)
         {
             builder.AddLockGrains(configure);

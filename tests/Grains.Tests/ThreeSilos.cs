@@ -19,7 +19,7 @@ internal sealed class ThreeSilos : IAsyncDisposable
 
     private ThreeSilos()
     {
-        var builder = new TestClusterBuilder(3);
+        var builder = PatientCluster.Builder(3);
         builder.Properties[StoreSetting] = _store;
         builder.AddSiloBuilderConfigurator<Silo>();
         _cluster = builder.Build();

@@ -18,7 +18,7 @@ internal sealed class ApplicationCluster : IAsyncDisposable
 
     private ApplicationCluster(Action<ISiloBuilder>? configureSilo, Action<IClientBuilder>? configureClient)
     {
-        var builder = new InProcessTestClusterBuilder(initialSilosCount: 0);
+        var builder = PatientCluster.InProcessBuilder(silos: 0);
         builder.Options.AssumeHomogenousSilosForTesting = false;
         builder.Options.InitializeClientOnDeploy = false;
         builder.Options.ConfigureFileLogging = false;

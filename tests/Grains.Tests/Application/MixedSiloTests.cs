@@ -108,7 +108,7 @@ public sealed class MixedSiloTests
     [Fact]
     public async Task Acquire_InATestClusterWithoutLockGrains_NamesAddLockGrains()
     {
-        await using var cluster = new InProcessTestClusterBuilder(1).Build();
+        await using var cluster = PatientCluster.InProcessBuilder(1).Build();
         await cluster.DeployAsync();
 
         var error = await Assert.ThrowsAsync<LockUnavailableException>(

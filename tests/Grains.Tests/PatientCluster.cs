@@ -1,0 +1,32 @@
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Orleans.Configuration;
+using Orleans.TestingHost;
+
+namespace LockActors.Grains.Tests;
+
+/// <summary>Builds test clusters that start on a busy machine too. Orleans forces full garbage collections whenever a
+/// silo starts, which pause all clusters in the process. If a pause outlasts the 5 s that a handshake has by default,
+/// the other silo keeps the abandoned in-memory connection, and its replies are lost for good.</summary>
+internal static class PatientCluster
+{
+    private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromMinutes(2);
+
+    public static TestClusterBuilder Builder(short silos) => new TestClusterBuilder(silos)
+        .AddSiloBuilderConfigurator<Patience>()
+        .AddClientBuilderConfigurator<Patience>();
+
+    public static InProcessTestClusterBuilder InProcessBuilder(short silos) =>
+        new InProcessTestClusterBuilder(silos).ConfigureHost(static host => BePatient(host.Services));
+
+    private static void BePatient(IServiceCollection services) =>
+        services.Configure<ConnectionOptions>(static options => options.OpenConnectionTimeout = HandshakeTimeout);
+
+    private sealed class Patience : ISiloConfigurator, IClientBuilderConfigurator
+    {
+        public void Configure(ISiloBuilder siloBuilder) => BePatient(siloBuilder.Services);
+
+        public void Configure(IConfiguration configuration, IClientBuilder clientBuilder) =>
+            BePatient(clientBuilder.Services);
+    }
+}
