@@ -1,4 +1,6 @@
 using LockActors.Cli.Processes;
+using LockActors.Client.Http;
+using LockActors.TestKit;
 
 namespace LockActors.Cli.Tests;
 
@@ -61,6 +63,26 @@ internal sealed class Called
     /// <summary>Runs lockctl to its end; as a process if it is one that was named.</summary>
     public static Task<(int Code, string Output, string Error)> LockCtlAsync(string? server, params string[] args) =>
         Started.IsNamed ? Started.LockCtlAsync(server, args) : Begin(server, args).EndAsync();
+
+    public Task SaysThatItRetriesAsync() => Poll.UntilAsync(
+        () => Task.FromResult(Said.Contains("retrying for", StringComparison.Ordinal)),
+        () => $"a retry, not '{Said}'",
+        Started.Patience);
+
+    /// <summary>Skips the pauses between its attempts until it has ended. No attempt times out.</summary>
+    public async Task<(int Code, string Output, string Error)> EndAsync(SimClock clock)
+    {
+        var longestPause = new HttpLockOptions().LongestRetry;
+        await Poll.UntilAsync(
+            () =>
+            {
+                clock.AdvanceToNextTimer(within: longestPause);
+                return HasEnded;
+            },
+            "the end",
+            Started.Patience);
+        return await EndAsync();
+    }
 
     /// <summary>Its exit code and what it wrote.</summary>
     public async Task<(int Code, string Output, string Error)> EndAsync()

@@ -25,15 +25,8 @@ public sealed class OutageTests
         await server.WaitersAsync("k", 1);
 
         await server.KillAsync();
-        await Poll.UntilAsync(
-            () =>
-            {
-                clock.Advance(1);
-                return waiting.HasEnded;
-            },
-            "the end of the wait", Started.Patience);
 
-        var (code, _, error) = await waiting.EndAsync();
+        var (code, _, error) = await waiting.EndAsync(clock);
         Assert.Equal(ExitCodes.NoServer, code);
         var lines = error.TrimEnd('\n').Split('\n');
         Assert.True(lines.Length == 2, error);

@@ -20,11 +20,11 @@ public sealed class UnreachableServerTests
     public async Task Acquire_WithAWait_GetsTheLockWhenTheServerIsBack()
     {
         var waiting = Called.Begin(Address, ["acquire", "k", "--ttl", "10m", "--wait", "24h"], _clock);
-        await SaysThatItRetriesAsync(waiting);
+        await waiting.SaysThatItRetriesAsync();
 
         await using var server = await Server.StartAsync("--port", _port);
 
-        var (code, output, error) = await EndAsync(waiting);
+        var (code, output, error) = await waiting.EndAsync(_clock);
         Assert.Equal(0, code);
         Assert.StartsWith("LOCK_LEASE=", output, StringComparison.Ordinal);
         Assert.Single(error.TrimEnd('\n').Split('\n'));
@@ -52,9 +52,9 @@ public sealed class UnreachableServerTests
     public async Task Wait_ThatEndsWithoutAServer_IsNoServerWithItsCause(string line)
     {
         var waiting = Called.Begin(Address, line.Split('|'), _clock);
-        await SaysThatItRetriesAsync(waiting);
+        await waiting.SaysThatItRetriesAsync();
 
-        var (code, _, error) = await EndAsync(waiting, step: 1);
+        var (code, _, error) = await waiting.EndAsync(_clock);
 
         Assert.Equal(ExitCodes.NoServer, code);
         var lines = error.TrimEnd('\n').Split('\n');
@@ -70,11 +70,11 @@ public sealed class UnreachableServerTests
     public async Task Signal_WhileTheServerIsAway_EndsTheWait(string line, int signal)
     {
         var waiting = Called.Begin(Address, line.Split('|'), _clock);
-        await SaysThatItRetriesAsync(waiting);
+        await waiting.SaysThatItRetriesAsync();
 
         waiting.Signals.Take(signal);
 
-        Assert.Equal(ExitCodes.Signal + signal, (await EndAsync(waiting)).Code);
+        Assert.Equal(ExitCodes.Signal + signal, (await waiting.EndAsync(_clock)).Code);
     }
 
     [Theory]
@@ -88,22 +88,6 @@ public sealed class UnreachableServerTests
 
         Assert.Equal(ExitCodes.NoServer, code);
         Assert.Contains("HTTP 404", error, StringComparison.Ordinal);
-    }
-
-    private static Task SaysThatItRetriesAsync(Called waiting) => Poll.UntilAsync(
-        () => Task.FromResult(waiting.Said.Contains("retrying for", StringComparison.Ordinal)),
-        () => $"a retry, not '{waiting.Said}'", Started.Patience);
-
-    private async Task<(int Code, string Output, string Error)> EndAsync(Called waiting, double step = 0.1)
-    {
-        await Poll.UntilAsync(
-            () =>
-            {
-                _clock.Advance(step);
-                return waiting.HasEnded;
-            },
-            "the end", Started.Patience);
-        return await waiting.EndAsync();
     }
 
     /// <summary>Answers with a status of its own until it has none.</summary>

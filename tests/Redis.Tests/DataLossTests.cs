@@ -33,6 +33,7 @@ public sealed class DataLossTests : OneRedisTestBase
     [RedisFact]
     public async Task Acquire_AfterARestart_WaitsUntilHoldersHadTheirTime()
     {
+        var beforeRestart = TimeProvider.System.Monotonic();
         await RestartAsync();
 
         var early = await Service(LockRequests.Ttl, _clock).TryAsync(Key);
@@ -48,11 +49,10 @@ public sealed class DataLossTests : OneRedisTestBase
             LockRequests.Patience);
 
         // A short time it waits for, and so does a caller who does not want to wait for other holders.
-        var waiting = Service(TimeSpan.FromSeconds(3), _clock).TryAsync(Key);
-        await AdvanceUntilAsync(waiting);
+        var waited = await Service(TimeSpan.FromSeconds(3)).TryAsync(Key);
 
-        // Its time begins when that is over.
-        Assert.InRange((await waiting).Grant!.ValidUntil - _clock.Now, LockRequests.Ttl * 0.9, LockRequests.Ttl);
+        // Its time begins when that is over. Redis reports its uptime in whole seconds.
+        Assert.InRange(waited.Grant!.CountedFrom - beforeRestart, TimeSpan.FromSeconds(2), TimeSpan.MaxValue);
     }
 
     /// <summary>The second permit is another process's, which has yet to put its lease back.</summary>
@@ -202,7 +202,7 @@ public sealed class DataLossTests : OneRedisTestBase
     private Task AdvanceUntilAsync(Task ended) => Poll.UntilAsync(
         () =>
         {
-            _clock.Advance(1);
+            _clock.Advance(0.1);
             return ended.IsCompleted;
         },
         "the lock",

@@ -78,6 +78,16 @@ public sealed class SimClock : TimeProvider
     /// <summary>Moves both clocks on by seconds; see <see cref="Advance(TimeSpan)"/>.</summary>
     public void Advance(double seconds) => Advance(TimeSpan.FromSeconds(seconds));
 
+    /// <summary>Advances to the next timer, unless it is further away than a limit. A test with real I/O can so skip
+    /// the short pauses between attempts, without firing the longer timeout of an attempt that is under way.</summary>
+    public void AdvanceToNextTimer(TimeSpan within)
+    {
+        lock (_firing)
+        {
+            TakeDue(Now + within)?.Fire();
+        }
+    }
+
     /// <summary>Fires the timers that are due already.</summary>
     public void FireDue() => Advance(TimeSpan.Zero);
 
