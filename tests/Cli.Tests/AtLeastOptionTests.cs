@@ -16,8 +16,8 @@ public sealed class AtLeastOptionTests
         await run.ReadLineAsync();
 
         run.Signal(15);
-        await run.ExitCodeAsync();
 
+        Assert.Equal((ExitCodes.Signal + 15, ""), (await run.ExitCodeAsync(), await run.Error));
         Assert.Equal(200, await notice.Status.Task.Soon());
     }
 

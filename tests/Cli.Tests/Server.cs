@@ -1,4 +1,5 @@
 using LockActors.Actors;
+using LockActors.Client;
 using LockActors.Silo.Hosting;
 using LockActors.Silo.Settings;
 using LockActors.TestKit;
@@ -14,6 +15,7 @@ namespace LockActors.Cli.Tests;
 internal sealed class Server : IAsyncDisposable
 {
     private static readonly Lazy<Task<Server>> One = new(() => StartAsync());
+    private static readonly Lazy<Task> WarmUp = new(WarmUpAsync);
 
     private readonly WebApplication _app;
 
@@ -38,20 +40,8 @@ internal sealed class Server : IAsyncDisposable
     public static async Task<Server> StartAsync(
         IStartupFilter? before, Func<ILockService, ILockService> decorate, params string[] args)
     {
-        var line = CommandLine.Read(args.Contains("--port") ? args : ["--port", "0", .. args])!;
-        Assert.Empty(SettingsBinder.Bind(new SettingsSources(line), out var settings));
-        var service = new LocalLockService(new LocalLockOptions { Limits = settings.Limits });
-        var app = ServerHost.Build(settings, builder =>
-        {
-            builder.Logging.ClearProviders();
-            builder.Services.AddSingleton(decorate(service));
-            if (before is not null)
-            {
-                builder.Services.AddSingleton(before);
-            }
-        });
-        await app.StartAsync();
-        return new Server(app, service);
+        await WarmUp.Value;
+        return await StartColdAsync(before, decorate, args);
     }
 
     /// <summary>Takes a lock for longer than a test lasts.</summary>
@@ -87,5 +77,35 @@ internal sealed class Server : IAsyncDisposable
     {
         await _app.DisposeAsync();
         Service.Dispose();
+    }
+
+    /// <summary>Has the code of a request compiled. On a busy machine, that can take longer than the 5 s for which
+    /// lockctl waits for an answer.</summary>
+    private static async Task WarmUpAsync()
+    {
+        await using var server = await StartColdAsync(null, static service => service, []);
+        using var service = PatientHttp.Connect(new Uri(server.Address));
+        await service.PingAsync();
+        await using var client = new LockClient(service);
+        await using var handle = await client.AcquireAsync("warm");
+    }
+
+    private static async Task<Server> StartColdAsync(
+        IStartupFilter? before, Func<ILockService, ILockService> decorate, string[] args)
+    {
+        var line = CommandLine.Read(args.Contains("--port") ? args : ["--port", "0", .. args])!;
+        Assert.Empty(SettingsBinder.Bind(new SettingsSources(line), out var settings));
+        var service = new LocalLockService(new LocalLockOptions { Limits = settings.Limits });
+        var app = ServerHost.Build(settings, builder =>
+        {
+            builder.Logging.ClearProviders();
+            builder.Services.AddSingleton(decorate(service));
+            if (before is not null)
+            {
+                builder.Services.AddSingleton(before);
+            }
+        });
+        await app.StartAsync();
+        return new Server(app, service);
     }
 }
