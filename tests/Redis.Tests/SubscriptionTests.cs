@@ -69,7 +69,7 @@ public sealed class SubscriptionTests : OneRedisTestBase
             await Plain.ExecuteAsync("CLIENT", "KILL", "TYPE", "pubsub");
         }
 
-        await UntilWithheldAsync(relay, KeyChannel);
+        await relay.UntilWithheldAsync(KeyChannel);
         await Plain.ExecuteAsync("CONFIG", "RESETSTAT");
         watch.Dispose();
         relay.Deliver();
@@ -123,7 +123,7 @@ public sealed class SubscriptionTests : OneRedisTestBase
         var store = await StoreOverAsync(connection);
         relay.Withhold();
         ((ILeaseRecallChannel)store).Listen();
-        await UntilWithheldAsync(relay, "lock:~");
+        await relay.UntilWithheldAsync("lock:~");
 
         await ((IAsyncDisposable)store).DisposeAsync();
         await DeliverAsync(relay, connection);
@@ -155,9 +155,6 @@ public sealed class SubscriptionTests : OneRedisTestBase
         await UntilAnsweredAsync(connection);
         return connection;
     }
-
-    private static Task UntilWithheldAsync(WithholdingRelay relay, string text) => Poll.UntilAsync(
-        () => relay.Withheld.Contains(text, StringComparison.Ordinal), $"a request with {text}", LockRequests.Patience);
 
     /// <summary>Completes when Redis has run the withheld requests.</summary>
     private static Task DeliverAsync(WithholdingRelay relay, IConnectionMultiplexer connection)

@@ -33,6 +33,20 @@ internal sealed class WithholdingRelay(RedisServer server) : TcpRelay(server)
 
     public void Deliver() => _gate?.TrySetResult();
 
+    /// <summary>Delivers the withheld requests, and withholds again from the next one that contains a text.</summary>
+    public void DeliverUpTo(string text)
+    {
+        lock (_lock)
+        {
+            _withheld.Clear();
+            _trigger = text;
+            Deliver();
+        }
+    }
+
+    public Task UntilWithheldAsync(string text) => Poll.UntilAsync(
+        () => Withheld.Contains(text, StringComparison.Ordinal), $"a request with {text}", LockRequests.Patience);
+
     protected override Task CarryRequestsAsync(NetworkStream client, NetworkStream server, int number)
     {
         var requests = Channel.CreateUnbounded<byte[]>();

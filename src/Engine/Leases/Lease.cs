@@ -156,7 +156,7 @@ internal struct Lease
             Holder = waiter.Request.Holder,
             ReentrancyScope = waiter.Request.ReentrancyScope,
             Request = waiter.Id,
-            WaitedFor = waiter.NoWait ? null : now - waiter.Since,
+            WaitedFor = waiter.WaitedInStore(now),
         };
 
     /// <summary>Creates an extension by zero, which checks that the lease exists and changes nothing.</summary>

@@ -73,6 +73,9 @@ internal sealed class Waiter
     /// <summary>Whether the store refused it for a different semaphore limit.</summary>
     public bool HasMetOtherLimit;
 
+    /// <summary>Whether the store reserved its permits while no other process waited.</summary>
+    public bool HasReservedPermits;
+
     private string? _name;
 
     public Waiter? Previous;
@@ -121,6 +124,11 @@ internal sealed class Waiter
         return waiter;
     }
 
+    /// <summary>The wait that determines its position in the store's wait queue. A try-acquire comes last, unless its
+    /// permits are reserved: the store may have refused other callers for them, so it must get them.</summary>
+    public TimeSpan? WaitedInStore(TimeSpan now) =>
+        !NoWait ? now - Since : HasReservedPermits ? StoreWaitQueue.AheadOfAll : null;
+
     /// <summary>When a try-acquire should poll a cached lease again, or null if it is refused now.</summary>
     public TimeSpan? NextTry(CacheTag lease, TimeSpan now)
     {
@@ -153,6 +161,7 @@ internal sealed class Waiter
         MayBeStored = false;
         CancelledWhileGranting = false;
         HasMetOtherLimit = false;
+        HasReservedPermits = false;
         if (_spareCount < MaxSpares)
         {
             Next = _spares;
