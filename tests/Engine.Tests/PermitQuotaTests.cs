@@ -6,11 +6,12 @@ public class PermitQuotaTests
     private const int Limit = 100;
 
     private readonly Rig _rig = new(manualStore: true, sharesReaders: true);
+    private readonly Answer _holder;
 
     public PermitQuotaTests()
     {
         _rig.Take(1, Limit);
-        _rig.Placed().Only(AnswerKind.Granted);
+        _holder = _rig.Placed().Only(AnswerKind.Granted);
     }
 
     [Fact]
@@ -49,5 +50,39 @@ public class PermitQuotaTests
         _rig.Advance(2);
 
         Assert.Equal(StoreVerb.None, _rig.Effect.Verb);
+    }
+
+    [Theory]
+    [InlineData(2, false, true)]
+    [InlineData(1, false, false)]
+    [InlineData(2, true, false)]
+    public void TryAcquire_WhenTheLastHolderLeavesDuringItsCall_GoesFirstOnlyWithReservedPermits(
+        int permits, bool othersWait, bool goesFirst)
+    {
+        TryWhileTheHolderLeaves(permits, othersWait);
+
+        Assert.Equal(StoreVerb.Replace, _rig.Effect.Verb);
+        Assert.Equal(goesFirst ? StoreWaitQueue.AheadOfAll : null, _rig.Effect.WaitedFor);
+    }
+
+    [Fact]
+    public void TryAcquire_WhoseReservedPermitsAreGone_IsRefusedAndPassesItsPlaceToNoOtherRequest()
+    {
+        TryWhileTheHolderLeaves(permits: 2, othersWait: false);
+
+        var answers = _rig.Refused(StoreRefusalKind.HeldByOther, heldFor: 10);
+
+        Assert.Contains(answers, static it => it.Kind == AnswerKind.Busy);
+        Assert.False(_rig.Machine.IsAwaited);
+
+        _rig.Take(3, Limit);
+        Assert.Equal((StoreVerb.Place, null), (_rig.Effect.Verb, _rig.Effect.WaitedFor));
+    }
+
+    private void TryWhileTheHolderLeaves(int permits, bool othersWait)
+    {
+        _rig.Take(2, Limit);
+        _rig.Release(_holder.Lease);
+        _rig.Placed(othersWait, permits);
     }
 }
