@@ -202,7 +202,7 @@ internal sealed class RedisLeaseStore
     private TimeSpan Timeout => _master.TimeFor(_options.CommandTimeout);
 
     private SharedWaitQueue? WaitQueue => _waitQueue ??= _master.Link.Connection is { } connection
-        ? new SharedWaitQueue(_options.KeyPrefix, connection.GetDatabase().Database)
+        ? new SharedWaitQueue(_options.KeyPrefix, connection.GetDatabase().Database, _time)
         : null;
 
     /// <summary>A separate method, so that only polls allocate the closure.</summary>

@@ -24,20 +24,15 @@ internal sealed class SharedWaitQueue
     private readonly string?[] _passedOn = new string?[RecentLocks];
     private readonly string?[] _queued = new string?[RecentLocks];
     private readonly (string? Name, TimeSpan At)[] _checks = new (string?, TimeSpan)[RecentLocks];
-    private readonly Lock _gate = new();
-    private readonly RedisChannel _channel;
-    private volatile ChannelSubscription? _subscription;
-    private bool _isClosed;
+    private readonly ChannelListener _listener;
 
-    public SharedWaitQueue(string prefix, int database)
+    public SharedWaitQueue(string prefix, int database, TimeProvider time)
     {
         var ticket = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8));
         Ticket = Encoding.ASCII.GetBytes(ticket);
-
-        // A keyspace channel, because the application's connection may add a prefix to other channel names.
         Channel = Encoding.UTF8.GetBytes(
             string.Create(CultureInfo.InvariantCulture, $"__keyspace@{database}__:{prefix}~"));
-        _channel = RedisChannel.KeySpaceSingleKey($"{prefix}~{ticket}", database);
+        _listener = new ChannelListener($"{prefix}~{ticket}", OnNotification, time);
     }
 
     /// <summary>The id of this process in wait queues.</summary>
@@ -85,7 +80,7 @@ internal sealed class SharedWaitQueue
     /// entry then needs no initial poll, unless a notification arrives first.</summary>
     public void NoteQueueing(string name, IConnectionMultiplexer? connection)
     {
-        if (_subscription is { Confirmation.IsCompletedSuccessfully: true } active && active.Connection == connection)
+        if (_listener.IsListeningOn(connection))
         {
             Volatile.Write(ref _queued[SlotOf(name)], name);
         }
@@ -117,15 +112,7 @@ internal sealed class SharedWaitQueue
     public void Leave(WaitQueueEntry entry) => _entries.TryRemove(KeyValuePair.Create(entry.Name, entry));
 
     /// <summary>Ends the notifications for good.</summary>
-    public void Close()
-    {
-        lock (_gate)
-        {
-            _isClosed = true;
-            _subscription?.Dispose();
-            _subscription = null;
-        }
-    }
+    public void Close() => _listener.Close();
 
     private static int SlotOf(string name) => (int)((uint)name.GetHashCode(StringComparison.Ordinal) % RecentLocks);
 
@@ -133,28 +120,12 @@ internal sealed class SharedWaitQueue
     private async Task InitialPollAsync(WaitQueueEntry entry, IConnectionMultiplexer connection)
     {
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        await ListenAsync(connection).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        entry.RequestPoll();
-    }
-
-    private Task ListenAsync(IConnectionMultiplexer connection)
-    {
-        lock (_gate)
+        if (_listener.Listen(connection) is { } subscription)
         {
-            if (_isClosed)
-            {
-                return Task.CompletedTask;
-            }
-
-            if (_subscription?.Connection != connection || _subscription.Confirmation.IsFaulted)
-            {
-                // The old one ends last, because the client library may have restored it for other waiters.
-                using var previous = _subscription;
-                _subscription = new ChannelSubscription(connection, _channel, OnNotification);
-            }
-
-            return _subscription.Confirmation;
+            await subscription.Confirmation.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+
+        entry.RequestPoll();
     }
 
     private void OnNotification(RedisChannel channel, RedisValue message)
