@@ -64,8 +64,9 @@ public sealed class SubscriptionTests : OneRedisTestBase
         var watch = store.WatchOutside(Key, static () => { })!;
         if (isReconnect)
         {
+            // The old connection may still repeat its subscription.
             await UntilChannelsAsync(KeyChannel, 1);
-            relay.WithholdFrom(KeyChannel);
+            relay.WithholdAfterReconnectFrom(KeyChannel);
             await Plain.ExecuteAsync("CLIENT", "KILL", "TYPE", "pubsub");
         }
 

@@ -13,6 +13,8 @@ internal sealed class WithholdingRelay(RedisServer server) : TcpRelay(server)
     private readonly Dictionary<int, string> _withheld = [];
     private volatile TaskCompletionSource? _gate;
     private string? _trigger;
+    private int _newestConnection;
+    private int _firstTriggeringConnection;
 
     /// <summary>The requests since <see cref="Withhold"/>, as text.</summary>
     public string Withheld
@@ -30,6 +32,16 @@ internal sealed class WithholdingRelay(RedisServer server) : TcpRelay(server)
 
     /// <summary>Withholds the first request that contains a text, and all requests after it.</summary>
     public void WithholdFrom(string text) => Volatile.Write(ref _trigger, text);
+
+    /// <summary>Like <see cref="WithholdFrom"/>, but ignores the text on the connections that are in use now.</summary>
+    public void WithholdAfterReconnectFrom(string text)
+    {
+        lock (_lock)
+        {
+            _firstTriggeringConnection = _newestConnection + 1;
+            _trigger = text;
+        }
+    }
 
     public void Deliver() => _gate?.TrySetResult();
 
@@ -70,7 +82,9 @@ internal sealed class WithholdingRelay(RedisServer server) : TcpRelay(server)
     {
         lock (_lock)
         {
-            if (_trigger is { } text && request.Contains(text, StringComparison.Ordinal))
+            _newestConnection = Math.Max(_newestConnection, connection);
+            if (_trigger is { } text && connection >= _firstTriggeringConnection
+                && request.Contains(text, StringComparison.Ordinal))
             {
                 _trigger = null;
                 Withhold();
