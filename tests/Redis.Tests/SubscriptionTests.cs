@@ -132,15 +132,42 @@ public sealed class SubscriptionTests : OneRedisTestBase
         await UntilChannelsAsync(AllChannels, 0);
     }
 
-    /// <summary>The client library keeps the handler of a refused subscription, and each wait subscribes again.
+    /// <summary>A store creates its wait queue on first use, and asks the connection for the database. The second
+    /// watch begins within that call, as it could on another thread.</summary>
+    [RedisFact]
+    public async Task Watches_ThatAreAStoresFirstAndBeginAtOnce_ShareOneChannel()
+    {
+        var interruption = new ThreadLocal<Action?>();
+        var store = await StoreOverAsync(Interposed.BeforeAny(Plain.Multiplexer, (method, _) =>
+        {
+            if (method == nameof(IConnectionMultiplexer.GetDatabase) && interruption.Value is { } interrupt)
+            {
+                interruption.Value = null;
+                interrupt();
+            }
+
+            return null;
+        }));
+        Task? second = null;
+        interruption.Value = () => second = WaitOnceAsync(store);
+
+        await WaitOnceAsync(store);
+        await second!;
+
+        Assert.Equal(1, (await Plain.ExecuteAsync("PUBSUB", "CHANNELS", QueueChannel)).Length);
+    }
+
+    /// <summary>The client library keeps the handler of a refused subscription, and a later wait subscribes again.
     /// </summary>
     [RedisFact]
     public async Task Dispose_AfterRedisRefusedSubscriptionsForAWhile_LeavesNoHandler()
     {
-        var store = await StoreOverAsync(await Rig.ConnectAsync());
+        var clock = new SimClock();
+        var store = await StoreOverAsync(await Rig.ConnectAsync(), clock);
         await Plain.ExecuteAsync("ACL", "SETUSER", "default", "-subscribe");
         await WaitOnceAsync(store);
         await Plain.ExecuteAsync("ACL", "SETUSER", "default", "+subscribe");
+        clock.Advance(TimeSpan.FromMilliseconds(5));
         await WaitOnceAsync(store);
         await UntilChannelsAsync(QueueChannel, 1);
 
@@ -179,9 +206,9 @@ public sealed class SubscriptionTests : OneRedisTestBase
         await asked.Task.Soon();
     }
 
-    private async Task<ILeaseStore> StoreOverAsync(IConnectionMultiplexer connection)
+    private async Task<ILeaseStore> StoreOverAsync(IConnectionMultiplexer connection, TimeProvider? time = null)
     {
-        var store = Rig.Store(options => options with { Masters = [], Connections = [() => connection] });
+        var store = Rig.Store(options => options with { Masters = [], Connections = [() => connection] }, time: time);
         await store.WarmAsync();
         return store;
     }

@@ -3,6 +3,7 @@ using LockActors.Actors;
 using LockActors.Engine;
 using LockActors.Monitoring;
 using Microsoft.Extensions.Logging;
+using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
@@ -201,9 +202,16 @@ internal sealed class RedisLeaseStore
 
     private TimeSpan Timeout => _master.TimeFor(_options.CommandTimeout);
 
-    private SharedWaitQueue? WaitQueue => _waitQueue ??= _master.Link.Connection is { } connection
-        ? new SharedWaitQueue(_options.KeyPrefix, connection.GetDatabase().Database, _time)
-        : null;
+    private SharedWaitQueue? WaitQueue =>
+        _waitQueue ?? (_master.Link.Connection is { } connection ? CreateWaitQueue(connection) : null);
+
+    /// <summary>The first of concurrent callers wins. A replaced queue would lose its waiters' positions, and would
+    /// never be closed.</summary>
+    private SharedWaitQueue CreateWaitQueue(IConnectionMultiplexer connection)
+    {
+        var queue = new SharedWaitQueue(_options.KeyPrefix, connection.GetDatabase().Database, _time);
+        return Interlocked.CompareExchange(ref _waitQueue, queue, null) ?? queue;
+    }
 
     /// <summary>A separate method, so that only polls allocate the closure.</summary>
     private ValueTask<StoreReply> PollToPlaceAsync(
