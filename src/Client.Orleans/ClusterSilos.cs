@@ -68,7 +68,7 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
             // The placement hint flows only with the calls of this method.
             RequestContext.Set(IPlacementDirector.PlacementHintKey, silo);
             var answer = await ask(grains.GetGrain<TGrain>(silo.ToParsableString())).AsTask()
-                .WaitAsync(SiloTimeout, time, cancellationToken).ConfigureAwait(false);
+                .Observed().WaitAsync(SiloTimeout, time, cancellationToken).ConfigureAwait(false);
 
             // Without an answer, Orleans has placed the grain elsewhere. Unless its silo is known to host locks, that
             // means that it has none: a client gets the manifest of a new silo only up to a minute later.
@@ -93,7 +93,7 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
             try
             {
                 var answer = await ask(grains.GetGrain<IManagementGrain>(key))
-                    .WaitAsync(ManagementTimeout, time, cancellationToken).ConfigureAwait(false);
+                    .Observed().WaitAsync(ManagementTimeout, time, cancellationToken).ConfigureAwait(false);
                 Volatile.Write(ref _answeredLast, key);
                 return answer;
             }

@@ -34,7 +34,7 @@ public sealed partial class OrleansLockMonitor(IGrainFactory grains, TimeProvide
         try
         {
             var bytes = await grains.GetGrain<ILockGrain>(key.Value).ActivityAsync().AsTask()
-                .WaitAsync(cancellationToken).ConfigureAwait(false);
+                .Observed().WaitAsync(cancellationToken).ConfigureAwait(false);
             return JsonSerializer.Deserialize(bytes, MonitorJson.Default.LockActivity)!;
         }
         catch (Exception error) when (GrainCallErrors.IsTransient(error, cancellationToken))

@@ -30,7 +30,7 @@ public sealed partial class OrleansLockService : IWaitGraph
         try
         {
             var found = await _transport.WaitsGrainOf(awaited.Key).BlockersOfAsync(request.Value, awaited.Request)
-                .AsTask().WaitAsync(cancellationToken).ConfigureAwait(false);
+                .AsTask().Observed().WaitAsync(cancellationToken).ConfigureAwait(false);
             return [.. found.Select(static blocker => blocker.ToBlocker())];
         }
         catch (Exception) when (!cancellationToken.IsCancellationRequested)

@@ -122,8 +122,8 @@ public sealed partial class OrleansLockService
     {
         try
         {
-            return await _transport.GrainOf(key).CancelAsync(request.Value).AsTask().WaitAsync(cancellationToken)
-                .ConfigureAwait(false);
+            return await _transport.GrainOf(key).CancelAsync(request.Value).AsTask().Observed()
+                .WaitAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (Exception error) when (
             GrainCallErrors.IsTransient(error, cancellationToken) || GrainCallErrors.LacksGrains(error))
@@ -145,7 +145,7 @@ public sealed partial class OrleansLockService
         try
         {
             return await _transport.GrainOf(key).RevokeAsync(token?.Value, note.By, note.Reason).AsTask()
-                .WaitAsync(cancellationToken).ConfigureAwait(false);
+                .Observed().WaitAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (Exception error) when (GrainCallErrors.IsTransient(error, cancellationToken))
         {

@@ -56,7 +56,7 @@ internal sealed class OrleansRenewer(OrleansTransport transport, TimeProvider ti
         RenewResult[]? results;
         try
         {
-            results = await SendBatchAsync(renewals).WaitAsync(cancellationToken).ConfigureAwait(false);
+            results = await SendBatchAsync(renewals).Observed().WaitAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (Exception error) when (!GrainCallErrors.IsOutage(error))
         {

@@ -81,19 +81,29 @@ internal sealed class OrleansTransport : IDisposable
         TimeSpan? limit = null)
         where T : class
     {
+        Task<T>? abandonable = null;
         try
         {
             var answer = call(GrainOf(key), state);
-            var result = cancellationToken.CanBeCanceled || limit is not null
-                ? await answer.AsTask().WaitAsync(limit ?? Timeout.InfiniteTimeSpan, _time, cancellationToken)
-                    .ConfigureAwait(false)
-                : await answer.ConfigureAwait(false);
+            if (!cancellationToken.CanBeCanceled && limit is null)
+            {
+                return (await answer.ConfigureAwait(false), null);
+            }
+
+            abandonable = answer.AsTask();
+            var result = await abandonable.WaitAsync(limit ?? Timeout.InfiniteTimeSpan, _time, cancellationToken)
+                .ConfigureAwait(false);
             return (result, null);
         }
         catch (Exception error) when (
             GrainCallErrors.IsTransient(error, cancellationToken) || GrainCallErrors.LacksGrains(error))
         {
             return (null, GrainCallErrors.CauseOf(error));
+        }
+        finally
+        {
+            // Only now, so that a call which has been answered pays nothing for it.
+            _ = abandonable?.Observed();
         }
     }
 }

@@ -67,7 +67,7 @@ internal sealed class SiloPauseGuard : IGrantGuard, IDisposable
     {
         try
         {
-            var rows = await Task.Run(() => _table.ReadRowAsync(_silo)).WaitAsync(ReadTimeout, _time)
+            var rows = await Task.Run(() => _table.ReadRowAsync(_silo)).Observed().WaitAsync(ReadTimeout, _time)
                 .ConfigureAwait(false);
             return rows.TryGet(_silo)?.Item1.Status != SiloStatus.Dead;
         }

@@ -126,7 +126,7 @@ internal sealed class JobService(
     {
         if (runner.Locks.Service is ILeaseDurabilityInfo { LeasesOutliveProcess: true } service)
         {
-            await service.ReadStoreAgeAsync(stopping).AsTask().WaitAsync(stopping).ConfigureAwait(false);
+            await service.ReadStoreAgeAsync(stopping).AsTask().Observed().WaitAsync(stopping).ConfigureAwait(false);
         }
     }
 

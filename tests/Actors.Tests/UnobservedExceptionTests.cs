@@ -1,23 +1,15 @@
-using System.Collections.Concurrent;
 using LockActors.TestKit;
 
 namespace LockActors.Actors.Tests;
 
-/// <summary>Applications log <see cref="TaskScheduler.UnobservedTaskException"/> as an error, so an outcome that its
-/// caller has handled must not raise it.</summary>
 [Collection(nameof(UnobservedExceptionTests))]
 [CollectionDefinition(nameof(UnobservedExceptionTests), DisableParallelization = true)]
-public sealed class UnobservedExceptionTests : IDisposable
+public sealed class UnobservedExceptionTests
 {
-    private readonly ConcurrentQueue<Exception> _unobserved = new();
-
-    public UnobservedExceptionTests() => TaskScheduler.UnobservedTaskException += OnUnobserved;
-
-    public void Dispose() => TaskScheduler.UnobservedTaskException -= OnUnobserved;
-
     [Fact]
     public async Task Acquire_ThatIsCancelledWhileItWaits_LeavesNoUnobservedException()
     {
+        using var unobserved = new UnobservedExceptions();
         using var service = new LocalLockService(time: new SimClock());
         await service.AcquireAsync(Some.Key, new LockRequest { Id = RequestId.New() });
         var tokens = new List<CancellationToken>();
@@ -33,13 +25,8 @@ public sealed class UnobservedExceptionTests : IDisposable
             await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting.Soon());
         }
 
-        GC.Collect();
-        GC.WaitForPendingFinalizers();
-
         Assert.DoesNotContain(
-            _unobserved.OfType<OperationCanceledException>(), error => tokens.Contains(error.CancellationToken));
+            unobserved.Collect().OfType<OperationCanceledException>(),
+            error => tokens.Contains(error.CancellationToken));
     }
-
-    private void OnUnobserved(object? sender, UnobservedTaskExceptionEventArgs raised) =>
-        _unobserved.Enqueue(raised.Exception.GetBaseException());
 }

@@ -59,7 +59,7 @@ public class LockTimeoutException : LockException
         try
         {
             var snapshot = await service.GetAsync(key, CancellationToken.None).AsTask()
-                .WaitAsync(BestEffortRetry.Courtesy, time).ConfigureAwait(false);
+                .Observed().WaitAsync(BestEffortRetry.Courtesy, time).ConfigureAwait(false);
             return new(key, waited, snapshot.Holder, snapshot.HeldOutsideFor, snapshot.Holder is null ? null : advice);
         }
         catch (Exception error) when (error is not OutOfMemoryException)

@@ -54,7 +54,7 @@ public sealed class LockSet : IAsyncDisposable
     {
         // Release concurrently, so that a slow release does not keep the other locks blocked.
         var releases = _handles.Reverse().Select(handle => handle.ReleaseAsync(CancellationToken.None).AsTask());
-        var outcomes = await Task.WhenAll(releases).WaitAsync(cancellationToken).ConfigureAwait(false);
+        var outcomes = await Task.WhenAll(releases).Observed().WaitAsync(cancellationToken).ConfigureAwait(false);
         return outcomes.All(static released => released);
     }
 

@@ -124,7 +124,7 @@ internal sealed class EventStreamWriter(
         var flush = writer.FlushAsync(ended);
         if (!flush.IsCompletedSuccessfully)
         {
-            await flush.AsTask().WaitAsync(options.EventWriteTimeout, time, ended).ConfigureAwait(false);
+            await flush.AsTask().Observed().WaitAsync(options.EventWriteTimeout, time, ended).ConfigureAwait(false);
         }
     }
 }

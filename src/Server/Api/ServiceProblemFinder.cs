@@ -24,7 +24,7 @@ internal sealed class ServiceProblemFinder(
             if (_last is null || (_last.IsCompleted && (now - _checkedAt >= Fresh || _last.IsFaulted)))
             {
                 _checkedAt = now;
-                _last = BackgroundWork.Detach(() => Task.Run(CheckAsync, CancellationToken.None));
+                _last = BackgroundWork.Detach(() => Task.Run(CheckAsync, CancellationToken.None)).Observed();
             }
 
             return _last.WaitAsync(cancellationToken);

@@ -22,7 +22,7 @@ internal sealed class TenantOverviewCache(ILockService service, TimeProvider tim
                 || (known.Answer.IsCompleted && (now - known.Asked >= Fresh || known.Answer.IsFaulted)))
             {
                 // The count is shared by concurrent callers, so it is not cancelled with the first one.
-                known = (now, Task.Run(() => CountAsync(caller), CancellationToken.None));
+                known = (now, Task.Run(() => CountAsync(caller), CancellationToken.None).Observed());
                 _counts[name] = known;
             }
 

@@ -14,7 +14,7 @@ internal sealed class SiloGenerationCheck(RedisMembershipReader table, ILocalSil
 
     private async Task RequireNoneAsync(CancellationToken cancellationToken)
     {
-        var rows = await table.EarlierSilosAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
+        var rows = await table.EarlierSilosAsync().Observed().WaitAsync(cancellationToken).ConfigureAwait(false);
         if (rows is [var (row, generation), ..] && generation > silo.SiloAddress.Generation)
         {
             throw new ServerHostException(

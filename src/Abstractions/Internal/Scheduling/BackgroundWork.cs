@@ -48,6 +48,16 @@ internal static class BackgroundWork
             TaskScheduler.Default);
     }
 
+    /// <summary>Marks a task that its caller may stop waiting for. <c>WaitAsync</c> does not observe a failure that
+    /// comes after its timeout or cancellation, which would raise
+    /// <see cref="TaskScheduler.UnobservedTaskException"/>. Awaiting the task still throws.</summary>
+    public static T Observed<T>(this T task)
+        where T : Task
+    {
+        Watch(task, static _ => { });
+        return task;
+    }
+
     /// <summary>Runs a callback on a timer or thread pool thread, where an unhandled exception would crash the
     /// process.</summary>
     public static void Guard(Action callback, Action<Exception> onFailure)

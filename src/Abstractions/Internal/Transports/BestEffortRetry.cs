@@ -47,7 +47,8 @@ internal sealed class BestEffortRetry(TimeProvider time, TimeSpan timeout)
         {
             // The delay may have overrun the remaining time.
             var left = giveUpAt - time.Monotonic();
-            return await attempt().WaitAsync(left > FirstRetry ? left : FirstRetry, time).ConfigureAwait(false);
+            return await attempt().Observed()
+                .WaitAsync(left > FirstRetry ? left : FirstRetry, time).ConfigureAwait(false);
         }
         catch (Exception error)
         {

@@ -29,6 +29,7 @@ internal static class LeaseRelease
         catch (TimeoutException) when (late is { IsCompleted: false })
         {
             // The call may be lost with its server, or merely slow.
+            _ = late.Observed();
         }
         catch (Exception error)
         {

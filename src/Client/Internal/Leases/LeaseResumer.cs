@@ -60,7 +60,7 @@ internal static class LeaseResumer
             try
             {
                 reply = await runtime.Service.RenewAsync(key, lease, options.Ttl, cancellationToken).AsTask()
-                    .WaitAsync(LongestAttempt, runtime.Time, cancellationToken).ConfigureAwait(false);
+                    .Observed().WaitAsync(LongestAttempt, runtime.Time, cancellationToken).ConfigureAwait(false);
             }
             catch (TimeoutException)
             {

@@ -61,8 +61,7 @@ internal sealed class MasterCheck : IDisposable
     /// <summary>Checks the master, and returns the latest findings once that has ended or the wait is over.</summary>
     public async Task<IReadOnlyList<StoreFinding>> ReadAsync(TimeSpan wait)
     {
-        var checking = BackgroundWork.Detach(ConnectAndCheckAsync);
-        BackgroundWork.Watch(checking, static _ => { });
+        var checking = BackgroundWork.Detach(ConnectAndCheckAsync).Observed();
         await checking.WaitAsync(wait, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return [.. _shards.SelectMany(static shard => shard.All).Concat(Reported.All).Select(static one => one.Value)];
     }
@@ -157,8 +156,7 @@ internal sealed class MasterCheck : IDisposable
             return;
         }
 
-        var reading = _reader.ReadAsync(connection, shard.Name, tag);
-        BackgroundWork.Watch(reading, static _ => { });
+        var reading = _reader.ReadAsync(connection, shard.Name, tag).Observed();
         try
         {
             // The yield keeps the assessment off the thread of the first lock.

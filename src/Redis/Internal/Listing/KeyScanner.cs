@@ -99,7 +99,7 @@ internal sealed class KeyScanner(string keyPrefix, TimeSpan timeout, TimeProvide
         ClusterConfiguration? cluster;
         try
         {
-            cluster = await server.ClusterNodesAsync().WaitAsync(limit, time).ConfigureAwait(false);
+            cluster = await server.ClusterNodesAsync().Observed().WaitAsync(limit, time).ConfigureAwait(false);
         }
         catch (RedisCommandException)
         {
@@ -123,7 +123,7 @@ internal sealed class KeyScanner(string keyPrefix, TimeSpan timeout, TimeProvide
         do
         {
             var reply = await server.ExecuteAsync(database, "SCAN", [cursor, "MATCH", pattern, "COUNT", KeysPerCommand])
-                .WaitAsync(limit, time).ConfigureAwait(false);
+                .Observed().WaitAsync(limit, time).ConfigureAwait(false);
             if (reply.Length != 2 || reply[0].Length >= 0 || reply[1].Length < 0)
             {
                 throw new IOException("its reply to SCAN cannot be read");

@@ -91,7 +91,7 @@ internal sealed class RedisListing(
             try
             {
                 var reading = master.Link.EvaluateAsync(OperatorScripts.Inspect, key, options.KeyPrefix);
-                locks[at] = InspectedLock.Of(await reading.WaitAsync(timeout, time).ConfigureAwait(false));
+                locks[at] = InspectedLock.Of(await reading.Observed().WaitAsync(timeout, time).ConfigureAwait(false));
             }
             catch (Exception error) when (RedisMaster.IsFailure(error))
             {

@@ -23,7 +23,7 @@ internal sealed class ThirdPartyKeys(IReadOnlyList<RedisMaster> masters, RedisLe
         try
         {
             var reply = await master.Link.EvaluateAsync(OperatorScripts.DeleteThirdParty, key, options.KeyPrefix)
-                .WaitAsync(timeout, time).ConfigureAwait(false);
+                .Observed().WaitAsync(timeout, time).ConfigureAwait(false);
             return (reply == RedisScript.Done, null);
         }
         catch (Exception error) when (RedisMaster.IsFailure(error))

@@ -16,7 +16,7 @@ internal static class MasterHealth
     {
         try
         {
-            return await ProbeAsync(master, time).WaitAsync(Limit(timeout), time).ConfigureAwait(false);
+            return await ProbeAsync(master, time).Observed().WaitAsync(Limit(timeout), time).ConfigureAwait(false);
         }
         catch (Exception error) when (RedisMaster.IsFailure(error))
         {
@@ -40,8 +40,8 @@ internal static class MasterHealth
         ServerInfo info;
         try
         {
-            info = await master.Link.InfoAsync(connection, "default", byAny: true).WaitAsync(MaxTimeout, time)
-                .ConfigureAwait(false);
+            info = await master.Link.InfoAsync(connection, "default", byAny: true).Observed()
+                .WaitAsync(MaxTimeout, time).ConfigureAwait(false);
         }
         catch (RedisServerException)
         {

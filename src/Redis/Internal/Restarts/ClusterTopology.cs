@@ -13,8 +13,7 @@ internal sealed class ClusterTopology(ShardGracePeriods periods, TimeProvider ti
     /// <summary>Whether a shard answers a probe promptly. An error reply counts as an answer.</summary>
     public async Task<bool> AnswersSoonAsync(Task probe)
     {
-        BackgroundWork.Watch(probe, static _ => { });
-        await probe.WaitAsync(RefreshEvery, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await probe.Observed().WaitAsync(RefreshEvery, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return probe.IsCompletedSuccessfully || probe.Exception?.InnerException is RedisServerException;
     }
 

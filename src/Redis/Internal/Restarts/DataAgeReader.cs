@@ -14,7 +14,7 @@ internal static class DataAgeReader
         try
         {
             var ages = await Task.WhenAll(servers.Select(server => ReadAsync(server.Master, server.Tag, time)))
-                .WaitAsync(timeout, time).ConfigureAwait(false);
+                .Observed().WaitAsync(timeout, time).ConfigureAwait(false);
             return ages.DefaultIfEmpty().Min();
         }
         catch (Exception error) when (RedisMaster.IsFailure(error))

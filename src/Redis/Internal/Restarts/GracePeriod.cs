@@ -112,7 +112,7 @@ internal sealed class GracePeriod(string tag, TimeSpan length, TimeProvider time
         {
             return _probe is { IsCompleted: false }
                 ? _probe
-                : _probe = BackgroundWork.Detach(() => Task.Run(() => probe(this)));
+                : _probe = BackgroundWork.Detach(() => Task.Run(() => probe(this))).Observed();
         }
     }
 

@@ -244,20 +244,20 @@ internal sealed class QuorumGuard(RedisMaster master, QuorumMembers members, Tim
         var startedAt = time.Monotonic();
         try
         {
-            var connection = await master.Link.ConnectAsync().WaitAsync(timeout, time).ConfigureAwait(false);
+            var connection = await master.Link.ConnectAsync().Observed().WaitAsync(timeout, time).ConfigureAwait(false);
 
             // Load the script first, on the same connection: a master that lacks it later has restarted.
-            var loading = master.Link.EvaluateAsync(connection, LeaseScripts.Leases, ["", RedisValue.Null]);
+            var loading = master.Link.EvaluateAsync(connection, LeaseScripts.Leases, ["", RedisValue.Null]).Observed();
 
             // If the server refuses this write or does not answer it, only a warning is missed.
-            var comparing = members.MaxTtl.CompareAsync(master, connection);
-            BackgroundWork.Watch(comparing, static _ => { });
+            var comparing = members.MaxTtl.CompareAsync(master, connection).Observed();
 
-            var info = await master.Link.InfoAsync(connection, "server").WaitAsync(timeout, time).ConfigureAwait(false);
+            var info = await master.Link.InfoAsync(connection, "server").Observed()
+                .WaitAsync(timeout, time).ConfigureAwait(false);
             await loading.WaitAsync(timeout, time).ConfigureAwait(false);
             await comparing.WaitAsync(timeout, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             var reading = VoterReport.ReadAsync(master.Link, connection, info);
-            Apply(generation, await reading.WaitAsync(timeout, time).ConfigureAwait(false));
+            Apply(generation, await reading.Observed().WaitAsync(timeout, time).ConfigureAwait(false));
         }
         catch (RedisServerException error) when (members.MinimumAge == TimeSpan.Zero)
         {

@@ -270,7 +270,7 @@ internal sealed class RestartMonitor : IDisposable
         try
         {
             var probe = _master.Link.EvaluateAsync(connection, ServerScripts.Serving, values, grace.Keys);
-            return RestartProbeResult.Of(await probe.WaitAsync(ProbeTimeout, _time).ConfigureAwait(false));
+            return RestartProbeResult.Of(await probe.Observed().WaitAsync(ProbeTimeout, _time).ConfigureAwait(false));
         }
         catch (RedisServerException error) when (IsForbidden(error) && !RedisErrorParser.IsOfReplica(error))
         {
