@@ -21,12 +21,12 @@ public sealed class HandOffCostTests : OneRedisTestBase
     {
         const int HandOffs = 10;
         var clock = new SimClock();
-        using var first = new LocalLockService(new LocalLockOptions { Store = Rig.Store() }, clock);
-        using var second = new LocalLockService(new LocalLockOptions { Store = Rig.Store() }, clock);
+        using var first = new LocalLockService(new LocalLockOptions { Store = await ListeningStoreAsync() }, clock);
+        using var second = new LocalLockService(new LocalLockOptions { Store = await ListeningStoreAsync() }, clock);
         var (holder, waiter) = (first, second);
         var grant = await holder.TakeAsync(Key);
 
-        // Each process subscribes to its channel, and learns that the other one waits.
+        // Each process learns that the other one waits.
         for (var i = 0; i < 4; i++)
         {
             var next = waiter.TakeAsync(Key, wait: Minute);
@@ -36,24 +36,31 @@ public sealed class HandOffCostTests : OneRedisTestBase
             (grant, holder, waiter) = (await next, waiter, holder);
         }
 
+        // The clock may have caused a poll that overtook its message. That message must arrive before the count.
+        await HandOffByMessageAsync(2);
         await UntilAsync(async () => !await IsKeyWatchedAsync(), "the end of the watch");
         await Plain.ExecuteAsync("CONFIG", "RESETSTAT");
-        for (var i = 0; i < HandOffs; i++)
-        {
-            var next = waiter.TakeAsync(Key, wait: Minute);
-            await UntilAsync(() => WasRefusedAsync(waiter), "a waiter");
-
-            // Tokens come from the wall clock, and one that is too low costs another call.
-            clock.StepWall(TimeSpan.FromMilliseconds(1));
-            await holder.ReleaseAsync(grant);
-            (grant, holder, waiter) = (await next, waiter, holder);
-        }
+        await HandOffByMessageAsync(HandOffs);
 
         // One script enters the wait queue, one releases, and one takes the lock.
         var calls = await CommandCounts.ReadAsync(Plain);
         Assert.Equal(3 * HandOffs, calls.Of("evalsha"));
         Assert.Equal(HandOffs, calls.Of("publish"));
         Assert.Equal(0, calls.Of("subscribe"));
+
+        async Task HandOffByMessageAsync(int times)
+        {
+            for (var i = 0; i < times; i++)
+            {
+                var next = waiter.TakeAsync(Key, wait: Minute);
+                await UntilAsync(() => WasRefusedAsync(waiter), "a waiter");
+
+                // Tokens come from the wall clock, and one that is too low costs another call.
+                clock.StepWall(TimeSpan.FromMilliseconds(1));
+                await holder.ReleaseAsync(grant);
+                (grant, holder, waiter) = (await next, waiter, holder);
+            }
+        }
 
         bool HasEndedAMomentLater(Task task)
         {
@@ -105,12 +112,24 @@ public sealed class HandOffCostTests : OneRedisTestBase
         return asked.Task;
     }
 
+    /// <summary>A store whose channel Redis has confirmed. The connection is opened first, because a subscription
+    /// fails while its connection is being opened, and the waits until its retry cost one more poll.</summary>
+    private async Task<ILeaseStore> ListeningStoreAsync()
+    {
+        var connection = await Rig.ConnectAsync();
+        await UntilAsync(
+            async () => await Record.ExceptionAsync(() => connection.GetSubscriber().PingAsync()) is null,
+            "the connection for subscriptions");
+        var store = Rig.Store(options => options with { Masters = [], Connections = [() => connection] });
+        await store.WarmAsync();
+        await Watch(store, "first").Soon();
+        return store;
+    }
+
     /// <summary>A store that has handed the lock off, and entered the wait queue again without a watch.</summary>
     private async Task<ILeaseStore> QueuedStoreAsync()
     {
-        var store = Rig.Store();
-        await store.WarmAsync();
-        await Watch(store, "first").Soon();
+        var store = await ListeningStoreAsync();
         var placing = LeaseWrites.Of(1);
         await store.PlaceAsync(Key, placing);
         await Plain.StringSetAsync(Line, $"1 other {long.MaxValue / 2}");
