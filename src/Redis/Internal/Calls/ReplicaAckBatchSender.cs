@@ -158,8 +158,8 @@ internal sealed class ReplicaAckBatchSender(
         IDatabase database, int count, Func<IBatch, Task<RedisResult>> run)
     {
         var batch = database.CreateBatch();
-        var script = run(batch);
-        var wait = batch.ExecuteAsync("WAIT", [options.Replicas, WaitTimeout], CommandFlags.DemandMaster);
+        var script = run(batch).Observed();
+        var wait = batch.ExecuteAsync("WAIT", [options.Replicas, WaitTimeout], CommandFlags.DemandMaster).Observed();
         batch.Execute();
         var replies = await script.ConfigureAwait(false);
         return (LeaseBatch.Check(replies, count), (long)await wait.ConfigureAwait(false));
