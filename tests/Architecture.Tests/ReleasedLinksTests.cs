@@ -5,6 +5,7 @@ namespace LockActors.Architecture.Tests;
 public sealed class ReleasedLinksTests
 {
     private const string Index = "docs/OPERATIONS.md";
+    private const string Runbook = "docs/operate/RUNBOOK.md";
 
     /// <summary>Each line of the file has the commit of a release, and a link in its programs or deployment files.
     /// </summary>
@@ -14,7 +15,9 @@ public sealed class ReleasedLinksTests
             .Select(static line => line.Split(' ')[1]).Distinct(),
     ];
 
-    public static TheoryData<string> Alerts => [.. Links.Where(static link => link.Contains('#'))];
+    /// <summary>The links of alerts that name an earlier place of the runbook.</summary>
+    public static TheoryData<string> Alerts =>
+        [.. Links.Where(static link => link.Contains('#') && !link.StartsWith(Runbook, StringComparison.Ordinal))];
 
     [Fact]
     public void Links_OfEveryRelease_LeadSomewhere() =>
