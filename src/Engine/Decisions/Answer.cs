@@ -53,6 +53,9 @@ public readonly record struct Answer
     /// <summary>Whether the lease store failed to apply a release. The machine keeps retrying.</summary>
     internal bool AwaitsStore { get; init; }
 
+    /// <summary>Whether an earlier call had already released the hold.</summary>
+    internal bool IsRepeated { get; init; }
+
     /// <summary>See <see cref="ReleaseReply.StaysHeldFor"/>.</summary>
     internal TimeSpan StaysHeldFor { get; init; }
 

@@ -11,4 +11,7 @@ internal readonly record struct RenewalRequest(
     /// <summary>For a re-entrant acquire: its request, and the lease id that it gets if the held lease has
     /// ended.</summary>
     public (LockRequest Request, LeaseId NewLease)? Reentry { get; init; }
+
+    /// <summary>For the resume of a saved lock: the holder's new name, and the limit of its semaphore.</summary>
+    public (HolderName Name, int Limit)? Resume { get; init; }
 }

@@ -4,13 +4,12 @@ namespace LockActors.Engine;
 /// Until then other processes would find the lock taken, and a crash would leave it so.</summary>
 internal struct DeferredAnswers
 {
-    private CallsAwaitingStore<(CallId Call, AnswerKind Kind, RequestId Request, int HoldsLeft, TimeSpan HeldFor)>
-        _answers;
+    private CallsAwaitingStore<Entry> _answers;
 
     public readonly bool Any => _answers.Any;
 
-    public void Add(in Answer answer) =>
-        _answers.Add((answer.Call, answer.Kind, answer.Request, answer.HoldsLeft, answer.StaysHeldFor));
+    public void Add(in Answer answer) => _answers.Add(
+        new(answer.Call, answer.Kind, answer.Request, answer.HoldsLeft, answer.StaysHeldFor, answer.IsRepeated));
 
     /// <summary>The store call that begins now serves all answers so far.</summary>
     public void MarkAsked() => _answers.MarkAsked();
@@ -18,7 +17,7 @@ internal struct DeferredAnswers
     /// <summary>Sends the answers that the completed store call served.</summary>
     public void SendAsked(Decision decision, bool awaitsStore = false)
     {
-        foreach (var (call, kind, request, holdsLeft, heldFor) in _answers.Asked)
+        foreach (var (call, kind, request, holdsLeft, heldFor, isRepeated) in _answers.Asked)
         {
             decision.Add(new Answer
             {
@@ -27,6 +26,7 @@ internal struct DeferredAnswers
                 Request = request,
                 HoldsLeft = holdsLeft,
                 StaysHeldFor = heldFor,
+                IsRepeated = isRepeated,
                 AwaitsStore = awaitsStore,
             });
         }
@@ -39,4 +39,7 @@ internal struct DeferredAnswers
         MarkAsked();
         SendAsked(decision, awaitsStore);
     }
+
+    private readonly record struct Entry(
+        CallId Call, AnswerKind Kind, RequestId Request, int HoldsLeft, TimeSpan HeldFor, bool IsRepeated);
 }
