@@ -1,14 +1,20 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using LockActors.TestKit;
 using StackExchange.Redis;
 
 namespace LockActors.Redis.Tests;
 
 /// <summary>Restores the Redis keys of an earlier release. Each line has a key, its type, its TTL in milliseconds (-1:
-/// none) and its value.</summary>
-internal static class StoredKeys
+/// none) and its value. If it also has the time at which it was read, the times in its value are moved to the present.
+/// </summary>
+internal static partial class StoredKeys
 {
-    public static async Task LoadAsync(IDatabase database, string release, string name)
+    /// <summary>A key with a shorter TTL could expire during a test.</summary>
+    private const long ShortestTtlMs = 300_000;
+
+    /// <param name="age">How far before the present the times in the values are placed.</param>
+    public static async Task LoadAsync(IDatabase database, string release, string name, TimeSpan age = default)
     {
         foreach (var line in StoredData.Read(release, name).Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
@@ -16,6 +22,11 @@ internal static class StoredKeys
             var (key, value) = (json.RootElement.GetProperty("key").GetString(), json.RootElement.GetProperty("value"));
             switch (json.RootElement.GetProperty("type").GetString())
             {
+                case "string" when json.RootElement.TryGetProperty("atMs", out var at):
+                    var shift = (TimeProvider.System.GetUtcNow() - age).ToUnixTimeMilliseconds() - at.GetInt64();
+                    await database.StringSetAsync(
+                        key, UnixTime().Replace(value.GetString()!, time => $"{long.Parse(time.Value, null) + shift}"));
+                    break;
                 case "string":
                     await database.StringSetAsync(key, value.GetString());
                     break;
@@ -32,10 +43,13 @@ internal static class StoredKeys
 
             if (json.RootElement.GetProperty("ttlMs").GetInt64() is > 0 and var ttl)
             {
-                await database.KeyExpireAsync(key, TimeSpan.FromMilliseconds(ttl));
+                await database.KeyExpireAsync(key, TimeSpan.FromMilliseconds(Math.Max(ttl, ShortestTtlMs)));
             }
         }
     }
 
     private static HashEntry EntryOf(JsonProperty field) => new(field.Name, field.Value.GetString());
+
+    [GeneratedRegex(@"\b\d{13}\b")]
+    private static partial Regex UnixTime();
 }

@@ -1,3 +1,6 @@
+using System.Text.Json;
+using LockActors.Actors;
+using LockActors.Client;
 using LockActors.Redis.Recipes;
 using LockActors.TestKit;
 
@@ -8,6 +11,7 @@ public sealed class StoredTests
 {
     private const string First = "d3c6adf";
     private const string Second = "58d0167";
+    private const string Sixth = "45953fe1";
     private const string Leases = "leases.redis";
 
     [RedisTheory]
@@ -113,6 +117,51 @@ public sealed class StoredTests
             applied.Add($"{number}:{write}");
             return Task.CompletedTask;
         }
+    }
+
+    [RedisTheory]
+    [InlineData("grain/Exclusive")]
+    [InlineData("grain/scope")]
+    public async Task SavedLock_OfAnEarlierRelease_IsResumedAndReleased(string key)
+    {
+        await using var rig = await StartAsync(Sixth, Leases);
+        var service = rig.Service();
+        using var client = new LockClient(service, new() { CleanupTimeout = LockRequests.Patience });
+        var saved = JsonSerializer.Deserialize<SavedLock[]>(StoredData.Read(Sixth, "saved-locks.json"))!
+            .Single(one => one.Key == key);
+
+        var handle = await client.TryResumeAsync(saved);
+
+        var holder = (await service.GetAsync(key)).Holder!;
+        Assert.Equal(("ann", handle!.FencingToken), (holder.Name, holder.Token));
+        Assert.True(await handle.ReleaseAsync());
+        Assert.True((await service.TakeAsync(key)).Token > saved.FencingToken);
+    }
+
+    [RedisTheory]
+    [InlineData("grain")]
+    [InlineData("processes")]
+    public async Task SharedLeases_OfAnEarlierRelease_AdmitNeitherAWriterNorAThirdPermit(string writer)
+    {
+        await using var rig = await StartAsync(Sixth, Leases);
+        var service = rig.Service();
+        var permit = LockRequests.New() with { Mode = LockMode.Semaphore, Limit = 2 };
+
+        Assert.Equal(LockOutcome.Busy, (await service.TryAsync($"{writer}/Shared")).Outcome);
+        Assert.Equal(LockOutcome.Busy, (await service.AcquireAsync($"{writer}/Semaphore", permit)).Outcome);
+        Assert.Equal(LockMode.Shared, (await service.GetAsync($"{writer}/Shared")).Holder!.Mode);
+        Assert.Equal(LockMode.Semaphore, (await service.GetAsync($"{writer}/Semaphore")).Holder!.Mode);
+    }
+
+    [RedisFact]
+    public async Task RestartKeys_OfAnEarlierRelease_GiveTheAgeOfTheDataAndExtendTheGracePeriod()
+    {
+        await using var rig = await RedisRig.StartAsync(options: new() { Durable = true });
+        await StoredKeys.LoadAsync(await rig.PlainAsync(), Sixth, "restart.redis", age: TimeSpan.FromDays(1));
+        var store = rig.Store(static options => options with { YoungMasters = YoungMasters.Exclude });
+
+        Assert.Equal(1, (await ((IMayLoseData)store).ReadAgeAsync()).Days);
+        Assert.Contains("(GracePeriod)", (await rig.Service(store).TryAsync("free")).Cause, StringComparison.Ordinal);
     }
 
     private static async Task<RedisRig> StartAsync(string release, string name, int masters = 1)

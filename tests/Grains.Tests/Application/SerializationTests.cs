@@ -1,5 +1,6 @@
 using System.Text.Json;
 using LockActors.Client;
+using LockActors.TestKit;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Serialization;
 using Orleans.Storage;
@@ -17,7 +18,7 @@ public sealed class SerializationTests(ApplicationSilo silo) : IClassFixture<App
         Limit = 5,
         Permits = 4,
         Holder = "ann",
-        ReentrancyScope = ReentrancyScope.New(),
+        ReentrancyScope = ReentrancyScope.FromBits(new Guid("9e27e26f98068c3aff0ea8aefcceab1c")),
         Renewal = Renewal.Manual,
         MaxHold = TimeSpan.FromSeconds(3),
         MinHold = TimeSpan.FromSeconds(4),
@@ -83,6 +84,33 @@ public sealed class SerializationTests(ApplicationSilo silo) : IClassFixture<App
         Assert.Equal([saved, saved], [Send(saved), Store(saved)]);
     }
 
+    [Theory]
+    [InlineData("hex")]
+    [InlineData("state.json")]
+    [InlineData("json")]
+    public void Values_ThatRelease06Stored_AreRead(string format)
+    {
+        var saved = ReadStored<SavedLock[]>("saved-locks", format);
+
+        Assert.Equal(AllSet, ReadStored<AcquireOptions>("options", format));
+        Assert.Equal(AllSet.ReentrancyScope, ReadStored<ReentrancyScope>("scope", format));
+        Assert.Equal(7, saved.Length);
+
+        // The checksum in the secret covers the key, the fencing token and the mode.
+        Assert.All(saved, static one => Assert.True(one.TryReadSecret(out _, out _)));
+        Assert.All(saved, static one => Assert.Equal(TimeSpan.FromMinutes(10), one.Ttl));
+    }
+
+    [Theory]
+    [InlineData("row-shared", "f9e5a304-9519-5ce7-4958-000000000000", 1_798_590_458_936_362)]
+    [InlineData("row-semaphore", "f9e5a304-3483-36cd-e8dc-000000000000", 1_798_590_458_980_839)]
+    public void SharedLease_ThatRelease06Stored_IsRead(string name, string lease, long fence)
+    {
+        var row = ReadStored<LeaseRow>(name, "state.json");
+
+        Assert.Equal((new Guid(lease), fence, 600_000, "ann"), (row.Lease, row.Fence, row.TtlMs, row.Holder));
+    }
+
     [Fact]
     public void Dictionaries_ByFencingTokenAndByKey_AreReadFromGrainState()
     {
@@ -113,6 +141,17 @@ public sealed class SerializationTests(ApplicationSilo silo) : IClassFixture<App
         JsonSerializer.Deserialize<T>(JsonSerializer.Serialize(value))!;
 
     private T Send<T>(T value) => Serializer.Deserialize<T>(Serializer.SerializeToArray(value))!;
+
+    private T ReadStored<T>(string name, string format)
+    {
+        var text = StoredData.Read("45953fe1", $"{name}.{format}").Trim();
+        return format switch
+        {
+            "hex" => Serializer.Deserialize<T>(Convert.FromHexString(text))!,
+            "json" => JsonSerializer.Deserialize<T>(text)!,
+            _ => silo.Services.GetRequiredService<IGrainStorageSerializer>().Deserialize<T>(new BinaryData(text))!,
+        };
+    }
 
     private T Store<T>(T value)
     {
