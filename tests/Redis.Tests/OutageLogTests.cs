@@ -87,9 +87,7 @@ public sealed class OutageLogTests
         await using var server = await RedisServer.StartAsync();
         using var log = new LogLines(LogLevel.Information);
         await using var store = Store(server, log);
-        await UntilKnownAsync(store);
-        await Poll.UntilAsync(
-            async () => await store.CheckAsync(Key) is null, "the end of the grace period", LockRequests.Patience);
+        await UntilProbedAsync(store);
         Assert.Equal(0, Told());
         Assert.DoesNotContain(log.All, static line => line.Contains("connection restored", StringComparison.Ordinal));
         for (var i = 0; i < Broken; i++)
@@ -121,12 +119,12 @@ public sealed class OutageLogTests
         await using var server = await RedisServer.StartAsync();
         using var log = new LogLines(LogLevel.Warning);
         await using var store = Store(server, log);
-        await UntilKnownAsync(store);
+        await UntilProbedAsync(store);
         log.OnLine = () => told.Enqueue(request.Value);
 
         await server.RestartAsync(keepData: false);
 
-        await Poll.UntilAsync(() => !told.IsEmpty, "a line about the connection", LockRequests.Patience);
+        await Poll.UntilAsync(() => !told.IsEmpty, "a warning about the restart", LockRequests.Patience);
         Assert.All(told, Assert.Null);
     }
 
@@ -153,6 +151,18 @@ public sealed class OutageLogTests
     {
         await using var plain = await ConnectionMultiplexer.ConnectAsync($"{server.EndPoint},allowAdmin=true");
         await plain.GetDatabase().ExecuteAsync("CLIENT", "KILL", "TYPE", "normal", "SKIPME", "yes");
+    }
+
+    /// <summary>A store recognizes a restart only of a server that it has probed. A read does not wait for the first
+    /// probe, but a new lease does.</summary>
+    private static Task UntilProbedAsync(ILeaseStore store)
+    {
+        var tries = 0;
+        return Poll.UntilAsync(
+            async () => (await store.PlaceAsync($"probed/{++tries}", LeaseWrites.Of(1_000))).Outcome
+                == StoreOutcome.Done,
+            "a new lease",
+            LockRequests.Patience);
     }
 
     private static Task UntilKnownAsync(ILeaseStore store) => Poll.UntilAsync(
