@@ -37,6 +37,18 @@ public interface ILockService
     ValueTask<RenewReply> RenewAsync(
         LockKey key, LeaseId lease, TimeSpan ttl, CancellationToken cancellationToken = default);
 
+    /// <summary>Renews a saved lease for its next holder, and gives it that holder's name. The lease may have ended
+    /// long ago, so a service that does not know all holders of a lock is stricter than with a renewal. The default
+    /// implementation calls <see cref="RenewAsync"/>, so a decorator must forward the call.</summary>
+    /// <param name="key">The lock key.</param>
+    /// <param name="request">The lease and its next holder.</param>
+    /// <param name="cancellationToken">Cancels the wait for the reply.</param>
+    ValueTask<RenewReply> ResumeAsync(LockKey key, ResumeRequest request, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        return RenewAsync(key, request.Lease, request.Ttl, cancellationToken);
+    }
+
     /// <summary>The maximum number of leases that <see cref="RenewManyAsync"/> renews in one request. Default: 1,
     /// renewals are not batched.</summary>
     int MaxRenewals => 1;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json.Serialization;
 
 namespace LockActors;
 
@@ -26,6 +27,31 @@ public sealed record SavedLock
 
     /// <summary>The opaque proof of holding the lock. Do not log it.</summary>
     public required string Secret { get; init; }
+
+    /// <summary>The number of permits of a semaphore. Default: 0, for another kind of lock or an unknown number.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Limit { get; init; }
+
+    /// <summary>The option <c>MaxHold</c> of the handle that saved the lock. Default: null, it was not set.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public TimeSpan? MaxHold { get; init; }
+
+    /// <summary>Whether the option <c>Renewal</c> of that handle was <c>Manual</c>. Default: null, it was not set.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool? RenewsManually { get; init; }
+
+    /// <summary>The grain that saved the lock for its next activation, which inherits <see cref="MaxHold"/> and
+    /// <see cref="RenewsManually"/>. Default: null, the lock was detached, is not a grain's, or has neither option.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? SavedFor { get; init; }
+
+    /// <summary>Whether the holder is named after its grain or client, so that a resume renames it. Default: false, it
+    /// keeps its name unless the resume sets the option <c>Holder</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasDefaultHolderName { get; init; }
 
     /// <summary>Returns the key and the fencing token, without the secret.</summary>
     public override string ToString() => $"saved lock '{Key}' with token {FencingToken}";

@@ -80,7 +80,7 @@ public sealed class LocalLockService
         // Fast path: most locks are free, and without a lease store they are granted synchronously.
         var reply = first.Result;
         return reply.Outcome == LockOutcome.Unavailable
-            ? ResumeAsync(key, request, _table.Time.Monotonic(), Task.FromResult(reply), cancellationToken)
+            ? RetryAsync(key, request, _table.Time.Monotonic(), Task.FromResult(reply), cancellationToken)
             : new(reply);
     }
 
@@ -105,6 +105,16 @@ public sealed class LocalLockService
         return violation is null
             ? _table.Get(key).RenewAsync(lease, ttl, cancellationToken)
             : new(new RenewReply(RenewOutcome.Rejected, Violation: violation));
+    }
+
+    /// <inheritdoc/>
+    public ValueTask<RenewReply> ResumeAsync(
+        LockKey key, ResumeRequest request, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        return request.Check(_table.Limits) is { } violation
+            ? new(new RenewReply(RenewOutcome.Rejected, Violation: violation))
+            : _table.Get(key).ResumeAsync(request, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -246,9 +256,9 @@ public sealed class LocalLockService
         LockRequest request,
         TimeSpan start,
         Task<AcquireReply> first,
-        CancellationToken cancellationToken) => ResumeAsync(key, request, start, first, cancellationToken);
+        CancellationToken cancellationToken) => RetryAsync(key, request, start, first, cancellationToken);
 
-    private ValueTask<AcquireReply> ResumeAsync(
+    private ValueTask<AcquireReply> RetryAsync(
         LockKey key,
         LockRequest request,
         TimeSpan start,

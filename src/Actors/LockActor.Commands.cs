@@ -184,10 +184,20 @@ public sealed partial class LockActor
         RunAsync(
             (Lease: lease, Ttl: ttl),
             static (machine, call, it, now) => machine.Renew(call, it.Lease, it.Ttl, now),
-            static (in answer, actor) => answer.Kind == AnswerKind.Unavailable
-                ? new RenewReply(RenewOutcome.Unavailable, Cause: actor.StoreFailure)
-                : Replies.ToRenew(answer),
+            ReadRenewal,
             cancellationToken);
+
+    /// <summary>Renews a saved lease for its next holder. The request must be within the limits.</summary>
+    internal ValueTask<RenewReply> ResumeAsync(ResumeRequest request, CancellationToken cancellationToken = default) =>
+        RunAsync(
+            request,
+            static (machine, call, it, now) => machine.Resume(call, it.Lease, it.Ttl, it.Holder, now, it.Limit),
+            ReadRenewal,
+            cancellationToken);
+
+    private static RenewReply ReadRenewal(in Answer answer, LockActor actor) => answer.Kind == AnswerKind.Unavailable
+        ? new RenewReply(RenewOutcome.Unavailable, Cause: actor.StoreFailure)
+        : Replies.ToRenew(answer);
 
     /// <summary>Releases one hold of a lease.</summary>
     /// <param name="lease">The lease.</param>

@@ -53,6 +53,7 @@ public static class Replies
         AnswerKind.Released => new(ReleaseOutcome.Released, HoldsLeft: answer.HoldsLeft)
         {
             AwaitsStore = answer.AwaitsStore,
+            IsRepeated = answer.IsRepeated,
             StaysHeldFor = answer.StaysHeldFor,
         },
         AnswerKind.NotHeld => new(ReleaseOutcome.NotHeld, answer.Reason),

@@ -81,6 +81,14 @@ public sealed partial class OrleansLockService
         _renewer.RenewAsync(new LeaseRenewal(key, lease, ttl), cancellationToken);
 
     /// <inheritdoc/>
+    public ValueTask<RenewReply> ResumeAsync(
+        LockKey key, ResumeRequest request, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        return _renewer.RenewAsync(new(key, request.Lease, request.Ttl) { Resume = request }, cancellationToken);
+    }
+
+    /// <inheritdoc/>
     public async ValueTask<IReadOnlyList<RenewReply>> RenewManyAsync(
         IReadOnlyList<LeaseRenewal> renewals, CancellationToken cancellationToken = default)
     {
@@ -102,7 +110,11 @@ public sealed partial class OrleansLockService
             (Lease: lease.ToBits(), Hold: hold?.Value), key, cancellationToken).ConfigureAwait(false);
         return result is null
             ? new(ReleaseOutcome.Unavailable)
-            : new(result.Outcome, result.Reason, result.HoldsLeft) { StaysHeldFor = result.StaysHeldFor };
+            : new(result.Outcome, result.Reason, result.HoldsLeft)
+            {
+                IsRepeated = result.IsRepeated,
+                StaysHeldFor = result.StaysHeldFor,
+            };
     }
 
     /// <inheritdoc/>

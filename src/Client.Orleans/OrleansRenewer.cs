@@ -97,7 +97,11 @@ internal sealed class OrleansRenewer(OrleansTransport transport, TimeProvider ti
                 Key = renewal.Key.Value,
                 LeaseId = renewal.Lease.ToBits(),
                 Ttl = renewal.Ttl,
-                Context = (renewal.Context as OrleansCallerContext)?.Entries,
+
+                // A resume is alone in its batch, which has the context of its caller.
+                Context = renewal.Resume is { } resume
+                    ? ResumeEncoding.EntriesOf(resume)
+                    : (renewal.Context as OrleansCallerContext)?.Entries,
             }),
         ];
 
@@ -130,6 +134,11 @@ internal sealed class OrleansRenewer(OrleansTransport transport, TimeProvider ti
 
     private async ValueTask<RenewResult> CallAsync(ILockGrain grain, LeaseRenewal renewal)
     {
+        if (renewal.Resume is { } resume)
+        {
+            ContextEntries.Add(ResumeEncoding.EntriesOf(resume));
+        }
+
         _unanswered[renewal.Lease] = true;
         try
         {

@@ -173,6 +173,25 @@ public sealed partial record AcquireOptions
 
     internal LossPolicy? GivenLossPolicy { get; init; }
 
+    /// <summary>Returns the <see cref="Ttl"/>, <see cref="MaxHold"/> and <see cref="Renewal"/> of the handle that saved
+    /// a lock. Pass them to <see cref="ILockClient.TryResumeAsync"/> to renew the lock as that handle did.</summary>
+    /// <param name="saved">The saved lock.</param>
+    public static AcquireOptions From(SavedLock saved)
+    {
+        ArgumentNullException.ThrowIfNull(saved);
+        return new()
+        {
+            Ttl = saved.Ttl,
+            MaxHold = saved.MaxHold,
+            GivenRenewal = saved.RenewsManually switch
+            {
+                true => Renewal.Manual,
+                false => Renewal.Auto,
+                null => null,
+            },
+        };
+    }
+
     /// <summary>Validates the options, independently of the service's limits. Returns null if they are valid.</summary>
     internal LimitViolation? FindViolation()
     {

@@ -40,11 +40,13 @@ public interface ILockClient
     /// <summary>Renews a lock that <see cref="ILockHandle.SaveAsync"/> has saved, and returns a handle with the same
     /// fencing token. The lock stays saved, so the same value can be resumed again later.</summary>
     /// <remarks>Handles that were resumed from one value do not exclude each other. The first to be disposed of
-    /// releases the lock, and any other finds out at its next renewal.</remarks>
+    /// releases the lock, and any other finds out at its next renewal or its release.</remarks>
     /// <param name="saved">The saved lock.</param>
     /// <param name="options">How the handle renews and reports a loss, and how long to retry while the service does not
     /// respond (<see cref="AcquireOptions.Wait"/>). The mode is that of the saved lock, and so is the TTL unless you
-    /// set it here. Default: the client's <see cref="LockClientOptions.Acquire"/>.</param>
+    /// set it here. A grain that resumes what it saved also keeps its <see cref="AcquireOptions.MaxHold"/> and
+    /// <see cref="AcquireOptions.Renewal"/>; any other caller gets them with <see cref="AcquireOptions.From"/>.
+    /// Default: the client's <see cref="LockClientOptions.Acquire"/>.</param>
     /// <param name="cancellationToken">Cancels the wait for the service. It does not release the lock.</param>
     /// <returns>A handle, or null if the lock has expired, or was released or revoked.</returns>
     /// <exception cref="LockUnavailableException">The service did not respond, so the lock may still be held.

@@ -14,6 +14,7 @@ public sealed class LockClient : ILockClient, IDisposable, IAsyncDisposable
     private readonly ILogger _log;
     private readonly ClientRuntime _runtime;
     private readonly LocalAdmission _admission;
+    private readonly LeaseResumer _resumer;
 
     /// <summary>Overrides the default TTL if the service's maximum is shorter; otherwise null.</summary>
     private readonly AcquireOptions? _shorterTtl;
@@ -39,6 +40,7 @@ public sealed class LockClient : ILockClient, IDisposable, IAsyncDisposable
         _log = log ?? NullLogger<LockClient>.Instance;
         _runtime = new ClientRuntime(service, _options, _time, _log);
         _admission = new LocalAdmission(_runtime, _options);
+        _resumer = new LeaseResumer(_runtime, _options);
         if (service is IStoreBackedLockService { LongestDefaultTtl: var longest } && longest < LockRequest.DefaultTtl)
         {
             _shorterTtl = new AcquireOptions { Ttl = longest };
@@ -83,10 +85,9 @@ public sealed class LockClient : ILockClient, IDisposable, IAsyncDisposable
         SavedLock saved, AcquireOptions? options = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(saved);
-        var own = options?.Over(new() { Ttl = saved.Ttl }) ?? new() { Ttl = saved.Ttl };
-        options = own.Over(Defaults).ForCallerOf(this).WithContextFor(_service);
-        var handle = await LeaseResumer.TryResumeAsync(_runtime, saved, options, cancellationToken)
-            .ConfigureAwait(false);
+        options = LeaseResumer.OptionsFor(saved, (options ?? new()).ForCallerOf(this))
+            .Over(Defaults).WithContextFor(_service);
+        var handle = await _resumer.TryResumeAsync(saved, options, cancellationToken).ConfigureAwait(false);
         TieToActivation(handle, options);
         return handle;
     }

@@ -4,9 +4,10 @@ namespace LockActors.Contracts;
 /// </summary>
 internal static class ContextEntries
 {
-    /// <summary>The entries that describe a single call instead of its caller: the trace, Orleans' placement hint, and
-    /// its id for call chain reentrancy.</summary>
-    private static readonly string[] OfOneCall = ["traceparent", "tracestate", "PlacementHintKey", "#CCR"];
+    /// <summary>The entries that describe a single call instead of its caller: the trace, Orleans' placement hint, its
+    /// id for call chain reentrancy, and a resume.</summary>
+    private static readonly string[] OfOneCall =
+        ["traceparent", "tracestate", "PlacementHintKey", "#CCR", ResumeEncoding.Entry];
 
     /// <summary>Returns the application's entries in the current request context; null if there are none.</summary>
     public static Dictionary<string, object>? Capture()

@@ -5,6 +5,9 @@ namespace LockActors.Contracts;
 [Alias("LockActors.ReleaseResult")]
 public sealed record ReleaseResult
 {
+    [NonSerialized]
+    private UncomparedFlag _repeated;
+
     /// <summary>The outcome of the release.</summary>
     [Id(0)]
     public required ReleaseOutcome Outcome { get; init; }
@@ -20,4 +23,12 @@ public sealed record ReleaseResult
     /// <inheritdoc cref="ReleaseReply.StaysHeldFor"/>
     [Id(3)]
     public TimeSpan StaysHeldFor { get; init; }
+
+    /// <inheritdoc cref="ReleaseReply.IsRepeated"/>
+    [Id(4)]
+    internal bool IsRepeated
+    {
+        get => _repeated.IsSet;
+        set => _repeated = new(value);
+    }
 }

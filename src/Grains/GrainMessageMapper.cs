@@ -89,6 +89,7 @@ internal static class GrainMessageMapper
         Outcome = reply.Outcome,
         Reason = reply.Reason,
         HoldsLeft = reply.HoldsLeft,
+        IsRepeated = reply.IsRepeated,
         StaysHeldFor = reply.StaysHeldFor,
     };
 

@@ -86,18 +86,21 @@ internal sealed partial class LockGrain
 
     public async ValueTask<RenewResult> RenewAsync(Guid leaseId, TimeSpan ttl)
     {
+        var lease = LeaseId.FromBits(leaseId);
         if (LetExpireEncoding.TryRead(ttl, out var hold))
         {
-            return LetExpireEncoding.ResultOf(await Actor.LetExpireAsync(LeaseId.FromBits(leaseId), hold));
+            return LetExpireEncoding.ResultOf(await Actor.LetExpireAsync(lease, hold));
         }
 
-        if (_silo.Table.Limits.CheckTtl(ttl) is { } violation)
+        var resume = ResumeEncoding.Read(lease, ttl);
+        if ((resume?.Check(_silo.Table.Limits) ?? _silo.Table.Limits.CheckTtl(ttl)) is { } violation)
         {
             Actor.ReportIdle();
             return GrainMessageMapper.RejectRenewal(violation);
         }
 
-        return GrainMessageMapper.Of(await Actor.RenewAsync(LeaseId.FromBits(leaseId), ttl), _silo.Time);
+        var reply = resume is null ? await Actor.RenewAsync(lease, ttl) : await Actor.ResumeAsync(resume);
+        return GrainMessageMapper.Of(reply, _silo.Time);
     }
 
     [Obsolete("Use RenewAsync.")]

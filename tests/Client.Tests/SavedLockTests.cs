@@ -224,4 +224,66 @@ public sealed class SavedLockTests : LocalTestBase
         Assert.Equal(saved, JsonSerializer.Deserialize<SavedLock>(JsonSerializer.Serialize(saved)));
         Assert.DoesNotContain(saved.Secret, saved.ToString(), StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData(31)]
+    [InlineData(3600)]
+    public async Task Resume_OfLocksThatExpired_WarnsOnceWithTheRemedy(int seconds)
+    {
+        var warnings = new LogLines(LogLevel.Warning);
+        using var client = new LockClient(Service, time: Clock, log: new Logger<LockClient>(warnings));
+        var saved = await (await First.AcquireAsync(Key)).DetachAsync();
+        Clock.Advance(seconds);
+
+        Assert.Null(await client.TryResumeAsync(saved));
+        Assert.Null(await client.TryResumeAsync(saved));
+
+        Assert.Contains("AcquireOptions.Ttl", Assert.Single(warnings.All), StringComparison.Ordinal);
+        Clock.Advance(10);
+        await client.TryResumeAsync(saved);
+        Assert.Contains("; 1 more", warnings.All.Last(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Resume_OfALockThatWasReleasedOrRevoked_DoesNotWarn()
+    {
+        var warnings = new LogLines(LogLevel.Warning);
+        using var client = new LockClient(Service, time: Clock, log: new Logger<LockClient>(warnings));
+        var handle = await First.AcquireAsync(Key);
+        var released = await handle.SaveAsync();
+        await handle.DisposeAsync();
+        var revoked = await (await First.AcquireAsync(Key)).DetachAsync();
+        await Service.RevokeAsync(Key);
+
+        Assert.Null(await client.TryResumeAsync(released));
+        Assert.Null(await client.TryResumeAsync(revoked));
+
+        Assert.Empty(warnings.All);
+    }
+
+    [Fact]
+    public async Task Resume_OfALockWithAChosenHolderName_KeepsItUnlessTheCallSetsAnother()
+    {
+        var saved = await (await First.AcquireAsync(Key, new() { Holder = "order 42" })).DetachAsync();
+        for (var pass = 0; pass < 2; pass++)
+        {
+            saved = await (await Second.TryResumeAsync(saved))!.DetachAsync();
+            Assert.Equal("order 42", (await Service.GetAsync(Key)).Holder!.Name);
+        }
+
+        await using var renamed = await Second.TryResumeAsync(saved, new() { Holder = "bob" });
+
+        Assert.Equal("bob", (await Service.GetAsync(Key)).Holder!.Name);
+    }
+
+    [Fact]
+    public async Task Resume_OfAPermit_KeepsItsLimitOrTakesThatOfTheCall()
+    {
+        var saved = await (await First.AcquireAsync(Key, new() { Limit = 2 })).DetachAsync();
+
+        var known = await Second.TryResumeAsync(saved);
+        var ofRelease06 = await Second.TryResumeAsync(saved with { Limit = 0 }, new() { Limit = 2 });
+
+        Assert.Equal((2, 2), ((await known!.SaveAsync()).Limit, (await ofRelease06!.SaveAsync()).Limit));
+    }
 }

@@ -36,7 +36,7 @@ public sealed class UnobservedExceptionTests
         using var local = new LocalLockService(time: _clock);
         var service = Interposed.Before(
             local,
-            (method, _) => method == nameof(ILockService.RenewAsync) ? _calls.HangAsValueTask<RenewReply>() : null);
+            (method, _) => method == nameof(ILockService.ResumeAsync) ? _calls.HangAsValueTask<RenewReply>() : null);
         using var client = new LockClient(service, time: _clock);
         using var earlier = new LockClient(local, time: _clock);
         var held = await earlier.AcquireAsync(Some.Key);

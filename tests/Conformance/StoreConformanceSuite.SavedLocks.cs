@@ -28,6 +28,48 @@ public abstract partial class StoreConformanceSuite
         Assert.True(next!.FencingToken > saved.FencingToken);
     }
 
+    [SkippableTheory]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public async Task Resume_WithAnotherName_ShowsThatHolder(LockMode mode)
+    {
+        SkipWithout(mode, Route.SameService);
+        using var resuming = NewUnrecordedClient();
+        var saved = await DetachAsync(InMode(Waiting, mode));
+
+        await using var handle = await resuming.TryResumeAsync(saved, new() { Holder = "bob ü" }).Soon();
+
+        Assert.Equal("bob ü", (await Subject.Service.GetAsync(Key).Soon()).Holder!.Name);
+    }
+
+    [SkippableTheory]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public async Task Resume_Twice_LetsOnlyTheFirstReleaseReturnTrue(LockMode mode)
+    {
+        SkipWithout(mode, Route.SameService);
+        using var client = NewUnrecordedClient();
+        var saved = await DetachAsync(InMode(Waiting, mode));
+        var one = await client.TryResumeAsync(saved).Soon();
+        var other = await client.TryResumeAsync(saved).Soon();
+
+        Assert.True(await one!.ReleaseAsync().Soon());
+        var third = await client.AcquireAsync(Key, Waiting).Soon();
+
+        Assert.False(await other!.ReleaseAsync().Soon());
+        Assert.True(await third.ReleaseAsync().Soon());
+    }
+
+    [SkippableFact]
+    public async Task Resume_WithALimitOutOfRange_IsRejected()
+    {
+        var reply = await Subject.Service.ResumeAsync(Key, new(LeaseId.New(), Ttl) { Limit = -1 }).Soon();
+
+        Assert.Equal((RenewOutcome.Rejected, "limit"), (reply.Outcome, reply.Violation?.Field));
+    }
+
     /// <summary>The instance that granted the lease sees it expire, and must leave it in the store.</summary>
     [SkippableFact]
     public async Task Resume_AtAnotherInstance_OutlastsTheLeaseThatTheFirstInstanceKnows()

@@ -102,4 +102,15 @@ public sealed class FakeLocksTests : IDisposable
             Assert.Contains("FakeLocks.GetGrain", error.Message, StringComparison.Ordinal);
         }
     }
+
+    [Fact]
+    public async Task Resume_Twice_RenamesTheHolderAndReleasesOnce()
+    {
+        var saved = await (await _grain.AcquireAsync()).DetachAsync();
+        var one = await _grain.TryResumeAsync(saved);
+        var other = await _grain.TryResumeAsync(saved, new() { Holder = "bob" });
+        var name = (await _grain.DescribeAsync())!.Holder!.Name;
+
+        Assert.Equal(("bob", true, false), (name, await one!.ReleaseAsync(), await other!.ReleaseAsync()));
+    }
 }

@@ -118,6 +118,10 @@ public sealed class BadInputTests
 
     public static TheoryData<string, string, int, string?, string> LetExpireBodies => new()
     {
+        { "resume", "{}", 400, "leaseId", "32 hexadecimal" },
+        { "resume", "{" + Lease + ",\"holder\":\"\"}", 400, "holder", "holder" },
+        { "resume", "{" + Lease + ",\"limit\":10001}", 400, "limit", "limit" },
+        { "resume", "{" + Lease + ",\"ttlMs\":0}", 400, "ttlMs", "ttl" },
         { "let-expire", "{}", 400, "leaseId", "32 hexadecimal" },
         { "let-expire", "{" + Lease + ",\"requestId\":\"x\"}", 400, "requestId", "UUID" },
         { "let-expire", "{" + Lease + "}", 410, null, "notHeld" },
@@ -168,6 +172,7 @@ public sealed class BadInputTests
         (string Path, Type Body)[] bodies =
         [
             ("/v1/locks/a/acquire", typeof(AcquireBody)), ("/v1/locks/a/renew", typeof(RenewBody)),
+            ("/v1/locks/a/resume", typeof(ResumeBody)),
             ("/v1/locks/a/confirm", typeof(ConfirmBody)), ("/v1/locks/a/let-expire", typeof(ReleaseBody)),
             ("/v1/locks/a/release", typeof(ReleaseBody)), ("/v1/locks/a/cancel", typeof(CancelBody)),
             ("/v1/renew", typeof(RenewManyBody)), ("/v1/batch", typeof(BatchBody)), ("/v1/locks/a", typeof(RevokeBody)),

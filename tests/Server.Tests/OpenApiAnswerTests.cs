@@ -30,6 +30,8 @@ public sealed class OpenApiAnswerTests
             server, 200, "POST /v1/batch", "", new { calls = new[] { new { key = "b", acquire = new { id.ttlMs } } } });
         await AskAsync(server, 200, "GET /v1/locks", "");
         await AskAsync(server, 200, "GET /v1/locks/{key}", "a/b");
+        await AskAsync(server, 200, "POST /v1/locks/{key}/resume", "a/b", new { id.leaseId });
+        await AskAsync(server, 410, "POST /v1/locks/{key}/resume", "unused", new { id.leaseId });
         await AskAsync(server, 200, "POST /v1/locks/{key}/let-expire", "a/b", new { id.leaseId });
         await AskAsync(server, 410, "POST /v1/locks/{key}/let-expire", "unused", new { id.leaseId });
         await AskAsync(server, 200, "POST /v1/locks/{key}/release", "a/b", new { id.leaseId });

@@ -7,6 +7,8 @@ namespace LockActors;
 public readonly record struct ReleaseReply(
     ReleaseOutcome Outcome, EndReason Reason = EndReason.None, int HoldsLeft = 0)
 {
+    private readonly UncomparedFlag _repeated;
+
     /// <summary>For how long a released read lock or permit still counts as held; normally zero. A service that has
     /// restarted does not know all holders of a shared lease, so it waits until their leases have expired.</summary>
     public TimeSpan StaysHeldFor { get; init; }
@@ -14,4 +16,12 @@ public readonly record struct ReleaseReply(
     /// <summary>Whether the released lease is still in the lease store, because the store is unreachable. Transports do
     /// not carry this: a server keeps retrying after its client has exited.</summary>
     internal bool AwaitsStore { get; init; }
+
+    /// <summary>Whether the hold had been released before this call. The reply still equals that of the first release,
+    /// as callers that retry expect.</summary>
+    internal bool IsRepeated
+    {
+        get => _repeated.IsSet;
+        init => _repeated = new(value);
+    }
 }

@@ -99,7 +99,7 @@ public sealed record AcquireBody
         request = new LockRequest
         {
             Id = ReadId(ref violation),
-            Holder = ReadHolder(ref violation),
+            Holder = ReadHolder(Holder, ref violation),
             ReentrancyScope = ReadScope(ref violation),
             Mode = ReadMode(ref violation),
             Raises = ReadRaises(ref violation),
@@ -130,14 +130,14 @@ public sealed record AcquireBody
         return id;
     }
 
-    private HolderName ReadHolder(ref LimitViolation? violation)
+    internal static HolderName ReadHolder(string? holder, ref LimitViolation? violation)
     {
-        if (Holder is null)
+        if (holder is null)
         {
             return default;
         }
 
-        if (!HolderName.TryParse(Holder, out var name, out var error))
+        if (!HolderName.TryParse(holder, out var name, out var error))
         {
             violation ??= new("holder", error);
         }

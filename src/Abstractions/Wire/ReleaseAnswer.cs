@@ -16,6 +16,9 @@ public sealed record ReleaseAnswer
     /// does not know all holders. Omitted otherwise.</summary>
     public long? StaysHeldForMs { get; init; }
 
+    /// <summary>True if the hold had been released before this request. Omitted otherwise.</summary>
+    public bool? Repeated { get; init; }
+
     /// <summary>How the lease ended, when not held and known.</summary>
     public string? Reason { get; init; }
 
@@ -27,6 +30,7 @@ public sealed record ReleaseAnswer
         {
             Status = WireStatus.Released,
             HoldsLeft = reply.HoldsLeft,
+            Repeated = reply.IsRepeated ? true : null,
             StaysHeldForMs = reply.StaysHeldFor > TimeSpan.Zero ? WireDurations.Floor(reply.StaysHeldFor) : null,
         },
         ReleaseOutcome.NotHeld => new() { Status = WireStatus.NotHeld, Reason = WireEnumNames.Of(reply.Reason) },
@@ -39,6 +43,7 @@ public sealed record ReleaseAnswer
     {
         WireStatus.Released => new(ReleaseOutcome.Released, HoldsLeft: HoldsLeft ?? 0)
         {
+            IsRepeated = Repeated is true,
             StaysHeldFor = WireDurations.Read(StaysHeldForMs ?? 0),
         },
         WireStatus.NotHeld => new(ReleaseOutcome.NotHeld, WireEnumNames.ReasonOf(Reason)),

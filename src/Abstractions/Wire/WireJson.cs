@@ -13,6 +13,7 @@ namespace LockActors.Wire;
 [JsonSerializable(typeof(BatchBody))]
 [JsonSerializable(typeof(BatchReply))]
 [JsonSerializable(typeof(RenewBody))]
+[JsonSerializable(typeof(ResumeBody))]
 [JsonSerializable(typeof(ReclaimBody))]
 [JsonSerializable(typeof(RenewManyBody))]
 [JsonSerializable(typeof(RenewManyAnswer))]

@@ -32,14 +32,16 @@ internal sealed class HttpBatcher(HttpSender calls, HttpLockOptions options, Tim
         try
         {
             // A batch does not long-poll, so a request that was queued is repeated as a single request.
-            if (!isOnlyOne && MayBatch()
-                && await AddToBatchAsync(call, cancellationToken).ConfigureAwait(false) is { } answer
+            var queued = !isOnlyOne && MayBatch() ? new QueuedCall(call) : null;
+            if (queued is not null
+                && await AddToBatchAsync(queued, cancellationToken).ConfigureAwait(false) is { } answer
                 && (answer.Status != Accepted || held <= TimeSpan.Zero))
             {
                 return answer;
             }
 
-            return await PostAsync(key, call, held, cancellationToken).ConfigureAwait(false);
+            var alone = await PostAsync(key, call, held, cancellationToken).ConfigureAwait(false);
+            return queued is { WasSent: true } ? alone with { WasResent = true } : alone;
         }
         finally
         {
@@ -86,9 +88,8 @@ internal sealed class HttpBatcher(HttpSender calls, HttpLockOptions options, Tim
     }
 
     /// <summary>Adds a call to the next batch. Returns its response, or null if it must be sent alone.</summary>
-    private Task<HttpResult?> AddToBatchAsync(BatchCall call, CancellationToken cancellationToken)
+    private Task<HttpResult?> AddToBatchAsync(QueuedCall queued, CancellationToken cancellationToken)
     {
-        var queued = new QueuedCall(call);
         _queued.Enqueue(queued);
         if (Interlocked.Exchange(ref _isSending, 1) == 0)
         {
@@ -102,6 +103,7 @@ internal sealed class HttpBatcher(HttpSender calls, HttpLockOptions options, Tim
     {
         try
         {
+            batch.ForEach(static queued => queued.WasSent = true);
             var body = new BatchBody { Calls = batch.ConvertAll(static queued => queued.Call) };
             var answer = await calls.PostAsync(
                 "/v1/batch", body, WireJson.Default.BatchBody, options.Timeout, ReadAsync).ConfigureAwait(false);
@@ -142,6 +144,8 @@ internal sealed class HttpBatcher(HttpSender calls, HttpLockOptions options, Tim
     private sealed class QueuedCall(BatchCall call)
     {
         public BatchCall Call => call;
+
+        public bool WasSent { get; set; }
 
         public TaskCompletionSource<HttpResult?> Answer { get; } =
             new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -38,6 +38,26 @@ public sealed partial class HttpLockService
     }
 
     /// <inheritdoc/>
+    public async ValueTask<RenewReply> ResumeAsync(
+        LockKey key, ResumeRequest request, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        if (request.Lease.IsNone)
+        {
+            return new RenewReply(RenewOutcome.Lost);
+        }
+
+        var answer = await _calls.PostAsync(
+            key, "resume", ResumeBody.Of(request), WireJson.Default.ResumeBody, _options.Timeout, cancellationToken)
+            .ConfigureAwait(false);
+
+        // A server of an earlier release does not have the route, and a proxy may block it.
+        return answer.LacksRoute
+            ? await RenewAsync(key, request.Lease, request.Ttl, cancellationToken).ConfigureAwait(false)
+            : ReadRenew(answer);
+    }
+
+    /// <inheritdoc/>
     public async ValueTask<ReleaseReply> ReleaseAsync(
         LockKey key, LeaseId lease, RequestId? hold = null, CancellationToken cancellationToken = default)
     {
@@ -51,7 +71,8 @@ public sealed partial class HttpLockService
         var answer = await _batches.SendAsync(key, call, TimeSpan.Zero, cancellationToken).ConfigureAwait(false);
         if (answer.Read(WireJson.Default.ReleaseAnswer) is { } read)
         {
-            return read.ToReply();
+            // A request that was sent twice may have repeated itself.
+            return (answer.WasResent ? read with { Repeated = null } : read).ToReply();
         }
 
         _log.NotReleased(_calls.Server, key, answer.Explain());

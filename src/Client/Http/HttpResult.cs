@@ -13,14 +13,22 @@ internal readonly record struct HttpResult(TimeSpan Sent, int Status, byte[] Bod
     private const int BadRequest = 400;
     private const int Unauthorized = 401;
     private const int Forbidden = 403;
+    private const int NotFound = 404;
+    private const int MethodNotAllowed = 405;
     private const int TooManyRequests = 429;
     private const int InternalServerError = 500;
 
     /// <summary>The already parsed reply, if it was part of a batch.</summary>
     public BatchReply? Part { get; init; }
 
+    /// <summary>Whether the request is known to have been sent more than once.</summary>
+    public bool WasResent { get; init; }
+
     /// <summary>Whether the failure is transient, so that a retry may succeed.</summary>
     public bool IsTransient => Status is 0 or TooManyRequests or >= InternalServerError;
+
+    /// <summary>Whether a server or a proxy may have refused the request only because of its route.</summary>
+    public bool LacksRoute => Status is Unauthorized or Forbidden or NotFound or MethodNotAllowed;
 
     /// <summary>Deserializes the body, or returns null if it is not a lock server's response.</summary>
     public T? Read<T>(JsonTypeInfo<T> type)

@@ -85,7 +85,7 @@ internal sealed class HttpSender : IDisposable
 
     public static HttpContent ContentOf<T>(T body, JsonTypeInfo<T> type)
     {
-        var content = new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(body, type));
+        var content = new CountedContent(JsonSerializer.SerializeToUtf8Bytes(body, type));
         content.Headers.ContentType = Json;
         return content;
     }
@@ -140,7 +140,8 @@ internal sealed class HttpSender : IDisposable
 
             await response.Content.LoadIntoBufferAsync(LargestAnswer, end.Token).ConfigureAwait(false);
             var body = await response.Content.ReadAsByteArrayAsync(end.Token).ConfigureAwait(false);
-            return Note(new HttpResult(sent, (int)response.StatusCode, body));
+            var wasResent = content is CountedContent { WasResent: true };
+            return Note(new HttpResult(sent, (int)response.StatusCode, body) { WasResent = wasResent });
         }
         catch (Exception error) when (
             error is not (InvariantViolationException or OutOfMemoryException or ObjectDisposedException))

@@ -47,8 +47,10 @@ internal static partial class ClientLog
     public static partial void LetExpireFailed(this ILogger log, Exception error, LoggedName key);
 
     [LoggerMessage(3011, LogLevel.Warning,
-        "Lock {Key} was still held when the activation of grain {Grain} ended ({Reason}), and is released. To keep a "
-        + "lock, save it with SaveAsync and resume it with TryResumeAsync, or set AcquireOptions.OutlivesActivation. "
+        "Lock {Key} was still held when the activation of grain {Grain} ended ({Reason}), and is released. Orleans "
+        + "can end an activation at any time, with its default directory also when another silo leaves "
+        + "(DirectoryFailure). To keep a lock, save it with SaveAsync and resume it with TryResumeAsync, or set "
+        + "AcquireOptions.OutlivesActivation. "
         + "To release it without this warning, dispose of it in OnDeactivateAsync. This is logged at most every 10 s; "
         + "{Others} more locks were released in this way since the last time.",
         EventName = nameof(HeldAtActivationEnd))]
@@ -79,6 +81,15 @@ internal static partial class ClientLog
         "Lock {Key} was released, but counts as held for another {Left}: its lock service has restarted, and does not "
         + "know all its holders.", EventName = nameof(ReleaseStaysHeld))]
     public static partial void ReleaseStaysHeld(this ILogger log, LoggedName key, TimeSpan left);
+
+    [LoggerMessage(3016, LogLevel.Warning,
+        "Saved lock {Key} with token {Token} cannot be resumed: it has expired, unless it was released earlier. "
+        + "Without a handle, it lasts for at most its TTL of {Ttl}. Set AcquireOptions.Ttl to 1.5 times the longest "
+        + "time until a resume, such as a grain's next call. This is logged at most every 10 s; {Others} more saved "
+        + "locks had ended since the last time.",
+        EventName = nameof(SavedLockExpired))]
+    public static partial void SavedLockExpired(
+        this ILogger log, LoggedName key, FencingToken token, TimeSpan ttl, int others);
 
     [LoggerMessage(3040, LogLevel.Error,
         "Background work of the lock client failed; the client continues.",

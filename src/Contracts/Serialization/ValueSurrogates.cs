@@ -63,6 +63,11 @@ internal sealed class ValueSurrogates() : DefaultConverters(
             Mode = surrogate.Mode,
             Ttl = surrogate.Ttl,
             Secret = surrogate.Secret,
+            Limit = surrogate.Limit,
+            MaxHold = surrogate.MaxHold,
+            RenewsManually = surrogate.RenewsManually,
+            SavedFor = surrogate.SavedFor,
+            HasDefaultHolderName = surrogate.HasDefaultHolderName,
         };
 
         public SavedLockSurrogate ConvertToSurrogate(in SavedLock value) => new()
@@ -72,6 +77,11 @@ internal sealed class ValueSurrogates() : DefaultConverters(
             Mode = value.Mode,
             Ttl = value.Ttl,
             Secret = value.Secret,
+            Limit = value.Limit,
+            MaxHold = value.MaxHold,
+            RenewsManually = value.RenewsManually,
+            SavedFor = value.SavedFor,
+            HasDefaultHolderName = value.HasDefaultHolderName,
         };
     }
 }
@@ -126,4 +136,19 @@ internal struct SavedLockSurrogate
 
     [Id(4)]
     public string Secret;
+
+    [Id(5)]
+    public int Limit;
+
+    [Id(6)]
+    public TimeSpan? MaxHold;
+
+    [Id(7)]
+    public bool? RenewsManually;
+
+    [Id(8)]
+    public string? SavedFor;
+
+    [Id(9)]
+    public bool HasDefaultHolderName;
 }

@@ -28,6 +28,17 @@ internal sealed partial class LockApi
         }
     }
 
+    public async Task ResumeAsync(HttpContext context)
+    {
+        if (await ReadAsync(context, WireJson.Default.ResumeBody).ConfigureAwait(false) is var (key, body))
+        {
+            var reply = (body.Read(out var request) ?? CheckTtl(context, request.Ttl)) is { } violation
+                ? new RenewReply(RenewOutcome.Rejected, Violation: violation)
+                : await service.ResumeAsync(key, request).ConfigureAwait(false);
+            await AnswerAsync(context, reply).ConfigureAwait(false);
+        }
+    }
+
     public async Task ConfirmAsync(HttpContext context)
     {
         if (await ReadAsync(context, WireJson.Default.ConfirmBody).ConfigureAwait(false) is not var (key, body))

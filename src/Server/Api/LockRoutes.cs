@@ -113,6 +113,8 @@ internal static class LockRoutes
     private static void MapLeases(ServerRoutes routes, LockApi locks)
     {
         MapLease<RenewBody>("/renew", locks.RenewAsync, "renewLock", "Renews a lease with a new time to live.");
+        MapLease<ResumeBody>(
+            "/resume", locks.ResumeAsync, "resumeLock", "Renews a saved lease for its next holder.");
         MapLease<ReclaimBody>(
             "/reclaim", locks.ReclaimAsync, "reclaimLock", "The same as renew, for clients of the first release.");
         MapLease<ConfirmBody>(

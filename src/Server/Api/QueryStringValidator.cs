@@ -16,6 +16,7 @@ internal static class QueryStringValidator
         {
             AcquireBody acquire => OfMode(request.Query, acquire.Mode) ?? OfTtl(request.Query, acquire.TtlMs),
             RenewBody renew => OfTtl(request.Query, renew.TtlMs),
+            ResumeBody resume => OfTtl(request.Query, resume.TtlMs),
             ReclaimBody reclaim => OfTtl(request.Query, reclaim.TtlMs),
             _ => null,
         };

@@ -26,16 +26,15 @@ internal sealed class FailingLockService(ILockService inner) : ILockService
             _ => inner.AcquireAsync(key, request, cancellationToken),
         };
 
-    /// <summary>A lease that has ended is reported as lost in any case, so that a test can combine both.</summary>
     public async ValueTask<RenewReply> RenewAsync(
-        LockKey key, LeaseId lease, TimeSpan ttl, CancellationToken cancellationToken = default)
-    {
-        var isUnavailable = Faults.GetValueOrDefault(key) == Fault.Unavailable
-            && (await inner.GetAsync(key, cancellationToken).ConfigureAwait(false)).Holder is not null;
-        return isUnavailable
-            ? new RenewReply(RenewOutcome.Unavailable, Cause: Cause)
-            : await inner.RenewAsync(key, lease, ttl, cancellationToken).ConfigureAwait(false);
-    }
+        LockKey key, LeaseId lease, TimeSpan ttl, CancellationToken cancellationToken = default) =>
+        await FailRenewalAsync(key, cancellationToken).ConfigureAwait(false)
+            ?? await inner.RenewAsync(key, lease, ttl, cancellationToken).ConfigureAwait(false);
+
+    public async ValueTask<RenewReply> ResumeAsync(
+        LockKey key, ResumeRequest request, CancellationToken cancellationToken = default) =>
+        await FailRenewalAsync(key, cancellationToken).ConfigureAwait(false)
+            ?? await inner.ResumeAsync(key, request, cancellationToken).ConfigureAwait(false);
 
     public ValueTask<RenewReply> ConfirmAsync(
         LockKey key, LeaseId lease, CancellationToken cancellationToken = default) =>
@@ -66,4 +65,12 @@ internal sealed class FailingLockService(ILockService inner) : ILockService
 
     public ValueTask<LockPage> ListAsync(LockQuery query, CancellationToken cancellationToken = default) =>
         inner.ListAsync(query, cancellationToken);
+
+    /// <summary>Returns the reply of an unavailable lock, or null. A lease that has ended is reported as lost in any
+    /// case, so that a test can combine both.</summary>
+    private async ValueTask<RenewReply?> FailRenewalAsync(LockKey key, CancellationToken cancellationToken) =>
+        Faults.GetValueOrDefault(key) == Fault.Unavailable
+        && (await inner.GetAsync(key, cancellationToken).ConfigureAwait(false)).Holder is not null
+            ? new RenewReply(RenewOutcome.Unavailable, Cause: Cause)
+            : null;
 }

@@ -34,6 +34,7 @@ public sealed class HolderActivationTests : IAsyncLifetime
             "Lock k was still held when the activation of grain holder/ann ended (ApplicationRequested: ", warning);
         Assert.Contains("SaveAsync", warning, StringComparison.Ordinal);
         Assert.Contains("OutlivesActivation", warning, StringComparison.Ordinal);
+        Assert.Contains("DirectoryFailure", warning, StringComparison.Ordinal);
         Assert.False(handle.IsHeld);
     }
 
@@ -83,8 +84,45 @@ public sealed class HolderActivationTests : IAsyncLifetime
             "saved", async () => await _cluster.Client.GetGrain<ILockGrain>("other").TryResumeAsync(saved));
     }
 
-    private Task<T> InGrainAsync<T>(Func<ILockGrain, ValueTask<T>> work) => HolderGrain.RunAsync(
-        Holder, services => work(services.GetRequiredService<IGrainFactory>().GetGrain<ILockGrain>("k")));
+    [Fact]
+    public async Task Resume_ByTheSameGrain_KeepsMaxHoldAndManualRenewal()
+    {
+        var options = Lasting with { MaxHold = TimeSpan.FromSeconds(6), Renewal = Renewal.Manual };
+        var saved = await (await InGrainAsync(grain => grain.AcquireAsync(options))).SaveAsync();
+        await Holder.DeactivateAsync();
+
+        await using var handle = await InGrainAsync(grain => grain.TryResumeAsync(saved));
+
+        Assert.Equal(options, AcquireOptions.From(await handle!.SaveAsync()));
+    }
+
+    [Fact]
+    public async Task Resume_ByAnotherGrain_ShowsThatGrainAsTheHolder()
+    {
+        var saved = await (await InGrainAsync(static grain => grain.AcquireAsync(Lasting))).DetachAsync();
+
+        await using var handle = await InGrainAsync(grain => grain.TryResumeAsync(saved), "bob");
+
+        Assert.Equal("holder/bob", (await _cluster.Client.GetGrain<ILockGrain>("k").DescribeAsync())!.Holder!.Name);
+    }
+
+    [Fact]
+    public async Task Deactivation_WithALockOfAnotherCluster_LeavesItHeld()
+    {
+        await using var other = await ApplicationCluster.StartAsync([true]);
+        var foreign = await InGrainAsync(_ => other.Client.GetGrain<ILockGrain>("k").AcquireAsync(Lasting));
+        await using var own = await InGrainAsync(static grain => grain.AcquireAsync(Lasting));
+
+        await Holder.DeactivateAsync();
+
+        await WarningAsync();
+        Assert.NotEqual("holder/ann", (await other.Client.GetGrain<ILockGrain>("k").DescribeAsync())!.Holder!.Name);
+        Assert.True(await foreign.ReleaseAsync());
+    }
+
+    private Task<T> InGrainAsync<T>(Func<ILockGrain, ValueTask<T>> work, string holder = "ann") => HolderGrain.RunAsync(
+        _cluster.Client.GetGrain<IHolderGrain>(holder),
+        services => work(services.GetRequiredService<IGrainFactory>().GetGrain<ILockGrain>("k")));
 
     private async Task<string> WarningAsync()
     {

@@ -79,9 +79,14 @@ public sealed class SerializationTests(ApplicationSilo silo) : IClassFixture<App
             Mode = LockMode.Shared,
             Ttl = TimeSpan.FromSeconds(30),
             Secret = "00112233445566778899aabbccddeeff",
+            Limit = 2,
+            MaxHold = Timeout.InfiniteTimeSpan,
+            RenewsManually = false,
+            SavedFor = "order/42",
+            HasDefaultHolderName = true,
         };
 
-        Assert.Equal([saved, saved], [Send(saved), Store(saved)]);
+        Assert.Equal([saved, saved, saved], [Send(saved), Store(saved), ThroughSystemTextJson(saved)]);
     }
 
     [Theory]

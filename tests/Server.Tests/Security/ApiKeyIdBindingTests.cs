@@ -128,7 +128,7 @@ public sealed class ApiKeyIdBindingTests : IAsyncLifetime
             Assert.NotEqual(200, await StatusAsync("acquire", $"{{\"{field}\":\"{word}\"}}"));
         }
 
-        foreach (var verb in new[] { "release", "renew", "confirm", "let-expire" })
+        foreach (var verb in new[] { "release", "renew", "resume", "confirm", "let-expire" })
         {
             Assert.NotEqual(200, await StatusAsync(verb, $"{{\"leaseId\":\"{word}\"}}"));
         }

@@ -36,6 +36,7 @@ public sealed class ApiKeyTests
         { "GET", "/v1/status", null, ApiRole.Read, 200 },
         { "POST", "/v1/locks/a/1/acquire", "{}", ApiRole.Lock, 200 },
         { "POST", "/v1/locks/a/1/renew", Lease, ApiRole.Lock, 410 },
+        { "POST", "/v1/locks/a/1/resume", Lease, ApiRole.Lock, 410 },
         { "POST", "/v1/locks/a/1/let-expire", Lease, ApiRole.Lock, 410 },
         { "POST", "/v1/locks/a/1/confirm", Lease, ApiRole.Lock, 410 },
         { "POST", "/v1/locks/a/1/release", Lease, ApiRole.Lock, 410 },

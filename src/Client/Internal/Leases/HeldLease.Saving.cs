@@ -5,6 +5,9 @@ internal sealed partial class HeldLease
 {
     private bool _isDetached;
 
+    /// <summary>Whether the lease was resumed under the name of its previous holder.</summary>
+    public bool InheritsHolderName { get; init; }
+
     /// <summary>Makes a tenure the last one, before it is saved. A later holder would have the same lease id, so a
     /// resumed handle could renew and release that holder's lock.</summary>
     public void EndReuse(int tenure)
@@ -48,6 +51,11 @@ internal sealed partial class HeldLease
                 Mode = Mode,
                 Ttl = _ttl,
                 Secret = "",
+                Limit = _options.Limit,
+                MaxHold = _options.MaxHold,
+                RenewsManually = _options.GivenRenewal is { } renewal ? renewal == Renewal.Manual : null,
+                SavedFor = _options is { MaxHold: null, GivenRenewal: null } ? null : _options.Activation?.Name.Value,
+                HasDefaultHolderName = _options.Holder.IsNone && !InheritsHolderName,
             }.WithSecretOf(Id, _hold);
         }
     }

@@ -257,7 +257,7 @@ internal sealed partial class HeldLease : IDeadlineOwner
             _release.IsInFlight = needsAnswer;
         }
 
-        var hold = new LeaseHold(_grant, _hold, Context?.ForCurrentCaller());
+        var hold = new LeaseHold(_grant, _hold, Context?.ForCurrentCaller()) { IsSaved = IsSaved };
         ValueTask<bool> release;
         if (now < _minHoldUntil && !unused)
         {

@@ -7,6 +7,9 @@ internal readonly record struct LeaseHold(LockGrant Grant, RequestId? Request, I
 {
     public LockKey Key => Grant.Key;
 
+    /// <summary>Whether the lease is saved, so that another handle may have released this hold.</summary>
+    public bool IsSaved { get; init; }
+
     public ValueTask<ReleaseReply> ReleaseAsync(ILockService service) => Context.Call(
         static it => it.service.ReleaseAsync(it.Grant.Key, it.Grant.LeaseId, it.Request, CancellationToken.None),
         (service, Grant, Request));

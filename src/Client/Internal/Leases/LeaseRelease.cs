@@ -42,7 +42,8 @@ internal static class LeaseRelease
             wasHeld |= await RetryAsync(runtime, hold, late, begun).ConfigureAwait(false);
         }
 
-        return wasHeld;
+        // Only the first attempt can tell another handle's release from this one's own.
+        return wasHeld && !(hold.IsSaved && reply.IsRepeated);
     }
 
     /// <summary>Releases a lease for a caller that needs an accurate result. It first checks the store, where another

@@ -1,16 +1,25 @@
 namespace LockActors.Client;
 
 /// <summary>Turns a saved lock into a held lease, by renewing it.</summary>
-internal static class LeaseResumer
+internal sealed class LeaseResumer(ClientRuntime runtime, LockClientOptions clientOptions)
 {
     /// <summary>A call to a silo that has crashed is never answered, so it is repeated after this time.</summary>
     private static readonly TimeSpan LongestAttempt = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
 
+    private readonly WarningThrottle _expiries = new(runtime.Time);
+
+    /// <summary>Fills in what a call leaves unset from the saved lock. Only the grain that saved it for itself inherits
+    /// how it is renewed, because a program may pass on a lock that only its receiver renews.</summary>
+    public static AcquireOptions OptionsFor(SavedLock saved, AcquireOptions call) => call.Over(
+        call.Activation is { } grain && grain.Name.Value == saved.SavedFor
+            ? AcquireOptions.From(saved)
+            : new() { Ttl = saved.Ttl });
+
     /// <returns>Null if the lease has ended.</returns>
-    public static async ValueTask<ILockHandle?> TryResumeAsync(
-        ClientRuntime runtime, SavedLock saved, AcquireOptions options, CancellationToken cancellationToken)
+    public async ValueTask<ILockHandle?> TryResumeAsync(
+        SavedLock saved, AcquireOptions options, CancellationToken cancellationToken)
     {
         if (!saved.TryReadSecret(out var lease, out var hold))
         {
@@ -25,9 +34,28 @@ internal static class LeaseResumer
             throw new LockRejectedException(saved.Key, violation);
         }
 
-        var reply = await RenewAsync(runtime, saved.Key, lease, options, cancellationToken).ConfigureAwait(false);
+        options = options with
+        {
+            Mode = saved.Mode,
+            Limit = saved is { Mode: LockMode.Semaphore, Limit: 0 } ? options.Limit : saved.Limit,
+            MinHold = TimeSpan.Zero,
+            KeepIdle = TimeSpan.Zero,
+        };
+        var request = new ResumeRequest(lease, options.Ttl)
+        {
+            Holder = saved.HasDefaultHolderName ? options.HolderAt(clientOptions) : options.Holder,
+            Limit = options.Limit,
+        };
+        var reply = await SendAsync(saved.Key, request, options.WaitOrMaxValue, cancellationToken)
+            .ConfigureAwait(false);
         if (reply.Outcome == RenewOutcome.Lost)
         {
+            // A service that has restarted, or has evicted the idle lock, does not know why the lease ended.
+            if (reply.Reason is EndReason.Expired or EndReason.None && _expiries.TryAdmit(out var others))
+            {
+                runtime.Log.SavedLockExpired(saved.Key, saved.FencingToken, saved.Ttl, others);
+            }
+
             return null;
         }
 
@@ -40,26 +68,25 @@ internal static class LeaseResumer
             ValidFor = reply.ValidFor,
             CountedFrom = reply.CountedFrom,
         };
-        options = options with { Mode = saved.Mode, MinHold = TimeSpan.Zero };
-        return new HeldLease(runtime, grant, hold, options) { IsSaved = true }.Begin();
+        return new HeldLease(runtime, grant, hold, options)
+        {
+            IsSaved = true,
+            InheritsHolderName = request.Holder.IsNone,
+        }.Begin();
     }
 
     /// <summary>Retries until the lease is renewed or known to be lost.</summary>
-    private static async Task<RenewReply> RenewAsync(
-        ClientRuntime runtime,
-        LockKey key,
-        LeaseId lease,
-        AcquireOptions options,
-        CancellationToken cancellationToken)
+    private async Task<RenewReply> SendAsync(
+        LockKey key, ResumeRequest request, TimeSpan wait, CancellationToken cancellationToken)
     {
-        var giveUpAt = runtime.Time.Monotonic().After(options.WaitOrMaxValue);
+        var giveUpAt = runtime.Time.Monotonic().After(wait);
         while (true)
         {
             ObjectDisposedException.ThrowIf(runtime.IsClosed, typeof(LockClient));
             RenewReply reply;
             try
             {
-                reply = await runtime.Service.RenewAsync(key, lease, options.Ttl, cancellationToken).AsTask()
+                reply = await runtime.Service.ResumeAsync(key, request, cancellationToken).AsTask()
                     .Observed().WaitAsync(LongestAttempt, runtime.Time, cancellationToken).ConfigureAwait(false);
             }
             catch (TimeoutException)

@@ -50,7 +50,7 @@ internal sealed class LockHandle(HeldLease lease, int tenure) : ILockHandle
     {
         var saved = await SaveAsync(cancellationToken).ConfigureAwait(false);
         lease.Detach();
-        return saved;
+        return saved with { SavedFor = null };
     }
 
     public ValueTask<bool> ReleaseAsync(CancellationToken cancellationToken = default) =>

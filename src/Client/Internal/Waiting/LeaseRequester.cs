@@ -12,13 +12,6 @@ internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions cl
     /// <summary>Whether the service has rejected a block of fencing tokens, which lease reuse needs.</summary>
     public bool AreBlocksRefused => _blocksRefused;
 
-    /// <summary>The id of the calling grain, unless the application has chosen a name. A cached lease serves every
-    /// grain of its silo, so it has the name of the process.</summary>
-    public HolderName? GrainNameOf(AcquireOptions options) =>
-        options is { Activation: { } activation, Holder.IsNone: true, KeepIdle.Ticks: 0 } && !clientOptions.IsHolderSet
-            ? activation.Name
-            : (HolderName?)null;
-
     /// <summary>Requests the lock from the service, which retries, cancels and confirms until the wait timeout. A
     /// request that was dropped from the queue is replaced by a new one.</summary>
     /// <param name="admission">The caller's slot, which is freed unless a granted lease takes it over. If a full queue
@@ -103,7 +96,7 @@ internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions cl
         return new()
         {
             Id = RequestId.New(),
-            Holder = GrainNameOf(options) ?? (options.Holder.IsNone ? clientOptions.Holder : options.Holder),
+            Holder = options.HolderAt(clientOptions),
             ReentrancyScope = options.ReentrancyScope,
             Mode = options.Mode,
             Limit = options.Limit,

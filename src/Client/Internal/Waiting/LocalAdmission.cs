@@ -36,7 +36,7 @@ internal sealed class LocalAdmission(ClientRuntime runtime, LockClientOptions cl
         }
 
         call.CancellationToken.ThrowIfCancellationRequested();
-        var isGrain = _requester.GrainNameOf(options) is not null;
+        var isGrain = options.GrainNameAt(clientOptions) is not null;
         var entry = _queues.Enter(new(call.Key, options.Ttl, options.Holder, isGrain), SlotsFor(isGrain), options);
         return entry switch
         {
