@@ -90,6 +90,8 @@ internal sealed class ApplicationCluster : IAsyncDisposable
 
     public Task StopAsync(InProcessSiloHandle silo) => _cluster.StopSiloAsync(silo);
 
+    public Task KillAsync(InProcessSiloHandle silo) => _cluster.KillSiloAsync(silo);
+
     public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     private void Configure(LockGrainOptions options)
