@@ -50,6 +50,11 @@ public sealed partial record LockLimits
     /// (Burrows, OSDI 2006) and Consul.</summary>
     public TimeSpan LockDelay { get; init; }
 
+    /// <summary>Whether a saved permit or upgradeable read lock counts as lost if the store has no record of its lock's
+    /// holders, as after a restart from release 0.6, or with an application's own lease store. Default: false, it is
+    /// resumed if it fits beside the holders that have called so far.</summary>
+    public bool ResumeOnlyKnownHolders { get; init; }
+
     /// <summary>Validates a request. Returns the violated limit, or null if the request is valid.</summary>
     /// <param name="key">The lock key.</param>
     /// <param name="request">The request.</param>

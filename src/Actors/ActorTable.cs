@@ -65,6 +65,10 @@ internal sealed class ActorTable : IDisposable
     /// number.</summary>
     public uint Service { get; init; } = BitConverter.ToUInt32(RandomNumberGenerator.GetBytes(sizeof(uint)));
 
+    /// <summary>See <see cref="LockMachine.RecordsHolders"/>. It is of use only if a later process has the same
+    /// <see cref="Service"/>.</summary>
+    internal bool RecordsHolders { get; init; }
+
     /// <summary>Null if new leases may always be written.</summary>
     internal IGrantGuard? GrantGuard { get; init; }
 

@@ -22,6 +22,11 @@ public interface ILeaseStore
     /// store for writers of other services that are waiting. Default: false.</summary>
     bool SharesReaders => false;
 
+    /// <summary>Whether the store keeps every reader and holder of permits, so that a new grain activation knows them.
+    /// Only the built-in stores do. A decorator of one may forward this property if it passes on each
+    /// <see cref="StoreEffect"/> and each result unchanged. Default: false.</summary>
+    bool RecordsHolders => false;
+
     /// <summary>Raised when the store may have lost leases, after a restart or a failover. Actors then rewrite their
     /// leases with <see cref="ExtendAsync"/>. By default it is never raised.</summary>
     event Action? MayHaveForgotten

@@ -48,6 +48,7 @@ public sealed partial class LockActor : IDeadlineOwner
         {
             Service = table.Service,
             SharesReaders = store.SharesReaders,
+            RecordsHolders = table.RecordsHolders,
             Address = table.Recalls?.Address,
             AsksToLoad = true,
             LeavesRecoveredLeases = table.LeavesRecoveredLeases,

@@ -18,17 +18,26 @@ public readonly record struct StoredState(
     /// report them.</summary>
     internal (LeaseId Lease, TimeSpan Left, int Permits)[]? Shares { get; init; }
 
+    /// <summary>The holder journals of those <see cref="Readers"/> that have one, or null.</summary>
+    internal StoredJournal[]? Journals { get; init; }
+
     /// <summary>All stored leases. If there are several, the store knows only the first one's holder.</summary>
-    internal RestoredLease[] Leases => Lease is not { } first ? [] : Readers.Count == 0 ? [first] :
-    [
-        .. (Shares ?? Readers.Select(lease => (Lease: lease, first.Left, Permits: 0))).Select(share => first with
-        {
-            Lease = share.Lease,
-            Left = share.Left,
-            Permits = share.Permits,
-            Holder = share.Lease == first.Lease ? first.Holder : default,
-        }),
-    ];
+    internal RestoredLease[] Leases => this switch
+    {
+        { Lease: null } => [],
+        { Lease: var only, Readers.Count: 0 } => [only],
+        { Lease: var first, Journals: var journals } =>
+        [
+            .. (Shares ?? Readers.Select(lease => (Lease: lease, first.Left, Permits: 0))).Select(share => first with
+            {
+                Lease = share.Lease,
+                Left = share.Left,
+                Permits = share.Permits,
+                Holder = share.Lease == first.Lease ? first.Holder : default,
+                Journal = journals?.FirstOrDefault(journal => journal.Commit.Lease == share.Lease),
+            }),
+        ],
+    };
 
     /// <summary>The result of a read that the store did not answer.</summary>
     public static StoredState Unknown => default;

@@ -6,6 +6,10 @@ namespace LockActors.Engine;
 /// lease.</summary>
 public sealed partial class LockMachine
 {
+    /// <summary>Whether holders may join now. While they cannot be recorded, waiters keep their queue positions.
+    /// </summary>
+    private bool AdmitsHolders => _lease.MayBeJoined && !(_store.IsFailing && Recorder?.HasUnwritten == true);
+
     private void StartGranting(Waiter granting)
     {
         Invariant.Require(!_lease.IsHeld && _granting is null && _staleLeases.Count <= 1);
@@ -24,6 +28,11 @@ public sealed partial class LockMachine
         _refusable = new(_queue.LastNumber, granting.NoWait ? granting.Request : null);
         var token = _tokens.NextBlock(granting, At);
         var write = Lease.Write(granting, token, _staleLeases.First, Ended?.LastGivenUp ?? default, _limits, Now);
+        if (RecordsHolders && write.Lease.IsOfGroup)
+        {
+            write = write with { Journal = (_recorder ??= new()).Begin(granting, write, Now) };
+        }
+
         Start(StoreCallPurpose.Grant, write);
     }
 
@@ -35,7 +44,9 @@ public sealed partial class LockMachine
         return granting;
     }
 
-    private void Grant(Waiter winner, in StoreEffect effect)
+    /// <param name="proposed">The last token that the write asked for. A lease that joins others may get another one.
+    /// </param>
+    private void Grant(Waiter winner, in StoreEffect effect, FencingToken proposed)
     {
         Invariant.Require(!_lease.IsHeld && winner.Lease == effect.Lease);
         SkipFirstLoad();
@@ -55,6 +66,14 @@ public sealed partial class LockMachine
 
             _holders.Begin(winner.Request.Mode, reserved: SharesReaders ? winner.Request.Permits : null);
             var holder = Admit(winner, _store.Since);
+            holder.RecordedUntil = _store.Since + effect.Ttl;
+            if (RecordsHolders && _holders.Mode == LockMode.Semaphore && holder.Token != proposed)
+            {
+                // The journal must have the token that the holder is told.
+                ExtendValidity(winner, holder);
+                return;
+            }
+
             SetValidityFromLease(holder);
             AnswerHeld(winner, holder);
             AdmitSameScope();
@@ -78,6 +97,13 @@ public sealed partial class LockMachine
                 break;
             case var _ when AwaitsRestore:
                 // The store has an entry. The request waits for the load that identifies it.
+                ReturnToQueue(granting);
+                break;
+            case StoreRefusalKind.HeldByOther
+                when effect.Journal is not null && refusal.Tag == new CacheTag(Service) && !granting.HasMetOwnService:
+                // Another activation has written a shared lease, which this one can adopt and join.
+                granting.HasMetOwnService = true;
+                _loader.Explain(StoreCallPurpose.Grant);
                 ReturnToQueue(granting);
                 break;
             case StoreRefusalKind.FenceTooLow:
@@ -165,13 +191,13 @@ public sealed partial class LockMachine
 
     /// <summary>Whether a request may join the current holders. It must not pass a waiter, unless its scope already
     /// holds the lock and would deadlock with itself.</summary>
-    private bool CanJoin(LockRequest request) => _lease.MayBeJoined && _holders.Fits(request)
+    private bool CanJoin(LockRequest request) => AdmitsHolders && _holders.Fits(request)
         && ((NextWaiter is null && !_holders.IsClosed) || _holders.HasScope(request.ReentrancyScope));
 
     /// <summary>Admits from the head of the queue all requests that can hold the lock together.</summary>
     private void AdmitTogether()
     {
-        while (_lease.MayBeJoined && !_holders.IsClosed && NextWaiter is { } next && _holders.Fits(next.Request))
+        while (AdmitsHolders && !_holders.IsClosed && NextWaiter is { } next && _holders.Fits(next.Request))
         {
             _queue.Remove(next);
             Join(next);

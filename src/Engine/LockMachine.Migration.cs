@@ -2,8 +2,8 @@ using LockActors.Monitoring;
 
 namespace LockActors.Engine;
 
-/// <summary>Migration and recovery. The next activation reads the lease from the store, and gets all other state from
-/// this one, unless it crashed.</summary>
+/// <summary>Migration and recovery. The next activation reads the lease and its holders from the store, and gets the
+/// waiters from this one, unless it crashed.</summary>
 public sealed partial class LockMachine
 {
     /// <summary>Stops granting, and removes released leases from the store at once. Call it before the process stops or
@@ -79,6 +79,12 @@ public sealed partial class LockMachine
             Outcomes.LastLease = left.LastEnded;
         }
 
+        if (RecordsHolders && left.Readers.Count > 0)
+        {
+            // An earlier release has not recorded these holders, and they may not call before the next migration.
+            _loader.Requests.Add(new());
+        }
+
         // Migrated waiters arrive in order, so their reported waiting times must not reorder them.
         _queue.OrderUntil = left.Waiting.Count > 0 ? LongAgo : _queue.OrderUntil;
         return Finish();
@@ -102,6 +108,11 @@ public sealed partial class LockMachine
         if (migration?.Left.Lease is { } held && _lease.IsStoredAs(held.Lease))
         {
             migration.Complete(ref _lease, ref _holders);
+            if (Recorder is not null && !_lease.HasLoadedHolders)
+            {
+                _renewals.RewriteLease();
+            }
+
             if (migration.Left.Keeper is { } cacheOwner)
             {
                 (_caching ??= new()).Begin(cacheOwner, _lease.GrantedAt, _isDurable);
@@ -111,7 +122,7 @@ public sealed partial class LockMachine
         {
             var requests = migration.Left.Holds.DefaultIfEmpty(endedOnTheWay.Request)
                 .Union(migration.Left.Readers.Select(static reader => reader.Request).Where(static id => !id.IsNone));
-            foreach (var request in requests)
+            foreach (var request in requests.Where(request => _holders.Find(request) is null))
             {
                 NoteEnded(request, endedOnTheWay.Lease, EndReason.Expired);
                 if (_queue.Find(request) is { } repeated)
@@ -135,7 +146,7 @@ public sealed partial class LockMachine
             _lease.Former = _lease.Id;
             _lease.Id = _lease.Id.OfNextProcess((ushort)At.UnixMicroseconds);
             _holders.Begin(lease.Mode, reserved: SharesReaders ? 0 : null);
-            _holders.ExpectUnknown(_lease, _lease.Deadline);
+            HolderRecovery.Load(lease, ref _lease, ref _holders, Recorder, Ended, Now);
         }
         else
         {
@@ -143,7 +154,98 @@ public sealed partial class LockMachine
             SetValidityFromLease(_holders.Add(Holder.NamedBy(_lease, _lease.Deadline)));
         }
 
-        NoteHolder(LockEventKind.Restored, _holders.Unknown ?? _holders.Only!, lease.Request);
+        if (_holders.Count > 0 && _holders.OldestFirst().First() is var oldest)
+        {
+            NoteHolder(LockEventKind.Restored, oldest, oldest.Request);
+        }
+    }
+
+    /// <summary>Compares the shared lease here with what a load has found. The store decides: if another activation has
+    /// changed the holders, this one starts again from theirs.</summary>
+    private void Reconcile(RestoredLease[] leases, FencingToken fence)
+    {
+        var refused = _loader.TakeRefused();
+        if (!_lease.IsHeld)
+        {
+            if (refused != StoreCallPurpose.None
+                && Array.Find(leases, each => each.Lease.IsOfGroup && IsOfThisService(each)) is { } other
+                && IsOfAnotherProcess(other))
+            {
+                StartAgainFrom(other, fence);
+            }
+        }
+        else if (Recorder is { } recorder)
+        {
+            var found = Array.Find(leases, each => each.Lease.IsSameGroup(_lease.Id) && each.Left > TimeSpan.Zero);
+            if (found is not null && recorder.IsChangedElsewhere(found, _lease))
+            {
+                StartAgainFrom(found, fence);
+            }
+            else if (found is { Journal: not null } && !_lease.IsStoredAs(found.Lease))
+            {
+                // The store has gone back to before this activation's claim, which is repeated.
+                _lease.Former = found.Lease;
+                _renewals.RewriteLease();
+            }
+            else if (refused != StoreCallPurpose.None)
+            {
+                OnSharedLeaseGone(refused, found is null ? fence : default);
+            }
+        }
+    }
+
+    /// <summary>Ends a shared lease that the store no longer has. Grants pause, unless the fencing counter shows that
+    /// another activation has served and ended its holders.</summary>
+    private void OnSharedLeaseGone(StoreCallPurpose refused, FencingToken fence)
+    {
+        var hasEndedElsewhere = _lease is { Origin: LeaseOrigin.Recovered, HasLoadedHolders: true }
+            ? fence >= _lease.Token
+            : MayBeTakenBack && !_lease.MayBeLost && fence > Fence;
+        if (refused == StoreCallPurpose.Verify || hasEndedElsewhere)
+        {
+            StartAgainFrom(null, fence);
+        }
+        else
+        {
+            LoseLease();
+        }
+    }
+
+    /// <summary>Replaces an outdated shared lease with the stored one, if any, and runs its unanswered calls again.
+    /// </summary>
+    private void StartAgainFrom(RestoredLease? found, FencingToken fence)
+    {
+        var calls = _renewals.TakeAll();
+        var granted = Array.FindAll(calls, each => _holders.Find(each.Holder) is { HasValidity: true });
+        var claimedAs = _lease.IsUnclaimed ? _lease.Id : default;
+        ForgetLease();
+        if (found is not null)
+        {
+            _pause.OnOutsideEnded();
+            Adopt(found, fence, _store.Since);
+
+            // A minority of a quorum may have accepted the last claim.
+            _lease.Id = claimedAs.IsNone || claimedAs == found.Lease ? _lease.Id : claimedAs;
+            ApplyEarlyHolderCalls();
+        }
+
+        // A request that was granted once must not get a second lease.
+        foreach (var each in granted.Where(each => !each.Request.IsNone && _holders.Find(each.Request) is null))
+        {
+            NoteEnded(each.Request, default, EndReason.Lost);
+        }
+
+        foreach (var each in calls.Where(static each => !each.Holder.IsNone))
+        {
+            if (each.Reentry is var (request, newLease))
+            {
+                AcquireHere(each.Call, request with { Caller = each.Caller ?? request.Caller }, newLease);
+            }
+            else
+            {
+                RenewHere(each);
+            }
+        }
     }
 
     /// <summary>Applies the cancellations and repetitions of holders' requests that arrived during the load.</summary>

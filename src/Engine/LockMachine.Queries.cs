@@ -14,9 +14,10 @@ public sealed partial class LockMachine
     /// <summary>Whether a call to the lease store is in flight.</summary>
     public bool IsChanging => _store.IsBusy;
 
-    /// <summary>Whether a change is in flight, or an ended lease has yet to be removed from the store.</summary>
-    public bool OwesStore =>
-        _store.Purpose is not (StoreCallPurpose.None or StoreCallPurpose.Load) || _staleLeases.Count > 0;
+    /// <summary>Whether a change is in flight, or the store has yet to learn that a lease or holder has ended.
+    /// </summary>
+    public bool OwesStore => _store.Purpose is not (StoreCallPurpose.None or StoreCallPurpose.Load)
+        || _staleLeases.Count > 0 || Recorder?.HasUnwritten == true;
 
     /// <summary>Whether a request waits for the lock, and a third-party client or another process held it at the last
     /// check.</summary>
@@ -128,7 +129,7 @@ public sealed partial class LockMachine
         return waiter is null ? [] : BlockerFinder.Of(waiter, name, _holders, now);
     }
 
-    private bool IsHeldAt(TimeSpan now) => _lease.IsHeld && HeldUntil > now;
+    private bool IsHeldAt(TimeSpan now) => _holders.Count > 0 && HeldUntil > now;
 
     private LockState StateAt(TimeSpan now)
     {

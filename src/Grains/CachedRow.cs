@@ -16,6 +16,8 @@ internal sealed record CachedRow(LeaseRow Row, string? ETag, TimeSpan SeenAt)
 
     public FencingToken Fence => new(Row.Fence);
 
+    public StoredJournal? Journal => StoredJournal.Of(Row.Journal, Lease);
+
     public bool IsOf(LockKey key) => Row.Key is null || Row.Key == key.Value;
 
     /// <summary>The part of the lease's TTL that has not passed since <see cref="SeenAt"/>.</summary>
@@ -41,6 +43,7 @@ internal sealed record CachedRow(LeaseRow Row, string? ETag, TimeSpan SeenAt)
             ReentrancyScope = ReentrancyScope.FromBits(Row.Scope),
             Request = new RequestId(Row.Request),
             IsReentered = Row.IsReentered,
+            Journal = Journal,
             Left = left,
         };
 }

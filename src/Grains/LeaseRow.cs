@@ -43,5 +43,9 @@ internal sealed class LeaseRow
     [Id(9)]
     public string? Key { get; set; }
 
+    /// <summary>The text of a shared lease's holder journal; null in rows that an earlier release wrote.</summary>
+    [Id(10)]
+    public string? Journal { get; set; }
+
     public LeaseRow Copy() => (LeaseRow)MemberwiseClone();
 }

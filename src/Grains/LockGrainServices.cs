@@ -40,6 +40,7 @@ internal sealed class LockGrainServices : IDisposable
             GrantGuard = options.Value.Store.IsDurable ? services.GetService<SiloPauseGuard>() : null,
             LongHeld = options.Value.LongHeld,
             MaxRecurringKeys = options.Value.MaxRecurringKeys,
+            RecordsHolders = options.Value.Store.RecordsHolders,
             Service = BitConverter.ToUInt32(SHA256.HashData(Encoding.UTF8.GetBytes(
                 $"{cluster.Value.ServiceId}\n{cluster.Value.ClusterId}"))),
         };

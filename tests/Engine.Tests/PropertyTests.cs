@@ -41,6 +41,12 @@ public class PropertyTests
         CheckHistories(new Alphabet(
             (All & ~StepKind.Revoke) | StepKind.Migrate, Alphabet.Reads, Alphabet.Reads, Alphabet.Reads, null));
 
+    [Theory]
+    [InlineData(Alphabet.Reads)]
+    [InlineData(Alphabet.Takes)]
+    public void Histories_OfRecordedHolders_KeepEveryRule(string party) => CheckHistories(
+        new Alphabet((All & ~StepKind.Revoke) | StepKind.Migrate, party, party, party, null) { RecordsHolders = true });
+
     [Fact]
     public void Histories_OverAStoreThatAnswersAtOnce_KeepEveryRule() => CheckHistories(new Alphabet(
         All & ~(StepKind.StoreApplies | StepKind.StoreAnswers | StepKind.StoreFailsBefore | StepKind.StoreFailsAfter),

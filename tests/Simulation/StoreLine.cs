@@ -18,6 +18,8 @@ internal sealed class StoreLine(SimulationRun run, Node node) : ILeaseStore, ILe
 
     public bool IsDurable => true;
 
+    public bool RecordsHolders => true;
+
     public bool PlacesUnseen { get; } = run.Faults.PlacesUnseen;
 
     private Simulator Simulator => run.Simulator;

@@ -13,6 +13,9 @@ public sealed class SharedLeaseStore(TimeProvider time) : ILeaseStore
     /// <inheritdoc/>
     public bool IsDurable => true;
 
+    /// <summary>False for a store like an application's own.</summary>
+    public bool RecordsHolders { get; init; } = true;
+
     /// <summary>How often it was asked what it knows of a key.</summary>
     public int Loads => Volatile.Read(ref _loads);
 

@@ -59,6 +59,9 @@ public readonly record struct LeaseId
     /// <summary>Whether this id belongs to a member of the group.</summary>
     internal bool IsIn(LeaseId group) => !IsOfGroup && Halves.GetElement(0) == group.Halves.GetElement(0);
 
+    /// <summary>Whether this id names the same shared lease as another, whichever process maintains it.</summary>
+    internal bool IsSameGroup(LeaseId group) => IsOfGroup && Halves.GetElement(0) == group.Halves.GetElement(0);
+
     private Vector128<ulong> Halves => Unsafe.BitCast<Guid, Vector128<ulong>>(_bits);
 
     /// <summary>Creates a random lease id with the system's cryptographic generator.</summary>

@@ -46,7 +46,7 @@ internal static class SnapshotFactory
             {
                 holders.Add(Of(lease, now));
             }
-            else if (here.HolderCount == 1 && own.Origin == LeaseOrigin.Recovered)
+            else if (here.HolderCount == 1 && own is { Origin: LeaseOrigin.Recovered, HasLoadedHolders: false })
             {
                 // It may have been renewed elsewhere.
                 holders[0] = found with { ExpiresIn = Later(found.ExpiresIn, lease.Left), Permits = lease.Permits };

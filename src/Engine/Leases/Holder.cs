@@ -42,6 +42,13 @@ internal sealed class Holder
     /// <summary>What <see cref="Deadline"/> becomes when the grant is confirmed.</summary>
     public TimeSpan FullDeadline;
 
+    /// <summary>See <see cref="HolderRecord.Until"/>.</summary>
+    public TimeSpan RecordedUntil;
+
+    /// <summary>Null unless it was resumed as one of the <see cref="UnknownHolders"/>, so that it may have ended
+    /// before. It is then the limit that its saved lock named, or 0.</summary>
+    public int? UnprovenLimit;
+
     /// <summary>The other locks that it waits for. Null until its client reports any.</summary>
     public WaitForEdges? Awaits;
 
@@ -86,6 +93,31 @@ internal sealed class Holder
         MayHaveMoreRequests = lease.IsReentered,
         Deadline = until,
     };
+
+    /// <summary>Creates a holder of a shared lease from its record.</summary>
+    /// <param name="clockOffset">How far this process's clock is ahead of that of the record, at most.</param>
+    public static Holder Of(in HolderRecord record, TimeSpan clockOffset, in Lease lease, TimeSpan now)
+    {
+        var until = record.Until + clockOffset;
+        var deadline = Earlier(lease.Deadline, Drift.GrantorDeadline(now, until - now));
+        return new()
+        {
+            Lease = record.Lease,
+            Name = record.Name,
+            Scope = record.Scope,
+            Request = record.Request,
+            Token = record.Token.Value > 0 ? record.Token : lease.Token,
+            Ttl = record.Ttl,
+            GrantedAt = record.GrantedAt + clockOffset,
+            RecordedUntil = until,
+            Deadline = deadline,
+            FullDeadline = deadline,
+            _done = record.IsDone ? [record.Request] : null,
+        };
+    }
+
+    public HolderRecord ToRecord(bool hasPermits) =>
+        new(Lease, Request, Scope, hasPermits ? Token : default, GrantedAt, RecordedUntil, Ttl, IsDone, Name);
 
     public bool Has(RequestId request) =>
         !request.IsNone && (Request == request || (_more?.Contains(request) ?? false));
@@ -204,6 +236,8 @@ internal sealed class Holder
         MayHaveMoreRequests = false;
         CountedFrom = default;
         ValidFor = default;
+        RecordedUntil = default;
+        UnprovenLimit = null;
         FullDeadline = default;
     }
 }

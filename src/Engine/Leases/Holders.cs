@@ -16,8 +16,7 @@ internal struct Holders()
 
     public LockMode Mode { get; private set; }
 
-    /// <summary>A placeholder for the holders that only an earlier activation knew. Null if there can be
-    /// none.</summary>
+    /// <summary>A placeholder for <see cref="UnknownHolders"/>. Null if there can be none.</summary>
     public Holder? Unknown { get; set; }
 
     /// <summary>Whether new holders are kept from joining, because another lock service has waiters.</summary>
@@ -83,10 +82,7 @@ internal struct Holders()
         var request = waiter.Request;
         _spare = null;
         holder.Clear();
-
-        // An upgradeable reader counts as two.
-        var permits = request.Mode == LockMode.Upgradeable ? 2 : request.Permits;
-        holder.Lease = AreSeveral ? waiter.Own.In(lease.Id, permits) : lease.Id;
+        holder.Lease = AreSeveral ? waiter.IdIn(lease.Id) : lease.Id;
         holder.Token = token;
         holder.Name = request.Holder;
         holder.Scope = request.ReentrancyScope;
@@ -110,7 +106,7 @@ internal struct Holders()
             return lease.Token;
         }
 
-        if (Count == 0)
+        if (Count == 0 && !lease.IsUnclaimed)
         {
             return new(lease.Fence);
         }
@@ -126,24 +122,6 @@ internal struct Holders()
         return new(lease.Fence - Permits.TokensLeft);
     }
 
-    /// <summary>Adds the placeholder for holders that only an earlier activation knew. Operators see it as the holder
-    /// that the store has recorded.</summary>
-    public Holder ExpectUnknown(in Lease lease, TimeSpan until)
-    {
-        NoteDue(until);
-        return Unknown = Holder.NamedBy(lease, until);
-    }
-
-    /// <summary>Adds a previously unknown holder that has just called.</summary>
-    public Holder Identify(LeaseId id, in Lease lease) => Add(new()
-    {
-        Lease = id,
-        Token = lease.Token,
-        GrantedAt = lease.GrantedAt,
-        Deadline = Unknown!.Deadline,
-        FullDeadline = Unknown.Deadline,
-    });
-
     /// <summary>The holders to show, oldest first. The placeholder for unknown holders is shown only if none is
     /// known.</summary>
     public readonly IEnumerable<Holder> OldestFirst() =>
@@ -153,12 +131,6 @@ internal struct Holders()
 
     public readonly Holder? Find(RequestId request) =>
         Only?.Has(request) == true ? Only : _byRequest?.GetValueOrDefault(request);
-
-    /// <summary>Whether a lease is a permit or an upgradeable read, of which there is a limited number. An unknown
-    /// holder cannot confirm such a lease, because a crashed activation may have expired the grant and given the share
-    /// to another request.</summary>
-    public readonly bool IsLimitedShare(LeaseId lease) =>
-        AreSeveral && (Mode == LockMode.Semaphore || lease.Permits > 1);
 
     public readonly bool HasScope(ReentrancyScope scope) =>
         !scope.IsNone && (Only?.Scope == scope || (_byLease?.Values.Any(holder => holder.Scope == scope) ?? false));

@@ -11,7 +11,7 @@ internal struct Lease
     public LeaseOrigin Origin;
 
     /// <summary>The lease's previous id, which the store uses until this process first extends the lease. Another
-    /// process that uses the old id is refused after that, because neither knows all holders.</summary>
+    /// process that uses the old id is refused after that, so only one process changes the holders.</summary>
     public LeaseId Former;
 
     /// <summary>Whether the extension that replaces <see cref="Former"/> may shorten the lease.</summary>
@@ -57,6 +57,12 @@ internal struct Lease
     /// <summary>Whether another instance has ended the lease, and has reported that.</summary>
     public bool HasEndedElsewhere;
 
+    /// <summary>Whether all holders of an adopted shared lease were loaded from the store.</summary>
+    public bool HasLoadedHolders;
+
+    /// <summary>The permits that the store counted for an adopted lease, or 0 if that is unknown.</summary>
+    public int FoundPermits;
+
     /// <summary>When the store was last asked whether it still has the lease.</summary>
     public TimeSpan VerifiedAt;
 
@@ -88,6 +94,7 @@ internal struct Lease
         Token = found.Token;
         IsReentered = found.IsReentered;
         MayHaveEnded = found.MayHaveEnded;
+        FoundPermits = found.MayHaveEnded ? 0 : found.Permits;
         Origin = LeaseOrigin.Recovered;
         TokenBlock = Id.IsOfGroup ? 1 : found.TokenBlock;
         Epoch = Id.IsOfGroup ? 0 : found.TokenBlock;
@@ -104,13 +111,18 @@ internal struct Lease
     /// written to the store, because another activation may still count the grant as unconfirmed.</summary>
     public readonly bool IsUnclaimed => Origin is LeaseOrigin.Recovered or LeaseOrigin.Migrated;
 
+    /// <summary>Whether the holders were loaded, but another activation may still change them. The lease does not end
+    /// with its last holder until an extension has claimed it, which fails if they have changed.</summary>
+    public readonly bool AwaitsClaim => HasLoadedHolders && IsUnclaimed;
+
     /// <summary>Whether this machine granted it. Another process may have promised more time than this one ever does.
     /// </summary>
     public readonly bool IsGrantedHere => Origin is LeaseOrigin.Granted or LeaseOrigin.GrantedInProcess;
 
     /// <summary>Whether a failed extension may have prolonged this shared lease. No other activation can have done so,
     /// because it would have changed the id.</summary>
-    public readonly bool MayBeProlongedOnlyHere => Id.IsOfGroup && IsGrantedHere && MayLastUntil > Deadline;
+    public readonly bool MayBeProlongedOnlyHere =>
+        Id.IsOfGroup && (IsGrantedHere || (HasLoadedHolders && !IsUnclaimed)) && MayLastUntil > Deadline;
 
     public readonly bool MayBeJoined => IsHeld && !MayHaveEnded;
 
@@ -184,13 +196,19 @@ internal struct Lease
         }
 
         var epochTokens = IsUnclaimed && Epoch > 0 ? 1 : 0;
+
+        // A claim raises the fencing counter, which shows the previous activation that its lease did not expire early.
+        var fence = AwaitsClaim ? Fence + 1 : Fence;
         return Verification() with
         {
             Shortens = IsShortening,
 
             // A shortening replaces this process's own id, so any extra time is from one of its own failed extensions.
-            OldLeftAtMost = IsShortening ? limits.Longest() : Former.IsNone ? default : Deadline - now.Monotonic,
-            Fence = new(takesTokens ? Math.Max(Fence, now.UnixMicroseconds) : Fence),
+            // A claim is guarded by the version of the journal.
+            OldLeftAtMost = IsShortening || AwaitsClaim ? limits.Longest()
+                : Former.IsNone ? default
+                : Deadline - now.Monotonic,
+            Fence = new(takesTokens ? Math.Max(fence, now.UnixMicroseconds) : fence),
             MoreTokens = takesTokens ? Permits.TokensAtOnce : epochTokens,
 
             // Activations of earlier releases know no epochs. They withdraw an unconfirmed grant unless the store has

@@ -8,8 +8,8 @@ namespace LockActors.Engine;
 internal readonly record struct RenewalRequest(
     CallId Call, TimeSpan Ttl, LeaseId Holder = default, RequestId Request = default, object? Caller = null)
 {
-    /// <summary>For a re-entrant acquire: its request, and the lease id that it gets if the held lease has
-    /// ended.</summary>
+    /// <summary>For an acquire that re-enters or joins the lease: its request, and the lease id that it gets if it must
+    /// start again.</summary>
     public (LockRequest Request, LeaseId NewLease)? Reentry { get; init; }
 
     /// <summary>For the resume of a saved lock: the holder's new name, and the limit of its semaphore.</summary>

@@ -39,6 +39,12 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
             return;
         }
 
+        if (lease.HasLoadedHolders)
+        {
+            ExpectConfirmations(ref holders);
+            return;
+        }
+
         // If the lease lasts longer than the exporter knew, a third activation extended it for its own holders.
         var isExtended = lease.Deadline > At + exported.Left + Drift.Of(exported.Left);
         var unknownUntil = isExtended ? lease.Deadline : At + Left.OtherReadersFor;
@@ -60,6 +66,7 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
                 GrantedAt = At - each.HeldFor,
                 Confirmed = each.ConfirmWithin is null,
                 FullDeadline = full,
+                RecordedUntil = full,
                 Deadline = each.ConfirmWithin is { } window ? Earlier(full, At + window) : full,
             };
             holder.SetHolds(each.Request);
@@ -69,6 +76,20 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
             }
 
             holders.Add(holder);
+        }
+    }
+
+    /// <summary>Lets unconfirmed grants expire as early as they would have. The store has their whole TTL.</summary>
+    private void ExpectConfirmations(ref Holders holders)
+    {
+        foreach (var each in Left.Readers)
+        {
+            if (each.ConfirmWithin is { } window && holders.Find(each.Lease) is { } holder)
+            {
+                holder.Confirmed = false;
+                holder.Deadline = Earlier(holder.Deadline, At + window);
+                holders.NoteDue(holder.Deadline);
+            }
         }
     }
 

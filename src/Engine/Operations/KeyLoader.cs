@@ -21,12 +21,30 @@ internal struct KeyLoader(bool isDurable, bool mayWriteFirst)
     /// <summary>When the first load may be repeated after a failure.</summary>
     public TimeSpan RetryAt { get; private set; } = LongAgo;
 
+    /// <summary>The store call whose refusal the next load is to explain, or none.</summary>
+    public StoreCallPurpose Refused { get; private set; }
+
     /// <summary>Whether the first load is needed: a request waits for it, or an earlier lease may have to be removed.
     /// </summary>
     public readonly bool NeedsFirstLoad(in WaiterQueue queue, in StaleLeases stale, TimeSpan now) =>
         AwaitsFirstLoad && (queue.Count > 0 || stale.Count > 0 || _migration?.MayHaveLeftALease(now) == true);
 
     public void RequireLoadBeforeWrite() => MayWriteFirst = false;
+
+    /// <summary>Makes the next store call a load, which shows whether another activation has the shared lease.
+    /// </summary>
+    public void Explain(StoreCallPurpose refused)
+    {
+        Refused = refused;
+        Requests.Add(new());
+    }
+
+    public StoreCallPurpose TakeRefused()
+    {
+        var refused = Refused;
+        Refused = StoreCallPurpose.None;
+        return refused;
+    }
 
     public void RetryNow() => RetryAt = LongAgo;
 

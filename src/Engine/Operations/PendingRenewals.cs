@@ -16,6 +16,21 @@ internal struct PendingRenewals
     /// <summary>Requests a write of the lease with its remaining TTL, in case the store lost it.</summary>
     public void RewriteLease() => _calls.Add(default);
 
+    public readonly bool Has(LeaseId holder)
+    {
+        foreach (ref readonly var call in _calls.All)
+        {
+            if (call.Holder == holder)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    public RenewalRequest[] TakeAll() => _calls.Take(all: true);
+
     public void RemoveAsked() => _calls.RemoveAsked();
 
     public readonly void RemoveAll(Predicate<RenewalRequest> isServed) => _calls.RemoveAll(isServed);

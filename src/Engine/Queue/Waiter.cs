@@ -73,6 +73,9 @@ internal sealed class Waiter
     /// <summary>Whether the store refused it for a different semaphore limit.</summary>
     public bool HasMetOtherLimit;
 
+    /// <summary>Whether the store refused it for a shared lease of its own lock service.</summary>
+    public bool HasMetOwnService;
+
     /// <summary>Whether the store reserved its permits while no other process waited.</summary>
     public bool HasReservedPermits;
 
@@ -144,6 +147,9 @@ internal sealed class Waiter
         this is { NoWait: false, IsDisconnected: false, CancelledWhileGranting: false, HasMetOtherLimit: false }
         && (IsUpgrade || later.Mode == LockMode.Exclusive || later.Mode.OfLock() != Request.Mode.OfLock());
 
+    /// <summary>Its lease id as a holder of a shared lease. An upgradeable reader counts as two permits.</summary>
+    public LeaseId IdIn(LeaseId group) => Own.In(group, Request.Mode == LockMode.Upgradeable ? 2 : Request.Permits);
+
     public bool AskedBefore(Waiter other) =>
         Order < other.Order || (Order == other.Order && Number < other.Number);
 
@@ -161,6 +167,7 @@ internal sealed class Waiter
         MayBeStored = false;
         CancelledWhileGranting = false;
         HasMetOtherLimit = false;
+        HasMetOwnService = false;
         HasReservedPermits = false;
         if (_spareCount < MaxSpares)
         {

@@ -95,6 +95,10 @@ public readonly partial record struct StoreEffect
     /// <summary>The request that the lease is granted to, which is stored for recovery.</summary>
     public RequestId Request { get; init; }
 
+    /// <summary>The holders of a shared lease, which are stored with it for recovery. Null if they are not recorded.
+    /// </summary>
+    internal HolderJournal? Journal { get; init; }
+
     /// <summary>Whether the lease has been re-entered, which is stored for recovery. Every later extension repeats
     /// it.</summary>
     public bool IsReentered { get; init; }

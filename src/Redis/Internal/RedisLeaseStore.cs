@@ -64,6 +64,8 @@ internal sealed class RedisLeaseStore
 
     public bool SharesReaders => true;
 
+    public bool RecordsHolders => true;
+
     /// <summary>Writes a lease. A free lock is written without reading its wait queue, because a reservation for a
     /// waiting process occupies the key.</summary>
     public ValueTask<StoreReply> PlaceAsync(LockKey key, StoreEffect effect)

@@ -87,9 +87,12 @@ internal sealed class RedlockContention(RedisCommands commands, int masterCount,
     private static bool IsOverlong(FailedRound failed) =>
         failed.Effect.Longest > TimeSpan.Zero && failed.FreeIn > failed.Effect.Longest;
 
-    private static StoreReply Held(TimeSpan heldFor, FailedRound failed) =>
-        StoreReply.Refused(
-            StoreRefusalKind.HeldByOther, failed.FreeIn > heldFor ? failed.FreeIn : heldFor, failed.Fence);
+    private static StoreReply Held(TimeSpan heldFor, FailedRound failed) => new(
+        StoreOutcome.Refused,
+        new(StoreRefusalKind.HeldByOther, failed.FreeIn > heldFor ? failed.FreeIn : heldFor, failed.Fence)
+        {
+            Tag = failed.HolderTag,
+        });
 
     private StoreReply Retry(FailedRound failed, Attempts attempts, FencingToken fence)
     {

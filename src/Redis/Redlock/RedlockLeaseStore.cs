@@ -74,6 +74,8 @@ internal sealed class RedlockLeaseStore
 
     public bool PlacesUnseen => true;
 
+    public bool RecordsHolders => true;
+
     public bool TakesTurns => _options.TakeTurns;
 
     /// <summary>A restarted master votes again after <c>MaxTtl</c>, so no lease may last longer.</summary>

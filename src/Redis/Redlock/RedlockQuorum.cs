@@ -57,12 +57,15 @@ internal sealed class RedlockQuorum
 
     /// <summary>How much longer one other lease stays on a majority; null if the replies show no such lease. A reply
     /// names a lease by the first eight digits of its id.</summary>
-    public TimeSpan? Holder => _replies.OfType<MasterReply>()
+    public TimeSpan? Holder => VotesOfHolder?.OrderDescending().ElementAt(Majority - 1);
+
+    /// <summary>The first eight digits of that lease's id.</summary>
+    public CacheTag HolderTag => new(VotesOfHolder?.Key ?? 0);
+
+    private IGrouping<uint, TimeSpan>? VotesOfHolder => _replies.OfType<MasterReply>()
         .Where(static reply => reply.Tag.Bits != 0)
         .GroupBy(static reply => reply.Tag.Bits, static reply => reply.HeldFor)
-        .FirstOrDefault(votes => votes.Count() >= Majority)
-        ?.OrderDescending()
-        .ElementAt(Majority - 1);
+        .FirstOrDefault(votes => votes.Count() >= Majority);
 
     /// <summary>Whether a master replied and may vote, for or against.</summary>
     public bool HasVoted(int master) =>

@@ -96,6 +96,16 @@ internal sealed class RedlockReader(
             .Select(vote => FenceRecord.LeaseOf(vote.Fence, vote.Held, left))
             .OfType<RestoredLease>()
             .ToArray();
-        return leases.FirstOrDefault(lease => lease.IsReentered) ?? leases.FirstOrDefault();
+        if ((leases.FirstOrDefault(lease => lease.IsReentered) ?? leases.FirstOrDefault()) is not { } found)
+        {
+            return null;
+        }
+
+        // The fence record of a shared lease may still have its previous id.
+        var id = LeaseId.TryParse(votes[0].Held, out var held) ? held : found.Lease;
+
+        // Any two majorities share a master, so the latest journal has every write that a holder was told of.
+        var journal = votes.Select(vote => vote.JournalOf(id, vote.Left)).MaxBy(each => each?.Commit.Version ?? 0);
+        return found with { Lease = id, Journal = journal };
     }
 }

@@ -22,7 +22,10 @@ internal static class LeaseVerbs
         nameof(Extend),
         'E',
         IsVote: true,
-        [.. Place.Answers, MasterResultCode.Absent, MasterResultCode.PlacedAgain, MasterResultCode.MayBeEvicted]);
+        [
+            .. Place.Answers, MasterResultCode.Absent, MasterResultCode.PlacedAgain, MasterResultCode.MayBeEvicted,
+            MasterResultCode.JournalBehind,
+        ]);
 
     /// <summary>Extends a shared lease, and reports whether other processes are waiting.</summary>
     public static readonly LeaseVerb ExtendShared = new(

@@ -48,6 +48,8 @@ internal sealed class FileLeaseStore
 
     public bool SharesReaders => true;
 
+    public bool RecordsHolders => true;
+
     public string Kind => "file";
 
     /// <summary>The type of the file system, if other machines may share it and the application has not allowed that.
@@ -129,9 +131,11 @@ internal sealed class FileLeaseStore
     public async ValueTask<StoredState> LoadAsync(LockKey key)
     {
         var state = StoredState.Unknown;
-        var failure = await _writer.ChangeAsync(key, flushes: false, (row, now) => state = row.Describe(now))
-            .ConfigureAwait(false);
+        var failure = await _writer.ChangeAsync(key, flushes: false, Read).ConfigureAwait(false);
         return failure is null ? state : StoredState.Unanswered(failure);
+
+        void Read(LockRow row, TimeSpan now) =>
+            state = row.Describe(now) with { Journals = _file.Journals.Read(key.Value, row) };
     }
 
     /// <summary>Checks with a write, as a grant needs one. A full disk still serves reads.</summary>

@@ -38,6 +38,8 @@ internal sealed class LeaseFile : IDisposable
 
     public string Path { get; }
 
+    public JournalTable Journals => field ??= new(_database);
+
     /// <inheritdoc cref="FileFormat.ReadCreated"/>
     public DateTimeOffset? Created { get; private set; }
 
@@ -137,6 +139,7 @@ internal sealed class LeaseFile : IDisposable
     {
         RowsRead++;
         var row = ReadAsStored(key);
+        row.JournalsAsRead = row.JournalVersions();
         row.Expire(now);
         return row;
     }
@@ -167,6 +170,7 @@ internal sealed class LeaseFile : IDisposable
             .With(2, row.Fence)
             .With(3, row.IsFree ? null : JsonSerializer.SerializeToUtf8Bytes(row, RowJson.Default.LockRow))
             .Run();
+        Journals.Write(key, row);
     }
 
     /// <summary>Checks the next rows, and deletes those of free locks whose fencing counters are below
@@ -193,6 +197,7 @@ internal sealed class LeaseFile : IDisposable
             Prepare("UPDATE swept SET fence = max(fence, (SELECT fence FROM locks WHERE key = ?1))").With(1, key)
                 .Run();
             Prepare("DELETE FROM locks WHERE key = ?1").With(1, key).Run();
+            Journals.DeleteAll(key);
         }
     }
 

@@ -18,6 +18,14 @@ internal sealed class LockRow
     [JsonIgnore]
     public bool IsChanged { get; set; }
 
+    /// <summary>The <see cref="JournalVersions"/> before any change.</summary>
+    [JsonIgnore]
+    internal (LeaseId Lease, long Version)[] JournalsAsRead { get; set; } = [];
+
+    /// <summary>The journal that must be written with the row, if any.</summary>
+    [JsonIgnore]
+    internal HolderJournal? NewJournal { get; private set; }
+
     /// <summary>The first token of the leases.</summary>
     public long Token { get; set; }
 
@@ -35,6 +43,10 @@ internal sealed class LockRow
     public bool IsFree => Leases.Count == 0 && Line.Count == 0;
 
     private long Epoch => Fence - Token + 1;
+
+    /// <summary>The leases whose holders are recorded, with the version of each journal.</summary>
+    public (LeaseId Lease, long Version)[] JournalVersions() =>
+        [.. Leases.Select(static each => (each.Lease, each.JournalVersion)).Where(each => each.JournalVersion > 0)];
 
     public void Expire(TimeSpan now) => IsChanged |=
         Leases.RemoveAll(lease => lease.Term.Left(now) <= TimeSpan.Zero)
@@ -69,6 +81,13 @@ internal sealed class LockRow
         var others = Leases.FindAll(each => each != old && each != again);
         var joins = others is [{ Lease: var other }, ..]
             && lease.IsOfGroup && other.IsOfGroup && lease.IsOfSemaphore == other.IsOfSemaphore;
+        if (joins && effect.Journal is not null && others.Find(each => each.Lease.Service == lease.Service) is { } own)
+        {
+            // A lock service has one shared lease, so that the next activation finds all of its holders.
+            var refusal = Held(own.Term.Left(now)).Refusal with { Tag = new(lease.Service) };
+            return new(StoreOutcome.Refused, refusal);
+        }
+
         if (joins && Limit != effect.Limit)
         {
             return new(StoreOutcome.Refused, StoreRefusal.OtherLimit(Limit));
@@ -91,6 +110,7 @@ internal sealed class LockRow
 
         Leave(process);
         Leases = [.. others, StoredLease.Of(effect, permits, now)];
+        NewJournal = effect.Journal;
         IsChanged = true;
         Token = joins ? Token : effect.Token.Value;
         Limit = effect.Limit;
@@ -108,7 +128,8 @@ internal sealed class LockRow
 
         var left = own.Term.Left(now);
         var isRenamed = own.Lease != effect.Lease;
-        if (isRenamed && left > effect.OldLeftAtMost)
+        if ((isRenamed && left > effect.OldLeftAtMost)
+            || effect.Journal?.IsOvertakenBy(own.Lease, own.JournalVersion) == true)
         {
             return Held(left);
         }
@@ -122,6 +143,9 @@ internal sealed class LockRow
         own.Permits = effect.Permits > 0 && effect.Permits <= free ? effect.Permits : own.Permits;
         own.Id = effect.Lease.ToBits();
         own.Term = new(now, left > effect.Ttl && !(isRenamed && effect.Shortens) ? left : effect.Ttl);
+        own.Holder = effect.Holder.IsNone ? own.Holder : effect.Holder.Value;
+        own.JournalVersion = effect.Journal?.Version ?? 0;
+        NewJournal = effect.Journal;
         own.IsReentered |= effect.IsReentered;
         Token = isRenamed && Leases.Count == 1 ? effect.Token.Value : Token;
         Fence = Math.Max(Fence, effect.Fence.Value) + effect.MoreTokens;
@@ -156,7 +180,7 @@ internal sealed class LockRow
 
     public void Leave(Guid process) => IsChanged |= Line.RemoveAll(each => each.Process == process) > 0;
 
-    private StoredLease? Find(LeaseId lease) => Leases.Find(each => each.Lease == lease);
+    public StoredLease? Find(LeaseId lease) => Leases.Find(each => each.Lease == lease);
 
     /// <summary>Finds a lease, unless another activation has extended or claimed it.</summary>
     private StoredLease? FindAsLeft(LeaseId lease, in StoreEffect effect, TimeSpan now) =>

@@ -21,6 +21,10 @@ internal sealed class StoredLease
     /// <summary>The number of permits of a semaphore lease; otherwise 0.</summary>
     public int Permits { get; set; }
 
+    /// <summary>The version of its holders in the <see cref="JournalTable"/>, or 0 if it has none there. An earlier
+    /// release drops it when it writes the row.</summary>
+    public long JournalVersion { get; set; }
+
     [JsonIgnore]
     public LeaseId Lease => LeaseId.FromBits(Id);
 
@@ -32,6 +36,7 @@ internal sealed class StoredLease
         Holder = effect.Holder.IsNone ? null : effect.Holder.Value,
         Scope = effect.ReentrancyScope.ToBits(),
         Permits = permits,
+        JournalVersion = effect.Journal?.Version ?? 0,
     };
 
     public RestoredLease Describe(long token, int block, TimeSpan now) => new()

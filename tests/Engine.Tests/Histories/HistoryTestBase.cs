@@ -14,8 +14,10 @@ public abstract class HistoryTestBase(ITestOutputHelper output)
     private protected const StepKind Store = StepKind.StoreApplies | StepKind.StoreAnswers | StepKind.StoreFailsBefore
         | StepKind.StoreFailsAfter;
 
+    private protected virtual bool RecordsHolders => false;
+
     private protected void Enumerate(int length, Alphabet alphabet, params Step[] prelude) =>
-        Enumerate((0, 1), length, alphabet, prelude);
+        Enumerate((0, 1), length, alphabet with { RecordsHolders = RecordsHolders }, prelude);
 
     /// <summary>One part of a set that takes too long for one test. The first step decides the part.</summary>
     private protected void Enumerate((int Index, int Count) part, int length, Alphabet alphabet, params Step[] prelude)

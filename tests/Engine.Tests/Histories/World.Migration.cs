@@ -15,6 +15,7 @@ internal sealed partial class World
         placesUnseen: _alphabet.PlacesUnseen)
     {
         AsksToLoad = true,
+        RecordsHolders = _alphabet.RecordsHolders,
     };
 
     /// <summary>What a grain does on activation when its store must be read before the first write.</summary>

@@ -30,7 +30,7 @@ internal static class LeaseBatch
         {
             for (var i = 0; i < letters.Length; i++)
             {
-                letters[i] = calls[i].Command.Verb.Letter;
+                letters[i] = calls[i].Command.Letter;
             }
         });
         values[1] = marker?.Key ?? RedisValue.EmptyString;

@@ -24,6 +24,7 @@ internal sealed record AclRequirement(
         const StoreFindingLevel Info = StoreFindingLevel.Info;
         const string SomeLocks = "locks outside its key patterns are refused";
         const string NoQueue = "waiting processes poll and may be served out of order";
+        const string SlowJournal = "read locks and semaphores with many holders are slower on silos and servers";
         var prefix = options.KeyPrefix;
 
         yield return new(Eval, "+eval");
@@ -37,6 +38,8 @@ internal sealed record AclRequirement(
         yield return new(AuxiliaryKeys, $"~{{{prefix}*", Warning, SomeLocks);
         yield return new("PING", "+ping", Warning, "its health cannot be probed");
         yield return new("MGET KEY", "+mget", Info, "locks take more commands");
+        yield return new("APPEND KEY x", "+append", Info, SlowJournal);
+        yield return new("GETRANGE KEY 0 0", "+getrange", Info, SlowJournal);
         yield return new("SCAN 0", "+scan", Info, "the locks in the store cannot be listed");
         yield return options.IsQuorum && options.YoungMasters == YoungMasters.Exclude
             ? new("INFO", "+info")

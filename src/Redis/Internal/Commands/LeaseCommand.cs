@@ -1,3 +1,4 @@
+using LockActors.Engine;
 using LockActors.Redis.Scripts;
 using StackExchange.Redis;
 
@@ -16,6 +17,12 @@ internal sealed record LeaseCommand(LeaseVerb Verb, LockKey Key, RedisKey[] Keys
 
     /// <summary>The highest token of the lease to write; none if no lease is written.</summary>
     public FencingToken Token { get; init; }
+
+    /// <summary>The holders that are written with the lease, or null. See <see cref="JournalArguments"/>.</summary>
+    public HolderJournal? Journal { get; init; }
+
+    /// <summary>The letter that selects the verb in the script, in lower case if a journal follows.</summary>
+    public char Letter => Journal is null ? Verb.Letter : char.ToLowerInvariant(Verb.Letter);
 
     /// <summary>Whether the command may grant the lock to a new holder.</summary>
     public bool Places => Verb == LeaseVerbs.PlaceNew || Verb == LeaseVerbs.Place || Verb == LeaseVerbs.Queue;

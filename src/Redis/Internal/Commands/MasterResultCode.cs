@@ -41,4 +41,7 @@ internal enum MasterResultCode
     /// <summary>Like <see cref="Absent"/>, on a server that has evicted keys and may evict any. Its restart marker may
     /// have been evicted too, so not even a grace period shows that the lock had no other holder.</summary>
     MayBeEvicted = 11,
+
+    /// <summary>Nothing was changed, because the master lacks the previous version of the holder journal.</summary>
+    JournalBehind = 12,
 }

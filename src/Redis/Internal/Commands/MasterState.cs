@@ -1,4 +1,5 @@
 using LockActors.Actors;
+using LockActors.Engine;
 using StackExchange.Redis;
 
 namespace LockActors.Redis;
@@ -10,6 +11,12 @@ namespace LockActors.Redis;
 /// <param name="MayHaveEnded">Whether the lock is shared, and its holders have not renewed since a failover.</param>
 internal readonly record struct MasterState(string Held, TimeSpan Left, string Fence, bool MayHaveEnded = false)
 {
+    /// <summary>How far the expiries of a lock and its journal may differ, although one script set both.</summary>
+    private static readonly TimeSpan ExpiryTolerance = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>The text and the remaining time of each holder journal, or null if there are none.</summary>
+    private (string? Text, TimeSpan Left)[]? Journals { get; init; }
+
     /// <summary>How much longer a third-party client holds the key, or null if none does.</summary>
     public TimeSpan? ThirdPartyLeft =>
         Held.Length == 0 || FenceRecord.LeaseOf(Fence, Held, Left) is not null ? null : LeftOrForever;
@@ -29,17 +36,36 @@ internal readonly record struct MasterState(string Held, TimeSpan Left, string F
         var lease = FenceRecord.LeaseOf(Fence, Held, Left) is { } found
             ? found with { MayHaveEnded = MayHaveEnded }
             : null;
+        var state = this;
         return new StoredState(IsKnown: true, lease, FenceRecord.TokenOf(Fence))
         {
             Readers = [.. shares.Select(static share => share.Lease)],
             Shares = shares,
+            Journals = [.. shares.Select(share => state.JournalOf(share.Lease, share.Left)).OfType<StoredJournal>()],
         };
     }
 
-    /// <summary>Parses <c>{value, milliseconds, fence[, 1]}</c>, or returns null for any other reply.</summary>
+    /// <summary>Finds the holder journal of a lease. If the lease outlasts it, an earlier release has extended the
+    /// lease, and may have changed its holders.</summary>
+    public StoredJournal? JournalOf(LeaseId lease, TimeSpan leaseLeft)
+    {
+        foreach (var (text, left) in Journals ?? [])
+        {
+            if (StoredJournal.Of(text, lease) is { } journal)
+            {
+                var isOutlasted = leaseLeft > left + ExpiryTolerance;
+                return isOutlasted ? StoredJournal.WithoutHolders(journal.Commit, leaseLeft) : journal;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Parses <c>{value, milliseconds, fence[, may have ended, journals]}</c>, or returns null for any other
+    /// reply.</summary>
     public static MasterState? Of(RedisResult reply)
     {
-        if (reply.Length is not (3 or 4) || reply[0].Length >= 0 || reply[1].Length >= 0 || reply[2].Length >= 0
+        if (reply.Length is not (3 or 5) || reply[0].Length >= 0 || reply[1].Length >= 0 || reply[2].Length >= 0
             || !((RedisValue)reply[1]).TryParse(out long left))
         {
             return null;
@@ -49,6 +75,12 @@ internal readonly record struct MasterState(string Held, TimeSpan Left, string F
             (string?)reply[0] ?? "",
             left < 0 ? TimeSpan.Zero : TtlConverter.In(left),
             (string?)reply[2] ?? "",
-            MayHaveEnded: reply.Length == 4);
+            MayHaveEnded: reply.Length == 5 && (int)reply[3] == 1)
+        {
+            Journals = reply.Length == 5 ? [.. ((RedisResult[])reply[4]!).Chunk(2).Select(ReadJournal)] : null,
+        };
+
+        static (string?, TimeSpan) ReadJournal(RedisResult[] pair) =>
+            ((string?)pair[0], TtlConverter.In(Math.Max(0, (long)pair[1])));
     }
 }

@@ -22,26 +22,8 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         : Placing(LeaseVerbs.Place, key, _keys.Of(key), effect, ValuesOfPlace(key, effect));
 
     /// <summary>Extends a lease, or checks that it exists.</summary>
-    public LeaseCommand Extend(LockKey key, in StoreEffect effect, MissingLeasePolicy ifMissing) => new(
-        LeaseVerbs.Extend,
-        key,
-        _keys.Of(key),
-        [
-            ValueOf(effect.Lease),
-            Milliseconds(effect.Ttl),
-            FenceRecord.LastToken(effect),
-            FenceRecord.Of(effect),
-            Retention(effect),
-            (int)ifMissing,
-            effect.MoreTokens,
-            effect.Longest > TimeSpan.Zero ? Milliseconds(effect.Longest) : long.MaxValue,
-            ifMissing == MissingLeasePolicy.PutBack ? ValueOf(effect.LastEnded) : RedisValue.EmptyString,
-            ValueOf(effect.Old),
-            LeftAtMost(effect.OldLeftAtMost),
-        ])
-    {
-        Lease = ifMissing == MissingLeasePolicy.Refuse ? default : effect.Lease,
-    };
+    public LeaseCommand Extend(LockKey key, in StoreEffect effect, MissingLeasePolicy ifMissing) =>
+        Extending(key, effect, ifMissing).WithJournalOf(effect);
 
     /// <summary>Removes a lease. A master without a vote runs this too.</summary>
     /// <param name="leftAtMost">The most time that the lease may have left.</param>
@@ -116,8 +98,8 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
     public LeaseCommand ExtendShared(
         LockKey key, in StoreEffect effect, SharedWaitQueue queue, MissingLeasePolicy ifMissing, bool isReclaim = false)
     {
-        var extend = Extend(key, effect, ifMissing);
-        return extend with
+        var extend = Extending(key, effect, ifMissing);
+        var shared = extend with
         {
             Verb = LeaseVerbs.ExtendShared,
             Keys = _keys.AllOf(key),
@@ -127,6 +109,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
                 isReclaim ? effect.PermitsInUse : 0, effect.Shortens ? 1 : 0,
             ],
         };
+        return shared.WithJournalOf(effect);
     }
 
     /// <summary>Asks the process that caches a lease to return it.</summary>
@@ -146,14 +129,35 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
     /// <summary>Reads the state of a lock.</summary>
     public LeaseCommand Load(LockKey key) => new(LeaseVerbs.Load, key, _keys.Of(key), []);
 
+    private LeaseCommand Extending(LockKey key, in StoreEffect effect, MissingLeasePolicy ifMissing) => new(
+        LeaseVerbs.Extend,
+        key,
+        _keys.Of(key),
+        [
+            ValueOf(effect.Lease),
+            Milliseconds(effect.Ttl),
+            FenceRecord.LastToken(effect),
+            FenceRecord.Of(effect),
+            Retention(effect),
+            (int)ifMissing,
+            effect.MoreTokens,
+            effect.Longest > TimeSpan.Zero ? Milliseconds(effect.Longest) : long.MaxValue,
+            ifMissing == MissingLeasePolicy.PutBack ? ValueOf(effect.LastEnded) : RedisValue.EmptyString,
+            ValueOf(effect.Old),
+            LeftAtMost(effect.OldLeftAtMost),
+        ])
+    {
+        Lease = ifMissing == MissingLeasePolicy.Refuse ? default : effect.Lease,
+    };
+
     private static LeaseCommand Placing(
         LeaseVerb verb, LockKey key, RedisKey[] keys, in StoreEffect effect, RedisValue[] values) =>
-        new(verb, key, keys, values)
+        new LeaseCommand(verb, key, keys, values)
         {
             Lease = effect.Lease,
             Token = new FencingToken(FenceRecord.LastToken(effect)),
             Longest = effect.Longest,
-        };
+        }.WithJournalOf(effect);
 
     private RedisValue[] ValuesOfPlaceNew(LockKey key, in StoreEffect effect) =>
     [

@@ -248,6 +248,13 @@ internal sealed class RedisMaster : IAsyncDisposable
         if (!call.IsOver)
         {
             var reply = MasterReply.Of(result, call.Command.Verb.Answers);
+            if (reply.Answer == MasterResultCode.JournalBehind)
+            {
+                call.Command = call.Command.WithWholeJournal();
+                Send(call, call.Connection!);
+                return;
+            }
+
             Outages.OnAnswer(hasWritten: !reply.IsRefusal && !call.Command.Lease.IsNone);
             reply = missing is null || reply.IsRefusal ? reply : MasterReply.Unanswered($"{Name}: {missing}");
             End(call, reply, result, isAlone);

@@ -12,10 +12,24 @@ local function run(verb, key, keys, first, last)
   return {type(reply) == 'table' and reply.err or reply}
 end
 
+-- Lets a verb also write the holder journal whose arguments begin at an index.
+local function with_journal(verb, first)
+  return function(lock, ...)
+    local arguments = {...}
+    local function change() return verb(lock, unpack(arguments)) end
+    return journal_verbs().write(change, lock, unpack(ARGV, first, first + 6))
+  end
+end
+
+-- For each verb that removes or replaces a lease, the offset of the argument with its id.
+local ended_lease_at = {R = 0, N = 0, Z = 0, P = 6, Q = 11}
+
 -- Runs the verb of a letter, whose keys and arguments begin at the given indexes. Returns its reply, and the numbers of
--- its keys and arguments.
+-- its keys and arguments. After the arguments of a letter in lower case come those of a holder journal.
 return function(letter, key, first)
   local verb, keys, values
+  local has_journal = string.upper(letter) ~= letter
+  letter = string.upper(letter)
   if letter == 'F' then verb, keys, values = place_new, 2, 6
   elseif letter == 'N' then
     local is_shared = string.sub(ARGV[first], 21) == '000000000000'
@@ -34,6 +48,7 @@ return function(letter, key, first)
   elseif letter == 'Z' then verb, keys, values = revoke, 3, 4
   end
   local last = first + values - 1
+  if has_journal then verb, values = with_journal(verb, last + 1), values + 7 end
   local reply = run(verb, key, keys, first, last)
   -- A full Redis refuses a SET only if it is a script's first write. A held lock must still be renewed and released,
   -- so those verbs run again after a write that changes nothing.
@@ -41,5 +56,7 @@ return function(letter, key, first)
     local left = redis.call('PTTL', KEYS[key])
     if left > 0 and redis.pcall('PEXPIRE', KEYS[key], left) == 1 then reply = run(verb, key, keys, first, last) end
   end
+  local ended = ended_lease_at[letter] and ARGV[first + ended_lease_at[letter]]
+  if ended and string.sub(ended, 21) == '000000000000' then journal_verbs().drop(KEYS[key], ended) end
   return reply, keys, values
 end

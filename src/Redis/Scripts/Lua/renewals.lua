@@ -1,7 +1,7 @@
 -- Extends and reads leases. Creating a function is a large part of a script's run time, so these less frequent verbs
 -- are created on first use. The same holds for the modules in wait-queue.lua and shared-leases.lua.
 
-local lease_module, shared_verbs
+local lease_module, shared_verbs, journal_verbs
 
 local function lease_verbs()
   if lease_module then return lease_module end
@@ -32,6 +32,15 @@ local function lease_verbs()
     return evicted
   end
 
+  -- Whether two fence records describe the same lease, but name different holders.
+  local function is_renamed(known, text)
+    if not known or known == text then return false end
+    local parts = '^%d+(|%d+|%x+|%x+|%x*|)(.*)'
+    local lease, name = string.match(known, parts)
+    local new_lease, new_name = string.match(text, parts)
+    return lease == new_lease and name ~= new_name
+  end
+
   -- Extends a lease. Guarantees: it never overwrites a live lease of another holder, and it shortens a lease only if
   -- the clock went back. With PUT_BACK it never restores a lease that was released, revoked or succeeded by another.
   -- ttl: the new TTL, or 1 to check only that the lease exists.
@@ -60,9 +69,9 @@ local function lease_verbs()
       local left = redis.call('PTTL', lock)
       local is_overlong = left > tonumber(longest) and counter <= tonumber(last)
       if tonumber(ttl) > 1 and (left < tonumber(ttl) or is_overlong) then redis.call('PEXPIRE', lock, ttl) end
-      local is_reentered = string.find(text, '^%d+|%d+|%x+|%x+%+')
-      if not known or is_reentered or more ~= '0' or counter < tonumber(last) then
-        verbs.raise(fence, counter, more, last, not is_reentered and known or text, retention)
+      local has_changed = string.find(text, '^%d+|%d+|%x+|%x+%+') or (tonumber(ttl) > 1 and is_renamed(known, text))
+      if not known or has_changed or more ~= '0' or counter < tonumber(last) then
+        verbs.raise(fence, counter, more, last, not has_changed and known or text, retention)
       else
         redis.call('PEXPIRE', fence, fence_ttl(fence, retention))
       end
@@ -99,13 +108,16 @@ local function lease_verbs()
     return true
   end
 
-  -- Returns the lock's value, its remaining time, the fence record, and 1 if its shared leases may have ended. It
-  -- changes nothing.
+  -- Returns the lock's value, its remaining time and the fence record. For shared leases it adds 1 or 0, for whether
+  -- they may have ended, and their journals. It changes nothing.
   function verbs.load(lock, fence)
     local held = redis.pcall('GET', lock)
     if is_third_party(held) then held = '?' end
-    local doubt = held and shared_verbs().may_have_ended(lock) and 1 or nil
-    return {held or '', redis.call('PTTL', lock), redis.call('GET', fence) or '', doubt}
+    local state = {held or '', redis.call('PTTL', lock), redis.call('GET', fence) or ''}
+    if held and string.find(held, '000000000000') then
+      state[4], state[5] = shared_verbs().may_have_ended(lock) and 1 or 0, journal_verbs().read(lock)
+    end
+    return state
   end
 
   return verbs

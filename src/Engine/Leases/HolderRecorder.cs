@@ -1,0 +1,134 @@
+namespace LockActors.Engine;
+
+/// <summary>Collects the changes of a shared lease's holders until the store has them, and turns them into the next
+/// write of the <see cref="HolderJournal"/>.</summary>
+internal sealed class HolderRecorder
+{
+    /// <summary>A snapshot replaces a journal that has more than twice its lines, plus this number. On average, a
+    /// change therefore costs the same with any number of holders.</summary>
+    private const int SpareLines = 4;
+
+    private readonly HashSet<Holder> _changed = [];
+
+    /// <summary>The holders whose end the store has not acknowledged. The first ones are in the journal.</summary>
+    private readonly List<(LeaseId Lease, EndReason Reason)> _ended = [];
+    private int _endedInJournal;
+
+    private HolderJournal? _journal;
+    private int _lines;
+    private long _version;
+    private bool _awaitsAcknowledgement;
+
+    /// <summary>The last version that the store acknowledged, or that was loaded from it.</summary>
+    public long StoredVersion { get; private set; }
+
+    /// <summary>Whether the store may lack a change.</summary>
+    public bool HasUnwritten => _awaitsAcknowledgement || _changed.Count > 0 || _ended.Count > 0;
+
+    public void OnChanged(Holder holder) => _changed.Add(holder);
+
+    public void OnEnded(LeaseId lease, EndReason reason) => _ended.Add((lease, reason));
+
+    public void OnEnded(Holder holder, EndReason reason)
+    {
+        _changed.Remove(holder);
+        OnEnded(holder.Lease, reason);
+    }
+
+    public void OnWritten(HolderJournal written)
+    {
+        StoredVersion = written.Version;
+        _awaitsAcknowledgement = false;
+        _ended.RemoveRange(0, _endedInJournal);
+        _endedInJournal = 0;
+    }
+
+    /// <summary>Drops the journal. The last ends are kept, in case another activation has taken the lease over and
+    /// still lists those holders.</summary>
+    public void OnLeaseEnded()
+    {
+        _journal = null;
+        _changed.Clear();
+        _awaitsAcknowledgement = false;
+    }
+
+    /// <summary>Continues from a journal that was loaded.</summary>
+    /// <returns>The holders that have ended for good here, although that journal may list them.</returns>
+    public HashSet<LeaseId> OnLoaded(long version)
+    {
+        var ended = _ended.Where(static each => IsFinal(each.Reason)).Select(static each => each.Lease).ToHashSet();
+        StoredVersion = version;
+        _version = Math.Max(_version, version);
+        _ended.Clear();
+        _endedInJournal = 0;
+        return ended;
+    }
+
+    /// <summary>Whether another activation has written the lease since this one last loaded or wrote it.</summary>
+    /// <param name="found">The same lease as the store has it now.</param>
+    public bool IsChangedElsewhere(RestoredLease found, in Lease lease)
+    {
+        var version = found.Journal?.Commit.Version ?? 0;
+        if (found.Lease == lease.Id || (found.Lease == lease.Former && !lease.IsUnclaimed))
+        {
+            return version > _version;
+        }
+
+        return version > StoredVersion || (lease.IsUnclaimed && found.Lease != lease.Former);
+    }
+
+    /// <summary>Whether a holder that has ended here cannot have been renewed at another activation.</summary>
+    public static bool IsFinal(EndReason reason) =>
+        reason is EndReason.Released or EndReason.Cancelled or EndReason.Revoked;
+
+    /// <summary>Creates the journal of a new lease, whose only holder is the waiter.</summary>
+    public HolderJournal Begin(Waiter first, in StoreEffect placing, TimeSpan now)
+    {
+        var request = first.Request;
+        var holder = new HolderRecord(
+            first.IdIn(placing.Lease), first.Id, request.ReentrancyScope,
+            placing.Lease.IsOfSemaphore ? placing.Fence : default, now, now + placing.Ttl, placing.Ttl, IsDone: false,
+            request.Holder);
+        _journal = null;
+        return Append([holder], [], new(now, placing.Ttl, request.Limit, default, placing.Lease, ++_version), _version);
+    }
+
+    /// <summary>Creates the journal for an extension, with the validity that it will give to each renewal.</summary>
+    public HolderJournal Continue(
+        in Lease lease, in Holders holders, ReadOnlySpan<RenewalRequest> renewals, TimeSpan ttl, TimeSpan now)
+    {
+        foreach (ref readonly var renewal in renewals)
+        {
+            if (holders.Find(renewal.Holder) is { } holder)
+            {
+                holder.RecordedUntil = Later(holder.RecordedUntil, now + renewal.Ttl);
+                holder.Ttl = renewal.Ttl;
+                OnChanged(holder);
+            }
+        }
+
+        var lines = _lines + _changed.Count + _ended.Count - _endedInJournal;
+        if (!lease.Former.IsNone || lines > (2 * holders.Count) + SpareLines)
+        {
+            _journal = null;
+        }
+
+        var hasPermits = lease.Id.IsOfSemaphore;
+        var records = (_journal is null ? holders.Known : _changed).Select(each => each.ToRecord(hasPermits)).ToArray();
+        var ended = _journal is null ? [] : _ended.Skip(_endedInJournal).Select(static each => each.Lease).ToArray();
+        var unknownFor = Later(holders.Unknown?.Deadline - now ?? default, TimeSpan.Zero);
+        var commit = new JournalCommit(now, ttl, holders.Permits.Limit, unknownFor, lease.Id, ++_version);
+        return Append(records, ended, commit, formerVersion: lease.IsUnclaimed ? StoredVersion : _version);
+    }
+
+    private HolderJournal Append(
+        ReadOnlySpan<HolderRecord> holders, ReadOnlySpan<LeaseId> ended, in JournalCommit commit, long formerVersion)
+    {
+        _lines = (_journal is null ? 0 : _lines) + holders.Length + ended.Length + 1;
+        _journal = new(_journal, JournalFormat.Write(holders, ended, commit), commit) { FormerVersion = formerVersion };
+        _changed.Clear();
+        _endedInJournal = _ended.Count;
+        _awaitsAcknowledgement = true;
+        return _journal;
+    }
+}

@@ -1,0 +1,46 @@
+namespace LockActors.Engine;
+
+/// <summary>Rebuilds the holders of an adopted shared lease from its <see cref="StoredJournal"/>.</summary>
+internal static class HolderRecovery
+{
+    /// <summary>Adds the recorded holders that have neither expired nor ended here. If the journal is missing or may be
+    /// incomplete, the lease also gets <see cref="UnknownHolders"/>.</summary>
+    /// <param name="recorder">Null if the store does not record holders.</param>
+    public static void Load(
+        RestoredLease found, ref Lease lease, ref Holders holders, HolderRecorder? recorder, EndedRequests? outcomes,
+        TimeSpan now)
+    {
+        var endedHere = recorder?.OnLoaded(found.Journal?.Commit.Version ?? 0) ?? [];
+        if (recorder is null || found.Journal is not var (text, commit)
+            || JournalFormat.ReadHolders(text) is not { } records)
+        {
+            holders.ExpectUnknown(lease, lease.Deadline);
+            return;
+        }
+
+        // The store began to count the TTL after the writer had read its clock, so at least this much time has passed.
+        var elapsed = Later(commit.Ttl - found.Left, TimeSpan.Zero);
+        var clockOffset = now - (commit.At + elapsed);
+        foreach (var record in records.Where(record => record.Until + clockOffset > now))
+        {
+            if (endedHere.Contains(record.Lease) || HolderRecorder.IsFinal(outcomes?.ReasonOf(record.Lease) ?? default))
+            {
+                recorder.OnEnded(record.Lease, EndReason.Released);
+            }
+            else
+            {
+                holders.Add(Holder.Of(record, clockOffset, lease, now));
+            }
+        }
+
+        holders.Permits.Limit = commit.Limit;
+
+        // A replica that was promoted may have missed the last writes.
+        var unknownFor = found.MayHaveEnded ? found.Left : commit.UnknownFor - elapsed;
+        lease.HasLoadedHolders = unknownFor <= TimeSpan.Zero;
+        if (!lease.HasLoadedHolders)
+        {
+            holders.ExpectUnknown(lease, Earlier(lease.Deadline, Drift.GrantorDeadline(now, unknownFor)));
+        }
+    }
+}

@@ -1,0 +1,100 @@
+-- The holder journals of shared leases (see HolderJournal.cs). A journal is a string that ends with the id of its lease
+-- and its version, and expires with the lock. It is a string because the users of earlier releases may run no commands
+-- for hashes or lists. For the same reason its key is not declared, and GETRANGE and APPEND are optional. If the key is
+-- forbidden, holders are not recorded.
+
+local journal_module
+
+function journal_verbs()
+  if journal_module then return journal_module end
+  local verbs = {}
+  journal_module = verbs
+
+  -- The first 8 digits of a shared lease's id name its lock service, and the first 16 stay when it changes hands.
+  local function key_of(lock, lease) return '{' .. lock .. '}:holders:' .. string.sub(lease, 1, 16) end
+
+  -- Maps the id of each shared lease of a lock to the time by which it expires before the key does.
+  local function shares_of(lock)
+    local held, shares, latest = redis.pcall('GET', lock), {}, 0
+    for id, expiry in string.gmatch(type(held) == 'string' and held or '', '(%x+000000000000) ?(%d*)') do
+      if #id == 32 then
+        shares[id] = tonumber(expiry) or 0
+        latest = math.max(latest, shares[id])
+      end
+    end
+    for id, expiry in pairs(shares) do shares[id] = latest - expiry end
+    return shares
+  end
+
+  -- Returns the end of a journal, or nil if its key is forbidden.
+  local function read_end(key)
+    local text = redis.pcall('GETRANGE', key, -64, -1)
+    if type(text) == 'table' then text = redis.pcall('GET', key) or '' end
+    if type(text) == 'string' then return string.sub(text, -64) end
+    -- While a slot moves, the journal may be on another node, where it must not fall behind its lease.
+    if string.find(text.err, 'cluster') then error(text) end
+  end
+
+  local function has_succeeded(reply)
+    local code = reply == true or reply[1]
+    return code == true or code == PLACED_AGAIN or code == OTHERS_WAIT or code == JOINED or code == HAS_PERMITS
+  end
+
+  -- Runs a verb that writes or extends a shared lease, and writes the journal if it succeeds. Guarantees: a journal is
+  -- never replaced by one whose writer did not know it, nor left with a gap; and no lease is written beside another one
+  -- that begins with the same prefix.
+  -- prefix: that of the lock service for a new lease, and that of the lease itself for an extension.
+  -- former, former_version: the id that the verb replaces (or empty), and the last version that may have that id.
+  -- is_whole: 1 if text is the whole journal, and 0 if it continues the previous version.
+  function verbs.write(verb, lock, lease, prefix, former, former_version, version, is_whole, text)
+    local key, shares = key_of(lock, lease), shares_of(lock)
+    if not shares[lease] and not (#prefix > 8 and shares[former]) then
+      for id, early in pairs(shares) do
+        if id ~= former and string.sub(id, 1, #prefix) == prefix then
+          local left = redis.call('PTTL', lock) - early
+          if left > 0 then return {HELD_BY_OTHER, left, 0, tonumber(string.sub(id, 1, 8), 16)} end
+        end
+      end
+    end
+    local last = read_end(key)
+    if not last then return verb() end
+    local id, stored = string.match(last, ' (%x+) (%d+)\n$')
+    version, stored = tonumber(version), tonumber(stored)
+    if id and shares[id] and stored > (id == lease and version or tonumber(former_version)) then
+      return {HELD_BY_OTHER, 0, 0}
+    end
+    if is_whole == '0' and not (id == lease and stored == version - 1) then return {JOURNAL_BEHIND, 0, 0} end
+    local reply = verb()
+    if has_succeeded(reply) then
+      local left = math.max(1, redis.call('PTTL', lock))
+      if is_whole == '0' and type(redis.pcall('APPEND', key, text)) == 'number' then
+        redis.call('PEXPIRE', key, left)
+      else
+        redis.call('SET', key, is_whole == '0' and redis.call('GET', key) .. text or text, 'PX', left)
+      end
+    end
+    return reply
+  end
+
+  -- Deletes the journal of a lease, unless the lock still has that lease under any id.
+  function verbs.drop(lock, lease)
+    if not string.find(tostring(redis.pcall('GET', lock)), string.sub(lease, 1, 16) .. '%x%x%x%x000000000000') then
+      redis.pcall('DEL', key_of(lock, lease))
+    end
+  end
+
+  -- Returns the text and the remaining time of each journal of a lock, in one flat list.
+  function verbs.read(lock)
+    local journals = {}
+    for id in pairs(shares_of(lock)) do
+      local text = redis.pcall('GET', key_of(lock, id))
+      if type(text) == 'string' then
+        journals[#journals + 1] = text
+        journals[#journals + 1] = redis.call('PTTL', key_of(lock, id))
+      end
+    end
+    return journals
+  end
+
+  return verbs
+end
