@@ -15,6 +15,9 @@ internal sealed class Cluster : IClusterMembershipService
     private int _lastNumber;
     private Silo? _cutOff;
 
+    /// <summary>The silo that last shut down as if it were the only one.</summary>
+    private Silo? _alone;
+
     public Cluster(SimulationRun run)
     {
         _run = run;
@@ -31,7 +34,7 @@ internal sealed class Cluster : IClusterMembershipService
     public Silo Home { get; private set; }
 
     public ClusterMembershipSnapshot CurrentSnapshot => new(
-        _silos.ToImmutableDictionary(
+        _silos.Where(silo => Home != _alone || silo == Home).ToImmutableDictionary(
             static silo => silo.SiloAddress,
             static silo => new ClusterMember(silo.SiloAddress, SiloStatus.Active, silo.Name)),
         new MembershipVersion(_lastNumber));
@@ -72,6 +75,24 @@ internal sealed class Cluster : IClusterMembershipService
         Home = Another();
     }
 
+    /// <summary>Shuts the lock's silo down gracefully.</summary>
+    /// <param name="isAlone">Whether it sees no other silo to which the grain could migrate.</param>
+    public void Stop(bool isAlone)
+    {
+        _alone = isAlone ? Home : null;
+        Home.Stop();
+    }
+
+    /// <summary>Starts a silo in place of one that has shut down.</summary>
+    public void Replace(Silo stopped)
+    {
+        if (Array.IndexOf(_silos, stopped) is >= 0 and var place)
+        {
+            _silos[place] = NewSilo();
+            Home = Home == stopped ? Another() : Home;
+        }
+    }
+
     /// <summary>The other silos declare the lock's silo dead, which still serves clients; it learns of that
     /// later.</summary>
     public void CutOff(TimeSpan span)
@@ -92,8 +113,28 @@ internal sealed class Cluster : IClusterMembershipService
             && (Home == from || (Home == silo && !silo.HasActivation)))
         {
             Home = silo;
-            silo.Take(luggage);
+            Deliver(luggage, silo, mayFail: from.IsStopping);
         }
+    }
+
+    /// <summary>Migration state that is late is dropped if a call has activated the grain meanwhile.</summary>
+    private void Deliver(Luggage luggage, Silo target, bool mayFail)
+    {
+        if (!mayFail || _run.Simulator.Chance(0.3))
+        {
+            target.Take(luggage);
+            return;
+        }
+
+        var isLost = _run.Simulator.Chance(0.3);
+        _run.Trail?.Add($"the migration state for {target.Node} is {(isLost ? "lost" : "late")}");
+        _run.Simulator.After(_run.Simulator.Between(0, 1), () =>
+        {
+            if (!isLost && Home == target)
+            {
+                target.Take(luggage);
+            }
+        });
     }
 
     private void Unite()

@@ -96,7 +96,7 @@ internal sealed class GrainCalls(Simulator simulator)
     {
         Assert.True(_overextended.Count == 0, string.Join('\n', _overextended.Take(5)));
         var undisturbed = _acquires.Values
-            .Where(call => call.IsGrant && !log.HasFault(call.Asked, call.Answered!.Value));
+            .Where(call => call.IsGrant && !log.MayReorder(call.Asked, call.Answered!.Value));
         var passed = HistoryChecker.Check(undisturbed).Where(static finding => finding.Rule == Rule.Order).ToList();
         Assert.True(passed.Count == 0, string.Join('\n', passed.Take(5)));
     }

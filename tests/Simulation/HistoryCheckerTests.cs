@@ -64,6 +64,14 @@ public sealed class HistoryCheckerTests
         (Rule.QuietWhenHealthy, [], Lost, Writer),
         (Rule.QuietWhenHealthy, [], Lost, Lost with { Until = At(101) }),
         (Rule.QuietWhenHealthy, [], Cancelled with { Failure = "unavailable" }, Cancelled),
+        (Rule.Resumption, [], Resumed(Permit, 7, endedAt: 6), Resumed(Permit, 7, endedAt: 7.005)),
+        (Rule.Resumption, [], Resumed(Reader, 7, endedAt: 6), Resumed(Reader, 7, 6) with { Answer = Answer.No }),
+        (Rule.Resumption, [Writer, Next], Resumed(Writer, 7), Resumed(Next, 7)),
+        (Rule.Resumption, [Next], Resumed(Reader, 7), Resumed(Reader, 7.995)),
+        (Rule.Resumption, [Next with { Verb = Verb.Upgradeable }], Resumed(Upgradeable, 7), Resumed(Reader, 7)),
+        (Rule.Resumption, [Hold(Verb.Semaphore, 5, 8, 9)], Resumed(Permit with { Permits = 2 }, 7), Resumed(Permit, 7)),
+        (Rule.Resumption, [], NotResumed(Writer, 4), NotResumed(Writer, 4.995)),
+        (Rule.Resumption, [NotResumed(Writer, 4)], Revoke with { Answer = Answer.No }, Revoke),
         .. RefusalCases().Select(static one => (Rule.JustifiedRefusal, one.Others, one.Breaks, one.Keeps)),
     ];
 
@@ -207,6 +215,12 @@ public sealed class HistoryCheckerTests
         Answer = Answer.No,
         Limit = 2,
     };
+
+    private static Call Resumed(Call grant, double at, double endedAt = 99) =>
+        Refused(Verb.Resume, at) with { Answer = Answer.Yes, Presented = new(grant) { EndedAt = At(endedAt) } };
+
+    private static Call NotResumed(Call grant, double at) =>
+        Refused(Verb.Resume, at) with { Presented = new(grant) { ValidUntil = grant.Until } };
 
     private static Call Shown(double at) => Hold(Verb.Get, at, 0, token: 10);
 

@@ -18,6 +18,12 @@ internal sealed class Holders(SimulationRun run)
 
     public int Grants { get; private set; }
 
+    /// <summary>Whether an acquire, a revoke or a release is under way, or the background work that follows a wait.
+    /// </summary>
+    public bool HasOpenCall => History.Exists(call => call.Verb != Verb.Resume
+        && (call.Answered is null || call.Freed == TimeSpan.MaxValue
+            || (call.Wait > TimeSpan.Zero && run.Simulator.Now < call.Answered + BackgroundWork)));
+
     public static Verb VerbOf(LockMode mode) => Enum.Parse<Verb>($"{mode}");
 
     /// <summary>Acquires the lock, and records the call whatever comes of it.</summary>
@@ -62,6 +68,85 @@ internal sealed class Holders(SimulationRun run)
         {
             Refuse(call);
         }
+    }
+
+    public Call GrantOf(ILockHandle handle)
+    {
+        Read();
+        return _open[handle].Call;
+    }
+
+    /// <summary>Detaches a handle. Its hold lasts for the validity that it had.</summary>
+    public async Task<bool> TryDetachAsync(ILockHandle handle)
+    {
+        Read();
+        try
+        {
+            await handle.DetachAsync();
+            run.Trail?.Add($"{_open[handle].Call.Client} has detached {handle.Token}");
+            return _open.Remove(handle);
+        }
+        catch (Exception error) when (error is LockLostException or LockUnavailableException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Resumes a detached lock, which continues the hold of its grant.</summary>
+    public async Task<ILockHandle?> TryResumeAsync(Worker worker, SavedLock saved, Call grant)
+    {
+        ILockHandle? handle = null;
+        var call = await PresentAsync(worker, new(grant), async () =>
+        {
+            handle = await worker.Client.TryResumeAsync(saved, new() { Wait = Timeout.InfiniteTimeSpan });
+            return handle is null ? Answer.No : Answer.Yes;
+        });
+        if (!run.Log.HasFault(grant.Asked, run.Simulator.Now))
+        {
+            call.Presented = new(grant) { ValidUntil = grant.Until, EndedAt = grant.Freed };
+        }
+
+        if (handle is not null)
+        {
+            _open[handle] = (grant, worker.Process);
+            Read();
+        }
+
+        return handle;
+    }
+
+    /// <summary>Records a resume, or a renewal by lease id.</summary>
+    public async Task<Call> PresentAsync(Worker worker, PresentedLease lease, Func<Task<Answer>> present)
+    {
+        var call = Add(new(worker.Name, Some.Key.Value, Verb.Resume, _stamps.Next()) { Presented = lease });
+        try
+        {
+            call.Answer = await present();
+        }
+        catch (LockUnavailableException error)
+        {
+            call.Failure = error.Message;
+        }
+
+        run.Trail?.Add($"{worker.Name} has presented the {lease.State} {lease.Grant}: {call.Answer}");
+        call.Answered = _stamps.Next();
+        return call;
+    }
+
+    /// <summary>Revokes the fencing token of a grant.</summary>
+    /// <returns>Whether it certainly did.</returns>
+    public async Task<bool> RevokeAsync(Worker worker, ILockService service, Call grant)
+    {
+        var call = Add(new(worker.Name, Some.Key.Value, Verb.Revoke, _stamps.Next()) { Token = grant.Token });
+        var outcome = await service.RevokeAsync(Some.Key, new FencingToken(grant.Token!.Value));
+        call.Answered = _stamps.Next();
+        call.Until = call.Answered.Value + BackgroundWork;
+
+        // A revoke that is repeated after a crash finds nothing, although its first attempt took effect.
+        call.Answer = outcome == RevokeOutcome.Revoked ? Answer.Yes
+            : outcome == RevokeOutcome.NotHeld && !run.Log.HasFault(call.Asked, call.Until) ? Answer.No
+            : Answer.Unknown;
+        return call.Answer == Answer.Yes;
     }
 
     /// <summary>Reads the state of the lock.</summary>

@@ -6,7 +6,7 @@ namespace LockActors.Simulation;
 
 /// <summary>Runs a range of seeds of the simulation in a process whose thread pool has one thread, and names the
 /// first that fail. One seed alone tells what happened last. After the word "jobs", it simulates scheduled
-/// jobs.</summary>
+/// jobs. After the word "all", it does not stop at the fifth failure.</summary>
 internal static class Program
 {
     public static Task<int> Main(string[] args)
@@ -15,7 +15,7 @@ internal static class Program
         var seeds = Seeds.Parse(args[^1]);
         return Task.Run(() => args is ["jobs", _] ? RunJobsAsync(seeds)
             : seeds.First >= SharingSimulation.FirstSeed ? RunSharingAsync(seeds)
-            : RunAsync(seeds));
+            : RunAsync(seeds, mostFailures: args is ["all", _] ? seeds.Count : 5));
     }
 
     private static async Task<int> RunSharingAsync(Seeds seeds)
@@ -60,11 +60,11 @@ internal static class Program
         return failures == 0 && (didEnough || seeds.Count == 1) ? 0 : 1;
     }
 
-    private static async Task<int> RunAsync(Seeds seeds)
+    private static async Task<int> RunAsync(Seeds seeds, int mostFailures)
     {
-        var (steps, grants, failures) = (0L, 0L, 0);
+        var (steps, grants, resumes, failures) = (0L, 0L, 0L, 0);
         var refusals = new RefusalReview(0, 0, []);
-        for (var seed = seeds.First; seed <= seeds.Last && failures < 5; seed++)
+        for (var seed = seeds.First; seed <= seeds.Last && failures < mostFailures; seed++)
         {
             var run = new SimulationRun(seed, isTold: seeds.Count == 1);
             try
@@ -80,11 +80,14 @@ internal static class Program
 
             steps += run.Simulator.Steps;
             grants += run.Holders.Grants;
+            resumes += run.Holders.History.Count(static call => call.Verb == Verb.Resume);
             var review = run.Log.Refusals;
             refusals = new(refusals.Checked + review.Checked, refusals.Excused + review.Excused, []);
         }
 
-        Console.WriteLine($"{seeds.Count} runs, {steps:N0} events, {grants:N0} grants, {refusals}");
+        Console.WriteLine(
+            $"{seeds.Count} runs, {failures} failed, {steps:N0} events, {grants:N0} grants, {resumes:N0} resumes, "
+            + $"{refusals}");
         var didEnough = grants > 10 * seeds.Count && refusals.Checked > seeds.Count;
         return failures == 0 && (didEnough || seeds.Count == 1) ? 0 : 1;
     }

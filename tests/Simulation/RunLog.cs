@@ -15,6 +15,8 @@ internal sealed class RunLog(Simulator simulator, Trail? trail) : ILoggerFactory
     private static readonly TimeSpan LongestHandoff = TimeSpan.FromSeconds(1.5);
 
     private readonly List<InjectedFault> _faults = [];
+    private readonly List<InjectedFault> _siloChanges = [];
+    private readonly List<InjectedFault> _excuses = [];
     private readonly List<LoggedWarning> _warnings = [];
     private readonly List<string> _errors = [];
 
@@ -29,15 +31,27 @@ internal sealed class RunLog(Simulator simulator, Trail? trail) : ILoggerFactory
     }
 
     /// <summary>Whether a fault or its aftermath overlaps an interval.</summary>
-    public bool HasFault(TimeSpan from, TimeSpan until) =>
-        _faults.Exists(fault => fault.From <= until && from <= fault.Until);
+    public bool HasFault(TimeSpan from, TimeSpan until) => Overlaps(_faults, from, until);
+
+    /// <summary>Records that the grain's silo is replaced now. That may reorder waiters and cause warnings. It excuses
+    /// nothing else, because the store knows every holder.</summary>
+    public void NoteSiloChange() => _siloChanges.Add(new(simulator.Now, simulator.Now + Aftermath));
+
+    /// <summary>Excuses refusals from now on, without an aftermath.</summary>
+    public void ExcuseRefusals(TimeSpan duration) => _excuses.Add(new(simulator.Now, simulator.Now + duration));
+
+    /// <summary>Whether a waiter may have lost its position in an interval.</summary>
+    public bool MayReorder(TimeSpan from, TimeSpan until) =>
+        HasFault(from, until) || Overlaps(_siloChanges, from, until);
 
     /// <summary>Fails the run if a rule is broken or an error was logged. A broken invariant is such an
     /// error.</summary>
     public void Check(IReadOnlyList<Call> history)
     {
-        Refusals = RefusalChecker.Review(history, new() { Faults = _faults, LongestHandoff = LongestHandoff });
-        var health = new HealthPromise(_warnings, Until: _faults.Count > 0 ? _faults[0].From : TimeSpan.MaxValue);
+        Refusals = RefusalChecker.Review(
+            history, new() { Faults = [.. _faults, .. _excuses], LongestHandoff = LongestHandoff });
+        var first = _faults.Concat(_siloChanges).Select(static fault => fault.From).Append(TimeSpan.MaxValue).Min();
+        var health = new HealthPromise(_warnings, Until: first);
         var findings = HistoryChecker.Check(history, new() { Health = health }).Concat(Refusals.Findings)
             .OrderBy(static finding => finding.At).ToList();
         trail?.End = findings.Count > 0 ? findings[0].At : TimeSpan.MaxValue;
@@ -79,4 +93,7 @@ internal sealed class RunLog(Simulator simulator, Trail? trail) : ILoggerFactory
             _errors.Add(text);
         }
     }
+
+    private static bool Overlaps(List<InjectedFault> faults, TimeSpan from, TimeSpan until) =>
+        faults.Exists(fault => fault.From <= until && from <= fault.Until);
 }

@@ -46,6 +46,9 @@ internal sealed class Silo : ILocalSiloDetails, IServiceProvider
 
     public bool HasActivation => _activation is { IsLeaving: false };
 
+    /// <summary>Whether it is shutting down gracefully, or has done so.</summary>
+    public bool IsStopping { get; private set; }
+
     public object? GetService(Type serviceType) => serviceType == typeof(ILoggerFactory) ? _run.Log : null;
 
     /// <summary>Nothing that the runtime starts may fail.</summary>
@@ -61,7 +64,9 @@ internal sealed class Silo : ILocalSiloDetails, IServiceProvider
             return await _cluster.Home.CallAsync(call);
         }
 
-        return await (_activation ??= new Activation(this, null)).CallAsync(call);
+        return IsStopping
+            ? await _cluster.Home.CallAsync(call)
+            : await (_activation ??= new Activation(this, null)).CallAsync(call);
     }
 
     /// <summary>Renews a lease as the grain of renewals does, past the messages of the lock's grain if it lives
@@ -76,6 +81,18 @@ internal sealed class Silo : ILocalSiloDetails, IServiceProvider
     public void Deactivate(DeactivationReasonCode code) =>
         Node.Run(() => _activation?.Deactivate(new DeactivationReason(code, "")));
 
+    /// <summary>Shuts down gracefully. Calls that still arrive are forwarded.</summary>
+    public void Stop() => Node.Run(() =>
+    {
+        IsStopping = true;
+        if (_activation is null)
+        {
+            _cluster.Replace(this);
+        }
+
+        Deactivate(DeactivationReasonCode.ShuttingDown);
+    });
+
     /// <summary>An activation has ended.</summary>
     public void Leave(Activation activation, SiloAddress? target, Luggage luggage)
     {
@@ -85,8 +102,14 @@ internal sealed class Silo : ILocalSiloDetails, IServiceProvider
         {
             _cluster.Move(this, target, luggage);
         }
+
+        if (IsStopping)
+        {
+            _cluster.Replace(this);
+        }
     }
 
     /// <summary>An activation moves here.</summary>
-    public void Take(Luggage luggage) => Node.Run(() => _activation ??= new Activation(this, luggage));
+    public void Take(Luggage luggage) =>
+        Node.Run(() => _activation ??= IsStopping ? null : new Activation(this, luggage));
 }

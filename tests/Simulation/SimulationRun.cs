@@ -1,4 +1,5 @@
 using LockActors.Actors;
+using LockActors.Simulation.Saving;
 
 namespace LockActors.Simulation;
 
@@ -13,12 +14,17 @@ internal sealed class SimulationRun
     private const int FirstWithDataLoss = 500_000;
 
     /// <summary>Later seeds have readers, too, still later ones a semaphore with one permit, then readers that become
-    /// the writer, then clients that keep their leases, and the last ones loops without a cluster.</summary>
+    /// the writer, then clients that keep their leases, and then loops without a cluster.</summary>
     private const int FirstWithReaders = 1_000_000;
     private const int FirstWithPermits = 2_000_000;
     private const int FirstWithUpgrades = 3_000_000;
     private const int FirstWithKept = 4_000_000;
     private const int FirstWithLoops = 5_000_000;
+
+    /// <summary>Later seeds run a <see cref="SavingScenario"/>: first alone, and then with the faults of silos, the
+    /// network and the store.</summary>
+    private const int FirstWithSaving = 6_000_000;
+    private const int FirstWithSavingAndFaults = 7_000_000;
 
     /// <summary>Added to any seed: silos are cut off all the time, and the store often does not answer.</summary>
     private const int WithMoreFaults = 10_000_000;
@@ -36,6 +42,7 @@ internal sealed class SimulationRun
     private readonly List<(Node Process, LocalLockService Locks)> _services = [];
     private readonly ClientProcess[] _clients;
     private readonly Cluster? _cluster;
+    private readonly SavingScenario? _saving;
     private readonly FaultSchedule _storm;
     private readonly Random _pauses;
     private readonly LockMode _mode;
@@ -76,8 +83,22 @@ internal sealed class SimulationRun
             Faults = _storm = Faults with { DataLoss = 0.1, Restarts = 0, Outsiders = 0 };
         }
 
-        Keeps = isHealthy ? Simulator.Chance(0.25) : seed > FirstWithKept;
-        Loops = isHealthy ? Simulator.Chance(0.4) : seed > FirstWithLoops;
+        var saves = seed > FirstWithSaving && !isHealthy;
+        var onlyChangesSilos = saves && seed <= FirstWithSavingAndFaults && !hasMoreFaults;
+        if (onlyChangesSilos)
+        {
+            (_moves, _twins) = (0, 0);
+            Faults = _storm = FaultSchedule.DrawHealthy(Simulator);
+        }
+
+        if (saves)
+        {
+            // The checker does not know that a lock delay follows a saved lock that expires.
+            Faults = _storm = Faults with { LockDelay = TimeSpan.Zero };
+        }
+
+        Keeps = isHealthy ? Simulator.Chance(0.25) : seed > FirstWithKept && !saves;
+        Loops = isHealthy ? Simulator.Chance(0.4) : seed > FirstWithLoops && !saves;
         Shares = seed > FirstWithReaders && !Keeps ? _pauses.NextDouble() : 0;
         _mode = seed > FirstWithUpgrades ? LockMode.Upgradeable
             : seed > FirstWithPermits ? LockMode.Semaphore
@@ -87,7 +108,7 @@ internal sealed class SimulationRun
         Holders = new Holders(this);
         Network = new Network(this);
         Store = new Store(this);
-        var needsCluster = Shares > 0 || Keeps || isHealthy || losesData;
+        var needsCluster = Shares > 0 || Keeps || isHealthy || losesData || saves;
         _cluster = !Loops && (Simulator.Chance(0.8) || needsCluster) ? new Cluster(this) : null;
         if (isHealthy)
         {
@@ -96,7 +117,9 @@ internal sealed class SimulationRun
             return;
         }
 
-        _clients = [.. Enumerable.Range(0, Simulator.Random.Next(2, 5)).Select(_ => NewClient())];
+        _saving = saves ? new(this, _cluster!, seed) { Revokes = onlyChangesSilos && Simulator.Chance(0.3) } : null;
+        _saving?.Start();
+        _clients = saves ? [] : [.. Enumerable.Range(0, Simulator.Random.Next(2, 5)).Select(_ => NewClient())];
         Simulator.After(TimeSpan.FromSeconds(1), DoHarm);
         Simulator.After(Storm, Heal);
     }
@@ -140,7 +163,7 @@ internal sealed class SimulationRun
     public override string ToString() =>
         $"{(_cluster is null ? "in process" : "cluster")}, at {Simulator.Now}, {_storm}, moves {_moves:0.00}, "
         + $"twins {_twins:0.00}, cancels {Cancels:0.00}, {nameof(AnswersAtOnce)} {AnswersAtOnce}, "
-        + $"{_mode} {Shares:0.00}";
+        + (_saving?.ToString() ?? $"{_mode} {Shares:0.00}");
 
     /// <summary>Runs to the end. For a process after <see cref="QuietPool.Narrow"/>.</summary>
     public async Task RunAsync()
@@ -284,6 +307,7 @@ internal sealed class SimulationRun
         Log.Check(Holders.History);
         GrainCalls?.Check(Log);
         Assert.All(_clients, static client => Assert.Equal(client.Workers, client.Done));
+        Assert.True(_saving?.IsDone != false, "a client that saves its locks never finished");
         Assert.True(Store.IsFree, "a lease is left in the store");
         Assert.All(_cluster?.All ?? [], static silo => Assert.Empty(silo.Services.Table.Index.All()));
         Assert.All(

@@ -6,9 +6,9 @@ public enum Answer
     /// <summary>Nothing, or that the outcome is unknown.</summary>
     Unknown,
 
-    /// <summary>Granted, shown as held, or revoked.</summary>
+    /// <summary>Granted, shown as held, revoked, or resumed.</summary>
     Yes,
 
-    /// <summary>Not acquired, shown as free, or nothing to revoke.</summary>
+    /// <summary>Not acquired, shown as free, or nothing to revoke or resume.</summary>
     No,
 }

@@ -54,7 +54,13 @@ public sealed record Call(string Client, string Key, Verb Verb, TimeSpan Asked)
     /// <summary>Why it was not granted, or not held until its release; null if it was.</summary>
     public string? Failure { get; set; }
 
-    public bool IsGrant => Answer == Answer.Yes && Verb is not (Verb.Get or Verb.Revoke);
+    /// <summary>The lease of a <see cref="Verb.Resume"/>. All handles of a saved lock are one holder, so a resume
+    /// prolongs the <see cref="Until"/> of its grant.</summary>
+    public PresentedLease? Presented { get; set; }
+
+    public bool IsGrant => Answer == Answer.Yes && Acquires;
+
+    internal bool Acquires => Verb is not (Verb.Get or Verb.Revoke or Verb.Resume);
 
     internal TimeSpan From => Answered ?? Asked;
 

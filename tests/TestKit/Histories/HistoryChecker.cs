@@ -35,6 +35,7 @@ public static class HistoryChecker
         return
         [
             .. CheckHolders(grants), .. CheckTokens(fenced), .. CheckOrder(fenced),
+            .. ResumeChecker.Check(calls, grants),
             .. calls.SelectMany(call => CheckCall(call, grants, promises)),
             .. from gap in Gaps(grants)
                let idle = gap.Next.From - gap.From

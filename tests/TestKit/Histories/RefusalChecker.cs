@@ -23,7 +23,7 @@ public static class RefusalChecker
     {
         var revokes = calls.FindAll(static call => call is { Verb: Verb.Revoke, Answer: Answer.Yes, Token: not null });
         var revokeAttempts = calls.FindAll(static call => call is { Verb: Verb.Revoke, Answer: not Answer.No });
-        var claims = calls.Where(static call => Acquires(call) && call.Answer != Answer.No)
+        var claims = calls.Where(static call => call.Acquires && call.Answer != Answer.No)
             .Select(call => ClaimOf(call, revokes) with { MayPause = MayPause(call, revokeAttempts) }).ToList();
         var open = calls.FindAll(NeedsCause);
         var total = open.Count;
@@ -52,12 +52,10 @@ public static class RefusalChecker
         }
     }
 
-    private static bool Acquires(Call call) => call.Verb is not (Verb.Get or Verb.Revoke);
-
-    private static bool IsWaiter(Call call) => Acquires(call) && call.Wait > TimeSpan.Zero;
+    private static bool IsWaiter(Call call) => call.Acquires && call.Wait > TimeSpan.Zero;
 
     private static bool NeedsCause(Call call) =>
-        Acquires(call) ? call.Answer == Answer.No : call is { Verb: Verb.Get, Token: not null };
+        call.Acquires ? call.Answer == Answer.No : call is { Verb: Verb.Get, Token: not null };
 
     private static Finding Describe(Call call) => new(
         Rule.JustifiedRefusal,
@@ -75,7 +73,7 @@ public static class RefusalChecker
     /// so an earlier call may have begun it, unless the lock was granted since.</summary>
     private static bool IsRecallOverdue(Call cached, Call refused, TimeSpan lastGrant, List<Call> calls) =>
         refused.From - refused.Asked >= RecallWait
-        || (cached.From >= lastGrant && calls.Exists(call => Acquires(call) && !ReferenceEquals(call, cached)
+        || (cached.From >= lastGrant && calls.Exists(call => call.Acquires && !ReferenceEquals(call, cached)
             && cached.Asked <= call.From && refused.From - call.Asked >= RecallWait));
 
     /// <summary>Whether another instance may have revoked the lease of a hold. Its own instance cannot tell that from
@@ -133,7 +131,7 @@ public static class RefusalChecker
     private static bool IsUpgradeOf(Call call, Claim claim) =>
         call.MayPass && claim.Call.Verb == Verb.Upgradeable && claim.Call.Client == call.Client;
 
-    private static bool FitTogether(List<Call> calls) => calls.Count == 1
+    internal static bool FitTogether(List<Call> calls) => calls.Count == 1
         || (calls.TrueForAll(calls[0].Shares) && (calls[0].Reads
             ? calls.Count(static call => call.Verb == Verb.Upgradeable) <= 1
             : calls.Sum(static call => call.Permits) <= calls.Min(static call => call.Limit)));

@@ -43,4 +43,8 @@ public enum Rule
 
     /// <summary>See <see cref="Promises.Health"/>.</summary>
     QuietWhenHealthy,
+
+    /// <summary>A <see cref="Verb.Resume"/> succeeds while its lease is valid. It fails once the lease has ended, and
+    /// whenever other holders leave no room for it.</summary>
+    Resumption,
 }

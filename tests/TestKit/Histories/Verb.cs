@@ -9,4 +9,7 @@ public enum Verb
     Semaphore,
     Get,
     Revoke,
+
+    /// <summary>A resume of a saved lock, or a renewal by its lease id.</summary>
+    Resume,
 }
