@@ -27,6 +27,7 @@ internal static class Commands
         ["fences"] = static (options, token) => FencesBench.RunAsync(options.Keys ?? ManyKeys, token),
         ["listing"] = static (options, _) => ListingBench.RunAsync(options.Keys ?? ManyKeys),
         ["hot-key"] = HotKeyBench.RunAsync,
+        ["holders"] = HoldersBench.RunAsync,
         ["shares"] = SharesBench.RunAsync,
     };
 

@@ -22,6 +22,7 @@ internal sealed record RunOptions
           fences               memory that used keys leave in Redis              (--keys, default 1,000,000)
           listing              lockctl ls --store in a large Redis               (--keys, default 1,000,000)
           hot-key              one key, from grains and from tasks, with and without lease reuse
+          holders              64 grains on one read lock, and on one semaphore of 8
           shares               three processes that loop on one lock
 
         Flags:

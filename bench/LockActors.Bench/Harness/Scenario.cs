@@ -16,6 +16,11 @@ internal sealed record Scenario(string Name, KeyChoice Keys, int Workers, int Ho
 
     public bool HasRecurringKeys => Keys is KeyChoice.Recurring or KeyChoice.RecurringAtRandom;
 
+    public LockMode Mode { get; init; }
+
+    /// <summary>The permits of a semaphore; 0 in the other modes.</summary>
+    public int Limit { get; init; }
+
     /// <summary>How many client processes run it together.</summary>
     public int Processes { get; init; } = 1;
 

@@ -8,6 +8,8 @@ internal static class Workers
 {
     public static async Task<Measured> RunAsync(Scenario scenario, ILockTaker taker, TimeSpan duration)
     {
+        taker.UseMode(scenario.Mode, scenario.Limit);
+
         // The keys of a run are no other run's.
         var run = Guid.NewGuid().ToString("N")[..8];
         using var hold = scenario.HoldMs > 0 ? new PreciseDelay(TimeSpan.FromMilliseconds(scenario.HoldMs)) : null;

@@ -3,6 +3,8 @@ namespace LockActors.Bench.Systems;
 /// <summary>Another system, whose locks are taken by grains.</summary>
 internal sealed class GrainTaker(IGrainFactory grains, ILockTaker inner) : ILockTaker
 {
+    public void UseMode(LockMode mode, int limit) => inner.UseMode(mode, limit);
+
     public Task RunWorkerAsync(Func<Task> loop) => WorkerGrain.StartAsync(grains, loop);
 
     public ValueTask<object> TakeAsync(LockKey key) => inner.TakeAsync(key);

@@ -9,6 +9,10 @@ internal interface ILockTaker
         set { }
     }
 
+    /// <summary>Sets the mode of later locks. By default a system has only exclusive ones.</summary>
+    /// <param name="limit">The permits of a semaphore; 0 in the other modes.</param>
+    void UseMode(LockMode mode, int limit) => ArgumentOutOfRangeException.ThrowIfNotEqual(mode, LockMode.Exclusive);
+
     /// <summary>Runs the loop of one worker.</summary>
     Task RunWorkerAsync(Func<Task> loop) => Task.Run(loop);
 
