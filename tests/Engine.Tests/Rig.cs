@@ -1,3 +1,4 @@
+using LockActors.Actors;
 using LockActors.TestKit;
 
 namespace LockActors.Engine.Tests;
@@ -14,13 +15,14 @@ internal sealed class Rig
 
     public Rig(
         LockLimits? limits = null, bool manualStore = false, long fence = 0, double linger = 0, bool durable = false,
-        bool sharesReaders = false, bool takesTurns = false)
+        bool sharesReaders = false, bool takesTurns = false, bool recordsHolders = false)
     {
         _limits = limits ?? LockLimits.Default;
         Machine = new LockMachine(
             _limits, new FencingToken(fence), TimeSpan.FromSeconds(linger), awaitsRestore: durable)
         {
             SharesReaders = sharesReaders,
+            RecordsHolders = recordsHolders,
             AsksToLoad = true,
             LeavesRecoveredLeases = sharesReaders,
             Turn = takesTurns ? new() : null,
@@ -101,6 +103,9 @@ internal sealed class Rig
 
     public Answer[] Renew(LeaseId lease, double ttl = 30) =>
         Follow(Machine.Renew(NextCall(), lease, TimeSpan.FromSeconds(ttl), Moment));
+
+    public Answer[] Resume(LeaseId lease, HolderName name = default, int limit = 0) =>
+        Follow(Machine.Resume(NextCall(), lease, TimeSpan.FromSeconds(30), name, Moment, limit));
 
     public Answer[] Release(LeaseId lease) => Follow(Machine.Release(NextCall(), lease, null, Moment));
 
@@ -190,6 +195,22 @@ internal sealed class Rig
         TakeEffect();
         return Follow(Machine.StoreRefused(
             new StoreRefusal(kind, TimeSpan.FromSeconds(heldFor), new FencingToken(fence)), Moment));
+    }
+
+    /// <summary>A store serves the call that the machine is waiting for.</summary>
+    public Answer[] AnswerFrom(SimLeaseStore store)
+    {
+        if (Effect.Verb == StoreVerb.Load)
+        {
+            var state = store.Load(Now);
+            return Load(state.Lease, state.Fence.Value);
+        }
+
+        var reply = store.Apply(Effect, Now);
+        TakeEffect();
+        return Follow(reply.Outcome == StoreOutcome.Done
+            ? Machine.StoreDone(Moment)
+            : Machine.StoreRefused(reply.Refusal, Moment));
     }
 
     public Answer[] Failed()

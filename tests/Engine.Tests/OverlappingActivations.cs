@@ -1,0 +1,86 @@
+namespace LockActors.Engine.Tests;
+
+/// <summary>A seeded history of a semaphore with three activations at once. Clients call any of them, also with leases
+/// that have ended. Activations crash, and store calls fail and arrive late.</summary>
+internal sealed class OverlappingActivations(int seed)
+{
+    private const int Limit = 3;
+
+    private readonly Random _random = new(seed);
+    private readonly Activations _key = new();
+    private readonly List<StoreEffect> _late = [];
+
+    /// <summary>Until when each lease that was ever granted is valid.</summary>
+    private readonly Dictionary<LeaseId, TimeSpan> _validUntil = [];
+    private readonly HashSet<LeaseId> _released = [];
+    private readonly HashSet<FencingToken> _tokens = [];
+    private int _requests;
+
+    /// <returns>The number of grants.</returns>
+    public int Run()
+    {
+        Rig[] rigs = [_key.Start(), _key.Start(), _key.Start()];
+        for (var step = 0; step < 400; step++)
+        {
+            var at = _random.Next(rigs.Length);
+            rigs[at] = _random.Next(60) == 0 ? Crash(rigs[at]) : rigs[at];
+            rigs[at].Now = _key.Now += TimeSpan.FromMicroseconds(_random.Next(100_000));
+            Array.ForEach(Step(rigs[at]), Observe);
+            var holders = _validUntil.Count(each => each.Value > _key.Now && !_released.Contains(each.Key));
+            Assert.True(holders <= Limit, $"seed {seed}, step {step}: {holders} holders");
+        }
+
+        return _validUntil.Count;
+    }
+
+    private Rig Crash(Rig rig)
+    {
+        Delay(rig.Effect);
+        return _key.Start();
+    }
+
+    private Answer[] Step(Rig rig)
+    {
+        var ttl = _random.Next(2) == 0 ? 2 : 10;
+        var recent = _validUntil.Keys.TakeLast(_random.Next(1, 6)).FirstOrDefault();
+        switch (_random.Next(20))
+        {
+            case < 3:
+                return rig.Take(++_requests, Limit, wait: _random.Next(2), ttl: ttl);
+            case < 6 when !recent.IsNone:
+                return rig.Renew(recent, ttl);
+            case < 8 when !recent.IsNone:
+                _released.Add(recent);
+                return rig.Release(recent);
+            case 8 when _late.Count > 0:
+                var late = _random.Next(_late.Count);
+                _key.Store.Apply(_late[late], _key.Now);
+                _late.RemoveAt(late);
+                return [];
+            case 9 when rig.Effect.Verb != StoreVerb.None:
+                Delay(rig.Effect);
+                return rig.Failed();
+            default:
+                return rig.Effect.Verb == StoreVerb.None ? rig.Expire() : rig.AnswerFrom(_key.Store);
+        }
+    }
+
+    private void Delay(in StoreEffect effect)
+    {
+        if (effect.Verb is not (StoreVerb.None or StoreVerb.Load))
+        {
+            _late.Add(effect);
+        }
+    }
+
+    private void Observe(Answer answer)
+    {
+        if (answer.Kind is AnswerKind.Granted or AnswerKind.Renewed)
+        {
+            var isKnown = _validUntil.TryGetValue(answer.Lease, out var before);
+            var until = Drift.HolderDeadline(answer.CountedFrom, answer.ValidFor);
+            Assert.True(isKnown || _tokens.Add(answer.Token), $"seed {seed}: two permits have token {answer.Token}");
+            _validUntil[answer.Lease] = until > before ? until : before;
+        }
+    }
+}
