@@ -210,9 +210,41 @@ public sealed partial class LockMachine
         {
             Refuse(waiter, OtherLimit(limit, waiter.Request));
         }
+        else if (RecordsHolders)
+        {
+            var lease = Admit(waiter, Now).Lease;
+            _renewals.Add(new(waiter.Call, waiter.Request.Ttl, lease, waiter.Id, waiter.Caller) { Joining = waiter });
+            RemoveFailedWrite(waiter);
+        }
         else
         {
             ExtendValidity(waiter, Admit(waiter, Now));
+        }
+    }
+
+    /// <summary>Turns the holders that could not be recorded back into waiters, at their queue positions.</summary>
+    /// <param name="isFailure">Whether the store has failed, so that a try-acquire ends.</param>
+    private void UndoJoins(bool isFailure)
+    {
+        foreach (var call in _renewals.TakeJoins(_holders))
+        {
+            if (call.Joining is not { } waiter)
+            {
+                RunAgain(call);
+                continue;
+            }
+
+            var holder = _holders.Find(call.Holder)!;
+            Recorder!.OnEnded(holder, EndReason.Dropped);
+            _holders.Remove(holder);
+            if (isFailure)
+            {
+                RequeueOrDismiss(waiter, AnswerKind.Unavailable);
+            }
+            else
+            {
+                ReturnToQueue(waiter);
+            }
         }
     }
 

@@ -215,6 +215,7 @@ public sealed partial class LockMachine
     /// </summary>
     private void StartAgainFrom(RestoredLease? found, FencingToken fence)
     {
+        UndoJoins(isFailure: false);
         var calls = _renewals.TakeAll();
         var granted = Array.FindAll(calls, each => _holders.Find(each.Holder) is { HasValidity: true });
         var claimedAs = _lease.IsUnclaimed ? _lease.Id : default;
@@ -237,14 +238,19 @@ public sealed partial class LockMachine
 
         foreach (var each in calls.Where(static each => !each.Holder.IsNone))
         {
-            if (each.Reentry is var (request, newLease))
-            {
-                AcquireHere(each.Call, request with { Caller = each.Caller ?? request.Caller }, newLease);
-            }
-            else
-            {
-                RenewHere(each);
-            }
+            RunAgain(each);
+        }
+    }
+
+    private void RunAgain(in RenewalRequest call)
+    {
+        if (call.Reentry is var (request, newLease))
+        {
+            AcquireHere(call.Call, request with { Caller = call.Caller ?? request.Caller }, newLease);
+        }
+        else
+        {
+            RenewHere(call);
         }
     }
 

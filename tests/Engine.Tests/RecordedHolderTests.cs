@@ -95,6 +95,20 @@ public class RecordedHolderTests
     }
 
     [Fact]
+    public void Waiter_WhosePermitCouldNotBeRecorded_KeepsItsPositionAndIsGrantedLater()
+    {
+        _key.Take(_first, 1);
+        _first.Take(2, 2, wait: 60);
+        _first.Take(3, 2, wait: 60);
+
+        Assert.Empty(_first.Failed());
+        _key.Now += TimeSpan.FromSeconds(5);
+
+        Assert.Equal(Some.Request(2), _key.Run(_first, rig => rig.Expire()).Only(AnswerKind.Granted).Request);
+        Assert.DoesNotContain(_first.Facts, static fact => fact.IsLoss);
+    }
+
+    [Fact]
     public void Release_ThatTheStoreMissed_IsWrittenBeforeTheKeyMigrates()
     {
         _key.Take(_first, 1);

@@ -8,9 +8,13 @@ namespace LockActors.Engine;
 internal readonly record struct RenewalRequest(
     CallId Call, TimeSpan Ttl, LeaseId Holder = default, RequestId Request = default, object? Caller = null)
 {
-    /// <summary>For an acquire that re-enters or joins the lease: its request, and the lease id that it gets if it must
-    /// start again.</summary>
+    /// <summary>For an acquire that re-enters the lease, or is repeated: its request, and the lease id that it gets if
+    /// it must start again.</summary>
     public (LockRequest Request, LeaseId NewLease)? Reentry { get; init; }
+
+    /// <summary>For a new holder that has yet to be recorded: its waiter, which returns to the queue if that fails.
+    /// </summary>
+    public Waiter? Joining { get; init; }
 
     /// <summary>For the resume of a saved lock: the holder's new name, and the limit of its semaphore.</summary>
     public (HolderName Name, int Limit)? Resume { get; init; }

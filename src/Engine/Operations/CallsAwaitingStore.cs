@@ -28,6 +28,15 @@ internal struct CallsAwaitingStore<T>
 
     public readonly void RemoveAll(Predicate<T> isServed) => _all?.RemoveAll(isServed);
 
+    /// <summary>Removes and returns some calls, whether or not the last store call served them.</summary>
+    public List<T> Take(Predicate<T> matches)
+    {
+        var taken = _all?.FindAll(matches) ?? [];
+        _asked -= _all?.Take(_asked).Count(call => matches(call)) ?? 0;
+        _all?.RemoveAll(matches);
+        return taken;
+    }
+
     /// <summary>Removes and returns the calls that the last store call served, or all calls.</summary>
     public T[] Take(bool all)
     {

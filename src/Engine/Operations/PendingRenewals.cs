@@ -31,6 +31,21 @@ internal struct PendingRenewals
 
     public RenewalRequest[] TakeAll() => _calls.Take(all: true);
 
+    /// <summary>Removes and returns the calls of the holders that have yet to be recorded.</summary>
+    public List<RenewalRequest> TakeJoins(in Holders holders)
+    {
+        var joining = new HashSet<LeaseId>();
+        foreach (ref readonly var call in _calls.All)
+        {
+            if (call.Joining is not null && holders.Find(call.Holder) is not null)
+            {
+                joining.Add(call.Holder);
+            }
+        }
+
+        return _calls.Take(call => joining.Contains(call.Holder));
+    }
+
     public void RemoveAsked() => _calls.RemoveAsked();
 
     public readonly void RemoveAll(Predicate<RenewalRequest> isServed) => _calls.RemoveAll(isServed);
