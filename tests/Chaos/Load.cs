@@ -8,8 +8,9 @@ using Microsoft.Extensions.Logging;
 
 namespace LockActors.Chaos;
 
-/// <summary>A client process. It takes locks in every mode that its way has, looks at them and revokes some, until it
-/// reads a line. It prints a call whenever it learns more of it, because it may be killed at any moment.</summary>
+/// <summary>A client process. It takes locks in every mode that its way has, reads them, and saves and revokes some,
+/// until it reads a line. It prints a call whenever it learns more of it, because it may be killed at any moment.
+/// </summary>
 internal sealed class Load(string name, ILockService service, LockClient client, LockMode[] modes, bool isHealthy)
 {
     /// <summary>Also the longest one, and the usual grace period: so exclusion needs no fast machine.</summary>
@@ -28,6 +29,8 @@ internal sealed class Load(string name, ILockService service, LockClient client,
         ("writers", LockMode.Exclusive), ("readers", LockMode.Shared), ("permits", LockMode.Semaphore),
         ("mixed/1", null), ("mixed/2", null),
     ];
+
+    private readonly SavedLocks _saved = new(name, service, client, isHealthy, Print);
 
     private readonly Task _end = Task.Factory.StartNew(
         static () => Console.ReadLine(), default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
@@ -69,7 +72,9 @@ internal sealed class Load(string name, ILockService service, LockClient client,
     {
         await foreach (var work in Task.WhenEach(
             Enumerable.Range(0, Workers).Select(worker => WorkAsync(worker, new Random(random.Next())))
-                .Append(OperateAsync(new Random(random.Next()), errors))))
+                .Append(OperateAsync(new Random(random.Next()), errors))
+                .Concat(modes.Concat(modes).Select((mode, worker) => SaveAsync(worker, mode, new(random.Next()))))
+                .Append(_saved.PresentEndedAsync(new Random(random.Next()), _end))))
         {
             await work;
         }
@@ -96,12 +101,33 @@ internal sealed class Load(string name, ILockService service, LockClient client,
             };
             options = isHealthy ? HealthyRun.Adapt(options, random) : options;
             var longestHold = isHealthy ? HealthyRun.LongestHoldMs : random.Next(16) == 0 ? 4000 : 60;
-            await TakeAsync($"{name}.{worker}", key, options, random.Next(longestHold));
+            var saving = random.Next(key == RevokedKey ? 2 : 8) == 0 ? SavedLockUse.Resume : SavedLockUse.None;
+            await TakeAsync($"{name}.{worker}", key, options, random.Next(longestHold), saving);
             await RealTime.PassAsync(random.Next(100));
             if (mode == LockMode.Exclusive && random.Next(3) == 0)
             {
                 await LoopAsync($"{name}.{worker}", options);
             }
+        }
+    }
+
+    /// <summary>Saves every lock. No writer and no other lock service wants the keys of these readers and permits, so
+    /// their shared leases outlive silos.</summary>
+    private async Task SaveAsync(int worker, LockMode mode, Random random)
+    {
+        var key = $"saved/{Instance}/{(mode == LockMode.Upgradeable ? LockMode.Shared : mode)}";
+        var options = new AcquireOptions
+        {
+            Ttl = LeaseTtl,
+            Wait = TimeSpan.Zero,
+            Mode = mode,
+            Limit = mode == LockMode.Semaphore ? 2 : 0,
+        };
+        while (!_end.IsCompleted)
+        {
+            var saving = !isHealthy && random.Next(8) == 0 ? SavedLockUse.Abandon : SavedLockUse.Resume;
+            await TakeAsync($"{name}.saver{worker}", key, options, random.Next(isHealthy ? 200 : 3000), saving);
+            await RealTime.PassAsync(random.Next(300));
         }
     }
 
@@ -121,7 +147,8 @@ internal sealed class Load(string name, ILockService service, LockClient client,
         $"'{key}' after the last fault",
         TimeSpan.FromMinutes(2));
 
-    private async Task<bool> TakeAsync(string worker, string key, AcquireOptions options, int milliseconds)
+    private async Task<bool> TakeAsync(
+        string worker, string key, AcquireOptions options, int milliseconds, SavedLockUse saving = SavedLockUse.None)
     {
         var call = new Call(worker, key, Enum.Parse<Verb>($"{options.Mode}"), RealTime.Now)
         {
@@ -132,14 +159,20 @@ internal sealed class Load(string name, ILockService service, LockClient client,
             Permits = options.Permits,
         };
         ILockHandle? handle = null;
+        SavedLock? saved = null;
         try
         {
             handle = await client.TryAcquireAsync(key, options);
             call.Answer = Answer.No;
             if (handle is not null)
             {
-                await HoldAsync(call, handle, milliseconds);
-                if (call.Verb == Verb.Upgradeable && await TryUpgradeAsync(call, handle) is { } writer)
+                await HoldAsync(call, handle, saving == SavedLockUse.None ? milliseconds : 0);
+                if (saving != SavedLockUse.None)
+                {
+                    saved = await handle.DetachAsync();
+                    handle = await HoldSavedAsync(call, saved, saving, milliseconds) ?? handle;
+                }
+                else if (call.Verb == Verb.Upgradeable && await TryUpgradeAsync(call, handle) is { } writer)
                 {
                     End(call);
                     await HoldAsync(call = writer, handle, milliseconds);
@@ -158,7 +191,29 @@ internal sealed class Load(string name, ILockService service, LockClient client,
             await ReleaseAsync(call, handle, options.KeepIdle);
         }
 
+        if (saved is not null)
+        {
+            _saved.AddEnded(saved, call);
+        }
+
         return handle is not null;
+    }
+
+    /// <returns>The resumed handle; null if the lock is left to expire.</returns>
+    private async Task<ILockHandle?> HoldSavedAsync(Call call, SavedLock saved, SavedLockUse saving, int milliseconds)
+    {
+        var handle = saving == SavedLockUse.Resume ? await _saved.TryResumeAsync(saved, call) : null;
+        if (handle is null)
+        {
+            call.Failure = "not resumed";
+        }
+        else if (RealTime.Now < call.Until)
+        {
+            // One call cannot record a hold whose validity has a gap.
+            await KeepAsync(call, handle, milliseconds);
+        }
+
+        return handle;
     }
 
     /// <returns>The call of the writer; null if the upgrade was refused.</returns>
@@ -205,10 +260,15 @@ internal sealed class Load(string name, ILockService service, LockClient client,
         Print(call);
     }
 
-    /// <summary>A holder that is killed or frozen counts until the end of the validity that it was told last.</summary>
-    private static async Task HoldAsync(Call call, ILockHandle handle, int milliseconds)
+    private static Task HoldAsync(Call call, ILockHandle handle, int milliseconds)
     {
         (call.Answered, call.Answer, call.Token) = (RealTime.Now, Answer.Yes, handle.Token.Value);
+        return KeepAsync(call, handle, milliseconds);
+    }
+
+    /// <summary>A holder that is killed or frozen counts until the end of the validity that it was told last.</summary>
+    private static async Task KeepAsync(Call call, ILockHandle handle, int milliseconds)
+    {
         const int Step = 200;
         for (var left = milliseconds; left >= 0; left -= Step)
         {

@@ -48,8 +48,11 @@ internal sealed class Storm(Setup setup, int seed)
 
         var calls = fleet.Clients.SelectMany(static client => client.Calls).OrderBy(static call => call.Asked).ToList();
         _problems.AddRange(fleet.Errors);
-        var promised = calls.Where(IsPromised).Select(AsPromised).ToList();
         var stalls = isHealthy ? HealthyRun.StallsOf(calls) : [];
+
+        // A release that stalled may not have ended its lease.
+        var promised = calls.Where(call => IsPromised(call) && (call.Verb != Verb.Resume || stalls.Count == 0))
+            .Select(AsPromised).ToList();
         var injected = _faults.Select(AsInjected);
         var refusals = RefusalChecker.Review(
             isHealthy ? promised : promised.Select(WithoutTimeout),
@@ -62,10 +65,11 @@ internal sealed class Storm(Setup setup, int seed)
             [.. _faults.Where(static fault => fault.LosesLeases).Select(AsInjected)]);
         _problems.AddRange(jobs.Problems);
         var queued = calls.Count(static call => call is { IsGrant: true, Queued: not null });
+        var judged = $"{promised.Count(static call => call.Verb == Verb.Resume)} resumes checked; {refusals}";
         Report(calls, fleet, isHealthy
-            ? $"{refusals}; {queued} waiters checked for order; {stalls.Count} calls stalled"
+            ? $"{judged}; {queued} waiters checked for order; {stalls.Count} calls stalled"
                 + (stalls.Count > 0 ? ", so warnings, Answered and Progress were not checked" : "")
-            : $"{refusals}\n  job: {jobs}");
+            : $"{judged}\n  job: {jobs}");
         return _problems.Count == 0;
     }
 
@@ -99,9 +103,11 @@ internal sealed class Storm(Setup setup, int seed)
         }
     }
 
-    /// <summary>A lock is shown as the store knows it, so a forgotten one is shown as free.</summary>
-    private bool IsPromised(Call call) => call.Verb != Verb.Get
-        || !_faults.Any(one => one.LosesLeases && one.From < call.Answered && call.Asked < one.Until + Load.Ttl);
+    /// <summary>A lock is shown as the store knows it, so a forgotten one is shown as free. A store that loses data
+    /// may also lose the end of a lease.</summary>
+    private bool IsPromised(Call call) => call.Verb is not (Verb.Get or Verb.Resume)
+        || !_faults.Any(one => one.LosesLeases && one.From < call.Answered
+            && (call.Presented?.Grant ?? call).Asked < one.Until + Load.Ttl);
 
     /// <summary>A takeover may undo a revoke of the last moment.</summary>
     private Call AsPromised(Call call) => call.Verb == Verb.Revoke && setup is not (Setup.Redis or Setup.Quorum)

@@ -58,11 +58,6 @@ internal sealed class EndedLeases(SimulationRun run)
             return handle is null ? Answer.No : Answer.Yes;
         }
 
-        async Task<Answer> RenewAsync() => (await service.RenewAsync(saved.Key, id, saved.Ttl)).Outcome switch
-        {
-            RenewOutcome.Renewed => Answer.Yes,
-            RenewOutcome.Lost => Answer.No,
-            _ => Answer.Unknown,
-        };
+        async Task<Answer> RenewAsync() => Answers.Of((await service.RenewAsync(saved.Key, id, saved.Ttl)).Outcome);
     }
 }
