@@ -11,7 +11,7 @@ public sealed class AccessRuleTests
     private const string Documented =
         "user locks on >PASSWORD ~lock:* ~{lock:* resetchannels &__keyspace@*__:lock:* -@all"
         + " +hello +ping +echo +client|setname +client|id +eval +evalsha +script|load"
-        + " +get +mget +set +del +pttl +pexpire +info +time +publish +subscribe +unsubscribe";
+        + " +get +mget +getrange +set +append +del +pttl +pexpire +info +time +publish +subscribe +unsubscribe";
 
     /// <summary>And for a user of a Sentinel.</summary>
     internal const string DocumentedOfSentinel =

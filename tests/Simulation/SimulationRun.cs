@@ -97,6 +97,7 @@ internal sealed class SimulationRun
             Faults = _storm = Faults with { LockDelay = TimeSpan.Zero };
         }
 
+        RecordsHolders = saves || seed % 4 != 2;
         Keeps = isHealthy ? Simulator.Chance(0.25) : seed > FirstWithKept && !saves;
         Loops = isHealthy ? Simulator.Chance(0.4) : seed > FirstWithLoops && !saves;
         Shares = seed > FirstWithReaders && !Keeps ? _pauses.NextDouble() : 0;
@@ -123,6 +124,10 @@ internal sealed class SimulationRun
         Simulator.After(TimeSpan.FromSeconds(1), DoHarm);
         Simulator.After(Storm, Heal);
     }
+
+    /// <summary>False if the store is like an application's own, which leaves a new activation unknown holders.
+    /// </summary>
+    public bool RecordsHolders { get; }
 
     public Simulator Simulator { get; }
 

@@ -30,6 +30,7 @@ public class SimulationTests(ITestOutputHelper output)
     [InlineData("4000001-4000050")]
     [InlineData("5000001-5000010")]
     [InlineData("6000101-6000300")]
+    [InlineData("6000307")]
     [InlineData("7000001-7000100")]
     [InlineData("10000001-10000030")]
     [InlineData("11000040-11000070")]

@@ -18,7 +18,7 @@ internal sealed class StoreLine(SimulationRun run, Node node) : ILeaseStore, ILe
 
     public bool IsDurable => true;
 
-    public bool RecordsHolders => true;
+    public bool RecordsHolders => run.RecordsHolders;
 
     public bool PlacesUnseen { get; } = run.Faults.PlacesUnseen;
 

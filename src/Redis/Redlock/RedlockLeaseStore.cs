@@ -255,9 +255,14 @@ internal sealed class RedlockLeaseStore
 
         // A refusal counts as success, because the lease is gone from that master either way.
         var round = RedlockRound.Start(_masters, removal, _options.NodeTimeout, refusalIsDone: true);
-        return await round.DecideAsync(static quorum => quorum.IsWon).ConfigureAwait(false)
-            ? StoreReply.Done
-            : Unanswered(round);
+        if (!await round.DecideAsync(static quorum => quorum.IsWon).ConfigureAwait(false))
+        {
+            return Unanswered(round);
+        }
+
+        // Another activation may have given a shared lease a new id, and must learn that its holders have ended.
+        var mayBeRenamed = effect is { Lease.IsOfGroup: true, IsRevoke: false } && round.HasMetOtherLease;
+        return mayBeRenamed ? StoreReply.Refused(StoreRefusalKind.HeldByOther) : StoreReply.Done;
     }
 
     /// <summary>Gets the timeout of a vote. The first vote waits until a majority can vote, and gets the timeout of a

@@ -26,6 +26,9 @@ internal sealed class RedlockRound
     /// <summary>The command that the masters received.</summary>
     public LeaseCommand Command { get; }
 
+    /// <summary>Whether any master has replied that another lease holds the lock.</summary>
+    public bool HasMetOtherLease { get; private set; }
+
     /// <summary>Sends a command to all masters.</summary>
     /// <param name="timeout">The timeout of each master.</param>
     /// <param name="onReply">Called for each reply, even after the round is decided. It must not throw.</param>
@@ -79,6 +82,7 @@ internal sealed class RedlockRound
     {
         lock (_gate)
         {
+            HasMetOtherLease |= reply.Answer == MasterResultCode.HeldByOther;
             _quorum.Add(master, _refusalIsDone && reply.IsRefusal ? new MasterReply(MasterResultCode.Done) : reply);
             if (_quorum.IsDecided)
             {

@@ -5,14 +5,17 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace LockActors.Grains.Tests;
 
-/// <summary>The only silo with lock grains stops, and another starts later, so that no grain migrates.</summary>
+/// <summary>The only silo with lock grains stops, and another starts later, so that no grain migrates. The store is the
+/// application's own, which does not record holders.</summary>
 public sealed class RestartedSiloTests
 {
     [Fact]
     public async Task Release_AfterTheRestart_SaysWhetherTheLockIsFree()
     {
         var ttl = TimeSpan.FromMinutes(9);
-        await using var cluster = await ApplicationCluster.StartAsync([false, true]);
+        var store = new SharedLeaseStore(TimeProvider.System) { RecordsHolders = false };
+        await using var cluster = await ApplicationCluster.StartAsync(
+            [false, true], silo => silo.Configure<LockGrainOptions>(options => options.Store = store));
         using var service = new OrleansLockService(
             cluster.Silos[0].ServiceProvider.GetRequiredService<IGrainFactory>());
         var grants = new Dictionary<LockMode, LockGrant>();

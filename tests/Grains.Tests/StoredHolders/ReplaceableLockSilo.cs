@@ -27,6 +27,14 @@ internal sealed class ReplaceableLockSilo : IAsyncDisposable
 
     private IServiceProvider CallerServices => _cluster.Silos[0].ServiceProvider;
 
+    public static RedisLeaseOptions OptionsFor(List<RedisServer> masters) => new()
+    {
+        Masters = masters.ConvertAll(static master => $"{master.EndPoint},{PatientRedis.Words}"),
+        YoungMasters = YoungMasters.Allow,
+        CommandTimeout = TimeSpan.FromSeconds(20),
+        NodeTimeout = TimeSpan.FromSeconds(5),
+    };
+
     public async Task StartAsync(StoreKind store)
     {
         while (_masters.Count < store switch { StoreKind.Redis => 1, StoreKind.Redlock => 3, _ => 0 })
@@ -81,12 +89,6 @@ internal sealed class ReplaceableLockSilo : IAsyncDisposable
             return;
         }
 
-        silo.Services.AddRedisLeaseStore(new RedisLeaseOptions
-        {
-            Masters = _masters.ConvertAll(static master => $"{master.EndPoint},{PatientRedis.Words}"),
-            YoungMasters = YoungMasters.Allow,
-            CommandTimeout = TimeSpan.FromSeconds(20),
-            NodeTimeout = TimeSpan.FromSeconds(5),
-        });
+        silo.Services.AddRedisLeaseStore(OptionsFor(_masters));
     }
 }

@@ -6,4 +6,5 @@ public enum StoreKind
     Redis,
     Redlock,
     GrainStorage,
+    File,
 }

@@ -1,0 +1,79 @@
+using LockActors.Actors;
+using LockActors.Actors.Monitoring;
+using LockActors.Redis;
+using LockActors.Sqlite;
+using LockActors.TestKit;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace LockActors.Grains.Tests.StoredHolders;
+
+/// <summary>Activations of one key without a cluster. Each has its own connection to a real store, and one that is no
+/// longer called has crashed.</summary>
+internal sealed class ActorsOnOneStore(StoreKind kind) : IAsyncDisposable
+{
+    public static readonly TimeSpan Ttl = TimeSpan.FromMinutes(5);
+
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("lockactors-holders-");
+    private readonly RowStorage _rows = new();
+    private readonly List<ActorTable> _tables = [];
+
+    public List<RedisServer> Masters { get; } = [];
+
+    public static async Task<ActorsOnOneStore> StartAsync(StoreKind kind)
+    {
+        var actors = new ActorsOnOneStore(kind);
+        while (actors.Masters.Count < kind switch { StoreKind.Redis => 1, StoreKind.Redlock => 3, _ => 0 })
+        {
+            actors.Masters.Add(await RedisServer.StartAsync());
+        }
+
+        return actors;
+    }
+
+    public static LockRequest Permit(int limit) =>
+        new() { Id = RequestId.New(), Mode = LockMode.Semaphore, Limit = limit, Ttl = Ttl };
+
+    public static async Task<LeaseId> TakeAsync(LockActor actor, LockRequest request)
+    {
+        var reply = await actor.AcquireAsync(request);
+        Assert.True(reply.Grant is not null, $"{reply.Outcome} {reply.Cause}");
+        return reply.Grant.LeaseId;
+    }
+
+    public static async Task<RenewOutcome> RenewAsync(LockActor actor, LeaseId lease) =>
+        (await actor.RenewAsync(lease, Ttl)).Outcome;
+
+    /// <param name="recordsHolders">False for an activation that writes as release 0.6 does.</param>
+    /// <param name="service">Another number stands for another cluster.</param>
+    public LockActor Activate(bool recordsHolders = true, uint service = 1)
+    {
+        // The clock stands still, and differs for each activation, so that each gives the lease another id.
+        var time = new SimClock();
+        time.Advance(TimeSpan.FromMilliseconds(_tables.Count + 1));
+        _tables.Add(new(LockLimits.Default, Open(), Ttl, time, new ProcessMonitor(time, "silo", NullLogger.Instance))
+        {
+            Service = service,
+            RecordsHolders = recordsHolders,
+        });
+        return _tables[^1].Get("k");
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _tables.ForEach(static table => table.Dispose());
+        foreach (var each in _tables.Select(static table => table.Store).OfType<IAsyncDisposable>().Concat(Masters))
+        {
+            await each.DisposeAsync();
+        }
+
+        _folder.Delete(recursive: true);
+    }
+
+    private ILeaseStore Open() => kind switch
+    {
+        StoreKind.File => new FileLeaseStore(Path.Combine(_folder.FullName, "locks.db"), TimeProvider.System, Ttl),
+        StoreKind.GrainStorage =>
+            new GrainStorageLeaseStore(_rows, "test", new(), new SimClock(), NullLogger.Instance, static () => false),
+        _ => RedisLeaseStores.Create(ReplaceableLockSilo.OptionsFor(Masters)),
+    };
+}

@@ -1,0 +1,87 @@
+using LockActors.TestKit;
+using static LockActors.Grains.Tests.StoredHolders.ActorsOnOneStore;
+
+namespace LockActors.Grains.Tests.StoredHolders;
+
+/// <summary>The key in which Redis keeps the holders of a shared lease.</summary>
+public sealed class RedisJournalTests
+{
+    /// <summary>The user that the manual of release 0.6 describes has neither command.</summary>
+    [RedisFact]
+    public async Task Holders_WithoutAppendAndGetRange_AreRecorded()
+    {
+        await using var key = await StartAsync(StoreKind.Redis);
+        await key.Masters[0].AskAsync("ACL SETUSER default -append -getrange");
+        var first = key.Activate();
+        var one = await TakeAsync(first, Permit(3));
+        var two = await TakeAsync(first, Permit(3));
+        var next = key.Activate();
+
+        await TakeAsync(next, Permit(3));
+
+        Assert.Equal(RenewOutcome.Renewed, await RenewAsync(next, one));
+        Assert.Equal(RenewOutcome.Renewed, await RenewAsync(next, two));
+    }
+
+    [RedisFact]
+    public async Task Holders_WhoseKeyIsForbidden_AreServedAndUnknownAfterACrash()
+    {
+        await using var key = await StartAsync(StoreKind.Redis);
+        await key.Masters[0].AskAsync("ACL SETUSER default resetkeys ~lock:* ~*:fence ~*:line ~{lock:}*");
+        var first = key.Activate();
+        await TakeAsync(first, Permit(2));
+        var two = await TakeAsync(first, Permit(2));
+
+        Assert.True((await key.Activate().ReleaseAsync(two)).StaysHeldFor > TimeSpan.Zero);
+    }
+
+    [RedisTheory]
+    [InlineData(StoreKind.Redis)]
+    [InlineData(StoreKind.Redlock)]
+    public async Task Journal_ThatIsLost_IsWrittenWholeWithTheNextChange(StoreKind store)
+    {
+        await using var key = await StartAsync(store);
+        var first = key.Activate();
+        var one = await TakeAsync(first, Permit(3));
+        await Task.WhenAll(key.Masters.Select(master => master.AskAsync($"DEL {KeyOf(one)}")));
+
+        await RenewAsync(first, one);
+
+        await TakeAsync(key.Activate(), Permit(3));
+    }
+
+    [RedisTheory]
+    [InlineData("PEXPIRE {0} 100000")]
+    [InlineData("SETRANGE {0} 0 damaged")]
+    [InlineData("APPEND {0} damaged")]
+    public async Task Journal_ThatItsLeaseOutlastsOrThatIsDamaged_IsNotTrusted(string command)
+    {
+        await using var key = await StartAsync(StoreKind.Redis);
+        var one = await TakeAsync(key.Activate(), Permit(3));
+        await key.Masters[0].AskAsync(command.Replace("{0}", KeyOf(one), StringComparison.Ordinal));
+        var next = key.Activate();
+
+        Assert.Null((await next.AcquireAsync(Permit(3))).Grant);
+        Assert.Equal(RenewOutcome.Renewed, await RenewAsync(next, one));
+    }
+
+    [RedisTheory]
+    [InlineData("release")]
+    [InlineData("hand-off")]
+    [InlineData("revoke")]
+    public async Task Journal_WhenItsLeaseEnds_IsDeleted(string end)
+    {
+        await using var key = await StartAsync(StoreKind.Redis);
+        var first = key.Activate();
+        var one = await TakeAsync(first, Permit(2));
+        var writer = end == "hand-off" ? TakeAsync(first, new() { Id = RequestId.New(), Ttl = Ttl, Wait = Ttl }) : null;
+        Assert.EndsWith("1", await key.Masters[0].AskAsync($"EXISTS {KeyOf(one)}"), StringComparison.Ordinal);
+
+        await (end == "revoke" ? key.Activate().RevokeAsync(null).AsTask() : (Task)first.ReleaseAsync(one).AsTask());
+        await (writer ?? Task.CompletedTask);
+
+        Assert.EndsWith("0", await key.Masters[0].AskAsync($"EXISTS {KeyOf(one)}"), StringComparison.Ordinal);
+    }
+
+    private static string KeyOf(LeaseId holder) => $"{{lock:k}}:holders:{holder.Reveal()[..16]}";
+}
