@@ -226,7 +226,11 @@ internal sealed class RedlockLeaseStore
         // remaining votes keep other clients out. So just the votes that this round wrote are withdrawn.
         await round.AllRepliesAsync().ConfigureAwait(false);
         var written = round.Read(quorum => _masters.Where((_, at) => quorum.HasPlacedAgain(at)).ToArray());
-        await _cleanup.RunAsync(written, key, effect, timeout).ConfigureAwait(false);
+
+        // The cleanup names the fencing counter, which another activation has raised if it claimed the lease.
+        var counter = round.Read(static quorum => quorum.HighestFence);
+        var undone = effect.Journal is not null && counter > effect.Fence ? effect with { Fence = counter } : effect;
+        await _cleanup.RunAsync(written, key, undone, timeout).ConfigureAwait(false);
         return StoreReply.Refused(StoreRefusalKind.Absent, fence: round.Read(static quorum => quorum.KnownFence));
     }
 
