@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using LockActors.Bench.Micro;
+using LockActors.Bench.Overload;
 using LockActors.Bench.Report;
 using LockActors.Bench.Sections;
 
@@ -28,6 +29,8 @@ internal static class Commands
         ["listing"] = static (options, _) => ListingBench.RunAsync(options.Keys ?? ManyKeys),
         ["hot-key"] = HotKeyBench.RunAsync,
         ["holders"] = HoldersBench.RunAsync,
+        ["overload"] = OverloadBench.RunAsync,
+        ["waiters"] = WaitersBench.RunAsync,
         ["shares"] = SharesBench.RunAsync,
     };
 

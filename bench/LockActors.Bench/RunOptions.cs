@@ -23,6 +23,8 @@ internal sealed record RunOptions
           listing              lockctl ls --store in a large Redis               (--keys, default 1,000,000)
           hot-key              one key, from grains and from tasks, with and without lease reuse
           holders              64 grains on one read lock, and on one semaphore of 8
+          overload             more acquires than two silos can serve            (--keys grains, default 60,000)
+          waiters              many grains that wait for one key                 (--keys grains, default 10,000)
           shares               three processes that loop on one lock
 
         Flags:
