@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Replaces the silos of a cluster one by one, from the release of a commit to today's build, under the load of clients
 # of both, and says which promises were kept. Usage: eng/upgrade.sh FROM [ROUNDS]
+# A release with saved locks also gets semaphores and read locks, and is first upgraded and rolled back.
 # From the second round on, silos of today's build take the place of silos of today's build.
 # What is built of FROM stays in artifacts/upgrade/FROM; LOCKACTORS_RELEASE_BIN names the bin folder of a build
 # elsewhere. Logs and histories of the run are in artifacts/upgrade/FROM/run. Exit codes: 0 all kept, 1 not, 69 no run.
@@ -48,12 +49,14 @@ name=${commit:0:7}
 folder=$artifacts/upgrade/$name
 bin=${LOCKACTORS_RELEASE_BIN:-$folder/build/bin}
 mkdir -p "$folder/run"
+saves=false
+git -C "$root" grep -q 'record SavedLock' "$commit" -- src && saves=true
 
 if [[ ! -f $bin/LockActors.Silo/release/LockActors.Silo.dll || ! -d $bin/LockActors.Cli/release ]]; then
   take_out "$commit" "$folder/source" || give_up "$name could not be taken out of the history."
   build_release "$folder/source" "$folder/build" || give_up "$name could not be built."
 fi
-dotnet_build "$root/tests/UpgradeClient" "${quiet[@]}" -p:ArtifactsPath="$folder/client" \
+dotnet_build "$root/tests/UpgradeClient" "${quiet[@]}" -p:ArtifactsPath="$folder/client" -p:SavedLocks="$saves" \
   -p:ReleasedSilo="$bin/LockActors.Silo/release" -p:ReleasedCli="$bin/LockActors.Cli/release" ||
   give_up "the client could not be built against $name."
 build_today || give_up "this tree could not be built."
@@ -62,4 +65,4 @@ client=bin/LockActors.UpgradeClient/release/LockActors.UpgradeClient.dll
 cd "$folder/run" || exit 69
 dotnet "$artifacts/bin/LockActors.Upgrade/release/LockActors.Upgrade.dll" "$name" \
   "$bin/LockActors.Silo/release/LockActors.Silo.dll" "$folder/client/$client" \
-  "$artifacts/bin/LockActors.Silo/release/LockActors.Silo.dll" "$artifacts/$client" "${2:-1}"
+  "$artifacts/bin/LockActors.Silo/release/LockActors.Silo.dll" "$artifacts/$client" "${2:-1}" "$saves"

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json;
 using LockActors.TestKit.Histories;
 
 namespace LockActors.Upgrade;
@@ -24,6 +25,10 @@ internal static class ClientLog
             Token = Number(words[6]),
             Failure = words[7] == "released" ? null : words[7],
         });
+
+    /// <summary>Reads the calls for saved locks, which are lines of JSON.</summary>
+    public static IEnumerable<Call> ReadSaved(IEnumerable<string> lines) =>
+        lines.Where(static line => line is ['{', ..]).Select(static line => JsonSerializer.Deserialize<Call>(line)!);
 
     private static TimeSpan Time(string word) => TimeSpan.FromMicroseconds(Number(word));
 

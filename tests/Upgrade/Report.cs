@@ -39,7 +39,7 @@ internal static class Report
                 .GroupBy(static fault => fault.Rule).Select(static kind => $"{kind.Key} x{kind.Count()}").ToList();
             var count = holds.Count(
                 hold => hold.IsGrant && hold.Client == client && StageOf(hold.Answered!.Value) == stage);
-            return wrong.Count > 0 ? string.Join(", ", wrong) : count > 0 ? $"exclusive ({count})" : "nothing granted";
+            return wrong.Count > 0 ? string.Join(", ", wrong) : count > 0 ? $"kept ({count})" : "nothing granted";
         }
 
         int StageOf(TimeSpan at) => Math.Max(0, stages.Count(stage => stage.From <= at) - 1);

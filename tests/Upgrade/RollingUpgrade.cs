@@ -4,7 +4,7 @@ using LockActors.TestKit.Histories;
 namespace LockActors.Upgrade;
 
 /// <summary>Three silos and clients of both versions by every way in; then one silo after the other is
-/// replaced.</summary>
+/// replaced. A release that saves locks is then rolled back to, and upgraded again.</summary>
 internal static class RollingUpgrade
 {
     private static readonly TimeSpan Steady = TimeSpan.FromSeconds(5);
@@ -35,11 +35,21 @@ internal static class RollingUpgrade
             Console.WriteLine($"Three silos of {from.Name} serve HTTP on ports {ports}.");
             clients.AddRange(StartClients([from, to], balancer.Address, redis.EndPoint, clusterId));
             await Task.WhenAll(clients.Select(static client => client.Process.HearAsync("ready")));
-            clients.ForEach(static client => client.Process.Tell("go"));
-            var began = Now();
+            clients.ForEach(client => client.Process.Tell(from.SavesLocks ? "go saving" : "go"));
+            List<(string Name, TimeSpan From)> stages = [($"silos of {from.Name}", Now())];
+            List<(TimeSpan From, TimeSpan Until)> replacements = [];
             await LoadAsync();
-            var replacements = await ReplaceAsync(
-                [.. Enumerable.Repeat(silos, rounds).SelectMany(static all => all)], to, began);
+
+            // The second upgrade meets lists of holders that the earlier release has not kept up to date.
+            Build[] thereAndBack = from.SavesLocks ? [to, from] : [];
+            foreach (var build in thereAndBack.Concat(Enumerable.Repeat(to, rounds)))
+            {
+                stages.Add(($"to {build.Name}", Now()));
+                replacements.AddRange(await ReplaceAsync(silos, build, stages[0].From, () => PresentAsync(build)));
+                stages.Add(($"of {build.Name}", Now()));
+                await Task.WhenAll(LoadAsync(), PresentAsync(build));
+            }
+
             clients.ForEach(static client => client.Process.Tell("end"));
             await Task.WhenAll(clients.Select(static client => client.Process.HearAsync("over")));
             clients.ForEach(static client => File.WriteAllLines($"{client.Name}.log", client.Process.Lines));
@@ -49,18 +59,29 @@ internal static class RollingUpgrade
             }
 
             return Tell(
-                [
-                    ($"silos of {from.Name}", began), ("of both", replacements[0].From),
-                    ($"of {to.Name}", replacements[silos.Count - 1].Until),
-                ],
+                stages,
                 replacements,
                 [.. clients.SelectMany(static client => ClientLog.Read(client.Name, client.Process.Lines))],
+                from.SavesLocks
+                    ? [.. clients.SelectMany(static client => ClientLog.ReadSaved(client.Process.Lines))]
+                    : null,
                 silos);
         }
         finally
         {
             AppDomain.CurrentDomain.ProcessExit -= EndAll;
             EndAll(null, EventArgs.Empty);
+        }
+
+        // Silos of 0.6 accept the ids of ended leases, so clients present them only when none runs.
+        async Task PresentAsync(Build running)
+        {
+            if (running == to)
+            {
+                var order = $"present {Guid.NewGuid():N}";
+                clients.ForEach(client => client.Process.Tell(order));
+                await Task.WhenAll(clients.Select(client => client.Process.HearAsync($"done: {order}")));
+            }
         }
 
         void EndAll(object? sender, EventArgs e)
@@ -84,9 +105,10 @@ internal static class RollingUpgrade
                 way.Build.Client, [way.Name, ways[(index + 1) % ways.Count].Name, .. way.Way]))));
     }
 
+    /// <param name="afterLastStop">Runs as soon as only new silos are left.</param>
     /// <returns>When each replacement began, and when keys had found their new places.</returns>
     private static async Task<List<(TimeSpan From, TimeSpan Until)>> ReplaceAsync(
-        IEnumerable<Silo> silos, Build to, TimeSpan began)
+        List<Silo> silos, Build to, TimeSpan began, Func<Task> afterLastStop)
     {
         var replacements = new List<(TimeSpan From, TimeSpan Until)>();
         foreach (var silo in silos)
@@ -94,7 +116,7 @@ internal static class RollingUpgrade
             var start = Now();
             await silo.StopAsync();
             var stopped = Now();
-            await silo.StartAsync(to);
+            await Task.WhenAll(silo.StartAsync(to), silo == silos[^1] ? afterLastStop() : Task.CompletedTask);
             Console.WriteLine(
                 $"Silo {replacements.Count + 1}: SIGTERM at {Since(start)}, ended at {Since(stopped)}, "
                 + $"ready as {to.Name} at {Since(Now())}.");
@@ -102,7 +124,6 @@ internal static class RollingUpgrade
             replacements.Add((start, Now()));
         }
 
-        await LoadAsync();
         return replacements;
 
         string Since(TimeSpan at) => $"{(at - began).TotalSeconds:0.0} s";
@@ -112,6 +133,7 @@ internal static class RollingUpgrade
         IReadOnlyList<(string Name, TimeSpan From)> stages,
         IReadOnlyList<(TimeSpan From, TimeSpan Until)> replacements,
         IReadOnlyCollection<Call> holds,
+        IReadOnlyCollection<Call>? saved,
         IReadOnlyCollection<Silo> silos)
     {
         var faults = HistoryChecker.Check(holds, new Promises
@@ -127,7 +149,7 @@ internal static class RollingUpgrade
         Console.WriteLine($"Orleans logged {remarks} errors about messages on their way while silos left or joined.");
         var errors = silos.SelectMany(static silo => silo.Errors).ToList();
         errors.ForEach(Console.WriteLine);
-        var isKept = faults.Count == 0 && errors.Count == 0;
+        var isKept = (saved is null || SavedLockReport.Check(stages, saved)) && faults.Count == 0 && errors.Count == 0;
         Console.WriteLine(isKept ? "Every promise was kept." : "The upgrade broke promises.");
         return isKept;
     }

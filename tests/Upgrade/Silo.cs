@@ -53,7 +53,7 @@ internal sealed partial class Silo(string redis, string clusterId) : IDisposable
         }
 
         var lines = process.Lines;
-        await File.WriteAllLinesAsync($"silo-{Port}-{_version}.log", lines);
+        await File.AppendAllLinesAsync($"silo-{Port}-{_version}.log", lines);
         for (var i = 0; i < lines.Length; i++)
         {
             if (IsError(lines[i]))

@@ -32,7 +32,6 @@ internal sealed class Load(ILockService service, string name, string next) : IDi
             HoldAsync(_second, $"held/{next}", WholeUpgrade, static () => Task.CompletedTask),
             ChurnAsync(_first, end),
             ChurnAsync(_second, end));
-        Console.WriteLine("over");
     }
 
     public void Dispose()
@@ -82,12 +81,12 @@ internal sealed class Load(ILockService service, string name, string next) : IDi
     }
 
     /// <summary>The work under a lock, and between two, takes its time.</summary>
-    private static async Task PassAsync(TimeSpan span)
+    public static async Task PassAsync(TimeSpan span)
     {
         using var timer = new PeriodicTimer(span);
         await timer.WaitForNextTickAsync();
     }
 
     /// <summary>In microseconds; all processes of the machine have this clock.</summary>
-    private static long Now() => Stopwatch.GetTimestamp() / (Stopwatch.Frequency / 1_000_000);
+    public static long Now() => Stopwatch.GetTimestamp() / (Stopwatch.Frequency / 1_000_000);
 }

@@ -1,11 +1,31 @@
 using LockActors.UpgradeClient;
 
 // NAME NEXT http SERVER | NAME NEXT orleans MEMBERSHIP CLUSTER-ID: a client that loads a cluster while its silos are
-// replaced, from the first line that it reads to the second. It is compiled against releases too, so it uses only what
-// all of them have.
+// replaced, from the first line that it reads to the line "end". After "go saving" it also saves locks, and each line
+// in between makes it resume released ones. It is compiled against releases too, so it uses only what they have.
 await using var connection = args[2] == "http"
     ? Connection.OverHttp(new Uri(args[3]))
     : await Connection.OverOrleansAsync(args[3], args[4]);
 using var load = new Load(connection.Service, args[0], args[1]);
 var go = Task.Run(Console.In.ReadLine);
-await load.RunAsync(go, go.ContinueWith(static _ => Console.In.ReadLine(), TaskScheduler.Default));
+var end = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+List<Task> work = [load.RunAsync(go, end.Task)];
+Func<Task> present = static () => Task.CompletedTask;
+await await Task.WhenAny(go, work[0]);
+#if SAVED_LOCKS
+using var saving = new SavingLoad(connection.Service, args[0]);
+if (await go == "go saving")
+{
+    work.Add(saving.RunAsync(end.Task));
+    present = saving.PresentReleasedAsync;
+}
+#endif
+while (await Task.Run(Console.In.ReadLine) is { } line and not "end")
+{
+    await present();
+    Console.WriteLine($"done: {line}");
+}
+
+end.SetResult();
+await Task.WhenAll(work);
+Console.WriteLine("over");
