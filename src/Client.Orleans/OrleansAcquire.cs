@@ -77,7 +77,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     /// heartbeat.</summary>
     protected override TimeSpan MaxAttemptTime => _transport.Options.PollInterval;
 
-    protected override RetryBackoff Pauses => new(_transport.Options.RetryInterval, _transport.Options.RetryInterval);
+    protected override RetryBackoff Pauses => base.Pauses with { Shortest = _transport.Options.RetryInterval };
 
     /// <summary>An unreachable grain may be reactivated elsewhere, so it is retried. If the grain itself reports that
     /// the lease store is unavailable, it is retried only for a caller that does not poll by itself.</summary>

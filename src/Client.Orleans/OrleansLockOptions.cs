@@ -7,8 +7,8 @@ public sealed record OrleansLockOptions
     /// 50 ms to 1 minute. Keep it well below the service's <see cref="LockLimits.LivenessWindow"/>.</summary>
     public TimeSpan PollInterval { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>The delay before a failed grain call is retried, until the wait timeout. Default: 200 ms; range: 10 ms
-    /// to 10 s.</summary>
+    /// <summary>The delay before a failed grain call is retried, until the wait timeout. It doubles with each
+    /// further failure until it reaches 2 s, and has jitter. Default: 200 ms; range: 10 ms to 10 s.</summary>
     public TimeSpan RetryInterval { get; init; } = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Validates that each option is within its allowed range.</summary>

@@ -1,7 +1,7 @@
 namespace LockActors;
 
-/// <summary>Decides when an acquire is retried and when it gives up. It is pure policy: it is given the time, and
-/// starts no timers.</summary>
+/// <summary>Decides when an acquire is retried and when it gives up. It is given the time, and starts no timers.
+/// </summary>
 internal struct AcquireSchedule
 {
     private static readonly TimeSpan Shortest = TimeSpan.FromMilliseconds(1);
@@ -16,7 +16,7 @@ internal struct AcquireSchedule
     private bool _begun;
     private TimeSpan _sent;
     private TimeSpan _hold;
-    private TimeSpan _retry;
+    private int _retries;
 
     /// <param name="longestHold">The maximum long-poll timeout of one attempt.</param>
     /// <param name="pauses">The backoff after failures.</param>
@@ -26,7 +26,6 @@ internal struct AcquireSchedule
         _request = request;
         _pauses = pauses;
         _longestHold = longestHold;
-        _retry = pauses.Shortest;
         _start = start;
         _waitUntil = start + Smaller(request.Wait, LockRequest.WithoutEnd);
         _holdUntil = request.Hold is { } hold && hold < request.Wait ? start + hold : _waitUntil;
@@ -56,18 +55,13 @@ internal struct AcquireSchedule
     /// timeout.</summary>
     public TimeSpan PauseAfterQueued(TimeSpan now)
     {
-        _retry = _pauses.Shortest;
+        _retries = 0;
         return now - _sent < _hold / 2 ? _pauses.Shortest : TimeSpan.Zero;
     }
 
     /// <summary>Returns the delay after a failure, or null if no time is left for a retry.</summary>
-    /// <param name="spread">Random jitter from 0 to 1, so that clients do not all retry at once.</param>
-    public TimeSpan? PauseAfterFailure(TimeSpan now, double spread)
-    {
-        var pause = (_retry / 2) + (_retry / 2 * spread);
-        _retry = Smaller(_retry * 2, Larger(_pauses.Longest, _pauses.Shortest));
-        return now + pause < Smaller(_waitUntil, _holdUntil) ? pause : null;
-    }
+    public TimeSpan? PauseAfterFailure(TimeSpan now) =>
+        _pauses.Pause(_retries++, Smaller(_waitUntil, _holdUntil) - now);
 
     /// <summary>Returns the time waited so far, capped just below the wait timeout so that the service still queues the
     /// request.</summary>
@@ -87,6 +81,3 @@ internal struct AcquireSchedule
 /// remainder.</param>
 /// <param name="Hold">The long-poll timeout of the attempt.</param>
 internal readonly record struct AcquireAttemptTiming(TimeSpan WaitedFor, TimeSpan Hold);
-
-/// <summary>Exponential backoff: each delay before a retry is twice the previous one.</summary>
-internal readonly record struct RetryBackoff(TimeSpan Shortest, TimeSpan Longest);

@@ -177,11 +177,11 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
             case LockOutcome.Queued:
                 return _schedule.IsHoldOver(now) ? null : _schedule.PauseAfterQueued(now);
             case LockOutcome.Unavailable:
-                var pause = MayTryAgain ? _schedule.PauseAfterFailure(now, Random.Shared.NextDouble()) : null;
+                var pause = MayTryAgain ? _schedule.PauseAfterFailure(now) : null;
                 OnUnavailable(again: pause is not null);
                 return pause;
             case LockOutcome.Rejected when IsTransientRejection(request, reply):
-                return _schedule.PauseAfterFailure(now, Random.Shared.NextDouble());
+                return _schedule.PauseAfterFailure(now);
             default:
                 return null;
         }
@@ -210,7 +210,7 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
     /// retry.</summary>
     private async ValueTask<AcquireReply> ConfirmAsync(LockGrant grant)
     {
-        while (true)
+        for (var retries = 0; ; retries++)
         {
             var reply = Confirmed(
                 grant, await service.ConfirmAsync(key, grant.LeaseId, CancellationToken.None).ConfigureAwait(false));
@@ -219,8 +219,7 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
                 return reply;
             }
 
-            var pause = Pauses.Shortest;
-            if (time.Monotonic() + pause >= grant.ValidUntil)
+            if (Pauses.Pause(retries, grant.ValidUntil - time.Monotonic()) is not { } pause)
             {
                 return UndoInBackground(reply);
             }

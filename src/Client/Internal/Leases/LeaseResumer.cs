@@ -6,7 +6,7 @@ internal sealed class LeaseResumer(ClientRuntime runtime, LockClientOptions clie
     /// <summary>A call to a silo that has crashed is never answered, so it is repeated after this time.</summary>
     private static readonly TimeSpan LongestAttempt = TimeSpan.FromSeconds(5);
 
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
+    private static readonly RetryBackoff Pauses = new(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(2));
 
     private readonly WarningThrottle _expiries = new(runtime.Time);
 
@@ -80,7 +80,7 @@ internal sealed class LeaseResumer(ClientRuntime runtime, LockClientOptions clie
         LockKey key, ResumeRequest request, TimeSpan wait, CancellationToken cancellationToken)
     {
         var giveUpAt = runtime.Time.Monotonic().After(wait);
-        while (true)
+        for (var retries = 0; ; retries++)
         {
             ObjectDisposedException.ThrowIf(runtime.IsClosed, typeof(LockClient));
             RenewReply reply;
@@ -102,10 +102,10 @@ internal sealed class LeaseResumer(ClientRuntime runtime, LockClientOptions clie
                 case RenewOutcome.Lost:
                 case RenewOutcome.Renewed when now < reply.ValidUntil:
                     return reply;
-                case var _ when now + RetryPause >= giveUpAt:
-                    throw new LockUnavailableException(key, reply.Cause?.TrimEnd('.'));
                 default:
-                    await Task.Delay(RetryPause, runtime.Time, cancellationToken).ConfigureAwait(false);
+                    var pause = Pauses.Pause(retries, giveUpAt - now)
+                        ?? throw new LockUnavailableException(key, reply.Cause?.TrimEnd('.'));
+                    await Task.Delay(pause, runtime.Time, cancellationToken).ConfigureAwait(false);
                     break;
             }
         }
