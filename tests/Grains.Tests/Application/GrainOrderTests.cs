@@ -75,6 +75,33 @@ public sealed class GrainOrderTests : IAsyncLifetime
         await UntilWaitingAsync(0);
     }
 
+    [Theory]
+    [InlineData(LockMode.Shared, 0, 60)]
+    [InlineData(LockMode.Semaphore, 50, 50)]
+    [InlineData(LockMode.Upgradeable, 0, 1)]
+    public async Task Grains_InEveryMode_WaitOnTheirSiloAndStillFillTheLock(LockMode mode, int limit, int holders)
+    {
+        var (grains, queued) = (60, 31);
+        await StartAsync();
+        for (var count = 1; count <= grains; count++)
+        {
+            await AskAsync(silo: 0, Write with { Mode = mode, Limit = limit });
+        }
+
+        await UntilWaitingAsync(grains);
+        Assert.Equal(queued, (await Lock.DescribeAsync())!.Waiters.Length);
+        await ReleaseNextAsync();
+
+        await Poll.UntilAsync(
+            () => Task.FromResult(_waits.Count(static wait => wait.IsCompletedSuccessfully) == holders),
+            $"{holders} holders",
+            ApplicationCluster.Patience);
+        while (_waits.Count > 0)
+        {
+            await ReleaseNextAsync();
+        }
+    }
+
     /// <summary>In release 0.5, such a grain waited on its silo, and never met the full queue.</summary>
     [Fact]
     public async Task Grain_ThatFindsTheQueueFull_TimesOutOrIsServedInsteadOfBeingRejected()

@@ -10,5 +10,5 @@ internal readonly record struct Admission(LocalQueue? Queue, bool IsExtra = fals
 {
     /// <summary>Whether the caller's lease may be handed off or cached.</summary>
     [MemberNotNullWhen(true, nameof(Queue))]
-    public bool MayReuse => Queue is { IsOfGrains: false } && !IsExtra && !IsFollower;
+    public bool MayReuse => Queue is { IsCommon: false } && !IsExtra && !IsFollower;
 }

@@ -50,6 +50,7 @@ internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions cl
                     case LockOutcome.Granted:
                         var handle = Hold(request, reply.Grant!, call.Options, admission);
                         keepsSlot = !admission.IsFollower;
+                        admission.Queue?.OnGranted(call.Options);
                         return handle;
                     case LockOutcome.Unavailable:
                         throw new LockUnavailableException(call.Key, reply.Cause?.TrimEnd('.'));
@@ -108,7 +109,7 @@ internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions cl
             MayKeep = mayCache,
             Keeper = mayCache ? runtime.Cache : null,
             IsExtra = admission.IsExtra,
-            Backlog = admission.Queue is { IsOfGrains: true } queue ? queue : null,
+            Backlog = admission.Queue is { IsPolled: true } queue ? queue : null,
 
             // Only a local lock service sees these. Transports do not send them.
             IsInProcess = true,

@@ -7,9 +7,9 @@ namespace LockActors.Client;
 /// </summary>
 internal sealed class LocalAdmission(ClientRuntime runtime, LockClientOptions clientOptions)
 {
-    /// <summary>How many grains of one silo may hold a lock or wait at its grain. Each waiter polls once a second.
-    /// </summary>
-    private const int GrainSlots = 32;
+    /// <summary>The slots of a key's common queue if a waiter costs the service nothing but its position. It is the
+    /// default length of the service's queue.</summary>
+    private const int SlotsWithoutPolling = 1024;
 
     private const int YieldInterval = 64;
 
@@ -26,18 +26,20 @@ internal sealed class LocalAdmission(ClientRuntime runtime, LockClientOptions cl
     public ValueTask<ILockHandle?> AcquireAsync(in AcquireArguments call)
     {
         var options = call.Options;
-        if (!UsesLocalQueue(options))
+        var keepsSlot = KeepsSlotWhileHeld(options);
+
+        // A re-entry must not wait for callers that are waiting for its own scope.
+        if (!keepsSlot && (options.Wait == TimeSpan.Zero || !options.ReentrancyScope.IsNone))
         {
-            // A re-entry must not wait for callers that are waiting for its own scope.
-            return options.Wait != TimeSpan.Zero && options.ReentrancyScope.IsNone
-                && _queues.Follow(call.Key, options) is { Queue: { } ahead, Waiter: { } follower }
-                    ? WaitAndAcquireAsync(call, ahead, follower)
-                    : _requester.RequestAsync(call, options.WaitOrMaxValue);
+            return _requester.RequestAsync(call, options.WaitOrMaxValue);
         }
 
         call.CancellationToken.ThrowIfCancellationRequested();
-        var isGrain = options.GrainNameAt(clientOptions) is not null;
-        var entry = _queues.Enter(new(call.Key, options.Ttl, options.Holder, isGrain), SlotsFor(isGrain), options);
+        var isCommon = !keepsSlot || options.GrainNameAt(clientOptions) is not null;
+        var queueKey = isCommon
+            ? new LocalQueues.QueueKey(call.Key, default, default, IsCommon: true)
+            : new(call.Key, options.Ttl, options.Holder, IsCommon: false);
+        var entry = _queues.Enter(queueKey, SlotsFor(isCommon), options, isFollower: !keepsSlot);
         return entry switch
         {
             { Queue: { } queue, Waiter: { } waiter } => WaitAndAcquireAsync(call, queue, waiter),
@@ -84,15 +86,18 @@ internal sealed class LocalAdmission(ClientRuntime runtime, LockClientOptions cl
         }
     }
 
-    /// <summary>Some acquires have no local queue: the service counts re-entrant and shared holds, a holder that renews
-    /// manually needs a full TTL, and a lock with MinHold must not be handed off.</summary>
-    private bool UsesLocalQueue(AcquireOptions options) =>
+    /// <summary>Whether a caller's lease could be handed off. That of the others cannot: the service counts re-entrant
+    /// and shared holds, a holder that renews manually needs a full TTL, and a lock with MinHold must stay.</summary>
+    private bool KeepsSlotWhileHeld(AcquireOptions options) =>
         options is { Mode: LockMode.Exclusive, ReentrancyScope.IsNone: true, Renewal: Renewal.Auto, MinHold.Ticks: 0 }
         && (options.KeepIdle > TimeSpan.Zero || (clientOptions.MaxLocalHandoffs > 0 && options.Wait != TimeSpan.Zero))
         && !_requester.AreBlocksRefused;
 
     /// <summary>Callers that hand off a lease need only one request. Without hand-offs, each makes its own.</summary>
-    private int SlotsFor(bool isGrain) => isGrain ? GrainSlots : clientOptions.MaxLocalHandoffs > 0 ? 1 : int.MaxValue;
+    private int SlotsFor(bool isCommon) => clientOptions.MaxLocalHandoffs == 0 ? int.MaxValue
+        : !isCommon ? 1
+        : runtime.Service is IDetectsCallingGrain ? LocalQueue.PollingSlots
+        : SlotsWithoutPolling;
 
     private bool HasTimedOut(in AcquireArguments call) => runtime.Time.Monotonic() >= call.WaitUntil;
 
@@ -130,22 +135,27 @@ internal sealed class LocalAdmission(ClientRuntime runtime, LockClientOptions cl
                 var (handle, hasSlot) = call.MayDeadlock
                     ? await WaitInBothQueuesAsync(call, queue, waiter).ConfigureAwait(false)
                     : await WaitLocallyAsync(queue, waiter, wait, call.CancellationToken).ConfigureAwait(false);
-                if (!hasSlot)
+                var isOver = call.CancellationToken.IsCancellationRequested || (waiter.HasWaited && HasTimedOut(call));
+                if (hasSlot && isOver)
                 {
-                    return handle;
-                }
-
-                if (call.CancellationToken.IsCancellationRequested || HasTimedOut(call))
-                {
+                    hasSlot = false;
                     queue.FreeSlot();
                     call.CancellationToken.ThrowIfCancellationRequested();
-                    return null;
+                }
+
+                if (!hasSlot)
+                {
+                    // The callers ahead may only have been slow, and not in conflict with this one.
+                    return handle is null && !queue.HasHadWriters && !call.MayDeadlock
+                        ? await _requester.RequestAsync(call, TimeSpan.Zero).ConfigureAwait(false)
+                        : handle;
                 }
 
                 try
                 {
                     var admission = new Admission(queue, waiter.IsExtra, waiter.IsFollower);
-                    return await _requester.RequestAsync(call, WaitLeft(call), admission).ConfigureAwait(false);
+                    var left = waiter.HasWaited ? WaitLeft(call) : wait;
+                    return await _requester.RequestAsync(call, left, admission).ConfigureAwait(false);
                 }
                 catch (LockRejectedException full) when (waiter.IsExtra && full.Violation.MayPass)
                 {
@@ -204,10 +214,10 @@ internal sealed class LocalAdmission(ClientRuntime runtime, LockClientOptions cl
         queue.AddAlsoAtService(1);
         var first = await Task.WhenAny(waiter.Task, asked).ConfigureAwait(false);
         queue.AddAlsoAtService(-1);
-        if (waiter is { IsFollower: true, Task.IsCompleted: false } && !HasTimedOut(call)
+        if (waiter is { IsFollower: true, Task.IsCompleted: false } && queue.HasHadWriters && !HasTimedOut(call)
             && asked is { IsCompletedSuccessfully: true, Result: not null })
         {
-            // The grant came ahead of the local waiters.
+            // The grant came ahead of local writers.
             await GiveBackAsync(asked).ConfigureAwait(false);
             return await WaitInBothQueuesAsync(call, queue, waiter).ConfigureAwait(false);
         }

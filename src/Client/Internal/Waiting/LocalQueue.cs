@@ -1,16 +1,23 @@
 namespace LockActors.Client;
 
 /// <summary>Limits how many callers of one client ask the service for one key. A caller occupies a slot while it
-/// requests or holds the lock, and callers without a slot wait here in FIFO order. An idle cached lease keeps the slot
-/// of its last holder.</summary>
+/// requests the lock, and unless it is a follower also while it holds it. Callers without a slot wait here in FIFO
+/// order. An idle cached lease keeps the slot of its last holder.</summary>
 /// <remarks>The queue is removed when its last slot is freed; a later caller creates a new one.</remarks>
 internal sealed class LocalQueue(LocalQueues.Shard shard, LocalQueues.QueueKey queueKey, int slots) : IClientBacklog
 {
+    /// <summary>The slots of a key's common queue over Orleans, where each waiter polls once a second.</summary>
+    public const int PollingSlots = 32;
+
+    private const int MaxFollowerSlots = 128;
+
     private LinkedList<LocalWaiter>? _waiting;
     private long _lastArrival;
     private int _occupied;
+    private int _followerSlots = PollingSlots;
+    private bool _wasFollowerLast;
 
-    /// <summary>How many callers have waited here, and are still acquiring. Followers do not count.</summary>
+    /// <summary>How many callers have waited here, and are still acquiring. Guests do not count.</summary>
     private int _delayed;
 
     /// <summary>The number of slots while the service's queue is full; otherwise null.</summary>
@@ -21,7 +28,13 @@ internal sealed class LocalQueue(LocalQueues.Shard shard, LocalQueues.QueueKey q
     /// <summary>How many of the waiters also have a request at the service.</summary>
     private int _alsoAtService;
 
-    public bool IsOfGrains => queueKey.IsOfGrains;
+    public bool IsCommon => queueKey.IsCommon;
+
+    /// <summary>Whether its requests poll the service, and so keep it informed of the local waiters.</summary>
+    public bool IsPolled => slots == PollingSlots;
+
+    /// <summary>Whether any caller has asked for the lock exclusively.</summary>
+    public bool HasHadWriters { get; private set; }
 
     /// <summary>The number of local waiters.</summary>
     public int Count
@@ -35,38 +48,43 @@ internal sealed class LocalQueue(LocalQueues.Shard shard, LocalQueues.QueueKey q
         }
     }
 
-    long IClientBacklog.Id { get; } = queueKey.IsOfGrains ? Random.Shared.NextInt64(1, long.MaxValue) : 0;
+    long IClientBacklog.Id { get; } = slots == PollingSlots ? Random.Shared.NextInt64(1, long.MaxValue) : 0;
 
     int IClientBacklog.Count => Math.Max(0, Count - Volatile.Read(ref _alsoAtService));
 
     private bool IsFollowerNext => _waiting?.First?.Value.IsFollower == true;
 
-    public LocalQueueEntry Enter_NeedsLock(AcquireOptions options)
+    /// <summary>How many slots may be occupied for the first waiter to get one. Followers in a row go together, because
+    /// they may share the lock.</summary>
+    private int SlotsForNext =>
+        _reducedSlots ?? (_wasFollowerLast && IsFollowerNext ? Math.Max(slots, _followerSlots) : slots);
+
+    public LocalQueueEntry Enter_NeedsLock(AcquireOptions options, bool isFollower)
     {
-        if (_occupied == 0 || _cached.IsIdle)
+        if (!isFollower && (_occupied == 0 || _cached.IsIdle))
         {
             _occupied = 1;
+            HasHadWriters = true;
             return new LocalQueueEntry(this, Cached: _cached.Take());
         }
 
         return options.Wait == TimeSpan.Zero
             ? new LocalQueueEntry(null, Cached: _cached.Lease)
-            : Enqueue_NeedsLock(options, isFollower: false);
+            : Enqueue_NeedsLock(new(options, ++_lastArrival) { IsFollower = isFollower });
     }
 
-    public LocalQueueEntry Enqueue_NeedsLock(AcquireOptions options, bool isFollower)
-    {
-        // An idle lease has no waiter ahead of it, and only a request to the service recalls it.
-        if (_cached.IsIdle || _occupied == 0)
-        {
-            return default;
-        }
+    /// <summary>Enqueues a caller behind those that wait here. Returns the default value if there are none: an idle
+    /// lease has no waiter ahead of it, and only a request to the service recalls it.</summary>
+    public LocalQueueEntry Follow_NeedsLock(AcquireOptions options, bool isGuest) => _cached.IsIdle || _occupied == 0
+        ? default
+        : Enqueue_NeedsLock(new(options, ++_lastArrival) { IsFollower = true, IsGuest = isGuest });
 
-        var waiter = new LocalWaiter(options, ++_lastArrival) { IsFollower = isFollower };
-        (_waiting ??= new()).AddLast(waiter.Node);
-        Admit_NeedsLock();
-        NoteDelay_NeedsLock(waiter);
-        return new LocalQueueEntry(this, waiter);
+    /// <summary>Lets one more follower ask at a time while they are being granted, so that many readers or permits are
+    /// not limited to a few for each round trip.</summary>
+    public void OnGranted(AcquireOptions options)
+    {
+        var together = options.Mode == LockMode.Shared ? MaxFollowerSlots : Math.Min(options.Limit, MaxFollowerSlots);
+        Volatile.Write(ref _followerSlots, Math.Max(PollingSlots, Math.Min(_followerSlots + 1, together)));
     }
 
     /// <summary>Reports the end of a waiter's acquire. Until then, its request may still be on its way to the service,
@@ -98,7 +116,12 @@ internal sealed class LocalQueue(LocalQueues.Shard shard, LocalQueues.QueueKey q
         lock (shard.Gate)
         {
             ObjectDisposedException.ThrowIf(shard.IsClosed, typeof(LockClient));
-            var waiter = new LocalWaiter(rejected.Options, rejected.Arrival) { WasDelayed = rejected.WasDelayed };
+            var waiter = new LocalWaiter(rejected.Options, rejected.Arrival)
+            {
+                IsFollower = rejected.IsFollower,
+                IsGuest = rejected.IsGuest,
+                HasWaited = rejected.HasWaited,
+            };
             var later = _waiting!.First;
             while (later is not null && later.Value.Arrival < waiter.Arrival)
             {
@@ -132,6 +155,7 @@ internal sealed class LocalQueue(LocalQueues.Shard shard, LocalQueues.QueueKey q
             }
 
             waiter.Node.List.Remove(waiter.Node);
+            Admit_NeedsLock();
             return true;
         }
     }
@@ -206,24 +230,36 @@ internal sealed class LocalQueue(LocalQueues.Shard shard, LocalQueues.QueueKey q
         }
     }
 
-    /// <summary>Gives a free slot to the first waiter. Followers in a row go together, because they may share the
-    /// lock.</summary>
+    private LocalQueueEntry Enqueue_NeedsLock(LocalWaiter waiter)
+    {
+        HasHadWriters |= waiter.Options.Mode == LockMode.Exclusive;
+        (_waiting ??= new()).AddLast(waiter.Node);
+        Admit_NeedsLock();
+        NoteDelay_NeedsLock(waiter);
+        return new LocalQueueEntry(this, waiter);
+    }
+
+    /// <summary>Gives the free slots to the first waiters.</summary>
     private void Admit_NeedsLock()
     {
-        var mayAdmit = _occupied < (_reducedSlots ?? slots);
-        while (mayAdmit && Dequeue_NeedsLock() is { } next)
+        while (_occupied < SlotsForNext && Dequeue_NeedsLock() is { } next)
         {
             _occupied++;
-            next.Admit(isExtra: _occupied > 1);
-            mayAdmit = next.IsFollower && IsFollowerNext;
+            _wasFollowerLast = next.IsFollower;
+            next.Admit(isExtra: _occupied > 1 && (IsPolled || !next.IsFollower));
         }
     }
 
     private void NoteDelay_NeedsLock(LocalWaiter waiter)
     {
-        if (waiter is { Node.List: not null, IsFollower: false, WasDelayed: false })
+        if (waiter is not { Node.List: not null, HasWaited: false })
         {
-            waiter.WasDelayed = true;
+            return;
+        }
+
+        waiter.HasWaited = true;
+        if (waiter.WasDelayed)
+        {
             _delayed++;
             shard.Contended[queueKey.Key] = this;
         }

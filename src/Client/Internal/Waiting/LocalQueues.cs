@@ -10,32 +10,29 @@ internal sealed class LocalQueues
     /// <summary>Gives a caller a slot of its queue, with any idle lease. If no slot is free, the caller is enqueued,
     /// unless it does not want to wait.</summary>
     /// <param name="slots">The number of slots, if the queue does not exist yet.</param>
-    public LocalQueueEntry Enter(QueueKey queueKey, int slots, AcquireOptions options)
+    /// <param name="isFollower">See <see cref="LocalWaiter.IsFollower"/>.</param>
+    public LocalQueueEntry Enter(QueueKey queueKey, int slots, AcquireOptions options, bool isFollower)
     {
         var shard = ShardOf(queueKey.Key);
         lock (shard.Gate)
         {
             ObjectDisposedException.ThrowIf(shard.IsClosed, typeof(LockClient));
+
+            // A caller must not pass those in another queue, whom the service does not see yet.
+            if (options.Wait != TimeSpan.Zero && shard.Contended.TryGetValue(queueKey.Key, out var ahead)
+                && (isFollower || (ahead.IsCommon && !queueKey.IsCommon))
+                && ahead.Follow_NeedsLock(options, isGuest: !isFollower) is { Queue: not null } behind)
+            {
+                return behind;
+            }
+
             if (!shard.Queues.TryGetValue(queueKey, out var queue))
             {
                 queue = new LocalQueue(shard, queueKey, slots);
                 shard.Queues[queueKey] = queue;
             }
 
-            return queue.Enter_NeedsLock(options);
-        }
-    }
-
-    /// <summary>Enqueues a caller that needs no local queue, such as a reader, if it would otherwise pass callers that
-    /// the service does not see yet. Returns the default value if there are none.</summary>
-    public LocalQueueEntry Follow(LockKey key, AcquireOptions options)
-    {
-        var shard = ShardOf(key);
-        lock (shard.Gate)
-        {
-            return !shard.IsClosed && shard.Contended.TryGetValue(key, out var queue)
-                ? queue.Enqueue_NeedsLock(options, isFollower: true)
-                : default;
+            return queue.Enter_NeedsLock(options, isFollower);
         }
     }
 
@@ -59,8 +56,9 @@ internal sealed class LocalQueues
 
     /// <summary>What the callers in one queue have in common. A lease is only handed off between callers that want an
     /// identical lease.</summary>
-    /// <param name="IsOfGrains">Whether the callers are grains that hold locks under their own names.</param>
-    internal readonly record struct QueueKey(LockKey Key, TimeSpan Ttl, HolderName Holder, bool IsOfGrains);
+    /// <param name="IsCommon">Whether it is the key's one queue for callers that hand no lease off, in any mode: grains
+    /// that hold locks under their own names, readers and so on.</param>
+    internal readonly record struct QueueKey(LockKey Key, TimeSpan Ttl, HolderName Holder, bool IsCommon);
 
     /// <summary>One shard of the queues, with its own lock.</summary>
     internal sealed class Shard

@@ -19,12 +19,18 @@ internal sealed class LocalWaiter
     /// <summary>The waiter's number in its queue, which rises with each arrival.</summary>
     public long Arrival { get; }
 
-    /// <summary>Whether the caller is in the queue only to keep its order. It takes no hand-off, and frees its slot
-    /// as soon as it has the lock.</summary>
+    /// <summary>Whether the caller takes no hand-off, and frees its slot as soon as it has the lock, so that any
+    /// number can hold it together.</summary>
     public bool IsFollower { get; init; }
 
-    /// <summary>Whether the caller has had to wait locally, so that later callers follow it.</summary>
-    public bool WasDelayed { get; set; }
+    /// <summary>Whether the caller has a queue with hand-offs, to which later callers should return.</summary>
+    public bool IsGuest { get; init; }
+
+    /// <summary>Whether no slot was free when the caller arrived.</summary>
+    public bool HasWaited { get; set; }
+
+    /// <summary>Whether later callers of other queues must follow it.</summary>
+    public bool WasDelayed => HasWaited && !IsGuest;
 
     /// <summary>Whether another caller had a slot when this one got its own.</summary>
     public bool IsExtra { get; private set; }
@@ -42,7 +48,7 @@ internal sealed class LocalWaiter
 
     public void Admit(bool isExtra)
     {
-        IsExtra = isExtra && !IsFollower;
+        IsExtra = isExtra;
         _result.SetResult(null);
     }
 }
