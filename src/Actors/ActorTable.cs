@@ -30,6 +30,7 @@ internal sealed class ActorTable : IDisposable
         Memory = memory;
         Time = time;
         Monitor = monitor;
+        Gate = store.IsDurable ? new(time, AcquireGate.StorePeriod) : null;
         _restorer = new LeaseRestorer(Index, store as IHasGracePeriod, time);
         store.MayHaveForgotten += _restorer.Start;
         Recalls = store as ILeaseRecallChannel;
@@ -68,6 +69,10 @@ internal sealed class ActorTable : IDisposable
     /// <summary>See <see cref="LockMachine.RecordsHolders"/>. It is of use only if a later process has the same
     /// <see cref="Service"/>.</summary>
     internal bool RecordsHolders { get; init; }
+
+    /// <summary>Limits how many keys that are not in use may call the store for an acquire. Null without a store.
+    /// </summary>
+    internal AcquireGate? Gate { get; }
 
     /// <summary>Null if new leases may always be written.</summary>
     internal IGrantGuard? GrantGuard { get; init; }
@@ -171,6 +176,7 @@ internal sealed class ActorTable : IDisposable
         Store.MayHaveForgotten -= _restorer.Start;
         _restorer.Stop();
         Recalls?.Wanted -= OnWanted;
+        Gate?.Dispose();
         _evictor.Dispose();
         _recurring.Dispose();
         _deadlines.Dispose();

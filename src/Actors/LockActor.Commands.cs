@@ -23,18 +23,21 @@ public sealed partial class LockActor
         ArgumentNullException.ThrowIfNull(request);
         return ActorInstruments.IsTraced
             ? TraceAsync(request, owner, cancellationToken)
-            : AcquireCoreAsync(request, owner, cancellationToken);
+            : AcquireCoreAsync(request, owner, null, cancellationToken);
     }
 
     private ValueTask<AcquireReply> TraceAsync(
         LockRequest request, IAcquireRetrier? owner, CancellationToken cancellationToken) =>
-        ActorInstruments.TraceAsync(Key, request.Mode, () => AcquireCoreAsync(request, owner, cancellationToken));
+        ActorInstruments.TraceAsync(
+            Key, request.Mode, () => AcquireCoreAsync(request, owner, null, cancellationToken));
 
+    /// <param name="slot">The slot that the request has waited for, which this call takes over.</param>
     private ValueTask<AcquireReply> AcquireCoreAsync(
-        LockRequest request, IAcquireRetrier? owner, CancellationToken cancellationToken)
+        LockRequest request, IAcquireRetrier? owner, AcquireGate.Slot? slot, CancellationToken cancellationToken)
     {
         if (cancellationToken.IsCancellationRequested)
         {
+            slot?.Dispose();
             return ValueTask.FromCanceled<AcquireReply>(cancellationToken);
         }
 
@@ -42,10 +45,12 @@ public sealed partial class LockActor
         PendingCall<AcquireReply>? open = null;
         CallId call = default;
         Answer answer = default;
+        bool isAdmitted;
         lock (_turn)
         {
             successor = Successor_NeedsTurn();
-            if (successor is null)
+            isAdmitted = successor is null && TryAdmit_NeedsTurn(slot);
+            if (isAdmitted)
             {
                 open = Call_NeedsTurn(
                     static (machine, call, it, now) => machine.Acquire(call, it.request, it.Lease, now),
@@ -58,7 +63,12 @@ public sealed partial class LockActor
 
         if (successor is not null)
         {
-            return successor.AcquireAsync(request, owner, cancellationToken);
+            return successor.AcquireCoreAsync(request, owner, slot, cancellationToken);
+        }
+
+        if (!isAdmitted)
+        {
+            return WaitForSlotAsync(request, owner, cancellationToken);
         }
 
         if (open is not null)
@@ -70,6 +80,38 @@ public sealed partial class LockActor
         return owner is not null && PendingAcquire.IsTransientRejection(request, reply)
             ? owner.ResumeAsync(Key, request, _table.Time.Monotonic(), Task.FromResult(reply), cancellationToken)
             : new(reply);
+    }
+
+    private async ValueTask<AcquireReply> WaitForSlotAsync(
+        LockRequest request, IAcquireRetrier? owner, CancellationToken cancellationToken)
+    {
+        var start = _table.Time.Monotonic();
+        AcquireGate.Slot? slot = null;
+        try
+        {
+            slot = await _table.Gate!.EnterAsync(AcquireGate.PatienceOf(request, request.WaitedFor), cancellationToken)
+                .ConfigureAwait(false);
+        }
+        finally
+        {
+            if (slot is null || cancellationToken.IsCancellationRequested)
+            {
+                ReportIdle();
+            }
+        }
+
+        if (slot is null)
+        {
+            return AcquireGate.Overloaded;
+        }
+
+        var waited = _table.Time.Monotonic() - start;
+        var later = request with
+        {
+            WaitedFor = AcquireSchedule.WaitedFor(request, waited),
+            Hold = request.Hold < waited ? TimeSpan.Zero : request.Hold - waited,
+        };
+        return await AcquireCoreAsync(later, owner, slot, cancellationToken).ConfigureAwait(false);
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]

@@ -21,6 +21,10 @@ public sealed partial class LockActor
     private bool _isHandlingReply;
     private IPendingCall? _answered;
 
+    /// <summary>The key's slot in the table's gate, from its first acquire until the store has granted the lock or
+    /// shown its holder.</summary>
+    private AcquireGate.Slot? _slot;
+
     /// <inheritdoc cref="LockMachine.MayHaveLostLease"/>
     internal bool MayHaveLostLease
     {
@@ -30,6 +34,29 @@ public sealed partial class LockActor
             {
                 return !_isOver && _machine.MayHaveLostLease;
             }
+        }
+    }
+
+    /// <summary>Whether an acquire may run now. A key that is in use needs no slot, because its callers share one store
+    /// call at a time.</summary>
+    private bool TryAdmit_NeedsTurn(AcquireGate.Slot? slot)
+    {
+        if (_table.Gate is not { } gate || _slot is not null || _isOver || _machine.HasCallers)
+        {
+            slot?.Dispose();
+            return true;
+        }
+
+        _slot = slot ?? gate.TryEnter();
+        return _slot is not null;
+    }
+
+    private void FreeSlot_NeedsTurn()
+    {
+        if (_slot is { } slot && (!_machine.IsChanging || _machine.Tally(_machine.At.Monotonic).Held))
+        {
+            _slot = null;
+            slot.Dispose();
         }
     }
 

@@ -196,6 +196,7 @@ public sealed partial class LockActor : IDeadlineOwner
             decision = ApplyReply_NeedsTurn(change.Result, _loaded is null ? _machine.At : Now());
         }
 
+        FreeSlot_NeedsTurn();
         if (_drained is not null && !_machine.OwesStore)
         {
             _drained.TrySetResult();

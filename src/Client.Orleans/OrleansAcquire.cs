@@ -31,6 +31,8 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     private bool _signalled;
     private bool _listens;
     private bool _answered;
+    private bool _wasSent;
+    private bool _wasQueued;
     private CancellationTokenRegistration _cancelled;
 
     public OrleansAcquire(
@@ -83,7 +85,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     /// the lease store is unavailable, it is retried only for a caller that does not poll by itself.</summary>
     protected override bool MayTryAgain => !_answered || !Request.OutlivesCall;
 
-    protected override bool MayHaveLeftSomething => !_answered;
+    protected override bool MayHaveLeftSomething => _wasSent && !_answered;
 
     /// <summary>Whether a call stays open for the grant. The grain confirms such a grant at once, so this does not suit
     /// a request whose caller may leave without cancelling it.</summary>
@@ -246,6 +248,26 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     private async ValueTask<AcquireReply> CallGrainAsync(
         AcquireCall call, TimeSpan sent, CancellationToken cancellationToken)
     {
+        var gate = _wasQueued || _transport.Hints.IsLikely(Key, sent)
+            ? _transport.QueuedAcquires
+            : _transport.NewAcquires;
+        var entering = gate.EnterAsync(AcquireGate.PatienceOf(Request, call.WaitedFor), cancellationToken);
+        var hasWaited = !entering.IsCompleted;
+        using var slot = await entering.ConfigureAwait(false);
+        if (slot is null || (hasWaited && Notice is not null))
+        {
+            // A waiter keeps its position for a while without this poll, and needs none once it has its grant.
+            _transport.ThrowIfClosed();
+            return _wasQueued ? new(LockOutcome.Queued) : AcquireGate.Overloaded;
+        }
+
+        if (hasWaited)
+        {
+            sent = Time.Monotonic();
+            call = call with { WaitedFor = AcquireSchedule.WaitedFor(Request, sent - _madeAt) };
+        }
+
+        _wasSent = true;
         var (result, cause) = await _transport.CallAsync(
             static (grain, call) => grain.AcquireAsync(call),
             call,
@@ -260,6 +282,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
 
         if (result.Outcome == LockOutcome.Queued)
         {
+            _wasQueued = true;
             _transport.Hints.Note(Key, sent);
         }
 

@@ -19,6 +19,8 @@ internal sealed class OrleansTransport : IDisposable
         _time = time;
         _locks = new LockGrains(grains);
         Options = options;
+        NewAcquires = new(time, AcquireGate.TransportPeriod);
+        QueuedAcquires = new(time, AcquireGate.TransportPeriod);
         Polls = new DeadlineTimer<OrleansAcquire>(
             time,
             static (waiting, _) => waiting.Signal(),
@@ -27,6 +29,12 @@ internal sealed class OrleansTransport : IDisposable
     }
 
     public OrleansLockOptions Options { get; }
+
+    /// <summary>Limits the calls for keys that are probably free.</summary>
+    public AcquireGate NewAcquires { get; }
+
+    /// <summary>Limits the calls of waiters, so that they and new acquires cannot crowd each other out.</summary>
+    public AcquireGate QueuedAcquires { get; }
 
     public RecentlyContendedKeys Hints { get; } = new();
 
@@ -49,6 +57,8 @@ internal sealed class OrleansTransport : IDisposable
         }
 
         Grants.SignalAll();
+        NewAcquires.Dispose();
+        QueuedAcquires.Dispose();
         Polls.Dispose();
         _observer.Dispose();
     }

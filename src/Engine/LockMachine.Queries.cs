@@ -31,6 +31,9 @@ public sealed partial class LockMachine
     internal bool IsAwaited =>
         _queue.FirstThatWaits is not null || _granting is { NoWait: false, CancelledWhileGranting: false };
 
+    /// <summary>Whether the lock has a holder, or a request that has not been answered for good.</summary>
+    internal bool HasCallers => _lease.IsHeld || _queue.Count > 0 || _granting is not null;
+
     /// <summary>Whether a held lease has not been rewritten since the store reported possible data loss.</summary>
     internal bool MayHaveLostLease => _lease is { IsHeld: true, MayBeLost: true };
 

@@ -19,7 +19,11 @@ internal sealed class HttpAcquire(
     /// <summary>The error with which a server of the first release rejects a holder name.</summary>
     private const string NotAField = "holder is not a field of this request.";
 
+    private readonly AcquireGate _gate = service.NewAcquires;
     private HttpResult _last;
+    private bool _wasSent;
+    private bool _wasQueued;
+    private bool _isShed;
     private bool _reported;
 
     protected override TimeSpan MaxAttemptTime => options.HoldFor;
@@ -29,19 +33,39 @@ internal sealed class HttpAcquire(
     // A process that exits right after cancelling, as lockctl does, would abort a cancellation in the background.
     protected override bool UndoesBeforeItThrows => true;
 
-    protected override bool MayTryAgain => _last.IsTransient;
+    protected override bool MayTryAgain => !_isShed && _last.IsTransient;
+
+    protected override bool MayHaveLeftSomething => _wasSent;
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     protected override async ValueTask<AcquireReply> AttemptAsync(
         AcquireAttemptTiming times, CancellationToken cancellationToken)
     {
+        var slot = _wasQueued ? null : _gate.TryEnter();
+        if (slot is null && !_wasQueued)
+        {
+            var start = Time.Monotonic();
+            slot = await _gate.EnterAsync(AcquireGate.PatienceOf(Request, times.WaitedFor), cancellationToken)
+                .ConfigureAwait(false);
+            _isShed = slot is null;
+            if (_isShed)
+            {
+                return AcquireGate.Overloaded;
+            }
+
+            var elapsed = times.WaitedFor - Request.WaitedFor + (Time.Monotonic() - start);
+            times = times with { WaitedFor = AcquireSchedule.WaitedFor(Request, elapsed) };
+        }
+
+        _wasSent = true;
         var held = times.Hold > TimeSpan.Zero ? times.Hold : TimeSpan.Zero;
         var body = AcquireBody.Of(Request with { WaitedFor = times.WaitedFor, Hold = times.Hold });
-        _last = await PostAsync(calls.Holders.MayBeThere ? body : body with { Holder = null }).ConfigureAwait(false);
+        _last = await PostAsync(calls.Holders.MayBeThere ? body : body with { Holder = null }, slot)
+            .ConfigureAwait(false);
         if (_last.ReadViolation() is { Field: "holder", Message: NotAField })
         {
             calls.Holders.IsMissing();
-            _last = await PostAsync(body with { Holder = null }).ConfigureAwait(false);
+            _last = await PostAsync(body with { Holder = null }, null).ConfigureAwait(false);
         }
 
         if ((_last.ReadViolation() ?? _last.ReadRefusal()) is { } violation)
@@ -50,14 +74,15 @@ internal sealed class HttpAcquire(
         }
 
         var answer = _last.Read(WireJson.Default.AcquireAnswer);
+        _wasQueued |= answer?.Status == WireStatus.Queued;
 
         return answer is { Status: WireStatus.Granted, Key: { } locked } && locked != Key.Value
             ? await GiveBackAsync(locked, answer.LeaseId).ConfigureAwait(false)
             : answer?.ToReply(Key, _last.Sent)
                 ?? new AcquireReply(LockOutcome.Unavailable, Cause: _last.Explain());
 
-        ValueTask<HttpResult> PostAsync(AcquireBody sent) => batches.SendAsync(
-            Key, new() { Key = Key.Value, Acquire = sent }, held, cancellationToken);
+        ValueTask<HttpResult> PostAsync(AcquireBody sent, AcquireGate.Slot? slot) => batches.SendAsync(
+            Key, new() { Key = Key.Value, Acquire = sent }, held, slot, cancellationToken);
     }
 
     /// <summary>Releases a lock that was granted under the wrong key: an older server trusts the path, which a proxy
@@ -77,6 +102,12 @@ internal sealed class HttpAcquire(
 
     protected override void OnUnavailable(bool again)
     {
+        if (_isShed)
+        {
+            // The caller is told, and a log entry for each of thousands would add to the load.
+            return;
+        }
+
         if (!_last.IsTransient)
         {
             log.NotALockServer(calls.Server, Key, _last.Explain());

@@ -24,9 +24,10 @@ internal sealed class HttpBatcher(HttpSender calls, HttpLockOptions options, Tim
 
     /// <summary>Sends a call and waits for its response.</summary>
     /// <param name="held">The long-poll timeout of an acquire.</param>
+    /// <param name="slot">The slot of an acquire, which is freed with the server's first answer.</param>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<HttpResult> SendAsync(
-        LockKey key, BatchCall call, TimeSpan held, CancellationToken cancellationToken)
+        LockKey key, BatchCall call, TimeSpan held, AcquireGate.Slot? slot, CancellationToken cancellationToken)
     {
         var isOnlyOne = Interlocked.Increment(ref _inFlight) == 1;
         try
@@ -34,10 +35,14 @@ internal sealed class HttpBatcher(HttpSender calls, HttpLockOptions options, Tim
             // A batch does not long-poll, so a request that was queued is repeated as a single request.
             var queued = !isOnlyOne && MayBatch() ? new QueuedCall(call) : null;
             if (queued is not null
-                && await AddToBatchAsync(queued, cancellationToken).ConfigureAwait(false) is { } answer
-                && (answer.Status != Accepted || held <= TimeSpan.Zero))
+                && await AddToBatchAsync(queued, cancellationToken).ConfigureAwait(false) is { } answer)
             {
-                return answer;
+                slot?.Dispose();
+                slot = null;
+                if (answer.Status != Accepted || held <= TimeSpan.Zero)
+                {
+                    return answer;
+                }
             }
 
             var alone = await PostAsync(key, call, held, cancellationToken).ConfigureAwait(false);
@@ -45,6 +50,7 @@ internal sealed class HttpBatcher(HttpSender calls, HttpLockOptions options, Tim
         }
         finally
         {
+            slot?.Dispose();
             Interlocked.Decrement(ref _inFlight);
         }
     }

@@ -68,7 +68,7 @@ public sealed partial class HttpLockService
 
         var body = new ReleaseBody { LeaseId = lease.Reveal(), RequestId = hold?.Reveal() };
         var call = new BatchCall { Key = key.Value, Release = body };
-        var answer = await _batches.SendAsync(key, call, TimeSpan.Zero, cancellationToken).ConfigureAwait(false);
+        var answer = await _batches.SendAsync(key, call, TimeSpan.Zero, null, cancellationToken).ConfigureAwait(false);
         if (answer.Read(WireJson.Default.ReleaseAnswer) is { } read)
         {
             // A request that was sent twice may have repeated itself.

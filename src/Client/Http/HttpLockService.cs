@@ -37,7 +37,11 @@ public sealed partial class HttpLockService : ILockService, ILeaseDurabilityInfo
         _log = log ?? NullLogger<HttpLockService>.Instance;
         _calls = new HttpSender(server, _options, _time);
         _batches = new HttpBatcher(_calls, _options, _time);
+        NewAcquires = new(_time, AcquireGate.TransportPeriod);
     }
+
+    /// <summary>Limits the acquires that the server has neither answered nor queued.</summary>
+    internal AcquireGate NewAcquires { get; }
 
     bool ILeaseDurabilityInfo.LeasesOutliveProcess => true;
 
@@ -45,5 +49,9 @@ public sealed partial class HttpLockService : ILockService, ILeaseDurabilityInfo
     internal HttpFailure? LastFailure => _calls.LastFailure;
 
     /// <summary>Closes the connections and aborts the requests in flight.</summary>
-    public void Dispose() => _calls.Dispose();
+    public void Dispose()
+    {
+        _calls.Dispose();
+        NewAcquires.Dispose();
+    }
 }

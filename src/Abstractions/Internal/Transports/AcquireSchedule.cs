@@ -42,7 +42,7 @@ internal struct AcquireSchedule
         // Pass an invalid value on unchanged, so that the service rejects it.
         return first && _request.Hold is { } asked && asked < TimeSpan.Zero
             ? new AcquireAttemptTiming(_request.WaitedFor, asked)
-            : new AcquireAttemptTiming(WaitedFor(now), _hold);
+            : new AcquireAttemptTiming(WaitedFor(_request, now - _start), _hold);
     }
 
     /// <summary>Whether the wait timeout has elapsed.</summary>
@@ -65,11 +65,8 @@ internal struct AcquireSchedule
 
     /// <summary>Returns the time waited so far, capped just below the wait timeout so that the service still queues the
     /// request.</summary>
-    private readonly TimeSpan WaitedFor(TimeSpan now)
-    {
-        var waited = _request.WaitedFor + (now - _start);
-        return Larger(Smaller(waited, _request.Wait - Shortest), _request.WaitedFor);
-    }
+    public static TimeSpan WaitedFor(LockRequest request, TimeSpan elapsed) =>
+        Larger(Smaller(request.WaitedFor + elapsed, request.Wait - Shortest), request.WaitedFor);
 
     private static TimeSpan Smaller(TimeSpan a, TimeSpan b) => a < b ? a : b;
 

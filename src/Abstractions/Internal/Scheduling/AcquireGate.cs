@@ -1,0 +1,185 @@
+namespace LockActors;
+
+/// <summary>Limits the acquire calls that are in flight. Further ones wait here in order, where they cost nothing.
+/// Renewals, confirmations and releases never pass a gate, so no queue behind it has many calls ahead of them.
+/// </summary>
+/// <remarks>A concurrency limiter would let the calls to one silo or shard that hangs stop all others. Here a call no
+/// longer counts once callers have waited for it for one to two periods.</remarks>
+internal sealed class AcquireGate(TimeProvider time, TimeSpan period) : IDeadlineOwner, IDisposable
+{
+    /// <summary>Enough to keep the processors busy, and few enough that they serve them within milliseconds.</summary>
+    public static readonly int Capacity = Math.Clamp(64 * Environment.ProcessorCount, 128, 1024);
+
+    /// <summary>The period for calls to a lock service, whose own gate protects its store.</summary>
+    public static readonly TimeSpan TransportPeriod = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>The period for calls to a lease store.</summary>
+    public static readonly TimeSpan StorePeriod = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>The reply to an acquire that was not admitted in time.</summary>
+    public static readonly AcquireReply Overloaded = new(
+        LockOutcome.Unavailable, Cause: "the lock service is overloaded, or its store is slow: too many acquires wait");
+
+    /// <summary>A try-acquire may pass the gates of a client and a silo within the 10 s that its call may take.
+    /// </summary>
+    private static readonly TimeSpan PatienceOfATry = TimeSpan.FromSeconds(4);
+
+    /// <summary>A short wait is meant for a holder. It must not fail a free lock in a brief burst.</summary>
+    private static readonly TimeSpan LeastPatience = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _lock = new();
+    private readonly LinkedList<Waiter> _waiting = new();
+    private DeadlineTimer<IDeadlineOwner>? _timer;
+    private long _periodNumber;
+    private int _enteredNow;
+    private int _enteredBefore;
+    private bool _isTicking;
+    private bool _isDisposed;
+
+    int IDeadlineOwner.DeadlinePlace { get; set; }
+
+    private bool HasRoom => _enteredNow + _enteredBefore < Capacity || _isDisposed;
+
+    /// <summary>How long a request may wait at a gate: until its wait or its long poll ends.</summary>
+    public static TimeSpan PatienceOf(LockRequest request, TimeSpan waitedFor)
+    {
+        if (request.Wait <= TimeSpan.Zero)
+        {
+            return PatienceOfATry;
+        }
+
+        var left = (request.Wait < LockRequest.WithoutEnd ? request.Wait : LockRequest.WithoutEnd) - waitedFor;
+        left = request.Hold < left ? request.Hold.Value : left;
+        return left > LeastPatience ? left : LeastPatience;
+    }
+
+    /// <returns>Null if the gate is full.</returns>
+    public Slot? TryEnter()
+    {
+        lock (_lock)
+        {
+            return HasRoom ? Enter_NeedsLock() : null;
+        }
+    }
+
+    /// <returns>Null if no slot became free in time.</returns>
+    public ValueTask<Slot?> EnterAsync(TimeSpan patience, CancellationToken cancellationToken)
+    {
+        Waiter waiter;
+        lock (_lock)
+        {
+            if (HasRoom)
+            {
+                return new(Enter_NeedsLock());
+            }
+
+            waiter = new();
+            waiter.Node = _waiting.AddLast(waiter);
+            _timer ??= new(time, (owner, _) => OnDue(owner), static _ => { });
+            _timer.Set(waiter, time.Monotonic() + patience);
+            Tick_NeedsLock();
+        }
+
+        return cancellationToken.CanBeCanceled ? WaitAsync(waiter, cancellationToken) : new(waiter.Task);
+    }
+
+    /// <summary>Turns all waiters away. Later calls pass, and find their service closed.</summary>
+    public void Dispose()
+    {
+        lock (_lock)
+        {
+            _isDisposed = true;
+            while (_waiting.First?.Value is { } first)
+            {
+                Answer_NeedsLock(first, null);
+            }
+        }
+
+        _timer?.Dispose();
+    }
+
+    private async ValueTask<Slot?> WaitAsync(Waiter waiter, CancellationToken cancellationToken)
+    {
+        using var cancelled = cancellationToken.UnsafeRegister(_ => OnDue(waiter), null);
+        var slot = await waiter.Task.ConfigureAwait(false);
+        if (slot is null)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+
+        return slot;
+    }
+
+    private void OnDue(IDeadlineOwner owner)
+    {
+        lock (_lock)
+        {
+            if (owner == this)
+            {
+                _periodNumber++;
+                (_enteredBefore, _enteredNow, _isTicking) = (_enteredNow, 0, false);
+                Admit_NeedsLock();
+                Tick_NeedsLock();
+            }
+            else if (owner is Waiter { Node.List: not null } waiter)
+            {
+                Answer_NeedsLock(waiter, null);
+            }
+        }
+    }
+
+    private void Exit(long enteredIn)
+    {
+        lock (_lock)
+        {
+            _enteredNow -= enteredIn == _periodNumber ? 1 : 0;
+            _enteredBefore -= enteredIn == _periodNumber - 1 ? 1 : 0;
+            Admit_NeedsLock();
+        }
+    }
+
+    private Slot Enter_NeedsLock()
+    {
+        _enteredNow++;
+        return new(this, _periodNumber);
+    }
+
+    private void Admit_NeedsLock()
+    {
+        while (HasRoom && _waiting.First?.Value is { } first)
+        {
+            Answer_NeedsLock(first, Enter_NeedsLock());
+        }
+    }
+
+    private void Answer_NeedsLock(Waiter waiter, Slot? slot)
+    {
+        _waiting.Remove(waiter.Node!);
+        _timer!.Remove(waiter);
+        waiter.SetResult(slot);
+    }
+
+    /// <summary>Periods pass only while callers wait, so a gate with room reads no clock.</summary>
+    private void Tick_NeedsLock()
+    {
+        if (!_isTicking && _waiting.Count > 0)
+        {
+            _isTicking = true;
+            _timer!.Set(this, time.Monotonic() + period);
+        }
+    }
+
+    /// <summary>The place of one call in flight. Dispose of it exactly once.</summary>
+    public readonly struct Slot(AcquireGate gate, long enteredIn) : IDisposable
+    {
+        public void Dispose() => gate.Exit(enteredIn);
+    }
+
+    private sealed class Waiter()
+        : TaskCompletionSource<Slot?>(TaskCreationOptions.RunContinuationsAsynchronously), IDeadlineOwner
+    {
+        public LinkedListNode<Waiter>? Node { get; set; }
+
+        int IDeadlineOwner.DeadlinePlace { get; set; }
+    }
+}

@@ -1,0 +1,105 @@
+using LockActors.Actors;
+using LockActors.Client.Orleans;
+using LockActors.Contracts;
+using LockActors.TestKit;
+
+namespace LockActors.Grains.Tests;
+
+/// <summary>A process gets more acquires than its store or its cluster can serve.</summary>
+public sealed class OverloadTests
+{
+    private static readonly int Bound = AcquireGate.Capacity;
+    private static readonly TimeSpan Ttl = TimeSpan.FromMinutes(9);
+
+    private readonly SimClock _clock = new();
+    private readonly StalledStore _store;
+
+    public OverloadTests() => _store = new(_clock);
+
+    [Fact]
+    public async Task Acquires_BeyondTheBound_WaitWhileHoldersAreServed()
+    {
+        using var service = Local();
+        var held = (await service.AcquireAsync("held", Request(Ttl))).Grant!;
+        _store.Stall();
+
+        var burst = Burst(service, 3 * Bound, Ttl);
+        var waiter = service.AcquireAsync("held", Request(Ttl));
+
+        Assert.Equal(Bound, _store.Stalled);
+        Assert.Equal(RenewOutcome.Renewed, (await service.RenewAsync("held", held.LeaseId, Ttl).Soon()).Outcome);
+        await service.ReleaseAsync("held", held.LeaseId).Soon();
+        Assert.True((await waiter.Soon()).IsGranted);
+        _store.Resume();
+        Assert.All(await Task.WhenAll(burst).Soon(), static reply => Assert.True(reply.IsGranted));
+    }
+
+    [Theory]
+    [InlineData(0, 4)]
+    [InlineData(2, 2)]
+    public async Task Acquire_ThatIsNotAdmittedInTime_IsUnavailableAndLeavesNothing(int wait, int endsAfter)
+    {
+        using var service = Local();
+        _store.Stall();
+        var burst = Burst(service, 10 * Bound, Ttl);
+        var shed = service.AcquireAsync("last", Request(TimeSpan.FromSeconds(wait)));
+
+        _clock.Advance(endsAfter);
+
+        var reply = await shed.Soon();
+        Assert.Equal(LockOutcome.Unavailable, reply.Outcome);
+        Assert.Contains("overloaded", reply.Cause, StringComparison.Ordinal);
+        _store.Resume();
+        await Task.WhenAll(burst).Soon();
+        Assert.Equal(LockState.Free, (await service.GetAsync("last")).State);
+    }
+
+    [Fact]
+    public async Task Waiters_OfKeysThatAnotherProcessHolds_DoNotUseUpTheBound()
+    {
+        using var other = Local();
+        using var service = Local();
+        await Task.WhenAll(Burst(other, 2 * Bound, Ttl)).Soon();
+
+        var waiters = Burst(service, 2 * Bound, Ttl);
+
+        Assert.True((await service.AcquireAsync("free", Request(TimeSpan.Zero)).Soon()).IsGranted);
+        Assert.DoesNotContain(waiters, static waiter => waiter.IsCompleted);
+    }
+
+    [Fact]
+    public async Task Acquires_OverOrleans_AreSentOnlyUpToTheBound()
+    {
+        var sent = 0;
+        var open = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var cluster = await ApplicationCluster.StartAsync(
+            [true], client: client => client.AddOutgoingGrainCallFilter(HoldBackAsync));
+        using var service = new OrleansLockService(cluster.Client, time: _clock);
+        var held = (await service.AcquireAsync("held", Request(Ttl))).Grant!;
+
+        var burst = Burst(service, Bound + 50, TimeSpan.Zero);
+
+        Assert.Equal(RenewOutcome.Renewed, (await service.RenewAsync("held", held.LeaseId, Ttl).Soon()).Outcome);
+        Assert.Equal(Bound, Volatile.Read(ref sent));
+        open.SetResult();
+        Assert.All(await Task.WhenAll(burst).Soon(), static reply => Assert.True(reply.IsGranted));
+
+        async Task HoldBackAsync(IOutgoingGrainCallContext call)
+        {
+            if (call.MethodName == nameof(ILockGrain.AcquireAsync) && call.TargetId.Key.ToString() != "held")
+            {
+                Interlocked.Increment(ref sent);
+                await open.Task;
+            }
+
+            await call.Invoke();
+        }
+    }
+
+    private static LockRequest Request(TimeSpan wait) => new() { Id = RequestId.New(), Ttl = Ttl, Wait = wait };
+
+    private static Task<AcquireReply>[] Burst(ILockService service, int count, TimeSpan wait) =>
+        [.. Enumerable.Range(0, count).Select(each => service.AcquireAsync($"k{each}", Request(wait)).AsTask())];
+
+    private LocalLockService Local() => new(new() { Store = _store }, _clock);
+}
