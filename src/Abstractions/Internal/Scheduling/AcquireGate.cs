@@ -5,8 +5,12 @@ namespace LockActors;
 /// </summary>
 /// <remarks>A concurrency limiter would let the calls to one silo or shard that hangs stop all others. Here a call no
 /// longer counts once callers have waited for it for one to two periods.</remarks>
-internal sealed class AcquireGate(TimeProvider time, TimeSpan period) : IDeadlineOwner, IDisposable
+internal sealed class AcquireGate(TimeProvider time, TimeSpan period) : IDeadlineOwner, IThreadPoolWorkItem, IDisposable
 {
+    /// <summary>How many waiters are turned away before other work gets a thread. Each of their callers throws an
+    /// exception, so thousands at once would hold up renewals for seconds.</summary>
+    private const int RefusalsAtOnce = 32;
+
     /// <summary>Enough to keep the processors busy, and few enough that they serve them within milliseconds.</summary>
     public static readonly int Capacity = Math.Clamp(64 * Environment.ProcessorCount, 128, 1024);
 
@@ -29,6 +33,7 @@ internal sealed class AcquireGate(TimeProvider time, TimeSpan period) : IDeadlin
 
     private readonly Lock _lock = new();
     private readonly LinkedList<Waiter> _waiting = new();
+    private readonly Queue<Waiter> _refused = new();
     private DeadlineTimer<IDeadlineOwner>? _timer;
     private long _periodNumber;
     private int _enteredNow;
@@ -91,11 +96,28 @@ internal sealed class AcquireGate(TimeProvider time, TimeSpan period) : IDeadlin
             _isDisposed = true;
             while (_waiting.First?.Value is { } first)
             {
-                Answer_NeedsLock(first, null);
+                Refuse_NeedsLock(first);
             }
         }
 
         _timer?.Dispose();
+    }
+
+    /// <summary>Turns some waiters away, and leaves the rest until the work that is queued now has run.</summary>
+    void IThreadPoolWorkItem.Execute()
+    {
+        lock (_lock)
+        {
+            for (var i = 0; i < RefusalsAtOnce && _refused.TryDequeue(out var waiter); i++)
+            {
+                waiter.SetResult(null);
+            }
+
+            if (_refused.Count > 0)
+            {
+                ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+            }
+        }
     }
 
     private async ValueTask<Slot?> WaitAsync(Waiter waiter, CancellationToken cancellationToken)
@@ -123,7 +145,7 @@ internal sealed class AcquireGate(TimeProvider time, TimeSpan period) : IDeadlin
             }
             else if (owner is Waiter { Node.List: not null } waiter)
             {
-                Answer_NeedsLock(waiter, null);
+                Refuse_NeedsLock(waiter);
             }
         }
     }
@@ -148,15 +170,25 @@ internal sealed class AcquireGate(TimeProvider time, TimeSpan period) : IDeadlin
     {
         while (HasRoom && _waiting.First?.Value is { } first)
         {
-            Answer_NeedsLock(first, Enter_NeedsLock());
+            Remove_NeedsLock(first);
+            first.SetResult(Enter_NeedsLock());
         }
     }
 
-    private void Answer_NeedsLock(Waiter waiter, Slot? slot)
+    private void Refuse_NeedsLock(Waiter waiter)
+    {
+        Remove_NeedsLock(waiter);
+        _refused.Enqueue(waiter);
+        if (_refused.Count == 1)
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        }
+    }
+
+    private void Remove_NeedsLock(Waiter waiter)
     {
         _waiting.Remove(waiter.Node!);
         _timer!.Remove(waiter);
-        waiter.SetResult(slot);
     }
 
     /// <summary>Periods pass only while callers wait, so a gate with room reads no clock.</summary>

@@ -16,6 +16,9 @@ internal abstract class LeaseCall(RedisMaster master, LeaseCommand command, Time
 
     public TimeSpan Timeout => timeout;
 
+    /// <summary>When its timeout passed for the first time, or null. See <see cref="TimeoutAllowance"/>.</summary>
+    public TimeSpan? FirstDue { get; set; }
+
     /// <summary>The connection that carries the call, once it has one.</summary>
     public IConnectionMultiplexer? Connection { get; set; }
 

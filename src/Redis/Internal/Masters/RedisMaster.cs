@@ -24,6 +24,9 @@ internal sealed class RedisMaster : IAsyncDisposable
 
     private volatile bool _hasEndedCall;
 
+    /// <summary>When this master of a quorum last answered a call in time, in ticks.</summary>
+    private long _votedAt;
+
     /// <summary>Creates a master of a Redlock quorum.</summary>
     public RedisMaster(
         ConnectionSource source, RedisLeaseOptions options, TimeProvider time, ILogger log, QuorumMembers members)
@@ -59,7 +62,7 @@ internal sealed class RedisMaster : IAsyncDisposable
         _replicated = options.Replicas > 0 ? new ReplicaAckBatchSender(options, Link.OpenAsync, log) : null;
         Outages = new OutageLog(Link, _replicated, toleratedTimeouts, time, log);
         Check = new MasterCheck(this, options, time, log);
-        _deadlines = new DeadlineTimer<LeaseCall>(time, static (call, _) => TimeOut(call), static _ => { });
+        _deadlines = new DeadlineTimer<LeaseCall>(time, TimeOut, static _ => { });
     }
 
     /// <summary>The master's address, for logs and the dashboard.</summary>
@@ -247,6 +250,11 @@ internal sealed class RedisMaster : IAsyncDisposable
 
         if (!call.IsOver)
         {
+            if (Guard is QuorumGuard)
+            {
+                Volatile.Write(ref _votedAt, _time.Monotonic().Ticks);
+            }
+
             var reply = MasterReply.Of(result, call.Command.Verb.Answers);
             if (reply.Answer == MasterResultCode.JournalBehind)
             {
@@ -287,8 +295,25 @@ internal sealed class RedisMaster : IAsyncDisposable
     }
 
     /// <summary>Fails a call on the thread pool, because the shared timer thread must not wait for a logger.</summary>
-    private static void TimeOut(LeaseCall call) => ThreadPool.UnsafeQueueUserWorkItem(
-        static call => call.Master.Fail(call, new TimeoutException()), call, preferLocal: false);
+    private static void TimeOut(LeaseCall call, TimeSpan due) => ThreadPool.UnsafeQueueUserWorkItem(
+        static it => it.call.Master.FailUnlessOverloaded(it.call, it.due), (call, due), preferLocal: false);
+
+    private void FailUnlessOverloaded(LeaseCall call, TimeSpan due)
+    {
+        var now = _time.Monotonic();
+        var isBacklogged = now.Ticks - Volatile.Read(ref _votedAt) < call.Timeout.Ticks;
+        var more = TimeoutAllowance.For(call.Timeout, now - due, isBacklogged, now - (call.FirstDue ??= due));
+
+        // Only the system's clock shows how long the thread pool takes.
+        if (more > TimeSpan.Zero && call is { IsOver: false, Connection: not null } && _time == TimeProvider.System)
+        {
+            SetTimeout(call, more);
+        }
+        else
+        {
+            Fail(call, new TimeoutException());
+        }
+    }
 
     internal void End(LeaseCall call, in MasterReply reply, RedisResult? result = null, bool isAlone = false)
     {
