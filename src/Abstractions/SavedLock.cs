@@ -1,3 +1,4 @@
+using System.ComponentModel.DataAnnotations.Schema;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
@@ -8,7 +9,8 @@ namespace LockActors;
 /// <summary>A held lock as a value, from which another grain activation or process can resume it. Get it from a
 /// handle's <c>SaveAsync</c> or <c>DetachAsync</c>. It can be an argument of a grain call, part of a grain's state, or
 /// JSON.</summary>
-/// <remarks>Anyone who has the value can renew and release the lock. <see cref="ToString"/> hides the secret.</remarks>
+/// <remarks>Anyone who has the value can renew and release the lock. <see cref="ToString"/> hides the secret. An ORM
+/// that maps by convention stores only the required properties, which are enough to resume the lock.</remarks>
 public sealed record SavedLock
 {
     private const char Separator = '.';
@@ -30,26 +32,31 @@ public sealed record SavedLock
 
     /// <summary>The number of permits of a semaphore. Default: 0, for another kind of lock or an unknown number.
     /// </summary>
+    [NotMapped]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Limit { get; init; }
 
     /// <summary>The option <c>MaxHold</c> of the handle that saved the lock. Default: null, it was not set.</summary>
+    [NotMapped]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public TimeSpan? MaxHold { get; init; }
 
     /// <summary>Whether the option <c>Renewal</c> of that handle was <c>Manual</c>. Default: null, it was not set.
     /// </summary>
+    [NotMapped]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool? RenewsManually { get; init; }
 
     /// <summary>The grain that saved the lock for its next activation, which inherits <see cref="MaxHold"/> and
     /// <see cref="RenewsManually"/>. Default: null, the lock was detached, is not a grain's, or has neither option.
     /// </summary>
+    [NotMapped]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? SavedFor { get; init; }
 
     /// <summary>Whether the holder is named after its grain or client, so that a resume renames it. Default: false, it
     /// keeps its name unless the resume sets the option <c>Holder</c>.</summary>
+    [NotMapped]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasDefaultHolderName { get; init; }
 
