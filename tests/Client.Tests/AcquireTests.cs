@@ -156,38 +156,6 @@ public class AcquireTests : HandleTestBase
         Assert.Single(Service.Cancels);
     }
 
-    [Fact]
-    public async Task Provisional_IsConfirmedInTheBackground()
-    {
-        var answer = new TaskCompletionSource<RenewReply>();
-        Service.OnAcquire = (request, _) => new(Service.Granted(request, confirmed: false));
-        Service.OnConfirm = () => new(answer.Task);
-        var handle = Take();
-        Clock.FireDue();
-        Assert.Equal([0], SecondsOf(Service.Confirms));
-        Assert.True(handle.ValidFor < TimeSpan.FromSeconds(2));
-
-        answer.SetResult(Service.Renewed(TimeSpan.FromSeconds(30)));
-
-        await Poll.UntilAsync(() => handle.ValidFor == Validity, "the whole validity", TimeSpan.FromMinutes(1));
-        Clock.Advance(15);
-        Assert.Equal([10], SecondsOf(Service.Renewals));
-    }
-
-    [Fact]
-    public void Provisional_WithoutAnAnswer_IsConfirmedAgainAndLostAfterItsWindow()
-    {
-        Service.OnAcquire = (request, _) => new(Service.Granted(request, confirmed: false));
-        Service.OnConfirm = () => new(new RenewReply(RenewOutcome.Unavailable));
-        var handle = Take(new AcquireOptions { Renewal = Renewal.Manual });
-        Clock.Advance(1.9);
-        Assert.True(handle.IsHeld);
-        Assert.True(Service.Confirms.Count > 3);
-        Clock.Advance(0.1);
-        Assert.True(handle.LostToken.IsCancellationRequested);
-        Assert.Empty(Service.Renewals);
-    }
-
     [Theory]
     [InlineData(8.2, "for another 8.2 s")]
     [InlineData(null, "without an expiry")]

@@ -72,6 +72,20 @@ public class BatchRenewalTests : HandleTestBase
         Assert.True(two.IsHeld);
     }
 
+    [Fact]
+    public async Task Batches_ThatFailTogether_AreRetriedWholeAtDifferentTimes()
+    {
+        Service.MaxRenewals = 2;
+        Service.OnRenew = static _ => new(new RenewReply(RenewOutcome.Unavailable));
+        var handles = await Task.WhenAll(Enumerable.Range(0, 40).Select(at => Client.AcquireAsync($"k{at}").AsTask()));
+
+        Clock.Advance(15);
+
+        Assert.Equal(Enumerable.Repeat(2, 40), Service.Batches);
+        Assert.InRange(Service.Renewals.Distinct().Count(), 5, 21);
+        GC.KeepAlive(handles);
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(10)]

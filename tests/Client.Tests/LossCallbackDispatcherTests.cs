@@ -61,7 +61,7 @@ public sealed class LossCallbackDispatcherTests
             blockUntil.Wait();
         });
 
-        _dispatcher.Cancel(source, static _ => { });
+        _dispatcher.Cancel([(source, static _ => { })]);
 
         Assert.True(source.IsCancellationRequested);
         return called.Task.Soon();

@@ -20,29 +20,6 @@ public sealed class MinHoldCallsTests : HandleTestBase
         Assert.Equal(0, Clock.ArmedTimers);
     }
 
-    /// <summary>The service takes back what is not confirmed within seconds, and the process may end now.</summary>
-    [Fact]
-    public async Task Release_OfAGrantThatIsNotConfirmed_ReturnsWhenTheLeaseHasItsTime()
-    {
-        TimeSpan? asked = null;
-        var answer = new TaskCompletionSource<RenewReply>();
-        Service.OnConfirm = () => new(new TaskCompletionSource<RenewReply>().Task);
-        Service.OnAcquire = (request, _) => new(Service.Granted(request, confirmed: false));
-        Service.OnRenew = ttl =>
-        {
-            asked = ttl;
-            return new(answer.Task);
-        };
-
-        var release = Take(Minute).ReleaseAsync().AsTask();
-
-        Assert.Equal(TimeSpan.FromMinutes(1), asked);
-        Assert.False(release.IsCompleted);
-        answer.SetResult(Service.Renewed(TimeSpan.FromMinutes(1)));
-        Assert.True(await release.WaitAsync(TimeSpan.FromMinutes(1)));
-        Assert.Empty(Service.Releases);
-    }
-
     [Fact]
     public async Task Release_InAScope_ExtendsAndAnnouncesTogetherAndWaitsForBoth()
     {

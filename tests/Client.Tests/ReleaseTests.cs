@@ -57,7 +57,8 @@ public class ReleaseTests : HandleTestBase
         await dispose.Soon();
 
         // Each call may be lost.
-        Assert.Equal([0, 2.55, 3.05, 3.55, 4.05, 4.55], SecondsOf(Service.Releases));
+        Assert.InRange(SecondsOf(Service.Releases)[1], 2.52, 2.55);
+        Assert.InRange(Service.Releases.Count, 5, 6);
     }
 
     [Fact]
@@ -241,7 +242,11 @@ public class ReleaseTests : HandleTestBase
         Clock.Advance(5);
 
         Assert.False(await release.Soon());
-        Assert.Equal([0, 0.05, 0.15, 0.35, 0.75, 1.55, 3.15], SecondsOf(Service.Releases));
+        var sent = SecondsOf(Service.Releases);
+        var shares = Enumerable.Range(0, 6).Select(at => (sent[at + 1] - sent[at]) / Math.ScaleB(0.05, at)).ToArray();
+        Assert.All(shares, static share => Assert.InRange(share, 0.49, 1.01));
+        Assert.Contains(shares, static share => share < 0.99);
+        Assert.InRange(sent[^1], 4.92, 5);
     }
 
     [Theory]
@@ -295,8 +300,8 @@ public class ReleaseTests : HandleTestBase
     }
 
     [Theory]
-    [InlineData(false, 29.15)]
-    [InlineData(true, 3.15)]
+    [InlineData(false, 30)]
+    [InlineData(true, 5)]
     public async Task Release_ThatIsNeverAnswered_EndsWithTheLeaseOrTheClient(bool disposesClient, double last)
     {
         Service.OnRelease = () => new(Unavailable);
@@ -310,7 +315,7 @@ public class ReleaseTests : HandleTestBase
 
         Clock.Advance(600);
 
-        Assert.Equal(last, SecondsOf(Service.Releases).Last());
+        Assert.InRange(SecondsOf(Service.Releases).Last(), last - 0.08, last);
     }
 
     [Fact]

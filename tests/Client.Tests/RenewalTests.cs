@@ -47,9 +47,9 @@ public class RenewalTests : HandleTestBase
         Clock.Advance(Validity - TimeSpan.FromTicks(1));
 
         var pauses = SecondsOf(Service.Renewals).Zip(SecondsOf(Service.Renewals).Skip(1), (a, b) => b - a).ToArray();
-        Assert.True(pauses.Length > 10);
-        Assert.All(pauses.Zip(pauses.Skip(1)), pair => Assert.True(pair.Second <= pair.First + 0.002));
-        Assert.All(pauses, pause => Assert.True(pause > 0.019));
+        Assert.InRange(pauses.Length, 11, 20);
+        Assert.InRange(pauses[0], 3.6, 5);
+        Assert.InRange(pauses[^1], 0.22, 0.31);
         Assert.True(handle.IsHeld);
         Assert.False(handle.LostToken.IsCancellationRequested);
 
@@ -72,24 +72,6 @@ public class RenewalTests : HandleTestBase
         Assert.True(handle.IsHeld);
     }
 
-    [Theory]
-    [InlineData(1, 0)]
-    [InlineData(3, 1)]
-    public async Task Confirmation_ThatFails_IsToldOnlyIfItFailsAgain(int failures, int warnings)
-    {
-        using var log = new LogLines(LogLevel.Warning);
-        using var client = new LockClient(Service, log: new Logger<LockClient>(log), time: Clock);
-        Service.OnAcquire = (request, _) => new(Service.Granted(request, confirmed: false));
-        Service.OnConfirm = () =>
-            new(Service.Confirms.Count <= failures ? Unavailable : Service.Renewed(TimeSpan.FromSeconds(30)));
-
-        var handle = await client.AcquireAsync(Some.Key);
-        Clock.Advance(5);
-
-        Assert.True(handle.IsHeld);
-        Assert.Equal(warnings, log.All.Count);
-    }
-
     [Fact]
     public async Task Renewals_ThatFail_AreToldOnceUntilOneSucceeds()
     {
@@ -103,7 +85,7 @@ public class RenewalTests : HandleTestBase
         Assert.Single(log.All);
 
         Service.OnRenew = _ => new(Unavailable);
-        Clock.Advance(20);
+        Clock.Advance(15);
 
         Assert.Equal(2, log.All.Count);
         Assert.All(log.All, static line => Assert.StartsWith("Renewing lock ", line, StringComparison.Ordinal));
@@ -239,32 +221,19 @@ public class RenewalTests : HandleTestBase
     }
 
     [Fact]
-    public void Confirmation_WithoutAnAnswer_IsTriedAgainWhileTheGrantIsValid()
-    {
-        Service.OnAcquire = (request, _) => new(Service.Granted(request, confirmed: false));
-        Service.OnConfirm = () => Service.Confirms.Count == 1
-            ? new(new TaskCompletionSource<RenewReply>().Task)
-            : new(Service.Renewed(TimeSpan.FromSeconds(30)));
-        var handle = Take(new AcquireOptions { Renewal = Renewal.Manual });
-        Clock.Advance(10);
-        Assert.True(handle.IsHeld);
-    }
-
-    [Fact]
-    public void Confirmation_IsAskedForWhileOthersMayLookAtTheHandle()
+    public void Renewal_IsAskedForWhileOthersMayLookAtTheHandle()
     {
         ILockHandle? handle = null;
         var seen = false;
-        Service.OnAcquire = (request, _) => new(Service.Granted(request, confirmed: false));
-        Service.OnConfirm = () =>
+        Service.OnRenew = _ =>
         {
             var look = Task.Run(() => handle!.IsHeld);
             seen = SpinWait.SpinUntil(() => look.IsCompleted, TimeSpan.FromSeconds(20));
             return new(Service.Renewed(TimeSpan.FromSeconds(30)));
         };
         handle = Take();
-        Clock.FireDue();
-        Assert.Single(Service.Confirms);
+        Clock.Advance(10);
+        Assert.Single(Service.Renewals);
         Assert.True(seen);
     }
 

@@ -4,11 +4,17 @@ namespace LockActors.Client;
 internal static class DelayedRelease
 {
     /// <summary>Extends the lease so that it covers MinHold even if this process exits.</summary>
-    public static Task ExtendAsync(ClientRuntime runtime, LeaseHold hold, TimeSpan ttl) =>
-        runtime.BestEffortRetry.RunAsync(
+    public static async Task ExtendAsync(ClientRuntime runtime, LeaseHold hold, TimeSpan ttl)
+    {
+        var isAnswered = await runtime.BestEffortRetry.RunAsync(
             async () => (await hold.RenewAsync(runtime.Service, ttl).ConfigureAwait(false))
                 .Outcome != RenewOutcome.Unavailable,
-            error => runtime.Log.RenewalThrew(error, hold.Key));
+            error => runtime.Log.RenewalThrew(error, hold.Key)).ConfigureAwait(false);
+        if (!isAnswered)
+        {
+            runtime.Log.RenewalThrew(new TimeoutException("The lease was not extended to its MinHold."), hold.Key);
+        }
+    }
 
     /// <summary>Notifies the service that the holder is done, so that the lease's expiry is not reported as a loss. A
     /// failure only affects that report, so it is not logged as a warning.</summary>

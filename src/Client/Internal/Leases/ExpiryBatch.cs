@@ -34,16 +34,7 @@ internal sealed class ExpiryBatch(Action<Exception> onFailure)
             _expired = [];
         }
 
-        var losses = new List<(CancellationTokenSource, Action<Exception>)>(expired.Count);
-        foreach (var lease in expired)
-        {
-            if (lease.UnfiredLossSource() is { } source)
-            {
-                losses.Add((source, lease.OnLossCallbackFailed));
-            }
-        }
-
-        LossCallbackDispatcher.Shared.Cancel(losses);
+        LossSignal.Fire(expired);
         if (expired.Count <= MaxRecordedInline)
         {
             Record(expired);

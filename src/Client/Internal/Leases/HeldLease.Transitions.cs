@@ -30,7 +30,6 @@ internal sealed partial class HeldLease
     public void OnDue(TimeSpan due)
     {
         int tenure;
-        bool confirms;
         bool abandoned;
         bool wasIdle;
         lock (_gate)
@@ -54,20 +53,16 @@ internal sealed partial class HeldLease
 
             var isDue = _schedule.IsAttemptDueAt(now);
             wasIdle = _reuse?.IsIdleTooLong_NeedsLock(now) == true;
-            confirms = isDue && _schedule.NeedsConfirm;
-            abandoned = isDue && !confirms && _state == State.Held && _handle.IsCollected();
+            abandoned = isDue && _state == State.Held && _handle.IsCollected();
             if (abandoned)
             {
                 // The application may still hold the LostToken without the handle.
-                SignalLost_NeedsLock();
+                LossSignal.Fire(this);
             }
             else if (isDue && !wasIdle)
             {
                 _schedule.MarkAttempt();
-                if (!confirms)
-                {
-                    _runtime.Batch.Add(this);
-                }
+                _runtime.Batch.Add(this);
             }
 
             tenure = _tenure;
@@ -78,11 +73,6 @@ internal sealed partial class HeldLease
         if (wasIdle)
         {
             _reuse?.ReleaseIdle();
-        }
-        else if (confirms)
-        {
-            BackgroundWork.Watch(
-                LeaseRenewer.RunAsync(_runtime, this, confirm: true), _runtime.Log.BackgroundWorkFailed);
         }
         else if (abandoned && IsSaved)
         {
@@ -128,7 +118,7 @@ internal sealed partial class HeldLease
 
             // Create the token now, so that code that first reads it before the release gets one that fires.
             _ = _lost.Token(isOver: false);
-            SignalLost_NeedsLock();
+            LossSignal.Fire(this);
         }
 
         if (IsSaved)
@@ -143,7 +133,8 @@ internal sealed partial class HeldLease
 
     /// <summary>Call just before sending a renewal that may have been throttled. Returns false if it is no longer
     /// needed.</summary>
-    public bool TryBeginRenewal()
+    /// <param name="jitter">See <see cref="RenewalSchedule.MarkSent"/>.</param>
+    public bool TryBeginRenewal(double jitter)
     {
         lock (_gate)
         {
@@ -152,13 +143,13 @@ internal sealed partial class HeldLease
                 return false;
             }
 
-            _schedule.MarkSent(Now());
+            _schedule.MarkSent(Now(), jitter);
             ScheduleNext_NeedsLock();
             return true;
         }
     }
 
-    /// <summary>Applies the reply to a renewal or a confirmation.</summary>
+    /// <summary>Applies the reply to a renewal.</summary>
     public void Apply(in RenewReply reply)
     {
         ApplyTimes(reply);
@@ -218,7 +209,6 @@ internal sealed partial class HeldLease
             {
                 case RenewOutcome.Renewed:
                     _renewalFailure = null;
-                    _failedRenewals = 0;
                     _schedule.MarkRenewed(reply, now, _runtime.Timer.Count);
                     break;
                 case RenewOutcome.Lost when _state == State.Idle:
@@ -237,12 +227,12 @@ internal sealed partial class HeldLease
     }
 
     /// <summary>Logs only the first failure until a renewal succeeds, because retries become more and more frequent.
-    /// A confirmation is logged only if it fails twice: one may meet a stopping silo, and is repeated at once.
     /// </summary>
     private void LogFailure_NeedsLock(in RenewReply reply, TimeSpan now)
     {
+        var isFirst = _renewalFailure is null;
         _renewalFailure = reply.Violation?.Message ?? reply.Cause ?? reply.Outcome.ToString();
-        if (++_failedRenewals == (_schedule.NeedsConfirm ? 2 : 1))
+        if (isFirst)
         {
             _runtime.Log.RenewalFailed(Key, _renewalFailure, _schedule.ValidUntil - now);
         }
@@ -274,11 +264,11 @@ internal sealed partial class HeldLease
     }
 
     /// <summary>Defers the release until <see cref="AcquireOptions.MinHold"/> has elapsed. The TTL already covers that
-    /// time, except for an unconfirmed grant, and in a re-entrancy scope, whose first hold chose the TTL.</summary>
+    /// time, except in a re-entrancy scope, whose first hold chose the TTL.</summary>
     private async ValueTask<bool> ReleaseLateAsync(LeaseHold hold, bool isHeld)
     {
         // The service accepts these two calls in either order, so they are sent concurrently.
-        var extended = isHeld && (_schedule.NeedsConfirm || _hold is not null)
+        var extended = isHeld && _hold is not null
             ? DelayedRelease.ExtendAsync(_runtime, hold, Ttl)
             : Task.CompletedTask;
         var announced = isHeld ? DelayedRelease.AnnounceAsync(_runtime, hold) : Task.CompletedTask;
@@ -308,7 +298,7 @@ internal sealed partial class HeldLease
         _schedule.MarkLost(now);
 
         // Signal the holder first, because a logger or a listener may throw.
-        SignalLost_NeedsLock();
+        LossSignal.Fire(this);
 
         // The next local waiter sends its own request to the service.
         var queue = _queue;
@@ -320,13 +310,5 @@ internal sealed partial class HeldLease
         }
 
         ClientInstruments.OnHeld(Mode, reason, now - _since);
-    }
-
-    private void SignalLost_NeedsLock()
-    {
-        if (CancelsWhenLost)
-        {
-            _lost.Fire(OnLossCallbackFailed);
-        }
     }
 }

@@ -21,7 +21,7 @@ internal sealed partial class HeldLease
         }
 
         var until = Now().After(how.WaitOrMaxValue);
-        var context = Context?.ForCurrentCaller();
+        var context = Context.UnlessCallerHasOne();
         var isSure = false;
         while (true)
         {

@@ -42,7 +42,6 @@ internal sealed partial class HeldLease : IDeadlineOwner
 
     // Why the last renewal failed; null if it succeeded.
     private string? _renewalFailure;
-    private int _failedRenewals;
     private State _state;
     private EndReason _reason;
 
@@ -177,7 +176,8 @@ internal sealed partial class HeldLease : IDeadlineOwner
     public async ValueTask RenewAsync(int tenure, CancellationToken cancellationToken)
     {
         ThrowIfOver(tenure);
-        var reply = await LeaseRenewer.RenewAsync(_runtime, this, Context?.ForCurrentCaller(), cancellationToken)
+        var reply = await Context.UnlessCallerHasOne()
+            .Call(service => service.RenewAsync(Key, Id, Ttl, cancellationToken), _runtime.Service)
             .ConfigureAwait(false);
         ClientInstruments.OnRenewal(reply.Outcome);
         Apply(reply);

@@ -1,6 +1,6 @@
 namespace LockActors.Client;
 
-/// <summary>One hold of a lease that has ended, with the calls that report its end to the service.</summary>
+/// <summary>One hold of a lease that has no handle yet or any more, with its calls to the service.</summary>
 /// <param name="Request">The request that took the hold; null if the lease has only one.</param>
 /// <param name="Context">The context of every call, however late it is made.</param>
 internal readonly record struct LeaseHold(LockGrant Grant, RequestId? Request, ICallerContext? Context)
@@ -9,6 +9,9 @@ internal readonly record struct LeaseHold(LockGrant Grant, RequestId? Request, I
 
     /// <summary>Whether the lease is saved, so that another handle may have released this hold.</summary>
     public bool IsSaved { get; init; }
+
+    public ValueTask<RenewReply> ConfirmAsync(ILockService service) =>
+        Context.Call(static it => it.service.ConfirmAsync(it.Grant.Key, it.Grant.LeaseId), (service, Grant));
 
     public ValueTask<ReleaseReply> ReleaseAsync(ILockService service) => Context.Call(
         static it => it.service.ReleaseAsync(it.Grant.Key, it.Grant.LeaseId, it.Request, CancellationToken.None),

@@ -5,6 +5,12 @@ namespace LockActors.Client;
 /// <summary>Releases a lease to the service, retrying until it gets a reply or times out.</summary>
 internal static class LeaseRelease
 {
+    /// <summary>An open attempt is repeated after this part (1/10) of the cleanup timeout.</summary>
+    private const int HedgePart = 10;
+
+    /// <summary>The backoff grows to this part (1/15) of the TTL, but to at least a second.</summary>
+    private const int LongestPausePart = 15;
+
     /// <returns>Whether the lock was still held. An exception from the service counts as no reply.</returns>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public static async ValueTask<bool> SendAsync(ClientRuntime runtime, LeaseHold hold)
@@ -23,13 +29,10 @@ internal static class LeaseRelease
             else
             {
                 late = first.AsTask();
-                reply = await late.WaitAsync(runtime.BestEffortRetry.Timeout / 2, runtime.Time).ConfigureAwait(false);
+                await ((Task)late).WaitAsync(runtime.BestEffortRetry.Timeout / 2, runtime.Time)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                (reply, late) = late.IsCompletedSuccessfully ? (await late.ConfigureAwait(false), null) : (reply, late);
             }
-        }
-        catch (TimeoutException) when (late is { IsCompleted: false })
-        {
-            // The call may be lost with its server, or merely slow.
-            _ = late.Observed();
         }
         catch (Exception error)
         {
@@ -69,29 +72,48 @@ internal static class LeaseRelease
         return reply.Outcome == ReleaseOutcome.Released;
     }
 
-    public static bool IsFinal(in ReleaseReply reply) =>
+    private static bool IsFinal(in ReleaseReply reply) =>
         reply is { Outcome: not ReleaseOutcome.Unavailable, AwaitsStore: false };
 
+    /// <param name="late">The first attempt, if it has thrown or is still open.</param>
     private static async ValueTask<bool> RetryAsync(
         ClientRuntime runtime, LeaseHold hold, Task<ReleaseReply>? late, TimeSpan begun)
     {
-        var wasHeld = false;
-        var attempts = new HedgedRelease(runtime, hold, late, begun);
-        var answered = await runtime.BestEffortRetry.GoOnAsync(
-            async () =>
-            {
-                var reply = await attempts.NextReplyAsync().ConfigureAwait(false);
-                wasHeld |= ReadReply(runtime, hold, reply);
-                return IsFinal(reply);
-            },
-            error => runtime.Log.ReleaseThrew(error, hold.Key),
-            begun).ConfigureAwait(false);
-        if (!answered)
+        var (wasHeld, isGivenUp) = (false, false);
+        var timeout = runtime.BestEffortRetry.Timeout;
+        var retries = new RetryLoop(runtime.Time, () => IsFinalAsync(hold.ReleaseAsync(runtime.Service)), OnError)
+        {
+            HedgeAfter = timeout / HedgePart,
+            LongestPause = TimeSpan.FromSeconds(Math.Max(1, hold.Grant.Ttl.TotalSeconds / LongestPausePart)),
+        };
+        retries.Adopt(late is null ? Task.FromResult(false) : IsFinalAsync(new(late)));
+        isGivenUp = !await retries.RunAsync(begun + timeout).ConfigureAwait(false);
+        if (isGivenUp)
         {
             runtime.Log.ReleaseGivenUp(hold.Key, hold.Grant.Ttl);
-            runtime.UnansweredReleases.Add(hold, begun + hold.Grant.Ttl);
+            runtime.UnansweredReleases.Add(hold.Key, retries, begun + hold.Grant.Ttl);
         }
 
         return wasHeld;
+
+        async Task<bool> IsFinalAsync(ValueTask<ReleaseReply> attempt)
+        {
+            var reply = await attempt.ConfigureAwait(false);
+            if (ReadReply(runtime, hold, reply))
+            {
+                wasHeld = true;
+            }
+
+            return IsFinal(reply);
+        }
+
+        // One warning stands for all attempts in the background.
+        void OnError(Exception error)
+        {
+            if (!isGivenUp)
+            {
+                runtime.Log.ReleaseThrew(error, hold.Key);
+            }
+        }
     }
 }

@@ -12,11 +12,7 @@ internal sealed class LossCallbackDispatcher(int maxThreads)
     /// <summary>The dispatcher of all clients in this process.</summary>
     public static LossCallbackDispatcher Shared { get; } = new(maxThreads: 64);
 
-    /// <summary>Cancels a token source immediately, and runs its callbacks on another thread.</summary>
-    /// <param name="onFailure">Called if a callback throws.</param>
-    public void Cancel(CancellationTokenSource source, Action<Exception> onFailure) => Cancel([(source, onFailure)]);
-
-    /// <summary>Cancels many token sources immediately. Starting a thread for each would take too long, so one thread
+    /// <summary>Cancels token sources immediately. Starting a thread for each would take too long, so one thread
     /// works through them, and another joins it every millisecond, because a callback may block.</summary>
     public void Cancel(IReadOnlyList<(CancellationTokenSource Source, Action<Exception> OnFailure)> losses)
     {

@@ -20,13 +20,22 @@ internal struct LossSignal
         return (_source ??= new CancellationTokenSource()).Token;
     }
 
-    /// <summary>Cancels the token. The application's callbacks run on another thread.</summary>
-    /// <param name="onFailure">Called if a callback throws.</param>
-    public readonly void Fire(Action<Exception> onFailure)
+    /// <summary>Cancels the tokens of leases that are lost. Every loss is signalled here. The application's callbacks
+    /// run on other threads.</summary>
+    public static void Fire(params IEnumerable<HeldLease> leases)
     {
-        if (Unfired is { } source)
+        var losses = new List<(CancellationTokenSource, Action<Exception>)>();
+        foreach (var lease in leases)
         {
-            LossCallbackDispatcher.Shared.Cancel(source, onFailure);
+            if (lease.UnfiredLossSource() is { } source)
+            {
+                losses.Add((source, lease.OnLossCallbackFailed));
+            }
+        }
+
+        if (losses.Count > 0)
+        {
+            LossCallbackDispatcher.Shared.Cancel(losses);
         }
     }
 }

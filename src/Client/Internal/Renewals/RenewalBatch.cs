@@ -1,6 +1,7 @@
 namespace LockActors.Client;
 
-/// <summary>Batches renewals that are due at the same time, up to the service's maximum batch size.</summary>
+/// <summary>Sends all automatic renewals. Renewals that are due at the same time form a batch, up to the service's
+/// maximum batch size, and a single renewal is a batch of one.</summary>
 internal sealed class RenewalBatch(ClientRuntime runtime)
 {
     private readonly Lock _gate = new();
@@ -31,9 +32,7 @@ internal sealed class RenewalBatch(ClientRuntime runtime)
 
         foreach (var leases in due.Chunk(Math.Max(1, runtime.Service.MaxRenewals)))
         {
-            BackgroundWork.Watch(
-                leases.Length == 1 ? LeaseRenewer.RunAsync(runtime, leases[0], confirm: false) : SendAsync(leases),
-                runtime.Log.BackgroundWorkFailed);
+            BackgroundWork.Watch(SendAsync(leases), runtime.Log.BackgroundWorkFailed);
         }
     }
 
@@ -45,8 +44,11 @@ internal sealed class RenewalBatch(ClientRuntime runtime)
             var isRetry = Array.Exists(leases, static lease => lease.Schedule.IsRetrying);
             replies = await runtime.Throttle.RunAsync(isRetry, () =>
             {
+                // The leases share their jitter, so that they are also retried together.
+                var jitter = Random.Shared.NextDouble();
+
                 // Skip the leases that were released while the batch was throttled.
-                leases = Array.FindAll(leases, static lease => lease.TryBeginRenewal());
+                leases = Array.FindAll(leases, lease => lease.TryBeginRenewal(jitter));
                 return RenewManyAsync(leases);
             }).ConfigureAwait(false);
             Invariant.Require(replies.Count == leases.Length);
@@ -54,7 +56,8 @@ internal sealed class RenewalBatch(ClientRuntime runtime)
         catch (Exception error)
         {
             runtime.Log.RenewalThrew(error, leases[0].Key);
-            replies = Array.ConvertAll(leases, _ => LeaseRenewer.ReplyFor(error));
+            var none = new RenewReply(RenewOutcome.Unavailable, Cause: $"{error.GetType().Name}: {error.Message}");
+            replies = Array.ConvertAll(leases, _ => none);
         }
 
         for (var i = 0; i < leases.Length; i++)
@@ -68,8 +71,16 @@ internal sealed class RenewalBatch(ClientRuntime runtime)
     {
         var renewals = Array.ConvertAll(
             leases, static lease => new LeaseRenewal(lease.Key, lease.Id, lease.Ttl) { Context = lease.Context });
-        return renewals.Length == 0
-            ? []
-            : await runtime.Service.RenewManyAsync(renewals).ConfigureAwait(false);
+        return renewals switch
+        {
+            [] => [],
+
+            // An application's mock or decorator may implement only this method.
+            [var one] => [await one.Context.Call(RenewAsync, one).ConfigureAwait(false)],
+            _ => await runtime.Service.RenewManyAsync(renewals).ConfigureAwait(false),
+        };
     }
+
+    private ValueTask<RenewReply> RenewAsync(LeaseRenewal one) =>
+        runtime.Service.RenewAsync(one.Key, one.Lease, one.Ttl);
 }

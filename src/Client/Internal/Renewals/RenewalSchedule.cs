@@ -3,11 +3,13 @@ namespace LockActors.Client;
 /// <summary>Decides when a lease is renewed and when its validity ends. It is pure policy: it is given the time, and
 /// starts no timers.</summary>
 /// <remarks>A lease is renewed after a third of its TTL. After a failure it is retried at shrinking intervals until its
-/// validity ends.</remarks>
+/// validity ends. The first retry therefore has the longest delay, and each has jitter.</remarks>
 internal sealed class RenewalSchedule
 {
     private const int RenewAfterPart = 3;
     private const int RetryPart = 4;
+    private const int ShortestRetryPart = 100;
+    private const int JitterPart = 4;
     private const int WindowPart = 20;
     private const int ReservePart = 8;
     private const int LeasesWithoutReserve = 100;
@@ -24,6 +26,7 @@ internal sealed class RenewalSchedule
     private TimeSpan _countedFrom;
     private TimeSpan _validFor;
     private TimeSpan _reserve;
+    private double _jitter;
     private bool _attempting;
 
     /// <param name="leases">How many leases the client holds.</param>
@@ -39,8 +42,7 @@ internal sealed class RenewalSchedule
         _validFor = grant.ValidFor;
         _reserve = ReserveFor(leases);
         ValidUntil = grant.ValidUntil - _reserve;
-        NeedsConfirm = !grant.Confirmed;
-        NextAttempt = NeedsConfirm ? grant.CountedFrom : RenewAt();
+        NextAttempt = RenewAt();
     }
 
     /// <summary>The start of the validity: just before the last successful call was sent.</summary>
@@ -48,9 +50,6 @@ internal sealed class RenewalSchedule
 
     /// <summary>The exact end of the holder's validity.</summary>
     public TimeSpan ValidUntil { get; private set; }
-
-    /// <summary>Whether the next attempt confirms a pushed grant instead of renewing the lease.</summary>
-    public bool NeedsConfirm { get; private set; }
 
     /// <summary>Whether an attempt has been sent since the last successful one.</summary>
     public bool IsRetrying { get; private set; }
@@ -77,8 +76,10 @@ internal sealed class RenewalSchedule
     }
 
     /// <summary>Records that the attempt was sent. Without a reply it is retried, as after a failure.</summary>
-    public void MarkSent(TimeSpan now)
+    /// <param name="jitter">A random number from 0 to 1, which brings the retry forward by up to a quarter.</param>
+    public void MarkSent(TimeSpan now, double jitter)
     {
+        _jitter = jitter;
         IsRetrying = true;
         NextAttempt = RetryAt(now);
     }
@@ -87,10 +88,7 @@ internal sealed class RenewalSchedule
     public void BeginTenure(AcquireOptions options, TimeSpan now)
     {
         _renewUntil = now.After(options.MaxHoldOrMaxValue);
-        if (!NeedsConfirm)
-        {
-            NextAttempt = _attempting ? RetryAt(now) : RenewAt();
-        }
+        NextAttempt = _attempting ? RetryAt(now) : RenewAt();
     }
 
     /// <summary>Records a successful renewal. A late reply never shortens the validity or revives an expired
@@ -105,7 +103,6 @@ internal sealed class RenewalSchedule
 
         _attempting = false;
         IsRetrying = false;
-        NeedsConfirm = false;
         _countedFrom = reply.CountedFrom;
         _validFor = reply.ValidFor;
         _reserve = ReserveFor(leases);
@@ -130,7 +127,6 @@ internal sealed class RenewalSchedule
     {
         NextAttempt = TimeSpan.MaxValue;
         _renewUntil = TimeSpan.MinValue;
-        NeedsConfirm = false;
     }
 
     /// <summary>Records that the lease has definitely ended.</summary>
@@ -162,12 +158,13 @@ internal sealed class RenewalSchedule
     private TimeSpan RetryAt(TimeSpan now)
     {
         var at = now + Retry(now);
-        return NeedsConfirm || (_auto && at < _renewUntil) ? at : TimeSpan.MaxValue;
+        return _auto && at < _renewUntil ? at : TimeSpan.MaxValue;
     }
 
     private TimeSpan Retry(TimeSpan now)
     {
-        var part = (ValidUntil - now) / RetryPart;
+        var full = Math.Max((ValidUntil - now).Ticks / RetryPart, _validFor.Ticks / ShortestRetryPart);
+        var part = new TimeSpan(full) * (1 - (_jitter / JitterPart));
 
         // Rapid retries of many leases would occupy the timer thread just when it must signal their loss.
         var shortest = _reserve > ShortestRetry ? _reserve : ShortestRetry;

@@ -37,6 +37,12 @@ internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions cl
                     var ended = either?.Token ?? runtime.Closing;
                     reply = await DeadlockDetector
                         .AcquireAsync(runtime, call.Key, request, call.Options, call.Flow, ended).ConfigureAwait(false);
+                    if (reply is { IsGranted: true, Grant.Confirmed: false })
+                    {
+                        var hold = new LeaseHold(reply.Grant, HoldOf(request), call.Options.Context);
+                        reply = await GrantConfirmation.RunAsync(runtime, hold, call.WaitUntil, ended)
+                            .ConfigureAwait(false);
+                    }
                 }
                 catch (OperationCanceledException)
                     when (call.CancellationToken.IsCancellationRequested || runtime.IsClosed)
@@ -120,7 +126,7 @@ internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions cl
     /// <summary>Starts holding a lease, or releases it if the client was disposed in the meantime.</summary>
     private ILockHandle Hold(LockRequest request, LockGrant grant, AcquireOptions options, Admission admission)
     {
-        RequestId? hold = options.ReentrancyScope.IsNone ? null : request.Id;
+        var hold = HoldOf(request);
         if (runtime.IsClosed)
         {
             GiveBack(new HeldLease(runtime, grant, hold, options).Begin());
@@ -129,6 +135,8 @@ internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions cl
 
         return new HeldLease(runtime, grant, hold, options, admission).Begin();
     }
+
+    private static RequestId? HoldOf(LockRequest request) => request.ReentrancyScope.IsNone ? null : request.Id;
 
     private void GiveBack(ILockHandle handle) =>
         BackgroundWork.Run(() => LockHandle.GiveBackAsync(handle).AsTask(), runtime.Log.BackgroundWorkFailed);
