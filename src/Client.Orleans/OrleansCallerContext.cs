@@ -1,17 +1,43 @@
 using System.Diagnostics;
+using System.Runtime.ExceptionServices;
 using LockActors.Contracts;
 
 namespace LockActors.Client.Orleans;
 
 /// <summary>The context of a caller of lock grains. It is the whole execution context, because an outgoing call filter
 /// may fill the request context from the application's own async-local values.</summary>
+/// <remarks>A lock may outlive the request that acquired it, and filters may then reject that request's deadline or
+/// service scope. So a rejected call is repeated in the <see cref="EmptyContext"/>, or the other way round, and the
+/// context that worked is used first from then on.</remarks>
 internal sealed class OrleansCallerContext(ExecutionContext flow) : ICallerContext
 {
+    /// <summary>A filter can throw Orleans' own exceptions, and a silo of release 0.6 reports more rejections as
+    /// outages. So every third attempt during an apparent outage uses the other context.</summary>
+    private const int OtherContextEvery = 3;
+
+    private static readonly AsyncLocal<OrleansCallerContext?> Running = new();
+
+    // Concurrent calls may overwrite these. That costs at most one more attempt.
+    private bool _prefersEmpty;
+    private int _failures;
+
+    /// <summary>Whether the next call is first made in the empty context.</summary>
+    public bool StartsEmpty => _prefersEmpty ^ (_failures % OtherContextEvery == OtherContextEvery - 1);
+
+    /// <summary>Until when the lease stays out of batches, because the filters need more than its entries.</summary>
+    public TimeSpan RenewsAloneUntil { get; set; } = TimeSpan.MinValue;
+
     /// <summary>The application's entries in the caller's request context; null if there are none.</summary>
     public Dictionary<string, object>? Entries { get; } = ContextEntries.Capture();
 
     /// <summary>Returns the current context; null if the caller has suppressed its flow.</summary>
     public static OrleansCallerContext? Capture() => ExecutionContext.Capture() is { } flow ? new(flow) : null;
+
+    /// <summary>Makes a grain call. Inside <see cref="Run"/>, it finds a context that the filters admit.</summary>
+    public static ValueTask<T> CallAsync<TState, T>(Func<TState, ValueTask<T>> call, TState state) =>
+        Running.Value is { } context ? context.CallInEitherAsync(call, state) : call(state);
+
+    public void NoteAttempt(bool hasFailed) => _failures = hasFailed ? _failures + 1 : 0;
 
     public ICallerContext ForCurrentCaller() =>
         Capture() is { } current && (current.Entries is not null || Entries is null) ? current : this;
@@ -25,10 +51,46 @@ internal sealed class OrleansCallerContext(ExecutionContext flow) : ICallerConte
             _ =>
             {
                 Activity.Current = trace;
+                Running.Value = this;
                 ContextEntries.RemoveThoseOfOneCall();
                 result = call(state);
             },
             null);
         return result;
+    }
+
+    private async ValueTask<T> CallInEitherAsync<TState, T>(Func<TState, ValueTask<T>> call, TState state)
+    {
+        var isEmpty = StartsEmpty;
+        T result;
+        try
+        {
+            result = await CallIn(isEmpty).ConfigureAwait(false);
+        }
+        catch (Exception first)
+        {
+            NoteAttempt(hasFailed: true);
+            if (GrainCallErrors.IsOutage(first))
+            {
+                throw;
+            }
+
+            try
+            {
+                result = await CallIn(!isEmpty).ConfigureAwait(false);
+                _prefersEmpty = !isEmpty;
+            }
+            catch (Exception second) when (!isEmpty && !GrainCallErrors.IsOutage(second))
+            {
+                // The rejection of the holder's own context explains more.
+                ExceptionDispatchInfo.Throw(first);
+                throw;
+            }
+        }
+
+        NoteAttempt(hasFailed: false);
+        return result;
+
+        ValueTask<T> CallIn(bool empty) => empty ? EmptyContext.Run(call, state) : call(state);
     }
 }

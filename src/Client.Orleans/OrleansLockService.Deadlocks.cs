@@ -15,12 +15,17 @@ public sealed partial class OrleansLockService : IWaitGraph
     {
         try
         {
-            await _transport.WaitsGrainOf(held.Key).NoteAsync(held.Lease.ToBits(), AwaitedView.Of(awaited), memory)
-                .ConfigureAwait(false);
+            await OrleansCallerContext.CallAsync(SendAsync, _transport.WaitsGrainOf(held.Key)).ConfigureAwait(false);
         }
         catch (Exception) when (!cancellationToken.IsCancellationRequested)
         {
             // The next deadlock query records the wait again.
+        }
+
+        async ValueTask<bool> SendAsync(ILockWaitsGrain grain)
+        {
+            await grain.NoteAsync(held.Lease.ToBits(), AwaitedView.Of(awaited), memory).ConfigureAwait(false);
+            return true;
         }
     }
 

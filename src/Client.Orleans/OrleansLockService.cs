@@ -134,8 +134,8 @@ public sealed partial class OrleansLockService
     {
         try
         {
-            return await _transport.GrainOf(key).CancelAsync(request.Value).AsTask().Observed()
-                .WaitAsync(cancellationToken).ConfigureAwait(false);
+            return await OrleansCallerContext.CallAsync(_transport.GrainOf(key).CancelAsync, request.Value).AsTask()
+                .Observed().WaitAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (Exception error) when (
             GrainCallErrors.IsTransient(error, cancellationToken) || GrainCallErrors.LacksGrains(error))

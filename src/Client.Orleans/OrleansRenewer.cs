@@ -1,24 +1,24 @@
-using System.Collections.Concurrent;
 using LockActors.Contracts;
 
 namespace LockActors.Client.Orleans;
 
 /// <summary>Renews leases over Orleans: a single one at its lock grain, and several in one call of a renewal
-/// grain.</summary>
+/// grain. Such a batch belongs to no caller. A lease that the call filters reject in it is renewed alone.</summary>
 internal sealed class OrleansRenewer(OrleansTransport transport, TimeProvider time)
 {
     private const int MostRenewals = 500;
 
-    /// <summary>The number of keys of the batch renewal grain. Messages to one key use one gateway, which may hang; a
-    /// retry with a random key probably uses another.</summary>
-    private const int RenewalGrains = 16;
+    /// <summary>A batch waits for a lease that is renewed alone for this part (1/12) of its shortest TTL.</summary>
+    private const int PatiencePart = 12;
 
+    private static readonly TimeSpan AloneFor = TimeSpan.FromMinutes(1);
+
+    private readonly RenewalRoutes _routes = new(transport, time);
+
+    /// <summary>Whether the call filters admit a batch.</summary>
     private readonly PeerFeatureSupport _batches = new(time);
 
-    /// <summary>Leases with a direct renewal in flight to their lock grain.</summary>
-    private readonly ConcurrentDictionary<LeaseId, bool> _unanswered = new();
-
-    public int MaxRenewals => _batches.MayBeThere ? MostRenewals : 1;
+    public int MaxRenewals => _routes.HasRenewalGrains && _batches.MayBeThere ? MostRenewals : 1;
 
     /// <param name="sent">When the call was sent, from which the validity counts.</param>
     public static RenewReply Read(RenewResult result, TimeSpan sent) => new(
@@ -34,13 +34,10 @@ internal sealed class OrleansRenewer(OrleansTransport transport, TimeProvider ti
 
     public async ValueTask<RenewReply> RenewAsync(LeaseRenewal renewal, CancellationToken cancellationToken)
     {
-        if (_unanswered.ContainsKey(renewal.Lease) && MaxRenewals > 1)
-        {
-            // Another message to the same grain would use the same gateway.
-            return (await RenewManyAsync([renewal], cancellationToken).ConfigureAwait(false))[0];
-        }
-
-        return await RenewAtLockGrainAsync(renewal, cancellationToken).ConfigureAwait(false);
+        var sent = time.Monotonic();
+        var (result, cause) = await transport.CallAsync(_routes.SendAsync, renewal, renewal.Key, cancellationToken)
+            .ConfigureAwait(false);
+        return result is null ? new(RenewOutcome.Unavailable, Cause: cause) : Read(result, sent);
     }
 
     public async ValueTask<IReadOnlyList<RenewReply>> RenewManyAsync(
@@ -53,100 +50,95 @@ internal sealed class OrleansRenewer(OrleansTransport transport, TimeProvider ti
         }
 
         var sent = time.Monotonic();
+        var batched = renewals.Select(renewal => !(sent < ContextOf(renewal)?.RenewsAloneUntil)).ToArray();
+        RenewCall[] calls = [.. renewals.Where((_, at) => batched[at]).Select(CallOf)];
+
+        // An application that calls this method itself is the caller of the batch.
+        var isShared = renewals.Any(static renewal => renewal.Context is not null);
         RenewResult[]? results;
         try
         {
-            results = await SendBatchAsync(renewals).Observed().WaitAsync(cancellationToken).ConfigureAwait(false);
-        }
-        catch (Exception error) when (!GrainCallErrors.IsOutage(error))
-        {
-            // A call filter has rejected the batch, and may still admit its leases in their own contexts.
-            results = null;
+            results = calls.Length == 0
+                ? []
+                : await (isShared ? EmptyContext.Run(_routes.SendBatchAsync, calls) : _routes.SendBatchAsync(calls))
+                    .Observed().WaitAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {
             return [.. Enumerable.Repeat(Unavailable(error), renewals.Count)];
         }
 
-        return await Task.WhenAll(renewals.Select((renewal, at) => results?[at] is { WasFiltered: false } result
-            ? Task.FromResult(Read(result, sent))
-            : RenewAloneAsync(renewal, cancellationToken))).ConfigureAwait(false);
+        var next = 0;
+        var replies = await CollectAsync(
+            [.. renewals.Select((renewal, at) => FinishAsync(renewal, batched[at] ? results?[next++] : null, sent))],
+            renewals.Min(static renewal => renewal.Ttl) / PatiencePart,
+            cancellationToken).ConfigureAwait(false);
+        if (results is null && isShared && Array.Exists(replies, static reply => reply.Outcome == RenewOutcome.Renewed))
+        {
+            _ = CheckBatchesAsync().Observed();
+        }
+
+        return replies;
     }
+
+    private static OrleansCallerContext? ContextOf(LeaseRenewal renewal) => renewal.Context as OrleansCallerContext;
+
+    private static RenewCall CallOf(LeaseRenewal renewal) =>
+        RenewalRoutes.CallOf(renewal, ContextOf(renewal) is { StartsEmpty: false } context ? context.Entries : null);
 
     private static RenewReply Unavailable(Exception error) =>
         new(RenewOutcome.Unavailable, Cause: GrainCallErrors.CauseOf(error));
 
-    /// <summary>Returns null if no silo has the renewal grain, because the cluster runs an earlier release.</summary>
-    private async Task<RenewResult[]?> SendBatchAsync(IReadOnlyList<LeaseRenewal> renewals)
+    /// <summary>Reads a lease's result, or renews it alone. A failure affects only its own reply.</summary>
+    /// <param name="result">Null if the lease was not in the batch, or the whole batch was rejected.</param>
+    private async Task<RenewReply> FinishAsync(LeaseRenewal renewal, RenewResult? result, TimeSpan sent)
     {
-        ILockRenewalGrain grain;
-        try
+        var context = ContextOf(renewal);
+        if (result is { WasFiltered: false })
         {
-            grain = transport.RenewalGrain(Random.Shared.Next(RenewalGrains));
-        }
-        catch (ArgumentException)
-        {
-            _batches.IsMissing();
-            return null;
+            context?.NoteAttempt(hasFailed: result.Outcome == RenewOutcome.Unavailable);
+            return Read(result, sent);
         }
 
-        RenewCall[] calls =
-        [
-            .. renewals.Select(static renewal => new RenewCall
-            {
-                Key = renewal.Key.Value,
-                LeaseId = renewal.Lease.ToBits(),
-                Ttl = renewal.Ttl,
-
-                // A resume is alone in its batch, which has the context of its caller.
-                Context = renewal.Resume is { } resume
-                    ? ResumeEncoding.EntriesOf(resume)
-                    : (renewal.Context as OrleansCallerContext)?.Entries,
-            }),
-        ];
-
-        // The batch passes the call filters as a call of one holder. The grain then renews each lease as its own.
-        var sender = renewals[Math.Max(0, Array.FindIndex(calls, static call => call.Context is not null))];
-        return await sender.Context.Call(grain.RenewManyAsync, calls).ConfigureAwait(false);
-    }
-
-    /// <summary>Renews one lease of a batch with a call of its own. A failure affects only its own reply.</summary>
-    private async Task<RenewReply> RenewAloneAsync(LeaseRenewal renewal, CancellationToken cancellationToken)
-    {
         try
         {
-            return await renewal.Context.Call(one => RenewAtLockGrainAsync(one, cancellationToken), renewal)
+            var reply = await context.Call(one => RenewAsync(one, CancellationToken.None), renewal)
                 .ConfigureAwait(false);
+            if (result is not null && reply.Outcome == RenewOutcome.Renewed && context is { StartsEmpty: false })
+            {
+                context.RenewsAloneUntil = sent + AloneFor;
+            }
+
+            return reply;
         }
-        catch (Exception error) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception error)
         {
             return Unavailable(error);
         }
     }
 
-    private async ValueTask<RenewReply> RenewAtLockGrainAsync(LeaseRenewal renewal, CancellationToken cancellationToken)
+    /// <summary>Waits for a limited time, so that one lock that hangs does not cost other holders theirs.</summary>
+    private async Task<RenewReply[]> CollectAsync(
+        Task<RenewReply>[] replies, TimeSpan patience, CancellationToken cancellationToken)
     {
-        var sent = time.Monotonic();
-        var (result, cause) = await transport.CallAsync(CallAsync, renewal, renewal.Key, cancellationToken)
-            .ConfigureAwait(false);
-        return result is null ? new(RenewOutcome.Unavailable, Cause: cause) : Read(result, sent);
+        await Task.WhenAny(replies).WaitAsync(cancellationToken).ConfigureAwait(false);
+        await ((Task)Task.WhenAll(replies))
+            .WaitAsync(new TimeSpan(Math.Clamp(patience.Ticks, 0, TimeSpan.TicksPerHour)), time, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
+        return Array.ConvertAll(replies, static reply => reply.IsCompletedSuccessfully
+            ? reply.Result
+            : new(RenewOutcome.Unavailable, Cause: "the lock grain did not answer in time"));
     }
 
-    private async ValueTask<RenewResult> CallAsync(ILockGrain grain, LeaseRenewal renewal)
+    /// <summary>Stops batching for a minute if the filters also reject an empty batch. Otherwise a passing fault or one
+    /// holder's entry has failed the batch, which must not multiply the messages of all holders.</summary>
+    private async Task CheckBatchesAsync()
     {
-        if (renewal.Resume is { } resume)
+        if (MaxRenewals > 1
+            && await EmptyContext.Run(_routes.SendBatchAsync, Array.Empty<RenewCall>()).ConfigureAwait(false) is null)
         {
-            ContextEntries.Add(ResumeEncoding.EntriesOf(resume));
-        }
-
-        _unanswered[renewal.Lease] = true;
-        try
-        {
-            return await grain.RenewAsync(renewal.Lease.ToBits(), renewal.Ttl).ConfigureAwait(false);
-        }
-        finally
-        {
-            _unanswered.TryRemove(renewal.Lease, out _);
+            _batches.IsMissing();
         }
     }
 }

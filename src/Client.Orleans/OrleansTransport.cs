@@ -94,7 +94,8 @@ internal sealed class OrleansTransport : IDisposable
         Task<T>? abandonable = null;
         try
         {
-            var answer = call(GrainOf(key), state);
+            var answer = OrleansCallerContext.CallAsync(
+                static it => it.call(it.grain, it.state), (call, grain: GrainOf(key), state));
             if (!cancellationToken.CanBeCanceled && limit is null)
             {
                 return (await answer.ConfigureAwait(false), null);

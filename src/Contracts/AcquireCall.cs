@@ -107,8 +107,8 @@ public sealed record AcquireCall
     [Id(17)]
     public string? ApiKeyName { get; init; }
 
-    /// <summary>The request context in which the grain notifies <see cref="Observer"/>. The grain sets it when it
-    /// receives the call, and takes it along when it migrates.</summary>
+    /// <summary>The request context in which the grain notifies <see cref="Observer"/>. The silo sets it when it
+    /// receives the call, and the grain takes it along when it migrates.</summary>
     [Id(18)]
     internal Dictionary<string, object>? Context { get; init; }
 

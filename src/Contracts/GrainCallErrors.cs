@@ -15,6 +15,15 @@ internal static class GrainCallErrors
         "resolve service for type 'LockActors.",
     ];
 
+    /// <summary>By name, because this project does not reference the assemblies of all of them.</summary>
+    private static readonly string[] TransportExceptions =
+    [
+        "Orleans.Runtime.SiloUnavailableException",
+        "Orleans.Runtime.OrleansMessageRejectionException",
+        "Orleans.Runtime.GatewayTooBusyException",
+        "Orleans.Runtime.Messaging.ConnectionFailedException",
+    ];
+
     /// <summary>Whether the outcome of a call is unknown because the network or a silo failed.</summary>
     public static bool IsTransient(Exception error, CancellationToken cancellationToken) => error switch
     {
@@ -24,12 +33,11 @@ internal static class GrainCallErrors
         _ => error is InvalidOperationException or System.Net.Sockets.SocketException,
     };
 
-    /// <summary>Whether Orleans or the network failed a call. Any other exception comes from the application, whose
-    /// call filters may treat each caller differently.</summary>
-    public static bool IsOutage(Exception error) =>
-        error is TimeoutException or OperationCanceledException or IOException or ObjectDisposedException
-            or System.Net.Sockets.SocketException
-        || error.GetType().Namespace?.StartsWith("Orleans.", StringComparison.Ordinal) == true;
+    /// <summary>Whether an exception is one with which Orleans itself fails a call. Any other may come from the
+    /// application, whose call filters may treat each caller differently, and may throw timeouts too.</summary>
+    public static bool IsOutage(Exception error) => error is TimeoutException
+        ? error.Message.StartsWith("Response did not arrive on time", StringComparison.Ordinal)
+        : TransportExceptions.Contains(error.GetType().FullName);
 
     /// <summary>Whether no silo hosts lock grains. Orleans reports that only in the text of its exceptions, which
     /// depends on whether any silo references the package, and on the silos' release.</summary>

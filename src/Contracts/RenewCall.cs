@@ -17,8 +17,8 @@ public readonly record struct RenewCall
     [Id(2)]
     public required TimeSpan Ttl { get; init; }
 
-    /// <summary>The request context of the lease's holder; null if it is empty. The batch itself is sent in the context
-    /// of its first lease that has one.</summary>
+    /// <summary>The request context of the lease's holder; null if it is empty. A client of release 0.6 sends the
+    /// batch itself in the context of its first lease that has one.</summary>
     [Id(3)]
     internal Dictionary<string, object>? Context { get; init; }
 }

@@ -31,7 +31,8 @@ public sealed record RenewResult
     [Id(4)]
     public string? Message { get; init; }
 
-    /// <summary>In a batch, whether the application's code failed this renewal, as a call filter does.</summary>
+    /// <summary>In a batch, whether the application's code may have failed this renewal, as a call filter does.
+    /// </summary>
     [Id(6)]
     internal bool WasFiltered { get; init; }
 }

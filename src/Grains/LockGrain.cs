@@ -68,7 +68,7 @@ internal sealed partial class LockGrain
         // The first call, which has no observer, may arrive late. The grant must still be pushed.
         if ((call.Observer ?? (Actor.CallerOf(request.Id) as AcquireCall)?.Observer) is { } observer)
         {
-            request = request with { Caller = call with { Observer = observer, Context = ContextEntries.Capture() } };
+            request = request with { Caller = call with { Observer = observer } };
         }
 
         var reply = await Actor.AcquireAsync(request);

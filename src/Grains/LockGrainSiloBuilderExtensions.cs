@@ -25,6 +25,7 @@ public static class LockGrainSiloBuilderExtensions
             builder.Services.Configure(configure);
         }
 
+        WaiterContextFilter.AddTo(builder.Services);
         builder.Services.TryAddSingleton<LockGrainServices>();
         builder.Services.TryAddSingleton<SiloPauseGuard>();
         builder.Services.TryAddSingleton<LocalSilo>();

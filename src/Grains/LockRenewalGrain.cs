@@ -29,7 +29,7 @@ internal sealed class LockRenewalGrain(IGrainContext context, LockGrainServices 
             return [];
         }
 
-        // The batch arrived in the context of one holder. Only the entries that filters added to it are for all.
+        // Release 0.6 sends a batch in one holder's context. Only the entries that filters added to it are for all.
         if (Array.Find(calls, static call => call.Context is not null).Context is { } sender)
         {
             ContextEntries.Remove(sender.Keys);

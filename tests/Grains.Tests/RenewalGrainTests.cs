@@ -97,6 +97,21 @@ public sealed class RenewalGrainTests
         Assert.Equal((true, together), (together > 1, service.MaxRenewals));
     }
 
+    [Fact]
+    public async Task RenewMany_OneByOneWhileALockIsSilent_AnswersTheOtherLockInTime()
+    {
+        Answer("a", Task.FromResult(Renewed));
+        Answer("silent", new TaskCompletionSource<RenewResult>().Task);
+        _runtime.GrainFactory.GetGrain<ILockRenewalGrain>(Arg.Any<long>()).Throws(new UnauthorizedAccessException());
+        using var service = new OrleansLockService(_runtime.GrainFactory, time: _clock);
+        var ttl = TimeSpan.FromSeconds(12);
+
+        var replies = service.RenewManyAsync([new("a", LeaseId.New(), ttl), new("silent", LeaseId.New(), ttl)]).Soon();
+        _clock.Advance(1);
+
+        Assert.Equal([RenewOutcome.Renewed, RenewOutcome.Unavailable], (await replies).Select(reply => reply.Outcome));
+    }
+
     private LockGrain CreateHere()
     {
         var context = Substitute.For<IGrainContext>();

@@ -17,6 +17,19 @@ public sealed class TenantShopTests(TenantShopRun run, ITestOutputHelper output)
         "warning LockActors 3002",
     ];
 
+    private static readonly string[] CallsWithoutATenant =
+    [
+        // These belong to no caller.
+        "rejected ISiloSettingsGrain.GetAsync",
+        "rejected ILockRenewalGrain.RenewManyAsync",
+
+        // If one of these fails at a silo that is shutting down, the client may also try it in an empty context.
+        "rejected ILockGrain.RenewAsync",
+        "rejected ILockGrain.ConfirmAsync",
+        "rejected ILockGrain.ReleaseAsync",
+        "rejected ILockWaitsGrain.NoteAsync",
+    ];
+
     [SkippableFact]
     public void Replace_WhenUnderLoad_ReplacesEverySiloAndGrantsLocks()
     {
@@ -52,9 +65,7 @@ public sealed class TenantShopTests(TenantShopRun run, ITestOutputHelper output)
 
         Assert.Contains("calls for a tenant's lock", counts);
         Assert.DoesNotContain("calls with another tenant", counts);
-
-        // The comparison of silo settings belongs to no caller, so it has no tenant.
-        Assert.Empty(NamesOf(counts, "rejected ").Except(["rejected ISiloSettingsGrain.GetAsync"]));
+        Assert.Empty(NamesOf(counts, "rejected ").Except(CallsWithoutATenant));
     }
 
     [SkippableFact]

@@ -14,6 +14,7 @@ internal sealed class Cluster : IClusterMembershipService
     private readonly Silo[] _silos;
     private int _lastNumber;
     private Silo? _cutOff;
+    private TimeSpan _shedsUntil;
 
     /// <summary>The silo that last shut down as if it were the only one.</summary>
     private Silo? _alone;
@@ -66,6 +67,9 @@ internal sealed class Cluster : IClusterMembershipService
         Calls.NotePause(span);
         Home.Node.Freeze(span);
     }
+
+    /// <summary>The gateway rejects every call for a while.</summary>
+    public void ShedLoad(TimeSpan span) => _shedsUntil = _run.Simulator.Now + span;
 
     public void Kill()
     {
@@ -156,6 +160,11 @@ internal sealed class Cluster : IClusterMembershipService
         var silo = find();
         var answer = _run.Network.CallAsync(from, silo.Node, async () =>
         {
+            if (_run.Simulator.Now < _shedsUntil)
+            {
+                throw new GatewayTooBusyException();
+            }
+
             _run.Trail?.Add($"{from} asks {silo.Node} {call}");
             Calls.NoteCall(from, call);
             var result = renewsAmongMany && call.Method.Name == nameof(ILockGrain.RenewAsync)

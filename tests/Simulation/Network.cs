@@ -16,7 +16,8 @@ internal sealed class Network(SimulationRun run)
     public Task<object?> CallAsync(Node from, Node to, Func<Task<object?>> call)
     {
         var answer = new TaskCompletionSource<object?>(TaskCreationOptions.RunContinuationsAsynchronously);
-        from.After(_responseTimeout, () => answer.TrySetException(new TimeoutException("no answer came in time")));
+        from.After(
+            _responseTimeout, () => answer.TrySetException(new TimeoutException("Response did not arrive on time")));
         if (to.IsGone)
         {
             from.After(

@@ -35,6 +35,9 @@ internal sealed class SimulationRun
     /// <summary>Later ones also have waits that are shorter than a round trip.</summary>
     private const int FirstWithShortWaits = 21_000_000;
 
+    /// <summary>Later ones run a <see cref="HandoffScenario"/>, which injects its own faults.</summary>
+    private const int FirstWithHandoffs = 22_000_000;
+
     private static readonly TimeSpan Storm = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(20);
 
@@ -57,6 +60,7 @@ internal sealed class SimulationRun
     {
         var isHealthy = seed > FirstHealthy;
         var hasShortWaits = seed > FirstWithShortWaits;
+        var handsOff = seed > FirstWithHandoffs;
         var hasMoreFaults = seed > WithMoreFaults && !isHealthy;
         seed %= WithMoreFaults;
         _pauses = new Random(seed);
@@ -99,7 +103,7 @@ internal sealed class SimulationRun
 
         RecordsHolders = saves || seed % 4 != 2;
         Keeps = isHealthy ? Simulator.Chance(0.25) : seed > FirstWithKept && !saves;
-        Loops = isHealthy ? Simulator.Chance(0.4) : seed > FirstWithLoops && !saves;
+        Loops = isHealthy ? Simulator.Chance(0.4) && !handsOff : seed > FirstWithLoops && !saves;
         Shares = seed > FirstWithReaders && !Keeps ? _pauses.NextDouble() : 0;
         _mode = seed > FirstWithUpgrades ? LockMode.Upgradeable
             : seed > FirstWithPermits ? LockMode.Semaphore
@@ -114,7 +118,9 @@ internal sealed class SimulationRun
         if (isHealthy)
         {
             _clients = [];
-            Watch(HealthyClient.RunAllAsync(this, hasShortWaits));
+            Watch(handsOff
+                ? new HandoffScenario(this, _cluster!).RunAsync()
+                : HealthyClient.RunAllAsync(this, hasShortWaits));
             return;
         }
 

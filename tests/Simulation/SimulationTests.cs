@@ -16,6 +16,7 @@ public class SimulationTests(ITestOutputHelper output)
     [InlineData("6000001-6000100")]
     [InlineData("13000134")]
     [InlineData("20000001-20000100")]
+    [InlineData("22000001-22000030")]
     [InlineData("30000001-30000200")]
     [InlineData("30000949")]
     public async Task Simulation_OfEverySeed_KeepsEveryRule(string usual) =>

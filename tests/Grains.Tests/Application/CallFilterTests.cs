@@ -48,6 +48,7 @@ public sealed class CallFilterTests : IAsyncLifetime, IDisposable
     [InlineData(30)]
     public async Task Renewals_OfPermitsOfDifferentTenants_PassTheFilterInOneBatch(int count)
     {
+        _filter.Exempt = nameof(ILockRenewalGrain.RenewManyAsync);
         var tenants = Enumerable.Range(0, count).Select(static number => $"tenant-{number}").ToArray();
         var handles = await Task.WhenAll(
             tenants.Select(tenant => AcquireAsync(tenant, "pool", Lasting with { Limit = 30 })));
@@ -73,7 +74,20 @@ public sealed class CallFilterTests : IAsyncLifetime, IDisposable
         Assert.Equal("ann", Assert.Single(_filter.TenantsOf(Renew, "k")));
     }
 
-    /// <summary>Either lease may be the one whose context the batch itself has.</summary>
+    /// <summary>Release 0.6 passed such a filter by sending the batch in the context of one of its holders.</summary>
+    [Fact]
+    public async Task Renewals_WhoseBatchIsRejectedWithoutATenant_AreSentSinglyFromThenOn()
+    {
+        ILockHandle[] handles = [await AcquireAsync("ann", "a"), await AcquireAsync("bob", "b")];
+
+        await RenewAsync(handles);
+
+        Assert.Equal("ann", Assert.Single(_filter.TenantsOf(Renew, "a")));
+        Assert.Equal("bob", Assert.Single(_filter.TenantsOf(Renew, "b")));
+        await Poll.UntilAsync(() => _service.MaxRenewals == 1, "the end of batching", Patience);
+        Assert.Empty(_log.All);
+    }
+
     [Theory]
     [InlineData("ann", "bob")]
     [InlineData("bob", "ann")]
@@ -107,8 +121,6 @@ public sealed class CallFilterTests : IAsyncLifetime, IDisposable
         await held.DisposeAsync();
 
         await using var next = await waiting.Soon();
-        _clock.Advance(0.001);
-        await UntilAdmittedAsync(nameof(ILockGrain.ConfirmAsync), "k");
         Assert.Equal("bob", Assert.Single(_filter.TenantsOf(nameof(ILockObserver.OnGrantedAsync), "k")));
         Assert.Equal("bob", Assert.Single(_filter.TenantsOf(nameof(ILockGrain.ConfirmAsync), "k")));
     }

@@ -16,6 +16,9 @@ internal sealed class TenantFilter : IIncomingGrainCallFilter
     /// <summary>The tenants whose calls are rejected too.</summary>
     public ConcurrentBag<string> Suspended { get; } = [];
 
+    /// <summary>A method that needs no tenant.</summary>
+    public string? Exempt { get; set; }
+
     /// <summary>Makes a call for a tenant.</summary>
     public static async Task<T> AsAsync<T>(string tenant, Func<ValueTask<T>> call)
     {
@@ -38,7 +41,7 @@ internal sealed class TenantFilter : IIncomingGrainCallFilter
             ? notice.Key
             : context.TargetId.Key.ToString();
         var call = new Call(context.MethodName, key, RequestContext.Get(Entry) as string);
-        if (call.Tenant is null || Suspended.Contains(call.Tenant))
+        if (call.Tenant is null ? call.Method != Exempt : Suspended.Contains(call.Tenant))
         {
             Rejected.Enqueue(call);
             throw new UnauthorizedAccessException($"Tenant '{call.Tenant}' may not call.");
