@@ -1,5 +1,6 @@
 using LockActors.Actors;
 using LockActors.TestKit;
+using Microsoft.Extensions.Logging;
 using StackExchange.Redis;
 
 namespace LockActors.Redis.Tests;
@@ -107,6 +108,44 @@ public sealed class ReplicaTests : IAsyncLifetime
         var after = await _rig.Service(options => options with { Masters = [_rig.Servers[2].EndPoint] }).TryAsync(Key);
 
         Assert.Equal((outcome, LockOutcome.Granted), (before.Outcome, after.Outcome));
+    }
+
+    /// <summary>The first batch is paused in its warning, between the reply to its <c>WAIT</c> and the end of its
+    /// calls.</summary>
+    [RedisFact]
+    public async Task Write_ThatNoReplicaAcknowledged_FailsAlthoughAnotherBatchSucceedsMeanwhile()
+    {
+        const int ReplicasMissing = 2016;
+        var paused = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var resume = new ManualResetEventSlim();
+        using var lines = new LogLines(LogLevel.Warning);
+        var log = Interposed.BeforeAny<ILogger>(lines, (_, arguments) =>
+        {
+            if (arguments is [_, EventId { Id: ReplicasMissing }, ..] && paused.TrySetResult())
+            {
+                resume.Wait(LockRequests.Patience);
+            }
+
+            return null;
+        });
+        var options = new RedisLeaseOptions
+        {
+            Masters = [$"{_rig.Server.EndPoint},{PatientRedis.Words}"],
+            Replicas = 2,
+            CommandTimeout = TimeSpan.FromSeconds(1),
+            YoungMasters = YoungMasters.Allow,
+        };
+        var store = RedisLeaseStores.Create(
+            options, new SimClock(), Interposed.BeforeAny<ILoggerFactory>(lines, (_, _) => log));
+        await using var disposal = (IAsyncDisposable)store;
+        var unacknowledged = store.PlaceAsync(Key, LeaseWrites.Of(1)).AsTask();
+        await paused.Task.Soon();
+
+        await FollowAsync(2);
+        await store.WarmAsync();
+        resume.Set();
+
+        Assert.EndsWith("of 2 replicas answered", (await unacknowledged.Soon()).Cause, StringComparison.Ordinal);
     }
 
     /// <summary>Has a server follow the first one.</summary>

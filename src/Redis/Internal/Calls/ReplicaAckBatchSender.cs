@@ -107,10 +107,10 @@ internal sealed class ReplicaAckBatchSender(
             }
 
             var (replies, acknowledged) = await RunAsync(database, calls).ConfigureAwait(false);
-            Judge(calls[0].Master.Name, acknowledged);
+            var missing = Judge(calls[0].Master.Name, acknowledged);
             for (var i = 0; i < calls.Count; i++)
             {
-                calls[i].Master.OnReply(calls[i], LeaseBatch.ReplyTo(i, replies), _missing);
+                calls[i].Master.OnReply(calls[i], LeaseBatch.ReplyTo(i, replies), missing);
             }
         }
         catch (Exception error) when (LeaseBatch.IsServerChange(error))
@@ -166,7 +166,9 @@ internal sealed class ReplicaAckBatchSender(
     }
 
     /// <summary>Logs when replicas go missing, and when they return.</summary>
-    private void Judge(string master, long acknowledged)
+    /// <returns>The replicas that this batch lacks, or null. <see cref="Missing"/> may already describe a batch of
+    /// another connection.</returns>
+    private string? Judge(string master, long acknowledged)
     {
         var missing = acknowledged >= options.Replicas ? null : string.Create(
             CultureInfo.InvariantCulture, $"{acknowledged} of {options.Replicas} replicas answered");
@@ -179,5 +181,7 @@ internal sealed class ReplicaAckBatchSender(
         {
             log.ReplicasBack(master, options.Replicas);
         }
+
+        return missing;
     }
 }
