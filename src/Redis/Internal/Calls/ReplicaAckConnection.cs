@@ -12,25 +12,20 @@ internal sealed class ReplicaAckConnection(Func<Task<IConnectionMultiplexer>> co
     /// master, because it has no key.</exception>
     public async Task<IConnectionMultiplexer> OpenAsync()
     {
-        if (_connecting is null or { IsFaulted: true })
+        var connecting = _connecting;
+        if (connecting is null or { IsFaulted: true })
         {
-            _connecting = connect();
+            _connecting = connecting = connect();
         }
 
-        var connection = await _connecting.ConfigureAwait(false);
+        var connection = await connecting.ConfigureAwait(false);
         return MasterLink.IsCluster(connection)
             ? throw new IOException("Replicas is not supported on a Redis Cluster; set it to 0")
             : connection;
     }
 
     /// <summary>Closes the connection. The next batch opens a new one.</summary>
-    public async ValueTask DisposeAsync()
-    {
-        var connecting = _connecting;
-        _connecting = null;
-        if (connecting is { IsCompletedSuccessfully: true })
-        {
-            await connecting.Result.CloseAsync(allowCommandsToComplete: false).ConfigureAwait(false);
-        }
-    }
+    public ValueTask DisposeAsync() => new(ConnectionAttempts.CloseAsync(
+        Interlocked.Exchange(ref _connecting, null),
+        static connection => connection.CloseAsync(allowCommandsToComplete: false)));
 }

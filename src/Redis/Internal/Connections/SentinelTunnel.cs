@@ -24,6 +24,7 @@ internal sealed class SentinelTunnel : Tunnel, IAsyncDisposable
     private Task<ConnectionMultiplexer>? _connecting;
     private volatile EndPoint? _master;
     private int _failovers;
+    private bool _disposed;
 
     private SentinelTunnel(ConfigurationOptions options)
     {
@@ -123,14 +124,13 @@ internal sealed class SentinelTunnel : Tunnel, IAsyncDisposable
         Task<ConnectionMultiplexer>? connecting;
         lock (_gate)
         {
+            _disposed = true;
             connecting = _connecting;
             _connecting = null;
         }
 
-        if (connecting is { IsCompletedSuccessfully: true })
-        {
-            await connecting.Result.DisposeAsync().ConfigureAwait(false);
-        }
+        await ConnectionAttempts.CloseAsync(connecting, static sentinels => sentinels.DisposeAsync().AsTask())
+            .ConfigureAwait(false);
     }
 
     private static EndPoint WithPort(EndPoint address) => address switch
@@ -162,7 +162,8 @@ internal sealed class SentinelTunnel : Tunnel, IAsyncDisposable
                 .GroupBy(static answer => answer.Master, static answer => answer.Epoch)
                 .MaxBy(static epochs => (epochs.Max(), epochs.Count()))?.Key;
         }
-        catch (Exception error) when (error is RedisException or TimeoutException or IOException)
+        catch (Exception error)
+            when (error is RedisException or TimeoutException or IOException or ObjectDisposedException)
         {
             // The connection attempt then goes to the Sentinel itself, and reports the cause.
             return null;
@@ -202,6 +203,7 @@ internal sealed class SentinelTunnel : Tunnel, IAsyncDisposable
     {
         lock (_gate)
         {
+            ObjectDisposedException.ThrowIf(_disposed, this);
             return _connecting is null or { IsFaulted: true }
                 ? _connecting = BackgroundWork.Detach(ConnectAsync)
                 : _connecting;
@@ -211,8 +213,17 @@ internal sealed class SentinelTunnel : Tunnel, IAsyncDisposable
     private async Task<ConnectionMultiplexer> ConnectAsync()
     {
         var sentinels = await ConnectionMultiplexer.SentinelConnectAsync(_sentinels).ConfigureAwait(false);
-        await sentinels.GetSubscriber().SubscribeAsync(Switched, OnSwitched).ConfigureAwait(false);
-        return sentinels;
+        try
+        {
+            await sentinels.GetSubscriber().SubscribeAsync(Switched, OnSwitched).ConfigureAwait(false);
+            ObjectDisposedException.ThrowIf(Volatile.Read(ref _disposed), this);
+            return sentinels;
+        }
+        catch
+        {
+            await sentinels.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
     }
 
     /// <summary>Closes the connections to the old master, which keeps them open if it hangs or has not learned of its

@@ -112,12 +112,14 @@ internal sealed class MasterLink : IAsyncDisposable
     /// <summary>Opens a further connection, whose events are reported too.</summary>
     public async Task<IConnectionMultiplexer> OpenAsync()
     {
+        ObjectDisposedException.ThrowIf(_disposed, this);
         var connection = await Source.ConnectAsync().ConfigureAwait(false);
         try
         {
+            ObjectDisposedException.ThrowIf(_disposed, this);
             RequireOneMaster(connection);
         }
-        catch (IOException)
+        catch (Exception error) when (error is IOException or ObjectDisposedException)
         {
             await Source.CloseAsync(connection).ConfigureAwait(false);
             throw;
@@ -193,20 +195,14 @@ internal sealed class MasterLink : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        IConnectionMultiplexer? connection;
+        Task<IConnectionMultiplexer>? connecting;
         lock (_gate)
         {
             _disposed = true;
-            connection = Connection;
+            connecting = _connecting;
         }
 
-        if (connection is not null)
-        {
-            connection.ConnectionFailed -= OnLost;
-            connection.ConnectionRestored -= OnRestored;
-            connection.ConfigurationChanged -= OnConfigurationChanged;
-            await Source.CloseAsync(connection).ConfigureAwait(false);
-        }
+        await ConnectionAttempts.CloseAsync(connecting, CloseAsync).ConfigureAwait(false);
     }
 
     /// <summary>Whether a script needs a key to be routed. Twemproxy closes the connection otherwise. It may be
@@ -222,6 +218,14 @@ internal sealed class MasterLink : IAsyncDisposable
         await ((Task)connection.ConfigureAsync()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         RequireOneMaster(connection);
         return connection;
+    }
+
+    private Task CloseAsync(IConnectionMultiplexer connection)
+    {
+        connection.ConnectionFailed -= OnLost;
+        connection.ConnectionRestored -= OnRestored;
+        connection.ConfigurationChanged -= OnConfigurationChanged;
+        return Source.CloseAsync(connection);
     }
 
     private void ReportIfReached(IConnectionMultiplexer? connection, bool wasLost)
