@@ -176,6 +176,36 @@ public sealed class SubscriptionTests : OneRedisTestBase
         await UntilChannelsAsync(QueueChannel, 0);
     }
 
+    [RedisFact]
+    public async Task Watch_AfterRedisRefusedASubscription_SubscribesOnlyAfterAPause()
+    {
+        var (clock, requests) = (new SimClock(), 0);
+        IConnectionMultiplexer connection = await Rig.ConnectAsync();
+        await Plain.ExecuteAsync("ACL", "SETUSER", "default", "-subscribe");
+
+        // Redis' own refusal is replayed, so that each wait has its reply before the next one begins.
+        var refusal = connection.GetSubscriber().SubscribeAsync(RedisChannel.Literal("probe"), static (_, _) => { });
+        Assert.NotNull(await Record.ExceptionAsync(() => refusal));
+        var subscriber = Interposed.BeforeAny(connection.GetSubscriber(), (method, arguments) =>
+            method == nameof(ISubscriber.SubscribeAsync) && $"{arguments[0]}" == KeyChannel
+                && Interlocked.Increment(ref requests) == 1 ? refusal : null);
+        var store = await StoreOverAsync(
+            Interposed.BeforeAny(
+                connection, (method, _) => method == nameof(connection.GetSubscriber) ? subscriber : null),
+            clock);
+
+        for (var i = 0; i < 20; i++)
+        {
+            await WaitOnceAsync(store);
+        }
+
+        Assert.Equal(1, requests);
+        await Plain.ExecuteAsync("ACL", "SETUSER", "default", "+subscribe");
+        clock.Advance(10);
+        using var watch = store.WatchOutside(Key, static () => { });
+        await UntilChannelsAsync(KeyChannel, 1);
+    }
+
     private static async Task<ConnectionMultiplexer> ConnectAsync(WithholdingRelay relay, string more = "")
     {
         var connection = await ConnectionMultiplexer.ConnectAsync(

@@ -21,6 +21,7 @@ internal sealed class RedisLeaseStore
     private readonly WriteProbe _probe;
     private readonly RecentRevokes _revokes;
     private readonly TimeProvider _time;
+    private readonly KeyEventSubscriber _keyEvents;
     private readonly PollThrottle _polls = new(TimeProvider.System);
     private readonly Func<LeaseCall, MasterReply, StoreReply> _readChange;
     private readonly Func<LeaseCall, MasterReply, StoreReply> _readRemoval;
@@ -39,6 +40,7 @@ internal sealed class RedisLeaseStore
         _probe = new WriteProbe(time);
         _revokes = new RecentRevokes(options.Limits.MaxTtl, time);
         _master = new RedisMaster(options, time, log);
+        _keyEvents = new KeyEventSubscriber(_master.Link, time);
         Listing = new RedisListing([_master], static states => states[0].ToStoredState(), options, time);
         MayHaveForgotten += RepeatRevokes;
     }
@@ -159,7 +161,7 @@ internal sealed class RedisLeaseStore
         }
 
         var name = _commands.NameOf(key);
-        var entry = new WaitQueueEntry(name, _master, _polls, onFreed, entry => Leave(queue, key, entry));
+        var entry = new WaitQueueEntry(name, _keyEvents, _polls, onFreed, entry => Leave(queue, key, entry));
         queue.Enter(entry, connection);
         return entry;
     }

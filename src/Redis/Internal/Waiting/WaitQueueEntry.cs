@@ -9,7 +9,8 @@ namespace LockActors.Redis;
 /// <param name="onFreed">Makes the actor poll the lock.</param>
 /// <param name="onEnd">Removes the entry.</param>
 internal sealed class WaitQueueEntry(
-    string name, RedisMaster master, PollThrottle polls, Action onFreed, Action<WaitQueueEntry> onEnd) : IDisposable
+    string name, KeyEventSubscriber subscriber, PollThrottle polls, Action onFreed, Action<WaitQueueEntry> onEnd)
+    : IDisposable
 {
     private readonly Lock _gate = new();
     private ChannelSubscription? _keyEvents;
@@ -33,11 +34,9 @@ internal sealed class WaitQueueEntry(
     {
         lock (_gate)
         {
-            if (!_disposed && _keyEvents is null && master.Link.Connection is { IsConnected: true } connection)
+            if (!_disposed)
             {
-                // A keyspace channel, because the application's connection may add a prefix to other channel names.
-                var channel = RedisChannel.KeySpaceSingleKey(name, connection.GetDatabase().Database);
-                _keyEvents = new ChannelSubscription(connection, channel, OnKeyEvent);
+                _keyEvents ??= subscriber.TrySubscribe(name, OnKeyEvent);
             }
         }
     }
