@@ -14,6 +14,7 @@ internal sealed class DeadlineTimer<T> : IDisposable
     private readonly Action<T, TimeSpan> _reach;
     private readonly Action<Exception> _onFailure;
     private readonly Action? _reachedAll;
+    private readonly TimerTarget<DeadlineTimer<T>> _target;
     private readonly ITimer _timer;
 
     private TimeSpan _setFor = TimeSpan.MaxValue;
@@ -30,6 +31,7 @@ internal sealed class DeadlineTimer<T> : IDisposable
         _reachedAll = reachedAll;
         _time = time;
         _reach = reach;
+        _target = new(this);
         _timer = CreateTimer(time);
     }
 
@@ -72,6 +74,7 @@ internal sealed class DeadlineTimer<T> : IDisposable
         lock (_gate)
         {
             _heap.Remove(owner);
+            _target.KeepAlive(_heap.Count > 0);
         }
     }
 
@@ -81,18 +84,18 @@ internal sealed class DeadlineTimer<T> : IDisposable
         {
             _disposed = true;
             _heap.Clear();
+            _target.KeepAlive(false);
         }
 
         _timer.Dispose();
     }
 
+    private static void OnTimer(object? target) => ((TimerTarget<DeadlineTimer<T>>)target!).Value?.ReachDue();
+
     private ITimer CreateTimer(TimeProvider time) => ReferenceEquals(time, TimeProvider.System)
-        ? TimerThread.CreateTimer(static state => ((DeadlineTimer<T>)state!).ReachDue(), this)
-        : BackgroundWork.Detach(() => time.CreateTimer(
-            static state => ((DeadlineTimer<T>)state!).ReachDue(),
-            this,
-            Timeout.InfiniteTimeSpan,
-            Timeout.InfiniteTimeSpan));
+        ? TimerThread.CreateTimer(OnTimer, _target)
+        : BackgroundWork.Detach(
+            () => time.CreateTimer(OnTimer, _target, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan));
 
     private void ReachDue()
     {
@@ -142,6 +145,7 @@ internal sealed class DeadlineTimer<T> : IDisposable
 
     private void SetTimer()
     {
+        _target.KeepAlive(_heap.Count > 0);
         if (_disposed || !_heap.TryPeek(out _, out var due) || due >= _setFor)
         {
             return;
