@@ -47,13 +47,38 @@ public class DeadlockConfirmationTests : DeadlockTestBase
         Assert.InRange(await LastLookAsync(new(), _ => looks++ % 2 == 0 ? "ann" : "bob"), 10, 12);
     }
 
+    /// <summary>The earlier wait had lasted for 8 s when other code released its caller's lock.</summary>
+    [Theory]
+    [InlineData(true, 0, 1.5)]
+    [InlineData(true, 600, 1)]
+    [InlineData(false, 0, 16.25)]
+    [InlineData(false, 299, 16.25)]
+    [InlineData(false, 600, 10.25)]
+    public async Task Cycle_AfterAWaitThatBlockedNoRelease_MustStandLongerForAWhile(
+        bool isExplicit, int secondsLater, double seconds)
+    {
+        Assert.Equal(seconds, await LastLookAsync(isExplicit ? Patient : new(), static _ => "ann", WaitAsync));
+
+        async Task WaitAsync(LockClient client)
+        {
+            await Service.AcquireAsync("busy", Some.LockRequest(2, ttl: 600));
+            var held = await client.AcquireAsync("passed-on");
+            var wait = client.TryAcquireAsync("busy", new() { Wait = TimeSpan.FromSeconds(9) }).AsTask();
+            Inline.Run(() => Clock.Advance(8));
+            await held.ReleaseAsync();
+            Inline.Run(() => Clock.Advance(Math.Max(2, secondsLater)));
+            Assert.Null(await wait.Soon());
+        }
+    }
+
     /// <summary>The second at which a wait is given up whose looks all find a cycle through a holder.</summary>
-    private async Task<double> LastLookAsync(AcquireOptions how, Func<double, string> holderAt)
+    private async Task<double> LastLookAsync(
+        AcquireOptions how, Func<double, string> holderAt, Func<LockClient, Task>? before = null)
     {
         var (begun, last) = (Clock.Now, 0.0);
-        var service = Interposed.Before(Service, (method, _) =>
+        var service = Interposed.Before(Service, (method, arguments) =>
         {
-            if (method != nameof(ILockService.FindDeadlockAsync))
+            if (method != nameof(ILockService.FindDeadlockAsync) || $"{arguments[0]}" != "b")
             {
                 return null;
             }
@@ -62,6 +87,8 @@ public class DeadlockConfirmationTests : DeadlockTestBase
             return new ValueTask<IReadOnlyList<DeadlockLink>>([new("b", holderAt(last)), new("a", "me")]);
         });
         using var client = new LockClient(service, time: Clock);
+        await (before?.Invoke(client) ?? Task.CompletedTask);
+        begun = Clock.Now;
         await Service.AcquireAsync("b", Some.LockRequest(1, ttl: 600));
         var wait = TakeAsync(client, Task.CompletedTask, ["a", "b"], how);
 

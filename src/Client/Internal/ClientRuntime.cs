@@ -53,8 +53,7 @@ internal sealed class ClientRuntime : IDisposable
 
     public DeadlineTimer<HeldLease> Timer { get; }
 
-    /// <summary>The minimum time that a wait cycle must last before a wait is aborted as a deadlock.</summary>
-    public TimeSpan DeadlockPatience { get; set; } = TimeSpan.FromMilliseconds(750);
+    public DeadlockDetectionTime DeadlockTime { get; } = new();
 
     public LeaseCache Cache { get; }
 

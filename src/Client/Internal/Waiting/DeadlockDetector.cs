@@ -84,18 +84,19 @@ internal sealed class DeadlockDetector : IDisposable
     /// blocking it. In such a program a cycle must last longer before it counts as a deadlock.</summary>
     public void OnReleased()
     {
-        var waited = _runtime.Time.Monotonic() - _begun;
-        if (!_over.IsCancellationRequested && waited * 2 > _runtime.DeadlockPatience)
+        var now = _runtime.Time.Monotonic();
+        if (!_over.IsCancellationRequested)
         {
-            _runtime.DeadlockPatience = waited * 2;
+            _runtime.DeadlockTime.Raise((now - _begun) * 2, now);
         }
     }
 
-    private async Task RunAsync(TimeSpan patience)
+    private async Task RunAsync(TimeSpan requested)
     {
         var token = _over.Token;
         var asked = _runtime.Time.GetUtcNow();
         var pause = FirstCheck;
+        var patience = _runtime.DeadlockTime.For(requested, _begun);
 
         // A request may be in several cycles, and each query finds only one.
         var firstSeen = new Dictionary<string, TimeSpan>(StringComparer.Ordinal);
@@ -112,7 +113,8 @@ internal sealed class DeadlockDetector : IDisposable
             var now = _runtime.Time.Monotonic();
             var name = LockDeadlockException.Describe(cycle);
             firstSeen.TryAdd(name, now);
-            patience = patience > _runtime.DeadlockPatience ? patience : _runtime.DeadlockPatience;
+            var current = _runtime.DeadlockTime.For(requested, now);
+            patience = patience > current ? patience : current;
             var left = firstSeen[name] + patience - now;
             if (left < ShortestPause)
             {
