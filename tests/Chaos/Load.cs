@@ -74,7 +74,8 @@ internal sealed class Load(string name, ILockService service, LockClient client,
             Enumerable.Range(0, Workers).Select(worker => WorkAsync(worker, new Random(random.Next())))
                 .Append(OperateAsync(new Random(random.Next()), errors))
                 .Concat(modes.Concat(modes).Select((mode, worker) => SaveAsync(worker, mode, new(random.Next()))))
-                .Append(_saved.PresentEndedAsync(new Random(random.Next()), _end))))
+                .Append(_saved.PresentEndedAsync(new Random(random.Next()), _end))
+                .Append(isHealthy ? Task.CompletedTask : Bursts.RunAsync(client, modes, new(random.Next()), _end))))
         {
             await work;
         }
