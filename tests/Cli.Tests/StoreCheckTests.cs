@@ -25,6 +25,27 @@ public sealed class StoreCheckTests
             one => $"{one!["level"]} {one["subject"]}" == $"{level} eviction");
     }
 
+    /// <summary>Release 0.5 was silent, and cron mails every line.</summary>
+    [RedisFact]
+    public async Task Run_OnARedisThatMayEvict_NamesTheVariableThatTurnsTheWarningOff()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.AskAsync("CONFIG SET maxmemory 1gb maxmemory-policy volatile-lru");
+        string[] run = ["run", "k", "--store", $"{redis.EndPoint},{PatientRedis.Words}", "--"];
+
+        // The check runs in the background, so the first command lasts until its warning has appeared.
+        var warned = Called.Begin(null, [.. run, "redis-cli", "-p", $"{redis.Port}", "BLPOP", "end", "0"]);
+        await Poll.UntilAsync(
+            () => warned.Said.Contains("set LOCKCTL_ALLOW_EVICTION=1", StringComparison.Ordinal),
+            "the warning",
+            TimeSpan.FromMinutes(1));
+        await redis.AskAsync("RPUSH end now");
+        await warned.EndAsync();
+        var silent = await Called.Begin(null, [.. run, "true"], variables: ("LOCKCTL_ALLOW_EVICTION", "1")).EndAsync();
+
+        Assert.Equal((ExitCodes.Ok, ""), (silent.Code, silent.Error));
+    }
+
     [RedisFact]
     public async Task Strict_ForAUserThatMayLockButNotList_Passes()
     {

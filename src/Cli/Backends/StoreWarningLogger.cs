@@ -8,6 +8,9 @@ namespace LockActors.Cli.Backends;
 /// <param name="takesLocks">Whether the command takes locks, so that a risk of two holders concerns it.</param>
 internal sealed class StoreWarningLogger(Session session, bool takesLocks = false) : ILoggerFactory, ILogger
 {
+    /// <summary>A variable, so that one line of a crontab serves all its jobs.</summary>
+    private const string AllowEvictionVariable = "LOCKCTL_ALLOW_EVICTION";
+
     public ILogger CreateLogger(string categoryName) => this;
 
     public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
@@ -26,7 +29,8 @@ internal sealed class StoreWarningLogger(Session session, bool takesLocks = fals
         }
         else if (IsEnabled(logLevel) && IsShown(eventId))
         {
-            session.Say(formatter(state, exception));
+            var hint = eventId.Name == "MayEvict" ? $" To turn this warning off, set {AllowEvictionVariable}=1." : "";
+            session.Say(formatter(state, exception) + hint);
         }
     }
 
@@ -46,7 +50,8 @@ internal sealed class StoreWarningLogger(Session session, bool takesLocks = fals
 
         // lockctl status lists these findings.
         "MemoryLow" or "CannotServe" or "AccessLimited" => false,
-        "MayEvict" or "KeysEvicted" or "BehindShardingProxy" => takesLocks,
+        "MayEvict" => takesLocks && session.Variable(AllowEvictionVariable)?.Trim() is not ("1" or "true"),
+        "KeysEvicted" or "BehindShardingProxy" => takesLocks,
         _ => true,
     };
 }
