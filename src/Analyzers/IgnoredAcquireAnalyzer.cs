@@ -9,7 +9,7 @@ namespace LockActors.Analyzers;
 /// <summary>Reports <c>grain.AcquireAsync(new() { Wait = ... })</c> if its result is not used. The compiler prefers the
 /// grain's own method to the extension that takes <c>AcquireOptions</c>, and that method returns at once.</summary>
 /// <remarks>A call that names <c>AcquireCall</c>, reads the result, or sets a property of the grain protocol is meant
-/// for that protocol, and is not reported.</remarks>
+/// for that protocol, and is not reported. Nor is one whose wait is zero.</remarks>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 internal sealed class IgnoredAcquireAnalyzer : DiagnosticAnalyzer
 {
@@ -39,7 +39,7 @@ internal sealed class IgnoredAcquireAnalyzer : DiagnosticAnalyzer
         if (call.TargetMethod is { Name: "AcquireAsync", Parameters.Length: 1 } method
             && method.ContainingType.ToDisplayString() == "LockActors.Contracts.ILockGrain"
             && call.Arguments[0].Syntax is ArgumentSyntax { Expression: ImplicitObjectCreationExpressionSyntax created }
-            && ExpectsToWait(created) && IsIgnored(call))
+            && ExpectsToWait(created) && !WaitsForZero(call.Arguments[0]) && IsIgnored(call))
         {
             context.ReportDiagnostic(Diagnostic.Create(Rule, call.Syntax.GetLocation()));
         }
@@ -51,6 +51,22 @@ internal sealed class IgnoredAcquireAnalyzer : DiagnosticAnalyzer
             .Select(static assignment => assignment.Left.ToString()).ToList() ?? [];
         return properties.Contains("Wait") && !properties.Intersect(ProtocolProperties).Any();
     }
+
+    private static bool WaitsForZero(IOperation argument) => argument.Descendants().Any(static each =>
+        each is ISimpleAssignmentOperation { Target: IPropertyReferenceOperation { Property.Name: "Wait" } } wait
+        && IsZero(wait.Value));
+
+    /// <summary>Whether a number or a <c>TimeSpan</c> is written as zero.</summary>
+    private static bool IsZero(IOperation value) => value switch
+    {
+        IDefaultValueOperation or { ConstantValue: { HasValue: true, Value: 0 or 0L or 0d } } => true,
+        IConversionOperation conversion => IsZero(conversion.Operand),
+        IFieldReferenceOperation { Field: { Name: "Zero", ContainingType.Name: "TimeSpan" } } => true,
+        IObjectCreationOperation created => created.Arguments.All(static each => IsZero(each.Value)),
+        IInvocationOperation { Instance: null, TargetMethod.ContainingType.Name: "TimeSpan" } from =>
+            from.Arguments.All(static each => IsZero(each.Value)),
+        _ => false,
+    };
 
     /// <summary>Whether the awaited result is dropped, or goes into a variable that is never read.</summary>
     private static bool IsIgnored(IOperation call)

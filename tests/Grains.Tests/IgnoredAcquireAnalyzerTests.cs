@@ -16,6 +16,7 @@ public sealed class IgnoredAcquireAnalyzerTests
     [Theory]
     [InlineData("await grain.AcquireAsync(new() { Wait = w });")]
     [InlineData("await grain.AcquireAsync(new() { Mode = LockMode.Shared, Wait = w }).ConfigureAwait(false);")]
+    [InlineData("await grain.AcquireAsync(new() { Wait = TimeSpan.FromSeconds(0.5) });")]
     [InlineData("_ = await grain.AcquireAsync(call: new() { Wait = w });")]
     [InlineData("var handle = await grain.AcquireAsync(new() { Wait = w });")]
     public async Task Acquire_ThatWouldGoOnWithoutTheLock_IsReported(string statement)
@@ -28,6 +29,10 @@ public sealed class IgnoredAcquireAnalyzerTests
 
     [Theory]
     [InlineData("await grain.AcquireAsync(new AcquireCall { Wait = w });")]
+    [InlineData("await grain.AcquireAsync(new() { Holder = \"x\", Wait = TimeSpan.Zero });")]
+    [InlineData("await grain.AcquireAsync(new() { Wait = default });")]
+    [InlineData("await grain.AcquireAsync(new() { Wait = new TimeSpan(0, 0, 0) });")]
+    [InlineData("await grain.AcquireAsync(new() { Wait = TimeSpan.FromSeconds(0) });")]
     [InlineData("await grain.AcquireAsync(new() { Ttl = w });")]
     [InlineData("await grain.AcquireAsync(new() { Wait = w, Hold = w });")]
     [InlineData("await grain.AcquireAsync(new() { Wait = w, RequestId = Guid.NewGuid() });")]
