@@ -61,9 +61,13 @@ public sealed record RedisLeaseOptions
     [EditorBrowsable(EditorBrowsableState.Never)]
     public TimeSpan Linger { get; set; }
 
-    /// <summary>Whether a process that has kept a lock of a quorum busy for 3 s leaves it free for 1.1 s, so that a
-    /// waiting process gets it. It applies to <c>UseRedis</c> and <see cref="RedisLocks"/>. Default: true.</summary>
+    /// <summary>Whether a process that has kept a lock of a quorum busy for 3 s leaves it free for 1.1 s if another
+    /// process has asked for it. It applies to <c>UseRedis</c> and <see cref="RedisLocks"/>. Default: true.</summary>
     public bool TakeTurns { get; set; } = true;
+
+    /// <summary>Whether <see cref="TakeTurns"/> leaves the lock free even if no process is known to have asked for it.
+    /// Third-party clients and releases before 0.7 leave no trace of asking. Default: false.</summary>
+    public bool AlwaysTakeTurns { get; set; }
 
     /// <summary>Whether a recently restarted master votes in a quorum. Default:
     /// <see cref="YoungMasters.Exclude"/>.</summary>

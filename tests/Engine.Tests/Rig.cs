@@ -42,6 +42,9 @@ internal sealed class Rig
     /// <summary>The change that the store is asked for and has not answered.</summary>
     public StoreEffect Effect { get; private set; }
 
+    /// <summary>What the store says at the end of a turn.</summary>
+    public bool IsWantedElsewhere { get; set; } = true;
+
     public long LastCall => _calls;
 
     /// <summary>The events that the machine reported for the log and the metrics.</summary>
@@ -286,8 +289,9 @@ internal sealed class Rig
             }
 
             var isLoad = Effect.Verb == StoreVerb.Load;
+            var othersWait = Effect.EndsTurn && IsWantedElsewhere;
             TakeEffect();
-            decision = isLoad ? LoadWhatIsHeld() : Machine.StoreDone(Moment);
+            decision = isLoad ? LoadWhatIsHeld() : Machine.StoreDone(Moment, othersWait: othersWait);
         }
     }
 

@@ -56,9 +56,21 @@ public class TurnTests
         _rig.Acquire(99, wait: 60).Only(AnswerKind.Granted);
     }
 
-    private void Use(int times, double freeFor = 0)
+    [Fact]
+    public void Lock_ThatNoOtherProcessWants_HasNoGapUntilOneAsks()
     {
-        for (var request = 1; request <= times; request++)
+        _rig.IsWantedElsewhere = false;
+        Use(times: 19);
+
+        _rig.IsWantedElsewhere = true;
+        Use(times: 3, from: 20);
+
+        Assert.Empty(_rig.Acquire(99, wait: 60));
+    }
+
+    private void Use(int times, double freeFor = 0, int from = 1)
+    {
+        for (var request = from; request < from + times; request++)
         {
             _rig.Acquire(request, wait: 60).Only(AnswerKind.Granted);
             _rig.Advance(1);

@@ -15,9 +15,9 @@ public sealed class RedlockTurnTests
     {
         await using var rig = await RedisRig.StartAsync(masters: 3);
         using var busy = NewService(rig, takesTurns: true);
-        var next = await QueueAfterThreeSecondsAsync(busy);
-
         var waiting = rig.Service();
+        var next = await QueueAfterThreeSecondsAsync(busy, () => AskInVainAsync(rig, waiting));
+
         var other = await waiting.TakeAsync(Key, wait: LockRequests.Patience);
         _clock.Advance(1);
         Assert.False(next.IsCompleted);
@@ -33,7 +33,22 @@ public sealed class RedlockTurnTests
         await using var rig = await RedisRig.StartAsync(masters: 3);
         using var busy = NewService(rig, takesTurns: false);
 
-        Assert.True((await (await QueueAfterThreeSecondsAsync(busy)).Soon()).IsGranted);
+        var next = await QueueAfterThreeSecondsAsync(busy, () => AskInVainAsync(rig, rig.Service()));
+
+        Assert.True((await next.Soon()).IsGranted);
+    }
+
+    /// <summary>Release 0.5 left no gaps, and a program of it may cancel its waits after a second.</summary>
+    [RedisFact]
+    public async Task Lock_ThatNoOtherProcessHasAskedFor_GoesToTheNextLocalWaiter()
+    {
+        await using var rig = await RedisRig.StartAsync(masters: 3);
+        using var busy = NewService(rig, takesTurns: true);
+
+        var next = await QueueAfterThreeSecondsAsync(busy, static () => Task.CompletedTask);
+
+        Assert.NotEqual(LockState.Free, (await busy.GetAsync(Key)).State);
+        Assert.True((await next.Soon()).IsGranted);
     }
 
     [RedisTheory]
@@ -42,7 +57,7 @@ public sealed class RedlockTurnTests
     public async Task Gap_RefusesNoRequestWithAShortWait(double wait, double delay)
     {
         await using var rig = await RedisRig.StartAsync(masters: 3);
-        using var busy = NewService(rig, takesTurns: true);
+        using var busy = NewService(rig, takesTurns: true, always: true);
         var first = await TakeAgainAsync(busy);
         _clock.Advance(3);
         await busy.ReleaseAsync(first);
@@ -63,13 +78,24 @@ public sealed class RedlockTurnTests
     public async Task Lock_AfterOneLongHold_IsGrantedWithoutAGap()
     {
         await using var rig = await RedisRig.StartAsync(masters: 3);
-        using var service = NewService(rig, takesTurns: true);
+        using var service = NewService(rig, takesTurns: true, always: true);
         var first = await service.TakeAsync(Key);
         _clock.Advance(5);
         await service.ReleaseAsync(first);
 
         Assert.True((await service.TakeAsync(Key, wait: LockRequests.Patience)).Token > first.Token);
     }
+
+    /// <summary>Lets another process be refused, and keeps its note from expiring on a slow machine.</summary>
+    private static Task AskInVainAsync(RedisRig rig, LocalLockService other) => Poll.UntilAsync(
+        async () =>
+        {
+            Assert.Equal(LockOutcome.Busy, (await other.TryAsync(Key)).Outcome);
+            var kept = rig.Servers.Select(static master => master.AskAsync("PEXPIRE {lock:busy}:wanted 600000"));
+            return (await Task.WhenAll(kept)).All(static reply => reply.EndsWith('1'));
+        },
+        "the note of the refused acquire",
+        LockRequests.Patience);
 
     /// <summary>Takes the lock twice in a row, which begins a turn.</summary>
     private static async Task<LockGrant> TakeAgainAsync(LocalLockService busy)
@@ -78,13 +104,17 @@ public sealed class RedlockTurnTests
         return await busy.TakeAsync(Key);
     }
 
-    private LocalLockService NewService(RedisRig rig, bool takesTurns) =>
-        new(new LocalLockOptions { Store = rig.Store(options => options with { TakeTurns = takesTurns }) }, _clock);
+    private LocalLockService NewService(RedisRig rig, bool takesTurns, bool always = false)
+    {
+        var store = rig.Store(options => options with { TakeTurns = takesTurns, AlwaysTakeTurns = always });
+        return new(new LocalLockOptions { Store = store }, _clock);
+    }
 
     /// <summary>Holds the lock for a whole turn, and releases it with a local waiter in the queue.</summary>
-    private async Task<Task<AcquireReply>> QueueAfterThreeSecondsAsync(LocalLockService busy)
+    private async Task<Task<AcquireReply>> QueueAfterThreeSecondsAsync(LocalLockService busy, Func<Task> meanwhile)
     {
         var first = await TakeAgainAsync(busy);
+        await meanwhile();
         _clock.Advance(3);
         var next = busy.AcquireAsync(Key, LockRequests.New(wait: LockRequests.Patience)).AsTask();
         await Poll.UntilAsync(

@@ -34,7 +34,11 @@ internal struct LeaseVerifier()
         lease.VerifiedAt = now;
 
         // This process joins the store's wait queue only behind a lease of another one.
-        return lease.Verification() with { WaitedFor = lease.IsUnclaimed ? now - queue.FirstThatWaits?.Since : null };
+        return lease.Verification() with
+        {
+            IsOfAnotherProcess = lease.IsUnclaimed,
+            WaitedFor = lease.IsUnclaimed ? now - queue.FirstThatWaits?.Since : null,
+        };
     }
 
     public void CheckAt(TimeSpan due) => _backoff.At = due;

@@ -1,7 +1,7 @@
 namespace LockActors.Engine;
 
 /// <summary>Limits how long one process keeps a lock busy, in a store that has no wait queue. Other processes can only
-/// poll there, and leave no trace of it, so the lock is left free for longer than their poll interval.</summary>
+/// poll there. If one has, the lock is left free for longer than their poll interval.</summary>
 internal sealed class Turn
 {
     /// <summary>How long the lock may be held almost without a break.</summary>
@@ -20,8 +20,23 @@ internal sealed class Turn
     /// holds a lock once, however long, has passed no other process.</summary>
     private bool _isFirstGrant;
 
+    /// <summary>Whether the removal that ended the turn has found that another process wants the lock.</summary>
+    private bool _isWanted;
+
+    /// <summary>Whether the lease must be removed instead of handed off, to learn who else wants the lock.</summary>
+    public bool IsOver(TimeSpan now) => BusyAt(now) >= Length;
+
+    /// <summary>Ends the turn. If no other process has asked, the next one begins at once.</summary>
+    public void OnEnded(bool isWanted, TimeSpan now)
+    {
+        OnFree(now);
+        _isWanted = isWanted;
+        _busy = isWanted ? _busy : TimeSpan.Zero;
+    }
+
     public void OnGranted(TimeSpan now)
     {
+        _isWanted = false;
         var followsBreak = !_isHeld && _since + Gap <= now;
         _busy = followsBreak ? TimeSpan.Zero
             : _isHeld ? BusyAt(now)
@@ -44,7 +59,7 @@ internal sealed class Turn
 
     /// <summary>When a waiter may get the lock. It gives up at most half of its wait timeout to the gap, and a
     /// try-acquire gives up nothing.</summary>
-    public TimeSpan NextGrantAt(Waiter waiter, TimeSpan now) => waiter.NoWait || BusyAt(now) < Length
+    public TimeSpan NextGrantAt(Waiter waiter, TimeSpan now) => waiter.NoWait || !IsOver(now) || !(_isHeld || _isWanted)
         ? LongAgo
         : Earlier((_isHeld ? now : _since) + Gap, waiter.Since + ((waiter.WaitUntil - waiter.Since) / 2));
 

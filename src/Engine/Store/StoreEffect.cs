@@ -48,6 +48,13 @@ public readonly partial record struct StoreEffect
     /// adopted lease, or several for holders of permits. Default: 0.</summary>
     public int MoreTokens { get; init; }
 
+    /// <summary>Whether the reply to a removal must say if other processes want the lock, although the store has no
+    /// wait queue.</summary>
+    internal bool EndsTurn { get; init; }
+
+    /// <summary>Whether a verification is of a lease that another process holds, and a request here wants.</summary>
+    internal bool IsOfAnotherProcess { get; init; }
+
     /// <summary>Whether a removal also removes the shared leases of other lock services. Default: false.</summary>
     public bool WithOthers { get; init; }
 

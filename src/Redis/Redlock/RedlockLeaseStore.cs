@@ -29,6 +29,7 @@ internal sealed class RedlockLeaseStore
     private readonly QuorumGuard[] _voters;
     private readonly RedlockCleanup _cleanup;
     private readonly RedlockContention _contention;
+    private readonly RedlockDemand _demand;
     private readonly TimeProvider _time;
     private readonly WriteProbe _probe;
     private readonly RedlockReader _reader;
@@ -53,6 +54,7 @@ internal sealed class RedlockLeaseStore
         _masters = [.. options.Sources(time).Select(source => new RedisMaster(source, options, time, log, members))];
         _voters = [.. _masters.Select(static master => (QuorumGuard)master.Guard!)];
         _contention = new RedlockContention(_commands, _masters.Length, time);
+        _demand = new RedlockDemand(_masters, _commands, options);
         _reader = new RedlockReader(_masters, _commands, options, time);
         _overlong = new OverlongKeyRemover(_masters, _commands, options, log);
         _heal = _overlong.Heal;
@@ -178,6 +180,11 @@ internal sealed class RedlockLeaseStore
         await round.AllRepliesAsync().ConfigureAwait(false);
         var failed = round.Read(
             quorum => new FailedRound(key, effect, quorum, _masters) { Duration = duration, Timeout = timeout });
+        if (failed.Holder is not null)
+        {
+            _demand.Note(key);
+        }
+
         return won || votesLeft >= Majority || failed.Voters.Length < Majority
             ? Unanswered(round)
             : await _contention.ResolveAsync(failed, attempts).ConfigureAwait(false);
@@ -238,6 +245,11 @@ internal sealed class RedlockLeaseStore
     private async ValueTask<StoreReply> VerifyAsync(LockKey key, StoreEffect effect)
     {
         var timeout = await TimeForVoteAsync(_options.NodeTimeout, _options.CommandTimeout).ConfigureAwait(false);
+        if (effect.IsOfAnotherProcess)
+        {
+            _demand.Note(key);
+        }
+
         var round = RedlockRound.Start(_masters, _commands.Extend(key, effect, MissingLeasePolicy.Refuse), timeout);
         return await round.DecideAsync(quorum => quorum switch
         {
@@ -259,6 +271,7 @@ internal sealed class RedlockLeaseStore
 
         // A refusal counts as success, because the lease is gone from that master either way.
         var round = RedlockRound.Start(_masters, removal, _options.NodeTimeout, refusalIsDone: true);
+        var isWanted = effect.EndsTurn && await _demand.IsWantedAsync(key).ConfigureAwait(false);
         if (!await round.DecideAsync(static quorum => quorum.IsWon).ConfigureAwait(false))
         {
             return Unanswered(round);
@@ -266,7 +279,9 @@ internal sealed class RedlockLeaseStore
 
         // Another activation may have given a shared lease a new id, and must learn that its holders have ended.
         var mayBeRenamed = effect is { Lease.IsOfGroup: true, IsRevoke: false } && round.HasMetOtherLease;
-        return mayBeRenamed ? StoreReply.Refused(StoreRefusalKind.HeldByOther) : StoreReply.Done;
+        return mayBeRenamed
+            ? StoreReply.Refused(StoreRefusalKind.HeldByOther)
+            : StoreReply.Done with { OthersWait = isWanted };
     }
 
     /// <summary>Gets the timeout of a vote. The first vote waits until a majority can vote, and gets the timeout of a

@@ -71,6 +71,10 @@ internal static class LeaseVerbs
     /// <summary>Removes a lease and all that share its lock, so that no holder can restore it.</summary>
     public static readonly LeaseVerb Revoke = PassOn with { Name = nameof(Revoke), Letter = 'Z' };
 
+    /// <summary>Notes that a process wants a lock of a quorum, or reads whether another one does.</summary>
+    public static readonly LeaseVerb Demand = new(
+        nameof(Demand), 'D', IsVote: false, MasterResultCode.Done, MasterResultCode.OthersWait);
+
     /// <summary>Asks the process that caches a lease to return it.</summary>
     public static readonly LeaseVerb Recall = new(nameof(Recall), 'W', IsVote: false, MasterResultCode.Done);
 }

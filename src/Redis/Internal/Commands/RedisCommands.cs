@@ -116,6 +116,10 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
     public LeaseCommand Recall(LockKey key, CacheTag lease, SharedWaitQueue queue) =>
         new(LeaseVerbs.Recall, key, _keys.WaitQueueOf(key), [queue.Channel, (int)lease.Address, key.Value]);
 
+    /// <summary>Notes that a process wants a lock, or with a TTL of zero reads whether another one does.</summary>
+    public LeaseCommand Demand(LockKey key, string process, TimeSpan ttl) =>
+        new(LeaseVerbs.Demand, key, _keys.Of(key), [process, (long)ttl.TotalMilliseconds]);
+
     /// <summary>Leaves the wait queue.</summary>
     public LeaseCommand Leave(LockKey key, SharedWaitQueue queue) =>
         new(LeaseVerbs.Leave, key, _keys.WaitQueueOf(key), [queue.Ticket, queue.Channel]);

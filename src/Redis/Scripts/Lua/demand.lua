@@ -1,0 +1,13 @@
+-- Notes which process last asked in vain for a lock of a quorum (see RedlockDemand.cs).
+
+-- Writes the note, or with a ttl of 0 reports whether another process has written it. The key is not declared, because
+-- an ACL for single locks may forbid it. Other processes are then assumed to be waiting.
+local function demand(lock, _, process, ttl)
+  local key = '{' .. lock .. '}:wanted'
+  if ttl ~= '0' then
+    redis.pcall('SET', key, process, 'PX', ttl)
+    return true
+  end
+  local last = redis.pcall('GET', key)
+  return not last or last == process or {OTHERS_WAIT, 0, 0}
+end
