@@ -42,7 +42,7 @@ internal static class UnknownHolders
             UnprovenLimit = asked.Resume?.Limit,
         });
 
-    /// <summary>Finds a holder whose resume was believed, but for which there is no room now that other holders have
+    /// <summary>Finds a holder whose resume was accepted, but for which there is no room now that other holders have
     /// called. Its share stays blocked for as long as it may rely on it.</summary>
     public static Holder? TakeSurplus(this in Holders holders, in Lease lease)
     {

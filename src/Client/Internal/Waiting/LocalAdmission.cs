@@ -86,7 +86,7 @@ internal sealed class LocalAdmission(ClientRuntime runtime, LockClientOptions cl
         }
     }
 
-    /// <summary>Whether a caller's lease could be handed off. That of the others cannot: the service counts re-entrant
+    /// <summary>Whether a caller's lease could be handed off. Other leases cannot: the service counts re-entrant
     /// and shared holds, a holder that renews manually needs a full TTL, and a lock with MinHold must stay.</summary>
     private bool KeepsSlotWhileHeld(AcquireOptions options) =>
         options is { Mode: LockMode.Exclusive, ReentrancyScope.IsNone: true, Renewal: Renewal.Auto, MinHold.Ticks: 0 }

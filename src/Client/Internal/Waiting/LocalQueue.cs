@@ -73,7 +73,7 @@ internal sealed class LocalQueue(LocalQueues.Shard shard, LocalQueues.QueueKey q
             : Enqueue_NeedsLock(new(options, ++_lastArrival) { IsFollower = isFollower });
     }
 
-    /// <summary>Enqueues a caller behind those that wait here. Returns the default value if there are none: an idle
+    /// <summary>Enqueues a caller behind the local waiters. Returns the default value if there are none: an idle
     /// lease has no waiter ahead of it, and only a request to the service recalls it.</summary>
     public LocalQueueEntry Follow_NeedsLock(AcquireOptions options, bool isGuest) => _cached.IsIdle || _occupied == 0
         ? default
