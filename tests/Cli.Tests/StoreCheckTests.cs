@@ -34,16 +34,13 @@ public sealed class StoreCheckTests
         string[] run = ["run", "k", "--store", $"{redis.EndPoint},{PatientRedis.Words}", "--"];
 
         // The check runs in the background, so the first command lasts until its warning has appeared.
-        var warned = Called.Begin(null, [.. run, "redis-cli", "-p", $"{redis.Port}", "BLPOP", "end", "0"]);
-        await Poll.UntilAsync(
-            () => warned.Said.Contains("set LOCKCTL_ALLOW_EVICTION=1", StringComparison.Ordinal),
-            "the warning",
-            TimeSpan.FromMinutes(1));
-        await redis.AskAsync("RPUSH end now");
-        await warned.EndAsync();
-        var silent = await Called.Begin(null, [.. run, "true"], variables: ("LOCKCTL_ALLOW_EVICTION", "1")).EndAsync();
+        using var warned = Started.LockCtlBehind(["sh", "-c", "exec \"$@\" 2>&1", "sh"], null, [.. run, "cat"]);
+        await warned.ReadUntilAsync("set LOCKCTL_ALLOW_EVICTION=1");
+        warned.CloseInput();
+        await warned.ExitCodeAsync();
+        using var silent = Started.LockCtlBehind(["env", "LOCKCTL_ALLOW_EVICTION=1"], null, [.. run, "true"]);
 
-        Assert.Equal((ExitCodes.Ok, ""), (silent.Code, silent.Error));
+        Assert.Equal((ExitCodes.Ok, ""), (await silent.ExitCodeAsync(), await silent.Error));
     }
 
     [RedisFact]
