@@ -4,9 +4,10 @@ namespace LockActors.Engine;
 /// write of the <see cref="HolderJournal"/>.</summary>
 internal sealed class HolderRecorder
 {
-    /// <summary>A snapshot replaces a journal that has more than twice its lines, plus this number. On average, a
-    /// change therefore costs the same with any number of holders.</summary>
-    private const int SpareLines = 4;
+    /// <summary>A snapshot replaces a journal that has more than twice its lines, plus those of this many writes. On
+    /// average, a change therefore costs the same with any number of holders.</summary>
+    private const int SpareWrites = 8;
+    private const int MaxSpareLines = 256;
 
     private readonly HashSet<Holder> _changed = [];
 
@@ -107,8 +108,9 @@ internal sealed class HolderRecorder
             }
         }
 
-        var lines = _lines + _changed.Count + _ended.Count - _endedInJournal;
-        if (!lease.Former.IsNone || lines > (2 * holders.Count) + SpareLines)
+        var changes = _changed.Count + _ended.Count - _endedInJournal;
+        var spare = Math.Min(SpareWrites * changes, MaxSpareLines);
+        if (!lease.Former.IsNone || _lines + changes > (2 * holders.Count) + spare)
         {
             _journal = null;
         }
