@@ -212,13 +212,35 @@ public sealed partial class LockMachine
         }
         else if (RecordsHolders)
         {
-            var lease = Admit(waiter, Now).Lease;
-            _renewals.Add(new(waiter.Call, waiter.Request.Ttl, lease, waiter.Id, waiter.Caller) { Joining = waiter });
-            RemoveFailedWrite(waiter);
+            JoinRecorded(waiter, Admit(waiter, Now));
         }
         else
         {
             ExtendValidity(waiter, Admit(waiter, Now));
+        }
+    }
+
+    /// <summary>Answers a new holder once the store has it, or at once if it is a reader of a hot lock.</summary>
+    private void JoinRecorded(Waiter waiter, Holder holder)
+    {
+        var recorder = Recorder!;
+        var asked = new RenewalRequest(waiter.Call, waiter.Request.Ttl, holder.Lease, waiter.Id, waiter.Caller);
+        if (waiter.Request.Mode == LockMode.Shared)
+        {
+            recorder.OnReaderJoined(Now);
+        }
+
+        if (recorder.Defers(holder.Lease) && !MustPoll && TryExtendValidity(asked))
+        {
+            holder.RecordedUntil = Now + holder.ValidFor;
+            holder.IsUnrecorded = true;
+            recorder.OnChanged(holder);
+            Discard(waiter);
+        }
+        else
+        {
+            _renewals.Add(asked with { Joining = waiter });
+            RemoveFailedWrite(waiter);
         }
     }
 

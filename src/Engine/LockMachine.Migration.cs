@@ -18,6 +18,7 @@ public sealed partial class LockMachine
         // This may be the last chance, so a store that has just failed is tried again at once.
         _draining = true;
         _store.Retry.At = Now;
+        _recorder?.Close();
         if (!movesOn && _granting is { CancelledWhileGranting: false })
         {
             Leave(_granting, AnswerKind.Unavailable, EndReason.Dropped);

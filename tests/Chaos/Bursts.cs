@@ -2,8 +2,8 @@ using LockActors.Client;
 
 namespace LockActors.Chaos;
 
-/// <summary>Overloads a client process now and then with more acquires than it lets into flight, each for a key of its
-/// own.</summary>
+/// <summary>Overloads a client process now and then with more acquires than it lets into flight. Readers share one key,
+/// and any other caller has its own.</summary>
 internal static class Bursts
 {
     private const int Size = 300;
@@ -25,9 +25,10 @@ internal static class Bursts
             Mode = mode,
             Limit = mode == LockMode.Semaphore ? 2 : 0,
         };
+        var key = mode == LockMode.Shared ? "burst/readers" : $"burst/{Guid.NewGuid():N}";
         try
         {
-            await using var held = await client.AcquireAsync($"burst/{Guid.NewGuid():N}", options);
+            await using var held = await client.AcquireAsync(key, options);
         }
         catch (LockException)
         {

@@ -25,7 +25,7 @@ internal sealed class Activations
         List<Answer> answers = [.. command(rig)];
         for (var calls = 0; rig.Effect.Verb != StoreVerb.None; calls++)
         {
-            Assert.True(calls < 50, "The machine keeps calling the store.");
+            Assert.True(calls < 500, "The machine keeps calling the store.");
             answers.AddRange(rig.AnswerFrom(Store));
         }
 

@@ -154,12 +154,14 @@ public class RecordedHolderTests
         Assert.DoesNotContain(_first.Facts.Concat(second.Facts), static fact => fact.IsLoss);
     }
 
-    [Fact]
-    public void Permits_OfActivationsThatOverlapCrashAndWriteLate_NeverExceedTheLimit()
+    [Theory]
+    [InlineData(false, 1000)]
+    [InlineData(true, 200)]
+    public void Holders_OfActivationsThatOverlapCrashAndWriteLate_NeverConflict(bool hasReaders, int seeds)
     {
-        var grants = Enumerable.Range(1, TestLength.Of(1000, 20_000))
-            .Sum(seed => new OverlappingActivations(seed).Run());
+        var grants = Enumerable.Range(1, TestLength.Of(seeds, 20 * seeds))
+            .Sum(seed => new OverlappingActivations(seed, hasReaders).Run());
 
-        Assert.True(grants > 5000, $"only {grants} grants");
+        Assert.True(grants > 5 * seeds, $"only {grants} grants");
     }
 }

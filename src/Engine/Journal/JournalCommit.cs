@@ -10,4 +10,8 @@ namespace LockActors.Engine;
 /// its id, so a journal with another id is out of date.</param>
 /// <param name="Version">A number that rises with each write.</param>
 internal readonly record struct JournalCommit(
-    TimeSpan At, TimeSpan Ttl, int Limit, TimeSpan UnknownFor, LeaseId Lease, long Version);
+    TimeSpan At, TimeSpan Ttl, int Limit, TimeSpan UnknownFor, LeaseId Lease, long Version)
+{
+    /// <summary>Whether the holders that it may lack are all plain readers, because the lock was hot.</summary>
+    public bool LacksOnlyReaders { get; init; }
+}

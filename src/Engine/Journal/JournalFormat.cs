@@ -10,7 +10,7 @@ namespace LockActors.Engine;
 /// <code>
 /// H LEASE REQUEST SCOPE TOKEN GRANTED_AT UNTIL TTL IS_DONE NAME     a holder was admitted or has changed
 /// E LEASE                                                           a holder has ended
-/// C1 AT TTL LIMIT UNKNOWN_FOR LEASE VERSION                         the end of a write
+/// C1 AT TTL LIMIT UNKNOWN_FOR ONLY_READERS LEASE VERSION            the end of a write
 /// </code></remarks>
 internal static class JournalFormat
 {
@@ -38,7 +38,8 @@ internal static class JournalFormat
 
         // Each time is rounded in the direction that lets holders last longer.
         text.Append(Culture, $"C1 {RoundDown(commit.At)} {RoundDown(commit.Ttl)} {commit.Limit} ");
-        text.Append(Culture, $"{RoundUp(commit.UnknownFor)} {commit.Lease.ToBits():N} {commit.Version}\n");
+        text.Append(Culture, $"{RoundUp(commit.UnknownFor)} {(commit.LacksOnlyReaders ? 1 : 0)} ");
+        text.Append(Culture, $"{commit.Lease.ToBits():N} {commit.Version}\n");
         return text.ToString();
     }
 
@@ -46,12 +47,13 @@ internal static class JournalFormat
     public static JournalCommit? ReadLastCommit(string text)
     {
         var start = text.AsSpan().TrimEnd('\n').LastIndexOf('\n') + 1;
-        return text[start..].Split(' ', '\n') is ["C1", var at, var ttl, var limit, var unknown, var id, var number, ""]
+        return text[start..].Split(' ', '\n')
+                is ["C1", var at, var ttl, var limit, var unknown, var readers, var id, var number, ""]
             && TimeOf(at) is { } writtenAt && TimeOf(ttl) is { } leaseTtl && TimeOf(unknown) is { } unknownFor
             && int.TryParse(limit, NumberStyles.None, Culture, out var permits)
             && LeaseId.TryParse(id, out var lease)
             && long.TryParse(number, NumberStyles.None, Culture, out var version)
-            ? new(writtenAt, leaseTtl, permits, unknownFor, lease, version)
+            ? new(writtenAt, leaseTtl, permits, unknownFor, lease, version) { LacksOnlyReaders = readers == "1" }
             : null;
     }
 

@@ -13,7 +13,7 @@ internal sealed record StoredJournal(string Text, JournalCommit Commit)
     /// <summary>Creates a journal that has only a version, and says that the holders are unknown.</summary>
     public static StoredJournal WithoutHolders(JournalCommit commit, TimeSpan leaseLeft)
     {
-        var unknown = commit with { Ttl = leaseLeft, UnknownFor = leaseLeft };
+        var unknown = commit with { Ttl = leaseLeft, UnknownFor = leaseLeft, LacksOnlyReaders = false };
         return new(JournalFormat.Write([], [], unknown), unknown);
     }
 

@@ -45,6 +45,9 @@ internal sealed class Holder
     /// <summary>See <see cref="HolderRecord.Until"/>.</summary>
     public TimeSpan RecordedUntil;
 
+    /// <summary>Whether it has joined a hot read lock, and no journal lists it yet.</summary>
+    public bool IsUnrecorded;
+
     /// <summary>Null unless it was resumed as one of the <see cref="UnknownHolders"/>, so that it may have ended
     /// before. It is then the limit that its saved lock named, or 0.</summary>
     public int? UnprovenLimit;
@@ -237,6 +240,7 @@ internal sealed class Holder
         CountedFrom = default;
         ValidFor = default;
         RecordedUntil = default;
+        IsUnrecorded = false;
         UnprovenLimit = null;
         FullDeadline = default;
     }

@@ -2,6 +2,8 @@ namespace LockActors.Engine;
 
 /// <summary>Collects the changes of a shared lease's holders until the store has them, and turns them into the next
 /// write of the <see cref="HolderJournal"/>.</summary>
+/// <remarks>The plain readers of a hot lock are recorded in the background. That begins only when the store has a
+/// journal which says so, and ends before the write that takes it back.</remarks>
 internal sealed class HolderRecorder
 {
     /// <summary>A snapshot replaces a journal that has more than twice its lines, plus those of this many writes. On
@@ -19,26 +21,57 @@ internal sealed class HolderRecorder
     private int _lines;
     private long _version;
     private bool _awaitsAcknowledgement;
+    private bool _hasUrgentChange;
+    private bool _defersReaders;
+    private ReaderRate _readers = new();
 
     /// <summary>The last version that the store acknowledged, or that was loaded from it.</summary>
     public long StoredVersion { get; private set; }
 
-    /// <summary>Whether the store may lack a change.</summary>
-    public bool HasUnwritten => _awaitsAcknowledgement || _changed.Count > 0 || _ended.Count > 0;
+    /// <summary>Whether the store may lack a change that must be written now.</summary>
+    public bool HasUnwritten => _awaitsAcknowledgement || _hasUrgentChange;
 
-    public void OnChanged(Holder holder) => _changed.Add(holder);
+    /// <summary>Whether the last write says that readers may be missing. A later one must complete it.</summary>
+    public bool IsOpen { get; private set; }
 
-    public void OnEnded(LeaseId lease, EndReason reason) => _ended.Add((lease, reason));
+    /// <summary>Whether a holder may be answered before it is recorded.</summary>
+    public bool Defers(LeaseId holder) => _defersReaders && holder.Permits == 1;
+
+    public void OnReaderJoined(TimeSpan now) => _readers.OnJoined(now);
+
+    /// <summary>Makes the next write complete, and all later ones, because the activation is ending.</summary>
+    public void Close()
+    {
+        _readers = new();
+        _defersReaders = false;
+        _hasUrgentChange |= IsOpen;
+    }
+
+    public void OnChanged(Holder holder)
+    {
+        _changed.Add(holder);
+        _hasUrgentChange |= !Defers(holder.Lease);
+    }
+
+    public void OnEnded(LeaseId lease, EndReason reason)
+    {
+        _ended.Add((lease, reason));
+        _hasUrgentChange |= !Defers(lease);
+    }
 
     public void OnEnded(Holder holder, EndReason reason)
     {
         _changed.Remove(holder);
-        OnEnded(holder.Lease, reason);
+        if (!holder.IsUnrecorded)
+        {
+            OnEnded(holder.Lease, reason);
+        }
     }
 
-    public void OnWritten(HolderJournal written)
+    public void OnWritten(HolderJournal written, TimeSpan now)
     {
         StoredVersion = written.Version;
+        _defersReaders = IsOpen && _readers.IsHot(now);
         _awaitsAcknowledgement = false;
         _ended.RemoveRange(0, _endedInJournal);
         _endedInJournal = 0;
@@ -51,6 +84,9 @@ internal sealed class HolderRecorder
         _journal = null;
         _changed.Clear();
         _awaitsAcknowledgement = false;
+        _hasUrgentChange = false;
+        _defersReaders = false;
+        IsOpen = false;
     }
 
     /// <summary>Continues from a journal that was loaded.</summary>
@@ -118,8 +154,16 @@ internal sealed class HolderRecorder
         var hasPermits = lease.Id.IsOfSemaphore;
         var records = (_journal is null ? holders.Known : _changed).Select(each => each.ToRecord(hasPermits)).ToArray();
         var ended = _journal is null ? [] : _ended.Skip(_endedInJournal).Select(static each => each.Lease).ToArray();
-        var unknownFor = Later(holders.Unknown?.Deadline - now ?? default, TimeSpan.Zero);
-        var commit = new JournalCommit(now, ttl, holders.Permits.Limit, unknownFor, lease.Id, ++_version);
+
+        // A placeholder that covers upgradeable readers too must not be prolonged.
+        var lacksOnlyReaders = !hasPermits && holders.KnowsLimitedShares;
+        IsOpen = lacksOnlyReaders && _readers.IsHot(now);
+        _defersReaders &= IsOpen;
+        var unknownFor = IsOpen ? ttl : Later(holders.Unknown?.Deadline - now ?? default, TimeSpan.Zero);
+        var commit = new JournalCommit(now, ttl, holders.Permits.Limit, unknownFor, lease.Id, ++_version)
+        {
+            LacksOnlyReaders = lacksOnlyReaders,
+        };
         return Append(records, ended, commit, formerVersion: lease.IsUnclaimed ? StoredVersion : _version);
     }
 
@@ -128,7 +172,13 @@ internal sealed class HolderRecorder
     {
         _lines = (_journal is null ? 0 : _lines) + holders.Length + ended.Length + 1;
         _journal = new(_journal, JournalFormat.Write(holders, ended, commit), commit) { FormerVersion = formerVersion };
+        foreach (var holder in _changed)
+        {
+            holder.IsUnrecorded = false;
+        }
+
         _changed.Clear();
+        _hasUrgentChange = false;
         _endedInJournal = _ended.Count;
         _awaitsAcknowledgement = true;
         return _journal;

@@ -19,6 +19,12 @@ internal struct Holders()
     /// <summary>A placeholder for <see cref="UnknownHolders"/>. Null if there can be none.</summary>
     public Holder? Unknown { get; set; }
 
+    /// <summary>Whether the unknown holders can only be plain readers.</summary>
+    public bool LacksOnlyReaders { get; set; }
+
+    /// <summary>Whether every holder of permits and the upgradeable reader are known.</summary>
+    public readonly bool KnowsLimitedShares => Unknown is null || LacksOnlyReaders;
+
     /// <summary>Whether new holders are kept from joining, because another lock service has waiters.</summary>
     public bool IsClosed { get; set; }
 
@@ -140,7 +146,7 @@ internal struct Holders()
     {
         LockMode.Shared => Mode == LockMode.Shared,
         LockMode.Upgradeable =>
-            Mode == LockMode.Shared && request.Raises.IsNone && Unknown is null && Permits.Taken == _byLease!.Count,
+            Mode == LockMode.Shared && request.Raises.IsNone && KnowsLimitedShares && Permits.Taken == _byLease!.Count,
         LockMode.Semaphore => CountsPermits && Permits.Fits(request),
         _ => false,
     };

@@ -1,8 +1,8 @@
 namespace LockActors.Engine;
 
 /// <summary>The rules for a shared lease that was adopted without a complete record of its holders, because an earlier
-/// release wrote it, or the store has none. Until it would have expired, any id of its group may be a holder's.
-/// </summary>
+/// release wrote it, the store has none, or its silo crashed while the lock was hot. Until it would have expired, any
+/// id of its group may be a holder's.</summary>
 internal static class UnknownHolders
 {
     /// <summary>Adds the placeholder for unknown holders. Operators see it as the lease's first holder.</summary>
@@ -10,6 +10,7 @@ internal static class UnknownHolders
     {
         holders.NoteDue(until);
         holders.Unknown = Holder.NamedBy(lease, until);
+        holders.LacksOnlyReaders = false;
     }
 
     /// <summary>Whether a call shows well enough that an id of the group has not ended. A renewal does, because a

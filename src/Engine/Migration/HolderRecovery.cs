@@ -41,6 +41,7 @@ internal static class HolderRecovery
         if (!lease.HasLoadedHolders)
         {
             holders.ExpectUnknown(lease, Earlier(lease.Deadline, Drift.GrantorDeadline(now, unknownFor)));
+            holders.LacksOnlyReaders = commit.LacksOnlyReaders && !found.MayHaveEnded;
         }
     }
 }

@@ -1,0 +1,78 @@
+namespace LockActors.Engine.Tests;
+
+/// <summary>A read lock that gets so many readers that they are recorded in the background.</summary>
+public class HotReadLockTests
+{
+    private readonly Activations _key = new();
+    private readonly Rig _first;
+    private readonly LeaseId _recorded;
+
+    public HotReadLockTests()
+    {
+        _first = _key.Start();
+        _recorded = _key.Run(_first, rig => rig.Read(1)).Only(AnswerKind.Granted).Lease;
+        for (var request = 100; request < 200; request++)
+        {
+            var brief = _key.Run(_first, rig => rig.Read(request)).Only(AnswerKind.Granted).Lease;
+            _key.Run(_first, rig => rig.Release(brief));
+        }
+    }
+
+    [Fact]
+    public void Reader_ComesAndGoesWithoutAStoreCall()
+    {
+        _first.Release(_first.Read(2).Only(AnswerKind.Granted).Lease).Only(AnswerKind.Released);
+
+        Assert.Equal(StoreVerb.None, _first.Effect.Verb);
+    }
+
+    [Fact]
+    public void Reader_ThatACrashLeftUnrecorded_KeepsItsLockAndKeepsWritersOut()
+    {
+        var unrecorded = _first.Read(2).Only(AnswerKind.Granted).Lease;
+        var next = _key.Start();
+        _key.Run(next, rig => rig.Release(_recorded));
+        _key.Now += TimeSpan.FromSeconds(29);
+
+        Assert.Equal(AnswerKind.Busy, _key.Ask(next, rig => rig.Acquire(3)));
+        Assert.Equal(AnswerKind.Renewed, _key.Ask(next, rig => rig.Resume(unrecorded)));
+    }
+
+    [Fact]
+    public void UpgradeableReader_IsStillRecordedBeforeItIsAnswered()
+    {
+        Assert.Empty(_first.Acquire(2, mode: LockMode.Upgradeable));
+        var ended = _first.AnswerFrom(_key.Store).Only(AnswerKind.Granted).Lease;
+        Assert.Empty(_first.Release(ended));
+        _first.AnswerFrom(_key.Store).Only(AnswerKind.Released);
+        var next = _key.Start();
+
+        Assert.Equal(AnswerKind.Lost, _key.Ask(next, rig => rig.Renew(ended)));
+        Assert.Equal(AnswerKind.Granted, _key.Ask(next, rig => rig.Acquire(3, mode: LockMode.Upgradeable)));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Record_AtAGracefulStopOrOnceTheLockIsQuiet_IsComplete(bool stops)
+    {
+        var late = _first.Read(2).Only(AnswerKind.Granted).Lease;
+        _first.Release(_recorded).Only(AnswerKind.Released);
+        _key.Now += TimeSpan.FromSeconds(stops ? 0 : 0.2);
+        _key.Run(_first, rig => stops ? rig.Drain() : rig.AdvanceTo(_key.Now));
+        var next = _key.Start();
+
+        Assert.Equal(AnswerKind.Busy, _key.Ask(next, rig => rig.Acquire(3)));
+        Assert.Equal(AnswerKind.Released, _key.Ask(next, rig => rig.Release(late)));
+        Assert.Equal(AnswerKind.Granted, _key.Ask(next, rig => rig.Acquire(4)));
+    }
+
+    [Fact]
+    public void Reader_DuringTheWriteThatCompletesTheRecord_WaitsForTheStore()
+    {
+        _first.Freeze(0.2);
+        _first.Expire();
+
+        Assert.Empty(_first.Read(2));
+    }
+}
