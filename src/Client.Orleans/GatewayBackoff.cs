@@ -37,32 +37,30 @@ internal sealed class GatewayBackoff(
     [Obsolete("Orleans no longer reads it.")]
     public bool IsUpdatable => membership.IsUpdatable;
 
-    /// <summary>Wraps the registered provider, if it is one of a membership table. The service provider still creates
-    /// it and disposes of it.</summary>
-    public static void Decorate(IServiceCollection services, Func<IServiceProvider, bool> isEnabled)
+    /// <summary>Puts the backoff between Orleans and the registered provider, if that is one of a membership table. The
+    /// application still resolves its own provider.</summary>
+    public static void AddTo(IServiceCollection services, Func<IServiceProvider, bool> isEnabled)
     {
-        var type = typeof(IGatewayListProvider);
-        var key = typeof(GatewayBackoff);
-        var inner = services.LastOrDefault(service => !service.IsKeyedService && service.ServiceType == type);
+        var inner = services.LastOrDefault(static service =>
+            !service.IsKeyedService && service.ServiceType == typeof(IGatewayListProvider));
         if (inner is not { Lifetime: ServiceLifetime.Singleton }
             || inner.ImplementationType == typeof(StaticGatewayListProvider)
-            || services.Any(service => key.Equals(service.ServiceKey)))
+            || services.Any(static service => service.ServiceType == typeof(GatewayBackoff)))
         {
             return;
         }
 
-        services[services.IndexOf(inner)] = ServiceDescriptor.Singleton<IGatewayListProvider>(
-            provider => new GatewayBackoff(
-                provider.GetRequiredKeyedService<IGatewayListProvider>(key),
-                provider.GetRequiredService<GatewayReachability>(),
-                isEnabled(provider),
-                provider.GetRequiredService<TimeProvider>()));
-        services.Add(inner switch
+        services.AddSingleton(provider => new GatewayBackoff(
+            provider.GetRequiredService<IGatewayListProvider>(),
+            provider.GetRequiredService<GatewayReachability>(),
+            isEnabled(provider),
+            provider.GetRequiredService<TimeProvider>()));
+        if (services.LastOrDefault(IsGatewayManager) is { ServiceType: var type } manager)
         {
-            { ImplementationInstance: { } instance } => new(type, key, instance),
-            { ImplementationFactory: { } create } => new(type, key, (provider, _) => create(provider), inner.Lifetime),
-            _ => new(type, key, inner.ImplementationType!, inner.Lifetime),
-        });
+            services[services.IndexOf(manager)] = ServiceDescriptor.Singleton(type, provider =>
+                ActivatorUtilities.CreateInstance(provider, type, provider.GetRequiredService<GatewayBackoff>()));
+        }
+
         services.AddSingleton(static provider =>
             new GatewayReachability(provider.GetRequiredService<TimeProvider>(), GatewayReachability.ConnectAsync));
         services.AddOptions<ClientConnectionOptions>().Configure<GatewayReachability>(
@@ -86,4 +84,11 @@ internal sealed class GatewayBackoff(
 
         return isEnabled ? reachability.Filter(gateways) : gateways;
     }
+
+    /// <summary>Finds Orleans' internal reader of the list. If a later Orleans has another, it works without the
+    /// backoff.</summary>
+    private static bool IsGatewayManager(ServiceDescriptor service) =>
+        service is { IsKeyedService: false, ImplementationType.FullName: "Orleans.Messaging.GatewayManager" }
+        && service.ServiceType.GetConstructors() is [var constructor]
+        && constructor.GetParameters().Any(static parameter => parameter.ParameterType == typeof(IGatewayListProvider));
 }

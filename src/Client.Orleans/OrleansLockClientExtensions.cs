@@ -102,10 +102,10 @@ public static class OrleansLockClientExtensions
 
         // Inserted first, so that the application's own setting overrides it wherever it is registered.
         services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<GatewayOptions>>(soon));
-        GatewayBackoff.Decorate(
+        GatewayBackoff.AddTo(
             services,
-            static provider =>
-                provider.GetRequiredService<IOptions<GatewayOptions>>().Value.GatewayListRefreshPeriod == ShortRefresh);
+            provider => !HasStaticGateways(services) && provider.GetRequiredService<IOptions<GatewayOptions>>()
+                .Value.GatewayListRefreshPeriod == ShortRefresh);
     }
 
     /// <summary>Orleans also uses the refresh period for how long it avoids a gateway that it could not connect to. A

@@ -94,6 +94,6 @@ public sealed class GatewayReachabilityTests : IDisposable
     private Task<IList<Uri>> ListAfterAsync(int seconds)
     {
         _clock.Advance(seconds);
-        return _provider.GetRequiredService<IGatewayListProvider>().GetGateways();
+        return _provider.GetRequiredService<GatewayBackoff>().GetGateways();
     }
 }

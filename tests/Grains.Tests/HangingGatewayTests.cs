@@ -69,7 +69,7 @@ public sealed class HangingGatewayTests
         _services.AddSingleton<TimeProvider>(clock).AddSingleton(membership).AddLockClient().UseOrleans();
         _services.AddLockClient("second").UseOrleans();
         await using var provider = _services.BuildServiceProvider();
-        var gateways = provider.GetRequiredService<IGatewayListProvider>();
+        var gateways = provider.GetRequiredService<GatewayBackoff>();
 
         Assert.Equal(2, await SecondsAvoidedAfterAsync(0));
         Assert.Equal(20, await SecondsAvoidedAfterAsync(20));
