@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using Orleans.Concurrency;
-using Orleans.Metadata;
 
 namespace LockActors.Contracts;
 
@@ -10,7 +9,7 @@ namespace LockActors.Contracts;
 /// its position as long as the caller repeats the same <see cref="AcquireCall"/> (the same request id) about once a
 /// second. <c>LockActors.Client.Orleans</c> does not long-poll; an observer notifies it of grants.</remarks>
 [Alias("LockActors.ILockGrain")]
-[DefaultGrainType(LockGrainTypes.Lock)]
+[DefaultLockGrain]
 public interface ILockGrain : IGrainWithStringKey
 {
     /// <summary>Acquires the lock, or polls a queued request.</summary>

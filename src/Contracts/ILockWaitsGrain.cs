@@ -1,12 +1,11 @@
 using Orleans.Concurrency;
-using Orleans.Metadata;
 
 namespace LockActors.Contracts;
 
 /// <summary>The deadlock detection interface of a lock grain (<see cref="ILockGrain"/>). Silos of earlier releases do
 /// not implement it, so deadlocks that involve their locks are not detected.</summary>
 [Alias("LockActors.ILockWaitsGrain")]
-[DefaultGrainType(LockGrainTypes.Lock)]
+[DefaultLockGrain]
 public interface ILockWaitsGrain : IGrainWithStringKey
 {
     /// <summary>Records that the holder of a lease is waiting for another lock.</summary>
