@@ -27,13 +27,12 @@ internal abstract class DefaultConverters(params Type[] converters) : TypeManife
                 continue;
             }
 
-            var ownSurrogate = conversions.LastOrDefault(conversion => conversion[0] == type)?[1];
-            if (ownSurrogate is null)
+            if (!conversions.Exists(conversion => conversion[0] == type))
             {
                 options.AddConverter(converter);
             }
 
-            if (CodecOf(type, ownSurrogate) is { } codec)
+            if (CodecOf(type, converter) is { } codec)
             {
                 options.AddSerializer(codec);
             }
@@ -41,8 +40,8 @@ internal abstract class DefaultConverters(params Type[] converters) : TypeManife
     }
 
     /// <summary>Returns the codec that a type needs beside its converter, if any.</summary>
-    /// <param name="ownSurrogate">The surrogate of the application's converter; null if it has none so far.</param>
-    protected virtual Type? CodecOf(Type type, Type? ownSurrogate) => null;
+    /// <param name="converter">Our converter for the type, whether or not the application has its own.</param>
+    protected virtual Type? CodecOf(Type type, Type converter) => null;
 
     private static IEnumerable<Type[]> ConversionsOf(Type converter) => Implemented(converter, typeof(IConverter<,>));
 

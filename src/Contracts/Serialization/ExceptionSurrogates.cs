@@ -10,8 +10,8 @@ internal sealed class ExceptionSurrogates() : DefaultConverters(
     typeof(TimeoutConverter), typeof(DeadlockConverter), typeof(LostConverter), typeof(RejectedConverter),
     typeof(UnavailableConverter))
 {
-    protected override Type? CodecOf(Type type, Type? ownSurrogate) =>
-        ownSurrogate is null ? typeof(LockExceptionCodec<>).MakeGenericType(type) : null;
+    protected override Type? CodecOf(Type type, Type converter) =>
+        typeof(LockExceptionCodec<,>).MakeGenericType(type, converter);
 
     internal sealed class TimeoutConverter : IConverter<LockTimeoutException, LockExceptionSurrogate>
     {

@@ -1,24 +1,36 @@
 using System.Buffers;
-using System.Reflection;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 using Orleans.Serialization.Buffers;
 using Orleans.Serialization.Codecs;
+using Orleans.Serialization.Configuration;
 using Orleans.Serialization.Serializers;
+using Orleans.Serialization.Session;
 using Orleans.Serialization.WireProtocol;
 
 namespace LockActors.Contracts;
 
-/// <summary>Serializes a value with the application's converter, and stays compatible with release 0.5, which ignored
-/// that converter and put the value into field 0.</summary>
-/// <remarks>It writes field 0 before the application's fields. Each release reads its own and skips the rest.</remarks>
+/// <summary>Serializes a value with the application's converter, if it has one, and stays compatible with release 0.5.
+/// That release ignored a converter that was registered before its own, and wrote only field 0.</summary>
+/// <remarks>It reads both layouts. Where the surrogate leaves room, it writes field 0 before the application's fields,
+/// so that each release reads its own and skips the rest.</remarks>
 /// <typeparam name="TValue">The value.</typeparam>
-/// <typeparam name="TField">The content of field 0.</typeparam>
-internal abstract class TwoLayoutCodec<TValue, TField>(ICodecProvider codecs) : IFieldCodec<TValue>
-    where TValue : struct
+/// <typeparam name="TSurrogate">Our surrogate, which has the layout of release 0.5.</typeparam>
+/// <param name="codecs">Orleans' codecs.</param>
+/// <param name="converter">Our converter.</param>
+/// <param name="wireTypes">The wire types of field 0 in release 0.5.</param>
+/// <param name="samples">Typical values.</param>
+internal abstract class TwoLayoutCodec<TValue, TSurrogate>(
+    ICodecProvider codecs, IConverter<TValue, TSurrogate> converter, WireType[] wireTypes, TValue[] samples)
+    : IFieldCodec<TValue>
+    where TValue : struct, IEquatable<TValue>
+    where TSurrogate : struct
 {
-    private const byte EndOfObject = (byte)WireType.Extended | (byte)ExtendedWireType.EndTagDelimited;
+    private readonly IValueSerializer<TValue> _registered = codecs.GetValueSerializer<TValue>();
+    private readonly IValueSerializer<TSurrogate> _ours = codecs.GetValueSerializer<TSurrogate>();
 
-    private readonly IValueSerializer<TValue> _application = codecs.GetValueSerializer<TValue>();
-    private readonly IFieldCodec<TField> _fieldZero = codecs.GetCodec<TField>();
+    /// <summary>Lazy, because the surrogate's codecs cannot be used while Orleans still constructs them.</summary>
+    private Strategy Chosen => field ??= Choose();
 
     public void WriteField<TBufferWriter>(
         ref Writer<TBufferWriter> writer, uint fieldIdDelta, Type? expectedType, TValue value)
@@ -26,8 +38,21 @@ internal abstract class TwoLayoutCodec<TValue, TField>(ICodecProvider codecs) : 
     {
         ReferenceCodec.MarkValueField(writer.Session);
         writer.WriteStartObject(fieldIdDelta, expectedType, typeof(TValue));
-        _fieldZero.WriteField(ref writer, 0, typeof(TField), ToField(value));
-        _application.Serialize(ref writer, ref value);
+        if (Chosen.AddsFieldZero)
+        {
+            WriteFieldZero(ref writer, value);
+        }
+
+        if (Chosen.WritesOurLayout)
+        {
+            var surrogate = converter.ConvertToSurrogate(value);
+            _ours.Serialize(ref writer, ref surrogate);
+        }
+        else
+        {
+            _registered.Serialize(ref writer, ref value);
+        }
+
         writer.WriteEndObject();
     }
 
@@ -35,57 +60,103 @@ internal abstract class TwoLayoutCodec<TValue, TField>(ICodecProvider codecs) : 
     {
         field.EnsureWireTypeTagDelimited();
         ReferenceCodec.MarkValueField(reader.Session);
-        if (new Tag(reader.PeekByte()) is { HasExtendedWireType: false, FieldIdDelta: 0 })
+        if (Chosen.HasNoOwnConverter || IsOfRelease05(ref reader))
         {
-            var content = _fieldZero.ReadValue(ref reader, reader.ReadFieldHeader());
-            if (reader.PeekByte() == EndOfObject)
+            return ReadOurLayout(ref reader);
+        }
+
+        if (Chosen.AddsFieldZero && wireTypes.Contains((WireType)reader.PeekByte()))
+        {
+            _ = ReadFieldZero(ref reader, reader.ReadFieldHeader());
+        }
+
+        var objects = reader.Session.ReferencedObjects;
+        var firstId = objects.CurrentReferenceId + 1;
+        var value = default(TValue);
+        _registered.Deserialize(ref reader, ref value);
+        return value.Equals(default) && SkippedEveryField(objects, firstId)
+            ? throw ValueSurrogates.Unreadable(typeof(TValue).Name)
+            : value;
+    }
+
+    protected abstract void WriteFieldZero<TBufferWriter>(ref Writer<TBufferWriter> writer, TValue value)
+        where TBufferWriter : IBufferWriter<byte>;
+
+    protected abstract TSurrogate ReadFieldZero<TInput>(ref Reader<TInput> reader, Field field);
+
+    /// <summary>Whether an object's only field, which has one of our wire types, was written by release 0.5.</summary>
+    /// <param name="reader">A reader at that field, which stays there.</param>
+    /// <param name="lookalike">A sample of the application that has such a field too, if there is one.</param>
+    protected abstract bool IsOurField<TInput>(ref Reader<TInput> reader, byte[]? lookalike);
+
+    /// <summary>Orleans records a marker for each field that a serializer does not know.</summary>
+    private static bool SkippedEveryField(ReferencedObjectCollection objects, uint firstId)
+    {
+        var id = firstId;
+        while (objects.TryGetReferencedObject(id) is UnknownFieldMarker)
+        {
+            id++;
+        }
+
+        return id > firstId && id > objects.CurrentReferenceId;
+    }
+
+    private bool IsOfRelease05<TInput>(ref Reader<TInput> reader) =>
+        wireTypes.Contains((WireType)reader.PeekByte())
+        && FieldLookahead.HasOnly(ref reader, wireTypes)
+        && IsOurField(ref reader, Chosen.Lookalike);
+
+    /// <summary>Unlike a generated serializer, this also skips the fields that follow a record's parameters.</summary>
+    private TValue ReadOurLayout<TInput>(ref Reader<TInput> reader)
+    {
+        var field = reader.ReadFieldHeader();
+        var value = converter.ConvertFromSurrogate(
+            field is { HasFieldId: true, FieldIdDelta: 0 } ? ReadFieldZero(ref reader, field) : default);
+        for (field = reader.ReadFieldHeader(); !field.IsEndObject; field = reader.ReadFieldHeader())
+        {
+            if (!field.IsEndBaseFields)
             {
-                _ = reader.ReadFieldHeader();
-                return FromField(content);
+                reader.ConsumeUnknownField(field);
             }
         }
 
-        var value = default(TValue);
-        _application.Deserialize(ref reader, ref value);
         return value;
     }
 
-    protected abstract TField ToField(TValue value);
-
-    protected abstract TValue FromField(TField? content);
-}
-
-/// <summary>The <see cref="TwoLayoutCodec{TValue, TField}"/> of each value that release 0.5 could serialize.</summary>
-internal static class TwoLayoutCodec
-{
-    /// <summary>Returns the codec of a type, or null if the application's surrogate may use field 0 itself.</summary>
-    public static Type? For(Type type, Type surrogate) =>
-        !LeavesFieldZeroFree(surrogate) ? null
-        : type == typeof(FencingToken) ? typeof(FencingTokenCodec)
-        : type == typeof(LockKey) ? typeof(LockKeyCodec)
-        : null;
-
-    /// <summary>Orleans gives an implicit id, from 0 up, to members such as the parameters of a record.</summary>
-    private static bool LeavesFieldZeroFree(Type surrogate)
+    private Strategy Choose()
     {
-        const BindingFlags Members = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
-        var numbered = surrogate.GetMembers(Members)
-            .Count(static member => member.GetCustomAttribute<IdAttribute>() is { Id: > 0 });
-        return numbered == surrogate.GetFields(Members).Length;
+        var surrogate = _registered.GetType().GenericTypeArguments is [_, var second, _] ? second : typeof(TValue);
+        if (surrogate == typeof(TSurrogate))
+        {
+            return new(HasNoOwnConverter: true);
+        }
+
+        var sessions = codecs.Services.GetRequiredService<SerializerSessionPool>();
+        var layout = new SurrogateLayout(codecs, sessions, surrogate);
+        var written = samples.Select(layout.FieldsOf).OfType<byte[]>().ToList();
+        if (written.Count == 0 && layout.EmptyFields() is { } empty)
+        {
+            written.Add(empty);
+        }
+
+        // Our converter is registered only if the application's comes later, in which case release 0.5 used that too.
+        var wasIgnored = !codecs.Services.GetRequiredService<IOptions<TypeManifestOptions>>().Value.Converters
+            .Contains(converter.GetType());
+        var addsFieldZero = wasIgnored && layout.LeavesFieldZeroFree(written);
+        return new(
+            AddsFieldZero: addsFieldZero,
+            WritesOurLayout: wasIgnored && !addsFieldZero && samples.All(IsOurLayoutAsRecord),
+            Lookalike: written.Find(sample => layout.HasOnlyFieldZero(sample, wireTypes)));
+
+        // A record's serializer does not miss the end of its parameters, which release 0.5 cannot skip.
+        bool IsOurLayoutAsRecord(TValue sample) =>
+            layout.FieldsOf(sample) is [.. var parameters, FieldLookahead.EndOfParameters, _]
+            && parameters.SequenceEqual(layout.FieldsOf(converter.ConvertToSurrogate(sample)).AsSpan(..^1));
     }
 
-    internal sealed class FencingTokenCodec(ICodecProvider codecs) : TwoLayoutCodec<FencingToken, long>(codecs)
-    {
-        protected override long ToField(FencingToken value) => value.Value;
-
-        protected override FencingToken FromField(long content) => new(content);
-    }
-
-    internal sealed class LockKeyCodec(ICodecProvider codecs) : TwoLayoutCodec<LockKey, string>(codecs)
-    {
-        protected override string ToField(LockKey value) => value.Value;
-
-        protected override LockKey FromField(string? content) =>
-            string.IsNullOrEmpty(content) ? default : LockKey.Parse(content);
-    }
+    private sealed record Strategy(
+        bool HasNoOwnConverter = false,
+        bool AddsFieldZero = false,
+        bool WritesOurLayout = false,
+        byte[]? Lookalike = null);
 }

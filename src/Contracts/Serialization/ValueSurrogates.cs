@@ -12,12 +12,14 @@ internal sealed class ValueSurrogates() : DefaultConverters(
     typeof(LockKeyConverter), typeof(FencingTokenConverter), typeof(HolderNameConverter),
     typeof(ReentrancyScopeConverter), typeof(SavedLockConverter))
 {
-    protected override Type? CodecOf(Type type, Type? ownSurrogate) =>
-        ownSurrogate is null ? null : TwoLayoutCodec.For(type, ownSurrogate);
+    public static SerializerException Unreadable(string type) => new(
+        $"A {type} cannot be read, because it has none of the expected fields. It was probably written with an Orleans "
+        + "converter of your application. Register that converter in this process too.");
 
-    private static SerializerException Unreadable(string type) => new(
-        $"A {type} cannot be read, because its field 0 is missing. It was probably written with an Orleans converter "
-        + "of your application. Register that converter in this process too.");
+    protected override Type? CodecOf(Type type, Type converter) =>
+        type == typeof(FencingToken) ? typeof(FencingTokenCodec)
+        : type == typeof(LockKey) ? typeof(LockKeyCodec)
+        : null;
 
     internal sealed class LockKeyConverter : IConverter<LockKey, LockKeySurrogate>
     {

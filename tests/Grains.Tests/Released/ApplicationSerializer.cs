@@ -18,9 +18,15 @@ internal sealed class ApplicationSerializer(IServiceCollection services) : IDisp
             _ = manifest.Serializers.RemoveWhere(IsOurs);
         }));
 
+    /// <summary>Release 0.5 had converters, but no codecs beside the generated ones.</summary>
+    public static ApplicationSerializer OfRelease05(IServiceCollection services) =>
+        new(services.PostConfigure<TypeManifestOptions>(static manifest => manifest.Serializers.RemoveWhere(IsOurs)));
+
     public byte[] Write<T>(T value) => _services.GetRequiredService<Serializer>().SerializeToArray(value);
 
     public T Read<T>(byte[] bytes) => _services.GetRequiredService<Serializer>().Deserialize<T>(bytes)!;
+
+    public T Read<T>(Stream bytes) => _services.GetRequiredService<Serializer>().Deserialize<T>(bytes)!;
 
     public T Send<T>(T value, ApplicationSerializer receiver) => receiver.Read<T>(Write(value));
 

@@ -73,6 +73,37 @@ public sealed class SupportedExceptionTests : IDisposable
         Assert.Null(plain.Send<LockLostException?>(null, plain));
     }
 
+    /// <summary>No format serves both: release 0.4 needs a string in field 0, and release 0.5 an object.</summary>
+    [Fact]
+    public void Exception_WithAFilterForAllTypes_KeepsTheOnlyFormatThatRelease04Reads()
+    {
+        using var current = new ApplicationSerializer(Filtering(static _ => true));
+        using var release04 = ApplicationSerializer.OfRelease04(Filtering(static _ => true));
+        using var release05 = ApplicationSerializer.OfRelease05(Filtering(static _ => true));
+        Exception error = Errors[3];
+
+        Assert.Equal(Describe(error), Describe(current.Send(error, release04)));
+        Assert.Equal(Describe(error), Describe(current.Send(error, release05)));
+        Assert.ThrowsAny<SerializerException>(() => release05.Send(error, release04));
+    }
+
+    [Fact]
+    public void Exception_ThatTheSilosFilterExcludes_IsExchangedWithRelease05WithItsProperties()
+    {
+        using var client = new ApplicationSerializer(Filtering(static _ => true));
+        using var silo = new ApplicationSerializer(
+            Filtering(static type => !type.IsAssignableTo(typeof(LockException))));
+        using var release05 = ApplicationSerializer.OfRelease05(Filtering(static _ => true));
+        var error = (LockRejectedException)Errors[3];
+
+        Exception[] received = [release05.Send<Exception>(error, client), silo.Send<Exception>(error, release05)];
+
+        Assert.Equal(release05.Write<Exception>(error), silo.Write<Exception>(error));
+        Assert.All(
+            received.Cast<LockRejectedException>(),
+            copy => Assert.Equal((error.Key, error.Violation), (copy.Key, copy.Violation)));
+    }
+
     public void Dispose()
     {
         _current.Dispose();
@@ -82,6 +113,9 @@ public sealed class SupportedExceptionTests : IDisposable
     private static IServiceCollection Supporting() => new ServiceCollection().AddSerializer()
         .Configure<ExceptionSerializationOptions>(
             static options => options.SupportedNamespacePrefixes.Add("LockActors"));
+
+    private static IServiceCollection Filtering(Func<Type, bool> filter) => new ServiceCollection().AddSerializer()
+        .Configure<ExceptionSerializationOptions>(options => options.SupportedExceptionTypeFilter = filter);
 
     private static (Type, string, Type?, object?) Describe(Exception error) =>
         (error.GetType(), error.Message, error.InnerException?.GetType(), error.Data["order"]);
