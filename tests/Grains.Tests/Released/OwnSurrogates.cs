@@ -170,7 +170,8 @@ internal static class OwnSurrogates
         [Id(1)]
         public int Order;
 
-        public static OrderKey Of(LockKey value) => new() { Kind = "orders", Order = int.Parse(value.Value[7..], null) };
+        public static OrderKey Of(LockKey value) =>
+            new() { Kind = "orders", Order = int.Parse(value.Value[7..], null) };
 
         public readonly LockKey ToValue() => $"{Kind}/{Order}";
     }
