@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using System.Xml.Linq;
 
 namespace LockActors.Packages;
 
@@ -7,7 +8,8 @@ namespace LockActors.Packages;
 public sealed class NuspecTests(Packed packed)
 {
     /// <summary>Each package with its dependencies. More of them, or a newer one, is a change for every application: it
-    /// may no longer restore. Our own are of the same version.</summary>
+    /// may no longer restore. Our own range from this version to the next release, unless they say otherwise.
+    /// </summary>
     private const string Approved = """
         LockActors
           LockActors.Actors
@@ -70,7 +72,7 @@ public sealed class NuspecTests(Packed packed)
           Cronos 0.13.0
           LockActors.Client
         LockActors.OpenTelemetry
-          LockActors.Abstractions
+          LockActors.Abstractions or later
           OpenTelemetry.Api.ProviderBuilderExtensions 1.15.3
         LockActors.Redis
           LockActors.Actors
@@ -128,6 +130,18 @@ public sealed class NuspecTests(Packed packed)
         Assert.All(All, static package => Assert.Equal("MIT", package.License));
     }
 
+    [Fact]
+    public void VersionCheck_NamesEveryPackageWithBoundedDependencies()
+    {
+        var check = XDocument.Load(Path.Combine(Source.Root, "src", "Abstractions", "LockActors.Abstractions.targets"));
+        var named = check.Descendants("_LockActorsNames").Single().Value.Split('|')
+            .Select(static name => $"LockActors.{name}").Append("LockActors");
+        var bounded = All.Where(static package => package.Dependencies.Any(static other => other.Version[0] == '['))
+            .Select(static package => package.Id).Append("LockActors.Abstractions");
+
+        Assert.Equal(bounded.Order(StringComparer.Ordinal), named.Order(StringComparer.Ordinal));
+    }
+
     /// <summary>Those with code have their symbols beside them.</summary>
     [Fact]
     public void Packages_HaveAReadmeAnIconAndSymbols()
@@ -145,8 +159,16 @@ public sealed class NuspecTests(Packed packed)
     }
 
     /// <summary>Of our own packages without the version, which must be that of this build.</summary>
-    private string Line((string Id, string Version) dependency) =>
-        All.Any(package => package.Id == dependency.Id && package.Version == dependency.Version)
+    private string Line((string Id, string Version) dependency)
+    {
+        if (All.FirstOrDefault(package => package.Id == dependency.Id) is not { } own)
+        {
+            return $"  {dependency.Id} {dependency.Version}";
+        }
+
+        var release = Version.Parse(own.Version.Split('-')[0]);
+        return dependency.Version == $"[{own.Version}, {release.Major}.{release.Minor + 1}.0)"
             ? $"  {dependency.Id}"
-            : $"  {dependency.Id} {dependency.Version}";
+            : $"  {dependency.Id} {(dependency.Version == own.Version ? "or later" : dependency.Version)}";
+    }
 }

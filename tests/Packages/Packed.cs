@@ -92,6 +92,9 @@ public sealed class Packed : IAsyncLifetime
     /// <summary>An empty folder to run an application in.</summary>
     internal string NewFolder() => Directory.CreateDirectory(Path.Combine(_folder, $"{Guid.NewGuid():N}")).FullName;
 
+    /// <summary>The version of a package that was packed here.</summary>
+    internal string VersionOf(string id) => Nuspec.Read(PackageOf(id)).Version;
+
     /// <summary>Packs what the tests' own build has compiled.</summary>
     private async Task PackAsync()
     {
@@ -128,6 +131,4 @@ public sealed class Packed : IAsyncLifetime
 
     private string PackageOf(string id) => Assert.Single(
         Directory.GetFiles(Feed, $"{id}.*.nupkg"), path => Nuspec.Read(path).Id == id);
-
-    private string VersionOf(string id) => Nuspec.Read(PackageOf(id)).Version;
 }
