@@ -19,6 +19,9 @@ mkdir -p "$earlier"
 git -C "$root" archive "$commit" | tar -x -C "$earlier"
 cp -r "$root/tests/Decisions" "$earlier/tests"
 cp "$root/tests/TestKit/SimLeaseStore.cs" "$earlier/tests/TestKit"
+# An engine without holder journals needs the store model of release 0.6.
+[[ -d $earlier/src/Engine/Journal ]] ||
+  git -C "$root" show 45953fe1:tests/TestKit/SimLeaseStore.cs >"$earlier/tests/TestKit/SimLeaseStore.cs"
 echo '[assembly: System.Runtime.CompilerServices.InternalsVisibleTo("LockActors.Decisions")]' \
   >"$earlier/src/Engine/Decisions.cs"
 # Release 0.5 has another name for one of those members.

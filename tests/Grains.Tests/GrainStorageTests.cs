@@ -246,7 +246,10 @@ public sealed partial class GrainStorageTests
         Assert.Equal("LockActors.Grains.LeaseRow", typeof(LeaseRow).FullName);
         Assert.Equal("LockActors.Grains", typeof(LeaseRow).Assembly.GetName().Name);
         Assert.Equal(
-            ["Fence", "Holder", "IsReentered", "Key", "Lease", "Request", "Scope", "Token", "TokenBlock", "TtlMs"],
+            [
+                "Fence", "Holder", "IsReentered", "Journal", "Key", "Lease", "Request", "Scope", "Token", "TokenBlock",
+                "TtlMs",
+            ],
             typeof(LeaseRow).GetProperties().Select(static property => property.Name).Order());
     }
 

@@ -21,6 +21,7 @@ internal static class ClusterWideSettings
             ["Limits.ConfirmWindow"] = Show(limits.ConfirmWindow),
             ["Limits.LivenessWindow"] = Show(limits.LivenessWindow),
             ["Limits.LockDelay"] = Show(limits.LockDelay),
+            ["Limits.ResumeOnlyKnownHolders"] = limits.ResumeOnlyKnownHolders.ToString(),
             ["Store"] = options.Store switch
             {
                 NoLeaseStore => "memory",
