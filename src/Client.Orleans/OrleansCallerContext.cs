@@ -21,6 +21,10 @@ internal sealed class OrleansCallerContext(ExecutionContext flow) : ICallerConte
     private bool _prefersEmpty;
     private int _failures;
 
+    /// <summary>For a later caller without entries: the acquire's context, which may have the async-local values that a
+    /// filter needs.</summary>
+    private OrleansCallerContext? _ofAcquire;
+
     /// <summary>Whether the next call is first made in the empty context.</summary>
     public bool StartsEmpty => _prefersEmpty ^ (_failures % OtherContextEvery == OtherContextEvery - 1);
 
@@ -35,12 +39,25 @@ internal sealed class OrleansCallerContext(ExecutionContext flow) : ICallerConte
 
     /// <summary>Makes a grain call. Inside <see cref="Run"/>, it finds a context that the filters admit.</summary>
     public static ValueTask<T> CallAsync<TState, T>(Func<TState, ValueTask<T>> call, TState state) =>
-        Running.Value is { } context ? context.CallInEitherAsync(call, state) : call(state);
+        Running.Value switch
+        {
+            null => call(state),
+            { _ofAcquire: null } context => context.CallInEitherAsync(call, state),
+            var context => context.CallOrLeaveToAcquireAsync(call, state),
+        };
 
     public void NoteAttempt(bool hasFailed) => _failures = hasFailed ? _failures + 1 : 0;
 
-    public ICallerContext ForCurrentCaller() =>
-        Capture() is { } current && (current.Entries is not null || Entries is null) ? current : this;
+    public ICallerContext ForCurrentCaller()
+    {
+        if (Capture() is not { } current || (current.Entries is null && Entries is not null))
+        {
+            return this;
+        }
+
+        current._ofAcquire = current.Entries is null ? this : null;
+        return current;
+    }
 
     public T Run<TState, T>(Func<TState, T> call, TState state)
     {
@@ -57,6 +74,19 @@ internal sealed class OrleansCallerContext(ExecutionContext flow) : ICallerConte
             },
             null);
         return result;
+    }
+
+    private async ValueTask<T> CallOrLeaveToAcquireAsync<TState, T>(Func<TState, ValueTask<T>> call, TState state)
+    {
+        try
+        {
+            return await call(state).ConfigureAwait(false);
+        }
+        catch (Exception error) when (!GrainCallErrors.IsOutage(error))
+        {
+            return await _ofAcquire!.Run(static it => CallAsync(it.call, it.state), (call, state))
+                .ConfigureAwait(false);
+        }
     }
 
     private async ValueTask<T> CallInEitherAsync<TState, T>(Func<TState, ValueTask<T>> call, TState state)

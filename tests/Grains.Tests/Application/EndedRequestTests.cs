@@ -24,6 +24,7 @@ public sealed class EndedRequestTests : IAsyncLifetime, IDisposable
     private readonly ConcurrentQueue<(string Method, object? Entry, string? Scope)> _sent = new();
     private readonly TaskCompletionSource _listens = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Func<Exception>? _refusal;
+    private volatile bool _needsScope;
     private volatile string[]? _pushedEntries;
     private ApplicationCluster _cluster = null!;
     private OrleansLockService _service = null!;
@@ -70,6 +71,15 @@ public sealed class EndedRequestTests : IAsyncLifetime, IDisposable
         _refusal = static () => new TimeoutException("The deadline has passed.");
 
         Assert.True(await reader.TryUpgradeAsync(TimeSpan.Zero).Soon());
+        Assert.True(await handle.ReleaseAsync().Soon());
+    }
+
+    [Fact]
+    public async Task Release_WithoutTheAsyncLocalThatAFilterNeeds_UsesThatOfTheAcquire()
+    {
+        var handle = await AcquireAsync("k", entry: null, scope: "ann");
+        _needsScope = true;
+
         Assert.True(await handle.ReleaseAsync().Soon());
     }
 
@@ -153,6 +163,10 @@ public sealed class EndedRequestTests : IAsyncLifetime, IDisposable
         {
             _sent.Enqueue((context.MethodName, RequestContext.Get(Request), Scope.Value));
             ObjectDisposedException.ThrowIf(Scope.Value is not null && _refusal is not null, typeof(IServiceProvider));
+            if (_needsScope && Scope.Value is null)
+            {
+                throw new UnauthorizedAccessException("The call has no tenant.");
+            }
         }
 
         return context.Invoke();
