@@ -24,9 +24,11 @@ internal sealed class AcquireGate(TimeProvider time, TimeSpan period) : IDeadlin
     public static readonly AcquireReply Overloaded = new(
         LockOutcome.Unavailable, Cause: "the lock service is overloaded, or its store is slow: too many acquires wait");
 
-    /// <summary>A try-acquire may pass the gates of a client and a silo within the 10 s that its call may take.
-    /// </summary>
-    private static readonly TimeSpan PatienceOfATry = TimeSpan.FromSeconds(4);
+    /// <summary>In the process of its lock client, a try-acquire waits as long as its call may take.</summary>
+    private static readonly TimeSpan PatienceOfATry = TimeSpan.FromSeconds(10);
+
+    /// <summary>Within that call, it may have to pass the gates of a server and of a silo.</summary>
+    private static readonly TimeSpan PatienceOfASentTry = TimeSpan.FromSeconds(4);
 
     /// <summary>A short wait is meant for a holder. It must not fail a free lock in a brief burst.</summary>
     private static readonly TimeSpan LeastPatience = TimeSpan.FromSeconds(1);
@@ -50,7 +52,7 @@ internal sealed class AcquireGate(TimeProvider time, TimeSpan period) : IDeadlin
     {
         if (request.Wait <= TimeSpan.Zero)
         {
-            return PatienceOfATry;
+            return request.IsInProcess ? PatienceOfATry : PatienceOfASentTry;
         }
 
         var left = (request.Wait < LockRequest.WithoutEnd ? request.Wait : LockRequest.WithoutEnd) - waitedFor;
