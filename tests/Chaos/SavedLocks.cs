@@ -88,7 +88,10 @@ internal sealed class SavedLocks(
             return true;
         }
 
-        return await RecordAsync(name, ended.Lease, random.Next(2) == 0 ? ResumeAsync : RenewAsync) == Answer.No;
+        // The resume of an older value warns that it may have expired, and a run without faults must be quiet.
+        var age = TimeSpan.FromMicroseconds(TimeProvider.System.UnixMicroseconds() - saved.FencingToken.Value);
+        var resumes = random.Next(2) == 0 && (!isHealthy || age < saved.Ttl / 4);
+        return await RecordAsync(name, ended.Lease, resumes ? ResumeAsync : RenewAsync) == Answer.No;
 
         async Task<Answer> ResumeAsync()
         {

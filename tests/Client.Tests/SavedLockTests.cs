@@ -245,6 +245,20 @@ public sealed class SavedLockTests : LocalTestBase
     }
 
     [Fact]
+    public async Task Resume_OfAYoungLockWhoseReleaseIsForgotten_DoesNotWarn()
+    {
+        var warnings = new LogLines(LogLevel.Warning);
+        using var client = new LockClient(Service, time: Clock, log: new Logger<LockClient>(warnings));
+        var handle = await First.AcquireAsync(Key);
+        var released = await handle.SaveAsync();
+        await handle.DisposeAsync();
+        await (await First.AcquireAsync(Key)).DisposeAsync();
+
+        Assert.Null(await client.TryResumeAsync(released));
+        Assert.Empty(warnings.All);
+    }
+
+    [Fact]
     public async Task Resume_OfALockThatWasReleasedOrRevoked_DoesNotWarn()
     {
         var warnings = new LogLines(LogLevel.Warning);

@@ -50,8 +50,7 @@ internal sealed class LeaseResumer(ClientRuntime runtime, LockClientOptions clie
             .ConfigureAwait(false);
         if (reply.Outcome == RenewOutcome.Lost)
         {
-            // A service that has restarted, or has evicted the idle lock, does not know why the lease ended.
-            if (reply.Reason is EndReason.Expired or EndReason.None && _expiries.TryAdmit(out var others))
+            if (MayHaveExpired(saved, reply.Reason) && _expiries.TryAdmit(out var others))
             {
                 runtime.Log.SavedLockExpired(saved.Key, saved.FencingToken, saved.Ttl, others);
             }
@@ -119,5 +118,13 @@ internal sealed class LeaseResumer(ClientRuntime runtime, LockClientOptions clie
                     break;
             }
         }
+    }
+
+    /// <summary>A service that has restarted, or has evicted the idle lock, does not know why a lease ended. Its
+    /// fencing token is about the time of its grant, and may show that it is too young to have expired.</summary>
+    private bool MayHaveExpired(SavedLock saved, EndReason reason)
+    {
+        var age = Math.Abs((double)runtime.Time.UnixMicroseconds() - saved.FencingToken.Value);
+        return reason == EndReason.Expired || (reason == EndReason.None && age > saved.Ttl.TotalMicroseconds / 2);
     }
 }
