@@ -14,7 +14,8 @@ internal static class TimeText
     /// <returns>Null if the text has none of the <see cref="Forms"/>. A time of day is its last occurrence.</returns>
     public static DateTimeOffset? Parse(string text, TimeProvider time)
     {
-        var (now, culture) = (time.GetLocalNow(), CultureInfo.InvariantCulture);
+        var now = time.GetLocalNow();
+        var culture = CultureInfo.InvariantCulture;
         if (DurationText.TryParse(text, out var ago))
         {
             return ago >= TimeSpan.Zero && ago <= ContentionWindow.Retention ? now - ago : null;

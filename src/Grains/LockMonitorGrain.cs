@@ -27,7 +27,9 @@ internal sealed class LockMonitorGrain(IGrainContext context, ILocalSiloDetails 
             return default;
         }
 
-        var (monitor, actors, json) = (services.Table.Monitor, services.Table.Index.All(), MonitorJson.Default);
+        var monitor = services.Table.Monitor;
+        var actors = services.Table.Index.All();
+        var json = MonitorJson.Default;
         return new(ContentionRequest.Current is { } window
             ? JsonSerializer.SerializeToUtf8Bytes(monitor.ReadContention(window, actors), json.LockContention)
             : JsonSerializer.SerializeToUtf8Bytes(monitor.Overview(actors), json.LockOverview));

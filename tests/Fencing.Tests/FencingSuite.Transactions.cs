@@ -58,7 +58,8 @@ public abstract partial class FencingSuite
     [SkippableFact]
     public async Task FencedReads_OfEightReaders_AreOpenTogetherAndStopAStaleWriter()
     {
-        var (writer, reader) = (await _lock.NextAsync(_key), await _lock.NextAsync(_key));
+        var writer = await _lock.NextAsync(_key);
+        var reader = await _lock.NextAsync(_key);
         var connections = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => database.OpenAsync()));
 
         var reads = await Task.WhenAll(connections.Select(connection => reader.BeginFencedReadAsync(connection)));

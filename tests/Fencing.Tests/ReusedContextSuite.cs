@@ -20,7 +20,8 @@ public abstract class ReusedContextSuite : IAsyncLifetime
 
     protected ReusedContextSuite(Database database, ITestOutputHelper output)
     {
-        (_database, _output) = (database, output);
+        _database = database;
+        _output = output;
         _service = new LocalLockService(time: _clock);
         _locks = new LockClient(_service, time: _clock);
     }
@@ -226,7 +227,8 @@ public abstract class ReusedContextSuite : IAsyncLifetime
         var pool = new PooledDbContextFactory<Shop>(Options());
         var shops = Enumerable.Range(0, 6).Select(_ => pool.CreateDbContext()).ToArray();
         var paused = new ILockHandle?[shops.Length];
-        var (saved, refused) = (0, 0);
+        var saved = 0;
+        var refused = 0;
         for (var step = 0; step < 400; step++)
         {
             var worker = random.Next(shops.Length);

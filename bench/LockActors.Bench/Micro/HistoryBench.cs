@@ -32,7 +32,8 @@ internal static class HistoryBench
     private static void Measure(string name, int pairs, Func<int, (string Key, string Holder)> next)
     {
         var before = GC.GetTotalMemory(forceFullCollection: true);
-        var (history, recording) = (new ContentionHistory(), new Stopwatch());
+        var history = new ContentionHistory();
+        var recording = new Stopwatch();
         for (var i = 0; i < pairs; i++)
         {
             var (text, holder) = next(i);

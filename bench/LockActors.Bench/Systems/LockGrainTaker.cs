@@ -12,8 +12,11 @@ internal sealed class LockGrainTaker(IGrainFactory grains) : ILockTaker
     private Scenario _scenario = Scenario.NewKeys;
     private AcquireOptions _options = Exclusive;
 
-    public void Prepare(Scenario scenario) =>
-        (_scenario, _options) = (scenario, Exclusive with { Mode = scenario.Mode, Limit = scenario.Limit });
+    public void Prepare(Scenario scenario)
+    {
+        _scenario = scenario;
+        _options = Exclusive with { Mode = scenario.Mode, Limit = scenario.Limit };
+    }
 
     public async ValueTask<object> TakeAsync(LockKey key) =>
         await grains.GetGrain<ILockGrain>(key.Value).AcquireAsync(_scenario.DrawsWriter() ? Exclusive : _options);

@@ -29,7 +29,8 @@ internal static class FencedRead
             if (dialect == SqlDialect.PostgreSql)
             {
                 await using var command = connection.CreateCommand();
-                (command.Transaction, command.CommandText) = (read, "SET TRANSACTION READ ONLY");
+                command.Transaction = read;
+                command.CommandText = "SET TRANSACTION READ ONLY";
                 await command.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
             }
 

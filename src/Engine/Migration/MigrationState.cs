@@ -94,7 +94,8 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
                 continue;
             }
 
-            (holder.TraceId, holder.Silo) = (each.TraceId, each.HolderSilo);
+            holder.TraceId = each.TraceId;
+            holder.Silo = each.HolderSilo;
             if (each.ConfirmWithin is { } window)
             {
                 holder.Confirmed = false;
@@ -122,7 +123,8 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
     private void Complete(ref Lease lease, Holder holder, RestoredLease exported)
     {
         holder.GrantedAt = lease.GrantedAt;
-        (holder.TraceId, holder.Silo) = (Left.TraceId, Left.HolderSilo);
+        holder.TraceId = Left.TraceId;
+        holder.Silo = Left.HolderSilo;
         if (Left.Holds.Count > 0)
         {
             holder.MayHaveMoreRequests = false;

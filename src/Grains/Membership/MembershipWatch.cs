@@ -87,7 +87,8 @@ internal sealed class MembershipWatch(
 
     private Task StartAsync(CancellationToken cancellationToken)
     {
-        var timer = _timer = new PeriodicTimer(Interval, time);
+        var timer = new PeriodicTimer(Interval, time);
+        _timer = timer;
         _ = BackgroundWork.Detach(() => RunAsync(timer));
         return Task.CompletedTask;
     }

@@ -151,7 +151,8 @@ public sealed class ContentionTests : IDisposable
             await ReleaseAsync(Acquire($"users/{name}/cart", name), after: 0.1);
             if (i == 1500)
             {
-                var (holder, waiter) = (Acquire("stock/lamp", "restock"), Acquire("stock/lamp", "order"));
+                var holder = Acquire("stock/lamp", "restock");
+                var waiter = Acquire("stock/lamp", "order");
                 await ReleaseAsync(holder, after: 1);
                 await ReleaseAsync(waiter);
             }
@@ -190,7 +191,8 @@ public sealed class ContentionTests : IDisposable
         for (var i = 0; i < 13; i++)
         {
             Pass(i == 12 ? 60 : 0);
-            var (holder, waiter) = (Acquire($"stock/{i}", "restock/7"), Acquire($"stock/{i}", "order/1"));
+            var holder = Acquire($"stock/{i}", "restock/7");
+            var waiter = Acquire($"stock/{i}", "order/1");
             Pass(2);
             await FamiliesAsync();
             await ReleaseAsync(holder, after: 1);
@@ -211,7 +213,8 @@ public sealed class ContentionTests : IDisposable
     [InlineData(180)]
     public async Task Totals_AfterTheWallClockHasStepped_AreUnchanged(int minutes)
     {
-        var (holder, waiter) = (Acquire("stock/lamp", "restock/7"), Acquire("stock/lamp", "order/1"));
+        var holder = Acquire("stock/lamp", "restock/7");
+        var waiter = Acquire("stock/lamp", "order/1");
         await ReleaseAsync(holder, after: 10);
         await ReleaseAsync(waiter);
 

@@ -173,7 +173,8 @@ public sealed class ClusterContentionTests : IAsyncLifetime
     [Fact]
     public async Task Wait_BeyondTheSilosThreshold_IsLoggedWithItsBlocker()
     {
-        var (lines, clock) = (new LogLines(LogLevel.Information), new SimClock());
+        var lines = new LogLines(LogLevel.Information);
+        var clock = new SimClock();
         _cluster = await ApplicationCluster.StartAsync([true], silo => silo
             .Configure<LockGrainOptions>(static options => options.LongWaitThreshold = TimeSpan.FromSeconds(1))
             .ConfigureLogging(logging => logging.AddProvider(lines))

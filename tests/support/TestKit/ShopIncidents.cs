@@ -10,7 +10,8 @@ public static class ShopIncidents
 
     public static async Task RunAsync(ILockService service, SimClock clock, string importer = "restock/lamp")
     {
-        var (start, orders) = (clock.Now, 0);
+        var start = clock.Now;
+        var orders = 0;
         GoTo(minute: 2);
         LockGrant import;
         using (StartTrace())

@@ -64,7 +64,8 @@ public abstract class TwoInstancesSuite : IAsyncLifetime
     [SkippableFact]
     public async Task Permit_WithAnotherLimitThanAtTheOtherInstance_IsRejected()
     {
-        var (a, b) = (StartSharing(), StartSharing());
+        var a = StartSharing();
+        var b = StartSharing();
         await TakeAsync(a, Request(LockMode.Semaphore));
 
         // The service asks the store again after a short pause.
@@ -137,7 +138,8 @@ public abstract class TwoInstancesSuite : IAsyncLifetime
     [InlineData(LockMode.Semaphore)]
     public async Task Renewal_OfAShortHolderAfterARevokeAtTheOtherInstance_ReportsTheLoss(LockMode mode)
     {
-        var (a, b) = (StartSharing(), StartSharing());
+        var a = StartSharing();
+        var b = StartSharing();
         await TakeAsync(a, Request(mode));
         var brief = await TakeAsync(a, Request(mode) with { Ttl = ShortTtl });
 

@@ -124,7 +124,8 @@ internal sealed class ContentionHistory
     private void Begin_NeedsLock(long minute)
     {
         Store_NeedsLock(CurrentStart, _current);
-        (_minute, _current) = (minute, new());
+        _minute = minute;
+        _current = new();
         var now = CurrentStart;
         foreach (var (start, interval) in _past.ToList())
         {

@@ -59,7 +59,8 @@ internal sealed partial class LongWaitLog(ILogger? log, TimeSpan threshold)
         {
             if (now >= _minuteEnds)
             {
-                (_minuteEnds, _written) = (now + TimeSpan.FromMinutes(1), 0);
+                _minuteEnds = now + TimeSpan.FromMinutes(1);
+                _written = 0;
             }
 
             var skipped = _skipped;

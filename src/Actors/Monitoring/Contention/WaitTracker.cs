@@ -47,7 +47,8 @@ internal sealed class WaitTracker(ProcessMonitor monitor, LockKey key)
     {
         if (_blocking.IsOf(ended.Name, ended.GrantedAt))
         {
-            (ended, _blocking) = (_blocking, default);
+            ended = _blocking;
+            _blocking = default;
         }
 
         return ended;

@@ -98,7 +98,8 @@ internal sealed class LocalQueue(LocalQueues.Shard shard, LocalQueues.QueueKey q
     {
         lock (shard.Gate)
         {
-            (Holder, _heldSince) = (holder, now);
+            Holder = holder;
+            _heldSince = now;
         }
     }
 

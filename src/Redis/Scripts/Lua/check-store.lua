@@ -26,7 +26,8 @@ end
 local function try(...) return may(...) ~= false and redis.pcall(...) end
 local function error_of(reply) return type(reply) == 'table' and reply.err or '' end
 
-local denied, unverified = false, {}
+local denied = false
+local unverified = {}
 if KEYS[1] and may('PING') ~= nil then
   denied = {}
   local names = {KEY = KEYS[1], CHANNEL = channel}

@@ -90,7 +90,8 @@ function reportParts(onSelect) {
   const detail = h("div", { class: "stack family" });
   let drawDetail = () => {};
   const showInstead = (title, hint) => {
-    standsOut.hidden = detail.hidden = true;
+    standsOut.hidden = true;
+    detail.hidden = true;
     replace(families, empty(title, hint));
   };
   return {
