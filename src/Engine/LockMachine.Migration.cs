@@ -80,9 +80,9 @@ public sealed partial class LockMachine
             Outcomes.LastLease = left.LastEnded;
         }
 
-        if (RecordsHolders && left.Readers.Count > 0)
+        if (AsksToLoad && left.Lease is not null)
         {
-            // An earlier release has not recorded these holders, and they may not call before the next migration.
+            // The holders may not call for a long time. Operators must see them, and so must the next migration.
             _loader.Requests.Add(new());
         }
 
