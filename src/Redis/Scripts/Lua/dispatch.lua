@@ -14,11 +14,7 @@ end
 
 -- Lets a verb also write the holder journal whose arguments begin at an index.
 local function with_journal(verb, first)
-  return function(lock, ...)
-    local arguments = {...}
-    local function change() return verb(lock, unpack(arguments)) end
-    return journal_verbs().write(change, lock, unpack(ARGV, first, first + 6))
-  end
+  return function(...) return journal_verbs().write(first, verb, ...) end
 end
 
 -- For each verb that removes or replaces a lease, the offset of the argument with its id.
@@ -28,8 +24,9 @@ local ended_lease_at = {R = 0, N = 0, Z = 0, P = 6, Q = 11}
 -- its keys and arguments. After the arguments of a letter in lower case come those of a holder journal.
 return function(letter, key, first)
   local verb, keys, values
-  local has_journal = string.upper(letter) ~= letter
-  letter = string.upper(letter)
+  local upper = string.upper(letter)
+  local has_journal = upper ~= letter
+  letter = upper
   if letter == 'F' then verb, keys, values = place_new, PLACE_NEW_ARITY
   elseif letter == 'N' then
     local is_shared = string.sub(ARGV[first], 21) == '000000000000'

@@ -44,10 +44,12 @@ function journal_verbs()
   -- Runs a verb that writes or extends a shared lease, and writes the journal if it succeeds. Guarantees: a journal is
   -- never replaced by one whose writer did not know it, nor left with a gap; and no lease is written beside another one
   -- that begins with the same prefix.
+  -- first: the index of the journal's arguments, which include the following.
   -- prefix: that of the lock service for a new lease, and that of the lease itself for an extension.
   -- former, former_version: the id that the verb replaces (or empty), and the last version that may have that id.
   -- is_whole: 1 if text is the whole journal, and 0 if it continues the previous version.
-  function verbs.write(verb, lock, lease, prefix, former, former_version, version, is_whole, text)
+  function verbs.write(first, verb, lock, ...)
+    local lease, prefix, former, former_version, version, is_whole, text = unpack(ARGV, first, first + 6)
     local key, shares = key_of(lock, lease), shares_of(lock)
     if not shares[lease] and not (#prefix > 8 and shares[former]) then
       for id, early in pairs(shares) do
@@ -58,16 +60,16 @@ function journal_verbs()
       end
     end
     local last = read_end(key)
-    if not last then return verb() end
+    if not last then return verb(lock, ...) end
     local id, stored = string.match(last, ' (%x+) (%d+)\n$')
-    version, stored = tonumber(version), tonumber(stored)
-    if id and shares[id] and stored > (id == lease and version or tonumber(former_version)) then
+    if id and shares[id] and tonumber(stored) > tonumber(id == lease and version or former_version) then
       return {HELD_BY_OTHER, 0, 0}
     end
-    if is_whole == '0' and not (id == lease and stored == version - 1) then return {JOURNAL_BEHIND, 0, 0} end
-    local reply = verb()
+    if is_whole == '0' and not (id == lease and tonumber(stored) == version - 1) then return {JOURNAL_BEHIND, 0, 0} end
+    local reply = verb(lock, ...)
     if has_succeeded(reply) then
-      local left = math.max(1, redis.call('PTTL', lock))
+      -- Redis formats a Lua number slowly.
+      local left = string.format('%d', math.max(1, redis.call('PTTL', lock)))
       if is_whole == '0' and type(redis.pcall('APPEND', key, text)) == 'number' then
         redis.call('PEXPIRE', key, left)
       else

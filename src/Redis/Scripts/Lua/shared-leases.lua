@@ -29,7 +29,8 @@ function shared_verbs()
 
   -- The index of a lease, or nil.
   local function find(all, id)
-    for i, each in ipairs(all or {}) do if each[1] == id then return i end end
+    if not all then return nil end
+    for i, each in ipairs(all) do if each[1] == id then return i end end
   end
 
   -- Stores the leases, or deletes the lock if there are none.
@@ -147,7 +148,7 @@ function shared_verbs()
         return {JOINED, 0, first_token(record) or counter, counter}
       end
     end
-    local reply = queue(
+    local reply, has_no_queue = queue(
       lock, fence, wait_queue, limit, permits, ticket, waited, channel, lease, ttl, first, last, text, retention, old,
       old_left, old_epoch, ...)
     if not now and shares and reply ~= true and reply[1] == HELD_BY_OTHER and might_join(lock, limit, permits) then
@@ -157,7 +158,7 @@ function shared_verbs()
       -- A single read lease is stored as its id, which place() has written.
       if limit > 0 then write(lock, {{lease, now + ttl, permits}}, now, limit) end
       note_alive(lock, ttl)
-      notify_next(lock, wait_queue, now, ticket, channel)
+      if not has_no_queue then notify_next(lock, wait_queue, now, ticket, channel) end
     end
     return reply
   end

@@ -31,11 +31,17 @@ end
 -- The usual outcome of pass_on(), and with a fence that of release().
 local function try_release(lease, lock, wait_queue, fence, unshared)
   local values = fence and try('MGET', lock, wait_queue, fence) or try('MGET', lock, wait_queue)
-  if values[1] ~= lease or values[2] or sub(lease, 21) == '000000000000' then return false end
+  if values[1] ~= lease or values[2] then return false end
   if fence then
     -- An instance that has claimed the lease has added a token to it.
     local last, first = string.match(values[3] or '', '^(%d+)|(%d+)|')
     if not last or (last == first and 1 or last - first + 1) - unshared ~= 0 then return false end
   end
-  return try('DEL', lock) == 1
+  if try('DEL', lock) ~= 1 then return false end
+  if not fence and sub(lease, 21) == '000000000000' then
+    -- The keys of shared-leases.lua and journals.lua. An ACL may forbid either one.
+    try('DEL', '{' .. lock .. '}:master')
+    try('DEL', '{' .. lock .. '}:holders:' .. sub(lease, 1, 16))
+  end
+  return true
 end

@@ -148,11 +148,12 @@ local function queue_verbs()
   return verbs
 end
 
--- The entry point for writing a lease through the queue. Most locks have no queue, and do not need the module.
+-- The entry point for writing a lease through the queue. Most locks have no queue, and do not need the module. A
+-- second result of true says so.
 local function queue(lock, fence, wait_queue, _, _, ticket, waited, channel, ...)
   if not redis.pcall('GET', wait_queue) then
     local reply = place(lock, fence, ...)
-    if reply == true or reply[1] ~= HELD_BY_OTHER then return reply end
+    if reply == true or reply[1] ~= HELD_BY_OTHER then return reply, true end
   end
   return queue_verbs().queue(lock, fence, wait_queue, ticket, waited, channel, ...)
 end
