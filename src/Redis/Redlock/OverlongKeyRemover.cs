@@ -43,7 +43,7 @@ internal sealed class OverlongKeyRemover(
 
     private async Task HealAsync(RedlockRound round, RedisMaster master, LockKey key, TimeSpan longest)
     {
-        var won = await round.DecideAsync(static quorum => quorum.IsWon).ConfigureAwait(false);
+        var won = await round.IsWonAsync().ConfigureAwait(false);
         if (won
             && await master.LoadAsync(commands.Load(key), options.CommandTimeout).ConfigureAwait(false) is { } state
             && state.Left > longest)

@@ -15,6 +15,6 @@ internal sealed class RedlockDemand(RedisMaster[] masters, RedisCommands command
 
     /// <summary>Whether another process may want the lock. It does not if a majority has no note of one.</summary>
     public async Task<bool> IsWantedAsync(LockKey key) => options.AlwaysTakeTurns
-        || await RedlockRound.Start(masters, commands.Demand(key, _process, TimeSpan.Zero), options.NodeTimeout)
-            .DecideAsync(static quorum => !quorum.IsWon).ConfigureAwait(false);
+        || !await RedlockRound.Start(masters, commands.Demand(key, _process, TimeSpan.Zero), options.NodeTimeout)
+            .IsWonAsync().ConfigureAwait(false);
 }

@@ -155,14 +155,23 @@ internal sealed class RedlockLeaseStore
         var timeout = await TimeForVoteAsync(TimeoutFor(effect.Ttl), effect.Ttl).ConfigureAwait(false);
         var started = _time.Monotonic();
         var round = RedlockRound.Start(_masters, _commands.Place(key, effect), timeout, _heal);
-        var won = await round.DecideAsync(static quorum => quorum.IsWon).ConfigureAwait(false);
+        var won = await round.IsWonAsync().ConfigureAwait(false);
         _hasVoted = true;
         var duration = _time.Monotonic() - started;
-        if (won && RedlockQuorum.Validity(effect.Ttl, duration) > TimeSpan.Zero)
-        {
-            return StoreReply.Done;
-        }
+        return won && RedlockQuorum.Validity(effect.Ttl, duration) > TimeSpan.Zero
+            ? StoreReply.Done
+            : await WithdrawVotesAsync(round, effect, attempts, duration, timeout).ConfigureAwait(false);
+    }
 
+    /// <summary>Cleans up after a round that was lost, or won too late, and finds out why it failed.</summary>
+    private async Task<StoreReply> WithdrawVotesAsync(
+        RedlockRound round,
+        StoreEffect effect,
+        RedlockContention.Attempts? attempts,
+        TimeSpan duration,
+        TimeSpan timeout)
+    {
+        var key = round.Command.Key;
         if (effect.Old.IsOfGroup && effect.Lease.IsIn(effect.Old))
         {
             // The votes of a failed upgrade stay, because they replaced those of a reader that still holds the lock.
@@ -185,7 +194,7 @@ internal sealed class RedlockLeaseStore
             _demand.Note(key);
         }
 
-        return won || votesLeft >= Majority || failed.Voters.Length < Majority
+        return round.Read(static quorum => quorum.IsWon) || votesLeft >= Majority || failed.Voters.Length < Majority
             ? Unanswered(round)
             : await _contention.ResolveAsync(failed, attempts).ConfigureAwait(false);
     }
@@ -210,15 +219,14 @@ internal sealed class RedlockLeaseStore
         var started = _time.Monotonic();
         var round = RedlockRound.Start(
             _masters, _commands.Extend(key, effect, MissingLeasePolicy.Place), timeout);
-        var (won, refused) = await round.DecideAsync(static quorum => (quorum.IsWon, quorum.IsCertainlyRefused))
-            .ConfigureAwait(false);
+        var won = await round.IsWonAsync().ConfigureAwait(false);
         _hasVoted = true;
         if (won && RedlockQuorum.Validity(effect.Ttl, _time.Monotonic() - started) > TimeSpan.Zero)
         {
             return StoreReply.Done;
         }
 
-        if (won || !refused)
+        if (won || !round.Read(static quorum => quorum.IsCertainlyRefused))
         {
             return Unanswered(round);
         }
@@ -251,12 +259,14 @@ internal sealed class RedlockLeaseStore
         }
 
         var round = RedlockRound.Start(_masters, _commands.Extend(key, effect, MissingLeasePolicy.Refuse), timeout);
-        return await round.DecideAsync(quorum => quorum switch
+        if (await round.IsWonAsync().ConfigureAwait(false))
         {
-            { IsWon: true } => StoreReply.Done,
-            { IsCertainlyRefused: true } => StoreReply.Refused(StoreRefusalKind.Absent, fence: quorum.KnownFence),
-            _ => StoreReply.Unanswered(Why(quorum.Causes)),
-        }).ConfigureAwait(false);
+            return StoreReply.Done;
+        }
+
+        return round.Read(quorum => quorum.IsCertainlyRefused
+            ? StoreReply.Refused(StoreRefusalKind.Absent, fence: quorum.KnownFence)
+            : StoreReply.Unanswered(Why(quorum.Causes)));
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
@@ -272,7 +282,7 @@ internal sealed class RedlockLeaseStore
         // A refusal counts as success, because the lease is gone from that master either way.
         var round = RedlockRound.Start(_masters, removal, _options.NodeTimeout, refusalIsDone: true);
         var isWanted = effect.EndsTurn && await _demand.IsWantedAsync(key).ConfigureAwait(false);
-        if (!await round.DecideAsync(static quorum => quorum.IsWon).ConfigureAwait(false))
+        if (!await round.IsWonAsync().ConfigureAwait(false))
         {
             return Unanswered(round);
         }

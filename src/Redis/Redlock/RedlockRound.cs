@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 
 namespace LockActors.Redis.Redlock;
 
@@ -8,7 +7,7 @@ internal sealed class RedlockRound
 {
     private readonly Lock _gate = new();
     private readonly RedlockQuorum _quorum;
-    private readonly TaskCompletionSource _decided = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<bool> _decided = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private readonly Action<RedlockRound, int, MasterReply>? _onReply;
     private readonly bool _refusalIsDone;
@@ -50,13 +49,9 @@ internal sealed class RedlockRound
         return round;
     }
 
-    /// <summary>Waits until the round is won or lost, and reads its votes.</summary>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<T> DecideAsync<T>(Func<RedlockQuorum, T> read)
-    {
-        await _decided.Task.ConfigureAwait(false);
-        return Read(read);
-    }
+    /// <summary>Waits until the round is decided, which later replies cannot change.</summary>
+    /// <returns>Whether a majority has made the change.</returns>
+    public Task<bool> IsWonAsync() => _decided.Task;
 
     /// <summary>Waits until every master has replied or timed out.</summary>
     public Task AllRepliesAsync()
@@ -86,7 +81,7 @@ internal sealed class RedlockRound
             _quorum.Add(master, _refusalIsDone && reply.IsRefusal ? new MasterReply(MasterResultCode.Done) : reply);
             if (_quorum.IsDecided)
             {
-                _decided.TrySetResult();
+                _decided.TrySetResult(_quorum.IsWon);
             }
 
             if (_quorum.HasAllReplies)
