@@ -20,7 +20,7 @@ internal static class LeaseBatch
         for (var i = 0; i < calls.Count; i++)
         {
             keyCount += calls[i].Command.Keys.Length;
-            count += calls[i].Command.Values.Length;
+            count += calls[i].Command.Values.Length + calls[i].Command.JournalValues.Length;
             marker ??= calls[i].Marker;
         }
 
@@ -42,8 +42,9 @@ internal static class LeaseBatch
             var command = calls[i].Command;
             command.Keys.CopyTo(keys, keyAt);
             command.Values.CopyTo(values, at);
+            command.JournalValues.CopyTo(values, at + command.Values.Length);
             keyAt += command.Keys.Length;
-            at += command.Values.Length;
+            at += command.Values.Length + command.JournalValues.Length;
         }
 
         return (keys, values);

@@ -22,9 +22,8 @@ internal static class JournalArguments
         return command with
         {
             Journal = journal,
-            Values =
+            JournalValues =
             [
-                .. command.Values,
                 lease,
                 lease[..(command.Places ? ServiceDigits : GroupDigits)],
                 effect.Old.IsNone ? RedisValue.EmptyString : effect.Old.Reveal(),
@@ -38,5 +37,5 @@ internal static class JournalArguments
 
     /// <summary>The same command with the whole journal, for a master that has missed a write.</summary>
     public static LeaseCommand WithWholeJournal(this LeaseCommand command) =>
-        command with { Values = [.. command.Values.AsSpan(..^2), 1, command.Journal!.ToText()] };
+        command with { JournalValues = [.. command.JournalValues.AsSpan(..^2), 1, command.Journal!.ToText()] };
 }

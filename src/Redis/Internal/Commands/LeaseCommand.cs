@@ -21,6 +21,9 @@ internal sealed record LeaseCommand(LeaseVerb Verb, LockKey Key, RedisKey[] Keys
     /// <summary>The holders that are written with the lease, or null. See <see cref="JournalArguments"/>.</summary>
     public HolderJournal? Journal { get; init; }
 
+    /// <summary>The arguments of <see cref="Journal"/>, which follow those of the verb.</summary>
+    public RedisValue[] JournalValues { get; init; } = [];
+
     /// <summary>The letter that selects the verb in the script, in lower case if a journal follows.</summary>
     public char Letter => Journal is null ? Verb.Letter : char.ToLowerInvariant(Verb.Letter);
 

@@ -42,8 +42,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
     public LeaseCommand Queue(LockKey key, in StoreEffect effect, SharedWaitQueue queue)
     {
         var limit = effect.Lease.IsOfGroup || effect.Old.IsOfGroup ? effect.Limit : NotShared;
-        var values = Concat(
-            [limit, effect.Permits, queue.Ticket, Waited(effect), queue.Channel], ValuesOfPlace(key, effect));
+        var values = ValuesOfPlace(key, effect, [limit, effect.Permits, queue.Ticket, Waited(effect), queue.Channel]);
         return Placing(LeaseVerbs.Queue, key, _keys.AllOf(key), effect, values);
     }
 
@@ -173,20 +172,25 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         _keys.MarkOf(key),
     ];
 
-    private RedisValue[] ValuesOfPlace(LockKey key, in StoreEffect effect) =>
-    [
-        ValueOf(effect.Lease),
-        Milliseconds(effect.Ttl),
-        effect.Token.Value,
-        FenceRecord.LastToken(effect),
-        FenceRecord.Of(effect),
-        Retention(effect),
-        ValueOf(effect.Old),
-        LeftAtMost(effect.OldLeftAtMost),
-        effect.OldEpoch,
-        _keys.MarkOf(key),
-        options.ShortFences ? 1 : 0,
-    ];
+    private RedisValue[] ValuesOfPlace(LockKey key, in StoreEffect effect, ReadOnlySpan<RedisValue> leading = default)
+    {
+        // A collection expression that mixes single values with a spread would build a list first.
+        ReadOnlySpan<RedisValue> own =
+        [
+            ValueOf(effect.Lease),
+            Milliseconds(effect.Ttl),
+            effect.Token.Value,
+            FenceRecord.LastToken(effect),
+            FenceRecord.Of(effect),
+            Retention(effect),
+            ValueOf(effect.Old),
+            LeftAtMost(effect.OldLeftAtMost),
+            effect.OldEpoch,
+            _keys.MarkOf(key),
+            options.ShortFences ? 1 : 0,
+        ];
+        return [.. leading, .. own];
+    }
 
     /// <summary>Formats a lease id as it is stored in Redis; empty for none.</summary>
     private static RedisValue ValueOf(LeaseId lease)
@@ -200,11 +204,6 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         Invariant.Require(lease.ToBits().TryFormat(digits, out _, "N"));
         return digits;
     }
-
-    /// <summary>Concatenates with one allocation. A collection expression with single values before a spread would
-    /// build a list first.</summary>
-    private static RedisValue[] Concat(ReadOnlySpan<RedisValue> first, ReadOnlySpan<RedisValue> second) =>
-        [.. first, .. second];
 
     private static long Milliseconds(TimeSpan span) => Math.Max(1, (long)Math.Ceiling(span.TotalMilliseconds));
 

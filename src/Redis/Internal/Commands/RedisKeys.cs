@@ -77,14 +77,18 @@ internal sealed class RedisKeys(string prefix)
     /// <summary>The keys of the lock and its fencing counter. The array is shared, and must not be changed.</summary>
     public RedisKey[] Of(LockKey key) => Find(key).Keys;
 
-    /// <summary>The keys of the lock and its wait queue. The array is shared, and must not be changed.</summary>
-    public RedisKey[] WaitQueueOf(LockKey key) => Find(key).WaitQueue;
+    /// <summary>The keys of the lock and its wait queue.</summary>
+    public RedisKey[] WaitQueueOf(LockKey key)
+    {
+        var named = Find(key);
+        return [named.Name, named.WaitQueue];
+    }
 
     /// <summary>The keys of the lock, its fencing counter and its wait queue.</summary>
     public RedisKey[] AllOf(LockKey key)
     {
         var named = Find(key);
-        return [.. named.Keys, named.WaitQueue[1]];
+        return [.. named.Keys, named.WaitQueue];
     }
 
     private RedisKeysOfLock Find(LockKey key)
@@ -98,7 +102,7 @@ internal sealed class RedisKeys(string prefix)
         var name = prefix + Escape(key.Value);
         var tag = OpenTagOf(name);
         RedisKey[] keys = [name, Fence.Prepend(tag)];
-        return recent = new RedisKeysOfLock(key, name, keys, [name, WaitQueue.Prepend(tag)], _marks.Beside(name));
+        return recent = new RedisKeysOfLock(key, name, keys, WaitQueue.Prepend(tag), _marks.Beside(name));
     }
 
     /// <summary>The start of <c>{NAME}:fence</c> and <c>{NAME}:line</c>. The client library keeps a prefix apart from
@@ -112,5 +116,5 @@ internal sealed class RedisKeys(string prefix)
     }
 
     private sealed record RedisKeysOfLock(
-        LockKey Key, string Name, RedisKey[] Keys, RedisKey[] WaitQueue, RedisValue Mark);
+        LockKey Key, string Name, RedisKey[] Keys, RedisKey WaitQueue, RedisValue Mark);
 }
