@@ -20,6 +20,9 @@ internal sealed partial class LockGrain : IGrainBase, ILockGrain, ILockWaitsGrai
 {
     private static readonly RenewResult Lost = new() { Outcome = RenewOutcome.Lost, Reason = EndReason.Lost };
 
+    private static readonly AcquireResult Superseded =
+        new() { Outcome = LockOutcome.Unavailable, Message = MembershipWatch.SupersededCause };
+
     private readonly LockGrainServices _silo;
     private readonly LockKey _key;
     private readonly string? _keyError;
@@ -38,24 +41,24 @@ internal sealed partial class LockGrain : IGrainBase, ILockGrain, ILockWaitsGrai
     /// created.</summary>
     private LockActor Actor => _actor is { IsRetired: false } here ? here : AttachActor();
 
-    public async ValueTask<AcquireResult> AcquireAsync(AcquireCall call)
+    public ValueTask<AcquireResult> AcquireAsync(AcquireCall call)
     {
         if (_keyError is not null)
         {
             this.DeactivateOnIdle();
-            return GrainMessageMapper.Reject(new LimitViolation("key", _keyError));
+            return new(GrainMessageMapper.Reject(new LimitViolation("key", _keyError)));
         }
 
         if (IsSuperseded())
         {
-            return new() { Outcome = LockOutcome.Unavailable, Message = MembershipWatch.SupersededCause };
+            return new(Superseded);
         }
 
         if (!GrainMessageMapper.TryRead(call, out var request, out var violation)
             || (violation = _silo.Table.Limits.Check(_key, request)) is not null)
         {
             Actor.ReportIdle();
-            return GrainMessageMapper.Reject(violation);
+            return new(GrainMessageMapper.Reject(violation));
         }
 
         // The first call, which has no observer, may arrive late. The grant must still be pushed.
@@ -64,14 +67,7 @@ internal sealed partial class LockGrain : IGrainBase, ILockGrain, ILockWaitsGrai
             request = request with { Caller = call with { Observer = observer } };
         }
 
-        var reply = await Actor.AcquireAsync(request);
-        if (request.Hold > TimeSpan.Zero && reply is { IsGranted: true, Grant.Confirmed: false })
-        {
-            // The caller is long-polling for this grant, so the grain confirms it on its behalf.
-            reply = PendingAcquire.Confirmed(reply.Grant, await Actor.ConfirmAsync(reply.Grant.LeaseId));
-        }
-
-        return GrainMessageMapper.Of(reply, request.Id, _silo.Time);
+        return ActorAcquire.RunAsync(Actor, request, _silo.Time);
     }
 
     public async ValueTask<RenewResult> ConfirmAsync(Guid leaseId) =>

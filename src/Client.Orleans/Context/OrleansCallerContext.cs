@@ -61,19 +61,20 @@ internal sealed class OrleansCallerContext(ExecutionContext flow) : ICallerConte
 
     public T Run<TState, T>(Func<TState, T> call, TState state)
     {
+        var started = RunAsync(call, state);
+        return started.IsCompleted ? started.Result : throw new UnreachableException();
+    }
+
+    /// <summary>Completes synchronously. It is async because such a method restores its caller's context when it
+    /// returns, without the closure that <see cref="ExecutionContext.Run"/> needs.</summary>
+    private async ValueTask<T> RunAsync<TState, T>(Func<TState, T> call, TState state)
+    {
         var trace = Activity.Current is { IsStopped: false } current ? current : null;
-        T result = default!;
-        ExecutionContext.Run(
-            flow,
-            _ =>
-            {
-                Activity.Current = trace;
-                Running.Value = this;
-                ContextEntries.RemoveThoseOfOneCall();
-                result = call(state);
-            },
-            null);
-        return result;
+        ExecutionContext.Restore(flow);
+        Activity.Current = trace;
+        Running.Value = this;
+        ContextEntries.RemoveThoseOfOneCall();
+        return call(state);
     }
 
     private async ValueTask<T> CallOrLeaveToAcquireAsync<TState, T>(Func<TState, ValueTask<T>> call, TState state)

@@ -35,16 +35,8 @@ internal sealed class DeadlineTimer<T> : IDisposable
         _timer = CreateTimer(time);
     }
 
-    public int Count
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _heap.Count;
-            }
-        }
-    }
+    /// <summary>The number of deadlines. It is read without the lock, and may be stale at once.</summary>
+    public int Count => _heap.Count;
 
     /// <summary>Returns the owners that have a deadline.</summary>
     public T[] Owners()

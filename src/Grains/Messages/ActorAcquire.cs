@@ -1,0 +1,21 @@
+using LockActors.Actors;
+using LockActors.Contracts;
+
+namespace LockActors.Grains;
+
+/// <summary>The part of a grain's acquire that needs only the actor. The actor is thread-safe, so this part does not
+/// return to the grain's scheduler.</summary>
+internal static class ActorAcquire
+{
+    public static async ValueTask<AcquireResult> RunAsync(LockActor actor, LockRequest request, TimeProvider time)
+    {
+        var reply = await actor.AcquireAsync(request).ConfigureAwait(false);
+        if (request.Hold > TimeSpan.Zero && reply is { IsGranted: true, Grant: { Confirmed: false } grant })
+        {
+            // The caller is long-polling for this grant, so the grain confirms it on its behalf.
+            reply = PendingAcquire.Confirmed(grant, await actor.ConfirmAsync(grant.LeaseId).ConfigureAwait(false));
+        }
+
+        return GrainMessageMapper.Of(reply, request.Id, time);
+    }
+}
