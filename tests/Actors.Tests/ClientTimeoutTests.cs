@@ -20,6 +20,7 @@ public sealed class ClientTimeoutTests : IDisposable
     [Theory]
     [InlineData(2, 1.5, 4)]
     [InlineData(30, 5, 12)]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Clients_ThatAskAnew_AreGrantedOnceTheSlowHolderIsDone(
         int clients, double patience, double slow)
     {

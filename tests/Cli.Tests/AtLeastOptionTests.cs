@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Hosting;
 namespace LockActors.Cli.Tests;
 
 /// <summary>What the server hears of a run that ends before the time of <c>--at-least</c>.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class AtLeastOptionTests
 {
     [Fact]

@@ -193,6 +193,7 @@ public sealed class OperatorCommandTests(SharedServer shared) : IClassFixture<Sh
     [Theory]
     [InlineData(4)]
     [InlineData(1, "--hot")]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Bench_OfThreeWorkers_UsesTheirKeysUnderItsPrefix(int keys, params string[] options)
     {
         var used = new ConcurrentQueue<LockKey>();

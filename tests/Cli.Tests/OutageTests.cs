@@ -36,6 +36,7 @@ public sealed class OutageTests
     }
 
     [Fact]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task ServerThatDies_WhileRunHolds_IsToldOnce_AndCostsTheLockWhenItsTimeEnds()
     {
         await using var server = await Server.StartAsync();

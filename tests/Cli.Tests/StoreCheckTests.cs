@@ -4,6 +4,7 @@ using LockActors.TestKit;
 namespace LockActors.Cli.Tests;
 
 /// <summary>The findings of the store check in <c>lockctl status</c>.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class StoreCheckTests
 {
     [RedisTheory]

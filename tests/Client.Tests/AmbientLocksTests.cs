@@ -12,6 +12,7 @@ public class AmbientLocksTests : DeadlockTestBase
     /// <summary>Each job releases its lock by itself, while its dispatcher waits for the next one. The client has seen
     /// such releases, and gives later ones their time.</summary>
     [Fact]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Dispatchers_WhoseJobsReleaseTheirLocks_AreInNoDeadlock()
     {
         await RunAsync(

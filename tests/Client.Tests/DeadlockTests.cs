@@ -150,6 +150,7 @@ public class DeadlockTests : DeadlockTestBase
     [InlineData(true, true)]
     [InlineData(false, false)]
     [InlineData(false, true)]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Storm_OfFlows_Ends_AndWithoutADeadlockLosesNoWait(bool ordered, bool reads)
     {
         const int Flows = 12;

@@ -15,6 +15,7 @@ public sealed class DurationEdgeCaseTests : LocalTestBase
 
     [Theory]
     [MemberData(nameof(LongWaits))]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Wait_WithoutEnd_KeepsItsPlaceForDays(TimeSpan wait)
     {
         var options = new AcquireOptions { Wait = wait };

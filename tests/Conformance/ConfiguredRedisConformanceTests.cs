@@ -5,6 +5,7 @@ using LockActors.TestKit;
 namespace LockActors.Conformance;
 
 /// <summary>The suite on one Redis, with another database, key prefix and client defaults than usual.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class ConfiguredRedisConformanceTests(RedisFixture redis) : ConformanceSuite, IClassFixture<RedisFixture>
 {
     private protected override bool HasUpgrades => false;

@@ -2,6 +2,7 @@ using System.Globalization;
 using FsCheck;
 using FsCheck.Fluent;
 using LockActors.Engine.Tests.Histories;
+using LockActors.TestKit;
 
 namespace LockActors.Engine.Tests;
 
@@ -44,6 +45,7 @@ public class PropertyTests
     [Theory]
     [InlineData(Alphabet.Reads)]
     [InlineData(Alphabet.Takes)]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public void Histories_OfRecordedHolders_KeepEveryRule(string party) => CheckHistories(
         new Alphabet((All & ~StepKind.Revoke) | StepKind.Migrate, party, party, party, null) { RecordsHolders = true });
 

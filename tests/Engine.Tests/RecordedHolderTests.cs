@@ -171,6 +171,7 @@ public class RecordedHolderTests
     [Theory]
     [InlineData(false, 1000)]
     [InlineData(true, 200)]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public void Holders_OfActivationsThatOverlapCrashAndWriteLate_NeverConflict(bool hasReaders, int seeds)
     {
         var grants = Enumerable.Range(1, TestLength.Of(seeds, 20 * seeds))

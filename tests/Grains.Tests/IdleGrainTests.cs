@@ -7,6 +7,7 @@ using Orleans.TestingHost;
 namespace LockActors.Grains.Tests;
 
 /// <summary>Grains of keys that are out of use, on one silo with a lease store.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class IdleGrainTests : IAsyncLifetime
 {
     private const string GrainType = "LockActors.Grains.LockGrain,LockActors.Grains";

@@ -1,7 +1,9 @@
+using LockActors.TestKit;
 using Microsoft.CodeAnalysis;
 
 namespace LockActors.Grains.Tests;
 
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class IgnoredAcquireAnalyzerTests
 {
     [Theory]

@@ -5,6 +5,7 @@ using LockActors.TestKit;
 namespace LockActors.Grains.Tests;
 
 /// <summary>What operators see of three silos.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class MonitorTests
 {
     private const int Keys = 30;

@@ -1,9 +1,11 @@
+using LockActors.TestKit;
 using Microsoft.Extensions.Configuration;
 using Orleans.TestingHost;
 
 namespace LockActors.Grains.Tests;
 
 /// <summary>Lock grains in a <see cref="TestCluster"/>.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class TestClusterTests : TestClusterSuite
 {
     /// <summary>With a store of its own, such a silo would grant locks that other silos have granted.</summary>

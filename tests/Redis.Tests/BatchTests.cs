@@ -82,6 +82,7 @@ public sealed class BatchTests
     }
 
     [RedisFact]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task LeaseWrites_OnARedisCluster_GoOneByOne()
     {
         await using var rig = await RedisRig.StartAsync(

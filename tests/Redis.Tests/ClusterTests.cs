@@ -69,6 +69,7 @@ public sealed class ClusterTests(ClusterFixture cluster) : IClassFixture<Cluster
     }
 
     [RedisFact]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Lock_WhoseMasterIsKilled_IsKeptByTheReplica()
     {
         await using var rig = new RedisRig { Servers = [] };

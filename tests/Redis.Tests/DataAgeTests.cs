@@ -56,6 +56,7 @@ public sealed class DataAgeTests
     [RedisTheory]
     [InlineData(YoungMasters.Exclude)]
     [InlineData(YoungMasters.Allow)]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Age_OfACluster_IsThatOfItsYoungestShard(YoungMasters young)
     {
         await using var cluster = await RedisCluster.StartAsync(2, new() { Durable = true });

@@ -110,6 +110,7 @@ public sealed class DependencyInjectionTests
     [InlineData(1, true)]
     [InlineData(1, false)]
     [InlineData(3, true)]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Dispose_RightAfterARelease_LeavesNoLeaseBehind(int masters, bool asynchronously)
     {
         await using var rig = await RedisRig.StartAsync(masters);

@@ -27,6 +27,7 @@ public sealed class FaultTests
     }
 
     [RedisFact]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Freeze_AnswersUnavailableAndLeavesNothingBehindAfterTheThaw()
     {
         await using var rig = await RedisRig.StartAsync();

@@ -8,6 +8,7 @@ using static LockActors.Redis.Tests.StoreCheckTests;
 namespace LockActors.Redis.Tests;
 
 /// <summary>Locks and the store check behind proxies that have the limits of managed services.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class ManagedRedisTests : IAsyncLifetime
 {
     private readonly RedisRig _rig = new() { Servers = [] };

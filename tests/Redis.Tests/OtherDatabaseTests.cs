@@ -4,6 +4,7 @@ using LockActors.TestKit;
 namespace LockActors.Redis.Tests;
 
 /// <summary>Locks in a database other than 0, under a key prefix.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class OtherDatabaseTests : StoreListingSuite
 {
     private RedisRig? _rig;

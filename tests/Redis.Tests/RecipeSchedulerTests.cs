@@ -5,6 +5,7 @@ using LockActors.TestKit;
 namespace LockActors.Redis.Tests;
 
 /// <summary>Recipes call back on their caller's task scheduler, as a grain needs it.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class RecipeSchedulerTests : OneRedisTestBase
 {
     private readonly TaskScheduler _scheduler = new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler;

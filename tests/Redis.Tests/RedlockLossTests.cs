@@ -17,6 +17,7 @@ public sealed class RedlockLossTests
     [InlineData(LockMode.Exclusive, true)]
     [InlineData(LockMode.Shared, false)]
     [InlineData(LockMode.Semaphore, true)]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Lease_WhoseMajorityEndedInARestart_StillExcludesOthers(LockMode mode, bool isContended)
     {
         await using var rig = await RedisRig.StartBehindPathsAsync(3);

@@ -241,6 +241,7 @@ public sealed class RedlockTests
     }
 
     [RedisFact]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task ALogThatThrows_DoesNotHoldUpAVote()
     {
         await using var rig = await RedisRig.StartAsync(3);

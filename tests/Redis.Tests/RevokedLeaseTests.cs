@@ -5,6 +5,7 @@ namespace LockActors.Redis.Tests;
 
 /// <summary>A lease that one process has revoked or released is never restored by the process that granted it.
 /// </summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class RevokedLeaseTests
 {
     private const string Lock = "lock:revoked";

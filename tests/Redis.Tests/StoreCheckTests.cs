@@ -7,6 +7,7 @@ using static LockActors.Monitoring.StoreFindingLevel;
 namespace LockActors.Redis.Tests;
 
 /// <summary>The store check on real servers.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class StoreCheckTests
 {
     [RedisTheory]
@@ -243,7 +244,6 @@ public sealed class StoreCheckTests
     }
 
     [SkippableFact]
-    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task ShardingProxy_IsLoggedAtConnect()
     {
         Skip.If(Twemproxy.WhyMissing is not null, Twemproxy.WhyMissing);

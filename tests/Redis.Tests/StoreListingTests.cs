@@ -148,5 +148,6 @@ public abstract class StoreListingTests(int masters) : StoreListingSuite
 
     public sealed class OnOneRedis() : StoreListingTests(1);
 
+    [Trait(TestLength.Name, TestLength.Medium)]
     public sealed class OnAQuorum() : StoreListingTests(3);
 }

@@ -5,6 +5,7 @@ using StackExchange.Redis;
 namespace LockActors.Redis.Tests;
 
 /// <summary>Third-party clients that lock the same Redis keys.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class ThirdPartyClientTests
 {
     private static readonly LockKey Key = "shared";

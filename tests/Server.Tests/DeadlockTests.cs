@@ -6,6 +6,7 @@ using LockActors.TestKit;
 namespace LockActors.Server.Tests;
 
 /// <summary>What the API tells of holders that wait, and of locks that a caller may not see.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class DeadlockTests
 {
     /// <summary>A circle of three, one of whose locks is another tenant's.</summary>

@@ -2,11 +2,13 @@ using System.Globalization;
 using System.Numerics;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using LockActors.TestKit;
 
 namespace LockActors.Server.Tests;
 
 /// <summary>What the OpenAPI document says of requests is what the server takes, so that a client made of the document
 /// can send them.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed partial class OpenApiRequestTests
 {
     [Fact]

@@ -8,6 +8,7 @@ using LockActors.TestKit;
 namespace LockActors.Silo.Tests;
 
 /// <summary>The ports of silos that share a machine.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class PortTests
 {
     [Fact]

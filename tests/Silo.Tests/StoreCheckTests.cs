@@ -9,6 +9,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 namespace LockActors.Silo.Tests;
 
 /// <summary>The findings of the store check, as the clients of a server see them.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class StoreCheckTests
 {
     private static readonly RedisServerOptions Cache =

@@ -5,6 +5,7 @@ using LockActors.TestKit;
 namespace LockActors.Silo.Tests;
 
 /// <summary>What <c>/v1/cluster</c> of a server tells of its Redis masters.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class StoreMasterStatusTests : IAsyncLifetime
 {
     private readonly List<RedisServer> _servers = [];

@@ -13,6 +13,7 @@ using Orleans.Connections.Security;
 namespace LockActors.Silo.Tests;
 
 /// <summary>Mutual TLS between silos and with clients of the cluster.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class TlsTests : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);

@@ -66,6 +66,7 @@ public sealed class BootTests : FileTestBase
     }
 
     [SkippableFact]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Open_InAnotherTimeNamespace_IsRefusedBesideALiveProcessAndKeepsItsLeaseAfterwards()
     {
         var command = await OtherProcess.UnsharedAsync("true", "--time", "--monotonic=86400", "--fork", "--kill-child");

@@ -1,6 +1,9 @@
+using LockActors.TestKit;
+
 namespace LockActors.Sqlite.Tests;
 
 /// <summary>File systems that other machines may share are refused, and local ones are not.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class FileSystemTests : FileTestBase
 {
     [SkippableTheory]

@@ -1,5 +1,6 @@
 using Cronos;
 using LockActors.Jobs;
+using LockActors.TestKit;
 
 namespace LockActors.Client.Tests.Jobs;
 
@@ -26,6 +27,7 @@ public sealed class CronScheduleTests
 
     [Theory]
     [MemberData(nameof(Expressions))]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public void Occurrences_InDublin_AreThoseOfLondon(string cron)
     {
         var london = Changes.Where(static change => change.Zone.Id == "Europe/London").ToList();
@@ -39,6 +41,7 @@ public sealed class CronScheduleTests
     /// <summary>Instances of release 3357a895 ask Cronos, and must agree with later ones.</summary>
     [Theory]
     [MemberData(nameof(Expressions))]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public void Occurrences_WhereDaylightSavingTimeIsAheadOfStandardTime_AreThoseOfCronos(string cron)
     {
         var ordinary = Array.FindAll(Changes, static change =>

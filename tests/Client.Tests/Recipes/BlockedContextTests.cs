@@ -5,6 +5,7 @@ namespace LockActors.Client.Tests;
 
 /// <summary>Programs of release 0.4 that block a thread with a synchronization context, or let its loop end. The
 /// context is never pumped, so each test takes the 3 s for which a callback waits.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class BlockedContextTests : LocalTestBase
 {
     [Fact]

@@ -1,8 +1,10 @@
+using LockActors.TestKit;
 using Xunit.Abstractions;
 
 namespace LockActors.Engine.Tests.Histories;
 
 /// <summary>Histories in which the lease store fails, loses keys, or has third-party holders.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public class StoreHistoryTests(ITestOutputHelper output) : HistoryTestBase(output)
 {
     [Fact]

@@ -10,6 +10,7 @@ using Orleans.Serialization;
 namespace LockActors.Grains.Tests;
 
 /// <summary>The checkout grain of the sample, which the manual shows too.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class CheckoutExampleTests : IAsyncLifetime
 {
     private readonly ConcurrentDictionary<(string State, GrainId Grain), ClusterMemoryStorage.Row> _rows = new();

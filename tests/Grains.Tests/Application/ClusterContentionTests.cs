@@ -14,6 +14,7 @@ namespace LockActors.Grains.Tests;
 /// <summary>What the silos of an application, which do not propagate activities, report about waits.</summary>
 [Collection(nameof(ClusterContentionTests))]
 [CollectionDefinition(nameof(ClusterContentionTests), DisableParallelization = true)]
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class ClusterContentionTests : IAsyncLifetime
 {
     private const string Key = "stock/lamp";

@@ -7,6 +7,7 @@ namespace LockActors.Grains.Tests;
 
 /// <summary>Which deadlocks of grains are detected. In each case a client holds <c>b</c> and waits for <c>a</c>, and a
 /// grain then asks for <c>b</c>.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class GrainDeadlockTests(ApplicationSilo silo) : IClassFixture<ApplicationSilo>
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);

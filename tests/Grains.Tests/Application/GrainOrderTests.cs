@@ -79,6 +79,7 @@ public sealed class GrainOrderTests : IAsyncLifetime
     [InlineData(LockMode.Shared, 0, 60)]
     [InlineData(LockMode.Semaphore, 50, 50)]
     [InlineData(LockMode.Upgradeable, 0, 1)]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Grains_InEveryMode_WaitOnTheirSiloAndStillFillTheLock(LockMode mode, int limit, int holders)
     {
         var (grains, queued) = (60, 31);

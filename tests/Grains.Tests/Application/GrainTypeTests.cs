@@ -5,6 +5,7 @@ using Orleans.Configuration;
 namespace LockActors.Grains.Tests;
 
 /// <summary>How an application tells the grains of LockActors from its own.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class GrainTypeTests
 {
     [Theory]

@@ -7,6 +7,7 @@ namespace LockActors.Grains.Tests;
 
 /// <summary>The only silo with lock grains stops, and another starts later, so that no grain migrates. The store is the
 /// application's own, which does not record holders.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class RestartedSiloTests
 {
     [Fact]

@@ -1,4 +1,5 @@
 using LockActors.Contracts;
+using LockActors.TestKit;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Configuration;
 using Orleans.Runtime.GrainDirectory;
@@ -8,6 +9,7 @@ using Orleans.TestingHost;
 namespace LockActors.Grains.Tests;
 
 /// <summary>Where an application's silos activate lock grains, and for how long they keep them.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class RoutingTests
 {
     [Theory]

@@ -8,6 +8,7 @@ using Microsoft.Extensions.Logging;
 namespace LockActors.Grains.Tests;
 
 /// <summary>An application's silo with leases in memory, whose membership table in Redis is emptied.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class LostMembershipTests
 {
     private const string Table = "default/members/default";

@@ -1,6 +1,7 @@
 using System.Reflection;
 using LockActors.Client.Orleans;
 using LockActors.Contracts;
+using LockActors.TestKit;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using NSubstitute;
@@ -9,6 +10,7 @@ using Orleans.Messaging;
 namespace LockActors.Grains.Tests;
 
 /// <summary>An application that registers its own gateway list, which release 0.6 replaced with a wrapper.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class OwnGatewayListTests
 {
     [Fact]

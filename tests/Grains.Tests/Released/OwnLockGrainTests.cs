@@ -1,10 +1,12 @@
 using LockActors.Contracts;
+using LockActors.TestKit;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Configuration;
 
 namespace LockActors.Grains.Tests;
 
 /// <summary>An application that implements <see cref="ILockGrain"/> itself, as a stub for its tests.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class OwnLockGrainTests
 {
     [Fact]

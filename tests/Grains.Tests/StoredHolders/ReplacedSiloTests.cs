@@ -5,6 +5,7 @@ using LockActors.TestKit;
 namespace LockActors.Grains.Tests.StoredHolders;
 
 /// <summary>A new activation knows exactly the readers and permits that the previous one had.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class ReplacedSiloTests : IAsyncLifetime, IAsyncDisposable
 {
     /// <summary>The TTL outlasts every test, so a lock that is blocked until its expiry stays blocked.</summary>

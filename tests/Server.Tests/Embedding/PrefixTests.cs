@@ -1,11 +1,13 @@
 using System.Net;
 using System.Text.Json;
+using LockActors.TestKit;
 using LockActors.Wire;
 using Microsoft.AspNetCore.Builder;
 
 namespace LockActors.Server.Tests.Embedding;
 
 /// <summary>A lock server below a prefix does there what it does at the root.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class PrefixTests
 {
     [Theory]

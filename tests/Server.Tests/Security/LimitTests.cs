@@ -220,6 +220,7 @@ public sealed class LimitTests
     }
 
     [Fact]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task SlowClients_AreCut_AndHeldRequestsAreNot()
     {
         var http = new HttpSettings { SlowClientTimeout = TimeSpan.FromSeconds(1.5) };

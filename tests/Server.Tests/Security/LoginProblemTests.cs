@@ -7,6 +7,7 @@ namespace LockActors.Server.Tests.Security;
 
 /// <summary>Logins that fail because of what stands between the browser and the server. The page says what to
 /// change.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class LoginProblemTests
 {
     private readonly Keys _keys = new();

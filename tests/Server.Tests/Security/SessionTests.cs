@@ -7,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace LockActors.Server.Tests.Security;
 
 /// <summary>People with a browser log in with a key.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class SessionTests
 {
     private readonly Keys _keys = new();

@@ -7,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace LockActors.Server.Tests.Security;
 
 /// <summary>A key with prefixes has an overview of its own locks, and learns nothing of others.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class TenantOverviewTests
 {
     private readonly Keys _keys = new();

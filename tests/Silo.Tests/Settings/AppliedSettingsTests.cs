@@ -17,6 +17,7 @@ using Orleans.Configuration;
 namespace LockActors.Silo.Tests.Settings;
 
 /// <summary>Each setting gets from the command line to the options of the component that it configures.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class AppliedSettingsTests
 {
     [Fact]
