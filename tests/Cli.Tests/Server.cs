@@ -14,7 +14,6 @@ namespace LockActors.Cli.Tests;
 /// memory, without Orleans.</summary>
 internal sealed class Server : IAsyncDisposable
 {
-    private static readonly Lazy<Task<Server>> One = new(() => StartAsync());
     private static readonly Lazy<Task> WarmUp = new(WarmUpAsync);
 
     private readonly WebApplication _app;
@@ -26,10 +25,7 @@ internal sealed class Server : IAsyncDisposable
 
     public LocalLockService Service { get; }
 
-    /// <summary>The server of all tests that take keys of their own. It ends with the process.</summary>
-    public static Task<Server> SharedAsync() => One.Value;
-
-    /// <summary>Starts a server for a test that changes it.</summary>
+    /// <summary>Starts a server with these arguments.</summary>
     public static Task<Server> StartAsync(params string[] args) => StartAsync(null, args);
 
     /// <summary>Starts a server that something stands before.</summary>

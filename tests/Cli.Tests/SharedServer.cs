@@ -1,11 +1,11 @@
 namespace LockActors.Cli.Tests;
 
-/// <summary>Gives the tests of a class the server that all classes share; each test takes keys of its own.</summary>
+/// <summary>Gives the tests of a class one server; each test takes keys of its own.</summary>
 public sealed class SharedServer : IAsyncLifetime
 {
     internal Server Server { get; private set; } = null!;
 
-    public async Task InitializeAsync() => Server = await Server.SharedAsync();
+    public async Task InitializeAsync() => Server = await Server.StartAsync();
 
-    public Task DisposeAsync() => Task.CompletedTask;
+    public Task DisposeAsync() => Server.DisposeAsync().AsTask();
 }

@@ -61,7 +61,7 @@ public sealed class StoreCheckTests
     [Fact]
     public async Task Strict_WithAServerThatReportsNoCheck_SaysSo()
     {
-        var server = await Server.SharedAsync();
+        await using var server = await Server.StartAsync();
 
         var told = await Called.LockCtlAsync(server.Address, "status", "--strict");
 

@@ -91,7 +91,7 @@ public sealed class StoreOptionsTests
     [Fact]
     public async Task Variable_OfAStoreBesideThatOfAServer_IsIgnored()
     {
-        var server = await Server.SharedAsync();
+        await using var server = await Server.StartAsync();
 
         var told = await Called.Begin(server.Address, ["ls"], variables: ("LOCKACTORS_STORE", Nowhere)).EndAsync();
 
@@ -101,7 +101,7 @@ public sealed class StoreOptionsTests
     [Fact]
     public async Task Run_WithoutASeparator_StillPassesTheOptionsOfStoresToItsCommand()
     {
-        var server = await Server.SharedAsync();
+        await using var server = await Server.StartAsync();
 
         var told = await Started.LockCtlAsync(server.Address, "run", "passes", "echo", "--store", "s3", "--max-ttl=");
 

@@ -92,7 +92,7 @@ public sealed class UsageTests
     [Fact]
     public async Task Limits_OfTheServer_AreUsageErrors()
     {
-        var server = await Server.SharedAsync();
+        await using var server = await Server.StartAsync();
 
         var run = await Called.LockCtlAsync(server.Address, "run", "k", "--ttl", "1ms", "--", "true");
 
