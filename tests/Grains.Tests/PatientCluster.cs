@@ -10,6 +10,9 @@ namespace LockActors.Grains.Tests;
 /// the other silo keeps the abandoned in-memory connection, and its replies are lost for good.</summary>
 internal static class PatientCluster
 {
+    /// <summary>With the default of a million, each silo allocates 18 MB that every full collection scans.</summary>
+    private const int CachedLocations = 10_000;
+
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromMinutes(2);
 
     public static TestClusterBuilder Builder(short silos) => new TestClusterBuilder(silos)
@@ -19,8 +22,9 @@ internal static class PatientCluster
     public static InProcessTestClusterBuilder InProcessBuilder(short silos) =>
         new InProcessTestClusterBuilder(silos).ConfigureHost(static host => BePatient(host.Services));
 
-    private static void BePatient(IServiceCollection services) =>
-        services.Configure<ConnectionOptions>(static options => options.OpenConnectionTimeout = HandshakeTimeout);
+    private static void BePatient(IServiceCollection services) => services
+        .Configure<ConnectionOptions>(static options => options.OpenConnectionTimeout = HandshakeTimeout)
+        .Configure<GrainDirectoryOptions>(static options => options.CacheSize = CachedLocations);
 
     private sealed class Patience : ISiloConfigurator, IClientBuilderConfigurator
     {
