@@ -28,8 +28,7 @@ public sealed class StoppingSiloTests
             new() { PollInterval = TimeSpan.FromMinutes(1) });
         await using var locks = new LockClient(service);
         var tokens = Enumerable.Range(0, 30).Select(number => ApplicationCluster.PlacedOnAsync<FencingToken>(
-            stopping,
-            () => new(HolderGrain.RunAsync(HolderOn(healthy, number), _ => UseAsync(locks, number))))).ToList();
+            stopping, () => UseInGrainAsync(HolderOn(healthy, number), locks, number))).ToList();
         await Poll.UntilAsync(async () => (await grain.DescribeAsync())!.WaiterCount == 30, "waiters", Patience);
 
         var stopped = cluster.StopAsync(stopping);
@@ -44,6 +43,23 @@ public sealed class StoppingSiloTests
 
     private static IHolderGrain HolderOn(Orleans.TestingHost.InProcessSiloHandle caller, int number) =>
         caller.ServiceProvider.GetRequiredService<IGrainFactory>().GetGrain<IHolderGrain>($"{number}");
+
+    /// <summary>The silo ends as soon as its last grain has finished, and Orleans may report that before it delivers
+    /// the grain's reply. The grain must have acquired and released the lock by then.</summary>
+    private static async ValueTask<FencingToken> UseInGrainAsync(IHolderGrain grain, LockClient locks, int number)
+    {
+        FencingToken? token = null;
+        try
+        {
+            await HolderGrain.RunAsync(grain, async _ => token = await UseAsync(locks, number));
+        }
+        catch (SiloUnavailableException) when (token is not null)
+        {
+            // Only the reply to the test was lost.
+        }
+
+        return token!.Value;
+    }
 
     private static async ValueTask<FencingToken> UseAsync(LockClient locks, int number)
     {
