@@ -2,6 +2,7 @@ using LockActors.Actors;
 using LockActors.Client.Orleans;
 using LockActors.Contracts;
 using LockActors.TestKit;
+using Microsoft.Extensions.DependencyInjection;
 using Orleans.TestingHost;
 
 namespace LockActors.Grains.Tests;
@@ -13,7 +14,6 @@ public sealed class IdleGrainTests : IAsyncLifetime
     private const string GrainType = "LockActors.Grains.LockGrain,LockActors.Grains";
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Ttl = LockLimits.Default.MaxTtl;
-    private static readonly SharedLeaseStore Store = new(TimeProvider.System);
 
     private readonly TestCluster _cluster;
     private OrleansLockService? _service;
@@ -26,6 +26,8 @@ public sealed class IdleGrainTests : IAsyncLifetime
     }
 
     private OrleansLockService Service => _service!;
+
+    private SharedLeaseStore Store => _cluster.GetSiloServiceProvider().GetRequiredService<SharedLeaseStore>();
 
     public async Task InitializeAsync()
     {
@@ -149,11 +151,16 @@ public sealed class IdleGrainTests : IAsyncLifetime
 
     private sealed class Silo : ISiloConfigurator
     {
-        public void Configure(ISiloBuilder siloBuilder) => siloBuilder.AddLockGrains(options =>
+        public void Configure(ISiloBuilder siloBuilder)
         {
-            options.Store = Store;
-            options.IdleAfter = TimeSpan.FromSeconds(3);
-        });
+            var store = new SharedLeaseStore(TimeProvider.System);
+            siloBuilder.Services.AddSingleton(store);
+            siloBuilder.AddLockGrains(options =>
+            {
+                options.Store = store;
+                options.IdleAfter = TimeSpan.FromSeconds(3);
+            });
+        }
     }
 
     public interface INoSiloHasIt : IGrainWithIntegerKey;

@@ -3,7 +3,6 @@ using LockActors.Client.Orleans;
 using LockActors.Engine;
 using LockActors.TestKit;
 using Microsoft.Extensions.DependencyInjection;
-using Orleans.TestingHost;
 
 namespace LockActors.Grains.Tests;
 
@@ -11,39 +10,33 @@ namespace LockActors.Grains.Tests;
 public sealed class LastSiloTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-    private static readonly FailingStore Store = new();
 
     [Fact]
     public async Task Stop_RemovesTheReleasedLeasesThatTheStoreStillHas()
     {
-        var builder = PatientCluster.Builder(1);
-        builder.AddSiloBuilderConfigurator<Silo>();
+        var store = new FailingStore();
+        var builder = PatientCluster.InProcessBuilder(1).ConfigureSilo((_, silo) =>
+        {
+            silo.Services.AddKeyedSingleton<TimeProvider>(TimeProviderNames.Grains, new SimClock());
+            silo.AddLockGrains(options => options.Store = store);
+        });
         await using var cluster = builder.Build();
         await cluster.DeployAsync();
         using (var service = new OrleansLockService(cluster.Client))
         {
             var grant = (await service.AcquireAsync("k", new() { Id = RequestId.New() })).Grant!;
-            Store.Fails = true;
+            store.Fails = true;
             Assert.Equal(ReleaseOutcome.Released, (await service.ReleaseAsync("k", grant.LeaseId)).Outcome);
 
             // The clock of the silo's locks stands still, so the actor does not ask again before the silo stops.
-            await Poll.UntilAsync(() => Store.Failures == 1, "a removal that fails", Patience);
-            Store.Fails = false;
-            Assert.False(Store.IsEmpty);
+            await Poll.UntilAsync(() => store.Failures == 1, "a removal that fails", Patience);
+            store.Fails = false;
+            Assert.False(store.IsEmpty);
         }
 
         await cluster.StopAllSilosAsync();
 
-        Assert.True(Store.IsEmpty);
-    }
-
-    private sealed class Silo : ISiloConfigurator
-    {
-        public void Configure(ISiloBuilder siloBuilder)
-        {
-            siloBuilder.Services.AddKeyedSingleton<TimeProvider>(TimeProviderNames.Grains, new SimClock());
-            siloBuilder.AddLockGrains(options => options.Store = Store);
-        }
+        Assert.True(store.IsEmpty);
     }
 
     /// <summary>One lease in memory, as durable as this process, whose removals may fail.</summary>

@@ -1,4 +1,5 @@
 using LockActors.TestKit;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Orleans.TestingHost;
 
@@ -7,8 +8,6 @@ namespace LockActors.Grains.Tests;
 /// <summary>A silo that joins a cluster with other settings than its members have.</summary>
 public sealed class SiloSettingsMismatchCheckTests
 {
-    private static readonly LogLines Warnings = new(LogLevel.Warning);
-
     [Fact]
     public async Task Start_WithAnotherStoreAndLimit_WarnsOfEachWithBothValues()
     {
@@ -19,22 +18,27 @@ public sealed class SiloSettingsMismatchCheckTests
 
         await cluster.StartAdditionalSiloAsync();
 
-        await Poll.UntilAsync(() => Differences().Length >= 2, "the warnings", TimeSpan.FromMinutes(1));
+        await Poll.UntilAsync(() => Differences(cluster).Length >= 2, "the warnings", TimeSpan.FromMinutes(1));
         Assert.Collection(
-            Differences(),
+            Differences(cluster),
             static line => Assert.StartsWith("Limits.MaxTtl is 00:01:00 on this silo, but 00:10:00 on silo ", line),
             static line => Assert.StartsWith("Store is a store of the application on this silo, but memory", line));
         await cluster.StopAllSilosAsync();
     }
 
-    private static string[] Differences() =>
-        [.. Warnings.All.Where(static line => line.Contains(" on this silo, but ", StringComparison.Ordinal))];
+    private static string[] Differences(TestCluster cluster) =>
+    [
+        .. cluster.Silos
+            .SelectMany(silo => cluster.GetSiloServiceProvider(silo.SiloAddress).GetRequiredService<LogLines>().All)
+            .Where(static line => line.Contains(" on this silo, but ", StringComparison.Ordinal)),
+    ];
 
     private sealed class Silo : ISiloConfigurator
     {
         public void Configure(ISiloBuilder siloBuilder)
         {
-            siloBuilder.ConfigureLogging(static logging => logging.AddProvider(Warnings));
+            var warnings = new LogLines(LogLevel.Warning);
+            siloBuilder.Services.AddSingleton(warnings).AddLogging(logging => logging.AddProvider(warnings));
             siloBuilder.AddLockGrains(options =>
             {
                 if (siloBuilder.Configuration["Orleans:Name"] != "Primary")
