@@ -1,8 +1,13 @@
 #!/usr/bin/env bash
 # Finds flaky tests: repeats tests on one core beside a busy loop, and reports how often each one failed.
-# Usage: eng/repeat.sh [--times N] [--filter F] [--no-busy-loop] [PROJECT...]    It needs Linux and a Release build.
-# By default, it runs the projects that use real time, sockets or processes 30 times, without their long tests.
-# Ctrl-C ends it early, with the report. The log of each run is in artifacts/repeat.
+# Usage: eng/repeat.sh [OPTION...] [PROJECT...]    It needs Linux and a Release build.
+# By default, it repeats the quick tests of the projects that use real time, sockets or processes.
+#   --times N         Run each test N times (30).
+#   --per-process N   Start a new test process after N rounds (5). 1 is slow, but finds the failures of a cold start.
+#   --jobs N          Run N test processes at once (4).
+#   --filter F        Choose among the quick and medium tests, as in --filter Length=Medium.
+#   --no-busy-loop    Run without the busy loop.
+# Ctrl-C ends it early, with the report. The log of each process is in artifacts/repeat.
 # Exit codes: 0 every run passed; 1 a run failed, or no test ran; 64 wrong arguments; 130 interrupted.
 set -euo pipefail
 # shellcheck source=build.sh
@@ -14,9 +19,10 @@ source "$root/eng/tools.sh"
 
 deterministic='Architecture.Tests|Engine.Tests|Models|Simulation'
 results=$artifacts/repeat
-times=30
+# ASP.NET Core's rate-limiting middleware keeps every disposed server in memory, which limits the rounds of a process.
+declare -A number=([--times]=30 [--per-process]=5 [--jobs]=4)
 filter=
-short=
+short=1
 with_busy_loop=1
 chosen=()
 
@@ -29,17 +35,18 @@ parse() {
   while (($# > 0)); do
     case $1 in
       --help | -h)
-        sed -n '2,6s/^# //p' "${BASH_SOURCE[0]}"
+        sed -n '2,11s/^# //p' "${BASH_SOURCE[0]}"
         exit 0
         ;;
-      --times)
-        times=${2:-}
-        [[ $times =~ ^[1-9][0-9]*$ ]] || refuse "--times is '$times'; it must be a whole number of at least 1."
+      --times | --per-process | --jobs)
+        [[ ${2:-} =~ ^[1-9][0-9]*$ ]] || refuse "$1 is '${2:-}'; it must be a whole number of at least 1."
+        number[$1]=$2
         shift
         ;;
       --filter)
         filter=${2:-}
         [[ -n $filter ]] || refuse "--filter needs an expression."
+        short=
         shift
         ;;
       --no-busy-loop) with_busy_loop= ;;
@@ -60,26 +67,65 @@ pin_to_one_core() {
   taskset --cpu-list --pid "${allowed##*[ ,-]}" $$ >/dev/null
 }
 
-run_once() { # PROJECT ROUND
-  local trx=$results/$1.trx failures
-  # The subshell keeps the report of an interrupt out of the log.
-  if ! (test_project "$1" "$filter") >"$results/$1.$2.log" 2>&1; then
-    failures=$(describe_results Failed | cut -f 1) || true
-    echo "${failures:-$1 crashed or hung}" >>"$results/failures"
+# The loop ends with this script, even if the script is killed. Test processes that run at once already compete for the
+# core, so the loop then has a low priority.
+start_busy_loop() {
+  nice -n $((number[--jobs] > 1 ? 15 : 0)) bash -c "while kill -0 $$ 2>/dev/null; do :; done" &
+  disown
+}
+
+# RepeatingTestFramework in TestKit runs the rounds. On one core, xunit would by default run one class at a time, which
+# hides tests that disturb each other.
+run_process() { # PROJECT FIRST_ROUND ROUNDS
+  local log=$results/$1.$2.log
+  SECONDS=0
+  if ! LOCKACTORS_ROUNDS=$3 test_project "$1" "$filter" --logger 'console;verbosity=normal' \
+    -- xUnit.MaxParallelThreads=2 </dev/null >"$log" 2>&1; then
+    grep -q '^Test Run Failed' "$log" || echo "  Failed $1, whose process crashed or hung [$SECONDS s]" >>"$log"
   fi
-  echo "[$2/$times] $1: $(summary "$trx")"
-  [[ ! -f $trx ]] || passed=$((passed + $(attribute "$trx" passed)))
-  rm -f "$trx"
+  echo "$1, rounds $2 to $(($2 + $3 - 1)): $(totals "$log") in $SECONDS s"
+}
+
+run_all() {
+  local round left project running=0
+  for ((round = 1; round <= number[--times]; round += number[--per-process])); do
+    left=$((number[--times] - round + 1))
+    for project in "${chosen[@]}"; do
+      if ((running == number[--jobs])); then
+        wait -n
+        running=$((running - 1))
+      fi
+      run_process "$project" "$round" $((left < number[--per-process] ? left : number[--per-process])) &
+      running=$((running + 1))
+    done
+  done
+  wait
+}
+
+# Prints a test's name for each of its runs with that outcome.
+tests_with() { # OUTCOME LOG...
+  sed -n -E "s/^  $1 (.*) \[.*\]$/\1/p" "${@:2}"
+}
+
+totals() { # LOG...
+  echo "$(tests_with Passed "$@" | wc -l) passed, $(tests_with Failed "$@" | wc -l) failed"
 }
 
 report() {
-  if [[ -f $results/failures ]]; then
-    echo "Failures of each test:"
-    sort "$results/failures" | uniq -c | sort -nr
-    return 1
-  fi
-  echo "$passed passed, 0 failed"
-  ((passed > 0))
+  local total
+  tests_with Failed "$results"/*.log | sort | uniq -c | sort -nr | sed '1i Failures of each test:'
+  total=$(totals "$results"/*.log)
+  echo "$total"
+  [[ $total == [1-9]*', 0 failed' ]]
+}
+
+interrupt() {
+  local job
+  for job in $(jobs -p); do
+    kill -- "-$job" 2>/dev/null || true
+  done
+  report || true
+  exit 130
 }
 
 cd "$root"
@@ -90,14 +136,9 @@ done
 rm -rf "$results"
 mkdir -p "$results"
 pin_to_one_core
-if [[ -n $with_busy_loop ]]; then
-  # The loop ends with this script, even if the script is killed.
-  while kill -0 $$ 2>/dev/null; do :; done &
-fi
-trap 'report || true; exit 130' INT TERM
-for ((round = 1; round <= times; round++)); do
-  for project in "${chosen[@]}"; do
-    run_once "$project" "$round"
-  done
-done
+[[ -z $with_busy_loop ]] || start_busy_loop
+# Job control gives each test process and its servers a process group, which an interrupt can end.
+set -m
+trap interrupt INT TERM HUP
+run_all
 report

@@ -86,7 +86,7 @@ run_project() { # PROJECT COUNT FILTER
   local log=$results/$1.log code=0
   touch "$results/running/$1"
   SECONDS=0
-  test_project "$1" "$3" >"$log" 2>&1 || code=$?
+  test_project "$1" "$3" --logger "trx;LogFileName=$1.trx" >"$log" 2>&1 || code=$?
   rm "$results/running/$1"
   echo "$1" >>"$results/ended"
   printf '[%2d/%d] %-20s %s in %d s%s\n' "$(wc -l <"$results/ended")" "$2" "$1" "$(summary "$results/$1.trx")" \
@@ -95,15 +95,15 @@ run_project() { # PROJECT COUNT FILTER
   [[ -f $results/$1.trx ]] || ((code == 0)) || echo "$1 ended with exit code $code" >>"$results/broken"
 }
 
-test_project() { # PROJECT FILTER
+test_project() { # PROJECT FILTER [OPTION...]
   local everyday='Length!=Long' filter=$2
   [[ ${LOCKACTORS_LONG:-} == 1 ]] && everyday=
   [[ -n $everyday && -n $filter ]] && filter="($filter)&$everyday"
   filter=${filter:-$everyday}
   [[ -z $short ]] || filter+='&Length!=Medium'
   env "${short_lived[@]}" dotnet test "$artifacts/bin/LockActors.$1/release/LockActors.$1.dll" \
-    --logger "trx;LogFileName=$1.trx" --results-directory "$results" \
-    --blame-hang-timeout 10m --blame-hang-dump-type none ${filter:+--filter "$filter"}
+    --results-directory "$results" --blame-hang-timeout 10m --blame-hang-dump-type none \
+    ${filter:+--filter "$filter"} "${@:3}"
 }
 
 report_left_out() {
