@@ -1,5 +1,7 @@
 using LockActors.Actors;
+using LockActors.Engine;
 using LockActors.Monitoring;
+using LockActors.Redis.Scripts;
 using LockActors.TestKit;
 using StackExchange.Redis;
 
@@ -160,6 +162,33 @@ public sealed class DataLossTests : OneRedisTestBase
         Assert.Equal(grant.LeaseId.Reveal(), await ValueAsync());
     }
 
+    /// <summary>The process that released the older lease repeats that release after a failover.</summary>
+    [RedisFact]
+    public async Task Restore_WhileTheOlderLeaseInItsWayIsRemoved_Succeeds()
+    {
+        var lease = LeaseWrites.Of(2) with { Verb = StoreVerb.Extend };
+        var store = await StoreWithAnOlderLeaseAsync(onRead: () =>
+        {
+            Plain.KeyDelete(Lock, CommandFlags.FireAndForget);
+            return null;
+        });
+
+        Assert.Equal(StoreOutcome.Done, (await store.ExtendAsync(Key, lease)).Outcome);
+        Assert.Equal(lease.Lease.Reveal(), await ValueAsync());
+    }
+
+    /// <summary>A refusal would end the lease, whereas a failure is retried.</summary>
+    [RedisFact]
+    public async Task Restore_ThatCannotReadTheLeaseInItsWay_FailsWithoutARefusal()
+    {
+        var store = await StoreWithAnOlderLeaseAsync(
+            onRead: static () => Task.FromException<RedisResult>(new IOException("The connection broke.")));
+
+        var reply = await store.ExtendAsync(Key, LeaseWrites.Of(2) with { Verb = StoreVerb.Extend });
+
+        Assert.Equal(StoreOutcome.Failed, reply.Outcome);
+    }
+
     /// <summary>The other process finds the lease missing before its holder has restored it.</summary>
     [RedisFact]
     public async Task Lock_ThatWasRestoredAndReleased_IsFreeForAProcessThatSawItMissing()
@@ -198,6 +227,27 @@ public sealed class DataLossTests : OneRedisTestBase
 
     private ILeaseStore Store(TimeSpan grace, TimeProvider? time) => Rig.Store(
         options => options with { YoungMasters = YoungMasters.Exclude, GracePeriod = grace }, time: time);
+
+    /// <summary>A store in its grace period, whose Redis has an older lease of another process.</summary>
+    /// <param name="onRead">Runs before the store reads the lock. It returns the reply, or null to ask Redis.</param>
+    private async Task<ILeaseStore> StoreWithAnOlderLeaseAsync(Func<Task<RedisResult>?> onRead)
+    {
+        await RestartAsync();
+        Assert.Equal(StoreOutcome.Done, (await Rig.Store().PlaceAsync(Key, LeaseWrites.Of(1))).Outcome);
+        var database = Interposed.BeforeAny(Plain, (_, arguments) =>
+            arguments is [_, _, RedisValue[] and [var verb, ..], _] && verb == $"{LeaseVerbs.Load.Letter}"
+                ? onRead()
+                : null);
+        var connection = Interposed.BeforeAny(
+            Plain.Multiplexer, (method, _) => method == nameof(IConnectionMultiplexer.GetDatabase) ? database : null);
+        return Rig.Store(options => options with
+        {
+            Masters = [],
+            Connections = [() => connection],
+            YoungMasters = YoungMasters.Exclude,
+            GracePeriod = LockRequests.Ttl,
+        });
+    }
 
     private Task AdvanceUntilAsync(Task ended) => Poll.UntilAsync(
         () =>

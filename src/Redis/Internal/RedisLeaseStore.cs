@@ -411,10 +411,24 @@ internal sealed class RedisLeaseStore
             return placed.Refusal.Kind == StoreRefusalKind.FenceTooLow ? reply : placed;
         }
 
+        if (reply.Refusal.Kind != StoreRefusalKind.HeldByOther)
+        {
+            return reply;
+        }
+
+        if (await AskAsync(key).ConfigureAwait(false) is not { } state)
+        {
+            return StoreReply.Unanswered(_master.Failure);
+        }
+
+        // The lease that was in the way has just expired, or its process has repeated the release.
+        if (state.Held.Length == 0)
+        {
+            return await PutAsync(effect, MissingLeasePolicy.PutBack).ConfigureAwait(false);
+        }
+
         // A lagging replica may still have another process's lease. If its token is lower, it ended before this one.
-        return reply.Refusal.Kind == StoreRefusalKind.HeldByOther
-            && await AskAsync(key).ConfigureAwait(false) is { } state
-            && FenceRecord.LeaseOf(state.Fence, state.Held, state.Left) is { } older
+        return FenceRecord.LeaseOf(state.Fence, state.Held, state.Left) is { } older
             && older.Token < effect.Token
             && await IsInGracePeriodAsync(key).ConfigureAwait(false) == true
             ? await PutAsync(effect with { LastEnded = older.Lease }, MissingLeasePolicy.PutBack).ConfigureAwait(false)
