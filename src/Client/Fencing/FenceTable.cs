@@ -121,7 +121,8 @@ public sealed class FenceTable
         DbTransaction transaction, LockKey key, FencingToken token, CancellationToken cancellationToken) =>
         ReturnsRowAsync(NewRaise(transaction, key, token), cancellationToken);
 
-    /// <summary>Whether the lock's row has exactly this token.</summary>
+    /// <summary>Whether the lock's row has exactly this token. In a transaction, SQL Server keeps a shared lock on the
+    /// row until the transaction ends.</summary>
     internal Task<bool> HasTokenAsync(
         DbConnection connection,
         DbTransaction? transaction,
@@ -129,7 +130,9 @@ public sealed class FenceTable
         FencingToken token,
         CancellationToken cancellationToken)
     {
-        var text = $"SELECT token FROM {NameFor(connection)} WHERE lock_key = @key AND token = @token";
+        var locksRow = transaction is not null && DialectOf(connection) == SqlDialect.SqlServer;
+        var hint = locksRow ? " WITH (REPEATABLEREAD)" : "";
+        var text = $"SELECT token FROM {NameFor(connection)}{hint} WHERE lock_key = @key AND token = @token";
         return ReturnsRowAsync(NewCommand(connection, transaction, text, key, token), cancellationToken);
     }
 
