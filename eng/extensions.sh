@@ -24,12 +24,14 @@ known_failures() { # RELEASE STEP
 }
 
 build_against() { # RELEASE
-  local folder=$artifacts/upgrade/$1 bin
+  local folder=$artifacts/upgrade/$1 bin part
   bin=${LOCKACTORS_RELEASE_BIN:-$folder/build/bin}
-  if [[ ! -f $bin/LockActors.Grains/release/LockActors.Grains.dll ||
-    ! -f $bin/LockActors.Client.Orleans/release/LockActors.Client.Orleans.dll ]]; then
-    take_out "$1" "$folder/source" && build_release "$folder/source" "$folder/build" Grains Client.Orleans || return 1
-  fi
+  for part in Grains Client.Orleans EntityFrameworkCore; do
+    # Release 0.1 has no package for EF Core.
+    if [[ ! -f $bin/LockActors.$part/release/LockActors.$part.dll && -n $(git -C "$root" ls-tree "$1" "src/$part") ]]; then
+      take_out "$1" "$folder/source" && build_release "$folder/source" "$folder/build" "$part" || return 1
+    fi
+  done
   dotnet_build "$project" -v q -p:ArtifactsPath="$folder/extensions" -p:ReleasedBin="$bin" -p:RunAnalyzers=false \
     -p:LeftOut="$(known_failures "$1" build | awk '{ printf "Programs/%s.cs:", $1 }')"
 }

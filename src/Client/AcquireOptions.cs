@@ -6,7 +6,7 @@ namespace LockActors.Client;
 /// <summary>Options for acquiring a lock. An option that a call does not set is taken from the client
 /// (<see cref="LockClientOptions.Acquire"/>); if that does not set it either, the default documented here
 /// applies.</summary>
-[JsonConverter(typeof(AcquireOptionsJsonConverter))]
+[JsonConverter(typeof(AcquireOptionsJsonConverterFactory))]
 public sealed partial record AcquireOptions
 {
     private static readonly TimeSpan DefaultWait = TimeSpan.FromSeconds(30);
@@ -17,6 +17,7 @@ public sealed partial record AcquireOptions
     /// regardless of the client's options. Range: 0 (do not wait) or more, or <see cref="Timeout.InfiniteTimeSpan"/> to
     /// wait until the lock is acquired or the call is cancelled.</summary>
     [DefaultValue(null)] // Otherwise Orleans' JSON storage omits zero, which would be read as 30 s.
+    [JsonConverter(typeof(OptionJsonConverter<TimeSpan>)), JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public TimeSpan Wait
     {
         get => GivenWait ?? DefaultOf(DefaultWait);
@@ -26,6 +27,7 @@ public sealed partial record AcquireOptions
     /// <summary>How long the lease lasts without a renewal. Default: 30 s, or the <c>MaxTtl</c> of a service in
     /// this process if that is less. The service's limits apply. A lock whose holder dies stays blocked for this long.
     /// </summary>
+    [JsonConverter(typeof(OptionJsonConverter<TimeSpan>)), JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public TimeSpan Ttl
     {
         get => GivenTtl ?? DefaultOf(LockRequest.DefaultTtl);
@@ -34,6 +36,7 @@ public sealed partial record AcquireOptions
 
     /// <summary>The lock mode: exclusive, or shared with other holders. Default: <see cref="LockMode.Exclusive"/>, or
     /// <see cref="LockMode.Semaphore"/> if <see cref="Limit"/> is set.</summary>
+    [JsonConverter(typeof(OptionJsonConverter<LockMode>)), JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public LockMode Mode
     {
         get => GivenMode ?? DefaultOf(DefaultMode);
@@ -46,6 +49,7 @@ public sealed partial record AcquireOptions
 
     /// <summary>The number of semaphore permits to acquire. Default: 1; range: 1 to <see cref="Limit"/>, at most
     /// 100.</summary>
+    [JsonConverter(typeof(OptionJsonConverter<int>)), JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public int Permits
     {
         get => GivenPermits ?? DefaultOf(1);
@@ -63,6 +67,7 @@ public sealed partial record AcquireOptions
     public ReentrancyScope ReentrancyScope { get; init; }
 
     /// <summary>Whether the client renews the lease automatically. Default: <see cref="Renewal.Auto"/>.</summary>
+    [JsonConverter(typeof(OptionJsonConverter<Renewal>)), JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public Renewal Renewal
     {
         get => GivenRenewal ?? DefaultOf(Renewal.Auto);
@@ -79,6 +84,7 @@ public sealed partial record AcquireOptions
     /// time; it only notifies the service that the holder is done. If the process or client ends first, the lease
     /// expires, which is not reported as a loss. The same <see cref="ReentrancyScope"/> may acquire the lock again in
     /// the meantime. Default: zero; range: 0 to the service's <see cref="LockLimits.MaxTtl"/>.</summary>
+    [JsonConverter(typeof(OptionJsonConverter<TimeSpan>)), JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public TimeSpan MinHold
     {
         get => GivenMinHold ?? DefaultOf(TimeSpan.Zero);
@@ -90,6 +96,7 @@ public sealed partial record AcquireOptions
     /// token. Another client that requests the lock gets it as soon as it is free here, or within 5 s if this process
     /// crashes. It applies to automatically renewed exclusive locks over Orleans, and over a single Redis, where it is
     /// capped at 1 s; elsewhere it is ignored. Default: zero; range: 0 to 10 s.</summary>
+    [JsonConverter(typeof(OptionJsonConverter<TimeSpan>)), JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public TimeSpan KeepIdle
     {
         get => GivenKeepIdle ?? DefaultOf(TimeSpan.Zero);
@@ -103,6 +110,7 @@ public sealed partial record AcquireOptions
     /// locks for longer, and for a lock that such a task releases; the lock is then not tracked as held by its caller
     /// either.</summary>
     [DefaultValue(true)]
+    [JsonConverter(typeof(OptionJsonConverter<bool>)), JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public bool DetectDeadlocks
     {
         get => GivenDetectDeadlocks ?? DefaultOf(true);
@@ -111,6 +119,7 @@ public sealed partial record AcquireOptions
 
     /// <summary>Whether losing the lock cancels <see cref="ILockHandle.LostToken"/>. Default:
     /// <see cref="LossPolicy.Cancel"/>.</summary>
+    [JsonConverter(typeof(OptionJsonConverter<LossPolicy>)), JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public LossPolicy LossPolicy
     {
         get => GivenLossPolicy ?? DefaultOf(LossPolicy.Cancel);
@@ -120,6 +129,7 @@ public sealed partial record AcquireOptions
     /// <summary>Whether a lock that a grain acquires over Orleans stays held when the grain's activation ends. Default:
     /// false; it is released then with a warning, and its <see cref="ILockHandle.LostToken"/> fires. To keep a lock
     /// for the grain's next activation, use <see cref="ILockHandle.SaveAsync"/> instead.</summary>
+    [JsonConverter(typeof(OptionJsonConverter<bool>)), JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public bool OutlivesActivation
     {
         get => GivenOutlivesActivation ?? DefaultOf(false);
@@ -151,29 +161,29 @@ public sealed partial record AcquireOptions
 
     private LockMode DefaultMode => Limit == 0 ? LockMode.Exclusive : LockMode.Semaphore;
 
-    internal TimeSpan? GivenWait { get; init; }
+    internal TimeSpan? GivenWait { get; set; }
 
-    internal TimeSpan? GivenTtl { get; init; }
+    internal TimeSpan? GivenTtl { get; set; }
 
-    internal TimeSpan? GivenMinHold { get; init; }
+    internal TimeSpan? GivenMinHold { get; set; }
 
-    internal TimeSpan? GivenKeepIdle { get; init; }
+    internal TimeSpan? GivenKeepIdle { get; set; }
 
-    internal LockMode? GivenMode { get; init; }
+    internal LockMode? GivenMode { get; set; }
 
-    internal int? GivenPermits { get; init; }
+    internal int? GivenPermits { get; set; }
 
     /// <summary>Whether these options specify the kind of lock, so that they must not inherit semaphore
     /// settings.</summary>
     private bool IsOfOwnKind => Limit != 0 || GivenMode is not (null or LockMode.Semaphore);
 
-    internal bool? GivenDetectDeadlocks { get; init; }
+    internal bool? GivenDetectDeadlocks { get; set; }
 
-    internal bool? GivenOutlivesActivation { get; init; }
+    internal bool? GivenOutlivesActivation { get; set; }
 
-    internal Renewal? GivenRenewal { get; init; }
+    internal Renewal? GivenRenewal { get; set; }
 
-    internal LossPolicy? GivenLossPolicy { get; init; }
+    internal LossPolicy? GivenLossPolicy { get; set; }
 
     /// <summary>Returns the <see cref="Ttl"/>, <see cref="MaxHold"/> and <see cref="Renewal"/> of the handle that saved
     /// a lock. Pass them to <see cref="ILockClient.TryResumeAsync"/> to renew the lock as that handle did.</summary>

@@ -16,14 +16,20 @@ public sealed class AcquireOptionsJsonConverter : JsonConverter<AcquireOptions>
 
     /// <inheritdoc/>
     public override AcquireOptions Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        JsonSerializer.Deserialize(ref reader, Readers.GetValue(options, ContractForReading)).ToOptions();
+        JsonSerializer.Deserialize(ref reader, ReaderOf(options)).ToOptions();
 
     /// <inheritdoc/>
     public override void Write(Utf8JsonWriter writer, AcquireOptions value, JsonSerializerOptions options)
     {
         ArgumentNullException.ThrowIfNull(value);
-        JsonSerializer.Serialize(writer, AcquireOptionsJson.Of(value), Writers.GetValue(options, ContractOf));
+        JsonSerializer.Serialize(writer, AcquireOptionsJson.Of(value), WriterOf(options));
     }
+
+    internal static JsonTypeInfo<AcquireOptionsJson> ReaderOf(JsonSerializerOptions application) =>
+        Readers.GetValue(application, ContractForReading);
+
+    internal static JsonTypeInfo<AcquireOptionsJson> WriterOf(JsonSerializerOptions application) =>
+        Writers.GetValue(application, ContractOf);
 
     /// <summary>Accepts the names of enum values too. A source-generated context may have written them, which its
     /// options do not show.</summary>

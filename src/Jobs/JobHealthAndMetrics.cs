@@ -9,12 +9,12 @@ internal sealed class JobHealthAndMetrics : IHealthCheck, IDisposable
     private const string NextRun = "nextRun";
     private const string LastRun = "lastRun";
 
-    private readonly Meter _meter;
+    private readonly IDisposable[] _gauges;
     private readonly Lock _gate = new();
     private readonly Dictionary<string, object> _data = [];
     private readonly KeyValuePair<string, object?> _name;
-    private readonly Counter<long> _runs;
-    private readonly Histogram<double> _duration;
+    private readonly LockCounter<long> _runs;
+    private readonly LockHistogram _duration;
     private readonly LockServiceProbe? _probe;
     private string? _problem;
     private int _problems;
@@ -22,18 +22,20 @@ internal sealed class JobHealthAndMetrics : IHealthCheck, IDisposable
     /// <param name="probe">Probes the job's lock service; null if that cannot be read, or the job is disabled.</param>
     public JobHealthAndMetrics(string name, IMeterFactory? meters, LockServiceProbe? probe)
     {
-        // Without a host, only a meter of its own lets its gauges end with it. A host's meter ignores Dispose.
-        _meter = meters?.Create(LockActorsTelemetry.MeterName) ?? new(LockActorsTelemetry.MeterName);
+        var meter = LockMeter.Of(meters);
         _probe = probe;
         _name = new("job.name", name);
-        _runs = _meter.CreateCounter<long>("lockactors.job.runs", "{run}", "Occurrences of a job.");
-        _duration = _meter.CreateHistogram<double>(
+        _runs = meter.CreateCounter<long>("lockactors.job.runs", "{run}", "Occurrences of a job.");
+        _duration = meter.CreateHistogram(
             "lockactors.job.duration",
             "s",
             "How long a job ran.",
             advice: new() { HistogramBucketBoundaries = [0.1, 1, 10, 60, 300, 900, 3600, 14400] });
-        _meter.CreateObservableGauge("lockactors.job.last", () => Measure(LastRun), "s", "When a job last started.");
-        _meter.CreateObservableGauge("lockactors.job.next", () => Measure(NextRun), "s", "When a job is next due.");
+        _gauges =
+        [
+            meter.CreateObservableGauge("lockactors.job.last", () => Measure(LastRun), "s", "When a job last started."),
+            meter.CreateObservableGauge("lockactors.job.next", () => Measure(NextRun), "s", "When a job is next due."),
+        ];
     }
 
     /// <summary>The number of problems so far. A success only clears problems that occurred before its attempt
@@ -101,7 +103,7 @@ internal sealed class JobHealthAndMetrics : IHealthCheck, IDisposable
         }
     }
 
-    public void Dispose() => _meter.Dispose();
+    public void Dispose() => Array.ForEach(_gauges, static gauge => gauge.Dispose());
 
     private IEnumerable<Measurement<long>> Measure(string name)
     {

@@ -12,14 +12,14 @@ namespace LockActors.Actors.Monitoring;
 /// </summary>
 /// <remarks>Gauges cover the whole process, because an exporter keeps only one value of the meters with one name.
 /// </remarks>
-internal sealed class ActorMetrics(Meter meter)
+internal sealed class ActorMetrics(LockMeter meter)
 {
     private const string ReasonTag = "lock.reason";
     private const string FamilyTag = "lock.family";
     private const string ContendedTag = "lock.contended";
     private const string VerbTag = "lock.store.verb";
 
-    private static readonly ConditionalWeakTable<Meter, ActorMetrics> ByMeter = [];
+    private static readonly ConditionalWeakTable<LockMeter, ActorMetrics> ByMeter = [];
 
     private static readonly string[] LossReasons =
         [.. new[] { LockEventKind.Expired, LockEventKind.Revoked, LockEventKind.Lost }.Select(NameOf)];
@@ -40,49 +40,49 @@ internal sealed class ActorMetrics(Meter meter)
         HistogramBucketBoundaries = [0.0001, 0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30, 60, 300],
     };
 
-    private readonly Counter<long> _grants = meter.CreateCounter<long>(
+    private readonly LockCounter<long> _grants = meter.CreateCounter<long>(
         "lockactors.grants", "{grant}", "Locks that were granted.");
 
-    private readonly Histogram<double> _waitDuration = meter.CreateHistogram(
+    private readonly LockHistogram _waitDuration = meter.CreateHistogram(
         "lockactors.wait.duration", "s", "How long granted requests waited.", advice: Buckets);
 
-    private readonly Histogram<double> _leaseDuration = meter.CreateHistogram(
+    private readonly LockHistogram _leaseDuration = meter.CreateHistogram(
         "lockactors.lease.duration", "s", "How long leases were held.", advice: Buckets);
 
-    private readonly Histogram<double> _recallDuration = meter.CreateHistogram(
+    private readonly LockHistogram _recallDuration = meter.CreateHistogram(
         "lockactors.recall.duration",
         "s",
         "How long the recall of a cached lease took.",
         advice: Buckets);
 
-    private readonly Counter<long> _losses = meter.CreateCounter<long>(
+    private readonly LockCounter<long> _losses = meter.CreateCounter<long>(
         "lockactors.leases.lost", "{lease}", "Leases that expired, were revoked or were lost.");
 
-    private readonly Histogram<double> _storeDuration = meter.CreateHistogram(
+    private readonly LockHistogram _storeDuration = meter.CreateHistogram(
         "lockactors.store.duration", "s", "The duration of lease store calls.", advice: Buckets);
 
-    private readonly Counter<long> _storeErrors = meter.CreateCounter<long>(
+    private readonly LockCounter<long> _storeErrors = meter.CreateCounter<long>(
         "lockactors.store.errors", "{error}", "Changes in the lease store with an unknown outcome.");
 
-    private readonly Counter<long> _failures = meter.CreateCounter<long>(
+    private readonly LockCounter<long> _failures = meter.CreateCounter<long>(
         "lockactors.requests.failed", "{request}", "Requests that ended without the lock.");
 
-    private readonly ObservableGauge<int> _held = meter.CreateObservableGauge(
+    private readonly IDisposable _held = meter.CreateObservableGauge(
         "lockactors.leases.held", () => Of(meter).CountHeld(), "{lease}", "Locks that are held now.");
 
-    private readonly ObservableGauge<int> _waiters = meter.CreateObservableGauge(
+    private readonly IDisposable _waiters = meter.CreateObservableGauge(
         "lockactors.waiters",
         static () => ActorGauges.Cached(AllActors()).Waiting,
         "{waiter}",
         "Requests that wait now.");
 
-    private readonly ObservableGauge<double> _longestWait = meter.CreateObservableGauge(
+    private readonly IDisposable _longestWait = meter.CreateObservableGauge(
         "lockactors.wait.longest",
         static () => ActorGauges.Cached(AllActors()).LongestWait.TotalSeconds,
         "s",
         "The age of the oldest waiting request.");
 
-    private readonly ObservableGauge<double> _longestHold = meter.CreateObservableGauge(
+    private readonly IDisposable _longestHold = meter.CreateObservableGauge(
         "lockactors.hold.longest",
         static () => MeasureHolds(),
         "s",
@@ -91,7 +91,7 @@ internal sealed class ActorMetrics(Meter meter)
     /// <summary>Returns the instruments of a host, or else those of the process.</summary>
     public static ActorMetrics Of(IMeterFactory? host) => Of(LockMeter.Of(host));
 
-    private static ActorMetrics Of(Meter meter) => ByMeter.GetValue(meter, static meter => new(meter));
+    private static ActorMetrics Of(LockMeter meter) => ByMeter.GetValue(meter, static meter => new(meter));
 
     /// <param name="family">The key's family, if metrics are tagged with it.</param>
     public void On(in Fact fact, string? family)

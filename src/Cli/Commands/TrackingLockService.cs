@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using LockActors.Monitoring;
 
 namespace LockActors.Cli.Commands;
 
@@ -71,6 +72,15 @@ internal sealed class TrackingLockService(ILockService service) : ILockService
         LockKey key, LeaseId lease, TimeSpan ttl, CancellationToken cancellationToken = default) =>
         service.RenewAsync(key, lease, ttl, cancellationToken);
 
+    public ValueTask<RenewReply> ResumeAsync(
+        LockKey key, ResumeRequest request, CancellationToken cancellationToken = default) =>
+        service.ResumeAsync(key, request, cancellationToken);
+
+    [Obsolete("Use RenewAsync.")]
+    public ValueTask<RenewReply> ReclaimAsync(
+        LockKey key, LeaseClaim claim, TimeSpan ttl, CancellationToken cancellationToken = default) =>
+        service.ReclaimAsync(key, claim, ttl, cancellationToken);
+
     public ValueTask<IReadOnlyList<RenewReply>> RenewManyAsync(
         IReadOnlyList<LeaseRenewal> renewals, CancellationToken cancellationToken = default) =>
         service.RenewManyAsync(renewals, cancellationToken);
@@ -83,6 +93,10 @@ internal sealed class TrackingLockService(ILockService service) : ILockService
         LockKey key, FencingToken? token = null, CancellationToken cancellationToken = default) =>
         service.RevokeAsync(key, token, cancellationToken);
 
+    public ValueTask<RevokeOutcome> RevokeAsync(
+        LockKey key, FencingToken? token, RevokeNote note, CancellationToken cancellationToken = default) =>
+        service.RevokeAsync(key, token, note, cancellationToken);
+
     public ValueTask<IReadOnlyList<DeadlockLink>> FindDeadlockAsync(
         LockKey key, DeadlockQuery query, CancellationToken cancellationToken = default) =>
         service.FindDeadlockAsync(key, query, cancellationToken);
@@ -92,4 +106,6 @@ internal sealed class TrackingLockService(ILockService service) : ILockService
 
     public ValueTask<LockPage> ListAsync(LockQuery query, CancellationToken cancellationToken = default) =>
         service.ListAsync(query, cancellationToken);
+
+    public object? GetService(Type serviceType) => service.GetService(serviceType);
 }

@@ -5,5 +5,6 @@ namespace LockActors.Client;
 internal static class ClientCapabilities
 {
     public static T? Find<T>(this ILockClient client)
-        where T : class => client as T ?? client.GetService(typeof(T)) as T;
+        where T : class => client as T ?? DefaultMember.Call(
+            client, nameof(client.GetService), typeof(T), static (client, type) => client.GetService(type)) as T;
 }

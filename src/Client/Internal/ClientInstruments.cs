@@ -7,13 +7,13 @@ namespace LockActors.Client;
 
 /// <summary>The metrics and traces of the client. A key is never a metric's tag: there may be millions of
 /// them.</summary>
-internal sealed class ClientInstruments(Meter meter)
+internal sealed class ClientInstruments(LockMeter meter)
 {
     private const string OutcomeTag = "lock.outcome";
     private const string ReasonTag = "lock.reason";
     private const string ModeTag = "lock.mode";
 
-    private static readonly ConditionalWeakTable<Meter, ClientInstruments> ByMeter = [];
+    private static readonly ConditionalWeakTable<LockMeter, ClientInstruments> ByMeter = [];
     private static readonly ActivitySource Source = new(LockActorsTelemetry.ActivitySourceName);
 
     private static readonly InstrumentAdvice<double> Buckets = new()
@@ -21,22 +21,22 @@ internal sealed class ClientInstruments(Meter meter)
         HistogramBucketBoundaries = [0.0001, 0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30, 60, 300],
     };
 
-    private readonly Histogram<double> _acquireDuration = meter.CreateHistogram(
+    private readonly LockHistogram _acquireDuration = meter.CreateHistogram(
         "lockactors.acquire.duration", "s", "How long a client waited for a lock.", advice: Buckets);
 
-    private readonly Histogram<double> _holdDuration = meter.CreateHistogram(
+    private readonly LockHistogram _holdDuration = meter.CreateHistogram(
         "lockactors.hold.duration", "s", "How long a client held a lock.", advice: Buckets);
 
-    private readonly Counter<long> _renewals = meter.CreateCounter<long>(
+    private readonly LockCounter<long> _renewals = meter.CreateCounter<long>(
         "lockactors.renewals", "{renewal}", "Lease renewals that a client sent.");
 
-    private readonly Counter<long> _reused = meter.CreateCounter<long>(
+    private readonly LockCounter<long> _reused = meter.CreateCounter<long>(
         "lockactors.kept.taken", "{lease}", "Cached leases that a client reused without a round trip.");
 
-    private readonly Counter<long> _recalled = meter.CreateCounter<long>(
+    private readonly LockCounter<long> _recalled = meter.CreateCounter<long>(
         "lockactors.kept.recalled", "{lease}", "Cacheable leases that were recalled for another client.");
 
-    private readonly ObservableGauge<int> _kept = meter.CreateObservableGauge(
+    private readonly IDisposable _kept = meter.CreateObservableGauge(
         "lockactors.kept", LeaseCache.CountIdle, "{lease}", "Cached leases that currently have no holder.");
 
     /// <summary>Whether any listener records acquires.</summary>

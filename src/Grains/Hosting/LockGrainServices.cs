@@ -52,7 +52,7 @@ internal sealed class LockGrainServices : IDisposable
             GrantGuard = options.Value.Store.IsDurable ? services.GetService<SiloPauseGuard>() : _watch,
             LongHeld = options.Value.LongHeld,
             MaxRecurringKeys = options.Value.MaxRecurringKeys,
-            RecordsHolders = options.Value.Store.RecordsHolders,
+            RecordsHolders = options.Value.Store.CanRecordHolders(),
             Service = BitConverter.ToUInt32(SHA256.HashData(Encoding.UTF8.GetBytes(
                 $"{cluster.Value.ServiceId}\n{cluster.Value.ClusterId}"))),
         };

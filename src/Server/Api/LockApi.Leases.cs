@@ -34,7 +34,7 @@ internal sealed partial class LockApi
         {
             var reply = (body.Read(out var request) ?? CheckTtl(context, request.Ttl)) is { } violation
                 ? new RenewReply(RenewOutcome.Rejected, Violation: violation)
-                : await service.ResumeAsync(key, request).ConfigureAwait(false);
+                : await service.ResumeOrRenewAsync(key, request).ConfigureAwait(false);
             await AnswerAsync(context, reply).ConfigureAwait(false);
         }
     }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using LockActors.Monitoring;
 
 namespace LockActors.TestingHost;
 
@@ -15,6 +16,8 @@ internal sealed class FailingLockService(ILockService inner) : ILockService
     }
 
     public ConcurrentDictionary<LockKey, Fault> Faults { get; } = new();
+
+    public int MaxRenewals => inner.MaxRenewals;
 
     public ValueTask<AcquireReply> AcquireAsync(
         LockKey key, LockRequest request, CancellationToken cancellationToken = default) =>
@@ -36,6 +39,25 @@ internal sealed class FailingLockService(ILockService inner) : ILockService
         await FailRenewalAsync(key, cancellationToken).ConfigureAwait(false)
             ?? await inner.ResumeAsync(key, request, cancellationToken).ConfigureAwait(false);
 
+    [Obsolete("Use RenewAsync.")]
+    public async ValueTask<RenewReply> ReclaimAsync(
+        LockKey key, LeaseClaim claim, TimeSpan ttl, CancellationToken cancellationToken = default) =>
+        await FailRenewalAsync(key, cancellationToken).ConfigureAwait(false)
+            ?? await inner.ReclaimAsync(key, claim, ttl, cancellationToken).ConfigureAwait(false);
+
+    public async ValueTask<IReadOnlyList<RenewReply>> RenewManyAsync(
+        IReadOnlyList<LeaseRenewal> renewals, CancellationToken cancellationToken = default)
+    {
+        List<RenewReply> replies = [];
+        foreach (var renewal in renewals)
+        {
+            replies.Add(await FailRenewalAsync(renewal.Key, cancellationToken).ConfigureAwait(false)
+                ?? (await inner.RenewManyAsync([renewal], cancellationToken).ConfigureAwait(false))[0]);
+        }
+
+        return replies;
+    }
+
     public ValueTask<RenewReply> ConfirmAsync(
         LockKey key, LeaseId lease, CancellationToken cancellationToken = default) =>
         inner.ConfirmAsync(key, lease, cancellationToken);
@@ -56,6 +78,10 @@ internal sealed class FailingLockService(ILockService inner) : ILockService
         LockKey key, FencingToken? token = null, CancellationToken cancellationToken = default) =>
         inner.RevokeAsync(key, token, cancellationToken);
 
+    public ValueTask<RevokeOutcome> RevokeAsync(
+        LockKey key, FencingToken? token, RevokeNote note, CancellationToken cancellationToken = default) =>
+        inner.RevokeAsync(key, token, note, cancellationToken);
+
     public ValueTask<IReadOnlyList<DeadlockLink>> FindDeadlockAsync(
         LockKey key, DeadlockQuery query, CancellationToken cancellationToken = default) =>
         inner.FindDeadlockAsync(key, query, cancellationToken);
@@ -65,6 +91,8 @@ internal sealed class FailingLockService(ILockService inner) : ILockService
 
     public ValueTask<LockPage> ListAsync(LockQuery query, CancellationToken cancellationToken = default) =>
         inner.ListAsync(query, cancellationToken);
+
+    public object? GetService(Type serviceType) => inner.GetService(serviceType);
 
     /// <summary>Returns the reply of an unavailable lock, or null. A lease that has ended is reported as lost in any
     /// case, so that a test can combine both.</summary>

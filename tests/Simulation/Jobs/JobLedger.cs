@@ -27,7 +27,7 @@ internal sealed class JobLedger : IDisposable
         _simulation = simulation;
         _listener.InstrumentPublished = (instrument, listener) =>
         {
-            if (instrument.Name == "lockactors.job.runs" && _hosts.Count > 0)
+            if (instrument.Name == "lockactors.job.runs")
             {
                 listener.EnableMeasurementEvents(instrument);
             }

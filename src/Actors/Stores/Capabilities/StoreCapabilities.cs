@@ -7,7 +7,12 @@ namespace LockActors.Actors;
 internal static class StoreCapabilities
 {
     public static T? Find<T>(this ILeaseStore store)
-        where T : class => store as T ?? store.GetService(typeof(T)) as T;
+        where T : class => store as T ?? DefaultMember.Call(
+            store, nameof(store.GetService), typeof(T), static (store, type) => store.GetService(type)) as T;
+
+    /// <inheritdoc cref="ILeaseStore.RecordsHolders"/>
+    public static bool CanRecordHolders(this ILeaseStore store) =>
+        DefaultMember.Call(store, nameof(store.RecordsHolders), argument: 0, static (store, _) => store.RecordsHolders);
 
     /// <inheritdoc cref="IHasStoreFindings.ReadFindingsAsync"/>
     public static ValueTask<IReadOnlyList<StoreFinding>?> ReadStoreFindingsAsync(

@@ -65,7 +65,7 @@ internal record struct AcquireOptionsJson
 
     public readonly AcquireOptions ToOptions() => ToOptions(defaults: new() { Limit = Limit });
 
-    private static string? UnsetOf(AcquireOptions options)
+    public static string? UnsetOf(AcquireOptions options)
     {
         string?[] names =
         [
@@ -83,7 +83,7 @@ internal record struct AcquireOptionsJson
         return string.Join(' ', names.OfType<string>()) is { Length: > 0 } unset ? unset : null;
     }
 
-    /// <summary>A value that was edited in the JSON counts as set, although it is still listed.</summary>
+    /// <summary>The value, unless it is listed as unset and is still the default.</summary>
     private readonly T? IfSet<T>(T? value, T defaultValue, [CallerArgumentExpression(nameof(value))] string name = "")
         where T : struct => defaultValue.Equals(value) && Unset?.Split(' ').Contains(name) == true ? null : value;
 

@@ -74,16 +74,6 @@ internal sealed class LeaseResumer(ClientRuntime runtime, LockClientOptions clie
         }.Begin();
     }
 
-    /// <summary>A dynamic mock intercepts default interface methods. One that was written for release 0.6 knows only
-    /// renewals, and answers a resume without an outcome.</summary>
-    private async Task<RenewReply> AttemptAsync(LockKey key, ResumeRequest request, CancellationToken cancellationToken)
-    {
-        var reply = await runtime.Service.ResumeAsync(key, request, cancellationToken).ConfigureAwait(false);
-        return reply.Outcome == default
-            ? await runtime.Service.RenewAsync(key, request.Lease, request.Ttl, cancellationToken).ConfigureAwait(false)
-            : reply;
-    }
-
     /// <summary>Retries until the lease is renewed or known to be lost.</summary>
     private async Task<RenewReply> SendAsync(
         LockKey key, ResumeRequest request, TimeSpan wait, CancellationToken cancellationToken)
@@ -95,7 +85,7 @@ internal sealed class LeaseResumer(ClientRuntime runtime, LockClientOptions clie
             RenewReply reply;
             try
             {
-                reply = await AttemptAsync(key, request, cancellationToken)
+                reply = await runtime.Service.ResumeOrRenewAsync(key, request, cancellationToken)
                     .Observed().WaitAsync(LongestAttempt, runtime.Time, cancellationToken).ConfigureAwait(false);
             }
             catch (TimeoutException)

@@ -43,7 +43,7 @@ internal sealed class LeaseCache : ILeaseCache
     public static void CloseAll(ILockService? service)
     {
         var ending = Caches.Select(static each => each.Key)
-            .Where(cache => service is null || cache._service.GetService(service.GetType()) == service).ToList();
+            .Where(cache => service is null || cache._service.Find(service.GetType()) == service).ToList();
         Task.WaitAny([Task.WhenAll(ending.Select(static cache => cache.CloseAsync()))], TimeSpan.FromSeconds(1));
         ending.ForEach(static cache => Caches.Remove(cache));
     }
