@@ -28,6 +28,20 @@ public sealed class RedlockTurnTests
     }
 
     [RedisFact]
+    public async Task Lock_ThatAProcessOfRelease07HasAskedFor_IsLeftFreeAfterATurn()
+    {
+        await using var rig = await RedisRig.StartAsync(masters: 3);
+        using var busy = NewService(rig, takesTurns: true);
+        var masters = await Task.WhenAll(Enumerable.Range(0, 3).Select(rig.PlainAsync));
+
+        var next = await QueueAfterThreeSecondsAsync(busy, () => Task.WhenAll(
+            masters.Select(static master => StoredKeys.LoadAsync(master, "59d6daa6", "wanted.redis"))));
+
+        await rig.Service().TakeAsync(Key, wait: LockRequests.Patience);
+        Assert.False(next.IsCompleted);
+    }
+
+    [RedisFact]
     public async Task Lock_WithoutTakeTurns_GoesToTheNextLocalWaiter()
     {
         await using var rig = await RedisRig.StartAsync(masters: 3);

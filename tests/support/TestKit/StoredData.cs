@@ -4,7 +4,7 @@ namespace LockActors.TestKit;
 
 /// <summary>What the programs of earlier releases stored and said, as <c>tests/data/Stored/COMMIT</c> keeps it.
 /// </summary>
-/// <remarks>Their fences are far ahead of every clock: a higher token can come only from what is stored.</remarks>
+/// <remarks>Most fences are far ahead of every clock: a higher token can come only from what is stored.</remarks>
 public static class StoredData
 {
     public static string PathOf(string release, string name) =>

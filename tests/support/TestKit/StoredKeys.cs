@@ -1,14 +1,13 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using LockActors.TestKit;
 using StackExchange.Redis;
 
-namespace LockActors.Redis.Tests;
+namespace LockActors.TestKit;
 
 /// <summary>Restores the Redis keys of an earlier release. Each line has a key, its type, its TTL in milliseconds (-1:
 /// none) and its value. If it also has the time at which it was read, the times in its value are moved to the present.
 /// </summary>
-internal static partial class StoredKeys
+public static partial class StoredKeys
 {
     /// <summary>A key with a shorter TTL could expire during a test.</summary>
     private const long ShortestTtlMs = 300_000;
@@ -16,6 +15,8 @@ internal static partial class StoredKeys
     /// <param name="age">How far before the present the times in the values are placed.</param>
     public static async Task LoadAsync(IDatabase database, string release, string name, TimeSpan age = default)
     {
+        // A journal is trusted only if it expires with its lock, however long the loading takes.
+        var now = TimeProvider.System.GetUtcNow();
         foreach (var line in StoredData.Read(release, name).Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
             using var json = JsonDocument.Parse(line);
@@ -23,7 +24,7 @@ internal static partial class StoredKeys
             switch (json.RootElement.GetProperty("type").GetString())
             {
                 case "string" when json.RootElement.TryGetProperty("atMs", out var at):
-                    var shift = (TimeProvider.System.GetUtcNow() - age).ToUnixTimeMilliseconds() - at.GetInt64();
+                    var shift = (now - age).ToUnixTimeMilliseconds() - at.GetInt64();
                     await database.StringSetAsync(
                         key, UnixTime().Replace(value.GetString()!, time => $"{long.Parse(time.Value, null) + shift}"));
                     break;
@@ -43,7 +44,7 @@ internal static partial class StoredKeys
 
             if (json.RootElement.GetProperty("ttlMs").GetInt64() is > 0 and var ttl)
             {
-                await database.KeyExpireAsync(key, TimeSpan.FromMilliseconds(Math.Max(ttl, ShortestTtlMs)));
+                await database.KeyExpireAsync(key, now.UtcDateTime.AddMilliseconds(Math.Max(ttl, ShortestTtlMs)));
             }
         }
     }
