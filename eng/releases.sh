@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# Shared by upgrade.sh and extensions.sh: how to build an earlier release from the git history. Source build.sh first.
+# Shared by upgrade.sh, extensions.sh and bench/run.sh: how to build an earlier release from the git history.
+# Source build.sh first.
 
 give_up() {
   echo "${0##*/}: $1" >&2

@@ -14,6 +14,8 @@ internal static class Commands
     private static readonly OrderedDictionary<string, Func<RunOptions, CancellationToken, Task<Section>>> Headline =
         new()
         {
+            ["network"] = static (options, token) => new GrainWork(options, token).DistantRedisAsync(),
+            ["clients"] = static (options, token) => new GrainWork(options, token).OrleansClientAsync(),
             ["grains"] = static (options, token) => new GrainWork(options, token).OneSiloAsync(),
             ["silos"] = static (options, token) => new GrainWork(options, token).ThreeSilosAsync(),
             ["redlock"] = static (options, token) => new GrainWork(options, token).RedlockAsync(),

@@ -1,5 +1,7 @@
 using System.Globalization;
+using LockActors.Bench.Harness;
 using LockActors.Bench.Processes;
+using LockActors.Bench.Sections;
 
 namespace LockActors.Bench;
 
@@ -10,7 +12,9 @@ internal sealed record RunOptions
         bench/run.sh [NAME...] [FLAGS]
 
         The headline sections. Without a name, all run:
-          grains               grains that call lock grains, beside a minimal lock grain and DistributedLock.Redis
+          network              grains that call lock grains, with Redis 2 ms away, beside DistributedLock.Redis
+          clients              the same from tasks in an Orleans client
+          grains               grains with Redis on loopback, beside a minimal lock grain and DistributedLock.Redis
           silos                the same on three silos
           redlock              the same on three masters, beside DistributedLock.Redis
           holders              read locks, semaphores, and readers with writers, beside DistributedLock.Redis
@@ -35,6 +39,11 @@ internal sealed record RunOptions
           --seconds N          the length of a round, at least 0.5               (2)
           --warm-up N          the longest warm-up in seconds, and a quarter     (50)
                                  more for each further silo
+          --workloads A,B      network, clients: recurring, new, exclusive,      (all)
+                                 readers-64, readers-4, semaphore-8, semaphore-100
+          --redis-delay MS     network to holders: the delay of Redis' replies,  (network, clients: 2; others: 0)
+                                 from 0 (loopback) to 100
+          --release COMMIT     network to holders: also measure this release, 0.6 or later, in the same rounds
           --server PATH        another build of the server: its folder, executable or assembly
           --set NAME=VALUE     a setting of every server, such as Silo:Placement=hash; may be repeated
           --silos A,B          cluster: the numbers of silos, over one Redis     (1,4)
@@ -53,6 +62,7 @@ internal sealed record RunOptions
     /// <summary>The server caches its metrics for 300 ms, so a shorter round would count no messages.</summary>
     private const double ShortestRound = 0.5;
     private const double LongestTime = 3600;
+    private const double LongestDelayMs = 100;
 
     /// <summary>The command line, as it can be typed again.</summary>
     public required string CommandLine { get; init; }
@@ -72,6 +82,14 @@ internal sealed record RunOptions
     public TimeSpan WarmUp { get; private init; } = TimeSpan.FromSeconds(50);
 
     public ServerProgram Server { get; private init; } = ServerProgram.OfThisBuild;
+
+    /// <summary>The earlier release to measure beside the working tree, if any.</summary>
+    public Release? Release { get; private init; }
+
+    /// <summary>The delay of Redis' replies; null for the default of each section.</summary>
+    public TimeSpan? RedisDelay { get; private init; }
+
+    public IReadOnlyList<Scenario> Scenarios { get; private init; } = Workloads.ByName.Values;
 
     public IReadOnlyList<int> Silos { get; private init; } = [1, 4];
 
@@ -104,6 +122,9 @@ internal sealed record RunOptions
         "--rounds" => this with { Rounds = Count(flag, value()) },
         "--seconds" => this with { Duration = Seconds(flag, value()) },
         "--warm-up" => this with { WarmUp = Seconds(flag, value()) },
+        "--workloads" => this with { Scenarios = [.. value().Split(',').Distinct().Select(Workload)] },
+        "--redis-delay" => this with { RedisDelay = Delay(flag, value()) },
+        "--release" => this with { Release = Release.Find(value()) ?? throw Wrong($"{flag} needs bench/run.sh") },
         "--keys" => this with { Keys = Count(flag, value()) },
         "--silos" => this with { Silos = Counts(flag, value()) },
         "--shards" => this with { Shards = Counts(flag, value()) },
@@ -111,6 +132,14 @@ internal sealed record RunOptions
         "--set" => this with { Server = Server with { Settings = [.. Server.Settings, .. Setting(value())] } },
         _ => throw Wrong($"unknown argument '{flag}'"),
     };
+
+    private static Scenario Workload(string name) => Workloads.ByName.GetValueOrDefault(name)
+        ?? throw Wrong($"--workloads takes {string.Join(", ", Workloads.ByName.Keys)}, not '{name}'");
+
+    private static TimeSpan Delay(string flag, string text) =>
+        double.TryParse(text, CultureInfo.InvariantCulture, out var time) && time is >= 0 and <= LongestDelayMs
+            ? TimeSpan.FromMilliseconds(time)
+            : throw Wrong($"{flag} needs 0 to {LongestDelayMs} milliseconds, not '{text}'");
 
     private static string[] ServerCommand(string path) =>
         ServerProgram.FindCommand(path) ?? throw Wrong($"--server found no server at '{path}'");

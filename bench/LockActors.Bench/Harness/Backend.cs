@@ -14,7 +14,7 @@ internal sealed class Backend : IAsyncDisposable
     private RedisServer[] _moreMasters = [];
     private RedisCluster? _redisCluster;
     private RedisServer? _membership;
-    private DelayingProxy? _proxy;
+    private DelayingProxy[] _proxies = [];
     private EtcdServer? _etcd;
 
     /// <summary>Seconds of processor time of the silos or of etcd.</summary>
@@ -23,7 +23,11 @@ internal sealed class Backend : IAsyncDisposable
     public IReadOnlyList<RedisServer> Shards =>
         _redisCluster?.Servers ?? (_redis is null ? [] : [_redis, .. _moreMasters]);
 
-    private string RedisAddress => _proxy?.EndPoint ?? _redisCluster?.ConnectionString ?? _redis?.EndPoint ?? "";
+    private IEnumerable<string> Addresses => _proxies.Length > 0
+        ? _proxies.Select(static proxy => proxy.EndPoint)
+        : Shards.Select(static server => server.EndPoint);
+
+    private string RedisAddress => Addresses.FirstOrDefault("");
 
     /// <summary>Starts the servers and waits until they are ready. Dispose this object after a failure too.</summary>
     public async Task StartAsync(Contender contender, ServerProgram program, CancellationToken cancellationToken)
@@ -38,13 +42,16 @@ internal sealed class Backend : IAsyncDisposable
         _redis = contender.Shards == 1 ? await RedisServer.StartAsync(contender.Redis) : null;
         _moreMasters = contender.UsesRedlock ? [await RedisServer.StartAsync(), await RedisServer.StartAsync()] : [];
         _redisCluster = contender.Shards > 1 ? await RedisCluster.StartAsync(contender.Shards) : null;
-        _proxy = contender.RedisDelay > TimeSpan.Zero ? new DelayingProxy(RedisAddress, contender.RedisDelay) : null;
+        _proxies = contender.RedisDelay > TimeSpan.Zero
+            ? [.. Shards.Select(server => new DelayingProxy(server.EndPoint, contender.RedisDelay))]
+            : [];
         _membership = contender.Silos > 1 ? await RedisServer.StartAsync() : null;
+        var build = contender.Release is { } release ? program with { Command = ["dotnet", release.Server] } : program;
 
         // One at a time: silos that start together on few cores miss each other's probes.
         while (_silos.Count < contender.Silos)
         {
-            _silos.Add(new LockServer(program, RedisAddress, _membership?.EndPoint));
+            _silos.Add(new LockServer(build, RedisAddress, _membership?.EndPoint));
             await _silos[^1].WaitUntilReadyAsync(cancellationToken);
         }
     }
@@ -68,7 +75,7 @@ internal sealed class Backend : IAsyncDisposable
         Kind.Http => [_silos[0].Process.Address.Port],
         _ => [.. _silos.Select(static silo => silo.GatewayPort)],
     })
-    { MoreMasters = [.. _moreMasters.Select(static master => master.EndPoint)] };
+    { MoreMasters = [.. Addresses.TakeLast(_moreMasters.Length)] };
 
     public Task<RedisTotals> ReadRedisAsync() => RedisTotals.ReadAsync(Shards);
 
@@ -83,7 +90,7 @@ internal sealed class Backend : IAsyncDisposable
     {
         _silos.ForEach(static silo => silo.Dispose());
         _etcd?.Dispose();
-        _proxy?.Dispose();
+        Array.ForEach(_proxies, static proxy => proxy.Dispose());
         IAsyncDisposable?[] stores = [_replica, .. _moreMasters, _redis, _redisCluster, _membership];
         foreach (var store in stores.OfType<IAsyncDisposable>())
         {

@@ -79,7 +79,9 @@ internal sealed class Deployment : IAsyncDisposable
             _siloPorts.AddRange(FreePorts.Find(1));
             var opening = JsonSerializer.Serialize(
                 Backend.OpeningFor(Contender.Kind) with { Reuse = Contender.Reuse, SiloPorts = [.. _siloPorts] });
-            _clients.Add(Child.StartSelf(Contender.Name, [ClientRole.Command, opening]));
+            _clients.Add(Contender.Release is { } release
+                ? Child.Start(Contender.Name, "dotnet", [release.Client, opening])
+                : Child.StartSelf(Contender.Name, [ClientRole.Command, opening]));
             await _clients[^1].HearAsync<Usage>(_cancellationToken);
         }
     }

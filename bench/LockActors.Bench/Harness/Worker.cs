@@ -19,6 +19,9 @@ internal sealed class Worker(Scenario scenario, ILockTaker taker, PreciseDelay? 
     /// runs use all keys too.</summary>
     private static readonly int[] Rotations = new int[Scenario.RecurringKeyCount];
 
+    /// <summary>A semaphore has a new key in each run, so that it starts without reserved permits.</summary>
+    private readonly string _hotKey = scenario is { Limit: > 0, Processes: 1 } ? $"bench/{run}" : "bench/hot";
+
     private readonly Lock _gate = new();
     private long _begun;
 
@@ -84,7 +87,7 @@ internal sealed class Worker(Scenario scenario, ILockTaker taker, PreciseDelay? 
         _begun++;
         return scenario.Keys switch
         {
-            KeyChoice.Hot => "bench/hot",
+            KeyChoice.Hot => _hotKey,
             KeyChoice.Zipf => ZipfKeys.Next(Random.Shared),
             KeyChoice.Recurring => $"bench/orders/{NextInRotation()}",
             KeyChoice.RecurringAtRandom => $"bench/orders/{Random.Shared.Next(scenario.KeyCount)}",

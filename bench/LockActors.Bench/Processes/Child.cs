@@ -21,7 +21,12 @@ internal sealed class Child : IDisposable
         string[] self = Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "dotnet"
             ? [Environment.GetCommandLineArgs()[0]]
             : [];
-        var start = new ProcessStartInfo(Environment.ProcessPath!, [.. self, .. args])
+        return Start(name, Environment.ProcessPath!, [.. self, .. args]);
+    }
+
+    public static Child Start(string name, string program, IEnumerable<string> args)
+    {
+        var start = new ProcessStartInfo(program, args)
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,

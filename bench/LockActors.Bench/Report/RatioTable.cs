@@ -5,13 +5,14 @@ namespace LockActors.Bench.Report;
 
 /// <summary>A table that compares LockActors with each of the other systems. A ratio above 1 always means that
 /// LockActors is ahead.</summary>
-/// <param name="systems">The columns: the other systems, then LockActors.</param>
+/// <param name="systems">The columns: the other systems, an earlier release if any, then LockActors.</param>
 internal sealed class RatioTable(IReadOnlyList<Contender> systems)
 {
     private readonly Table _table = new(
     [
         .. systems.Select(static system => system.Name),
-        .. systems.SkipLast(1).Select(static system => $"ratio to {system.Name}"),
+        .. RatioColumns(systems).Select(
+            column => $"{systems[column.Ours].Release?.Name ?? "ratio"} to {systems[column.Peer].Name}"),
     ]);
 
     private readonly List<Round> _measured = [];
@@ -28,9 +29,10 @@ internal sealed class RatioTable(IReadOnlyList<Contender> systems)
             return;
         }
 
-        var ours = rounds[systems[^1]];
+        var ratios = RatioColumns(systems)
+            .Select(column => Ratios(rounds[systems[column.Peer]], rounds[systems[column.Ours]]));
         var rates = Medians(static round => round.PairsPerSecond);
-        AddRow($"**{scenario.Name}**: pairs/s", "N0", rates, rounds.SkipLast(1).Select(peer => Ratios(peer, ours)));
+        AddRow($"**{scenario.Name}**: pairs/s", "N0", rates, ratios);
         if (scenario.Keys == KeyChoice.Hot)
         {
             AddCost("longest wait, ms", "N0", Medians(static round => round.Client.Longest / 1000));
@@ -54,11 +56,18 @@ internal sealed class RatioTable(IReadOnlyList<Contender> systems)
         [.. rounds.Select(static all => all.PerPair(static round => round.Client.Allocated) / 1000)]);
 
     /// <summary>Adds a figure of which less is better.</summary>
-    public void AddCost(string name, string format, double[] costs) =>
-        AddRow(name, format, costs, costs[..^1].Select(cost => $"{cost / costs[^1]:0.00}"));
+    public void AddCost(string name, string format, double[] costs) => AddRow(
+        name, format, costs, RatioColumns(systems).Select(column => $"{costs[column.Peer] / costs[column.Ours]:0.00}"));
 
     public Section ToSection(string title, string caption) =>
         new(title, caption, _table, _measured.Median(static round => round.Foreign));
+
+    /// <summary>The indexes of the systems in each ratio: each build of LockActors to every system before it.</summary>
+    private static IEnumerable<(int Ours, int Peer)> RatioColumns(IReadOnlyList<Contender> systems) =>
+        from ours in Enumerable.Range(0, systems.Count)
+        where ours == systems.Count - 1 || systems[ours].Release is not null
+        from peer in Enumerable.Range(0, ours)
+        select (ours, peer);
 
     /// <summary>The median and the range of the ratios within each round.</summary>
     private static string Ratios(IEnumerable<Round> peer, IEnumerable<Round> ours)

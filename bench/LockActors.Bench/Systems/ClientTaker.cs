@@ -1,3 +1,4 @@
+using LockActors.Bench.Harness;
 using LockActors.Client;
 
 namespace LockActors.Bench.Systems;
@@ -11,6 +12,12 @@ internal sealed class ClientTaker(ILockClient client) : ILockTaker
     public TimeSpan Ttl
     {
         set => _options = _options with { Ttl = value };
+    }
+
+    public void Prepare(Scenario scenario)
+    {
+        ArgumentOutOfRangeException.ThrowIfNotEqual(scenario.Writers, 0);
+        _options = _options with { Mode = scenario.Mode, Limit = scenario.Limit };
     }
 
     public async ValueTask<object> TakeAsync(LockKey key) => await client.AcquireAsync(key, _options);

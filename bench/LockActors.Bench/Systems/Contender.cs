@@ -1,3 +1,4 @@
+using LockActors.Bench.Processes;
 using LockActors.TestKit;
 
 namespace LockActors.Bench.Systems;
@@ -18,6 +19,9 @@ internal sealed record Contender(string Name, Kind Kind)
     public static readonly Contender Orleans = new("Orleans client", Kind.Orleans) { Silos = 1 };
     public static readonly Contender Http = new("HTTP", Kind.Http) { Silos = 1 };
     public static readonly Contender Etcd = new("etcd", Kind.Etcd) { Shards = 0 };
+
+    /// <summary>The release of its clients and servers. Default: null, the working tree.</summary>
+    public Release? Release { get; init; }
 
     public Reuse Reuse { get; init; }
 
