@@ -14,7 +14,7 @@ namespace LockActors.EntityFrameworkCore;
 internal sealed class FenceInterceptor(FenceTable table)
     : DbTransactionInterceptor, ISaveChangesInterceptor, IDbCommandInterceptor
 {
-    private readonly ConditionalWeakTable<DbContext, ContextFences> _contexts = [];
+    private readonly ConditionalWeakTable<DbContext, DbContextFenceTracker> _contexts = [];
 
     public FenceTable Table => table;
 
@@ -26,11 +26,11 @@ internal sealed class FenceInterceptor(FenceTable table)
             + "options.");
 
     /// <summary>Returns the fences that the context's transactions check from now on.</summary>
-    public ContextFences Watch(DbContext context)
+    public DbContextFenceTracker Watch(DbContext context)
     {
         if (Find(context) is not { } fences)
         {
-            fences = new ContextFences(context);
+            fences = new DbContextFenceTracker(context);
             _contexts.AddOrUpdate(context, fences);
         }
 
@@ -55,12 +55,8 @@ internal sealed class FenceInterceptor(FenceTable table)
         if (eventData.Context is { } context && Find(context) is { } fences)
         {
             RequireTransaction(context);
-            foreach (var entry in fences.BeginSave())
-            {
-                fences.Check(entry, StoredRow.Read(entry));
-            }
-
-            if (fences.SaveNeedsRetired && context.Database.CurrentTransaction is { } open)
+            var hasRetired = fences.BeginSaveAsync(new(context, isAsync: false)).GetAwaiter().GetResult();
+            if (hasRetired && context.Database.CurrentTransaction is { } open)
             {
                 Raise(context, open.GetDbTransaction());
             }
@@ -75,12 +71,9 @@ internal sealed class FenceInterceptor(FenceTable table)
         if (eventData.Context is { } context && Find(context) is { } fences)
         {
             RequireTransaction(context);
-            foreach (var entry in fences.BeginSave())
-            {
-                fences.Check(entry, await StoredRow.ReadAsync(entry, cancellationToken).ConfigureAwait(false));
-            }
-
-            if (fences.SaveNeedsRetired && context.Database.CurrentTransaction is { } open)
+            var hasRetired = await fences.BeginSaveAsync(new(context, isAsync: true, cancellationToken))
+                .ConfigureAwait(false);
+            if (hasRetired && context.Database.CurrentTransaction is { } open)
             {
                 await RaiseAsync(context, open.GetDbTransaction(), cancellationToken).ConfigureAwait(false);
             }
@@ -206,7 +199,7 @@ internal sealed class FenceInterceptor(FenceTable table)
     }
 
     /// <summary>Compares the context id, because a pooled context is reused for several units of work.</summary>
-    private ContextFences? Find(DbContext? context) =>
+    private DbContextFenceTracker? Find(DbContext? context) =>
         context is not null && _contexts.TryGetValue(context, out var fences) && fences.Id == context.ContextId
             ? fences
             : null;

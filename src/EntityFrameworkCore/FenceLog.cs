@@ -21,4 +21,8 @@ internal static partial class FenceLog
         "A {Entity} that is tracked since an earlier lock may be outdated, and cannot be read again. Call "
         + "ChangeTracker.Clear() between locks. {Cause}")]
     public static partial void EntityNotReloaded(this ILogger log, string entity, string cause);
+
+    [LoggerMessage(3203, LogLevel.Information,
+        "Another holder has had the lock {Key}, and reloading has changed tracked entities of the types {Entities}.")]
+    public static partial void EntitiesReloaded(this ILogger log, string key, string entities);
 }

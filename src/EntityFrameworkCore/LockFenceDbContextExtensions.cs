@@ -41,7 +41,8 @@ public static class LockFenceDbContextExtensions
     /// <see cref="LockLostException"/> if the holder is stale. <c>ExecuteUpdate</c>, <c>ExecuteDelete</c> and raw SQL
     /// are fenced only inside such a transaction. If you call it for several locks, all are checked. Once a lock is
     /// released and the context has moved on, its token applies only to the entities that were read or changed under
-    /// it. If the context takes that lock again after another holder, this method reloads them.</remarks>
+    /// it. If the context takes that lock again after another holder, this method reloads them, and their unsaved
+    /// changes are refused.</remarks>
     /// <param name="context">A context configured with <see cref="LockFenceOptionsExtensions.UseLockFences"/>.</param>
     /// <param name="handle">The lock handle.</param>
     /// <param name="cancellationToken">Cancels the wait for the database.</param>
@@ -56,9 +57,10 @@ public static class LockFenceDbContextExtensions
         ArgumentNullException.ThrowIfNull(handle);
         var interceptor = FenceInterceptor.Of(context);
         FenceInterceptor.RefuseAmbientTransaction(context);
-        var fence = new Fence(handle);
+        var fence = new FencedAcquisition(handle);
         var fences = interceptor.Watch(context);
-        var carried = fences.Add(fence);
+        var refresher = fences.Add(fence);
+        var previous = refresher?.PreviousToken;
         var hadOtherHolder = false;
         var raised = context.Database.CurrentTransaction is { } current
             ? RaiseAsync(current.GetDbTransaction(), [(fence.Key, fence.Token)])
@@ -66,14 +68,18 @@ public static class LockFenceDbContextExtensions
                 _ => InOwnTransactionAsync(context, own => RaiseAsync(own, fences.Due), cancellationToken),
                 cancellationToken);
         await raised.ConfigureAwait(false);
-        await carried.AdoptAsync(hadOtherHolder, cancellationToken).ConfigureAwait(false);
+        if (refresher is not null && previous is not null)
+        {
+            var queries = new RowQueries(context, isAsync: true, cancellationToken);
+            await refresher.RefreshAsync(hadOtherHolder ? null : previous, queries).ConfigureAwait(false);
+        }
 
         async Task RaiseAsync(DbTransaction transaction, IEnumerable<(LockKey, FencingToken)> due)
         {
             foreach (var (key, token) in due)
             {
                 // Raising the earlier token locks the row, so no holder can come between the two statements.
-                if (key == fence.Key && carried.OldestToken is { } earlier)
+                if (key == fence.Key && previous is { } earlier)
                 {
                     hadOtherHolder = !await interceptor.Table
                         .TryRaiseAsync(transaction, key, earlier, cancellationToken).ConfigureAwait(false);

@@ -42,9 +42,9 @@ public static class LockFenceModelExtensions
 
     private static SqlDialect DialectOf(string? provider) => provider switch
     {
-        "Npgsql.EntityFrameworkCore.PostgreSQL" => SqlDialect.PostgreSql,
-        "Microsoft.EntityFrameworkCore.SqlServer" => SqlDialect.SqlServer,
-        "Microsoft.EntityFrameworkCore.Sqlite" => SqlDialect.Sqlite,
+        ProviderNames.PostgreSql => SqlDialect.PostgreSql,
+        ProviderNames.SqlServer => SqlDialect.SqlServer,
+        ProviderNames.Sqlite => SqlDialect.Sqlite,
         _ => throw new NotSupportedException(
             $"The SQL dialect of {provider} is unknown; specify it: new {nameof(FenceTable)}(dialect: ...)."),
     };

@@ -93,7 +93,7 @@ public sealed class PostgresSchemaTests(PostgresDatabase database) : IClassFixtu
         var saved = await owner.Accounts.AsNoTracking().SingleAsync();
         Assert.Equal((3, 3, 3), (saved.Owned.Value, saved.Json.Value, saved.Complex.Value));
         Assert.Equal(10, Assert.Single(saved.JsonList).Value);
-        Assert.Equal(2, _log.All.Count(static line => line.Contains("may be outdated", StringComparison.Ordinal)));
+        Assert.Single(_log.All, static line => line.Contains("may be outdated", StringComparison.Ordinal));
     }
 
     [PostgresFact]
@@ -111,7 +111,7 @@ public sealed class PostgresSchemaTests(PostgresDatabase database) : IClassFixtu
     }
 
     [PostgresFact]
-    public async Task ComplexCollection_ThatCannotBeReloaded_IsKeptAndReported()
+    public async Task ComplexCollection_ThatNoHolderChanged_IsKeptWithoutAWarning()
     {
         await using var first = await CreateAsync(Sales);
         await using var second = Open(Postgres.Connection, Sales);
@@ -123,7 +123,7 @@ public sealed class PostgresSchemaTests(PostgresDatabase database) : IClassFixtu
         await ReadAsync(first);
 
         Assert.Single(basket.Amounts);
-        Assert.Contains(_log.All, static line => line.Contains("A Basket", StringComparison.Ordinal));
+        Assert.DoesNotContain(_log.All, static line => line.Contains("A Basket", StringComparison.Ordinal));
     }
 
     [PostgresFact]

@@ -3,7 +3,7 @@ using LockActors.Client;
 namespace LockActors.EntityFrameworkCore;
 
 /// <summary>One acquisition of a lock, whose fencing token a context checks.</summary>
-internal sealed class Fence(ILockHandle handle)
+internal sealed class FencedAcquisition(ILockHandle handle)
 {
     private readonly HashSet<ILockHandle> _handles = [handle];
 
@@ -21,9 +21,14 @@ internal sealed class Fence(ILockHandle handle)
     /// <summary>Whether a transaction began although the fence table had refused this token.</summary>
     public bool IsRefused { get; set; }
 
+    /// <summary>The entities that were in navigations at the release, but not yet tracked. It is null until the context
+    /// tracks an entity after the release.</summary>
+    public HashSet<object>? UndetectedAtRelease { get; set; }
+
     /// <summary>Takes over the open handles of a fence with the same token, such as those of other readers or of an
     /// outer re-entrant acquire.</summary>
-    public void Join(Fence other) => _handles.UnionWith(other._handles.Where(static one => !IsGivenUp(one)));
+    public void Join(FencedAcquisition other) =>
+        _handles.UnionWith(other._handles.Where(static one => !IsGivenUp(one)));
 
     private static bool IsGivenUp(ILockHandle handle) => handle is LockHandle { IsGivenUp: true };
 }

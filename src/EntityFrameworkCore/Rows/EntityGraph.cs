@@ -1,0 +1,91 @@
+using System.Collections;
+using System.Diagnostics.CodeAnalysis;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.ChangeTracking;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Metadata;
+using Microsoft.EntityFrameworkCore.Update;
+
+namespace LockActors.EntityFrameworkCore;
+
+/// <summary>Follows the navigations of entities, without change detection or lazy loading.</summary>
+internal static class EntityGraph
+{
+    public static List<EntityEntry> Entries(DbContext context)
+    {
+        using var passive = new PassiveTracking(context);
+        return [.. context.ChangeTracker.Entries()];
+    }
+
+    [SuppressMessage("Usage", "EF1001", Justification = "Only the public interface of the entry is used.")]
+    public static IUpdateEntry AsUpdateEntry(this EntityEntry entry) => entry.GetInfrastructure();
+
+    /// <summary>Makes the values of a modified entity its original ones, as a save does.</summary>
+    [SuppressMessage("Usage", "EF1001", Justification = "Attach would reset the elements of complex collections.")]
+    public static void AcceptChanges(this EntityEntry entry) => entry.GetInfrastructure().AcceptChanges();
+
+    public static HashSet<object> ToIdentitySet(this IEnumerable<object> entities) =>
+        new(entities, ReferenceEqualityComparer.Instance);
+
+    public static IEnumerable<INavigationBase> AllNavigations(this IEntityType type) =>
+        type.GetNavigations().Concat<INavigationBase>(type.GetSkipNavigations())
+            .Where(static navigation => !navigation.IsShadowProperty());
+
+    /// <summary>The objects that a navigation or a complex property refers to.</summary>
+    public static IEnumerable<object> TargetsOf(this IPropertyBase member, object instance) =>
+        member.ItemsIn(member.GetGetter().GetClrValue(instance));
+
+    public static IEnumerable<object> ItemsIn(this IPropertyBase member, object? value) => value switch
+    {
+        null => [],
+        IEnumerable items when member.IsCollection => items.OfType<object>(),
+        _ => [value],
+    };
+
+    /// <summary>The entities that tracked ones refer to, but that the context does not track.</summary>
+    public static HashSet<object> UndetectedEntities(DbContext context)
+    {
+        using var passive = new PassiveTracking(context);
+        var entries = context.ChangeTracker.Entries().ToList();
+        var tracked = entries.Select(static entry => entry.Entity).ToIdentitySet();
+        var undetected = new HashSet<object>(ReferenceEqualityComparer.Instance);
+        var open = new Stack<(object Entity, IEntityType Type)>(
+            entries.Select(static entry => (entry.Entity, entry.Metadata)));
+        while (open.TryPop(out var source))
+        {
+            foreach (var navigation in source.Type.AllNavigations())
+            {
+                foreach (var target in navigation.TargetsOf(source.Entity))
+                {
+                    if (!tracked.Contains(target) && undetected.Add(target))
+                    {
+                        var type = context.Model.FindRuntimeEntityType(target.GetType());
+                        open.Push((target, type ?? navigation.TargetEntityType));
+                    }
+                }
+            }
+        }
+
+        return undetected;
+    }
+
+    /// <summary>The entities whose tracked parent no longer has them in its navigation.</summary>
+    public static IEnumerable<EntityEntry> Orphans(List<EntityEntry> entries)
+    {
+        var childrenByNavigation =
+            from child in entries
+            from foreignKey in child.Metadata.GetForeignKeys()
+            where foreignKey.PrincipalToDependent?.IsShadowProperty() == false
+            group child by foreignKey.PrincipalToDependent!;
+        return
+            from children in childrenByNavigation
+            let foreignKey = children.Key.ForeignKey
+            let byParent = children.ToLookup(child => RowKey.Of(child, foreignKey.Properties))
+            from parent in entries
+            where foreignKey.PrincipalEntityType.IsAssignableFrom(parent.Metadata)
+            let listed = children.Key.TargetsOf(parent.Entity).ToIdentitySet()
+            from child in byParent[RowKey.Of(parent, foreignKey.PrincipalKey.Properties)]
+            where !listed.Contains(child.Entity)
+            select child;
+    }
+}

@@ -1,0 +1,109 @@
+using System.Linq.Expressions;
+using System.Runtime.CompilerServices;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.ChangeTracking;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Metadata;
+using Microsoft.EntityFrameworkCore.Query;
+
+namespace LockActors.EntityFrameworkCore;
+
+/// <summary>Builds a LINQ query for the rows of tracked entities of one type. It tests each column of a composite key
+/// by itself, so it can also find other rows.</summary>
+internal sealed class KeyQuery(EntityEntry[] entries)
+{
+    private readonly IEntityType _type = entries[0].Metadata;
+    private readonly IAsyncQueryProvider _provider = entries[0].Context.GetService<IAsyncQueryProvider>();
+
+    public EntityEntry[] Entries => entries;
+
+    public IReadOnlyList<IProperty> Key => _type.FindPrimaryKey()!.Properties;
+
+    /// <summary>Divides entities among as few queries as the database accepts. PostgreSQL takes all values of a column
+    /// as one array, and the others need a parameter for each.</summary>
+    public static IEnumerable<KeyQuery> For(IEnumerable<EntityEntry> entries) =>
+        from entry in entries
+        group entry by entry.Metadata into type
+        let values = type.First().Context.Database.ProviderName == ProviderNames.PostgreSql ? int.MaxValue : 1000
+        from chunk in type.Chunk(values / type.Key.FindPrimaryKey()!.Properties.Count)
+        select new KeyQuery(chunk);
+
+    /// <summary>Divides entities among queries that find no other rows.</summary>
+    public static IEnumerable<KeyQuery> ForExactly(IEnumerable<EntityEntry> entries) => entries
+        .GroupBy(static entry => RowKey.Of(entry, entry.Metadata.FindPrimaryKey()!.Properties.SkipLast(1)))
+        .SelectMany(For);
+
+    /// <param name="withEntity">Whether an untracked copy of the entity follows the values.</param>
+    public IQueryable<object?[]> Values(IEnumerable<IPropertyBase> members, bool withEntity)
+    {
+        var row = Expression.Parameter(_type.ClrType);
+        var parts = members.Select(member => Access(row, member)).Concat<Expression>(withEntity ? [row] : []);
+        var values = Expression.NewArrayInit(
+            typeof(object), parts.Select(static part => Expression.Convert(part, typeof(object))));
+        var select = Call(nameof(Queryable.Select), Rows(), Expression.Lambda(values, row), values.Type);
+        return _provider.CreateQuery<object?[]>(select)
+            .AsNoTracking().IgnoreQueryFilters().IgnoreAutoIncludes().AsSplitQuery();
+    }
+
+    /// <summary>The entities, with those that they own. The context tracks any that are new to it.</summary>
+    public IQueryable<object> Entities() =>
+        _provider.CreateQuery<object>(Rows()).AsTracking().IgnoreQueryFilters().IgnoreAutoIncludes().AsSplitQuery();
+
+    private static MethodCallExpression Access(Expression row, IPropertyBase member) => Expression.Call(
+        typeof(EF),
+        nameof(EF.Property),
+        [member.ClrType],
+        member.DeclaringType is IComplexType complex ? Access(row, complex.ComplexProperty) : row,
+        Expression.Constant(member.Name));
+
+    private static MethodCallExpression Call(
+        string method, Expression source, LambdaExpression lambda, params Type[] result) =>
+        Expression.Call(typeof(Queryable), method, [lambda.Parameters[0].Type, .. result], source, lambda);
+
+    /// <summary>A constant would be compiled into the query, but a field becomes a parameter.</summary>
+    private static MemberExpression Parameter(Type type, object? value) => Expression.Field(
+        Expression.Constant(Activator.CreateInstance(typeof(StrongBox<>).MakeGenericType(type), [value])),
+        nameof(StrongBox<>.Value));
+
+    private MethodCallExpression Rows()
+    {
+        var row = Expression.Parameter(_type.ClrType);
+        var filter = Key.Select(property => Matches(row, property)).Aggregate<Expression>(Expression.AndAlso);
+        return Call(nameof(Queryable.Where), AllRows(_type), Expression.Lambda(filter, row));
+    }
+
+    private MethodCallExpression Matches(Expression row, IProperty property)
+    {
+        var distinct = entries.Select(entry => entry.AsUpdateEntry().GetCurrentValue(property)).Distinct().ToArray();
+        var values = Array.CreateInstance(property.ClrType, distinct.Length);
+        distinct.CopyTo(values, 0);
+        return Expression.Call(
+            typeof(Enumerable),
+            nameof(Enumerable.Contains),
+            [property.ClrType],
+            Parameter(values.GetType(), values),
+            Access(row, property));
+    }
+
+    /// <summary>An owned type can be queried only through its owner.</summary>
+    private Expression AllRows(IEntityType type)
+    {
+        if (type.FindOwnership()?.PrincipalToDependent is not { } navigation)
+        {
+            return new EntityQueryRootExpression(_provider, type);
+        }
+
+        var owners = AllRows(navigation.DeclaringEntityType);
+        var owner = Expression.Parameter(navigation.DeclaringEntityType.ClrType);
+        var owned = Access(owner, navigation);
+        if (navigation.IsCollection)
+        {
+            var selector = Expression.GetFuncType(owner.Type, typeof(IEnumerable<>).MakeGenericType(type.ClrType));
+            return Call(nameof(Queryable.SelectMany), owners, Expression.Lambda(selector, owned, owner), type.ClrType);
+        }
+
+        var exists = Expression.Lambda(Expression.ReferenceNotEqual(owned, Expression.Constant(null)), owner);
+        var existing = Call(nameof(Queryable.Where), owners, exists);
+        return Call(nameof(Queryable.Select), existing, Expression.Lambda(owned, owner), type.ClrType);
+    }
+}

@@ -1,0 +1,63 @@
+using Microsoft.EntityFrameworkCore.ChangeTracking;
+using Microsoft.EntityFrameworkCore.Metadata;
+
+namespace LockActors.EntityFrameworkCore;
+
+/// <summary>Reads the current rows of tracked entities, with one query for each entity type.</summary>
+internal static class RowReader
+{
+    /// <summary>Leaves out the elements of JSON arrays, and rows that cannot be read, for example by a role that may
+    /// only insert them.</summary>
+    public static async Task<List<CurrentDatabaseRow>> ReadAsync(IEnumerable<EntityEntry> entries, RowQueries queries)
+    {
+        List<CurrentDatabaseRow> rows = [];
+        foreach (var query in KeyQuery.For(entries.Where(static entry => !JsonArrays.IsElement(entry.Metadata))))
+        {
+            try
+            {
+                await ReadAsync(query, queries, rows).ConfigureAwait(false);
+            }
+            catch (Exception error) when (RowQueries.IsUnsupported(error))
+            {
+                FenceLog.Of(queries.Context).EntityNotReloaded(query.Entries[0].Metadata.DisplayName(), error.Message);
+            }
+        }
+
+        return rows;
+    }
+
+    private static async Task ReadAsync(KeyQuery query, RowQueries queries, List<CurrentDatabaseRow> rows)
+    {
+        var found = await ListAsync(query, queries).ConfigureAwait(false);
+        var byKey = found.ToLookup(row => new RowKey(query.Key, property => row[property]));
+
+        // A database can match a key that is spelled differently, in another case or with padding.
+        var hasOtherSpelling = query.Key.Any(column => found
+            .Select(row => new RowKey([column], property => row[property]))
+            .Except(query.Entries.Select(entry => RowKey.Of(entry, [column])))
+            .Any());
+        foreach (var entry in query.Entries)
+        {
+            var values = byKey[RowKey.Of(entry, query.Key)].FirstOrDefault();
+            if (values is null && hasOtherSpelling)
+            {
+                values = (await ListAsync(new([entry]), queries).ConfigureAwait(false)).FirstOrDefault();
+            }
+
+            rows.Add(new(entry, values));
+        }
+    }
+
+    private static async Task<List<Dictionary<IPropertyBase, object?>>> ListAsync(KeyQuery query, RowQueries queries)
+    {
+        var type = query.Entries[0].Metadata;
+        IPropertyBase[] scalars = [.. RowValues.MembersOf(type).OfType<IProperty>()];
+
+        // A query cannot select every such member by name, so they are taken from a copy of the entity.
+        IPropertyBase[] nested = [.. RowValues.MembersOf(type).Except(scalars), .. JsonArrays.Of(type)];
+        var rows = await queries.ListAsync(query.Values(scalars, withEntity: nested.Length > 0)).ConfigureAwait(false);
+        return rows.ConvertAll(row => scalars.Zip(row)
+            .Concat(nested.Select(member => (member, member.GetGetter().GetClrValue(row[^1]!))))
+            .ToDictionary());
+    }
+}

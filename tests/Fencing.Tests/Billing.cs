@@ -1,0 +1,97 @@
+using Microsoft.EntityFrameworkCore;
+
+namespace LockActors.Fencing.Tests;
+
+/// <summary>A context of invoices with children, which has each kind of mapping that a reload must handle.</summary>
+internal sealed class Billing(DbContextOptions<Billing> options) : DbContext(options)
+{
+    public DbSet<Invoice> Invoices => Set<Invoice>();
+
+    public DbSet<Line> Lines => Set<Line>();
+
+    public DbSet<Profile> Profiles => Set<Profile>();
+
+    public DbSet<Progress> Batches => Set<Progress>();
+
+    public Task<Invoice> ReadAsync(int id) =>
+        Invoices.Include(static one => one.Lines).SingleAsync(one => one.Id == id);
+
+    protected override void OnModelCreating(ModelBuilder modelBuilder)
+    {
+        modelBuilder.Entity<Invoice>().Property(static one => one.Id).ValueGeneratedNever();
+
+        var profile = modelBuilder.Entity<Profile>();
+        profile.Property(static one => one.Version).IsConcurrencyToken();
+        profile.ComplexProperty(static one => one.Optional);
+        profile.ComplexCollection(static one => one.ComplexList).ToJson();
+        profile.OwnsOne(static one => one.Owned);
+        profile.OwnsMany(static one => one.JsonList).ToJson();
+        profile.OwnsOne(static one => one.Document).ToJson().OwnsMany(static one => one.Items);
+        profile.OwnsMany(static one => one.OwnedList).HasKey("Id");
+        profile.HasMany(static one => one.Invoices).WithMany();
+
+        var progress = modelBuilder.Entity<Progress>();
+        progress.HasKey(static one => new { one.Name, one.Day });
+        progress.Property(static one => one.Name).HasMaxLength(10).IsFixedLength();
+        progress.Property(static one => one.Sum).HasPrecision(18, 2);
+        progress.Property(static one => one.At).HasPrecision(0);
+        progress.Property(static one => one.Details).HasColumnType(Database.IsNpgsql() ? "jsonb" : "text");
+    }
+
+    internal sealed class Invoice
+    {
+        public int Id { get; set; }
+
+        public long Total { get; set; }
+
+        public List<Line> Lines { get; } = [];
+    }
+
+    internal sealed class Line
+    {
+        public int Id { get; set; }
+
+        public int InvoiceId { get; set; }
+
+        public long Amount { get; set; }
+    }
+
+    internal sealed class Profile
+    {
+        public int Id { get; set; }
+
+        public int Version { get; set; }
+
+        public Ledger.Amount? Optional { get; set; }
+
+        public List<Ledger.Amount> ComplexList { get; set; } = [];
+
+        public Ledger.Counter? Owned { get; set; }
+
+        public List<Ledger.Counter> JsonList { get; set; } = [];
+
+        public Document Document { get; set; } = new();
+
+        public List<Ledger.Counter> OwnedList { get; set; } = [];
+
+        public List<Invoice> Invoices { get; } = [];
+    }
+
+    internal sealed class Document
+    {
+        public List<Ledger.Counter> Items { get; set; } = [];
+    }
+
+    internal sealed class Progress
+    {
+        public string Name { get; set; } = "batch";
+
+        public int Day { get; set; }
+
+        public decimal Sum { get; set; }
+
+        public DateTime At { get; set; } = DateTime.UnixEpoch;
+
+        public string Details { get; set; } = "{}";
+    }
+}
