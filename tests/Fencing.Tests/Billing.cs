@@ -23,6 +23,7 @@ internal sealed class Billing(DbContextOptions<Billing> options) : DbContext(opt
         var profile = modelBuilder.Entity<Profile>();
         profile.Property(static one => one.Version).IsConcurrencyToken();
         profile.ComplexProperty(static one => one.Optional);
+        profile.ComplexProperty(static one => one.Visits);
         profile.ComplexCollection(static one => one.ComplexList).ToJson();
         profile.OwnsOne(static one => one.Owned);
         profile.OwnsMany(static one => one.JsonList).ToJson();
@@ -64,6 +65,8 @@ internal sealed class Billing(DbContextOptions<Billing> options) : DbContext(opt
 
         public Ledger.Amount? Optional { get; set; }
 
+        public Tally Visits { get; set; }
+
         public List<Ledger.Amount> ComplexList { get; set; } = [];
 
         public Ledger.Counter? Owned { get; set; }
@@ -76,6 +79,8 @@ internal sealed class Billing(DbContextOptions<Billing> options) : DbContext(opt
 
         public List<Invoice> Invoices { get; } = [];
     }
+
+    internal record struct Tally(int Count);
 
     internal sealed class Document
     {

@@ -190,7 +190,7 @@ public abstract class StaleEntitySuite(Database database) : IAsyncLifetime
             await ChangeProfileAsync(billing, Increment);
         }
 
-        Assert.Equal("3 3 | 2 1 0 | 2 1 0 | 2 1 0 | 2 1 0", await DescribeProfileAsync());
+        Assert.Equal("3 3 3 | 2 1 0 | 2 1 0 | 2 1 0 | 2 1 0", await DescribeProfileAsync());
 
         await ChangeProfileAsync(_other, static profile =>
         {
@@ -202,7 +202,7 @@ public abstract class StaleEntitySuite(Database database) : IAsyncLifetime
         await ChangeProfileAsync(_kept, Increment);
         await ChangeProfileAsync(_other, Increment);
 
-        Assert.Equal("2 2 | 3 2 1 0 | 3 2 1 0 | 3 2 1 0 | 3 2 1 0", await DescribeProfileAsync());
+        Assert.Equal("5 2 2 | 3 2 1 0 | 3 2 1 0 | 3 2 1 0 | 3 2 1 0", await DescribeProfileAsync());
     }
 
     [SkippableFact]
@@ -256,6 +256,7 @@ public abstract class StaleEntitySuite(Database database) : IAsyncLifetime
 
     private static void Increment(Billing.Profile profile)
     {
+        profile.Visits = new(profile.Visits.Count + 1);
         (profile.Optional ??= new()).Value++;
         (profile.Owned ??= new()).Value++;
         profile.ComplexList.ForEach(static one => one.Value++);
@@ -286,7 +287,7 @@ public abstract class StaleEntitySuite(Database database) : IAsyncLifetime
         var lists = ListsOf(profile).Select(static list => list.Select(static one => one.Value))
             .Prepend(profile.ComplexList.Select(static one => one.Value))
             .Select(static values => string.Join(' ', values.OrderDescending()));
-        return $"{profile.Optional?.Value} {profile.Owned?.Value} | {string.Join(" | ", lists)}";
+        return $"{profile.Visits.Count} {profile.Optional?.Value} {profile.Owned?.Value} | {string.Join(" | ", lists)}";
     }
 
     private async Task AssertRefusedAsync<TException>()

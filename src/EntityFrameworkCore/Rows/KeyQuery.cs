@@ -38,8 +38,7 @@ internal sealed class KeyQuery(EntityEntry[] entries)
     {
         var row = Expression.Parameter(_type.ClrType);
         var parts = members.Select(member => Access(row, member)).Concat<Expression>(withEntity ? [row] : []);
-        var values = Expression.NewArrayInit(
-            typeof(object), parts.Select(static part => Expression.Convert(part, typeof(object))));
+        var values = Expression.NewArrayInit(typeof(object), parts.Select(Boxed));
         var select = Call(nameof(Queryable.Select), Rows(), Expression.Lambda(values, row), values.Type);
         return _provider.CreateQuery<object?[]>(select)
             .AsNoTracking().IgnoreQueryFilters().IgnoreAutoIncludes().AsSplitQuery();
@@ -53,8 +52,10 @@ internal sealed class KeyQuery(EntityEntry[] entries)
         typeof(EF),
         nameof(EF.Property),
         [member.ClrType],
-        member.DeclaringType is IComplexType complex ? Access(row, complex.ComplexProperty) : row,
+        member.DeclaringType is IComplexType complex ? Boxed(Access(row, complex.ComplexProperty)) : row,
         Expression.Constant(member.Name));
+
+    private static UnaryExpression Boxed(Expression value) => Expression.Convert(value, typeof(object));
 
     private static MethodCallExpression Call(
         string method, Expression source, LambdaExpression lambda, params Type[] result) =>
