@@ -20,7 +20,7 @@ internal sealed class KeyQuery(EntityEntry[] entries)
     public IReadOnlyList<IProperty> Key => _type.FindPrimaryKey()!.Properties;
 
     /// <summary>Divides entities among as few queries as the database accepts. PostgreSQL takes all values of a column
-    /// as one array, and the others need a parameter for each.</summary>
+    /// as one array, and other databases need a parameter for each.</summary>
     public static IEnumerable<KeyQuery> For(IEnumerable<EntityEntry> entries) =>
         from entry in entries
         group entry by entry.Metadata into type
@@ -44,7 +44,7 @@ internal sealed class KeyQuery(EntityEntry[] entries)
             .AsNoTracking().IgnoreQueryFilters().IgnoreAutoIncludes().AsSplitQuery();
     }
 
-    /// <summary>The entities, with those that they own. The context tracks any that are new to it.</summary>
+    /// <summary>The entities, with their owned entities. The context tracks any that are new to it.</summary>
     public IQueryable<object> Entities() =>
         _provider.CreateQuery<object>(Rows()).AsTracking().IgnoreQueryFilters().IgnoreAutoIncludes().AsSplitQuery();
 

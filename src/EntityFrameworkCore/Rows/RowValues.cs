@@ -19,7 +19,7 @@ internal static class RowValues
     public static bool HasUndetectedChange(EntityEntry entry) =>
         DifferencesFromOriginal(entry, entry.AsUpdateEntry().GetCurrentValue).Any();
 
-    /// <summary>Compares values with those that an entity had when it was read or saved.</summary>
+    /// <summary>Compares values with the ones that an entity had when it was read or saved.</summary>
     public static IEnumerable<Difference> DifferencesFromOriginal(
         EntityEntry entry, Func<IPropertyBase, object?> valueOf)
     {
