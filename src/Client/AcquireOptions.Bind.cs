@@ -25,7 +25,8 @@ public sealed partial record AcquireOptions : IJsonOnDeserializing, IJsonOnDeser
         init => _unsetInJson = value ?? "";
     }
 
-    // Json.NET, which writes Orleans' grain state, omits a property X if XSpecified is false.
+    // Json.NET, which writes Orleans' grain state, omits a property X if XSpecified is false. It would also omit a
+    // value of zero that was set, so each of these options has [DefaultValue(null)].
     internal bool WaitSpecified => GivenWait.HasValue;
 
     internal bool TtlSpecified => GivenTtl.HasValue;

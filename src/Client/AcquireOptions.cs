@@ -16,7 +16,7 @@ public sealed partial record AcquireOptions
     /// <summary>How long to wait for the lock. Default: 30 s; for <see cref="ILockClient.TryAcquireAsync"/> zero,
     /// regardless of the client's options. Range: 0 (do not wait) or more, or <see cref="Timeout.InfiniteTimeSpan"/> to
     /// wait until the lock is acquired or the call is cancelled.</summary>
-    [DefaultValue(null)] // Otherwise Orleans' JSON storage omits zero, which would be read as 30 s.
+    [DefaultValue(null)]
     [JsonConverter(typeof(OptionJsonConverter<TimeSpan>)), JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public TimeSpan Wait
     {
@@ -27,6 +27,7 @@ public sealed partial record AcquireOptions
     /// <summary>How long the lease lasts without a renewal. Default: 30 s, or the <c>MaxTtl</c> of a service in
     /// this process if that is less. The service's limits apply. A lock whose holder dies stays blocked for this long.
     /// </summary>
+    [DefaultValue(null)]
     [JsonConverter(typeof(OptionJsonConverter<TimeSpan>)), JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public TimeSpan Ttl
     {
@@ -36,6 +37,7 @@ public sealed partial record AcquireOptions
 
     /// <summary>The lock mode: exclusive, or shared with other holders. Default: <see cref="LockMode.Exclusive"/>, or
     /// <see cref="LockMode.Semaphore"/> if <see cref="Limit"/> is set.</summary>
+    [DefaultValue(null)]
     [JsonConverter(typeof(OptionJsonConverter<LockMode>)), JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public LockMode Mode
     {
@@ -49,6 +51,7 @@ public sealed partial record AcquireOptions
 
     /// <summary>The number of semaphore permits to acquire. Default: 1; range: 1 to <see cref="Limit"/>, at most
     /// 100.</summary>
+    [DefaultValue(null)]
     [JsonConverter(typeof(OptionJsonConverter<int>)), JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public int Permits
     {
@@ -67,6 +70,7 @@ public sealed partial record AcquireOptions
     public ReentrancyScope ReentrancyScope { get; init; }
 
     /// <summary>Whether the client renews the lease automatically. Default: <see cref="Renewal.Auto"/>.</summary>
+    [DefaultValue(null)]
     [JsonConverter(typeof(OptionJsonConverter<Renewal>)), JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public Renewal Renewal
     {
@@ -84,6 +88,7 @@ public sealed partial record AcquireOptions
     /// time; it only notifies the service that the holder is done. If the process or client ends first, the lease
     /// expires, which is not reported as a loss. The same <see cref="ReentrancyScope"/> may acquire the lock again in
     /// the meantime. Default: zero; range: 0 to the service's <see cref="LockLimits.MaxTtl"/>.</summary>
+    [DefaultValue(null)]
     [JsonConverter(typeof(OptionJsonConverter<TimeSpan>)), JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public TimeSpan MinHold
     {
@@ -96,6 +101,7 @@ public sealed partial record AcquireOptions
     /// token. Another client that requests the lock gets it as soon as it is free here, or within 5 s if this process
     /// crashes. It applies to automatically renewed exclusive locks over Orleans, and over a single Redis, where it is
     /// capped at 1 s; elsewhere it is ignored. Default: zero; range: 0 to 10 s.</summary>
+    [DefaultValue(null)]
     [JsonConverter(typeof(OptionJsonConverter<TimeSpan>)), JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public TimeSpan KeepIdle
     {
@@ -109,7 +115,7 @@ public sealed partial record AcquireOptions
     /// to true explicitly to detect a deadlock within 2 s. Set it to false in such a task if its starter holds its
     /// locks for longer, and for a lock that such a task releases; the lock is then not tracked as held by its caller
     /// either.</summary>
-    [DefaultValue(true)]
+    [DefaultValue(null)]
     [JsonConverter(typeof(OptionJsonConverter<bool>)), JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public bool DetectDeadlocks
     {
@@ -119,6 +125,7 @@ public sealed partial record AcquireOptions
 
     /// <summary>Whether losing the lock cancels <see cref="ILockHandle.LostToken"/>. Default:
     /// <see cref="LossPolicy.Cancel"/>.</summary>
+    [DefaultValue(null)]
     [JsonConverter(typeof(OptionJsonConverter<LossPolicy>)), JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public LossPolicy LossPolicy
     {
@@ -129,6 +136,7 @@ public sealed partial record AcquireOptions
     /// <summary>Whether a lock that a grain acquires over Orleans stays held when the grain's activation ends. Default:
     /// false; it is released then with a warning, and its <see cref="ILockHandle.LostToken"/> fires. To keep a lock
     /// for the grain's next activation, use <see cref="ILockHandle.SaveAsync"/> instead.</summary>
+    [DefaultValue(null)]
     [JsonConverter(typeof(OptionJsonConverter<bool>)), JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public bool OutlivesActivation
     {

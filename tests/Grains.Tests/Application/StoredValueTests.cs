@@ -1,4 +1,6 @@
 using LockActors.Client;
+using Microsoft.Extensions.DependencyInjection;
+using Orleans.Storage;
 
 namespace LockActors.Grains.Tests;
 
@@ -60,6 +62,30 @@ public sealed class StoredValueTests(ApplicationSilo silo) : IClassFixture<Appli
 
         // The checksum in the secret covers the key, the fencing token and the mode.
         Assert.All(saved, static one => Assert.True(one.TryReadSecret(out _, out _)));
+    }
+
+    [Fact]
+    public void Options_SetToZeroOrTheirDefault_StaySetInGrainStorage()
+    {
+        var storage = silo.Services.GetRequiredService<IGrainStorageSerializer>();
+        AcquireOptions[] options =
+        [
+            new(),
+            new() { Wait = TimeSpan.Zero },
+            new() { Ttl = TimeSpan.Zero },
+            new() { Mode = LockMode.Exclusive },
+            new() { Permits = 0 },
+            new() { Permits = 1 },
+            new() { Renewal = Renewal.Auto },
+            new() { MinHold = TimeSpan.Zero },
+            new() { KeepIdle = TimeSpan.Zero },
+            new() { DetectDeadlocks = true },
+            new() { DetectDeadlocks = false },
+            new() { LossPolicy = LossPolicy.Cancel },
+            new() { OutlivesActivation = false },
+        ];
+
+        Assert.All(options, one => Assert.Equal(one, storage.Deserialize<AcquireOptions>(storage.Serialize(one))));
     }
 
     private static (TimeSpan?, bool?, string?, bool) OptionsOf(SavedLock saved) =>
