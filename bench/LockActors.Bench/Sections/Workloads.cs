@@ -10,7 +10,7 @@ internal static class Workloads
     public static readonly Scenario OneKey = new("one key", KeyChoice.Hot, 64, HoldMs: 1);
     public static readonly Scenario Readers = OneKey with { Name = "one read lock", Mode = LockMode.Shared };
 
-    /// <summary>The busiest scenario is first, because it warms up the code that the others share.</summary>
+    /// <summary>The busiest scenario is first, because it warms up the code that all of them share.</summary>
     public static readonly OrderedDictionary<string, Scenario> ByName = new()
     {
         ["recurring"] = Recurring,

@@ -35,7 +35,7 @@ internal static class DefaultMember
     /// <summary>Whether a mock threw because it does not know the member. NSubstitute 6 fails inside Castle for every
     /// default member.</summary>
     private static bool IsRefusal(Exception error) =>
-        error is NotImplementedException or NotSupportedException or ArgumentNullException { Source: "Castle.Core" }
+        error is ArgumentNullException { Source: "Castle.Core" }
         || error.GetType().FullName is "Moq.MockException" or "FakeItEasy.ExpectationException";
 
     /// <summary>Marks the member's calls on a Moq mock as verified. Skipping the call instead would fail a test that

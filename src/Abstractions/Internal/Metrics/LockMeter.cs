@@ -15,16 +15,14 @@ internal sealed class LockMeter
     private static readonly ConcurrentDictionary<string, Lazy<Instrument>> UnscopedGauges = new();
 
     private readonly IMeterFactory? _host;
-    private readonly Meter _meter;
-    private readonly Lazy<Meter> _undisposedCopy;
+    private readonly Meter? _scoped;
     private readonly ConcurrentDictionary<IDisposable, string> _gauges = new();
     private volatile bool _isDisposed;
 
     private LockMeter(IMeterFactory? host, Meter meter)
     {
         _host = host;
-        _meter = meter;
-        _undisposedCopy = new(() => new Meter(meter.Name, meter.Version, meter.Tags, meter.Scope));
+        _scoped = host is null ? null : meter;
     }
 
     /// <summary>Returns the meter of a host, or else that of the process.</summary>
@@ -35,13 +33,13 @@ internal sealed class LockMeter
         where T : struct
     {
         var unscoped = Unscoped.CreateCounter<T>(name, unit, description);
-        return new(ScopedMeterFor(unscoped)?.CreateCounter<T>(name, unit, description) ?? unscoped, unscoped);
+        return new(_scoped?.CreateCounter<T>(name, unit, description) ?? unscoped, unscoped);
     }
 
     public LockHistogram CreateHistogram(string name, string unit, string description, InstrumentAdvice<double> advice)
     {
         var unscoped = Unscoped.CreateHistogram(name, unit, description, advice: advice);
-        var scoped = ScopedMeterFor(unscoped)?.CreateHistogram(name, unit, description, advice: advice);
+        var scoped = _scoped?.CreateHistogram(name, unit, description, advice: advice);
         return new(scoped ?? unscoped, unscoped);
     }
 
@@ -54,8 +52,8 @@ internal sealed class LockMeter
         where T : struct
     {
         var gauge = new Gauge<T>(this, measure);
-        var unscoped = UnscopedGauge<T>(name, unit, description);
-        gauge.Scoped = ScopedMeterFor(unscoped)?.CreateObservableGauge(name, gauge.WeakCallback(), unit, description);
+        _ = UnscopedGauge<T>(name, unit, description);
+        gauge.Scoped = _scoped?.CreateObservableGauge(name, gauge.Measure, unit, description);
         _gauges[gauge] = name;
         return gauge;
     }
@@ -75,12 +73,6 @@ internal sealed class LockMeter
             .Where(static gauge => gauge.Scoped is not { Enabled: true })
             .SelectMany(static gauge => gauge.Measure())
             .DistinctBy(static measurement => string.Join(',', measurement.Tags.ToArray()));
-
-    /// <summary>Returns the meter for the host's instrument; null without a host. OpenTelemetry merges the instruments
-    /// of one name, and ends them all when one of their meters is disposed of. So if a listener covers more than this
-    /// host, it gets a meter that the host's factory does not own.</summary>
-    private Meter? ScopedMeterFor(Instrument unscoped) =>
-        _host is null ? null : unscoped.Enabled ? _undisposedCopy.Value : _meter;
 
     /// <summary>Whether the host is disposed of. Its factory shows that only by refusing to create a meter.</summary>
     private bool IsHostDisposed()
@@ -107,13 +99,6 @@ internal sealed class LockMeter
 
         public IEnumerable<Measurement<T>> Measure() =>
             meter._gauges.ContainsKey(this) && !meter.IsHostDisposed() ? measure() : [];
-
-        /// <summary>Returns a callback that does not keep the host alive, because its meter may outlive it.</summary>
-        public Func<IEnumerable<Measurement<T>>> WeakCallback()
-        {
-            var weak = new WeakReference<Gauge<T>>(this);
-            return () => weak.TryGetTarget(out var gauge) ? gauge.Measure() : [];
-        }
 
         public void Dispose() => meter._gauges.TryRemove(this, out _);
     }

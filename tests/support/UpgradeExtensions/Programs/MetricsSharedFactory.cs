@@ -1,19 +1,24 @@
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.DependencyInjection;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;
 
 namespace LockActors.UpgradeExtensions.Programs;
 
-/// <summary>Two hosts share a provider, which counts each grant once, also after one host is disposed of.</summary>
-internal sealed class MetricsTwoHosts : IExtensionProgram
+/// <summary>Two hosts share a meter factory and a provider, which counts each grant once, also after one host is
+/// disposed of.</summary>
+internal sealed class MetricsSharedFactory : IExtensionProgram
 {
     public async Task RunAsync(StoredValues stored)
     {
         List<Metric> exported = [];
         using var provider = Sdk.CreateMeterProviderBuilder()
             .AddMeter("LockActors").AddInMemoryExporter(exported).Build();
-        await using var staying = LocalHost.Create();
+        await using var process = new ServiceCollection().AddMetrics().BuildServiceProvider();
+        var meters = process.GetRequiredService<IMeterFactory>();
+        await using var staying = LocalHost.Create(meters);
         await LockCycle.RunAsync(staying);
-        await using (var leaving = LocalHost.Create())
+        await using (var leaving = LocalHost.Create(meters))
         {
             await LockCycle.RunAsync(leaving);
         }
