@@ -1,6 +1,7 @@
 using System.Data.Common;
 using System.Runtime.CompilerServices;
 using System.Transactions;
+using LockActors.Client;
 using LockActors.Fencing;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
@@ -55,7 +56,7 @@ internal sealed class FenceInterceptor(FenceTable table)
         if (eventData.Context is { } context && Find(context) is { } fences)
         {
             RequireTransaction(context);
-            var hasRetired = fences.BeginSaveAsync(new(context, isAsync: false)).GetAwaiter().GetResult();
+            var hasRetired = SyncCall.Run(fences.BeginSaveAsync(new(context, isAsync: false)));
             if (hasRetired && context.Database.CurrentTransaction is { } open)
             {
                 Raise(context, open.GetDbTransaction());

@@ -1,5 +1,4 @@
 using System.Collections;
-using System.Diagnostics.CodeAnalysis;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Infrastructure;
@@ -17,11 +16,10 @@ internal static class EntityGraph
         return [.. context.ChangeTracker.Entries()];
     }
 
-    [SuppressMessage("Usage", "EF1001", Justification = "Only the public interface of the entry is used.")]
     public static IUpdateEntry AsUpdateEntry(this EntityEntry entry) => entry.GetInfrastructure();
 
-    /// <summary>Makes the values of a modified entity its original ones, as a save does.</summary>
-    [SuppressMessage("Usage", "EF1001", Justification = "Attach would reset the elements of complex collections.")]
+    /// <summary>Makes the values of a modified entity its original ones, as a save does. Attach would reset the
+    /// elements of its complex collections.</summary>
     public static void AcceptChanges(this EntityEntry entry) => entry.GetInfrastructure().AcceptChanges();
 
     public static HashSet<object> ToIdentitySet(this IEnumerable<object> entities) =>

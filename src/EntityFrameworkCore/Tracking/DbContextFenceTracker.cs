@@ -90,7 +90,7 @@ internal sealed class DbContextFenceTracker
 
     /// <summary>Finds the retired acquisitions that a save must check, or refuses the save.</summary>
     /// <returns>Whether there are any, which an open transaction has then not checked.</returns>
-    public async Task<bool> BeginSaveAsync(RowQueries queries)
+    public async ValueTask<bool> BeginSaveAsync(RowQueries queries)
     {
         _save = null;
         var saving = Context.ChangeTracker.Entries().Where(static one => one.State != EntityState.Unchanged).ToList();
