@@ -26,6 +26,7 @@ internal sealed class Billing(DbContextOptions<Billing> options) : DbContext(opt
         profile.ComplexProperty(static one => one.Visits);
         profile.ComplexCollection(static one => one.ComplexList).ToJson();
         profile.OwnsOne(static one => one.Owned);
+        profile.OwnsOne(static one => one.Address);
         profile.OwnsMany(static one => one.JsonList).ToJson();
         profile.OwnsOne(static one => one.Document).ToJson().OwnsMany(static one => one.Items);
         profile.OwnsMany(static one => one.OwnedList).HasKey("Id");
@@ -71,6 +72,8 @@ internal sealed class Billing(DbContextOptions<Billing> options) : DbContext(opt
 
         public Ledger.Counter? Owned { get; set; }
 
+        public Address? Address { get; set; }
+
         public List<Ledger.Counter> JsonList { get; set; } = [];
 
         public Document Document { get; set; } = new();
@@ -82,6 +85,11 @@ internal sealed class Billing(DbContextOptions<Billing> options) : DbContext(opt
 
     internal record struct Tally(int Count);
 
+    internal sealed class Address
+    {
+        public string? Street { get; set; }
+    }
+
     internal sealed class Document
     {
         public List<Ledger.Counter> Items { get; set; } = [];
@@ -92,6 +100,8 @@ internal sealed class Billing(DbContextOptions<Billing> options) : DbContext(opt
         public string Name { get; set; } = "batch";
 
         public int Day { get; set; }
+
+        public Invoice? Current { get; set; }
 
         public decimal Sum { get; set; }
 

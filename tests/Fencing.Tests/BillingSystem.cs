@@ -38,8 +38,8 @@ internal sealed class BillingSystem : IDisposable
             .Replace("CREATE INDEX", "CREATE INDEX IF NOT EXISTS", StringComparison.Ordinal);
         await Database.ExecuteAsync(
             connection,
-            $"""{create} DELETE FROM lock_fences; DELETE FROM "Profiles"; DELETE FROM "Invoices";"""
-            + """DELETE FROM "Batches";""");
+            $"""{create} DELETE FROM lock_fences; DELETE FROM "Profiles"; DELETE FROM "Batches";"""
+            + """DELETE FROM "Invoices";""");
         billing.AddRange(NewInvoice(1), NewInvoice(2), new Billing.Profile());
         await billing.SaveChangesAsync();
 

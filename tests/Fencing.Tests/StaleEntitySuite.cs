@@ -144,6 +144,33 @@ public abstract class StaleEntitySuite(Database database) : IAsyncLifetime
     }
 
     [SkippableFact]
+    public async Task Dependent_ThatAnotherHolderMovedFromADeletedEntity_IsNotChanged()
+    {
+        _kept.Add(new Billing.Progress { Current = await _kept.Invoices.FindAsync(1) });
+        await _kept.SaveChangesAsync();
+        await _system.ChangeAsync(_kept, 1, Sum);
+        var profile = await ChangeProfileAsync(_kept, one => one.Invoices.AddRange(_kept.Invoices));
+        await _system.ChangeAsync(_other, 1, _ => _other.Batches.Single().Current = _other.Invoices.Find(2));
+        await _system.ChangeAsync(_other, 1, one => _other.Remove(one));
+
+        await using var handle = await _system.FenceAsync(_kept, 1);
+
+        Assert.Equal(0, await _kept.SaveChangesAsync());
+        Assert.Equal(2, Assert.Single(profile.Invoices).Id);
+    }
+
+    [SkippableFact]
+    public async Task OwnedEntity_WhoseColumnsAreAllNull_IsNotDeletedWithAReload()
+    {
+        await ChangeProfileAsync(_kept, static one => one.Address = new());
+        await ChangeProfileAsync(_other, static _ => { });
+
+        await ChangeProfileAsync(_kept, static one => one.Address!.Street = "High Street");
+
+        Assert.Equal("High Street", (await _other.Profiles.AsNoTracking().SingleAsync()).Address?.Street);
+    }
+
+    [SkippableFact]
     public async Task Reload_OfManyEntities_TakesOneQueryForEachType()
     {
         await _system.ChangeAsync(

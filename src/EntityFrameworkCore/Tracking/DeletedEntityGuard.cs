@@ -27,13 +27,7 @@ internal sealed class DeletedEntityGuard(DbContext context)
 
         ForgetIfCleared();
         _clearMarker ??= NewClearMarker();
-        foreach (var entry in entries)
-        {
-            // Only a deleted entity is removed from the navigations that refer to it.
-            entry.State = EntityState.Deleted;
-            entry.State = EntityState.Detached;
-        }
-
+        EntityDetacher.Detach(context, entries);
         _latest.Clear();
         _latest.AddRange(entries);
         entries.ForEach(Watch);

@@ -38,6 +38,7 @@ internal sealed class StaleEntityRefresher(
         using var passive = new PassiveTracking(tracker.Context);
         var rows = await RowReader.ReadAsync(stale, queries).ConfigureAwait(false);
         rows.ForEach(Reload);
+        rows.FindAll(static row => !row.IsDeleted).ForEach(row => KeepEmptyParts(row.Entry));
         var deleted = changes.Entries.FindAll(entry => _deleted.Contains(entry.Entity));
         _changedTypes.UnionWith(deleted.Select(static entry => entry.Metadata.DisplayName()));
         tracker.Deleted.Detach(deleted);
@@ -82,6 +83,22 @@ internal sealed class StaleEntityRefresher(
         else if (row.CopyToEntity())
         {
             _changedTypes.Add(entry.Metadata.DisplayName());
+        }
+    }
+
+    /// <summary>An owned entity in its owner's table looks deleted while all of its columns are null.</summary>
+    private void KeepEmptyParts(EntityEntry owner)
+    {
+        foreach (var navigation in owner.Metadata.Owned().Where(static one => !one.IsCollection))
+        {
+            if (owner.Reference(navigation).TargetEntry is { } part
+                && !part.Metadata.IsMappedToJson() && part.Metadata.GetTableName() == owner.Metadata.GetTableName()
+                && part.Properties.All(static one =>
+                    one.CurrentValue is null || one.Metadata.IsKey() || one.Metadata.IsConcurrencyToken)
+                && _deleted.Remove(part.Entity))
+            {
+                KeepEmptyParts(part);
+            }
         }
     }
 
