@@ -6,9 +6,10 @@ namespace LockActors.Engine;
 /// lease.</summary>
 public sealed partial class LockMachine
 {
-    /// <summary>Whether holders may join now. While they cannot be recorded, waiters keep their queue positions.
-    /// </summary>
-    private bool AdmitsHolders => _lease.MayBeJoined && !(_store.IsFailing && Recorder?.HasUnwritten == true);
+    /// <summary>Whether holders may join now. While they cannot be recorded, or a write in flight is recording them,
+    /// waiters keep their queue positions.</summary>
+    private bool AdmitsHolders =>
+        _lease.MayBeJoined && !(_store.IsFailing && Recorder?.HasUnwritten == true) && _store.Batch?.Journal is null;
 
     private void StartGranting(Waiter granting)
     {
@@ -26,14 +27,21 @@ public sealed partial class LockMachine
 
         // If the store refuses a waiter, it refuses every try-acquire behind it as well.
         _refusable = new(_queue.LastNumber, granting.NoWait ? granting.Request : null);
-        var token = _tokens.NextBlock(granting, At);
+        var followers = PlanFollowers(granting);
+        var tokens = granting.Request.Mode switch
+        {
+            LockMode.Exclusive => granting.Request.TokenBlock,
+            LockMode.Semaphore => 1 + (followers?.Count ?? 0),
+            _ => 1,
+        };
+        var token = _tokens.NextBlock(granting, tokens, At);
         var write = Lease.Write(granting, token, _staleLeases.First, Ended?.LastGivenUp ?? default, _limits, Now);
         if (RecordsHolders && write.Lease.IsOfGroup)
         {
             write = write with { Journal = (_recorder ??= new()).Begin(granting, write, Now) };
         }
 
-        Start(StoreCallPurpose.Grant, write);
+        Start(StoreCallPurpose.Grant, followers is null ? write : WithFollowers(write, followers));
     }
 
     private Waiter TakeGranting()
@@ -44,10 +52,12 @@ public sealed partial class LockMachine
         return granting;
     }
 
-    /// <param name="proposed">The last token that the write asked for. A lease that joins others may get another one.
+    /// <param name="asked">The write that the store has made.</param>
+    /// <param name="reply">What the store gave. A lease that joins others may get other tokens than it proposed.
     /// </param>
-    private void Grant(Waiter winner, in StoreEffect effect, FencingToken proposed)
+    private void Grant(Waiter winner, in StoreEffect asked, in StoreAllocation reply)
     {
+        var effect = reply.HasJoined ? asked with { Token = reply.Joined, Fence = reply.Fence } : asked;
         Invariant.Require(!_lease.IsHeld && winner.Lease == effect.Lease);
         SkipFirstLoad();
         _staleLeases.Clear(effect.Old);
@@ -64,19 +74,22 @@ public sealed partial class LockMachine
                 _caching.Begin(winner.Request.Keeper ?? winner.Caller, Now, hasThirdPartyClients: _isDurable);
             }
 
-            _holders.Begin(winner.Request.Mode, reserved: SharesReaders ? winner.Request.Permits : null);
+            var permits = reply.PermitsOf(asked);
+            _holders.Begin(winner.Request.Mode, SharesReaders ? permits : null, reply.TokensOf(asked));
             var holder = Admit(winner, _store.Since);
             holder.RecordedUntil = _store.Since + effect.Ttl;
-            if (RecordsHolders && _holders.Mode == LockMode.Semaphore && holder.Token != proposed)
+            if (RecordsHolders && _holders.Mode == LockMode.Semaphore && holder.Token != asked.Token)
             {
                 // The journal must have the token that the holder is told.
                 ExtendValidity(winner, holder);
+                CompleteBatch(asked, reply);
                 return;
             }
 
             SetValidityFromLease(holder);
             AnswerHeld(winner, holder);
             AdmitSameScope();
+            CompleteBatch(asked, reply);
         }
 
         Discard(winner);
@@ -140,6 +153,7 @@ public sealed partial class LockMachine
             default:
                 _staleLeases.Clear(effect.Old);
                 _pause.ForOutside(refusal.HeldFor, _limits, Now);
+                _holders.Permits.AreScarce |= SharesReaders && effect.Lease.IsOfSemaphore;
                 RefuseTries();
                 RequeueOrDismiss(granting, AnswerKind.Busy);
                 break;

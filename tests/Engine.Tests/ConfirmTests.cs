@@ -19,6 +19,7 @@ public class ConfirmTests
         rig.Load(null);
         rig.Acquire(1, mode: limit > 0 ? mode : LockMode.Shared, limit: limit);
         rig.Acquire(2, wait: 60, hold: 0, confirm: true, mode: mode, limit: limit);
+        rig.Advance(0.2);
         rig.Placed();
         rig.Acquire(3, wait: 60, mode: mode, limit: limit);
 

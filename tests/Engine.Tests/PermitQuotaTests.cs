@@ -52,23 +52,26 @@ public class PermitQuotaTests
         Assert.Equal(StoreVerb.None, _rig.Effect.Verb);
     }
 
-    [Theory]
-    [InlineData(2, false, true)]
-    [InlineData(1, false, false)]
-    [InlineData(2, true, false)]
-    public void TryAcquire_WhenTheLastHolderLeavesDuringItsCall_GoesFirstOnlyWithReservedPermits(
-        int permits, bool othersWait, bool goesFirst)
+    [Fact]
+    public void TryAcquire_WhenTheLastHolderLeavesDuringItsCall_GetsThePermitsThatWereReservedForIt()
     {
-        TryWhileTheHolderLeaves(permits, othersWait);
+        var answers = TryWhileTheHolderLeaves(permits: 2, othersWait: false);
 
-        Assert.Equal(StoreVerb.Replace, _rig.Effect.Verb);
-        Assert.Equal(goesFirst ? StoreWaitQueue.AheadOfAll : null, _rig.Effect.WaitedFor);
+        Assert.True(answers.Only(AnswerKind.Granted).Lease.IsIn(_holder.Lease));
     }
 
     [Fact]
-    public void TryAcquire_WhoseReservedPermitsAreGone_IsRefusedAndPassesItsPlaceToNoOtherRequest()
+    public void TryAcquire_WhenTheLastHolderLeavesAndOthersWait_AsksForANewLeaseBehindThem()
     {
-        TryWhileTheHolderLeaves(permits: 2, othersWait: false);
+        TryWhileTheHolderLeaves(permits: 2, othersWait: true);
+
+        Assert.Equal((StoreVerb.Replace, null), (_rig.Effect.Verb, _rig.Effect.WaitedFor));
+    }
+
+    [Fact]
+    public void TryAcquire_WhoseNewLeaseIsRefused_PassesItsPlaceToNoOtherRequest()
+    {
+        TryWhileTheHolderLeaves(permits: 2, othersWait: true);
 
         var answers = _rig.Refused(StoreRefusalKind.HeldByOther, heldFor: 10);
 
@@ -79,10 +82,10 @@ public class PermitQuotaTests
         Assert.Equal((StoreVerb.Place, null), (_rig.Effect.Verb, _rig.Effect.WaitedFor));
     }
 
-    private void TryWhileTheHolderLeaves(int permits, bool othersWait)
+    private Answer[] TryWhileTheHolderLeaves(int permits, bool othersWait)
     {
         _rig.Take(2, Limit);
         _rig.Release(_holder.Lease);
-        _rig.Placed(othersWait, permits);
+        return _rig.Placed(othersWait, permits);
     }
 }

@@ -193,6 +193,10 @@ internal sealed class Rig
         return Follow(Machine.StoreDone(Moment, new(joined), othersWait, permits, new(fence)));
     }
 
+    /// <summary>The store gives the write all the permits and tokens that it asks for.</summary>
+    public Answer[] PlacedInFull() =>
+        Placed(permits: Effect.Batch?.Quotas.LastOrDefault() ?? 0, fence: Effect.LastToken.Value);
+
     public Answer[] Refused(StoreRefusalKind kind, double heldFor = 0, long fence = 0)
     {
         TakeEffect();

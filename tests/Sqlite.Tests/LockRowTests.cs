@@ -85,20 +85,6 @@ public sealed class LockRowTests
     }
 
     [Fact]
-    public void Place_OfATryAcquireWithReservedPermits_GoesBeforeAWaiterThatCameMeanwhile()
-    {
-        var old = Shared(1, token: 1);
-        Place(old);
-        _row.Enter(There, waited: TimeSpan.FromSeconds(1), Start);
-
-        var reply = Place(
-            Shared(2, token: 2) with { Old = old.Lease, OldLeftAtMost = Ttl, WaitedFor = StoreWaitQueue.AheadOfAll });
-
-        Assert.Equal(StoreOutcome.Done, reply.Outcome);
-        Assert.Equal([There], Queue());
-    }
-
-    [Fact]
     public void Place_ByTheOldestWaiter_TakesItOutOfTheQueue()
     {
         var waited = TimeSpan.FromSeconds(2);

@@ -40,19 +40,24 @@ internal struct FencingTokenSource
 
     /// <summary>Reserves a block of tokens for a lease, and returns the first. The block is as large as requested, as
     /// long as it stays near the clock.</summary>
-    public FencingToken NextBlock(Waiter granting, Moment now)
+    public FencingToken NextBlock(Waiter granting, int wanted, Moment now)
     {
         var first = Next(now);
         if (!granting.MayBeStored)
         {
-            // After a cached lease the counter is far ahead of the clock, so the larger limit applies.
-            var ahead = _last - now.UnixMicroseconds;
-            var wanted = granting.Request.Mode == LockMode.Exclusive ? granting.Request.TokenBlock : 1;
-            var room = granting.MayCache || ahead > MaxAhead ? MaxAheadWhenCached : MaxAhead;
-            granting.Block = (int)Math.Clamp(room - ahead, 1, granting.MayCache ? MaxAheadWhenCached : wanted);
+            granting.Block = granting.MayCache
+                ? (int)Math.Clamp(MaxAheadWhenCached - Ahead(now), 1, MaxAheadWhenCached)
+                : Math.Clamp(Room(now), 1, wanted);
         }
 
         _last += granting.Block - 1;
         return first;
     }
+
+    /// <summary>How many tokens may be reserved now. After a cached lease, or a grant by a process whose clock is
+    /// ahead, the counter is far ahead of the clock, so the larger limit applies.</summary>
+    public readonly int Room(Moment now) =>
+        (int)Math.Max(0, (Ahead(now) > MaxAhead ? MaxAheadWhenCached : MaxAhead) - Ahead(now));
+
+    private readonly long Ahead(Moment now) => Math.Max(0, _last - now.UnixMicroseconds);
 }

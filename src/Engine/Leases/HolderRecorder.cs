@@ -23,6 +23,10 @@ internal sealed class HolderRecorder
     private bool _awaitsAcknowledgement;
     private bool _hasUrgentChange;
     private bool _defersReaders;
+
+    /// <summary>Whether the store may or may not list the waiters of a batch, so that only a snapshot can follow.
+    /// </summary>
+    private bool _isBatchInDoubt;
     private ReaderRate _readers = new();
 
     /// <summary>The last version that the store acknowledged, or that was loaded from it.</summary>
@@ -77,6 +81,22 @@ internal sealed class HolderRecorder
         _endedInJournal = 0;
     }
 
+    /// <summary>Adds waiters to the write that was just created. They count once <see cref="OnBatchWritten"/> is
+    /// called.</summary>
+    public HolderJournal Propose(ReadOnlySpan<HolderRecord> waiters)
+    {
+        _isBatchInDoubt = true;
+        return _journal!.With(waiters);
+    }
+
+    /// <summary>Continues from the journal of a batch, which the store has written.</summary>
+    public void OnBatchWritten(GrantBatch batch)
+    {
+        _journal = batch.Journal;
+        _lines += batch.Holders.Length + 1;
+        _isBatchInDoubt = false;
+    }
+
     /// <summary>Drops the journal. The last ends are kept, in case another activation has taken the lease over and
     /// still lists those holders.</summary>
     public void OnLeaseEnded()
@@ -121,13 +141,9 @@ internal sealed class HolderRecorder
     /// <summary>Creates the journal of a new lease, whose only holder is the waiter.</summary>
     public HolderJournal Begin(Waiter first, in StoreEffect placing, TimeSpan now)
     {
-        var request = first.Request;
-        var holder = new HolderRecord(
-            first.IdIn(placing.Lease), first.Id, request.ReentrancyScope,
-            placing.Lease.IsOfSemaphore ? placing.Fence : default, now, now + placing.Ttl, placing.Ttl, IsDone: false,
-            request.Holder);
         _journal = null;
-        return Append([holder], [], new(now, placing.Ttl, request.Limit, default, placing.Lease, ++_version), _version);
+        var commit = new JournalCommit(now, placing.Ttl, placing.Limit, default, placing.Lease, ++_version);
+        return Append([first.ToRecord(placing.Lease, placing.Token, now)], [], commit, _version);
     }
 
     /// <summary>Creates the journal for an extension, with the validity that it will give to each renewal.</summary>
@@ -146,7 +162,7 @@ internal sealed class HolderRecorder
 
         var changes = _changed.Count + _ended.Count - _endedInJournal;
         var spare = Math.Min(SpareWrites * changes, MaxSpareLines);
-        if (!lease.Former.IsNone || _lines + changes > (2 * holders.Count) + spare)
+        if (!lease.Former.IsNone || _isBatchInDoubt || _lines + changes > (2 * holders.Count) + spare)
         {
             _journal = null;
         }
@@ -179,6 +195,7 @@ internal sealed class HolderRecorder
 
         _changed.Clear();
         _hasUrgentChange = false;
+        _isBatchInDoubt = false;
         _endedInJournal = _ended.Count;
         _awaitsAcknowledgement = true;
         return _journal;

@@ -49,13 +49,15 @@ internal struct Holders()
     public readonly TimeSpan NextDue => Only?.Deadline ?? _nextDue;
 
     /// <summary>Starts an empty set of holders for a new lease.</summary>
-    public void Begin(LockMode mode, int? reserved = null)
+    /// <param name="reserved">See <see cref="Permits.Reserved"/>.</param>
+    /// <param name="tokens">See <see cref="Permits.TokensLeft"/>.</param>
+    public void Begin(LockMode mode, int? reserved = null, int tokens = 0)
     {
         Clear();
         Mode = mode.OfLock();
         Permits.Limit = 0;
         Permits.Reserved = reserved;
-        Permits.TokensLeft = 0;
+        Permits.TokensLeft = tokens;
         if (mode != LockMode.Exclusive)
         {
             _byLease = [];
@@ -114,18 +116,12 @@ internal struct Holders()
             return lease.Token;
         }
 
-        if (Count == 0 && !lease.IsUnclaimed)
-        {
-            return new(lease.Fence);
-        }
-
-        if (Permits.Reserved is null)
+        if (Permits is { Reserved: null, TokensLeft: 0 })
         {
             lease.Fence = tokens.Next(now).Value;
             return new(lease.Fence);
         }
 
-        // The store has reserved the tokens just below the lease's fencing counter for this service.
         Permits.TokensLeft--;
         return new(lease.Fence - Permits.TokensLeft);
     }

@@ -75,7 +75,7 @@ internal struct Lease
         Holder = placed.Holder;
         Request = placed.Request;
         Token = placed.Token;
-        TokenBlock = placed.TokenBlock;
+        TokenBlock = Id.IsOfGroup ? 1 : placed.TokenBlock;
         Fence = placed.Fence.Value;
         Scope = Id.IsOfGroup ? default : placed.ReentrancyScope;
         Epoch = Id.IsOfGroup ? 0 : placed.TokenBlock;
@@ -246,7 +246,7 @@ internal struct Lease
         MayHaveEnded = false;
         MayBeLost = false;
         Epoch += Epoch > 0 ? effect.MoreTokens : 0;
-        Fence = Math.Max(Math.Max(Fence, fence.Value), effect.Fence.Value + effect.MoreTokens);
+        Fence = Math.Max(Math.Max(Fence, fence.Value), effect.LastToken.Value);
         IsReentered |= effect.IsReentered;
         Deadline = Later(Deadline, Drift.GrantorDeadline(now, effect.Ttl));
     }

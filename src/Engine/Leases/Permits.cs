@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace LockActors.Engine;
 
 /// <summary>The permit count of a semaphore. If several lock services share the semaphore, the store counts the
@@ -7,18 +9,31 @@ internal struct Permits()
     /// <summary>How many fencing tokens for future holders an extension reserves in such a store.</summary>
     public const int TokensAtOnce = 16;
 
+    /// <summary>The most waiters that one write serves, which bounds its size.</summary>
+    private const int LargestBatch = 1000;
+
     /// <summary>The total number of permits. It is 0 for readers, and while the limit is unknown.</summary>
     public int Limit;
     public int Taken;
 
     /// <summary>The permits that the store has reserved for this service, or null if it has all permits.</summary>
     public int? Reserved;
+
+    /// <summary>The unused fencing tokens, which lie just below the lease's fencing counter.</summary>
     public int TokensLeft;
 
     /// <summary>Whether the store has yet to confirm that it took spare permits back.</summary>
     public bool IsReturning;
 
+    /// <summary>Whether the store's last reply left waiters unserved, because other services hold or want the
+    /// permits. Until a batch is served in full, writes ask for few waiters, and do not record them in advance.
+    /// </summary>
+    public bool AreScarce;
+
     private TimeSpan _refusedAt = LongAgo;
+
+    /// <summary>The most waiters that the next write asks for.</summary>
+    public readonly int BatchSize => AreScarce ? TokensAtOnce : LargestBatch;
 
     /// <summary>Whether this service has unused permits that other services cannot take yet.</summary>
     public readonly bool HasUnreturned => Reserved > Taken || IsReturning;
@@ -44,7 +59,7 @@ internal struct Permits()
     /// because another service may take them before the reply arrives.</summary>
     public int Ask(Waiter? next)
     {
-        var permits = LacksFor(next) ? Taken + next!.Request.Permits : Taken;
+        var permits = LacksFor(next) ? Taken + next.Request.Permits : Taken;
         IsReturning |= permits < Reserved;
         Reserved = permits < Reserved ? permits : Reserved;
         return permits;
@@ -55,12 +70,13 @@ internal struct Permits()
         IsReturning = false;
         if (effect.Permits > 0 && Reserved is not null)
         {
-            Reserved = permits == 0 ? effect.Permits : permits;
+            Reserved = permits;
             TokensLeft = effect.MoreTokens;
             _refusedAt = Reserved < effect.Permits ? now : LongAgo;
         }
     }
 
-    private readonly bool LacksFor(Waiter? next) =>
+    /// <summary>Whether the next waiter has room here, and needs permits or a token from the store.</summary>
+    public readonly bool LacksFor([NotNullWhen(true)] Waiter? next) =>
         next is { Request: { Mode: LockMode.Semaphore } request } && HasRoomFor(request) && !Fits(request);
 }

@@ -76,8 +76,9 @@ internal sealed class Waiter
     /// <summary>Whether the store refused it for a shared lease of its own lock service.</summary>
     public bool HasMetOwnService;
 
-    /// <summary>Whether the store reserved its permits while no other process waited.</summary>
-    public bool HasReservedPermits;
+    /// <summary>Whether it waits only for the store's reply, and not for a holder. <see cref="WaiterQueue"/> counts
+    /// such waiters, so only that type may change this while the waiter is queued.</summary>
+    public bool IsSettling;
 
     private string? _name;
 
@@ -127,10 +128,22 @@ internal sealed class Waiter
         return waiter;
     }
 
-    /// <summary>The wait that determines its position in the store's wait queue. A try-acquire comes last, unless its
-    /// permits are reserved: the store may have refused other callers for them, so it must get them.</summary>
-    public TimeSpan? WaitedInStore(TimeSpan now) =>
-        !NoWait ? now - Since : HasReservedPermits ? StoreWaitQueue.AheadOfAll : null;
+    /// <summary>The wait that determines its position in the store's wait queue. A try-acquire has none.</summary>
+    public TimeSpan? WaitedInStore(TimeSpan now) => NoWait ? null : now - Since;
+
+    /// <summary>Lets it wait for the store's reply, even if its own wait is shorter than that takes.</summary>
+    public void BeginSettling(TimeSpan until)
+    {
+        IsSettling = true;
+        WaitUntil = Later(WaitUntil, until);
+    }
+
+    /// <summary>Returns to its own wait, because it has turned out to wait for a holder.</summary>
+    public void EndSettling()
+    {
+        IsSettling = false;
+        WaitUntil = Since + WaitOf(Request);
+    }
 
     /// <summary>When a try-acquire should poll a cached lease again, or null if it is refused now.</summary>
     public TimeSpan? NextTry(CacheTag lease, TimeSpan now)
@@ -150,6 +163,12 @@ internal sealed class Waiter
     /// <summary>Its lease id as a holder of a shared lease. An upgradeable reader counts as two permits.</summary>
     public LeaseId IdIn(LeaseId group) => Own.In(group, Request.Mode == LockMode.Upgradeable ? 2 : Request.Permits);
 
+    /// <summary>Its record as a holder of a shared lease that is written now. A reader has the lease's token.
+    /// </summary>
+    public HolderRecord ToRecord(LeaseId group, FencingToken token, TimeSpan now) => new(
+        IdIn(group), Id, Request.ReentrancyScope, group.IsOfSemaphore ? token : default, now, now + Request.Ttl,
+        Request.Ttl, IsDone: false, Request.Holder);
+
     public bool AskedBefore(Waiter other) =>
         Order < other.Order || (Order == other.Order && Number < other.Number);
 
@@ -168,7 +187,7 @@ internal sealed class Waiter
         CancelledWhileGranting = false;
         HasMetOtherLimit = false;
         HasMetOwnService = false;
-        HasReservedPermits = false;
+        IsSettling = false;
         if (_spareCount < MaxSpares)
         {
             Next = _spares;

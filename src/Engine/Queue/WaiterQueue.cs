@@ -13,6 +13,7 @@ internal struct WaiterQueue()
     private Waiter? _last;
     private int _tryCount;
     private int _extraCount;
+    private int _settlingCount;
     private ClientBacklogs? _backlogs;
 
     public Waiter? First { get; private set; }
@@ -24,6 +25,9 @@ internal struct WaiterQueue()
 
     /// <summary>The number of requests that are not try-acquires.</summary>
     public readonly int WaitingCount => Count - _tryCount;
+
+    /// <summary>Whether any waiter <see cref="Waiter.IsSettling"/>.</summary>
+    public readonly bool HasSettling => _settlingCount > 0;
 
     /// <summary>How many further callers wait inside the clients of the queued requests.</summary>
     public readonly int Backlog => _backlogs?.Total ?? 0;
@@ -114,6 +118,7 @@ internal struct WaiterQueue()
         (_byRequest ??= []).Add(waiter.Id, waiter);
         _tryCount += waiter.NoWait ? 1 : 0;
         _extraCount += waiter.Request.IsExtra ? 1 : 0;
+        _settlingCount += waiter.IsSettling ? 1 : 0;
         if (waiter.Request.Backlog is { } backlog)
         {
             (_backlogs ??= new()).OnQueued(backlog);
@@ -137,6 +142,7 @@ internal struct WaiterQueue()
         Invariant.Require(_byRequest is not null && _byRequest.Remove(waiter.Id));
         _tryCount -= waiter.NoWait ? 1 : 0;
         _extraCount -= waiter.Request.IsExtra ? 1 : 0;
+        _settlingCount -= waiter.IsSettling ? 1 : 0;
         if (waiter.Request.Backlog is { } backlog)
         {
             _backlogs!.OnDequeued(backlog);
@@ -149,6 +155,14 @@ internal struct WaiterQueue()
         {
             NextDue = TimeSpan.MaxValue;
         }
+    }
+
+    /// <inheritdoc cref="Waiter.EndSettling"/>
+    public void EndSettling(Waiter waiter)
+    {
+        _settlingCount--;
+        waiter.EndSettling();
+        NoteDue(waiter);
     }
 
     public void NoteDue(Waiter waiter) => NextDue = Earlier(NextDue, waiter.Due);

@@ -24,6 +24,9 @@ internal struct PendingStoreCall()
     /// in bounded time.</summary>
     public readonly bool IsExtending => Purpose is StoreCallPurpose.Renew or StoreCallPurpose.Verify;
 
+    /// <summary>The waiters that the call in flight may serve, or null.</summary>
+    public readonly GrantBatch? Batch => IsBusy ? _effect.Batch : null;
+
     /// <summary>Whether the store has failed, and the retry is not due yet or is in flight.</summary>
     public readonly bool IsBackingOff(TimeSpan now) => IsFailing && (IsBusy || Retry.At > now);
 

@@ -44,6 +44,9 @@ public readonly partial record struct StoreEffect
         init;
     }
 
+    /// <summary>The last token that the change proposes, with <see cref="MoreTokens"/>.</summary>
+    internal FencingToken LastToken => new(Fence.Value + MoreTokens);
+
     /// <summary>How many tokens above the fencing counter an extension reserves: one to start the next epoch of an
     /// adopted lease, or several for holders of permits. Default: 0.</summary>
     public int MoreTokens { get; init; }
@@ -85,6 +88,21 @@ public readonly partial record struct StoreEffect
 
     /// <summary>For an extension, how many of <see cref="Permits"/> are held. The rest are for a waiter.</summary>
     internal int PermitsInUse { get; init; }
+
+    /// <summary>The further waiters that this write serves if the store has room for them, or null.</summary>
+    internal GrantBatch? Batch { get; init; }
+
+    /// <summary>The permits that a store reserves: the largest quota of the <see cref="Batch"/> that fits, or else
+    /// <see cref="Permits"/>. It is 0 if none fits.</summary>
+    /// <param name="free">The permits that other lock services do not have.</param>
+    /// <param name="othersWait">Whether another process is waiting, which no further waiter may pass.</param>
+    internal int QuotaWithin(int free, bool othersWait) => Permits > free ? 0
+        : !othersWait && Batch is { Quotas: [_, ..] } batch ? batch.Quotas[batch.CountServedBy(free) - 1]
+        : Permits;
+
+    /// <summary>How many waiters a quota of a new lease serves. If the lease joins others, it takes that many tokens.
+    /// </summary>
+    internal int CountServedBy(int quota) => Math.Max(1, Batch?.CountServedBy(quota) ?? 0);
 
     /// <summary>The most time that a lease can have left: the longest TTL plus drift. A key that lasts longer shows
     /// that the store's clock went back, or that another client wrote it. Default: zero, for no limit.</summary>

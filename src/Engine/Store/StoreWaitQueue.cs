@@ -6,8 +6,4 @@ internal static class StoreWaitQueue
     /// <summary>The longest interval between polls of a waiting process. Each poll renews its entry in the queue, which
     /// lasts three times as long.</summary>
     public static readonly TimeSpan MaxPollInterval = TimeSpan.FromMilliseconds(500);
-
-    /// <summary>A wait that puts a request ahead of all processes that have entered the queue since its last store
-    /// call.</summary>
-    public static readonly TimeSpan AheadOfAll = TimeSpan.FromDays(1);
 }

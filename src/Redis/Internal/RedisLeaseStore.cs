@@ -306,7 +306,12 @@ internal sealed class RedisLeaseStore
     {
         MasterResultCode.Done or MasterResultCode.PlacedAgain => StoreReply.Done,
         MasterResultCode.OthersWait => StoreReply.Done with { OthersWait = true },
-        MasterResultCode.Joined => StoreReply.Done with { Joined = reply.Fence, Fence = reply.LastToken },
+        MasterResultCode.Joined => StoreReply.Done with
+        {
+            Joined = reply.Fence,
+            Permits = reply.JoinedPermits,
+            Fence = reply.LastToken,
+        },
         MasterResultCode.HasPermits => StoreReply.Done with
         {
             OthersWait = reply.HeldFor > TimeSpan.Zero,
@@ -370,7 +375,7 @@ internal sealed class RedisLeaseStore
             }
         }
 
-        var reclaimed = await ReclaimAsync(key, effect).ConfigureAwait(false);
+        var reclaimed = await ReclaimAsync(key, effect with { Batch = null }).ConfigureAwait(false);
         return reclaimed.Outcome == StoreOutcome.Done && _options.Replicas > 0
             ? await ChangeAsync(renewal).ConfigureAwait(false)
             : reclaimed;
@@ -383,7 +388,8 @@ internal sealed class RedisLeaseStore
     {
         var inUse = effect.PermitsInUse;
         var mayTake = await IsInGracePeriodAsync(key).ConfigureAwait(false) == false;
-        var reply = await RenewAsync(key, mayTake ? effect : effect with { Permits = inUse }).ConfigureAwait(false);
+        var asked = mayTake ? effect : effect with { Permits = inUse, Batch = null };
+        var reply = await RenewAsync(key, asked).ConfigureAwait(false);
         if (reply.Outcome != StoreOutcome.Done
             || (mayTake && await IsInGracePeriodAsync(key).ConfigureAwait(false) == false))
         {

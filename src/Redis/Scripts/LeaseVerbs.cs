@@ -52,7 +52,10 @@ internal static class LeaseVerbs
     /// <summary>Writes a lease, or joins shared ones, if no other process has waited longer. Otherwise it enters the
     /// wait queue.</summary>
     public static readonly LeaseVerb Queue = new(
-        nameof(Queue), 'Q', IsVote: true, [.. Place.Answers, MasterResultCode.Joined, MasterResultCode.OtherLimit]);
+        nameof(Queue),
+        'Q',
+        IsVote: true,
+        [.. Place.Answers, MasterResultCode.Joined, MasterResultCode.HasPermits, MasterResultCode.OtherLimit]);
 
     /// <summary>Checks that another process's lease exists, and enters the wait queue.</summary>
     public static readonly LeaseVerb Await = new(nameof(Await), 'V', IsVote: true, Extend.Answers);

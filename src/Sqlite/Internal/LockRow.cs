@@ -93,8 +93,9 @@ internal sealed class LockRow
             return new(StoreOutcome.Refused, StoreRefusal.OtherLimit(Limit));
         }
 
-        var permits = lease.IsOfSemaphore ? effect.Permits : 0;
-        var fits = others.Count == 0 || (joins && others.Sum(static each => each.Permits) + permits <= Limit);
+        var free = effect.Limit - others.Sum(static each => each.Permits);
+        var permits = lease.IsOfSemaphore ? effect.QuotaWithin(free, OthersWait(process)) : 0;
+        var fits = others.Count == 0 || (joins && (permits > 0 || !lease.IsOfSemaphore));
         var isNext = again is not null || (isUpgrade ? old is not null
             : !Line.Exists(each => each.Process != process && each.Since < now - effect.WaitedFor.GetValueOrDefault()));
         if (!fits || !isNext)
@@ -110,12 +111,22 @@ internal sealed class LockRow
 
         Leave(process);
         Leases = [.. others, StoredLease.Of(effect, permits, now)];
-        NewJournal = effect.Journal;
         IsChanged = true;
         Token = joins ? Token : effect.Token.Value;
         Limit = effect.Limit;
-        Fence = joins && permits == 0 ? Fence : Math.Max(Fence + 1, effect.Fence.Value);
-        return joins ? StoreReply.Done with { Joined = new(Token), Fence = new(Fence) } : StoreReply.Done;
+        if (!joins)
+        {
+            Fence = effect.Fence.Value;
+        }
+        else if (lease.IsOfSemaphore)
+        {
+            Fence = Math.Max(Fence, effect.Token.Value - 1) + effect.CountServedBy(permits);
+        }
+
+        NewJournal = JournalFor(effect, permits);
+        return lease.IsOfGroup
+            ? StoreReply.Done with { Joined = new(joins ? Token : 0), Permits = permits, Fence = new(Fence) }
+            : StoreReply.Done;
     }
 
     public StoreReply Extend(in StoreEffect effect, Guid process, TimeSpan now)
@@ -140,15 +151,15 @@ internal sealed class LockRow
         }
 
         var free = Limit - Leases.Sum(static each => each.Permits) + own.Permits;
-        own.Permits = effect.Permits > 0 && effect.Permits <= free ? effect.Permits : own.Permits;
+        own.Permits = effect.QuotaWithin(free, OthersWait(process)) is > 0 and var quota ? quota : own.Permits;
         own.Id = effect.Lease.ToBits();
         own.Term = new(now, left > effect.Ttl && !(isRenamed && effect.Shortens) ? left : effect.Ttl);
         own.Holder = effect.Holder.IsNone ? own.Holder : effect.Holder.Value;
         own.JournalVersion = effect.Journal?.Version ?? 0;
-        NewJournal = effect.Journal;
         own.IsReentered |= effect.IsReentered;
         Token = isRenamed && Leases.Count == 1 ? effect.Token.Value : Token;
         Fence = Math.Max(Fence, effect.Fence.Value) + effect.MoreTokens;
+        NewJournal = JournalFor(effect, own.Permits);
         IsChanged = true;
         return Done(process) with { Permits = own.Permits, Fence = new(Fence) };
     }
@@ -187,8 +198,13 @@ internal sealed class LockRow
         Find(lease) is { } found && found.Term.Left(now) <= effect.OldLeftAtMost
         && (effect.OldEpoch == 0 || effect.OldEpoch == Epoch) ? found : null;
 
-    private StoreReply Done(Guid process) =>
-        StoreReply.Done with { OthersWait = Line.Exists(each => each.Process != process) };
+    /// <summary>The journal of a write that has set the fencing counter, and reserved some permits.</summary>
+    private HolderJournal? JournalFor(in StoreEffect effect, int permits) =>
+        new StoreAllocation(default, new(Fence), permits).HasRecorded(effect) ? effect.Batch!.Journal : effect.Journal;
+
+    private bool OthersWait(Guid process) => Line.Exists(each => each.Process != process);
+
+    private StoreReply Done(Guid process) => StoreReply.Done with { OthersWait = OthersWait(process) };
 
     private StoreReply Missing(TimeSpan now) => Leases is [var other, ..]
         ? Held(other.Term.Left(now))

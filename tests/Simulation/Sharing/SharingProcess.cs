@@ -9,6 +9,7 @@ internal sealed class SharingProcess
     public const int Limit = 3;
 
     private static readonly int[] Ttls = [3, 3, 8, 30];
+    private static readonly TimeSpan BurstInterval = TimeSpan.FromSeconds(5);
 
     private readonly SharingSimulation _run;
     private readonly LocalLockService _service;
@@ -35,6 +36,11 @@ internal sealed class SharingProcess
         while (true)
         {
             await Task.Delay(simulator.Between(0.01, _run.LongestPause), Node);
+            if (_run.HasBursts)
+            {
+                await Task.Delay(new TimeSpan(BurstInterval.Ticks - (simulator.Now.Ticks % BurstInterval.Ticks)), Node);
+            }
+
             var ttl = TimeSpan.FromSeconds(Ttls[simulator.Random.Next(Ttls.Length)]);
             var attempt = new Attempt(Node, _run.DrawMode(), ttl, simulator.Now);
             _run.History.Attempts.Add(attempt);

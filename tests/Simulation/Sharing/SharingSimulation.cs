@@ -6,6 +6,9 @@ internal sealed class SharingSimulation
 {
     public const int FirstSeed = 30_000_001;
 
+    /// <summary>From this seed on, processes have more workers, which ask at the same moments.</summary>
+    public const int FirstSeedWithBursts = 40_000_001;
+
     private static readonly TimeSpan Length = TimeSpan.FromSeconds(90);
     private static readonly LockMode[] Modes = [LockMode.Exclusive, LockMode.Shared, LockMode.Semaphore];
 
@@ -19,6 +22,7 @@ internal sealed class SharingSimulation
     {
         Simulator = new(seed);
         _pauses = new(seed);
+        HasBursts = seed >= FirstSeedWithBursts;
         _mode = Modes[seed % Modes.Length];
         LongestPause = Simulator.Between(3, 25).TotalSeconds;
         Trail = hasTrail ? new(Simulator) : null;
@@ -52,6 +56,8 @@ internal sealed class SharingSimulation
 
     public double LongestPause { get; }
 
+    public bool HasBursts { get; }
+
     public LockMode DrawMode() => _mode == LockMode.Shared && Simulator.Chance(0.3) ? LockMode.Exclusive : _mode;
 
     /// <summary>Returns the first broken rule, or null.</summary>
@@ -74,7 +80,8 @@ internal sealed class SharingSimulation
         return rule is null ? null : $"{rule}, at {at.TotalSeconds:0.000}: {text}";
     }
 
-    private SharingProcess NewProcess() => new(this, $"p{++_lastProcess}", Simulator.Random.Next(1, 4));
+    private SharingProcess NewProcess() =>
+        new(this, $"p{++_lastProcess}", Simulator.Random.Next(1, 4) * (HasBursts ? 4 : 1));
 
     private void Revoke() => Tasks.Add(_operator.RevokeAsync());
 

@@ -44,10 +44,10 @@ internal sealed record StoredLock
             ? each.Id == effect.LastEnded
             : each.Id == effect.Old && each.Until - now <= effect.OldLeftAtMost);
         var others = Leases.RemoveAll(each => each.Id == effect.Lease);
-        var permits = effect.Lease.IsOfSemaphore ? effect.Permits : 0;
+        var free = effect.Limit - others.Sum(static each => each.Permits);
+        var permits = effect.Lease.IsOfSemaphore ? effect.QuotaWithin(free, othersWait: false) : 0;
         var joins = !others.IsEmpty;
-        if (joins && (!IsOfSameKind(effect.Lease) || MayHaveEnded
-            || others.Sum(static each => each.Permits) + permits > effect.Limit))
+        if (joins && (!IsOfSameKind(effect.Lease) || MayHaveEnded || (effect.Lease.IsOfSemaphore && permits == 0)))
         {
             return Refusal(now);
         }
@@ -60,8 +60,10 @@ internal sealed record StoredLock
         Leases = others.Add(new(effect.Lease, owner, effect.Request, now + effect.Ttl, permits));
         MayHaveEnded = false;
         _token = joins ? _token : effect.Token.Value;
-        _fence = joins && permits == 0 ? _fence : Math.Max(_fence + 1, effect.Fence.Value);
-        return joins ? StoreReply.Done with { Joined = new(_token), Fence = new(_fence) } : StoreReply.Done;
+        _fence = !joins ? effect.Fence.Value
+            : permits == 0 ? _fence
+            : Math.Max(_fence, effect.Token.Value - 1) + effect.CountServedBy(permits);
+        return StoreReply.Done with { Joined = new(joins ? _token : 0), Permits = permits, Fence = new(_fence) };
     }
 
     public StoreReply Extend(StoreEffect effect, Node owner, bool isInGrace, TimeSpan now)
@@ -81,7 +83,7 @@ internal sealed record StoredLock
 
         Leases = Leases.Remove(own);
         var permits = isInGrace ? effect.PermitsInUse
-            : Permits + effect.Permits <= effect.Limit ? effect.Permits
+            : effect.QuotaWithin(effect.Limit - Permits, othersWait: false) is > 0 and var quota ? quota
             : Math.Min(own.Permits, effect.Permits);
         var until = TimeMath.Later(isRenamed && effect.Shortens ? now : own.Until, now + effect.Ttl);
         Leases = Leases.Add(own with { Id = effect.Lease, Until = until, Permits = permits });

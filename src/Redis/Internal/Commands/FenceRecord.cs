@@ -34,7 +34,7 @@ internal static class FenceRecord
         return text[..length].ToArray();
     }
 
-    public static long LastToken(in StoreEffect effect) => effect.Fence.Value + effect.MoreTokens;
+    public static long LastToken(in StoreEffect effect) => effect.LastToken.Value;
 
     /// <summary>Reads the highest token from a record. It is none if LockActors did not write the text.</summary>
     public static FencingToken TokenOf(string text)

@@ -29,6 +29,7 @@ internal static class JournalArguments
                 effect.Old.IsNone ? RedisValue.EmptyString : effect.Old.Reveal(),
                 journal.FormerVersion,
                 journal.Version,
+                effect.Batch?.Journal?.Latest[journal.Latest.Length..] ?? RedisValue.EmptyString,
                 journal.IsSnapshot ? 1 : 0,
                 journal.Latest,
             ],

@@ -14,6 +14,9 @@ internal readonly record struct MasterReply(
     /// <summary>The last token that was allocated to a shared lease.</summary>
     public FencingToken LastToken => new(Detail);
 
+    /// <summary>The permits of a lease that has joined others.</summary>
+    public int JoinedPermits { get; private init; }
+
     /// <summary>The cache tag of the lease that caused a refusal.</summary>
     public CacheTag Tag => Answer == MasterResultCode.HeldByOther ? new((uint)Detail) : default;
 
@@ -52,6 +55,7 @@ internal readonly record struct MasterReply(
             new FencingToken(fence))
         {
             Detail = reply.Length == 4 && TryRead(reply[3], out var detail) ? detail : 0,
+            JoinedPermits = code == (long)MasterResultCode.Joined ? (int)milliseconds : 0,
         };
     }
 

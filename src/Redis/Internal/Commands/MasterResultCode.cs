@@ -28,11 +28,12 @@ internal enum MasterResultCode
     /// <summary>The change was made, and other processes are waiting for the lock.</summary>
     OthersWait = 7,
 
-    /// <summary>The lease joined other shared leases, and has their token.</summary>
+    /// <summary>The lease joined other shared leases, and has their token. The reply carries its permits in place of a
+    /// time.</summary>
     Joined = 8,
 
-    /// <summary>A semaphore lease was extended. The reply carries its permits, and a time of 1 ms if other processes
-    /// are waiting.</summary>
+    /// <summary>A semaphore lease was written or extended. The reply carries its permits, and a time of 1 ms if an
+    /// extension finds other processes waiting.</summary>
     HasPermits = 9,
 
     /// <summary>The semaphore is in use with a different limit, which the reply carries.</summary>

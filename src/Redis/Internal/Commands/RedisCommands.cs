@@ -42,7 +42,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
     public LeaseCommand Queue(LockKey key, in StoreEffect effect, SharedWaitQueue queue)
     {
         var limit = effect.Lease.IsOfGroup || effect.Old.IsOfGroup ? effect.Limit : NotShared;
-        var values = ValuesOfPlace(key, effect, [limit, effect.Permits, queue.Ticket, Waited(effect), queue.Channel]);
+        var values = ValuesOfPlace(key, effect, [limit, Quotas(effect), queue.Ticket, Waited(effect), queue.Channel]);
         return Placing(LeaseVerbs.Queue, key, _keys.AllOf(key), effect, values);
     }
 
@@ -104,7 +104,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
             Keys = _keys.AllOf(key),
             Values =
             [
-                .. extend.Values, queue.Ticket, queue.Channel, effect.Limit, effect.Permits,
+                .. extend.Values, queue.Ticket, queue.Channel, effect.Limit, Quotas(effect),
                 isReclaim ? effect.PermitsInUse : 0, effect.Shortens ? 1 : 0,
             ],
         };
@@ -204,6 +204,10 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         Invariant.Require(lease.ToBits().TryFormat(digits, out _, "N"));
         return digits;
     }
+
+    /// <summary>The permits that a lease asks for, or the quotas of its batch with spaces between them.</summary>
+    private static RedisValue Quotas(in StoreEffect effect) =>
+        effect.Batch is { Quotas: [_, _, ..] quotas } ? string.Join(' ', quotas) : effect.Permits;
 
     private static long Milliseconds(TimeSpan span) => Math.Max(1, (long)Math.Ceiling(span.TotalMilliseconds));
 

@@ -46,7 +46,7 @@ return function(letter, key, first)
   elseif letter == 'D' then verb, keys, values = demand, 2, 2
   end
   local last = first + values - 1
-  if has_journal then verb, values = with_journal(verb, last + 1), values + 7 end
+  if has_journal then verb, values = with_journal(verb, last + 1), values + 8 end
   local reply = run(verb, key, keys, first, last)
   -- A full Redis refuses a SET only if it is a script's first write. A held lock must still be renewed and released,
   -- so those verbs run again after a write that changes nothing.

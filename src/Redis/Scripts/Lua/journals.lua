@@ -47,9 +47,10 @@ function journal_verbs()
   -- first: the index of the journal's arguments, which include the following.
   -- prefix: that of the lock service for a new lease, and that of the lease itself for an extension.
   -- former, former_version: the id that the verb replaces (or empty), and the last version that may have that id.
+  -- batch: the lines of further holders, which follow text if the verb says that it has served its whole batch.
   -- is_whole: 1 if text is the whole journal, and 0 if it continues the previous version.
   function verbs.write(first, verb, lock, ...)
-    local lease, prefix, former, former_version, version, is_whole, text = unpack(ARGV, first, first + 6)
+    local lease, prefix, former, former_version, version, batch, is_whole, text = unpack(ARGV, first, first + 7)
     local key, shares = key_of(lock, lease), shares_of(lock)
     if not shares[lease] and not (#prefix > 8 and shares[former]) then
       for id, early in pairs(shares) do
@@ -66,8 +67,9 @@ function journal_verbs()
       return {HELD_BY_OTHER, 0, 0}
     end
     if is_whole == '0' and not (id == lease and tonumber(stored) == version - 1) then return {JOURNAL_BEHIND, 0, 0} end
-    local reply = verb(lock, ...)
+    local reply, has_served_batch = verb(lock, ...)
     if has_succeeded(reply) then
+      if has_served_batch then text = text .. batch end
       -- Redis formats a Lua number slowly.
       local left = string.format('%d', math.max(1, redis.call('PTTL', lock)))
       if is_whole == '0' and type(redis.pcall('APPEND', key, text)) == 'number' then

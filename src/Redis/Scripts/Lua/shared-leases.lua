@@ -27,6 +27,20 @@ function shared_verbs()
     return sum
   end
 
+  -- Parses the first of a request's quotas: the permits that it needs for one waiter, for two, and so on.
+  local function first_quota(quotas) return tonumber(string.match(quotas, '%d+')) end
+
+  -- Returns the largest quota that fits, how many waiters it serves, and whether that is all of them. If another process
+  -- is waiting, that is the first quota, so that no further waiter passes it.
+  local function largest_quota(quotas, free, others_wait)
+    local largest, served = 0, 0
+    for quota in string.gmatch(quotas, '%d+') do
+      if tonumber(quota) > free or (others_wait and served == 1) then return largest, served, false end
+      largest, served = tonumber(quota), served + 1
+    end
+    return largest, served, true
+  end
+
   -- The index of a lease, or nil.
   local function find(all, id)
     if not all then return nil end
@@ -95,10 +109,11 @@ function shared_verbs()
       and redis.call('DEL', lock)
   end
 
-  -- Notifies the first waiting process, which may be able to share the lock.
+  -- Notifies the first waiting process, which may be able to share the lock, and returns its entry.
   local function notify_next(lock, wait_queue, now, ticket, channel)
     local next = queues.live_entries(wait_queue, now, ticket)[1]
     if next then redis.pcall('PUBLISH', channel .. next[2], lock) end
+    return next
   end
 
   -- Whether a lock has leases of the same kind as a request, which may leave room for it.
@@ -110,11 +125,13 @@ function shared_verbs()
   -- Writes a shared lease, or replaces one. Guarantees: a lease joins only leases of its own kind and limit, never
   -- exceeds the limit, and never passes a process that has waited longer, so that writers do not starve. An exclusive
   -- lease replaces this service's shared lease only if there is no other.
+  -- A second result of true says that the lease has its last quota, and the very tokens from first to last.
   function verbs.queue(
-      lock, fence, wait_queue, limit, permits, ticket, waited, channel, lease, ttl, first, last, text, retention, old,
+      lock, fence, wait_queue, limit, quotas, ticket, waited, channel, lease, ttl, first, last, text, retention, old,
       old_left, old_epoch, ...)
     local now, all, stored_limit = read_shares(lock)
-    limit, permits = tonumber(limit), tonumber(permits)
+    limit = tonumber(limit)
+    local permits = first_quota(quotas)
     local shares = limit > 0 or is_of_readers(lease)
     local own = find(all, old)
     -- An upgrade is refused while there are other readers, and keeps its read lease.
@@ -135,46 +152,54 @@ function shared_verbs()
     if all and all[1] and shares and limit == stored_limit and not verbs.may_have_ended(lock) then
       local others, known = queues.live_entries(wait_queue, now, ticket)
       local again = find(all, lease)
-      local fits = limit == 0 or permits_taken(all, again) + permits <= limit
-      if fits and (again or not others[1] or now - tonumber(waited) <= others[1][1]) then
+      local quota, served, serves_all = 0, 0, false
+      if limit > 0 then
+        quota, served, serves_all = largest_quota(quotas, limit - permits_taken(all, again), others[1])
+      end
+      if (limit == 0 or served > 0) and (again or not others[1] or now - tonumber(waited) <= others[1][1]) then
         local record, counter = read_fence(fence)
-        all[again or #all + 1] = {lease, now + ttl, permits}
+        all[again or #all + 1] = {lease, now + ttl, quota}
         write(lock, all, now, limit)
         note_alive(lock)
         if known then queues.write(wait_queue, others) end
-        local takes = limit > 0 or not record
-        counter = lease_verbs().raise(fence, counter, takes and 1 or 0, takes and last or 0, record or text, retention)
+        local tokens = limit > 0 and served or record and 0 or 1
+        local proposed = tokens > 0 and first + tokens - 1 or 0
+        counter = lease_verbs().raise(fence, counter, tokens, proposed, record or text, retention)
         notify_next(lock, wait_queue, now, ticket, channel)
-        return {JOINED, 0, first_token(record) or counter, counter}
+        return {JOINED, quota, first_token(record) or counter - tokens + 1, counter},
+          serves_all and counter == tonumber(last)
       end
     end
     local reply, has_no_queue = queue(
-      lock, fence, wait_queue, limit, permits, ticket, waited, channel, lease, ttl, first, last, text, retention, old,
+      lock, fence, wait_queue, limit, quotas, ticket, waited, channel, lease, ttl, first, last, text, retention, old,
       old_left, old_epoch, ...)
     if not now and shares and reply ~= true and reply[1] == HELD_BY_OTHER and might_join(lock, limit, permits) then
       return {'NOPERM this user may not run TIME, which readers and permits of several processes need; allow +time'}
     end
-    if reply == true and shares and now then
-      -- A single read lease is stored as its id, which place() has written.
-      if limit > 0 then write(lock, {{lease, now + ttl, permits}}, now, limit) end
-      note_alive(lock, ttl)
-      if not has_no_queue then notify_next(lock, wait_queue, now, ticket, channel) end
-    end
-    return reply
+    if reply ~= true or not shares then return reply end
+    local others_wait = now and not has_no_queue and notify_next(lock, wait_queue, now, ticket, channel)
+    if now then note_alive(lock, ttl) end
+    -- A single read lease is stored as its id, which place() has written. Without TIME, so is a semaphore lease.
+    if limit == 0 then return true end
+    local quota, _, serves_all = largest_quota(quotas, limit, others_wait)
+    if now then write(lock, {{lease, now + ttl, quota}}, now, limit) end
+    return {HAS_PERMITS, 0, quota, tonumber(last)}, serves_all
   end
 
   -- Extends a shared lease like extend() in renewals.lua, and reports whether other processes are waiting. Guarantees:
   -- it changes no other service's lease, and it grants no further permit beyond the limit. A lost lease is restored
   -- only beside leases with the same first token.
-  -- permits: the quota that this service wants, or 0 to keep its current one.
+  -- A second result of true says that the lease has its last quota, and the very tokens up to last.
+  -- quotas: those that this service wants, or 0 to keep its current one.
   -- in_use: in a grace period, the permits that its holders have; otherwise 0. They are restored even beyond the limit,
   --   because the surplus belongs to leases whose release Redis has lost.
   -- shortens: 1 if the TTL replaces a longer one, provided that the lease still has its former id.
   function verbs.extend(
       lock, fence, wait_queue, lease, ttl, last, text, retention, if_missing, more, longest, old, former, most_left,
-      ticket, channel, limit, permits, in_use, shortens)
+      ticket, channel, limit, quotas, in_use, shortens)
     local now, all, stored_limit = read_shares(lock)
-    limit, permits, in_use = tonumber(limit), tonumber(permits), tonumber(in_use)
+    limit, in_use = tonumber(limit), tonumber(in_use)
+    local permits = first_quota(quotas)
     local own = find(all, lease)
     if not own and former ~= '' then
       own = find(all, former)
@@ -192,12 +217,15 @@ function shared_verbs()
         return {HELD_BY_OTHER, redis.call('PTTL', lock), counter}
       end
       counter = lease_verbs().raise(fence, counter, more, last, record or text, retention)
+      local others_wait = stored_limit > 0 and queues.live_entries(wait_queue, now, ticket)[1]
+      local serves_all = false
       if tonumber(ttl) > 1 then
         -- Without an entry, Redis has lost this lease, and other services have restored theirs already.
         own = own or #all + 1
         local before = all[own] or {lease, 0, 0}
-        local free = stored_limit - permits_taken(all, own)
-        local has = permits == 0 and before[3] or permits <= free and permits or math.min(before[3], permits)
+        local quota, served
+        quota, served, serves_all = largest_quota(quotas, stored_limit - permits_taken(all, own), others_wait)
+        local has = permits == 0 and before[3] or served > 0 and quota or math.min(before[3], permits)
         has = math.max(has, in_use)
         local promised = (shortens or before[2] - now > tonumber(longest)) and 0 or before[2]
         all[own] = {lease, math.max(promised, now + ttl), has}
@@ -206,8 +234,8 @@ function shared_verbs()
         if has < before[3] then notify_next(lock, wait_queue, now, ticket, channel) end
       end
       if stored_limit > 0 then
-        return {HAS_PERMITS, queues.live_entries(wait_queue, now, ticket)[1] and 1 or 0,
-        all[own] and all[own][3] or 0, counter}
+        return {HAS_PERMITS, others_wait and 1 or 0, all[own] and all[own][3] or 0, counter},
+          serves_all and counter == tonumber(last)
       end
       reply = true
     else
@@ -219,6 +247,11 @@ function shared_verbs()
       if limit > 0 and now and type(reply) == 'table' and reply[1] == PLACED_AGAIN then
         write(lock, {{lease, now + ttl, permits}}, now, limit)
         return {HAS_PERMITS, 0, permits, (select(2, read_fence(fence)))}
+      end
+      -- Without TIME, a semaphore lease is stored as its id, and has all permits.
+      if permits > 0 and not now and reply == true then
+        local _, counter = read_fence(fence)
+        return {HAS_PERMITS, 0, (largest_quota(quotas, limit)), counter}, counter == tonumber(last)
       end
     end
     if reply == true and now and queues.live_entries(wait_queue, now, ticket)[1] then return {OTHERS_WAIT, 0, 0} end

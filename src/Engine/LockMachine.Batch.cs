@@ -1,0 +1,136 @@
+namespace LockActors.Engine;
+
+/// <summary>Granting in batches. One write of a shared lease reserves the permits and the tokens of all waiters that
+/// fit, and records them as holders. Those whom it could only reserve for join afterwards, like any other waiter.
+/// </summary>
+public sealed partial class LockMachine
+{
+    /// <summary>Whether an extension is expected to serve its whole batch, so that it prolongs the lease for the
+    /// waiters and records them.</summary>
+    private bool ExpectsPermits => !_holders.Permits.AreScarce && !_holders.IsClosed && !_lease.IsUnclaimed;
+
+    /// <summary>Chooses the waiters that can share a new lease with its first holder.</summary>
+    /// <returns>Null if there are none, or if they need no write to join.</returns>
+    private BatchPlan? PlanFollowers(Waiter first)
+    {
+        var request = first.Request;
+        var needsWrite = RecordsHolders ? first.Lease.IsOfGroup : SharesReaders && first.Lease.IsOfSemaphore;
+        return needsWrite && NextWaiter is not null
+            ? new(_queue, request, request.Permits, _holders.Permits.BatchSize - 1, request.Ttl)
+            : null;
+    }
+
+    private StoreEffect WithFollowers(in StoreEffect write, BatchPlan followers)
+    {
+        if (write.Lease.IsOfSemaphore)
+        {
+            followers.LimitTo(write.TokenBlock - 1);
+        }
+
+        if (followers.Count == 0)
+        {
+            return write;
+        }
+
+        var countsPermits = SharesReaders && write.Lease.IsOfSemaphore;
+        int[] quotas = countsPermits ? [write.Permits, .. followers.QuotasAbove(write.Permits)] : [];
+        var records = RecordsHolders && !(countsPermits && _holders.Permits.AreScarce)
+            ? followers.ToRecords(write.Lease, write.Token.Value + 1, Now)
+            : [];
+        return WithBatch(write, quotas, records);
+    }
+
+    /// <summary>Chooses the waiters whose permits the next extension asks for.</summary>
+    /// <returns>Null if the next waiter needs none. A lease without holders takes none either, but is replaced.
+    /// </returns>
+    private BatchPlan? PlanJoiners()
+    {
+        var next = NextWaiter;
+        if (!SharesPermits || _holders.Count == 0 || !_holders.Permits.LacksFor(next)
+            || next.Request.Limit != _holders.Permits.Limit)
+        {
+            return null;
+        }
+
+        var most = Math.Clamp(_tokens.Room(At), Permits.TokensAtOnce, _holders.Permits.BatchSize);
+        return new(_queue, next.Request, _holders.Permits.Taken, most, Never);
+    }
+
+    /// <summary>Adds the tokens and the time that the joiners need to an extension.</summary>
+    private StoreEffect WithRoomFor(BatchPlan joiners, in StoreEffect extension) => extension with
+    {
+        MoreTokens = Math.Max(extension.MoreTokens, joiners.Count),
+        Ttl = ExpectsPermits ? Later(extension.Ttl, joiners.LongestTtl) : extension.Ttl,
+    };
+
+    private StoreEffect WithJoiners(in StoreEffect extension, BatchPlan joiners)
+    {
+        var records = RecordsHolders && ExpectsPermits
+            ? joiners.ToRecords(extension.Lease, extension.Fence.Value + 1, Now)
+            : [];
+        return WithBatch(extension, joiners.QuotasAbove(_holders.Permits.Taken), records);
+    }
+
+    /// <param name="quotas">Empty if the store cannot refuse a part of the batch. It then gets the journal with the
+    /// batch as the only one.</param>
+    private StoreEffect WithBatch(in StoreEffect write, int[] quotas, HolderRecord[] records)
+    {
+        var journal = records is [] ? null : _recorder!.Propose(records);
+        return write with
+        {
+            Batch = new() { Quotas = quotas, Holders = records, Journal = journal },
+            Journal = quotas is [] ? journal : write.Journal,
+        };
+    }
+
+    /// <summary>Admits the waiters that a write has served.</summary>
+    private void CompleteBatch(in StoreEffect write, in StoreAllocation reply)
+    {
+        if (write.Batch is not { } batch)
+        {
+            return;
+        }
+
+        _holders.Permits.AreScarce = !batch.IsServedBy(reply.PermitsOf(write));
+        var isRecorded = reply.HasRecorded(write);
+        if (isRecorded)
+        {
+            _recorder!.OnBatchWritten(batch);
+            Array.ForEach(batch.Holders, AdmitRecorded);
+        }
+
+        AdmitTogether();
+        if ((batch.Journal is not null && !isRecorded) || OutlastsItsHolders)
+        {
+            // The store must not keep records or time for waiters that did not become holders.
+            _renewals.RewriteLease();
+        }
+    }
+
+    /// <summary>Answers a waiter that the store has recorded as a holder, or takes the record back if the waiter has
+    /// left or is no longer next.</summary>
+    private void AdmitRecorded(HolderRecord record)
+    {
+        if (NextWaiter is not { } next || next.IdIn(_lease.Id) != record.Lease || _holders.IsClosed
+            || !_holders.Fits(next.Request))
+        {
+            // Its token stays unused, so that the following waiters get those of their records.
+            _holders.NextToken(ref _lease, ref _tokens, At);
+            _recorder!.OnEnded(record.Lease, EndReason.Dropped);
+            return;
+        }
+
+        _queue.Remove(next);
+        var holder = Admit(next, _store.Since);
+        Invariant.Require(holder.Token == record.Token || _holders.Mode == LockMode.Shared);
+        if (_holders.Mode == LockMode.Shared)
+        {
+            _recorder!.OnReaderJoined(Now);
+        }
+
+        holder.RecordedUntil = record.Until;
+        SetValidity(holder, record.Ttl, _store.Since, record.Ttl);
+        AnswerHeld(next, holder);
+        Discard(next);
+    }
+}

@@ -1,0 +1,38 @@
+using LockActors.Actors;
+using Xunit;
+
+namespace LockActors.TestKit.Batches;
+
+/// <summary>Random histories of two lock services that share a semaphore through a real store. Store calls fail before
+/// and after they are applied, and a service that records its holders crashes at any step.</summary>
+public abstract class GrantBatchSuite
+{
+    private const int Steps = 250;
+
+    [SkippableTheory]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, false)]
+    [Trait(TestLength.Name, TestLength.Medium)]
+    public async Task Batches_OfTwoServices_GrantOnlyWhatTheStoreHasReservedAndRecorded(
+        bool firstRecords, bool secondRecords)
+    {
+        ILeaseStore[] stores = [await OpenAsync(), await OpenAsync()];
+        var batches = new BatchCounts();
+        for (var seed = 1; seed <= TestLength.Of(12, 300); seed++)
+        {
+            var history = new SemaphoreHistory($"semaphore/{firstRecords}/{secondRecords}/{seed}", seed, batches);
+            DrivenService[] services =
+                [new(history, stores[0], 1, firstRecords), new(history, stores[1], 2, secondRecords)];
+            for (var step = 0; step < Steps; step++)
+            {
+                await services[history.Random.Next(services.Length)].TakeStepAsync();
+            }
+        }
+
+        Assert.True(batches.ServedInFull > 0 && batches.ServedInPart > 0, $"The histories lack a case: {batches}");
+    }
+
+    /// <summary>Opens the one store for a further process.</summary>
+    protected abstract Task<ILeaseStore> OpenAsync();
+}
