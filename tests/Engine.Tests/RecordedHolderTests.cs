@@ -26,6 +26,21 @@ public class RecordedHolderTests
         Assert.Equal(StoreVerb.None, _first.Effect.Verb);
     }
 
+    [Fact]
+    public void Release_ThatIsStoredWhileTheLastHolderLeaves_IsAnsweredBeforeTheLeaseIsRemoved()
+    {
+        var first = _key.Take(_first, 1);
+        var last = _key.Take(_first, 2);
+        _first.Release(first.Lease);
+        var call = _first.LastCall;
+        _first.Release(last.Lease);
+
+        Assert.Equal(new CallId(call), _first.AnswerFrom(_key.Store).Only(AnswerKind.Released).Call);
+
+        Assert.Equal(StoreVerb.Remove, _first.Effect.Verb);
+        _first.AnswerFrom(_key.Store).Only(AnswerKind.Released);
+    }
+
     [Theory]
     [InlineData(10)]
     [InlineData(1000)]
