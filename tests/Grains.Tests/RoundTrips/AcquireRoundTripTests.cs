@@ -51,7 +51,7 @@ public sealed class AcquireRoundTripTests(RoundTripHosts hosts, ITestOutputHelpe
         await Run.BeginCountingAfterHeldCallAsync();
         LeasesOf(await Run.FinishAsync(answers));
 
-        AssertAtMost(writes: WritesOfANewLease(store, mode));
+        AssertAtMost(writes: 1);
     }
 
     [RedisTheory]

@@ -46,7 +46,7 @@ public sealed class HandOffRoundTripTests(RoundTripHosts hosts, ITestOutputHelpe
         AssertReleased(await Run.RunAsync(Release(writer)));
         LeasesOf(await Run.FinishAsync(waiters));
 
-        AssertAtMost(writes: WritesOfANewLease(store, mode));
+        AssertAtMost(writes: 1);
     }
 
     [RedisTheory]

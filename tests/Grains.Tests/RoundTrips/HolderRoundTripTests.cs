@@ -108,19 +108,22 @@ public sealed class HolderRoundTripTests(RoundTripHosts hosts, ITestOutputHelper
         AssertAtMost(writes: 0, reads: 3);
     }
 
-    /// <summary>Each of the two loads may be followed by a read for third-party holders.</summary>
+    /// <summary>The callers share two loads. Each then reads for third-party holders, and those reads overlap.
+    /// </summary>
     [RedisTheory]
     [MemberData(nameof(Exclusive))]
-    public async Task Get_OfAFreeLock_SharesReads(HostKind host, StoreKind store, LockMode mode)
+    public async Task Get_OfAFreeLock_TakesThreeRounds(HostKind host, StoreKind store, LockMode mode)
     {
         await BeginAsync(host, store, mode);
         AssertReleased(await Run.RunAsync(Release(await HoldAsync([Request(mode)]))));
         await Run.BeginCountingAsync();
+        var before = Run.Rounds;
 
         var snapshots = await Run.RunAsync(Repeat(static (service, key, token) => service.GetAsync(key, token)));
 
         Assert.All(snapshots, static snapshot => Assert.Equal(LockState.Free, snapshot.State));
-        AssertAtMost(writes: 0, reads: 4);
+        AssertAtMost(writes: 0, reads: 2 + Callers);
+        Assert.InRange(Run.Rounds - before, 1, 3);
     }
 
     /// <summary>Gives each caller a hold. The callers re-enter an exclusive lock, and are the readers beside an

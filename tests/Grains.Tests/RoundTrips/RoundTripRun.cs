@@ -38,6 +38,9 @@ internal sealed class RoundTripRun : IAsyncDisposable
     /// <summary>The store calls of both hosts since counting began.</summary>
     public RoundTripCount Count => new([.. _gate.Passed.Skip(_uncounted)]);
 
+    /// <inheritdoc cref="StoreGate.Rounds"/>
+    public int Rounds => _gate.Rounds;
+
     /// <summary>Starts calls one after another, and passes no store call.</summary>
     /// <param name="host">Default: <see cref="Host"/>.</param>
     /// <returns>The answers, once each call has been answered or is blocked.</returns>

@@ -35,11 +35,6 @@ public abstract class RoundTripSuite(RoundTripHosts hosts, ITestOutputHelper out
 
     public Task DisposeAsync() => _run?.DisposeAsync().AsTask() ?? Task.CompletedTask;
 
-    /// <summary>How many writes may grant a free lock to all of its waiters. Where the store counts permits, the first
-    /// write reserves them all. Otherwise it grants the first waiter, and a second one may record the rest.</summary>
-    private protected static int WritesOfANewLease(StoreKind store, LockMode mode) =>
-        (store, mode) is (StoreKind.Redis or StoreKind.File, LockMode.Semaphore) ? 1 : 2;
-
     private protected async Task BeginAsync(HostKind host, StoreKind store, LockMode mode)
     {
         _run = await hosts.BeginAsync(host, store);

@@ -18,6 +18,9 @@ internal sealed class StoreGate(LockKey key, Action onChanged)
 
     public bool HoldsAny => !_held.IsEmpty;
 
+    /// <summary>How many calls have passed one after another. Calls that were held together count once.</summary>
+    public int Rounds { get; private set; }
+
     /// <summary>The methods of the calls that have passed, in order.</summary>
     public IReadOnlyCollection<string> Passed => _passed;
 
@@ -35,7 +38,7 @@ internal sealed class StoreGate(LockKey key, Action onChanged)
         }
 
         var reply = new TaskCompletionSource<T>();
-        _held.Enqueue(new(store, method, async () => reply.SetResult(await call().ConfigureAwait(false))));
+        _held.Enqueue(new(store, method, Rounds + 1, async () => reply.SetResult(await call().ConfigureAwait(false))));
         onChanged();
         return await reply.Task.ConfigureAwait(false);
     }
@@ -45,6 +48,7 @@ internal sealed class StoreGate(LockKey key, Action onChanged)
     {
         Assert.True(_held.TryDequeue(out var call));
         _passed.Enqueue(call.Method);
+        Rounds = call.Round;
         return Task.Run(call.RunAsync);
     }
 
@@ -61,5 +65,5 @@ internal sealed class StoreGate(LockKey key, Action onChanged)
         }
     }
 
-    private sealed record HeldCall(GatedLeaseStore Store, string Method, Func<Task> RunAsync);
+    private sealed record HeldCall(GatedLeaseStore Store, string Method, int Round, Func<Task> RunAsync);
 }
