@@ -124,7 +124,7 @@ internal sealed class LockRow
         }
 
         NewJournal = JournalFor(effect, permits);
-        return lease.IsOfGroup
+        return joins || lease.IsOfSemaphore
             ? StoreReply.Done with { Joined = new(joins ? Token : 0), Permits = permits, Fence = new(Fence) }
             : StoreReply.Done;
     }
