@@ -109,6 +109,7 @@ public sealed partial class LockMachine
         if (migration?.Left.Lease is { } held && _lease.IsStoredAs(held.Lease))
         {
             migration.Complete(ref _lease, ref _holders);
+            NoteExpiredOnTheWay(migration.ReaderRequests, default);
             if (Recorder is not null && !_lease.HasLoadedHolders)
             {
                 _renewals.RewriteLease();
@@ -121,20 +122,26 @@ public sealed partial class LockMachine
         }
         else if (migration?.Left.Lease is { } endedOnTheWay)
         {
-            var requests = migration.Left.Holds.DefaultIfEmpty(endedOnTheWay.Request)
-                .Union(migration.Left.Readers.Select(static reader => reader.Request).Where(static id => !id.IsNone));
-            foreach (var request in requests.Where(request => _holders.Find(request) is null))
-            {
-                NoteEnded(request, endedOnTheWay.Lease, EndReason.Expired);
-                if (_queue.Find(request) is { } repeated)
-                {
-                    // It was repeated before the load, and must not be granted a second lease.
-                    Leave(repeated, AnswerKind.Ended, EndReason.Expired);
-                }
-            }
+            var requests = migration.Left.Holds.DefaultIfEmpty(endedOnTheWay.Request).Union(migration.ReaderRequests);
+            NoteExpiredOnTheWay(requests, endedOnTheWay.Lease);
         }
 
         ApplyEarlyHolderCalls();
+    }
+
+    /// <summary>Ends the requests that held the lock before a migration, and no longer do.</summary>
+    /// <param name="lease">Their lease, if it has ended too.</param>
+    private void NoteExpiredOnTheWay(IEnumerable<RequestId> requests, LeaseId lease)
+    {
+        foreach (var request in requests.Where(request => _holders.Find(request) is null))
+        {
+            NoteEnded(request, lease, EndReason.Expired);
+            if (_queue.Find(request) is { } repeated)
+            {
+                // It was repeated before the load, and must not be granted a second lease.
+                Leave(repeated, AnswerKind.Ended, EndReason.Expired);
+            }
+        }
     }
 
     /// <summary>Adopts a stored lease as held, until its holder calls or it expires.</summary>

@@ -102,6 +102,24 @@ public class RecordedHolderTests
     }
 
     [Fact]
+    public void Acquire_ThatIsRepeatedAfterItsPermitExpiredDuringAMigration_GetsNoSecondOne()
+    {
+        _key.Take(_first, 1, ttl: 600);
+        _key.Take(_first, 2, ttl: 5);
+        var left = _first.Leave();
+        _key.Now += TimeSpan.FromSeconds(6);
+        var next = _key.Start();
+
+        next.Machine.TakeOver(left, next.Moment);
+        next.Take(2, limit: 2, wait: 60);
+        var state = _key.Store.Load(_key.Now);
+
+        Assert.Contains(
+            next.Machine.StoreLoaded([state.Lease!], state.Fence, next.Moment).Answers.ToArray(),
+            static answer => answer is { Kind: AnswerKind.Ended, Reason: EndReason.Expired });
+    }
+
+    [Fact]
     public void Acquire_WithAnotherLimitAfterACrash_IsRejected()
     {
         _key.Take(_first, 1);

@@ -21,6 +21,10 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
         HolderSilo = holders.Only?.Silo,
     };
 
+    /// <summary>The known requests of the exported readers or holders of permits.</summary>
+    public IEnumerable<RequestId> ReaderRequests =>
+        Left.Readers.Select(static reader => reader.Request).Where(static request => !request.IsNone);
+
     /// <summary>Whether the store may have a lease that was written for a waiter, without an answer. Only a load finds
     /// it, so one is needed even if that waiter has given up since.</summary>
     public bool MayHaveLeftALease(TimeSpan now) => Left.Waiting.Any(request => now < At + request.Ttl);
