@@ -9,6 +9,10 @@ public sealed partial class LockMachine
     /// waiters and records them.</summary>
     private bool ExpectsPermits => !_holders.Permits.AreScarce && !_holders.IsClosed && !_lease.IsUnclaimed;
 
+    /// <summary>Whether only the reply to the batch in flight may admit waiters: it is recording them, or the last
+    /// holder has left, and an earlier waiter of another process would be next.</summary>
+    private bool AwaitsBatch => _store.Batch is { } batch && (batch.Journal is not null || _holders.Count == 0);
+
     /// <summary>Chooses the waiters that can share a new lease with its first holder.</summary>
     /// <returns>Null if there are none, or if they need no write to join.</returns>
     private BatchPlan? PlanFollowers(Waiter first)

@@ -6,10 +6,10 @@ namespace LockActors.Engine;
 /// lease.</summary>
 public sealed partial class LockMachine
 {
-    /// <summary>Whether holders may join now. While they cannot be recorded, or a write in flight is recording them,
-    /// waiters keep their queue positions.</summary>
+    /// <summary>Whether holders may join now. While they cannot be recorded, waiters keep their queue positions.
+    /// </summary>
     private bool AdmitsHolders =>
-        _lease.MayBeJoined && !(_store.IsFailing && Recorder?.HasUnwritten == true) && _store.Batch?.Journal is null;
+        _lease.MayBeJoined && !(_store.IsFailing && Recorder?.HasUnwritten == true) && !AwaitsBatch;
 
     private void StartGranting(Waiter granting)
     {

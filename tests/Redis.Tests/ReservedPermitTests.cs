@@ -35,7 +35,7 @@ public sealed class ReservedPermitTests : OneRedisTestBase
         await relay.UntilWithheldAsync(Lock);
         var releasing = service.ReleaseAsync(Key, held.LeaseId).AsTask();
 
-        // Redis reserves the permit. The service then replaces the lease, which has no holder any more.
+        // Redis reserves the permit. The next write has the release, and waits.
         relay.DeliverUpTo(Lock);
         await relay.UntilWithheldAsync(Lock);
         Assert.Equal(LockOutcome.Busy, (await Rig.Service().AcquireAsync(Key, TryOne).Soon()).Outcome);
