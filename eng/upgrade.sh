@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Replaces the silos of a cluster one by one, from the release of a commit to today's build, under the load of clients
-# of both, and says which promises were kept. Usage: eng/upgrade.sh FROM [ROUNDS]
+# of both, and says which promises were kept. Usage: eng/upgrade.sh [--delay-ms N] FROM [ROUNDS]
+# Each reply of Redis is delayed by N ms, by default 2; 0 turns that off.
 # Before that, it runs eng/extensions.sh FROM.
 # A release with saved locks also gets semaphores and read locks, and is first upgraded and rolled back.
 # From the second round on, silos of today's build take the place of silos of today's build.
@@ -21,8 +22,13 @@ build_today() {
   done
 }
 
-if (($# < 1 || $# > 2)); then
-  echo "Usage: eng/upgrade.sh FROM [ROUNDS], where FROM is the commit or tag of a release" >&2
+delay=2
+if [[ ${1:-} == --delay-ms ]] && (($# > 1)); then
+  delay=$2
+  shift 2
+fi
+if (($# < 1 || $# > 2)) || [[ $1 == -* || ! $delay =~ ^[0-9]{1,4}$ ]]; then
+  echo "Usage: eng/upgrade.sh [--delay-ms N] FROM [ROUNDS], where FROM is the commit or tag of a release" >&2
   exit 64
 fi
 command -v redis-server >/dev/null || give_up "redis-server is not on PATH."
@@ -50,5 +56,5 @@ client=bin/LockActors.UpgradeClient/release/LockActors.UpgradeClient.dll
 cd "$folder/run" || exit 69
 dotnet "$artifacts/bin/LockActors.Upgrade/release/LockActors.Upgrade.dll" "$name" \
   "$bin/LockActors.Silo/release/LockActors.Silo.dll" "$folder/client/$client" \
-  "$artifacts/bin/LockActors.Silo/release/LockActors.Silo.dll" "$artifacts/$client" "${2:-1}" "$saves" || exit
+  "$artifacts/bin/LockActors.Silo/release/LockActors.Silo.dll" "$artifacts/$client" "${2:-1}" "$saves" "$delay" || exit
 exit "$extensions"

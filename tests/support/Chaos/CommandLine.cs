@@ -10,9 +10,11 @@ internal static class CommandLine
 {
     public const string Usage = """
         Usage: [--minutes N] [--seed N] [--setups redis,replicas,awaited,sentinel,cluster,quorum,postgres,healthy]
+                 [--delay-ms N]
                failovers [N] | kills [N [HOME]] | file-kills [N] | drain [KEYS]
         The setups share the minutes; healthy, which has no faults, gets a fifth of a share.
-        Default: 5 minutes, all setups, a random seed.
+        --delay-ms delays each reply of the store, as a network does; 0 turns that off.
+        Default: 5 minutes, all setups, a random seed, a delay of 2 ms.
         Exit codes: 0 every rule was kept, 1 not, 64 wrong arguments, 69 a program is missing.
         """;
 
@@ -36,19 +38,29 @@ internal static class CommandLine
         }
 
         var (minutes, seed, setups) = (5, Random.Shared.Next(1_000_000), Enum.GetValues<Setup>());
+        var latency = TimeSpan.FromMilliseconds(2);
         foreach (var flag in args.Chunk(2))
         {
-            (minutes, seed, setups) = flag switch
+            switch (flag)
             {
-                ["--minutes", var text] => (Number(flag[0], text, 1), seed, setups),
-                ["--seed", var text] => (minutes, Number(flag[0], text, 0), setups),
-                ["--setups", var text] =>
-                    (minutes, seed, Array.ConvertAll(text.Split(','), name => Named<Setup>(flag[0], name))),
-                _ => throw new FormatException($"'{flag[0]}' is unknown, or lacks its value."),
-            };
+                case ["--minutes", var text]:
+                    minutes = Number(flag[0], text, 1);
+                    break;
+                case ["--seed", var text]:
+                    seed = Number(flag[0], text, 0);
+                    break;
+                case ["--setups", var text]:
+                    setups = Array.ConvertAll(text.Split(','), name => Named<Setup>(flag[0], name));
+                    break;
+                case ["--delay-ms", var text]:
+                    latency = TimeSpan.FromMilliseconds(Number(flag[0], text, 0));
+                    break;
+                default:
+                    throw new FormatException($"'{flag[0]}' is unknown, or lacks its value.");
+            }
         }
 
-        return () => RunAsync(setups, TimeSpan.FromMinutes(minutes) / setups.Sum(ShareOf), seed);
+        return () => RunAsync(setups, TimeSpan.FromMinutes(minutes) / setups.Sum(ShareOf), seed, latency);
     }
 
     public static int Number(string name, string text, int least) =>
@@ -73,7 +85,7 @@ internal static class CommandLine
         };
     }
 
-    private static async Task<int> RunAsync(Setup[] setups, TimeSpan share, int seed)
+    private static async Task<int> RunAsync(Setup[] setups, TimeSpan share, int seed, TimeSpan latency)
     {
         var missing = RedisServer.WhyMissing ?? RedisServer.WhyNoOwnClock
             ?? (setups.Contains(Setup.Postgres) ? PostgresServer.WhyMissing : null);
@@ -86,7 +98,7 @@ internal static class CommandLine
         var isKept = true;
         foreach (var setup in setups)
         {
-            isKept &= await new Storm(setup, seed).RunAsync(share * ShareOf(setup));
+            isKept &= await new Storm(setup, seed, latency).RunAsync(share * ShareOf(setup));
         }
 
         return isKept ? 0 : 1;

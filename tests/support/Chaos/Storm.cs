@@ -9,7 +9,7 @@ namespace LockActors.Chaos;
 
 /// <summary>One run: faults of the store and faults of processes go on side by side, and then the history is checked.
 /// The seed decides their order, victims and lengths, but not how processes interleave.</summary>
-internal sealed class Storm(Setup setup, int seed)
+internal sealed class Storm(Setup setup, int seed, TimeSpan latency)
 {
     private static readonly TimeSpan LongestLag = TimeSpan.FromSeconds(2);
 
@@ -27,7 +27,7 @@ internal sealed class Storm(Setup setup, int seed)
             $"{setup}, seed {seed}: {(isHealthy ? "no " : "")}faults for {length.TotalSeconds:0} s, then the check.");
         var random = new Random(seed ^ ((int)setup << 24));
         await using var membership = await RedisServer.StartAsync();
-        await using var store = await Store.StartAsync(setup);
+        await using var store = await Store.StartAsync(setup, latency);
         using var fleet = new Fleet(store, membership, random, isHealthy);
         try
         {
@@ -39,6 +39,9 @@ internal sealed class Storm(Setup setup, int seed)
                     HarmAsync(store.Harms, new Random(random.Next()), until),
                     HarmAsync(fleet.Harms, new Random(random.Next()), until)));
             await Task.WhenAll(fleet.Clients.Select(static client => client.EndAsync()));
+
+            // The check comes last, because restarts and failovers change the addresses that a store announces.
+            Console.WriteLine($"  {await store.CheckLatencyAsync()}");
         }
         catch (Exception error)
         {

@@ -34,7 +34,7 @@ public sealed partial class RedisCluster
         ];
 
         int NumberOf(string[] node) =>
-            _servers.FindIndex(server => node[1].StartsWith($"{server.EndPoint}@", StringComparison.Ordinal));
+            _servers.FindIndex(server => node[1].StartsWith($"{server.AnnouncedEndPoint}@", StringComparison.Ordinal));
     }
 
     /// <summary>A line for each node, with its id, address, flags, master and slots.</summary>

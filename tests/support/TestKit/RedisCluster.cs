@@ -71,7 +71,7 @@ public sealed partial class RedisCluster : IAsyncDisposable
             "the replica", Patience);
 
         // Clients ask the master which replicas there are.
-        var known = $"{await IdOfAsync(replica)} 127.0.0.1:{_servers[replica].Port}@";
+        var known = $"{await IdOfAsync(replica)} {_servers[replica].AnnouncedEndPoint}@";
         await Poll.UntilAsync(
             async () => (await AskAsync(master, "NODES")).Split('\n').Any(line =>
                 line.StartsWith(known, StringComparison.Ordinal) && line.Contains(" slave ", StringComparison.Ordinal)),

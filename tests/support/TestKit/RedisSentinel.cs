@@ -48,13 +48,13 @@ public sealed class RedisSentinel : IAsyncDisposable
             all._servers.Add(await RedisServer.StartAsync(own));
             all._servers.Add(await RedisServer.StartAsync(own with
             {
-                ExtraArguments = [.. own.ExtraArguments, "--replicaof", "127.0.0.1", $"{all.First.Port}"],
+                ExtraArguments = [.. own.ExtraArguments, "--replicaof", "127.0.0.1", $"{all.First.AnnouncedPort}"],
             }));
             string[] words =
             [
-                $"monitor {Service} 127.0.0.1 {all.First.Port} 1",
+                $"monitor {Service} 127.0.0.1 {all.First.AnnouncedPort} 1",
                 $"down-after-milliseconds {Service} {Never.TotalMilliseconds:0}",
-                $"known-replica {Service} 127.0.0.1 {all.Second.Port}",
+                $"known-replica {Service} 127.0.0.1 {all.Second.AnnouncedPort}",
                 .. lines,
             ];
             all._servers.Add(await RedisServer.StartAsync(new RedisServerOptions
@@ -104,7 +104,7 @@ public sealed class RedisSentinel : IAsyncDisposable
     public async Task<RedisServer> MasterAsync()
     {
         var address = (IPEndPoint)(await Ask.SentinelGetMasterAddressByNameAsync(Service))!;
-        return _servers.Single(server => server.Port == address.Port);
+        return _servers.Single(server => server.AnnouncedPort == address.Port);
     }
 
     /// <summary>Starts a master that was killed again, without its data. Has Sentinel make it a replica, and waits

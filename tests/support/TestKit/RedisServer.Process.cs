@@ -41,6 +41,9 @@ public sealed partial class RedisServer
         var append = _options.Durable ? "yes" : "no";
         string[] file = _options.ConfigurationFile is null ? [] : [Path.Combine(_folder, "redis.conf")];
         Array.ForEach(file, path => File.WriteAllText(path, _options.ConfigurationFile));
+        string[] announced = _relay is null
+            ? []
+            : ["--replica-announce-port", $"{AnnouncedPort}", "--cluster-announce-port", $"{AnnouncedPort}"];
         string[] program = [.. _options.Launcher, executable];
         return new ProcessStartInfo(program[0],
         [
@@ -48,7 +51,7 @@ public sealed partial class RedisServer
             "--bind", IPAddress.Loopback.ToString(), "--port", $"{port}",
             "--dir", _folder, "--logfile", "redis.log", "--daemonize", "no",
             "--save", "", "--appendonly", append, "--appendfsync", "always",
-            .. _options.ExtraArguments, .. _restartArguments,
+            .. announced, .. _options.ExtraArguments, .. _restartArguments,
         ])
         {
             WorkingDirectory = _folder,

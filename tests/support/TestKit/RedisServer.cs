@@ -10,12 +10,16 @@ public sealed partial class RedisServer : IAsyncDisposable
     private static readonly string? Executable = Executables.Find("redis-server");
     private readonly RedisServerOptions _options;
     private readonly string _folder = Directory.CreateTempSubdirectory("lockactors-redis-").FullName;
+    private readonly ReplicationPath? _relay;
     private Process? _process;
     private string[] _restartArguments = [];
 
     private RedisServer(RedisServerOptions options)
     {
         _options = options;
+
+        // The server announces the relay's port, so the relay exists before the server has a port.
+        _relay = options.Latency > TimeSpan.Zero ? new(port: 0, options.Latency) : null;
         AppDomain.CurrentDomain.ProcessExit += KillAtExit;
     }
 
@@ -27,6 +31,13 @@ public sealed partial class RedisServer : IAsyncDisposable
 
     /// <summary>Where to connect: <c>127.0.0.1:port</c>.</summary>
     public string EndPoint => $"{IPAddress.Loopback}:{Port}";
+
+    /// <summary>The port that the server announces to Sentinel and to a Redis Cluster. With a
+    /// <see cref="RedisServerOptions.Latency"/> it is a relay's, and otherwise <see cref="Port"/>.</summary>
+    public int AnnouncedPort => _relay?.Port ?? Port;
+
+    /// <summary>The address of <see cref="AnnouncedPort"/>.</summary>
+    public string AnnouncedEndPoint => $"{IPAddress.Loopback}:{AnnouncedPort}";
 
     /// <summary>True from start to kill, frozen or not.</summary>
     public bool IsRunning => _process is { HasExited: false };
@@ -103,6 +114,7 @@ public sealed partial class RedisServer : IAsyncDisposable
     {
         AppDomain.CurrentDomain.ProcessExit -= KillAtExit;
         await KillAsync();
+        await (_relay?.DisposeAsync() ?? default);
         FreePorts.Release(Port);
         await Folders.DeleteAsync(_folder);
     }
@@ -117,6 +129,7 @@ public sealed partial class RedisServer : IAsyncDisposable
             if (await TryStartAsync(port))
             {
                 Port = port;
+                _relay?.LeadTo(this);
                 FreePorts.Reserve(port);
                 if (!_options.MayHaveForgotten)
                 {

@@ -16,6 +16,9 @@ public sealed record RedisServerOptions
     /// <summary>Whether its wall clock can be stepped, by libfaketime. Default: false.</summary>
     public bool HasOwnClock { get; init; }
 
+    /// <summary>The delay of each reply at <see cref="RedisServer.AnnouncedEndPoint"/>. Default: none.</summary>
+    public TimeSpan Latency { get; init; }
+
     /// <summary>A program that runs the server, such as a profiler, with its arguments. Default: none.</summary>
     public IReadOnlyList<string> Launcher { get; init; } = [];
 

@@ -30,6 +30,9 @@ public abstract class TcpRelay : IAsyncDisposable
     /// <summary>Where to connect: <c>127.0.0.1:port</c>.</summary>
     public string EndPoint => $"{Listener.LocalEndpoint}";
 
+    /// <summary>The port of <see cref="EndPoint"/>.</summary>
+    public int Port => ((IPEndPoint)Listener.LocalEndpoint).Port;
+
     /// <summary>How many connections were accepted so far.</summary>
     public int Connections => Volatile.Read(ref _accepted);
 

@@ -15,12 +15,15 @@ internal static class RollingUpgrade
     /// <summary>Otherwise a release frees the lock at once.</summary>
     private static readonly TimeSpan LongestHandOff = TimeSpan.FromSeconds(1);
 
+    /// <param name="latency">The delay of each reply of Redis.</param>
     /// <returns>Whether every promise was kept.</returns>
-    public static async Task<bool> RunAsync(Build from, Build to, int rounds)
+    public static async Task<bool> RunAsync(Build from, Build to, int rounds, TimeSpan latency)
     {
-        await using var redis = await RedisServer.StartAsync();
+        await using var server = await RedisServer.StartAsync(new() { Latency = latency });
+        var redis = server.AnnouncedEndPoint;
+        Console.WriteLine(await LatencyCheck.RunAsync([redis], LatencyCheck.RedisPing, latency));
         var clusterId = $"upgrade-{Guid.NewGuid():N}";
-        var silos = Enumerable.Range(0, 3).Select(_ => new Silo(redis.EndPoint, clusterId)).ToList();
+        var silos = Enumerable.Range(0, 3).Select(_ => new Silo(redis, clusterId)).ToList();
         var clients = new List<(string Name, ChildProcess Process)>();
         using var balancer = new Balancer(silos);
         AppDomain.CurrentDomain.ProcessExit += EndAll;
@@ -33,7 +36,7 @@ internal static class RollingUpgrade
 
             var ports = string.Join(", ", silos.Select(static silo => silo.Port));
             Console.WriteLine($"Three silos of {from.Name} serve HTTP on ports {ports}.");
-            clients.AddRange(StartClients([from, to], balancer.Address, redis.EndPoint, clusterId));
+            clients.AddRange(StartClients([from, to], balancer.Address, redis, clusterId));
             await Task.WhenAll(clients.Select(static client => client.Process.HearAsync("ready")));
             clients.ForEach(client => client.Process.Tell(from.SavesLocks ? "go saving" : "go"));
             List<(string Name, TimeSpan From)> stages = [($"silos of {from.Name}", Now())];

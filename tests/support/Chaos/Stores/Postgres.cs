@@ -15,10 +15,13 @@ internal sealed class Postgres(PostgresServer server) : Store(server)
             + "WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()")),
     ];
 
+    protected override ReadOnlyMemory<byte> Ping => LatencyCheck.PostgresPing;
+
     public override string[] Open() => [];
 
     public override Dictionary<string, string> OpenForSilo(bool shortFences) => new()
     {
-        ["LOCKACTORS_STORE__POSTGRES"] = $"{server.Connection};Port={Add(ReplicationPath.To(server))[0].Split(':')[1]}",
+        ["LOCKACTORS_STORE__POSTGRES"] =
+            $"{server.Connection};Port={Add(ReplicationPath.To(server, Latency))[0].Split(':')[1]}",
     };
 }

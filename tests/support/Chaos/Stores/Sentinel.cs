@@ -14,6 +14,9 @@ internal sealed class Sentinel(RedisSentinel redis) : Store(redis)
 
     public override string[] Open() => [redis.ConnectionString];
 
+    protected override async Task<IEnumerable<string>> AddressesAsync() =>
+        [(await redis.MasterAsync()).AnnouncedEndPoint];
+
     private async Task FailOverAsync()
     {
         await redis.FailOverAsync();

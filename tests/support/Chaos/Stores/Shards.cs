@@ -33,9 +33,9 @@ internal sealed class Shards(RedisCluster redis) : Store(redis)
         new("move the slot of a marker", random => MoveAsync(random, "{*}:server", 1)),
     ];
 
-    public static async Task<Shards> StartAsync()
+    public static async Task<Shards> StartAsync(TimeSpan latency)
     {
-        var redis = await RedisCluster.StartAsync(Count, Options);
+        var redis = await RedisCluster.StartAsync(Count, Options with { Latency = latency });
         try
         {
             for (var master = 0; master < Count; master++)
@@ -53,8 +53,13 @@ internal sealed class Shards(RedisCluster redis) : Store(redis)
         }
     }
 
-    /// <summary>A cluster tells its clients the servers' own addresses, so no path can be put between them.</summary>
-    public override string[] Open() => [string.Join(',', redis.Servers.Select(static server => server.EndPoint))];
+    /// <summary>A cluster tells all clients the same addresses, so no process can have a path of its own.</summary>
+    public override string[] Open() =>
+        [string.Join(',', redis.Servers.Select(static server => server.AnnouncedEndPoint))];
+
+    protected override async Task<IEnumerable<string>> AddressesAsync() =>
+        (await redis.Servers[0].AskAsync("CLUSTER NODES")).Split('\n', StringSplitOptions.RemoveEmptyEntries)
+        .Select(static node => node.Split(' ', '@')[1]);
 
     private Harm Failover(string name, Func<int, int, Random, Task> failOver) => new(
         name,

@@ -12,26 +12,34 @@ internal abstract class Store(params IAsyncDisposable[] servers) : IAsyncDisposa
     /// <summary>How many replicas must have a lease.</summary>
     public int Awaited { get; init; }
 
+    /// <summary>The delay of each reply to a silo or a client process.</summary>
+    public TimeSpan Latency { get; private set; }
+
+    /// <summary>A request that the store answers at once.</summary>
+    protected virtual ReadOnlyMemory<byte> Ping => LatencyCheck.RedisPing;
+
     /// <summary>What one process sends and is sent is held up, and arrives late.</summary>
     protected Harm Cut => CutOf("cut a process off", _paths);
 
     /// <summary>To its clients the store is frozen.</summary>
     protected Harm CutAll => CutOf("cut all off", [[.. _paths.SelectMany(static paths => paths)]]);
 
-    public static async Task<Store> StartAsync(Setup setup)
+    public static async Task<Store> StartAsync(Setup setup, TimeSpan latency)
     {
         var options = new RedisServerOptions { HasOwnClock = true };
-        return setup switch
+        Store store = setup switch
         {
             Setup.Replicas => new Replicas(await ReplicatedRedis.StartAsync(TimeSpan.FromMilliseconds(200), options)),
             Setup.Awaited =>
                 new Replicas(await ReplicatedRedis.StartAsync(TimeSpan.FromMilliseconds(20), options)) { Awaited = 1 },
-            Setup.Sentinel => new Sentinel(await RedisSentinel.StartAsync()),
-            Setup.Cluster => await Shards.StartAsync(),
+            Setup.Sentinel => new Sentinel(await RedisSentinel.StartAsync(new() { Latency = latency })),
+            Setup.Cluster => await Shards.StartAsync(latency),
             Setup.Postgres => new Postgres(await PostgresServer.StartAsync()),
             _ => new Masters(await Task.WhenAll(
                 Enumerable.Repeat(options, setup == Setup.Quorum ? 3 : 1).Select(RedisServer.StartAsync))),
         };
+        store.Latency = latency;
+        return store;
     }
 
     /// <summary>The masters for one more process; none where only silos reach the store.</summary>
@@ -42,6 +50,9 @@ internal abstract class Store(params IAsyncDisposable[] servers) : IAsyncDisposa
         .Select(static (master, i) => ($"LOCKACTORS_STORE__MASTERS__{i}", master))
         .Append(("LOCKACTORS_STORE__REPLICAS", $"{Awaited}"))
         .Append(("LOCKACTORS_STORE__SHORTFENCES", $"{shortFences}")).ToDictionary();
+
+    /// <inheritdoc cref="LatencyCheck.RunAsync"/>
+    public async Task<string> CheckLatencyAsync() => await LatencyCheck.RunAsync(await AddressesAsync(), Ping, Latency);
 
     public async ValueTask DisposeAsync()
     {
@@ -68,8 +79,13 @@ internal abstract class Store(params IAsyncDisposable[] servers) : IAsyncDisposa
             }
         });
 
+    /// <summary>The addresses to which silos and client processes now send their commands.</summary>
+    protected virtual Task<IEnumerable<string>> AddressesAsync() =>
+        Task.FromResult(_paths.SelectMany(static paths => paths).Select(static path => path.EndPoint));
+
     /// <summary>Addresses of the servers that <see cref="Cut"/> cuts together.</summary>
-    protected string[] PathsTo(params RedisServer[] targets) => Add(Array.ConvertAll(targets, ReplicationPath.To));
+    protected string[] PathsTo(params RedisServer[] targets) =>
+        Add(Array.ConvertAll(targets, target => ReplicationPath.To(target, Latency)));
 
     protected string[] Add(params ReplicationPath[] paths)
     {
