@@ -1,6 +1,5 @@
 using System.Net.Sockets;
 using System.Threading.Channels;
-using LockActors.Bench.Harness;
 
 namespace LockActors.TestKit;
 
@@ -8,7 +7,7 @@ namespace LockActors.TestKit;
 /// way, or not arrive.</summary>
 public sealed class ReplicationPath : TcpRelay
 {
-    private readonly PreciseDelay? _latency;
+    private readonly LatencyTimer? _latency;
     private volatile TaskCompletionSource _isWhole = new();
 
     /// <param name="latency">The delay of each reply. Unlike <see cref="Lag"/>, which is polled, it is exact enough for
