@@ -17,6 +17,9 @@ internal sealed class Storm(Setup setup, int seed, TimeSpan latency)
     /// has a TTL of up to 5 s.</summary>
     private static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(10);
 
+    /// <summary>How long a busy machine may need to finish the write of a lease, and to remove it again.</summary>
+    private static readonly TimeSpan UndoTime = TimeSpan.FromMilliseconds(500);
+
     private readonly ConcurrentQueue<Fault> _faults = new();
     private readonly List<string> _problems = [];
 
@@ -82,9 +85,10 @@ internal sealed class Storm(Setup setup, int seed, TimeSpan latency)
         string.Join(", ", names.Order().CountBy(static name => name).Select(static one => $"{one.Key} {one.Value}"));
 
     /// <summary>The waits of a storm are so short that a busy machine can use them up, so only tries are
-    /// judged.</summary>
-    private static Call WithoutTimeout(Call call) =>
-        call is { Answer: Answer.No, Wait.Ticks: > 0 } ? call with { Answer = Answer.Unknown } : call;
+    /// judged. A waiter whose lease was being written when it gave up occupies the lock until that is undone.</summary>
+    private static Call WithoutTimeout(Call call) => call is { Answer: Answer.No, Wait.Ticks: > 0 }
+        ? call with { Answer = Answer.Unknown, Freed = call.Answered + UndoTime }
+        : call;
 
     /// <summary>Each fault has its turn before any comes again.</summary>
     private async Task HarmAsync(Harm[] harms, Random random, TimeSpan until)
