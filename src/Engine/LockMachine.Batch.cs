@@ -104,9 +104,10 @@ public sealed partial class LockMachine
         }
 
         AdmitTogether();
-        if ((batch.Journal is not null && !isRecorded) || OutlastsItsHolders)
+        if ((batch.Journal is not null && !isRecorded) || OutlastsItsHolders
+            || (NextWaiter is null && SharesPermits && _holders.Permits.HasUnreturned))
         {
-            // The store must not keep records or time for waiters that did not become holders.
+            // The store must not keep records, time or permits for waiters that did not become holders.
             _renewals.RewriteLease();
         }
     }

@@ -85,6 +85,20 @@ public class GrantBatchTests
     }
 
     [Fact]
+    public void Permits_OfWaitersThatLeaveDuringAWriteWithoutAJournal_AreReturnedAtOnce()
+    {
+        var rig = Rig.OnStore(sharesReaders: true);
+        rig.Take(1, Limit);
+        rig.Placed();
+        rig.Take(2, Limit, wait: 60);
+        rig.Cancel(2);
+
+        rig.PlacedInFull();
+
+        Assert.Equal((StoreVerb.Extend, 1), (rig.Effect.Verb, rig.Effect.Permits));
+    }
+
+    [Fact]
     public void Batch_ThatTheStoreServesInPart_IsRecordedAsFarAsItFitsBeforeAnyWaiterIsTold()
     {
         QueueBehindTheRenewal(2, 100);
