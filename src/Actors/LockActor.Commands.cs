@@ -42,7 +42,7 @@ public sealed partial class LockActor
     {
         if (cancellationToken.IsCancellationRequested)
         {
-            slot?.Dispose();
+            slot?.End(CallEnding.Unanswered);
             return ValueTask.FromCanceled<AcquireReply>(cancellationToken);
         }
 

@@ -122,6 +122,7 @@ public sealed partial class LockActor
                 ? null
                 : _machine.Leave(now.Monotonic);
             Volatile.Write(ref _isOver, true);
+            FreeSlot_NeedsTurn();
             _open.Answer(new Answer { Kind = AnswerKind.Unavailable });
             return left;
         }
@@ -227,6 +228,7 @@ public sealed partial class LockActor
         }
 
         Volatile.Write(ref _isOver, true);
+        FreeSlot_NeedsTurn();
         Volatile.Write(ref _retired, true);
         _open.Answer(new Answer { Kind = AnswerKind.Unavailable });
         _drained?.TrySetResult();

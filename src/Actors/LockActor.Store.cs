@@ -25,6 +25,9 @@ public sealed partial class LockActor
     /// shown its holder.</summary>
     private AcquireGate.Slot? _slot;
 
+    /// <summary>Whether a store call has failed since the key got its slot.</summary>
+    private bool _hasStoreFailed;
+
     /// <inheritdoc cref="LockMachine.MayHaveLostLease"/>
     internal bool MayHaveLostLease
     {
@@ -43,20 +46,21 @@ public sealed partial class LockActor
     {
         if (_table.Gate is not { } gate || _slot is not null || _isOver || _machine.HasCallers)
         {
-            slot?.Dispose();
+            slot?.End(CallEnding.Unanswered);
             return true;
         }
 
+        _hasStoreFailed = false;
         _slot = slot ?? gate.TryEnter();
         return _slot is not null;
     }
 
     private void FreeSlot_NeedsTurn()
     {
-        if (_slot is { } slot && (!_machine.IsChanging || _machine.Tally(_machine.At.Monotonic).Held))
+        if (_slot is { } slot && (_isOver || !_machine.IsChanging || _machine.Tally(_machine.At.Monotonic).Held))
         {
             _slot = null;
-            slot.Dispose();
+            slot.End(_isOver || _hasStoreFailed ? CallEnding.Unanswered : CallEnding.Answered);
         }
     }
 
@@ -95,6 +99,7 @@ public sealed partial class LockActor
 
     private Decision ApplyReply_NeedsTurn(in StoreReply reply, Moment now)
     {
+        _hasStoreFailed |= reply.Outcome == StoreOutcome.Failed;
         if (_loaded?.Value is { } found)
         {
             // The cause of an earlier failure is kept, because a caller may be about to read it.

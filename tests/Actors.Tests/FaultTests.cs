@@ -64,6 +64,22 @@ public sealed class FaultTests : IDisposable
     }
 
     [Fact]
+    public async Task Acquire_AfterTheFaultsOfManyActors_FindsRoomAtTheGate()
+    {
+        _store.Throws = Broken;
+        for (var i = 0; i < AcquireGate.Capacity; i++)
+        {
+            var broken = await _service.AcquireAsync($"k{i}", Some.LockRequest(i + 2)).Soon();
+            Assert.Equal(LockOutcome.Unavailable, broken.Outcome);
+        }
+
+        _store.Throws = null;
+        _store.IsGated = false;
+
+        Assert.True((await AcquireAsync(1).Soon()).IsGranted);
+    }
+
+    [Fact]
     public async Task Acquire_WhenTheStoreBreaksAtOnce_IsUnavailable()
     {
         await _service.GetAsync(Some.Key);

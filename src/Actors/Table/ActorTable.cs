@@ -31,7 +31,7 @@ internal sealed class ActorTable : IDisposable
         Memory = memory;
         Time = time;
         Monitor = monitor;
-        Gate = store.IsDurable ? new(time, AcquireGate.StorePeriod) : null;
+        Gate = store.IsDurable ? new(time, AcquireGate.StoreStallTimeout) : null;
         _restorer = new LeaseRestorer(Index, store.Find<IHasGracePeriod>(), time);
         store.MayHaveForgotten += _restorer.Start;
         Recalls = store.Find<ILeaseRecallChannel>();

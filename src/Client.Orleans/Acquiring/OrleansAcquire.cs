@@ -255,10 +255,11 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
             : _transport.NewAcquires;
         var entering = gate.EnterAsync(AcquireGate.PatienceOf(Request, call.WaitedFor), cancellationToken);
         var hasWaited = !entering.IsCompleted;
-        using var slot = await entering.ConfigureAwait(false);
+        var slot = await entering.ConfigureAwait(false);
         if (slot is null || (hasWaited && Notice is not null))
         {
             // A waiter keeps its position for a while without this poll, and needs none once it has its grant.
+            slot?.End(CallEnding.Unanswered);
             _transport.ThrowIfClosed();
             return _wasQueued ? new(LockOutcome.Queued) : AcquireGate.Overloaded;
         }
@@ -270,12 +271,27 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         }
 
         _wasSent = true;
-        var (result, cause) = await _transport.CallAsync(
-            static (grain, call) => grain.AcquireAsync(call),
-            call,
-            Key,
-            cancellationToken,
-            call.Wait > TimeSpan.Zero ? LongestCall : LongestTry);
+        AcquireResult? result = null;
+        string? cause;
+        try
+        {
+            (result, cause) = await _transport.CallAsync(
+                static (grain, call) => grain.AcquireAsync(call),
+                call,
+                Key,
+                cancellationToken,
+                call.Wait > TimeSpan.Zero ? LongestCall : LongestTry);
+        }
+        finally
+        {
+            slot.Value.End(result?.Outcome switch
+            {
+                null or LockOutcome.Unavailable => CallEnding.Unanswered,
+                LockOutcome.Granted when call.Hold <= TimeSpan.Zero => CallEnding.Answered,
+                _ => CallEnding.MayHaveWaited,
+            });
+        }
+
         _answered = result is not null;
         if (result is null)
         {

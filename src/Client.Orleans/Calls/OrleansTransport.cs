@@ -18,8 +18,8 @@ internal sealed class OrleansTransport : IDisposable
         _time = time;
         _locks = new LockGrains(grains);
         Options = options;
-        NewAcquires = new(time, AcquireGate.TransportPeriod);
-        QueuedAcquires = new(time, AcquireGate.TransportPeriod);
+        NewAcquires = new(time, AcquireGate.TransportStallTimeout);
+        QueuedAcquires = new(time, AcquireGate.TransportStallTimeout);
         Polls = new DeadlineTimer<OrleansAcquire>(
             time,
             static (waiting, _) => waiting.Signal(),

@@ -12,6 +12,7 @@ namespace LockActors.Client.Http;
 /// call-specific data to each request.</param>
 internal sealed class HttpBatcher(HttpSender calls, HttpLockOptions options, TimeProvider time) : IThreadPoolWorkItem
 {
+    private const int Ok = 200;
     private const int Accepted = 202;
     private const int TooManyRequests = 429;
     private const int BadGateway = 502;
@@ -37,7 +38,7 @@ internal sealed class HttpBatcher(HttpSender calls, HttpLockOptions options, Tim
             if (queued is not null
                 && await AddToBatchAsync(queued, cancellationToken).ConfigureAwait(false) is { } answer)
             {
-                slot?.Dispose();
+                slot?.End(EndingOf(answer, isLongPoll: false));
                 slot = null;
                 if (answer.Status != Accepted || held <= TimeSpan.Zero)
                 {
@@ -46,11 +47,13 @@ internal sealed class HttpBatcher(HttpSender calls, HttpLockOptions options, Tim
             }
 
             var alone = await PostAsync(key, call, held, cancellationToken).ConfigureAwait(false);
+            slot?.End(EndingOf(alone, isLongPoll: held > TimeSpan.Zero));
+            slot = null;
             return queued is { WasSent: true } ? alone with { WasResent = true } : alone;
         }
         finally
         {
-            slot?.Dispose();
+            slot?.End(CallEnding.Unanswered);
             Interlocked.Decrement(ref _inFlight);
         }
     }
@@ -79,6 +82,13 @@ internal sealed class HttpBatcher(HttpSender calls, HttpLockOptions options, Tim
             _ = SendAsync(batch);
         }
     }
+
+    private static CallEnding EndingOf(in HttpResult result, bool isLongPoll) => result switch
+    {
+        { IsTransient: true } => CallEnding.Unanswered,
+        { Status: Ok } when !isLongPoll => CallEnding.Answered,
+        _ => CallEnding.MayHaveWaited,
+    };
 
     /// <summary>Whether a call may be batched. A call whose trace is recorded is sent alone, so that the trace includes
     /// the server's span.</summary>

@@ -38,7 +38,7 @@ public sealed partial class HttpLockService
         _log = log ?? NullLogger<HttpLockService>.Instance;
         _calls = new HttpSender(server, _options, _time);
         _batches = new HttpBatcher(_calls, _options, _time);
-        NewAcquires = new(_time, AcquireGate.TransportPeriod);
+        NewAcquires = new(_time, AcquireGate.TransportStallTimeout);
     }
 
     /// <summary>Limits the acquires that the server has neither answered nor queued.</summary>

@@ -22,7 +22,7 @@ public sealed class HttpOverloadTests
 
         await UntilAsync("renew", 1);
         await UntilAsync("acquire", AcquireGate.Capacity);
-        clock.Advance(2 * AcquireGate.TransportPeriod);
+        clock.Advance(AcquireGate.TransportStallTimeout);
         await UntilAsync("acquire", AcquireGate.Capacity + 10);
 
         Task UntilAsync(string verb, int count) => Poll.UntilAsync(

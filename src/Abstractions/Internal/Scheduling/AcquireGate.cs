@@ -1,24 +1,25 @@
 namespace LockActors;
 
-/// <summary>Limits the acquire calls that are in flight. Further ones wait here in order, where they cost nothing.
-/// Renewals, confirmations and releases never pass a gate, so no queue behind it has many calls ahead of them.
-/// </summary>
-/// <remarks>A concurrency limiter would let the calls to one silo or shard that hangs stop all others. Here a call no
-/// longer counts once callers have waited for it for one to two periods.</remarks>
-internal sealed class AcquireGate(TimeProvider time, TimeSpan period) : IDeadlineOwner, IThreadPoolWorkItem, IDisposable
+/// <summary>The queue of the acquire calls that an <see cref="AcquireLimit"/> does not admit yet. They wait here in
+/// order, where they cost nothing. Renewals, confirmations and releases never pass a gate, so no queue behind it delays
+/// them for long.</summary>
+/// <param name="stallTimeout">How long a call counts against the limit if no later call is answered.</param>
+internal sealed class AcquireGate(TimeProvider time, TimeSpan stallTimeout)
+    : IDeadlineOwner, IThreadPoolWorkItem, IDisposable
 {
     /// <summary>How many waiters are turned away before other work gets a thread. Each of their callers throws an
     /// exception, so thousands at once would hold up renewals for seconds.</summary>
     private const int RefusalsAtOnce = 32;
 
-    /// <summary>Enough to keep the processors busy, and few enough that they serve them within milliseconds.</summary>
+    /// <summary>The calls in flight that a gate always admits. They are enough to keep the processors busy, and few
+    /// enough to be served within milliseconds.</summary>
     public static readonly int Capacity = Math.Clamp(64 * Environment.ProcessorCount, 128, 1024);
 
-    /// <summary>The period for calls to a lock service, whose own gate protects its store.</summary>
-    public static readonly TimeSpan TransportPeriod = TimeSpan.FromMilliseconds(100);
+    /// <summary>The stall timeout for calls to a lock service, whose own gate protects its store.</summary>
+    public static readonly TimeSpan TransportStallTimeout = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>The period for calls to a lease store.</summary>
-    public static readonly TimeSpan StorePeriod = TimeSpan.FromMilliseconds(500);
+    /// <summary>The stall timeout for calls to a lease store.</summary>
+    public static readonly TimeSpan StoreStallTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>The reply to an acquire that was not admitted in time.</summary>
     public static readonly AcquireReply Overloaded = new(
@@ -34,18 +35,14 @@ internal sealed class AcquireGate(TimeProvider time, TimeSpan period) : IDeadlin
     private static readonly TimeSpan LeastPatience = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
+    private readonly AcquireLimit _limit = new(time, Capacity, stallTimeout);
     private readonly LinkedList<Waiter> _waiting = new();
     private readonly Queue<Waiter> _refused = new();
     private DeadlineTimer<IDeadlineOwner>? _timer;
-    private long _periodNumber;
-    private int _enteredNow;
-    private int _enteredBefore;
     private bool _isTicking;
     private bool _isDisposed;
 
     int IDeadlineOwner.DeadlinePlace { get; set; }
-
-    private bool HasRoom => _enteredNow + _enteredBefore < Capacity || _isDisposed;
 
     /// <summary>How long a request may wait at a gate: until its wait or its long poll ends.</summary>
     public static TimeSpan PatienceOf(LockRequest request, TimeSpan waitedFor)
@@ -65,7 +62,7 @@ internal sealed class AcquireGate(TimeProvider time, TimeSpan period) : IDeadlin
     {
         lock (_lock)
         {
-            return HasRoom ? Enter_NeedsLock() : null;
+            return TryEnter_NeedsLock();
         }
     }
 
@@ -75,9 +72,9 @@ internal sealed class AcquireGate(TimeProvider time, TimeSpan period) : IDeadlin
         Waiter waiter;
         lock (_lock)
         {
-            if (HasRoom)
+            if (TryEnter_NeedsLock() is { } slot)
             {
-                return new(Enter_NeedsLock());
+                return new(slot);
             }
 
             waiter = new();
@@ -140,8 +137,7 @@ internal sealed class AcquireGate(TimeProvider time, TimeSpan period) : IDeadlin
         {
             if (owner == this)
             {
-                _periodNumber++;
-                (_enteredBefore, _enteredNow, _isTicking) = (_enteredNow, 0, false);
+                _isTicking = false;
                 Admit_NeedsLock();
                 Tick_NeedsLock();
             }
@@ -152,28 +148,33 @@ internal sealed class AcquireGate(TimeProvider time, TimeSpan period) : IDeadlin
         }
     }
 
-    private void Exit(long enteredIn)
+    private void Exit(long start, CallEnding ending)
     {
         lock (_lock)
         {
-            _enteredNow -= enteredIn == _periodNumber ? 1 : 0;
-            _enteredBefore -= enteredIn == _periodNumber - 1 ? 1 : 0;
+            _limit.End(start, ending);
             Admit_NeedsLock();
         }
     }
 
-    private Slot Enter_NeedsLock()
+    /// <summary>Time alone can make room, which belongs to the waiters first.</summary>
+    private Slot? TryEnter_NeedsLock()
     {
-        _enteredNow++;
-        return new(this, _periodNumber);
+        if (_isDisposed)
+        {
+            return default(Slot);
+        }
+
+        Admit_NeedsLock();
+        return _waiting.Count == 0 && _limit.TryStart(out var start) ? new(this, start) : null;
     }
 
     private void Admit_NeedsLock()
     {
-        while (HasRoom && _waiting.First?.Value is { } first)
+        while (_waiting.First?.Value is { } first && _limit.TryStart(out var start))
         {
             Remove_NeedsLock(first);
-            first.SetResult(Enter_NeedsLock());
+            first.SetResult(new(this, start));
         }
     }
 
@@ -193,20 +194,22 @@ internal sealed class AcquireGate(TimeProvider time, TimeSpan period) : IDeadlin
         _timer!.Remove(waiter);
     }
 
-    /// <summary>Periods pass only while callers wait, so a gate with room reads no clock.</summary>
+    /// <summary>Checks the limit periodically while callers wait, because hung calls stop counting as they age.
+    /// </summary>
     private void Tick_NeedsLock()
     {
         if (!_isTicking && _waiting.Count > 0)
         {
             _isTicking = true;
-            _timer!.Set(this, time.Monotonic() + period);
+            _timer!.Set(this, time.Monotonic() + AcquireLimit.Slice);
         }
     }
 
-    /// <summary>The place of one call in flight. Dispose of it exactly once.</summary>
-    public readonly struct Slot(AcquireGate gate, long enteredIn) : IDisposable
+    /// <summary>The admission of one call. End it exactly once.</summary>
+    /// <param name="gate">Null if the gate was disposed.</param>
+    public readonly struct Slot(AcquireGate? gate, long start)
     {
-        public void Dispose() => gate.Exit(enteredIn);
+        public void End(CallEnding ending) => gate?.Exit(start, ending);
     }
 
     private sealed class Waiter()
