@@ -35,6 +35,7 @@ internal static class Commands
         ["hot-key"] = HotKeyBench.RunAsync,
         ["history"] = static (options, _) => HistoryBench.RunAsync(options.Keys ?? ManyKeys),
         ["overload"] = OverloadBench.RunAsync,
+        ["gates"] = GatesBench.RunAsync,
         ["waiters"] = WaitersBench.RunAsync,
         ["shares"] = SharesBench.RunAsync,
     };

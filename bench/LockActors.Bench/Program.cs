@@ -2,11 +2,18 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using LockActors.Bench;
+using LockActors.Bench.Overload;
 using LockActors.Bench.Processes;
 
 if (args is [ClientRole.Command, var opening])
 {
     await ClientRole.RunAsync(JsonSerializer.Deserialize<Opening>(opening)!);
+    return 0;
+}
+
+if (args is [TrialRole.Command, var trial])
+{
+    await TrialRole.RunAsync(JsonSerializer.Deserialize<Trial>(trial)!);
     return 0;
 }
 

@@ -4,8 +4,10 @@ using LockActors.Contracts;
 namespace LockActors.Bench.Overload;
 
 /// <summary>Acquires and releases a new key each time, and counts the outcomes.</summary>
-internal sealed class NewKeyLoad(TwoSilos silos, TimeSpan wait)
+internal sealed class NewKeyLoad(LocalSilos silos, TimeSpan wait)
 {
+    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(20);
+
     private int _served;
     private int _failed;
 
@@ -26,21 +28,10 @@ internal sealed class NewKeyLoad(TwoSilos silos, TimeSpan wait)
     }
 
     /// <summary>Starts acquires at a fixed rate, whether or not earlier ones have ended.</summary>
-    public async Task OfferAsync(double perSecond, TimeSpan duration)
+    public Task OfferAsync(double perSecond, TimeSpan duration)
     {
         var grains = silos.LocalGrains;
-        var started = new List<Task>();
-        for (var clock = Stopwatch.StartNew(); started.Count < perSecond * duration.TotalSeconds;)
-        {
-            await Task.Delay(TimeSpan.FromMilliseconds(20));
-            var due = perSecond * Math.Min(clock.Elapsed.TotalSeconds, duration.TotalSeconds);
-            while (started.Count < due)
-            {
-                started.Add(OnceAsync(grains));
-            }
-        }
-
-        await Task.WhenAll(started);
+        return FixedRate.RunAsync(perSecond, duration, Tick, () => OnceAsync(grains));
     }
 
     private async Task OnceAsync(IGrainFactory grains)

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using LockActors.Bench.Report;
 using LockActors.Client;
 using LockActors.Contracts;
+using LockActors.TestKit;
 
 namespace LockActors.Bench.Overload;
 
@@ -10,8 +11,9 @@ internal static class WaitersBench
 {
     public static async Task RunAsync(RunOptions options, CancellationToken cancellationToken)
     {
-        await using var silos = new TwoSilos();
-        await silos.StartAsync(masters: 1);
+        await using var redis = await RedisServer.StartAsync();
+        await using var silos = new LocalSilos();
+        await silos.StartAsync(2, [redis.EndPoint]);
         var table = new Table("calls/s while held", "most places that a grain fell back");
         await MeasureAsync("exclusive", new());
         await MeasureAsync("semaphore of 10", new() { Mode = LockMode.Semaphore, Limit = 10 });

@@ -41,7 +41,7 @@ internal sealed class Child : IDisposable
         return line is null ? throw new ChildEndedException(_name) : JsonSerializer.Deserialize<T>(line)!;
     }
 
-    public async Task<T> AskAsync<T>(Order order, CancellationToken cancellationToken)
+    public async Task<T> AskAsync<T>(object order, CancellationToken cancellationToken)
     {
         try
         {

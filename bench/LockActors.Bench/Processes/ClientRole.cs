@@ -28,7 +28,7 @@ internal static class ClientRole
     {
         var taker = await OpenAsync(opening);
         var holding = new Holding(taker);
-        await Serving.RunAsync(Usage.Now(), async order =>
+        await Serving.RunAsync<Order>(Usage.Now(), async order =>
         {
             switch (order.Work)
             {

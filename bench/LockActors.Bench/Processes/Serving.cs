@@ -9,14 +9,14 @@ internal static class Serving
 {
     /// <param name="hello">What the child says first, when it is ready.</param>
     /// <param name="answer">What it answers to an order.</param>
-    public static async Task RunAsync(object hello, Func<Order, Task<object>> answer)
+    public static async Task RunAsync<TOrder>(object hello, Func<TOrder, Task<object>> answer)
     {
         // Ctrl-C reaches every process of the terminal; the parent ends the children in order.
         using var ignored = PosixSignalRegistration.Create(PosixSignal.SIGINT, static signal => signal.Cancel = true);
         Say(hello);
         while (await Console.In.ReadLineAsync() is { } line)
         {
-            Say(await answer(JsonSerializer.Deserialize<Order>(line)!));
+            Say(await answer(JsonSerializer.Deserialize<TOrder>(line)!));
         }
     }
 

@@ -8,12 +8,15 @@ using Microsoft.Extensions.Logging;
 
 namespace LockActors.Bench.Overload;
 
-/// <summary>Two silos in this process with default settings, and their Redis masters.</summary>
-internal sealed class TwoSilos : IIncomingGrainCallFilter, IAsyncDisposable
+/// <summary>Silos in this process with default settings.</summary>
+internal sealed class LocalSilos : IIncomingGrainCallFilter, IAsyncDisposable
 {
-    private readonly List<RedisServer> _masters = [];
+    /// <summary>The prefix of the keys that <see cref="HangFor"/> affects.</summary>
+    public const string HungPrefix = "hung/";
+
     private readonly List<IHost> _silos = [];
     private long _acquireCalls;
+    private volatile Task _hang = Task.CompletedTask;
 
     public IGrainFactory Grains => _silos[0].Services.GetRequiredService<IGrainFactory>();
 
@@ -28,31 +31,30 @@ internal sealed class TwoSilos : IIncomingGrainCallFilter, IAsyncDisposable
     /// <summary>The grain factory that the calling grain would use.</summary>
     public IGrainFactory LocalGrains => _silos[CurrentSilo].Services.GetRequiredService<IGrainFactory>();
 
-    public async Task StartAsync(int masters)
+    /// <param name="masters">The addresses of one Redis, or of the masters of Redlock.</param>
+    public async Task StartAsync(int count, string[] masters)
     {
-        while (_masters.Count < masters)
-        {
-            _masters.Add(await RedisServer.StartAsync());
-        }
-
-        var ports = FreePorts.Find(4);
-        for (var i = 0; i < 2; i++)
+        var ports = FreePorts.Find(2 * count);
+        for (var i = 0; i < count; i++)
         {
             var builder = Host.CreateApplicationBuilder();
             builder.Logging.ClearProviders();
             builder.Services.AddSingleton<IIncomingGrainCallFilter>(this);
             builder.Services.AddRedisLeaseStore(new RedisLeaseOptions
             {
-                Masters = _masters.ConvertAll(static master => master.EndPoint),
+                Masters = masters,
                 YoungMasters = YoungMasters.Allow,
             });
             builder.UseOrleans(silo => silo
-                .UseLocalhostClustering(ports[i], ports[2 + i], new IPEndPoint(IPAddress.Loopback, ports[0]))
+                .UseLocalhostClustering(ports[i], ports[count + i], new IPEndPoint(IPAddress.Loopback, ports[0]))
                 .AddLockGrains());
             _silos.Add(builder.Build());
             await _silos[i].StartAsync();
         }
     }
+
+    /// <summary>Holds back all calls to the grains of some keys, as if their silo hung.</summary>
+    public void HangFor(TimeSpan duration) => _hang = Task.Delay(duration);
 
     public Task Invoke(IIncomingGrainCallContext context)
     {
@@ -61,7 +63,15 @@ internal sealed class TwoSilos : IIncomingGrainCallFilter, IAsyncDisposable
             Interlocked.Increment(ref _acquireCalls);
         }
 
-        return context.Invoke();
+        return !_hang.IsCompleted && $"{context.TargetId.Key}".StartsWith(HungPrefix, StringComparison.Ordinal)
+            ? InvokeLaterAsync()
+            : context.Invoke();
+
+        async Task InvokeLaterAsync()
+        {
+            await _hang;
+            await context.Invoke();
+        }
     }
 
     public async ValueTask DisposeAsync()
@@ -71,7 +81,5 @@ internal sealed class TwoSilos : IIncomingGrainCallFilter, IAsyncDisposable
             await silo.StopAsync(TimeSpan.FromSeconds(2)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             silo.Dispose();
         }
-
-        await Task.WhenAll(_masters.Select(static master => master.DisposeAsync().AsTask()));
     }
 }
