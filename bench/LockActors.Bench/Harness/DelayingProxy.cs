@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using LockActors.TestKit;
 
 namespace LockActors.Bench.Harness;
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using LockActors.Bench.Systems;
+using LockActors.TestKit;
 
 namespace LockActors.Bench.Harness;
 

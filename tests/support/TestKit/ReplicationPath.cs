@@ -7,7 +7,7 @@ namespace LockActors.TestKit;
 /// way, or not arrive.</summary>
 public sealed class ReplicationPath : TcpRelay
 {
-    private readonly LatencyTimer? _latency;
+    private readonly PreciseDelay? _latency;
     private volatile TaskCompletionSource _isWhole = new();
 
     /// <param name="latency">The delay of each reply. Unlike <see cref="Lag"/>, which is polled, it is exact enough for

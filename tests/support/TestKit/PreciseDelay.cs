@@ -2,11 +2,11 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 
-namespace LockActors.Bench.Harness;
+namespace LockActors.TestKit;
 
-/// <summary>Delays of one fixed length, exact to about 0.1 ms. <see cref="Task.Delay(int)"/> follows the kernel's tick,
-/// and turns 1 ms into as many as 4.</summary>
-internal sealed class PreciseDelay : IDisposable
+/// <summary>Delays of one fixed length, exact to about 0.1 ms. The timers of .NET follow the kernel's tick, and
+/// turn 1 ms into as many as 4.</summary>
+public sealed class PreciseDelay : IDisposable
 {
     private readonly BlockingCollection<(long Due, Action Continue)> _pending = [];
     private readonly long _ticks;
