@@ -129,6 +129,23 @@ public sealed partial class GrainStorageTests
     }
 
     [Fact]
+    public async Task Place_OfASemaphoreLeaseWithTokensForSeveralHolders_CanBeRepeated()
+    {
+        var silo = Silo();
+        var effect = Effect(StoreVerb.Place, LeaseId.New().NewGroup(service: 1, hasPermits: true)) with
+        {
+            Token = new(10),
+            TokenBlock = 5,
+        };
+        Assert.Equal(StoreOutcome.Done, (await silo.PlaceAsync(Key, effect)).Outcome);
+
+        var again = await silo.PlaceAsync(Key, effect with { Token = new(20) });
+
+        Assert.Equal(StoreOutcome.Done, again.Outcome);
+        Assert.Equal(24, (await silo.LoadAsync(Key)).Fence.Value);
+    }
+
+    [Fact]
     public async Task Remove_LeavesTheHighestToken()
     {
         var (first, second) = (Silo(), Silo());

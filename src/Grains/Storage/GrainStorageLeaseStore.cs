@@ -182,7 +182,7 @@ internal sealed class GrainStorageLeaseStore : ILeaseStore, ILeaseStoreHealth, I
     {
         row = seen.Row;
         var heldFor = seen.HeldFor(now);
-        var isMine = (seen.Lease == effect.Lease && seen.Row.TokenBlock == effect.TokenBlock)
+        var isMine = (seen.Lease == effect.Lease && (seen.Lease.IsOfGroup || seen.Row.TokenBlock == effect.TokenBlock))
             || (seen.Lease == effect.Old && seen.TtlLeft(now) <= effect.OldLeftAtMost && IsAsLeft(seen, effect));
         if (heldFor > TimeSpan.Zero && !isMine)
         {
