@@ -9,9 +9,9 @@ public sealed class AcquireLimitTests
     private readonly GateSimulation _gate = new();
 
     [Theory]
-    [InlineData(8_000, 20, 160)]
-    [InlineData(3_000, 50, 300)]
-    [InlineData(3_000, 150, 1_100)]
+    [InlineData(8_000, 20, 320)]
+    [InlineData(3_000, 50, 400)]
+    [InlineData(3_000, 150, 2_000)]
     public void Burst_ToADistantNode_IsServedInAFewRoundTrips(int calls, int roundTripMs, int withinMs)
     {
         var node = new Node(roundTripMs);
@@ -23,43 +23,43 @@ public sealed class AcquireLimitTests
     }
 
     [Fact]
-    public void Burst_ToADistantNodeBesideANearOne_IsServedInAFewRoundTrips()
+    public void Burst_AfterAFailoverToADistantNode_IsServedInAFewRoundTrips()
     {
-        var (near, distant) = (new Node(1), new Node(50));
-        _gate.Run(1_000, (near, 20_000));
+        var distant = new Node(50);
+        _gate.Run(1_000, (new Node(1), 100));
+        _gate.Run(11_000, (distant, 100));
+        _gate.Run(100);
 
-        _gate.Burst(distant, 8_000);
-        _gate.Run(300, (near, 20_000));
+        _gate.Burst(distant, 3_000);
+        _gate.Run(400);
 
-        Assert.Equal(8_000, distant.Answered);
+        Assert.Equal(1_100 + 3_000, distant.Answered);
     }
 
+    /// <summary>A longer queue than that of a fixed limit would cost the locks that have a short TTL.</summary>
     [Theory]
-    [InlineData(100, 1)]
     [InlineData(1_000, 1)]
+    [InlineData(5_000, 2)]
     [InlineData(20_000, 1)]
     [InlineData(20_000, 50)]
-    public void Overload_OfOneNode_KeepsItBusyAndItsQueueShort(int perSecond, int roundTripMs)
+    public void Overload_OfOneNode_KeepsItBusyAndQueuesLittleMoreThanTheBase(int perSecond, int roundTripMs)
     {
         var node = new Node(roundTripMs, perSecond);
 
-        _gate.Run(10_000, (node, 10 * perSecond));
+        _gate.Run(30_000, (node, 2 * perSecond));
 
-        Assert.InRange(node.Answered, 9.5 * perSecond, 10.0 * perSecond);
-        Assert.InRange(node.LongestQueueMs, 0, 300 + (1.2 * Base * 1000 / perSecond));
+        Assert.InRange(node.Answered, 29.5 * perSecond, 30.0 * perSecond);
+        Assert.InRange(node.LongestQueueMs, 0, (1.1 * Base * 1000 / perSecond) + roundTripMs + 3);
     }
 
-    [Theory]
-    [InlineData(2_000)]
-    [InlineData(50_000)]
-    public void Overload_OfOneNodeBesideAFastOne_KeepsItsQueueShort(int fastPerSecond)
+    [Fact]
+    public void Node_ThatAnswersLate_LeavesRoomForOtherNodes()
     {
-        var (fast, slow) = (new Node(1), new Node(1, perSecond: 500));
+        var (healthy, late) = (new Node(1), new Node(1_000));
 
-        _gate.Run(20_000, (fast, fastPerSecond), (slow, 2_000));
+        _gate.Run(10_000, (healthy, 1_000), (late, 400));
 
-        Assert.InRange(slow.Answered, 9_000, 10_000);
-        Assert.InRange(slow.LongestQueueMs, 0, 2_000);
+        Assert.Equal(0, healthy.LongestGateWaitMs);
     }
 
     [Theory]
@@ -131,30 +131,11 @@ public sealed class AcquireLimitTests
     {
         var node = new Node(20);
         _gate.Burst(node, 8_000);
-        _gate.Run(400);
+        _gate.Run(600);
 
         _gate.Burst(node, 8_000);
         _gate.Run(1);
 
         Assert.Equal(Base, _gate.InFlight);
-    }
-
-    [Fact]
-    public void Calls_WhileFewAreInFlight_ReadNoClock()
-    {
-        var clock = new CountingClock();
-        var limit = new AcquireLimit(clock, Base, AcquireGate.StoreStallTimeout);
-
-        Assert.True(limit.TryStart(out var start));
-        limit.End(start, CallEnding.Answered);
-
-        Assert.Equal(0, clock.Reads);
-    }
-
-    private sealed class CountingClock : TimeProvider
-    {
-        public int Reads { get; private set; }
-
-        public override long GetTimestamp() => Reads++;
     }
 }

@@ -11,7 +11,7 @@ internal sealed class GateSimulation
     private readonly SimClock _clock = new();
     private readonly AcquireLimit _limit;
     private readonly Queue<(Node Node, int Arrival)> _waiting = new();
-    private readonly PriorityQueue<(Node Node, long Start, bool IsAnswered), int> _inFlight = new();
+    private readonly PriorityQueue<(Node Node, TimeSpan Start, bool IsAnswered), int> _inFlight = new();
     private int _now;
 
     public GateSimulation() => _limit = new(_clock, BaseLimit, AcquireGate.TransportStallTimeout);

@@ -3,7 +3,7 @@ namespace LockActors;
 /// <summary>The queue of the acquire calls that an <see cref="AcquireLimit"/> does not admit yet. They wait here in
 /// order, where they cost nothing. Renewals, confirmations and releases never pass a gate, so no queue behind it delays
 /// them for long.</summary>
-/// <param name="stallTimeout">How long a call counts against the limit if no later call is answered.</param>
+/// <param name="stallTimeout">How long a call counts against the limit at most.</param>
 internal sealed class AcquireGate(TimeProvider time, TimeSpan stallTimeout)
     : IDeadlineOwner, IThreadPoolWorkItem, IDisposable
 {
@@ -148,7 +148,7 @@ internal sealed class AcquireGate(TimeProvider time, TimeSpan stallTimeout)
         }
     }
 
-    private void Exit(long start, CallEnding ending)
+    private void Exit(TimeSpan start, CallEnding ending)
     {
         lock (_lock)
         {
@@ -207,7 +207,7 @@ internal sealed class AcquireGate(TimeProvider time, TimeSpan stallTimeout)
 
     /// <summary>The admission of one call. End it exactly once.</summary>
     /// <param name="gate">Null if the gate was disposed.</param>
-    public readonly struct Slot(AcquireGate? gate, long start)
+    public readonly struct Slot(AcquireGate? gate, TimeSpan start)
     {
         public void End(CallEnding ending) => gate?.Exit(start, ending);
     }
