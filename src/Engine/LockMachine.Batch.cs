@@ -104,8 +104,9 @@ public sealed partial class LockMachine
         }
 
         AdmitTogether();
-        if ((batch.Journal is not null && !isRecorded) || OutlastsItsHolders
-            || (NextWaiter is null && SharesPermits && _holders.Permits.HasUnreturned))
+        var hasSparePermits = NextWaiter is null && !_deferred.Any && batch.Quotas is [.., var asked]
+            && _holders.Permits.Taken < Math.Min(asked, reply.PermitsOf(write));
+        if ((batch.Journal is not null && !isRecorded) || OutlastsItsHolders || hasSparePermits)
         {
             // The store must not keep records, time or permits for waiters that did not become holders.
             _renewals.RewriteLease();

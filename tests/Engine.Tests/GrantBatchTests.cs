@@ -219,6 +219,15 @@ public class GrantBatchTests
         _rig.Advance(0.01).Only(AnswerKind.TimedOut);
     }
 
+    [Fact]
+    public void Poll_ForWhichTheStoreHasNoPermit_IsAnsweredWithTheStoresReply()
+    {
+        _rig.Acquire(2, wait: 60, hold: 0, mode: LockMode.Semaphore, limit: Limit);
+        _rig.PlacedInFull().Only(AnswerKind.Renewed);
+
+        _rig.Placed(permits: 1).To(2, AnswerKind.Queued);
+    }
+
     private static IEnumerable<RequestId> Requests(int first, int count) =>
         Enumerable.Range(first, count).Select(Some.Request);
 

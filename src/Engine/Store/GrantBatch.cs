@@ -5,8 +5,8 @@ namespace LockActors.Engine;
 internal sealed class GrantBatch
 {
     /// <summary>The permits that the lease needs to serve the first waiter, the first two, and so on. The first is
-    /// <see cref="StoreEffect.Permits"/>, which is all that a store must know. A built-in store reserves the largest
-    /// quota that fits, or the first if another process is waiting. Empty unless the store counts permits.</summary>
+    /// <see cref="StoreEffect.Permits"/>, which is all that a store must know. A built-in store chooses one as
+    /// <see cref="PermitSupply"/> does. Empty unless the store counts permits.</summary>
     public required int[] Quotas { get; init; }
 
     /// <summary>The records of the waiters in <see cref="Journal"/>, in queue order. The waiter whose own lease is

@@ -92,14 +92,6 @@ public readonly partial record struct StoreEffect
     /// <summary>The further waiters that this write serves if the store has room for them, or null.</summary>
     internal GrantBatch? Batch { get; init; }
 
-    /// <summary>The permits that a store reserves: the largest quota of the <see cref="Batch"/> that fits, or else
-    /// <see cref="Permits"/>. It is 0 if none fits.</summary>
-    /// <param name="free">The permits that other lock services do not have.</param>
-    /// <param name="othersWait">Whether another process is waiting, which no further waiter may pass.</param>
-    internal int QuotaWithin(int free, bool othersWait) => Permits > free ? 0
-        : !othersWait && Batch is { Quotas: [_, ..] } batch ? batch.Quotas[batch.CountServedBy(free) - 1]
-        : Permits;
-
     /// <summary>How many waiters a quota of a new lease serves. If the lease joins others, it takes that many tokens.
     /// </summary>
     internal int CountServedBy(int quota) => Math.Max(1, Batch?.CountServedBy(quota) ?? 0);

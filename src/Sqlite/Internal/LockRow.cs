@@ -93,8 +93,9 @@ internal sealed class LockRow
             return new(StoreOutcome.Refused, StoreRefusal.OtherLimit(Limit));
         }
 
-        var free = effect.Limit - others.Sum(static each => each.Permits);
-        var permits = lease.IsOfSemaphore ? effect.QuotaWithin(free, OthersWait(process)) : 0;
+        var taken = others.Sum(static each => each.Permits);
+        var supply = new PermitSupply(effect.Limit, again?.Permits ?? 0, taken, others.Count + 1, OthersWait(process));
+        var permits = lease.IsOfSemaphore ? supply.QuotaFor(effect) : 0;
         var fits = others.Count == 0 || (joins && (permits > 0 || !lease.IsOfSemaphore));
         var isNext = again is not null || (isUpgrade ? old is not null
             : !Line.Exists(each => each.Process != process && each.Since < now - effect.WaitedFor.GetValueOrDefault()));
@@ -150,8 +151,9 @@ internal sealed class LockRow
             return StoreReply.Refused(StoreRefusalKind.FenceTooLow, fence: new(Fence));
         }
 
-        var free = Limit - Leases.Sum(static each => each.Permits) + own.Permits;
-        own.Permits = effect.QuotaWithin(free, OthersWait(process)) is > 0 and var quota ? quota : own.Permits;
+        var taken = Leases.Sum(static each => each.Permits) - own.Permits;
+        var supply = new PermitSupply(Limit, own.Permits, taken, Leases.Count, OthersWait(process));
+        own.Permits = supply.QuotaFor(effect) is > 0 and var quota ? quota : own.Permits;
         own.Id = effect.Lease.ToBits();
         own.Term = new(now, left > effect.Ttl && !(isRenamed && effect.Shortens) ? left : effect.Ttl);
         own.Holder = effect.Holder.IsNone ? own.Holder : effect.Holder.Value;

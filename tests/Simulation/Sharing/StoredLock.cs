@@ -44,8 +44,8 @@ internal sealed record StoredLock
             ? each.Id == effect.LastEnded
             : each.Id == effect.Old && each.Until - now <= effect.OldLeftAtMost);
         var others = Leases.RemoveAll(each => each.Id == effect.Lease);
-        var free = effect.Limit - others.Sum(static each => each.Permits);
-        var permits = effect.Lease.IsOfSemaphore ? effect.QuotaWithin(free, othersWait: false) : 0;
+        var supply = new PermitSupply(effect.Limit, 0, others.Sum(static each => each.Permits), others.Count + 1);
+        var permits = effect.Lease.IsOfSemaphore ? supply.QuotaFor(effect) : 0;
         var joins = !others.IsEmpty;
         if (joins && (!IsOfSameKind(effect.Lease) || MayHaveEnded || (effect.Lease.IsOfSemaphore && permits == 0)))
         {
@@ -82,8 +82,9 @@ internal sealed record StoredLock
         }
 
         Leases = Leases.Remove(own);
+        var supply = new PermitSupply(effect.Limit, own.Permits, Permits, Leases.Count + 1);
         var permits = isInGrace ? effect.PermitsInUse
-            : effect.QuotaWithin(effect.Limit - Permits, othersWait: false) is > 0 and var quota ? quota
+            : supply.QuotaFor(effect) is > 0 and var quota ? quota
             : Math.Min(own.Permits, effect.Permits);
         var until = TimeMath.Later(isRenamed && effect.Shortens ? now : own.Until, now + effect.Ttl);
         Leases = Leases.Add(own with { Id = effect.Lease, Until = until, Permits = permits });

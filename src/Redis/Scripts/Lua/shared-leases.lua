@@ -30,12 +30,15 @@ function shared_verbs()
   -- Parses the first of a request's quotas: the permits that it needs for one waiter, for two, and so on.
   local function first_quota(quotas) return tonumber(string.match(quotas, '%d+')) end
 
-  -- Returns the largest quota that fits, how many waiters it serves, and whether that is all of them. If another process
-  -- is waiting, that is the first quota, so that no further waiter passes it.
-  local function largest_quota(quotas, free, others_wait)
+  -- Returns the largest quota that a lease may have, how many waiters it serves, and whether that is all of them. The
+  -- rule is that of PermitSupply.cs.
+  -- all, own: the leases of the lock, and the index that this lease has or will get.
+  local function largest_quota(quotas, limit, all, own, others_wait)
+    local free, has, leases = limit - permits_taken(all, own), all[own] and all[own][3] or 0, math.max(#all, own)
+    local share = others_wait and 0 or math.max(math.ceil(limit / leases), has + math.ceil((free - has) / leases))
     local largest, served = 0, 0
     for quota in string.gmatch(quotas, '%d+') do
-      if tonumber(quota) > free or (others_wait and served == 1) then return largest, served, false end
+      if tonumber(quota) > (served == 0 and free or math.min(free, share)) then return largest, served, false end
       largest, served = tonumber(quota), served + 1
     end
     return largest, served, true
@@ -153,9 +156,7 @@ function shared_verbs()
       local others, known = queues.live_entries(wait_queue, now, ticket)
       local again = find(all, lease)
       local quota, served, serves_all = 0, 0, false
-      if limit > 0 then
-        quota, served, serves_all = largest_quota(quotas, limit - permits_taken(all, again), others[1])
-      end
+      if limit > 0 then quota, served, serves_all = largest_quota(quotas, limit, all, again or #all + 1, others[1]) end
       if (limit == 0 or served > 0) and (again or not others[1] or now - tonumber(waited) <= others[1][1]) then
         local record, counter = read_fence(fence)
         all[again or #all + 1] = {lease, now + ttl, quota}
@@ -181,7 +182,7 @@ function shared_verbs()
     if now then note_alive(lock, ttl) end
     -- A single read lease is stored as its id, which place() has written. Without TIME, so is a semaphore lease.
     if limit == 0 then return true end
-    local quota, _, serves_all = largest_quota(quotas, limit, others_wait)
+    local quota, _, serves_all = largest_quota(quotas, limit, {}, 1, others_wait)
     if now then write(lock, {{lease, now + ttl, quota}}, now, limit) end
     return {HAS_PERMITS, 0, quota, tonumber(last)}, serves_all
   end
@@ -224,7 +225,7 @@ function shared_verbs()
         own = own or #all + 1
         local before = all[own] or {lease, 0, 0}
         local quota, served
-        quota, served, serves_all = largest_quota(quotas, stored_limit - permits_taken(all, own), others_wait)
+        quota, served, serves_all = largest_quota(quotas, stored_limit, all, own, others_wait)
         local has = permits == 0 and before[3] or served > 0 and quota or math.min(before[3], permits)
         has = math.max(has, in_use)
         local promised = (shortens or before[2] - now > tonumber(longest)) and 0 or before[2]
@@ -251,7 +252,7 @@ function shared_verbs()
       -- Without TIME, a semaphore lease is stored as its id, and has all permits.
       if permits > 0 and not now and reply == true then
         local _, counter = read_fence(fence)
-        return {HAS_PERMITS, 0, (largest_quota(quotas, limit)), counter}, counter == tonumber(last)
+        return {HAS_PERMITS, 0, (largest_quota(quotas, limit, {}, 1)), counter}, counter == tonumber(last)
       end
     end
     if reply == true and now and queues.live_entries(wait_queue, now, ticket)[1] then return {OTHERS_WAIT, 0, 0} end

@@ -1,4 +1,5 @@
 using LockActors.Actors;
+using LockActors.Engine;
 using Xunit;
 
 namespace LockActors.TestKit.Batches;
@@ -31,6 +32,35 @@ public abstract class GrantBatchSuite
         }
 
         Assert.True(batches.ServedInFull > 0 && batches.ServedInPart > 0, $"The histories lack a case: {batches}");
+    }
+
+    /// <summary>A service keeps its permits for as long as it has waiters.</summary>
+    [SkippableFact]
+    public async Task Batches_OfFourServicesThatBeginTogether_GetEqualShares()
+    {
+        var store = await OpenAsync();
+        var leases = Enumerable.Range(1, 4).Select(static service => new StoreEffect
+        {
+            Verb = StoreVerb.Place,
+            Lease = LeaseId.New().NewGroup((uint)service, hasPermits: true),
+            Request = RequestId.New(),
+            Token = new(1),
+            TokenBlock = 1,
+            Ttl = TimeSpan.FromMinutes(5),
+            Limit = 12,
+            Permits = 1,
+        }).ToArray();
+        foreach (var lease in leases)
+        {
+            Assert.Equal(StoreOutcome.Done, (await store.PlaceAsync("shares", lease)).Outcome);
+        }
+
+        var batch = new GrantBatch { Quotas = [.. Enumerable.Range(2, 11)] };
+        foreach (var lease in leases)
+        {
+            var extension = lease with { Verb = StoreVerb.Extend, Permits = 2, PermitsInUse = 1, Batch = batch };
+            Assert.Equal(3, (await store.ExtendAsync("shares", extension)).Permits);
+        }
     }
 
     /// <summary>Opens the one store for a further process.</summary>
