@@ -33,11 +33,25 @@ public sealed class TwoServicesRoundTripTests(RoundTripHosts hosts, ITestOutputH
     public async Task Acquire_BesideAHolderOfAnotherService_SharesWrites(HostKind host, StoreKind store, LockMode mode)
     {
         await BeginAsync(host, store, mode);
+        await HoldAsync([Request(mode, limit: 2 * Callers)], Run.Other);
+
+        LeasesOf(await Run.RunAsync(Acquire(Many(Request(mode, limit: 2 * Callers)))));
+
+        AssertAtMost(writes: 2);
+    }
+
+    /// <summary>After the first caller, two writes take half of an odd number of permits, one probes for more, and
+    /// one takes the rest. A silo may need one more to record the last holders.</summary>
+    [RedisTheory]
+    [MemberData(nameof(SharedPermits))]
+    public async Task Acquire_OfMoreThanAnEqualShare_TakesAFewMoreWrites(HostKind host, StoreKind store, LockMode mode)
+    {
+        await BeginAsync(host, store, mode);
         await HoldAsync([Request(mode)], Run.Other);
 
         LeasesOf(await Run.RunAsync(Acquire(Many(Request(mode)))));
 
-        AssertAtMost(writes: 2);
+        AssertAtMost(writes: 6);
     }
 
     [RedisTheory]

@@ -34,8 +34,9 @@ function shared_verbs()
   -- rule is that of PermitSupply.cs.
   -- all, own: the leases of the lock, and the index that this lease has or will get.
   local function largest_quota(quotas, limit, all, own, others_wait)
-    local free, has, leases = limit - permits_taken(all, own), all[own] and all[own][3] or 0, math.max(#all, own)
-    local share = others_wait and 0 or math.max(math.ceil(limit / leases), has + math.ceil((free - has) / leases))
+    local free, has = limit - permits_taken(all, own), all[own] and all[own][3] or 0
+    local equal_part = limit / math.max(#all, own)
+    local share = others_wait and 0 or has < equal_part and equal_part or limit
     local largest, served = 0, 0
     for quota in string.gmatch(quotas, '%d+') do
       if tonumber(quota) > (served == 0 and free or math.min(free, share)) then return largest, served, false end
