@@ -1,7 +1,7 @@
 namespace LockActors.Engine;
 
 /// <summary>Granting in batches. One write of a shared lease reserves the permits and the tokens of all waiters that
-/// fit, and records them as holders. Those whom it could only reserve for join afterwards, like any other waiter.
+/// fit, and records them as holders. If the store has only reserved their permits, they join like any other waiter.
 /// </summary>
 public sealed partial class LockMachine
 {
