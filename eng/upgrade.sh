@@ -1,7 +1,9 @@
 #!/usr/bin/env bash
 # Replaces the silos of a cluster one by one, from the release of a commit to today's build, under the load of clients
-# of both, and says which promises were kept. Usage: eng/upgrade.sh [--delay-ms N] FROM [ROUNDS]
-# Each reply of Redis is delayed by N ms, by default 2; 0 turns that off.
+# of both, and says which promises were kept. Usage: eng/upgrade.sh [--delay-ms N] [--held] FROM [COUNT]
+# COUNT is the number of rounds. Each reply of Redis is delayed by N ms, by default 2; 0 turns that off.
+# With --held, it only replaces an application's two silos while a client holds COUNT locks, by default 20,000. All
+# processes then share one core. FROM must be 0.6 or later, or "today" for a deployment within today's build.
 # Before that, it runs eng/extensions.sh FROM.
 # A release with saved locks also gets semaphores and read locks, and is first upgraded and rolled back.
 # From the second round on, silos of today's build take the place of silos of today's build.
@@ -27,18 +29,41 @@ if [[ ${1:-} == --delay-ms ]] && (($# > 1)); then
   delay=$2
   shift 2
 fi
+kind=load count=1 pin=()
+if [[ ${1:-} == --held ]]; then
+  kind=held count=20000 pin=(taskset -c 0)
+  command -v taskset >/dev/null || give_up "taskset is not on PATH."
+  shift
+fi
 if (($# < 1 || $# > 2)) || [[ $1 == -* || ! $delay =~ ^[0-9]{1,4}$ ]]; then
-  echo "Usage: eng/upgrade.sh [--delay-ms N] FROM [ROUNDS], where FROM is the commit or tag of a release" >&2
+  echo "Usage: eng/upgrade.sh [--delay-ms N] [--held] FROM [COUNT], where FROM is the commit or tag of a release" >&2
   exit 64
 fi
 command -v redis-server >/dev/null || give_up "redis-server is not on PATH."
+count=${2:-$count}
+silo=$artifacts/bin/LockActors.Silo/release/LockActors.Silo.dll
+client=bin/LockActors.UpgradeClient/release/LockActors.UpgradeClient.dll
+
+run() { # NAME SILO CLIENT SAVES_LOCKS
+  mkdir -p "$artifacts/upgrade/$1/run" && cd "$artifacts/upgrade/$1/run" || exit 69
+  "${pin[@]}" dotnet "$artifacts/bin/LockActors.Upgrade/release/LockActors.Upgrade.dll" "$kind" "$count" "$delay" "$@" \
+    "$silo" "$artifacts/$client"
+}
+
+if [[ $kind == held && $1 == today ]]; then
+  build_today || give_up "this tree could not be built."
+  run today "$silo" "$artifacts/$client" true
+  exit
+fi
+
 commit=$(commit_of "$1") || exit
 name=${commit:0:7}
 folder=$artifacts/upgrade/$name
 bin=${LOCKACTORS_RELEASE_BIN:-$folder/build/bin}
-mkdir -p "$folder/run"
+mkdir -p "$folder"
 saves=false
 git -C "$root" grep -q 'record SavedLock' "$commit" -- src && saves=true
+[[ $kind == load || $saves == true ]] || give_up "--held needs release 0.6 or later."
 
 if [[ ! -f $bin/LockActors.Silo/release/LockActors.Silo.dll || ! -d $bin/LockActors.Cli/release ]]; then
   take_out "$commit" "$folder/source" || give_up "$name could not be taken out of the history."
@@ -49,12 +74,11 @@ dotnet_build "$root/tests/support/UpgradeClient" "${quiet[@]}" -p:ArtifactsPath=
   give_up "the client could not be built against $name."
 build_today || give_up "this tree could not be built."
 
-"$root/eng/extensions.sh" "$commit"
-extensions=$?
+extensions=0
+if [[ $kind == load ]]; then
+  "$root/eng/extensions.sh" "$commit"
+  extensions=$?
+fi
 
-client=bin/LockActors.UpgradeClient/release/LockActors.UpgradeClient.dll
-cd "$folder/run" || exit 69
-dotnet "$artifacts/bin/LockActors.Upgrade/release/LockActors.Upgrade.dll" "$name" \
-  "$bin/LockActors.Silo/release/LockActors.Silo.dll" "$folder/client/$client" \
-  "$artifacts/bin/LockActors.Silo/release/LockActors.Silo.dll" "$artifacts/$client" "${2:-1}" "$saves" "$delay" || exit
+run "$name" "$bin/LockActors.Silo/release/LockActors.Silo.dll" "$folder/client/$client" "$saves" || exit
 exit "$extensions"

@@ -1,8 +1,29 @@
+#if SAVED_LOCKS
+using System.Globalization;
+#endif
 using LockActors.UpgradeClient;
 
 // NAME NEXT http SERVER | NAME NEXT orleans MEMBERSHIP CLUSTER-ID: a client that loads a cluster while its silos are
 // replaced, from the first line that it reads to the line "end". After "go saving" it also saves locks, and each line
 // in between makes it resume released ones. It is compiled against releases too, so it uses only what they have.
+// silo REDIS CLUSTER-ID PORT GATEWAY-PORT | hold REDIS CLUSTER-ID LOCKS: an application's silo, and a client of it.
+#if SAVED_LOCKS
+if (args[0] == "silo")
+{
+    await ApplicationSilo.RunAsync(args[1], args[2], Number(args[3]), Number(args[4]));
+    return;
+}
+
+if (args[0] == "hold")
+{
+    await using var cluster = await Connection.OverOrleansAsync(args[1], args[2]);
+    await HoldingLoad.RunAsync(cluster.Service, Number(args[3]));
+    return;
+}
+
+static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
+#endif
+
 await using var connection = args[2] == "http"
     ? Connection.OverHttp(new Uri(args[3]))
     : await Connection.OverOrleansAsync(args[3], args[4]);

@@ -1,0 +1,41 @@
+using System.Net;
+using System.Reflection;
+using LockActors.Redis;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Orleans.Configuration;
+using Orleans.Serialization;
+
+namespace LockActors.UpgradeClient;
+
+/// <summary>An application's own silo with lock grains, and otherwise Orleans' default settings.</summary>
+internal static class ApplicationSilo
+{
+    /// <summary>Prints "ready" and its warnings, and runs until SIGTERM.</summary>
+    public static async Task RunAsync(string redis, string clusterId, int port, int gatewayPort)
+    {
+        using var host = new HostBuilder()
+            .UseConsoleLifetime()
+            .ConfigureLogging(static logging => logging
+                .SetMinimumLevel(LogLevel.Warning)
+                .AddSimpleConsole(static console => (console.SingleLine, console.TimestampFormat) = (true, "mm:ss.f ")))
+            .ConfigureServices(services => services
+                .AddRedisLeaseStore(new RedisLeaseOptions { Masters = [redis] })
+
+                // The build against a release has no code generator that would list its assemblies.
+                .AddSerializer(static serializer => serializer
+                    .AddAssembly(Assembly.Load("LockActors.Contracts"))
+                    .AddAssembly(Assembly.Load("LockActors.Grains"))))
+            .UseOrleans(silo => silo
+                .UseRedisClustering(redis)
+                .Configure<ClusterOptions>(
+                    options => (options.ClusterId, options.ServiceId) = (clusterId, "lockactors"))
+                .ConfigureEndpoints(IPAddress.Loopback, port, gatewayPort)
+                .AddLockGrains())
+            .Build();
+        await host.StartAsync();
+        Console.WriteLine("ready");
+        await host.WaitForShutdownAsync();
+    }
+}
