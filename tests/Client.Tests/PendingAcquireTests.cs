@@ -131,6 +131,38 @@ public sealed class PendingAcquireTests
         Assert.Empty(_service.Cancels);
     }
 
+    /// <summary>The waiter's process stalled during the hand-off, and then the lock's silo crashed.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task LateGrant_WhoseConfirmationFailsOrHangs_IsConfirmedWhileTheCallerWaits(bool hangs)
+    {
+        var (confirm, recovered) = (_service.OnConfirm, _clock.Now + TimeSpan.FromSeconds(15));
+        _service.OnAcquire = (request, _) => new(LateGrantOf(request));
+        _service.OnConfirm = () => _clock.Now >= recovered ? confirm()
+            : hangs ? new(new TaskCompletionSource<RenewReply>().Task)
+            : new(new RenewReply(RenewOutcome.Unavailable));
+
+        var acquire = AcquireAsync(Some.LockRequest(1, wait: 60, ttl: 30, confirm: true));
+        _clock.Advance(20);
+
+        Assert.True((await acquire.Soon()).IsGranted);
+        Assert.Empty(_service.Cancels);
+    }
+
+    [Fact]
+    public async Task LateGrant_ThatIsUnconfirmedWhenTheWaitEnds_IsUnavailableWithTheCause()
+    {
+        _service.OnAcquire = (request, _) => new(LateGrantOf(request));
+        _service.OnConfirm = () => new(new RenewReply(RenewOutcome.Unavailable, Cause: "the silo is dead"));
+
+        var acquire = AcquireAsync(Some.LockRequest(1, wait: 10, ttl: 30, confirm: true));
+        _clock.Advance(11);
+
+        Assert.Equal(new(LockOutcome.Unavailable, Cause: "the silo is dead"), await acquire.Soon());
+        Assert.Single(_service.Cancels);
+    }
+
     [Theory]
     [InlineData(false, 1)]
     [InlineData(true, 0)]
@@ -178,6 +210,12 @@ public sealed class PendingAcquireTests
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => acquire.Soon());
         Assert.Single(_service.Cancels);
+    }
+
+    private AcquireReply LateGrantOf(LockRequest request)
+    {
+        var reply = _service.Granted(request, confirmed: false);
+        return reply with { Grant = reply.Grant! with { CountedFrom = _clock.Now - TimeSpan.FromSeconds(1.2) } };
     }
 
     private Task<AcquireReply> AcquireAsync(LockRequest request, CancellationToken cancellationToken = default) =>

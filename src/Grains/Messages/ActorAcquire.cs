@@ -13,7 +13,7 @@ internal static class ActorAcquire
         if (request.Hold > TimeSpan.Zero && reply is { IsGranted: true, Grant: { Confirmed: false } grant })
         {
             // The caller is long-polling for this grant, so the grain confirms it on its behalf.
-            reply = PendingAcquire.Confirmed(grant, await actor.ConfirmAsync(grant.LeaseId).ConfigureAwait(false));
+            reply = GrantConfirmation.Combine(grant, await actor.ConfirmAsync(grant.LeaseId).ConfigureAwait(false));
         }
 
         return GrainMessageMapper.Of(reply, request.Id, time);

@@ -31,6 +31,9 @@ internal struct AcquireSchedule
         _holdUntil = request.Hold is { } hold && hold < request.Wait ? start + hold : _waitUntil;
     }
 
+    /// <summary>When the caller expects a reply: at the end of its long poll, or of its wait.</summary>
+    public readonly TimeSpan AnswerBy => _holdUntil;
+
     /// <summary>Returns the timing of the next attempt.</summary>
     public AcquireAttemptTiming Next(TimeSpan now)
     {

@@ -55,19 +55,6 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
     public static bool IsTransientRejection(LockRequest request, in AcquireReply reply) =>
         reply.Violation is { MayPass: true } && request is { OutlivesCall: false, IsExtra: false, Wait.Ticks: > 0 };
 
-    /// <summary>Combines a grant with the reply to its confirmation.</summary>
-    public static AcquireReply Confirmed(LockGrant grant, in RenewReply confirm) => confirm.Outcome switch
-    {
-        RenewOutcome.Renewed => new AcquireReply(LockOutcome.Granted, grant with
-        {
-            ValidFor = confirm.ValidFor,
-            CountedFrom = confirm.CountedFrom,
-            Confirmed = true,
-        }),
-        RenewOutcome.Lost => new AcquireReply(LockOutcome.Ended, Reason: confirm.Reason),
-        _ => new AcquireReply(LockOutcome.Unavailable),
-    };
-
     /// <summary>Sends the request, and waits for the grant or the end of an outage.</summary>
     /// <param name="cancellationToken">Cancels the wait. The request is undone, unless it outlives its call.</param>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
@@ -93,7 +80,7 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
 
                 if (PauseAfter(reply) is not { } pause)
                 {
-                    reply = await ConcludeAsync(reply).ConfigureAwait(false);
+                    reply = await ConcludeAsync(reply, cancellationToken).ConfigureAwait(false);
                     cancellationToken.ThrowIfCancellationRequested();
                     return reply;
                 }
@@ -191,13 +178,15 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
     }
 
     /// <summary>Turns the last attempt's reply into the result of the request.</summary>
-    private ValueTask<AcquireReply> ConcludeAsync(in AcquireReply reply) => reply.Outcome switch
-    {
-        LockOutcome.Queued when _schedule.IsOver(time.Monotonic()) => GiveUpAsync(reply.Cause),
-        LockOutcome.Granted when MustConfirm(request, reply.Grant!, time.Monotonic()) => ConfirmAsync(reply.Grant!),
-        LockOutcome.Unavailable when MayHaveLeftSomething => new(UndoInBackground(reply)),
-        _ => new(reply),
-    };
+    private ValueTask<AcquireReply> ConcludeAsync(in AcquireReply reply, CancellationToken cancellationToken) =>
+        reply.Outcome switch
+        {
+            LockOutcome.Queued when _schedule.IsOver(time.Monotonic()) => GiveUpAsync(reply.Cause),
+            LockOutcome.Granted when MustConfirm(request, reply.Grant!, time.Monotonic()) =>
+                new(ConfirmAsync(reply.Grant!, cancellationToken)),
+            LockOutcome.Unavailable when MayHaveLeftSomething => new(UndoInBackground(reply)),
+            _ => new(reply),
+        };
 
     /// <summary>Whether a grant must be confirmed before it is returned. A provisional grant is confirmed here unless
     /// the caller confirms it itself. A grant that arrived late has little validity left, so it is always confirmed,
@@ -209,27 +198,13 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
         return isLate || !(grant.Confirmed || callerConfirms);
     }
 
-    /// <summary>Confirms a grant, and retries while it is valid: if a silo is leaving, another silo replies to the
-    /// retry.</summary>
-    private async ValueTask<AcquireReply> ConfirmAsync(LockGrant grant)
-    {
-        for (var retries = 0; ; retries++)
-        {
-            var reply = Confirmed(
-                grant, await service.ConfirmAsync(key, grant.LeaseId, CancellationToken.None).ConfigureAwait(false));
-            if (reply.Outcome != LockOutcome.Unavailable)
-            {
-                return reply;
-            }
-
-            if (Pauses.Pause(retries, grant.ValidUntil - time.Monotonic()) is not { } pause)
-            {
-                return UndoInBackground(reply);
-            }
-
-            await Task.Delay(pause, time).ConfigureAwait(false);
-        }
-    }
+    /// <summary>A request that is cancelled meanwhile is undone like any other.</summary>
+    private Task<AcquireReply> ConfirmAsync(LockGrant grant, CancellationToken cancellationToken) =>
+        new GrantConfirmation(
+            grant,
+            () => service.ConfirmAsync(key, grant.LeaseId, CancellationToken.None),
+            () => request.OutlivesCall || cancellationToken.IsCancellationRequested ? Task.CompletedTask : UndoAsync(),
+            time).RunAsync(_schedule.AnswerBy, cancellationToken);
 
     /// <summary>Cancels the request after the wait timeout, so that "timed out" is definite.</summary>
     /// <param name="cause">Why the lock could not be granted to any client; null if another client held it.</param>

@@ -40,8 +40,7 @@ internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions cl
                     if (reply is { IsGranted: true, Grant.Confirmed: false })
                     {
                         var hold = new LeaseHold(reply.Grant, HoldOf(request), call.Options.Context);
-                        reply = await GrantConfirmation.RunAsync(runtime, hold, call.WaitUntil, ended)
-                            .ConfigureAwait(false);
+                        reply = await ConfirmationOf(hold).RunAsync(call.WaitUntil, ended).ConfigureAwait(false);
                     }
                 }
                 catch (OperationCanceledException)
@@ -89,6 +88,22 @@ internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions cl
             {
                 admission.Queue?.FreeSlot();
             }
+        }
+    }
+
+    private GrantConfirmation ConfirmationOf(LeaseHold hold) => new(
+        hold.Grant, () => TryConfirmAsync(hold), () => LeaseRelease.SendAsync(runtime, hold).AsTask(), runtime.Time);
+
+    private async ValueTask<RenewReply> TryConfirmAsync(LeaseHold hold)
+    {
+        try
+        {
+            return await hold.ConfirmAsync(runtime.Service).ConfigureAwait(false);
+        }
+        catch (Exception error)
+        {
+            runtime.Log.RenewalThrew(error, hold.Key);
+            return new(RenewOutcome.Unavailable, Cause: $"{error.GetType().Name}: {error.Message}");
         }
     }
 
