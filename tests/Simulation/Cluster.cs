@@ -31,6 +31,9 @@ internal sealed class Cluster : IClusterMembershipService
 
     public GrainCalls Calls { get; }
 
+    /// <summary>Whether the migration state of a stopping silo is never late or lost.</summary>
+    public bool MigratesAtOnce { get; set; }
+
     /// <summary>The silo that the directory names.</summary>
     public Silo Home { get; private set; }
 
@@ -117,7 +120,7 @@ internal sealed class Cluster : IClusterMembershipService
             && (Home == from || (Home == silo && !silo.HasActivation)))
         {
             Home = silo;
-            Deliver(luggage, silo, mayFail: from.IsStopping);
+            Deliver(luggage, silo, mayFail: from.IsStopping && !MigratesAtOnce);
         }
     }
 

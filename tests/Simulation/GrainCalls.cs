@@ -14,6 +14,9 @@ internal sealed class GrainCalls(Simulator simulator)
     /// lock for up to 4 s after its last poll, and a silo that claims a lease adds up to 0.8 s.</summary>
     private static readonly TimeSpan Slack = TimeSpan.FromSeconds(5);
 
+    /// <summary>A claim adds 2% of a long TTL, and a lease may be claimed three times between two renewals.</summary>
+    private const int LongTtlSlackPart = 15;
+
     private readonly Stamps _stamps = new(() => simulator.Now);
     private readonly Dictionary<RequestId, Call> _acquires = [];
     private readonly List<(TimeSpan From, TimeSpan Until)> _pauses = [];
@@ -84,7 +87,8 @@ internal sealed class GrainCalls(Simulator simulator)
         var last = Max(acquire.At, renewal == default ? resumed : renewal.At);
         var paused = _pauses.Where(pause => pause.Until > last).Sum(static pause => (pause.Until - pause.From).Ticks);
         var until = simulator.Now + change.Ttl;
-        if (until > last + Max(acquire.Ttl, renewal.Ttl) + Slack + TimeSpan.FromTicks(paused))
+        var ttl = Max(acquire.Ttl, renewal.Ttl);
+        if (until > last + ttl + Max(Slack, ttl / LongTtlSlackPart) + TimeSpan.FromTicks(paused))
         {
             _overextended.Add($"token {change.Token} was extended until {until}; its holder last called at {last}");
         }

@@ -88,7 +88,9 @@ internal static class Program
         Console.WriteLine(
             $"{seeds.Count} runs, {failures} failed, {steps:N0} events, {grants:N0} grants, {resumes:N0} resumes, "
             + $"{refusals}");
-        var didEnough = grants > 10 * seeds.Count && refusals.Checked > seeds.Count;
+        var didEnough = seeds.First > SimulationRun.FirstWithSequences
+            ? grants == 2 * seeds.Count
+            : grants > 10 * seeds.Count && refusals.Checked > seeds.Count;
         return failures == 0 && (didEnough || seeds.Count == 1) ? 0 : 1;
     }
 }

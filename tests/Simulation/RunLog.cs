@@ -22,6 +22,9 @@ internal sealed class RunLog(Simulator simulator, Trail? trail) : ILoggerFactory
 
     public RefusalReview Refusals { get; private set; } = new(0, 0, []);
 
+    /// <summary>The warnings of silos that a lock was lost.</summary>
+    public List<string> Losses { get; } = [];
+
     /// <summary>Records a fault that begins now.</summary>
     /// <returns>Its duration, unchanged.</returns>
     public TimeSpan NoteFault(TimeSpan duration = default)
@@ -88,6 +91,11 @@ internal sealed class RunLog(Simulator simulator, Trail? trail) : ILoggerFactory
 
         var text = $"{formatter(state, exception)} {exception}";
         _warnings.Add(new(simulator.Now, text));
+        if (eventId.Name == "LeaseLost")
+        {
+            Losses.Add(text);
+        }
+
         if (logLevel >= LogLevel.Error)
         {
             _errors.Add(text);

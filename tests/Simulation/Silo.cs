@@ -19,7 +19,7 @@ internal sealed class Silo : ILocalSiloDetails, IServiceProvider
         _cluster = cluster;
         _run = run;
         SiloAddress = SiloAddress.New(IPAddress.Loopback, number, number);
-        Node = run.NewNode($"silo {number}", TimeSpan.FromSeconds(30));
+        Node = run.NewNode($"silo {number}", run.SiloClockError);
         Services = new LockGrainServices(
             Options.Create(new LockGrainOptions { Limits = run.Limits, Store = run.Store.Connect(Node) }),
             Options.Create(new ClusterOptions()),

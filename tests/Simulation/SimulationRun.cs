@@ -1,5 +1,6 @@
 using LockActors.Actors;
 using LockActors.Simulation.Saving;
+using LockActors.Simulation.Sequences;
 
 namespace LockActors.Simulation;
 
@@ -38,6 +39,9 @@ internal sealed class SimulationRun
     /// <summary>Later ones run a <see cref="HandoffScenario"/>, which injects its own faults.</summary>
     private const int FirstWithHandoffs = 22_000_000;
 
+    /// <summary>Later ones run a <see cref="SequenceScenario"/>.</summary>
+    public const int FirstWithSequences = 29_000_000;
+
     private static readonly TimeSpan Storm = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(20);
 
@@ -46,6 +50,7 @@ internal sealed class SimulationRun
     private readonly ClientProcess[] _clients;
     private readonly Cluster? _cluster;
     private readonly SavingScenario? _saving;
+    private readonly SequenceScenario? _sequence;
     private readonly FaultSchedule _storm;
     private readonly Random _pauses;
     private readonly LockMode _mode;
@@ -61,6 +66,7 @@ internal sealed class SimulationRun
         var isHealthy = seed > FirstHealthy;
         var hasShortWaits = seed > FirstWithShortWaits;
         var handsOff = seed > FirstWithHandoffs;
+        var hasSequence = seed > FirstWithSequences;
         var hasMoreFaults = seed > WithMoreFaults && !isHealthy;
         seed %= WithMoreFaults;
         _pauses = new Random(seed);
@@ -101,7 +107,7 @@ internal sealed class SimulationRun
             Faults = _storm = Faults with { LockDelay = TimeSpan.Zero };
         }
 
-        RecordsHolders = saves || seed % 4 != 2;
+        RecordsHolders = saves || hasSequence || seed % 4 != 2;
         Keeps = isHealthy ? Simulator.Chance(0.25) : seed > FirstWithKept && !saves;
         Loops = isHealthy ? Simulator.Chance(0.4) && !handsOff : seed > FirstWithLoops && !saves;
         Shares = seed > FirstWithReaders && !Keeps ? _pauses.NextDouble() : 0;
@@ -110,6 +116,9 @@ internal sealed class SimulationRun
             : LockMode.Shared;
         AnswersAtOnce = Simulator.Chance(0.2);
         Limits = LockLimits.Default with { LivenessWindow = TimeSpan.FromSeconds(4), LockDelay = Faults.LockDelay };
+
+        // Tokens keep rising after the loss of all data only if the clocks have passed the last one.
+        SiloClockError = TimeSpan.FromSeconds(hasSequence ? 1 : 30);
         Holders = new Holders(this);
         Network = new Network(this);
         Store = new Store(this);
@@ -118,9 +127,10 @@ internal sealed class SimulationRun
         if (isHealthy)
         {
             _clients = [];
-            Watch(handsOff
+            _sequence = hasSequence ? new(this, _cluster!, EventSequence.Of(seed)) : null;
+            Watch(_sequence?.RunAsync() ?? (handsOff
                 ? new HandoffScenario(this, _cluster!).RunAsync()
-                : HealthyClient.RunAllAsync(this, hasShortWaits));
+                : HealthyClient.RunAllAsync(this, hasShortWaits)));
             return;
         }
 
@@ -134,6 +144,9 @@ internal sealed class SimulationRun
     /// <summary>False if the store is like an application's own, which leaves a new activation unknown holders.
     /// </summary>
     public bool RecordsHolders { get; }
+
+    /// <summary>How far the wall clock of a silo may be off.</summary>
+    public TimeSpan SiloClockError { get; }
 
     public Simulator Simulator { get; }
 
@@ -174,7 +187,7 @@ internal sealed class SimulationRun
     public override string ToString() =>
         $"{(_cluster is null ? "in process" : "cluster")}, at {Simulator.Now}, {_storm}, moves {_moves:0.00}, "
         + $"twins {_twins:0.00}, cancels {Cancels:0.00}, {nameof(AnswersAtOnce)} {AnswersAtOnce}, "
-        + (_saving?.ToString() ?? $"{_mode} {Shares:0.00}");
+        + (_saving?.ToString() ?? _sequence?.ToString() ?? $"{_mode} {Shares:0.00}");
 
     /// <summary>Runs to the end. For a process after <see cref="QuietPool.Narrow"/>.</summary>
     public async Task RunAsync()

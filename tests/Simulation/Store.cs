@@ -7,15 +7,29 @@ namespace LockActors.Simulation;
 /// <summary>The lease store that all processes share.</summary>
 internal sealed class Store(SimulationRun run)
 {
-    private readonly SimLeaseStore _leases = new();
     private readonly List<StoreLine> _lines = [];
     private readonly List<(TimeSpan Ttl, TimeSpan Until)> _inherited = [];
     private readonly HashSet<LeaseId> _claimedShared = [];
     private readonly Node _node = run.NewNode("store", TimeSpan.Zero);
+    private SimLeaseStore _leases = new();
+
+    /// <summary>The state before the last write.</summary>
+    private SimLeaseStore _replica = new();
+    private bool _isUnwrittenSinceFailover;
+    private TimeSpan _graceUntil;
+
+    /// <summary>How long nothing is granted after <see cref="Restart"/> and <see cref="FailOver"/>.</summary>
+    public TimeSpan GracePeriod { get; set; }
 
     public bool IsFree => _leases.LeaseAt(_node.Monotonic()).IsNone;
 
-    public StoredState Load() => _leases.Load(_node.Monotonic());
+    public StoredState Load()
+    {
+        var state = _leases.Load(_node.Monotonic());
+        return _isUnwrittenSinceFailover && state.Lease is { Lease.IsOfGroup: true } shared
+            ? new(IsKnown: true, shared with { MayHaveEnded = true }, state.Fence)
+            : state;
+    }
 
     public StoreLine Connect(Node process)
     {
@@ -39,6 +53,12 @@ internal sealed class Store(SimulationRun run)
         _lines.ForEach(static line => line.NoticeRestart());
     }
 
+    /// <summary>The store restarts empty.</summary>
+    public void Restart() => ContinueFrom(new());
+
+    /// <summary>A replica that lacks the last write becomes the master.</summary>
+    public void FailOver() => ContinueFrom(_replica);
+
     /// <summary>A client outside the service takes the key, if it is free.</summary>
     public void TakeFromOutside(TimeSpan ttl)
     {
@@ -53,7 +73,18 @@ internal sealed class Store(SimulationRun run)
     /// <param name="effect">For what.</param>
     public StoreReply Apply(Node from, in StoreEffect effect)
     {
+        if (effect.Verb is StoreVerb.Place or StoreVerb.Replace && run.Simulator.Now < _graceUntil)
+        {
+            return StoreReply.Failed;
+        }
+
+        var before = _leases.Copy();
         var reply = _leases.Apply(effect, _node.Monotonic());
+        if (reply.Outcome == StoreOutcome.Done && effect is not { Verb: StoreVerb.Extend, Ttl.Ticks: 0 })
+        {
+            (_replica, _isUnwrittenSinceFailover) = (before, false);
+        }
+
         NoteInheritedTtl(effect);
         run.Trail?.Add(
             $"{from}: {effect.Verb} {Short(effect.Lease)} (old {Short(effect.Old)}), token {effect.Token}, "
@@ -71,6 +102,13 @@ internal sealed class Store(SimulationRun run)
     }
 
     private static string Short(LeaseId lease) => $"{lease.Reveal()[12..16]}.{lease.Reveal()[16..22]}";
+
+    private void ContinueFrom(SimLeaseStore data)
+    {
+        (_leases, _replica, _isUnwrittenSinceFailover) = (data, data.Copy(), true);
+        _graceUntil = run.Simulator.Now + GracePeriod;
+        _lines.ForEach(static line => line.NoticeRestart());
+    }
 
     private void NoteInheritedTtl(in StoreEffect effect)
     {

@@ -48,6 +48,9 @@ public sealed class SimLeaseStore
         return true;
     }
 
+    /// <summary>A replica that gets no further writes.</summary>
+    public SimLeaseStore Copy() => (SimLeaseStore)MemberwiseClone();
+
     /// <summary>The store loses the key; <paramref name="withFence"/>: and everything else.</summary>
     public void LoseData(bool withFence = false)
     {
