@@ -106,6 +106,23 @@ public sealed partial class LockActor
                     static (machine, request, now) => machine.Acquire(default, request, LeaseId.New(), now), request);
             }
         }
+
+        if (AwaitsMigratedLease)
+        {
+            _table.MigratedLeases.Add(this);
+        }
+    }
+
+    /// <summary>Whether the actor has received a lease that has not expired, and has yet to load it.</summary>
+    internal bool AwaitsMigratedLease
+    {
+        get
+        {
+            lock (_turn)
+            {
+                return !_isOver && !_isStopping && _machine.UnloadedLeaseUntil > _table.Time.Monotonic();
+            }
+        }
     }
 
     /// <summary>Drains the actor and exports its state for an actor in another process. Afterwards every call is

@@ -156,6 +156,7 @@ public sealed partial class LockActor : IDeadlineOwner
             }
 
             var now = Now();
+            _machine.MayHaveSuccessor = _table.IsLeaving;
             _recorder.ChargeWaits(_table, Key, _machine, now);
             CarryOut_NeedsTurn(command(_machine, state, now));
         }

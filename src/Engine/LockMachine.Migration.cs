@@ -43,8 +43,7 @@ public sealed partial class LockMachine
     /// <see cref="Drain"/>, as the last command.</summary>
     /// <param name="now">The time.</param>
     public LeftKey Leave(TimeSpan now) =>
-        (IsHeldAt(now) ? MigrationState.Of(_lease, _holders, IsLeaseCached ? Cached.Owner : null, now) : new())
-        with
+        ExportLease(now) with
         {
             Fence = Fence,
             NoGrantFor = _pause.BarredUntil > now ? _pause.BarredUntil - now : default,
@@ -80,16 +79,14 @@ public sealed partial class LockMachine
             Outcomes.LastLease = left.LastEnded;
         }
 
-        if (AsksToLoad && left.Lease is not null)
-        {
-            // The holders may not call for a long time. Operators must see them, and so must the next migration.
-            _loader.Requests.Add(new());
-        }
-
         // Migrated waiters arrive in order, so their reported waiting times must not reorder them.
         _queue.OrderUntil = left.Waiting.Count > 0 ? LongAgo : _queue.OrderUntil;
         return Finish();
     }
+
+    private LeftKey ExportLease(TimeSpan now) => IsHeldAt(now)
+        ? MigrationState.Of(_lease, _holders, IsLeaseCached ? Cached.Owner : null, now)
+        : _loader.Migration?.PassOn(now) ?? new();
 
     private void Inherit(RestoredLease? lease, FencingToken fence, TimeSpan askedAt)
     {
@@ -100,6 +97,7 @@ public sealed partial class LockMachine
         _store.Retry.Tries = 0;
         _tokens.RaiseTo(fence.Value);
         _queue.OrderUntil = migration?.Left.Waiting.Count > 0 ? LongAgo : Now + _limits.LivenessWindow;
+        var mayBeLost = AsksToLoad && migration?.NeedsRestoring(lease, fence) == true;
         lease ??= migration?.LeaseAt(Now);
         if (lease?.Left > TimeSpan.Zero && !IsOver(lease))
         {
@@ -110,7 +108,11 @@ public sealed partial class LockMachine
         {
             migration.Complete(ref _lease, ref _holders);
             NoteExpiredOnTheWay(migration.ReaderRequests, default);
-            if (Recorder is not null && !_lease.HasLoadedHolders)
+            if (mayBeLost)
+            {
+                RestoreLease();
+            }
+            else if (Recorder is not null && !_lease.HasLoadedHolders)
             {
                 _renewals.RewriteLease();
             }

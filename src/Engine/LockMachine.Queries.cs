@@ -35,7 +35,11 @@ public sealed partial class LockMachine
     internal bool HasCallers => _lease.IsHeld || _queue.Count > 0 || _granting is not null;
 
     /// <summary>Whether a held lease has not been rewritten since the store reported possible data loss.</summary>
-    internal bool MayHaveLostLease => _lease is { IsHeld: true, MayBeLost: true };
+    internal bool MayHaveLostLease => _lease is { IsHeld: true, MayBeLost: true }
+        || (_loader.Migration is { MayBeLost: true } && UnloadedLeaseUntil > Now);
+
+    /// <summary>When a migrated lease expires that has not been loaded yet, or long ago if there is none.</summary>
+    internal TimeSpan UnloadedLeaseUntil => _loader.Migration?.LeaseUntil ?? LongAgo;
 
     /// <summary>The client that caches the current lease, and the lease's id.</summary>
     internal (object? Owner, LeaseId Lease) Cached => (_caching?.Owner, _lease.Id);
@@ -71,7 +75,7 @@ public sealed partial class LockMachine
     /// <param name="memory">How long the outcomes of finished requests must be remembered.</param>
     public TimeSpan ForgetsAt(TimeSpan memory) =>
         _lease.IsHeld || _queue.Count > 0 || _store.IsBusy || _staleLeases.Count > 0 ? Never
-            : Later(Ended?.At + memory ?? LongAgo, _pause.Until);
+            : Later(Later(Ended?.At + memory ?? LongAgo, _pause.Until), UnloadedLeaseUntil);
 
     /// <summary>Whether a request is in the wait queue.</summary>
     /// <param name="request">The request.</param>

@@ -71,7 +71,7 @@ internal sealed partial class LockGrain : IActorActivation
         }
 
         _left = await _silo.Table.LeaveAsync(actor, cancellationToken);
-        if (_left is not null && others.Count > 0)
+        if (_left is not null && others.Count > 0 && (!isStopping || _silo.Migrations.Admits(_left)))
         {
             MoveTo(others[Random.Shared.Next(others.Count)]);
         }

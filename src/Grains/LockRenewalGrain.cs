@@ -20,6 +20,15 @@ internal sealed class LockRenewalGrain(IGrainContext context, LockGrainServices 
         Message = "the silo of the lock did not answer in time",
     };
 
+    private static readonly RenewResult Overloaded = NoAnswer with { Message = RenewalGate.OverloadCause };
+
+    private readonly GatedRenewals<RenewResult> _batches = new(
+        services.Table.Renewals,
+        Overloaded,
+        NoAnswer,
+        static result => result.Outcome != RenewOutcome.Unavailable,
+        services.Time);
+
     public IGrainContext GrainContext { get; } = context;
 
     public async ValueTask<RenewResult[]> RenewManyAsync(RenewCall[] calls)
@@ -35,13 +44,9 @@ internal sealed class LockRenewalGrain(IGrainContext context, LockGrainServices 
             ContextEntries.Remove(sender.Keys);
         }
 
-        var answers = Array.ConvertAll(calls, RenewAsync);
-        var patience = calls.Min(static call => call.Ttl) / TimeoutDivisor;
-        await ((Task)Task.WhenAll(answers))
-            .WaitAsync(patience > TimeSpan.Zero ? patience : TimeSpan.Zero, services.Time)
-            .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
-        return Array.ConvertAll(
-            answers, static answer => answer.IsCompletedSuccessfully ? answer.Result : NoAnswer);
+        var patience = new TimeSpan(Math.Max(0, calls.Min(static call => call.Ttl.Ticks) / TimeoutDivisor));
+        return await _batches.RunAsync(
+            Array.ConvertAll(calls, static call => call.ValidFor), index => RenewAsync(calls[index]), patience);
     }
 
     /// <summary>Renews one lease. A failure affects only its own result.</summary>

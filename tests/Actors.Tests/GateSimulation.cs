@@ -2,14 +2,14 @@ using LockActors.TestKit;
 
 namespace LockActors.Actors.Tests;
 
-/// <summary>Callers that pass an <see cref="AcquireLimit"/> in order, and the nodes behind it, in steps of 1 ms.
+/// <summary>Callers that pass an <see cref="CallLimit"/> in order, and the nodes behind it, in steps of 1 ms.
 /// </summary>
 internal sealed class GateSimulation
 {
     public const int BaseLimit = 128;
 
     private readonly SimClock _clock = new();
-    private readonly AcquireLimit _limit;
+    private readonly CallLimit _limit;
     private readonly Queue<(Node Node, int Arrival)> _waiting = new();
     private readonly PriorityQueue<(Node Node, TimeSpan Start, bool IsAnswered), int> _inFlight = new();
     private int _now;

@@ -9,6 +9,9 @@ public readonly record struct LeaseRenewal(LockKey Key, LeaseId Lease, TimeSpan 
     /// <summary>The context of the lease's holder; null if the transport has none.</summary>
     internal ICallerContext? Context { get; init; }
 
+    /// <summary>When the validity of a lease ends whose renewal is being retried; null for a first attempt.</summary>
+    internal TimeSpan? ValidUntil { get; init; }
+
     /// <summary>The resume that this renewal carries; null for a plain one.</summary>
     internal ResumeRequest? Resume { get; init; }
 }

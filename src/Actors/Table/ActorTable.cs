@@ -32,6 +32,8 @@ internal sealed class ActorTable : IDisposable
         Time = time;
         Monitor = monitor;
         Gate = store.IsDurable ? new(time, AcquireGate.StoreStallTimeout) : null;
+        Renewals = new(time);
+        MigratedLeases = new(time);
         _restorer = new LeaseRestorer(Index, store.Find<IHasGracePeriod>(), time);
         store.MayHaveForgotten += _restorer.Start;
         Recalls = store.Find<ILeaseRecallChannel>();
@@ -75,6 +77,11 @@ internal sealed class ActorTable : IDisposable
     /// </summary>
     internal AcquireGate? Gate { get; }
 
+    /// <summary>Limits how many batched renewals are in flight.</summary>
+    internal RenewalGate Renewals { get; }
+
+    internal MigratedLeaseLoader MigratedLeases { get; }
+
     /// <summary>Null if new leases may always be written.</summary>
     internal IGrantGuard? GrantGuard { get; init; }
 
@@ -84,6 +91,13 @@ internal sealed class ActorTable : IDisposable
 
     /// <summary>See <see cref="LockMachine.LeavesRecoveredLeases"/>.</summary>
     public bool LeavesRecoveredLeases { get; init; }
+
+    /// <summary>Whether the silo is shutting down, and other silos may already serve the keys of its actors.</summary>
+    public bool IsLeaving
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
 
     /// <summary>Whether the actors leave gaps for other processes.</summary>
     public bool TakesTurns { get; init; }
@@ -203,6 +217,8 @@ internal sealed class ActorTable : IDisposable
         _restorer.Stop();
         Recalls?.Wanted -= OnWanted;
         Gate?.Dispose();
+        Renewals.Dispose();
+        MigratedLeases.Dispose();
         _evictor.Dispose();
         _recurring.Dispose();
         _deadlines.Dispose();

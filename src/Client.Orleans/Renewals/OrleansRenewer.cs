@@ -51,7 +51,7 @@ internal sealed class OrleansRenewer(OrleansTransport transport, TimeProvider ti
 
         var sent = time.Monotonic();
         var batched = renewals.Select(renewal => !(sent < ContextOf(renewal)?.RenewsAloneUntil)).ToArray();
-        RenewCall[] calls = [.. renewals.Where((_, at) => batched[at]).Select(CallOf)];
+        RenewCall[] calls = [.. renewals.Where((_, at) => batched[at]).Select(renewal => CallOf(renewal, sent))];
 
         // An application that calls this method itself is the caller of the batch.
         var isShared = renewals.Any(static renewal => renewal.Context is not null);
@@ -83,8 +83,8 @@ internal sealed class OrleansRenewer(OrleansTransport transport, TimeProvider ti
 
     private static OrleansCallerContext? ContextOf(LeaseRenewal renewal) => renewal.Context as OrleansCallerContext;
 
-    private static RenewCall CallOf(LeaseRenewal renewal) =>
-        RenewalRoutes.CallOf(renewal, ContextOf(renewal) is { StartsEmpty: false } context ? context.Entries : null);
+    private static RenewCall CallOf(LeaseRenewal renewal, TimeSpan now) => RenewalRoutes.CallOf(
+        renewal, ContextOf(renewal) is { StartsEmpty: false } context ? context.Entries : null, now);
 
     private static RenewReply Unavailable(Exception error) =>
         new(RenewOutcome.Unavailable, Cause: GrainCallErrors.CauseOf(error));

@@ -27,8 +27,8 @@ internal sealed class RenewalRoutes(OrleansTransport transport, TimeProvider tim
     {
         var resume = renewal.Resume is null ? null : ResumeEncoding.EntriesOf(renewal.Resume);
         if (HasRenewalGrains && (_unanswered.ContainsKey(renewal.Lease) || !_direct.MayBeThere)
-            && await SendBatchAsync([CallOf(renewal, resume ?? ContextEntries.Capture())]).ConfigureAwait(false)
-                is [{ WasFiltered: false } result])
+            && await SendBatchAsync([CallOf(renewal, resume ?? ContextEntries.Capture(), time.Monotonic())])
+                .ConfigureAwait(false) is [{ WasFiltered: false } result])
         {
             return result;
         }
@@ -77,8 +77,14 @@ internal sealed class RenewalRoutes(OrleansTransport transport, TimeProvider tim
         }
     }
 
-    public static RenewCall CallOf(LeaseRenewal renewal, Dictionary<string, object>? entries) =>
-        new() { Key = renewal.Key.Value, LeaseId = renewal.Lease.ToBits(), Ttl = renewal.Ttl, Context = entries };
+    public static RenewCall CallOf(LeaseRenewal renewal, Dictionary<string, object>? entries, TimeSpan now) => new()
+    {
+        Key = renewal.Key.Value,
+        LeaseId = renewal.Lease.ToBits(),
+        Ttl = renewal.Ttl,
+        Context = entries,
+        ValidFor = renewal.ValidUntil - now,
+    };
 
     /// <summary>Chooses at random, so that a retry probably misses a gateway that hangs.</summary>
     private int Choose()

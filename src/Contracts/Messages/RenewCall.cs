@@ -21,4 +21,9 @@ public readonly record struct RenewCall
     /// batch itself in the context of its first lease that has one.</summary>
     [Id(3)]
     internal Dictionary<string, object>? Context { get; init; }
+
+    /// <summary>The validity that the lease has left if this is a retry, which a busy silo serves by urgency. It is
+    /// null for a first attempt, and from clients before 0.8.</summary>
+    [Id(4)]
+    internal TimeSpan? ValidFor { get; init; }
 }

@@ -25,13 +25,44 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
     public IEnumerable<RequestId> ReaderRequests =>
         Left.Readers.Select(static reader => reader.Request).Where(static request => !request.IsNone);
 
+    /// <summary>When the exported lease expires, or null if there is none.</summary>
+    public TimeSpan? LeaseUntil => At + Left.Lease?.Left;
+
+    /// <summary>Whether the store has reported possible data loss since the state arrived.</summary>
+    public bool MayBeLost { get; set; }
+
     /// <summary>Whether the store may have a lease that was written for a waiter, without an answer. Only a load finds
     /// it, so one is needed even if that waiter has given up since.</summary>
     public bool MayHaveLeftALease(TimeSpan now) => Left.Waiting.Any(request => now < At + request.Ttl);
 
+    /// <summary>Whether the exported lease must be written again after the first load. If the store lacks it, only a
+    /// higher fencing counter shows that it has ended elsewhere.</summary>
+    public bool NeedsRestoring(RestoredLease? found, FencingToken fence) =>
+        MayBeLost || (found is null && fence <= Left.Fence);
+
     /// <summary>The exported lease with its remaining time, for a store that has lost it.</summary>
     public RestoredLease? LeaseAt(TimeSpan now) =>
         Left.Lease is { } lease && lease.Left > now - At ? lease with { Left = lease.Left - (now - At) } : null;
+
+    /// <summary>Exports the lease and its holders again, for a key that migrates on before it was loaded.</summary>
+    /// <returns>Null if there is no lease, or it has expired.</returns>
+    public LeftKey? PassOn(TimeSpan now)
+    {
+        var elapsed = now - At;
+        return LeaseAt(now) is not { } lease ? null : Left with
+        {
+            Lease = lease,
+            HeldFor = Left.HeldFor + elapsed,
+            ConfirmWithin = Left.ConfirmWithin - elapsed,
+            OtherReadersFor = Later(Left.OtherReadersFor - elapsed, TimeSpan.Zero),
+            Readers = [.. Left.Readers.Select(reader => reader with
+            {
+                HeldFor = reader.HeldFor + elapsed,
+                Left = reader.Left - elapsed,
+                ConfirmWithin = reader.ConfirmWithin - elapsed,
+            })],
+        };
+    }
 
     /// <summary>Adds the exported holders to the adopted lease.</summary>
     public void Complete(ref Lease lease, ref Holders holders)

@@ -12,7 +12,8 @@ internal struct KeyLoader(bool isDurable, bool mayWriteFirst)
 
     public CallsAwaitingStore<LoadRequest> Requests;
 
-    private MigrationState? _migration;
+    /// <summary>The state of the previous activation, until the first load has completed.</summary>
+    public MigrationState? Migration { get; private set; }
 
     /// <summary>Whether the key has yet to be loaded for the first time.</summary>
     public bool AwaitsFirstLoad { get; private set; } = isDurable;
@@ -29,7 +30,7 @@ internal struct KeyLoader(bool isDurable, bool mayWriteFirst)
     /// <summary>Whether the first load is needed: a request waits for it, or an earlier lease may have to be removed.
     /// </summary>
     public readonly bool NeedsFirstLoad(in WaiterQueue queue, in StaleLeases stale, TimeSpan now) =>
-        AwaitsFirstLoad && (queue.Count > 0 || stale.Count > 0 || _migration?.MayHaveLeftALease(now) == true);
+        AwaitsFirstLoad && (queue.Count > 0 || stale.Count > 0 || Migration?.MayHaveLeftALease(now) == true);
 
     public void RequireLoadBeforeWrite() => MayWriteFirst = false;
 
@@ -55,7 +56,7 @@ internal struct KeyLoader(bool isDurable, bool mayWriteFirst)
     /// <summary>Saves the state of the previous activation until the first load has completed.</summary>
     public void OnMigrated(LeftKey left, TimeSpan now)
     {
-        _migration = AwaitsFirstLoad ? new(left, now) : null;
+        Migration = AwaitsFirstLoad ? new(left, now) : null;
         RequireLoadBeforeWrite();
     }
 
@@ -72,8 +73,8 @@ internal struct KeyLoader(bool isDurable, bool mayWriteFirst)
     /// <returns>The state of the previous activation, or null if the key did not migrate.</returns>
     public MigrationState? CompleteFirstLoad()
     {
-        var migration = _migration;
-        _migration = null;
+        var migration = Migration;
+        Migration = null;
         AwaitsFirstLoad = false;
         return migration;
     }

@@ -30,7 +30,7 @@ internal sealed class LocalSilo(IServiceProvider services, ISiloStatusOracle sta
     {
         lifecycle.Subscribe(
             nameof(LocalSilo), ServiceLifecycleStage.First, static _ => Task.CompletedTask, FinishReleasesAsync);
-        lifecycle.Subscribe(nameof(LocalSilo), ServiceLifecycleStage.Active, ResolveAsync);
+        lifecycle.Subscribe(nameof(LocalSilo), ServiceLifecycleStage.Active, ResolveAsync, BeginLeavingAsync);
     }
 
     public Task<ReleaseReply>? TryReleaseAtStop(LockKey key, LeaseId lease, RequestId? hold)
@@ -51,6 +51,14 @@ internal sealed class LocalSilo(IServiceProvider services, ISiloStatusOracle sta
     /// <summary>Resolves the services early, because a release may begin after the service provider is
     /// disposed.</summary>
     private Task ResolveAsync(CancellationToken cancellationToken) => Task.FromResult(Silo);
+
+    /// <summary>Orleans activates a grain elsewhere as soon as its silo is shutting down, even before it has migrated.
+    /// </summary>
+    private Task BeginLeavingAsync(CancellationToken cancellationToken)
+    {
+        Silo.Table.IsLeaving = Silo.OtherSilos().Count > 0;
+        return Task.CompletedTask;
+    }
 
     /// <summary>Waits up to 2 s for the releases of the grains that were deactivated.</summary>
     private async Task FinishReleasesAsync(CancellationToken cancellationToken)

@@ -56,7 +56,10 @@ internal sealed class LockGrainServices : IDisposable
             Service = BitConverter.ToUInt32(SHA256.HashData(Encoding.UTF8.GetBytes(
                 $"{cluster.Value.ServiceId}\n{cluster.Value.ClusterId}"))),
         };
+        Migrations = new(Table.RecordsHolders, time);
     }
+
+    public MigrationBudget Migrations { get; }
 
     /// <summary>The lock actors of this silo.</summary>
     public ActorTable Table { get; }

@@ -1,8 +1,8 @@
 namespace LockActors;
 
-/// <summary>The queue of the acquire calls that an <see cref="AcquireLimit"/> does not admit yet. They wait here in
-/// order, where they cost nothing. Renewals, confirmations and releases never pass a gate, so no queue behind it delays
-/// them for long.</summary>
+/// <summary>The queue of the acquire calls that a <see cref="CallLimit"/> does not admit yet. They wait here in
+/// order, where they cost nothing. Renewals, confirmations and releases never pass this gate, so no queue behind it
+/// delays them for long.</summary>
 /// <param name="stallTimeout">How long a call counts against the limit at most.</param>
 internal sealed class AcquireGate(TimeProvider time, TimeSpan stallTimeout)
     : IDeadlineOwner, IThreadPoolWorkItem, IDisposable
@@ -35,7 +35,7 @@ internal sealed class AcquireGate(TimeProvider time, TimeSpan stallTimeout)
     private static readonly TimeSpan LeastPatience = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
-    private readonly AcquireLimit _limit = new(time, Capacity, stallTimeout);
+    private readonly CallLimit _limit = new(time, Capacity, stallTimeout);
     private readonly LinkedList<Waiter> _waiting = new();
     private readonly Queue<Waiter> _refused = new();
     private DeadlineTimer<IDeadlineOwner>? _timer;
@@ -201,7 +201,7 @@ internal sealed class AcquireGate(TimeProvider time, TimeSpan stallTimeout)
         if (!_isTicking && _waiting.Count > 0)
         {
             _isTicking = true;
-            _timer!.Set(this, time.Monotonic() + AcquireLimit.Slice);
+            _timer!.Set(this, time.Monotonic() + CallLimit.Slice);
         }
     }
 

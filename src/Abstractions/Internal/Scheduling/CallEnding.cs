@@ -1,6 +1,6 @@
 namespace LockActors;
 
-/// <summary>How a call that passed an <see cref="AcquireGate"/> ended, which decides whether its duration shows how
+/// <summary>How a call that passed a <see cref="CallLimit"/> ended, which decides whether its duration shows how
 /// long calls queue.</summary>
 internal enum CallEnding
 {

@@ -133,8 +133,8 @@ internal sealed partial class HeldLease
 
     /// <summary>Call just before sending a renewal that may have been throttled. Returns false if it is no longer
     /// needed.</summary>
-    /// <param name="jitter">See <see cref="RenewalSchedule.MarkSent"/>.</param>
-    public bool TryBeginRenewal(double jitter)
+    /// <inheritdoc cref="RenewalSchedule.MarkSent" path="/param"/>
+    public bool TryBeginRenewal(double jitter, bool isServiceOverloaded)
     {
         lock (_gate)
         {
@@ -143,7 +143,7 @@ internal sealed partial class HeldLease
                 return false;
             }
 
-            _schedule.MarkSent(Now(), jitter);
+            _schedule.MarkSent(Now(), jitter, isServiceOverloaded);
             ScheduleNext_NeedsLock();
             return true;
         }
@@ -218,6 +218,10 @@ internal sealed partial class HeldLease
                 case RenewOutcome.Lost:
                     Lose_NeedsLock(reply.Reason, now);
                     return;
+                case RenewOutcome.Unavailable when reply.IsOverloaded:
+                    _schedule.MarkTurnedAway(now);
+                    LogFailure_NeedsLock(reply, now);
+                    break;
                 default:
                     _schedule.MarkFailed(now);
                     LogFailure_NeedsLock(reply, now);

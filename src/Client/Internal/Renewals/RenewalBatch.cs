@@ -4,8 +4,14 @@ namespace LockActors.Client;
 /// maximum batch size, and a single renewal is a batch of one.</summary>
 internal sealed class RenewalBatch(ClientRuntime runtime)
 {
+    /// <summary>How long the service counts as overloaded after it has turned a renewal away.</summary>
+    private static readonly TimeSpan OverloadMemory = TimeSpan.FromSeconds(3);
+
     private readonly Lock _gate = new();
     private List<HeldLease> _due = [];
+
+    /// <summary>In ticks of the monotonic clock.</summary>
+    private long _overloadedUntil = long.MinValue;
 
     /// <summary>Adds a lease that is to be renewed. Nothing is sent before <see cref="Send"/>.</summary>
     public void Add(HeldLease lease)
@@ -48,8 +54,11 @@ internal sealed class RenewalBatch(ClientRuntime runtime)
                 var jitter = Random.Shared.NextDouble();
 
                 // Skip the leases that were released while the batch was throttled.
-                leases = Array.FindAll(leases, lease => lease.TryBeginRenewal(jitter));
-                return RenewManyAsync(leases);
+                var renewals = Array.ConvertAll(leases, RenewalOf);
+                var isOverloaded = runtime.Time.Monotonic().Ticks < Volatile.Read(ref _overloadedUntil);
+                var isBegun = Array.ConvertAll(leases, lease => lease.TryBeginRenewal(jitter, isOverloaded));
+                leases = [.. leases.Where((_, at) => isBegun[at])];
+                return RenewManyAsync([.. renewals.Where((_, at) => isBegun[at])]);
             }).ConfigureAwait(false);
             Invariant.Require(replies.Count == leases.Length);
         }
@@ -60,26 +69,37 @@ internal sealed class RenewalBatch(ClientRuntime runtime)
             replies = Array.ConvertAll(leases, _ => none);
         }
 
+        if (replies.Any(static reply => reply.IsOverloaded))
+        {
+            Volatile.Write(ref _overloadedUntil, (runtime.Time.Monotonic() + OverloadMemory).Ticks);
+        }
+
         for (var i = 0; i < leases.Length; i++)
         {
             runtime.Instruments.OnRenewal(replies[i].Outcome);
-            leases[i].Apply(replies[i]);
+
+            // The failure of one attempt means nothing if another has succeeded meanwhile.
+            if (replies[i].Outcome != RenewOutcome.Unavailable || leases[i].Schedule.IsRetrying)
+            {
+                leases[i].Apply(replies[i]);
+            }
         }
     }
 
-    private async Task<IReadOnlyList<RenewReply>> RenewManyAsync(HeldLease[] leases)
+    private static LeaseRenewal RenewalOf(HeldLease lease) => new(lease.Key, lease.Id, lease.Ttl)
     {
-        var renewals = Array.ConvertAll(
-            leases, static lease => new LeaseRenewal(lease.Key, lease.Id, lease.Ttl) { Context = lease.Context });
-        return renewals switch
-        {
-            [] => [],
+        Context = lease.Context,
+        ValidUntil = lease.Schedule.IsRetrying ? lease.Schedule.ValidUntil : null,
+    };
 
-            // An application's mock or decorator may implement only this method.
-            [var one] => [await one.Context.Call(RenewAsync, one).ConfigureAwait(false)],
-            _ => await runtime.Service.RenewManyAsync(renewals).ConfigureAwait(false),
-        };
-    }
+    private async Task<IReadOnlyList<RenewReply>> RenewManyAsync(LeaseRenewal[] renewals) => renewals switch
+    {
+        [] => [],
+
+        // An application's mock or decorator may implement only this method.
+        [var one] => [await one.Context.Call(RenewAsync, one).ConfigureAwait(false)],
+        _ => await runtime.Service.RenewManyAsync(renewals).ConfigureAwait(false),
+    };
 
     private ValueTask<RenewReply> RenewAsync(LeaseRenewal one) =>
         runtime.Service.RenewAsync(one.Key, one.Lease, one.Ttl);

@@ -10,10 +10,12 @@ internal sealed class RenewalSchedule
     private const int RenewAfterPart = 3;
     private const int RetryPart = 4;
     private const int ShortestRetryPart = 100;
+    private const int LateReplyPart = 6;
     private const int JitterPart = 4;
     private const int WindowPart = 20;
     private const int ReservePart = 8;
     private const int LeasesWithoutReserve = 100;
+    private const double UrgentShare = 0.4;
 
     private static readonly TimeSpan ReservePerLease = TimeSpan.FromMicroseconds(100);
 
@@ -78,11 +80,13 @@ internal sealed class RenewalSchedule
 
     /// <summary>Records that the attempt was sent. Without a reply it is retried, as after a failure.</summary>
     /// <param name="jitter">A random number from 0 to 1, which brings the retry forward by up to a quarter.</param>
-    public void MarkSent(TimeSpan now, double jitter)
+    /// <param name="isServiceOverloaded">Whether the service has just reported an overload. Its reply is then late
+    /// and not lost, and a second attempt would only add to the load.</param>
+    public void MarkSent(TimeSpan now, double jitter, bool isServiceOverloaded = false)
     {
         _jitter = jitter;
         IsRetrying = true;
-        NextAttempt = RetryAt(now);
+        NextAttempt = RetryAt(isServiceOverloaded ? now + (_validFor / LateReplyPart) : now);
     }
 
     /// <summary>Continues for a new holder, with that holder's MaxHold.</summary>
@@ -123,6 +127,17 @@ internal sealed class RenewalSchedule
         NextAttempt = RetryAt(now);
     }
 
+    /// <summary>Records an attempt that an overloaded service has kept waiting, and then turned away. That service
+    /// serves the most urgent leases first, so a lease asks again when it becomes urgent, and then without pauses.
+    /// </summary>
+    public void MarkTurnedAway(TimeSpan now)
+    {
+        _attempting = false;
+        var urgentFrom = ValidUntil - (_validFor * UrgentShare);
+        var window = _validFor / WindowPart < LargestWindow ? _validFor / WindowPart : LargestWindow;
+        NextAttempt = IfAllowed(RoundDown((urgentFrom > now ? urgentFrom : now) + window, window));
+    }
+
     /// <summary>Stops all attempts, so that the lease expires.</summary>
     public void MarkClosed()
     {
@@ -148,19 +163,18 @@ internal sealed class RenewalSchedule
 
     private TimeSpan RenewAt()
     {
-        // Round down to a grid, so that renewals that are due at about the same time can be batched.
         var span = _validFor < _longest ? _validFor : _longest;
-        var window = span / WindowPart < LargestWindow ? span / WindowPart : LargestWindow;
-        var at = _countedFrom + (span / RenewAfterPart);
-        at = window > TimeSpan.Zero ? new TimeSpan(at.Ticks - (at.Ticks % window.Ticks)) : at;
-        return _auto && at < _renewUntil ? at : TimeSpan.MaxValue;
+        return IfAllowed(RoundDown(_countedFrom + (span / RenewAfterPart), span / WindowPart));
     }
 
-    private TimeSpan RetryAt(TimeSpan now)
-    {
-        var at = now + Retry(now);
-        return _auto && at < _renewUntil ? at : TimeSpan.MaxValue;
-    }
+    /// <summary>The retries of a client with many leases stay in batches too.</summary>
+    private TimeSpan RetryAt(TimeSpan now) => IfAllowed(RoundDown(now + Retry(now), _reserve / ReservePart));
+
+    private TimeSpan IfAllowed(TimeSpan attempt) => _auto && attempt < _renewUntil ? attempt : TimeSpan.MaxValue;
+
+    /// <summary>Rounds down to a grid, so that renewals that are due at about the same time can be batched.</summary>
+    private static TimeSpan RoundDown(TimeSpan at, TimeSpan window) =>
+        window > TimeSpan.Zero ? new(at.Ticks - (at.Ticks % Math.Min(window.Ticks, LargestWindow.Ticks))) : at;
 
     private TimeSpan Retry(TimeSpan now)
     {

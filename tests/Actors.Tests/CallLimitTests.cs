@@ -2,7 +2,7 @@ using Node = LockActors.Actors.Tests.GateSimulation.Node;
 
 namespace LockActors.Actors.Tests;
 
-public sealed class AcquireLimitTests
+public sealed class CallLimitTests
 {
     private const int Base = GateSimulation.BaseLimit;
 
@@ -103,7 +103,7 @@ public sealed class AcquireLimitTests
 
         _gate.Run(30_000, (new Node(1), 1_000), (hung, 1_000));
 
-        Assert.Equal(AcquireLimit.CeilingFactor * Base, _gate.InFlight);
+        Assert.Equal(CallLimit.CeilingFactor * Base, _gate.InFlight);
     }
 
     [Fact]

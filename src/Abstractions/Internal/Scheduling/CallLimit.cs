@@ -1,7 +1,8 @@
 namespace LockActors;
 
-/// <summary>The rule that decides whether an <see cref="AcquireGate"/> may start another call. It limits the calls that
-/// queue, not those in flight, because a call that waits for the network or for a hung node loads nothing.</summary>
+/// <summary>The rule that decides whether an <see cref="AcquireGate"/> or a <see cref="RenewalGate"/> may start
+/// another call. It limits the calls that queue, not those in flight, because a call that waits for the network or for
+/// a hung node loads nothing.</summary>
 /// <remarks>
 /// <para>The limit is a base, plus twice the calls that are on the network. By Little's law, those are the rate of
 /// answers times the round trip without queueing. On a busy processor, the queue therefore stays near the base, and a
@@ -12,7 +13,7 @@ namespace LockActors;
 /// </remarks>
 /// <param name="baseLimit">The limit without recent answers.</param>
 /// <param name="stallTimeout">How long a call counts at most.</param>
-internal sealed class AcquireLimit(TimeProvider time, int baseLimit, TimeSpan stallTimeout)
+internal sealed class CallLimit(TimeProvider time, int baseLimit, TimeSpan stallTimeout)
 {
     /// <summary>The most calls in flight, including hung ones, as a multiple of the base limit.</summary>
     public const int CeilingFactor = 128;
