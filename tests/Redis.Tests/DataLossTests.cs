@@ -189,6 +189,26 @@ public sealed class DataLossTests : OneRedisTestBase
         Assert.Equal(StoreOutcome.Failed, reply.Outcome);
     }
 
+    [RedisFact]
+    public async Task Restore_WhoseProbeOfTheGracePeriodFails_FailsWithoutARefusal()
+    {
+        ILeaseStore? store = null;
+        var isBroken = false;
+        store = await StoreWithAnOlderLeaseAsync(
+            onRead: () =>
+            {
+                Volatile.Write(ref isBroken, true);
+                ((RedisLeaseStore)store!).Grace!.Monitor.Invalidate();
+                return null;
+            },
+            isBroken: () => Volatile.Read(ref isBroken));
+
+        var reply = await store.ExtendAsync(Key, LeaseWrites.Of(2) with { Verb = StoreVerb.Extend });
+
+        Assert.Equal(StoreOutcome.Failed, reply.Outcome);
+        Assert.Contains("grace period", reply.Cause, StringComparison.Ordinal);
+    }
+
     /// <summary>The other process finds the lease missing before its holder has restored it.</summary>
     [RedisFact]
     public async Task Lock_ThatWasRestoredAndReleased_IsFreeForAProcessThatSawItMissing()
@@ -230,14 +250,18 @@ public sealed class DataLossTests : OneRedisTestBase
 
     /// <summary>A store in its grace period, whose Redis has an older lease of another process.</summary>
     /// <param name="onRead">Runs before the store reads the lock. It returns the reply, or null to ask Redis.</param>
-    private async Task<ILeaseStore> StoreWithAnOlderLeaseAsync(Func<Task<RedisResult>?> onRead)
+    /// <param name="isBroken">Whether all other scripts fail.</param>
+    private async Task<ILeaseStore> StoreWithAnOlderLeaseAsync(
+        Func<Task<RedisResult>?> onRead, Func<bool>? isBroken = null)
     {
         await RestartAsync();
         Assert.Equal(StoreOutcome.Done, (await Rig.Store().PlaceAsync(Key, LeaseWrites.Of(1))).Outcome);
-        var database = Interposed.BeforeAny(Plain, (_, arguments) =>
+        var database = Interposed.BeforeAny(Plain, (method, arguments) =>
             arguments is [_, _, RedisValue[] and [var verb, ..], _] && verb == $"{LeaseVerbs.Load.Letter}"
                 ? onRead()
-                : null);
+                : method == nameof(IDatabase.ScriptEvaluateAsync) && isBroken?.Invoke() == true
+                    ? Task.FromException<RedisResult>(new IOException("The connection broke."))
+                    : null);
         var connection = Interposed.BeforeAny(
             Plain.Multiplexer, (method, _) => method == nameof(IConnectionMultiplexer.GetDatabase) ? database : null);
         return Rig.Store(options => options with

@@ -212,6 +212,24 @@ public sealed class FailureCauseTests
         Assert.Contains("MISCONF", reply.Cause, StringComparison.Ordinal);
     }
 
+    /// <summary>All shards of a cluster share one record of the last failure, which any answer clears.</summary>
+    [RedisFact]
+    public async Task Load_ThatFailsWhileAnotherCallIsAnswered_KeepsItsCause()
+    {
+        await using var rig = await RedisRig.StartAsync();
+        await (await rig.PlainAsync()).ListLeftPushAsync("{lock:broken}:fence", "not a fence");
+        RedisMaster? master = null;
+        await using var store = new RedisLeaseStore(
+            new() { Masters = [$"{rig.Server.EndPoint},{PatientRedis.Words}"], CommandTimeout = LockRequests.Patience },
+            LivedTimeProvider.Instance,
+            new CallbackLog<FailureCauseTests>((_, _) => master?.Outages.OnAnswer(hasWritten: true)));
+        master = store.Master;
+
+        var state = await store.LoadAsync("broken");
+
+        Assert.Contains("WRONGTYPE", state.Cause, StringComparison.Ordinal);
+    }
+
     [RedisFact]
     public async Task Replica_FailsTheCheck()
     {

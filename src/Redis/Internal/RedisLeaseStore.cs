@@ -133,11 +133,14 @@ internal sealed class RedisLeaseStore
     public ValueTask<StoreReply> RemoveOverlongAsync(LockKey key, StoreEffect effect) =>
         ChangeAsync(_commands.RemoveOverlong(key, effect.Longest, ""));
 
-    public async ValueTask<StoredState> LoadAsync(LockKey key) =>
-        (await AskAsync(key).ConfigureAwait(false))?.ToStoredState() ?? StoredState.Unanswered(_master.Failure);
+    public async ValueTask<StoredState> LoadAsync(LockKey key)
+    {
+        var (state, cause) = await AskAsync(key).ConfigureAwait(false);
+        return state?.ToStoredState() ?? StoredState.Unanswered(cause);
+    }
 
     public async ValueTask<TimeSpan?> LookOutsideAsync(LockKey key) =>
-        (await AskAsync(key).ConfigureAwait(false))?.ThirdPartyLeft;
+        (await AskAsync(key).ConfigureAwait(false)).State?.ThirdPartyLeft;
 
     /// <summary>Checks with a renewal that restores a missing lease, because holders need this service during a grace
     /// period too. The lease must be missing, since a full Redis still extends existing keys.</summary>
@@ -197,10 +200,13 @@ internal sealed class RedisLeaseStore
     /// <summary>Connects first, because a shared lease needs the wait queue, which exists only with a
     /// connection.</summary>
     private async ValueTask<StoreReply> PlaceOnceConnectedAsync(LockKey key, StoreEffect effect) =>
-        await AskAsync(key).ConfigureAwait(false) is null ? StoreReply.Unanswered(_master.Failure)
+        await AskAsync(key).ConfigureAwait(false) is (null, var cause) ? StoreReply.Unanswered(cause)
             : await PlaceAsync(key, effect).ConfigureAwait(false);
 
     private TimeSpan Timeout => _master.TimeFor(_options.CommandTimeout);
+
+    private StoreReply UnansweredProbe =>
+        StoreReply.Unanswered(_master.Failure ?? $"{_master.Name}: the probe for a grace period got no answer");
 
     private SharedWaitQueue? WaitQueue =>
         _waitQueue ?? (_master.Link.Connection is { } connection ? CreateWaitQueue(connection) : null);
@@ -288,8 +294,12 @@ internal sealed class RedisLeaseStore
         }
     }
 
-    private ValueTask<MasterState?> AskAsync(LockKey key) =>
-        _master.LoadAsync(_commands.Load(key), Timeout);
+    /// <summary>Reads a lock, or returns why this call failed. The master's last failure would not do, because an
+    /// answer from any other shard clears it.</summary>
+    private ValueTask<(MasterState? State, string? Cause)> AskAsync(LockKey key) => _master.RunAsync(
+        _commands.Load(key),
+        Timeout,
+        static (call, reply) => (call.Result is { } result ? MasterState.Of(result) : null, reply.Cause));
 
     private ValueTask<StoreReply> ChangeAsync(LeaseCommand command) => _master.RunAsync(command, Timeout, _readChange);
 
@@ -371,7 +381,7 @@ internal sealed class RedisLeaseStore
                 : false;
             if (isTooEarly != true)
             {
-                return isTooEarly is null ? StoreReply.Unanswered(_master.Failure) : reply;
+                return isTooEarly is null ? UnansweredProbe : reply;
             }
         }
 
@@ -422,9 +432,10 @@ internal sealed class RedisLeaseStore
             return reply;
         }
 
-        if (await AskAsync(key).ConfigureAwait(false) is not { } state)
+        var (found, cause) = await AskAsync(key).ConfigureAwait(false);
+        if (found is not { } state)
         {
-            return StoreReply.Unanswered(_master.Failure);
+            return StoreReply.Unanswered(cause);
         }
 
         // The lease that was in the way has just expired, or its process has repeated the release.
@@ -434,11 +445,18 @@ internal sealed class RedisLeaseStore
         }
 
         // A lagging replica may still have another process's lease. If its token is lower, it ended before this one.
-        return FenceRecord.LeaseOf(state.Fence, state.Held, state.Left) is { } older
-            && older.Token < effect.Token
-            && await IsInGracePeriodAsync(key).ConfigureAwait(false) == true
-            ? await PutAsync(effect with { LastEnded = older.Lease }, MissingLeasePolicy.PutBack).ConfigureAwait(false)
-            : reply;
+        if (FenceRecord.LeaseOf(state.Fence, state.Held, state.Left) is not { } older || older.Token >= effect.Token)
+        {
+            return reply;
+        }
+
+        return await IsInGracePeriodAsync(key).ConfigureAwait(false) switch
+        {
+            true => await PutAsync(effect with { LastEnded = older.Lease }, MissingLeasePolicy.PutBack)
+                .ConfigureAwait(false),
+            false => reply,
+            null => UnansweredProbe,
+        };
 
         ValueTask<StoreReply> PutAsync(StoreEffect lease, MissingLeasePolicy ifMissing) =>
             ChangeAsync(Reclaim(lease, ifMissing));
