@@ -10,6 +10,10 @@ internal static partial class RedisErrorParser
     public static RedisServerException Of(RedisResult text) =>
         new(RedisErrorKind.Unknown, CommandFlags.None, text.ToString());
 
+    /// <summary>Whether a verb changed nothing because its slot is moving, and asks to be repeated.</summary>
+    public static bool IsToTryAgain(RedisResult text) =>
+        text.ToString().StartsWith("TRYAGAIN", StringComparison.Ordinal);
+
     /// <summary>The error as one line that begins with its code, without the script position that Redis 6 puts
     /// first.</summary>
     public static string TextOf(Exception error) =>

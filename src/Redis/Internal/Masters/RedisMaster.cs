@@ -243,6 +243,12 @@ internal sealed class RedisMaster : IAsyncDisposable
     /// <param name="isAlone">Whether no other call is in flight, so that the caller may resume on this thread.</param>
     internal void OnReply(LeaseCall call, RedisResult result, string? missing = null, bool isAlone = false)
     {
+        if (result.Length == 1 && RedisErrorParser.IsToTryAgain(result[0]))
+        {
+            SendLater(call);
+            return;
+        }
+
         if (result.Length == 1)
         {
             Fail(call, RedisErrorParser.Of(result[0]));

@@ -1,4 +1,4 @@
--- The end of load_verbs(), which begins with leases.lua (see LeaseScripts.cs).
+-- The end of load_verbs(), which begins with moving-slots.lua (see LeaseScripts.cs).
 
 -- A Redis error in a verb becomes the reply {error}, and does not stop the other calls of the batch.
 local function run(verb, key, keys, first, last)

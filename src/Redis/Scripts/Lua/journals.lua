@@ -27,13 +27,21 @@ function journal_verbs()
     return shares
   end
 
+  -- Makes the client repeat its call if a journal is on another node, where it must not fall behind its lease.
+  -- text: the result of reading the journal.
+  -- is_expected: whether the lock has the journal's lease. A new lease has no journal on any node.
+  local function require_local(lock, key, text, is_expected)
+    if is_slot_moving(text) or (is_expected and (text or '') == '' and may_be_elsewhere(lock, key)) then
+      error({err = 'TRYAGAIN the holders of the lock are moving to another node'})
+    end
+  end
+
   -- Returns the end of a journal, or nil if its key is forbidden.
-  local function read_end(key)
+  local function read_end(lock, key, is_expected)
     local text = redis.pcall('GETRANGE', key, -64, -1)
     if type(text) == 'table' then text = redis.pcall('GET', key) or '' end
+    require_local(lock, key, text, is_expected)
     if type(text) == 'string' then return string.sub(text, -64) end
-    -- While a slot moves, the journal may be on another node, where it must not fall behind its lease.
-    if string.find(text.err, 'cluster') then error(text) end
   end
 
   local function has_succeeded(reply)
@@ -60,7 +68,7 @@ function journal_verbs()
         end
       end
     end
-    local last = read_end(key)
+    local last = read_end(lock, key, shares[lease] or shares[former])
     if not last then return verb(lock, ...) end
     local id, stored = string.match(last, ' (%x+) (%d+)\n$')
     if id and shares[id] and tonumber(stored) > tonumber(id == lease and version or former_version) then
@@ -92,10 +100,12 @@ function journal_verbs()
   function verbs.read(lock)
     local journals = {}
     for id in pairs(shares_of(lock)) do
-      local text = redis.pcall('GET', key_of(lock, id))
+      local key = key_of(lock, id)
+      local text = redis.pcall('GET', key)
+      require_local(lock, key, text, true)
       if type(text) == 'string' then
         journals[#journals + 1] = text
-        journals[#journals + 1] = redis.call('PTTL', key_of(lock, id))
+        journals[#journals + 1] = redis.call('PTTL', key)
       end
     end
     return journals

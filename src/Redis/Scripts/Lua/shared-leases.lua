@@ -94,8 +94,14 @@ function shared_verbs()
   end
 
   -- Records that this master has heard from a holder.
-  local function note_alive(lock, left)
-    if this_master() then redis.pcall('SET', master_key(lock), replid, 'PX', left or redis.call('PTTL', lock)) end
+  -- lacks_key: whether a declared key is missing, which shows that the slot is not moving.
+  local function note_alive(lock, left, lacks_key)
+    if not this_master() then return end
+    local key = master_key(lock)
+    left = left or redis.call('PTTL', lock)
+    if lacks_key or not (redis.pcall('SET', key, replid, 'PX', left, 'XX') or may_be_elsewhere(lock, key)) then
+      redis.pcall('SET', key, replid, 'PX', left)
+    end
   end
 
   -- Whether no holder has renewed the shared leases since a failover. A promoted replica may have missed their end, and
@@ -180,7 +186,7 @@ function shared_verbs()
     end
     if reply ~= true or not shares then return reply end
     local others_wait = now and not has_no_queue and notify_next(lock, wait_queue, now, ticket, channel)
-    if now then note_alive(lock, ttl) end
+    if now then note_alive(lock, ttl, has_no_queue) end
     -- A single read lease is stored as its id, which place() has written. Without TIME, so is a semaphore lease.
     if limit == 0 then return true end
     local quota, _, serves_all = largest_quota(quotas, limit, {}, 1, others_wait)
