@@ -273,7 +273,7 @@ public sealed partial class ScriptTests : IAsyncLifetime
         RunAsync(_commands.Extend(Key, effect, ifMissing));
 
     private async Task<MasterResultCode> UndoAsync(StoreEffect placing) => (await RunAsync(
-        _commands.Remove(Key, placing.Lease, TimeSpan.MaxValue, FenceRecord.LastToken(placing)))).Answer;
+        _commands.Remove(Key, placing.Lease, TimeSpan.MaxValue, placing.Fence.Value))).Answer;
 
     private async Task<MasterResultCode> RemoveAsync(LeaseId lease, TimeSpan? leftAtMost = null) =>
         (await RunAsync(_commands.Remove(Key, lease, leftAtMost ?? TimeSpan.MaxValue))).Answer;

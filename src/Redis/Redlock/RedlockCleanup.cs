@@ -90,7 +90,7 @@ internal sealed class RedlockCleanup(RedisCommands commands, TimeProvider time, 
         IReadOnlyList<RedisMaster> masters, LockKey key, StoreEffect failed, TimeSpan timeout)
     {
         // Matched by token, because a later write of the same lease may arrive first, over another connection.
-        var removal = commands.Remove(key, failed.Lease, TimeSpan.MaxValue, FenceRecord.LastToken(failed));
+        var removal = commands.Remove(key, failed.Lease, TimeSpan.MaxValue, failed.LastToken.Value);
         var replies = await Task.WhenAll(masters.Select(master => master.RunAsync(removal, timeout).AsTask()))
             .ConfigureAwait(false);
         return [.. masters.Where((_, at) => replies[at].Answer == MasterResultCode.Unknown)];

@@ -104,7 +104,7 @@ internal sealed class RedlockContention(RedisCommands commands, int masterCount,
         }
 
         _retrying[(failed.Key, failed.Effect.Request)] = attempts;
-        var highest = Math.Max(fence.Value, FenceRecord.LastToken(failed.Effect));
+        var highest = Math.Max(fence.Value, failed.Effect.LastToken.Value);
         return StoreReply.Refused(StoreRefusalKind.FenceTooLow, fence: new(highest));
     }
 

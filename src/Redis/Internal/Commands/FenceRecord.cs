@@ -27,14 +27,12 @@ internal static class FenceRecord
         Invariant.Require(Utf8.TryWrite(
             text,
             CultureInfo.InvariantCulture,
-            $"{LastToken(effect)}|{effect.Token.Value}|{effect.Lease.ToBits():N}|"
+            $"{effect.LastToken.Value}|{effect.Token.Value}|{effect.Lease.ToBits():N}|"
             + $"{effect.Request.Value:N}{(effect.IsReentered ? $"{Reentered}" : "")}|"
             + $"{(effect.ReentrancyScope.IsNone ? "" : effect.ReentrancyScope.Reveal())}|{effect.Holder}",
             out var length));
         return text[..length].ToArray();
     }
-
-    public static long LastToken(in StoreEffect effect) => effect.LastToken.Value;
 
     /// <summary>Reads the highest token from a record. It is none if LockActors did not write the text.</summary>
     public static FencingToken TokenOf(string text)

@@ -139,7 +139,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         [
             ValueOf(effect.Lease),
             Milliseconds(effect.Ttl),
-            FenceRecord.LastToken(effect),
+            effect.LastToken.Value,
             FenceRecord.Of(effect),
             Retention(effect),
             (int)ifMissing,
@@ -158,7 +158,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         new LeaseCommand(verb, key, keys, values)
         {
             Lease = effect.Lease,
-            Token = new FencingToken(FenceRecord.LastToken(effect)),
+            Token = effect.LastToken,
             Longest = effect.Longest,
         }.WithJournalOf(effect);
 
@@ -180,7 +180,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
             ValueOf(effect.Lease),
             Milliseconds(effect.Ttl),
             effect.Token.Value,
-            FenceRecord.LastToken(effect),
+            effect.LastToken.Value,
             FenceRecord.Of(effect),
             Retention(effect),
             ValueOf(effect.Old),
