@@ -37,7 +37,7 @@ public sealed partial class LockMachine
         }
 
         var countsPermits = SharesReaders && write.Lease.IsOfSemaphore;
-        int[] quotas = countsPermits ? [write.Permits, .. followers.QuotasAbove(write.Permits)] : [];
+        var quotas = countsPermits ? followers.QuotasOf(write) : [];
         var records = RecordsHolders && !(countsPermits && _holders.Permits.AreScarce)
             ? followers.ToRecords(write.Lease, write.Token.Value + 1, Now)
             : [];
@@ -72,7 +72,7 @@ public sealed partial class LockMachine
         var records = RecordsHolders && ExpectsPermits
             ? joiners.ToRecords(extension.Lease, extension.Fence.Value + 1, Now)
             : [];
-        return WithBatch(extension, joiners.QuotasAbove(_holders.Permits.Taken), records);
+        return WithBatch(extension, joiners.QuotasOf(extension), records);
     }
 
     /// <param name="quotas">Empty if the store cannot refuse a part of the batch. It then gets the journal with the
