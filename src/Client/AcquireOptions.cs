@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.ComponentModel.DataAnnotations.Schema;
 using System.Text.Json.Serialization;
 
 namespace LockActors.Client;
@@ -45,9 +46,17 @@ public sealed partial record AcquireOptions
         init => GivenMode = Given(value, DefaultMode);
     }
 
-    /// <summary>Makes the lock a semaphore with this many permits. All concurrent users must specify the same number.
-    /// Default: 0, the same as not setting it; range: 0 to 10,000.</summary>
+    /// <summary>Makes the lock a semaphore with this many permits. All concurrent users must specify the same number,
+    /// unless they set <see cref="AllowMixedLimits"/>. Default: 0, the same as not setting it; range: 0 to 10,000.
+    /// </summary>
     public int Limit { get; init; }
+
+    /// <summary>Whether the caller may share a semaphore with users of another <see cref="Limit"/>, as it must while a
+    /// deployment changes the limit. It gets its permits when the permits in use, with its own, fit its own limit.
+    /// Default: null, the client's setting or false. The other modes ignore it.</summary>
+    [NotMapped]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? AllowMixedLimits { get; init; }
 
     /// <summary>The number of semaphore permits to acquire. Default: 1; range: 1 to <see cref="Limit"/>, at most
     /// 100.</summary>
@@ -291,6 +300,7 @@ public sealed partial record AcquireOptions
         GivenTtl = GivenTtl ?? others.GivenTtl,
         GivenMode = GivenMode ?? (Limit == 0 ? others.GivenMode : null),
         Limit = IsOfOwnKind ? Limit : others.Limit,
+        AllowMixedLimits = AllowMixedLimits ?? others.AllowMixedLimits,
         GivenPermits = GivenPermits ?? (IsOfOwnKind ? null : others.GivenPermits),
         Holder = Holder.IsNone ? others.Holder : Holder,
         ReentrancyScope = ReentrancyScope.IsNone ? others.ReentrancyScope : ReentrancyScope,

@@ -51,7 +51,7 @@ public sealed partial class LockMachine
     {
         var next = NextWaiter;
         if (!SharesPermits || _holders.Count == 0 || !_holders.Permits.LacksFor(next)
-            || next.Request.Limit != _holders.Permits.Limit)
+            || !(next.Request.AllowMixedLimits || next.Request.Limit == _holders.Limits.Fixed))
         {
             return null;
         }

@@ -76,6 +76,7 @@ public sealed partial class LockMachine
 
             var permits = reply.PermitsOf(asked);
             _holders.Begin(winner.Request.Mode, SharesReaders ? permits : null, reply.TokensOf(asked));
+            _holders.Permits.CheckedLimit = asked.Limit;
             var holder = Admit(winner, _store.Since);
             holder.RecordedUntil = _store.Since + effect.Ttl;
             if (RecordsHolders && _holders.Mode == LockMode.Semaphore && holder.Token != asked.Token)
@@ -220,9 +221,9 @@ public sealed partial class LockMachine
 
     private void Join(Waiter waiter)
     {
-        if (_holders.Permits.Limit is > 0 and var limit && limit != waiter.Request.Limit)
+        if (!_holders.Limits.Accept(waiter.Request))
         {
-            Refuse(waiter, OtherLimit(limit, waiter.Request));
+            Refuse(waiter, OtherLimit(_holders.Limits.Fixed, waiter.Request));
         }
         else if (RecordsHolders)
         {

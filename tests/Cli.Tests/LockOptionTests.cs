@@ -64,6 +64,23 @@ public sealed class LockOptionTests(SharedServer shared) : IClassFixture<SharedS
             (0, ExitCodes.NotAcquired, 0, ExitCodes.NotAcquired), (two.Code, tooMany.Code, one.Code, full.Code));
     }
 
+    [Theory]
+    [InlineData("acquire")]
+    [InlineData("run")]
+    public async Task Command_WithAnotherLimit_NeedsTheFlagThatItsRejectionNames(string command)
+    {
+        const string Flag = "--allow-mixed-limits";
+        string[] line = [command, _key, "--wait", "0", "--limit", "2"];
+        string[] rest = command == "run" ? ["--", "true"] : [];
+        await Called.LockCtlAsync(_server.Address, ["acquire", _key, "--ttl", "10m", "--limit", "1"]);
+
+        var rejected = await Called.LockCtlAsync(_server.Address, [.. line, .. rest]);
+        using var allowed = Started.LockCtl(_server.Address, [.. line, Flag, .. rest]);
+
+        Assert.Contains(Flag, rejected.Error, StringComparison.Ordinal);
+        Assert.Equal(0, await allowed.ExitCodeAsync());
+    }
+
     [Fact]
     public async Task Run_WithALimit_RunsBesideAnotherUntilThePermitsAreTaken()
     {

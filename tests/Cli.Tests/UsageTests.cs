@@ -41,6 +41,7 @@ public sealed class UsageTests
     [InlineData(64, "--permits needs --limit", "run|k|--permits|2|--|true")]
     [InlineData(64, "--permits needs --limit", "acquire|k|--permits|2")]
     [InlineData(64, "--limit takes a whole number of at least 1, not '0'", "acquire|k|--limit|0")]
+    [InlineData(64, "--allow-mixed-limits needs --limit", "acquire|k|--allow-mixed-limits")]
     [InlineData(64, "--limit and --shared cannot be combined", "run|k|--limit|2|--shared|--|true")]
     [InlineData(69, "refused", "ls")]
     [InlineData(69, "refused", "show|k")]

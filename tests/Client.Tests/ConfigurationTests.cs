@@ -57,6 +57,7 @@ public sealed class ConfigurationTests
             ("Ttl", "00:00:07", new() { Ttl = time }),
             ("Mode", "Exclusive", new() { Mode = LockMode.Exclusive }),
             ("Limit", "5", new() { Limit = 5 }),
+            ("AllowMixedLimits", "true", new() { AllowMixedLimits = true }),
             ("Permits", "1", new() { Permits = 1 }),
             ("Holder", "ann", new() { Holder = "ann" }),
             ("Renewal", "Manual", new() { Renewal = Renewal.Manual }),
@@ -92,7 +93,21 @@ public sealed class ConfigurationTests
         var error = await Assert.ThrowsAsync<LockRejectedException>(
             async () => await client.TryAcquireAsync("exports", options with { Permits = permits }));
 
-        Assert.Equal(expected, error.Message);
+        Assert.StartsWith(expected, error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task AllowMixedLimits_OfTheClient_AppliesUnlessTheCallTurnsItOff()
+    {
+        using var service = new LocalLockService();
+        using var client = new LockClient(service, new() { Acquire = new() { AllowMixedLimits = true } });
+        await using var held = await client.AcquireAsync("exports", new() { Limit = 1, AllowMixedLimits = false });
+
+        await using var raised = await client.TryAcquireAsync("exports", new() { Limit = 2 });
+
+        Assert.NotNull(raised);
+        await Assert.ThrowsAsync<LockRejectedException>(
+            async () => await client.TryAcquireAsync("exports", new() { Limit = 3, AllowMixedLimits = false }));
     }
 
     [Fact]

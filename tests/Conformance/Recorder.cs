@@ -73,6 +73,7 @@ internal sealed class Recorder(CaseHistory history, ILockService ordered)
         {
             Permits = request.Permits,
             Limit = request.Limit,
+            AllowsMixedLimits = request.AllowMixedLimits,
             Ttl = request.Ttl,
             Wait = request.Wait,
             MayPass = isUpgrade,

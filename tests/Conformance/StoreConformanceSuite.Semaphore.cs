@@ -35,6 +35,30 @@ public abstract partial class StoreConformanceSuite
     }
 
     [SkippableFact]
+    public async Task Semaphore_WithMixedLimits_ServesEachRequestByItsOwnInOrder()
+    {
+        Skip.IfNot(HasSemaphores, "This service has no semaphores.");
+        var old = await GrantedAsync(Key, Taking(3));
+        var raised = await GrantedAsync(Key, Taking(1) with { Limit = 5, AllowMixedLimits = true });
+        var rejected = await Service.AcquireAsync(Key, Taking(1) with { Limit = 5 }).Soon();
+        Assert.Contains("AllowMixedLimits", rejected.Violation!.Message, StringComparison.Ordinal);
+
+        var lowered = await QueuedAsync(Taking(1, LongWait) with { Limit = 2, AllowMixedLimits = true });
+        var behind = await QueuedAsync(Taking(1, LongWait) with { Limit = 5, AllowMixedLimits = true }, 2);
+        var unchanged = await QueuedAsync(Taking(1, LongWait), 3);
+        await Service.ReleaseAsync(Key, old.LeaseId);
+
+        LockGrant[] grants = [(await lowered.Soon()).Grant!, (await behind.Soon()).Grant!];
+        Assert.True(grants[0].Token < grants[1].Token);
+        Assert.False(unchanged.IsCompleted);
+        await Service.ReleaseAsync(Key, raised.LeaseId);
+        foreach (var grant in grants.Append((await unchanged.Soon()).Grant!))
+        {
+            await Service.ReleaseAsync(Key, grant.LeaseId);
+        }
+    }
+
+    [SkippableFact]
     public async Task Upgrade_KeepsTheLease_AndWaitsForOtherReaders()
     {
         var upgradeable = Request() with { Mode = LockMode.Upgradeable };

@@ -66,7 +66,7 @@ public class OtherProcessTests
 
         var answer = _rig.Refused(StoreRefusalKind.OtherLimit, fence: 3).Only(AnswerKind.Rejected);
 
-        Assert.Equal("limit is 3 here; 5 was asked for.", answer.Violation!.Message);
+        Assert.StartsWith("limit is 3 here; 5 was asked for.", answer.Violation!.Message, StringComparison.Ordinal);
         _rig.Take(1, limit: 5, wait: 60).Only(AnswerKind.Ended);
     }
 

@@ -50,7 +50,8 @@ public class SemaphoreTests
 
         var violation = _rig.Take(2, limit: 5, wait: 60).Only(AnswerKind.Rejected).Violation!;
 
-        Assert.Equal(("limit", "limit is 3 here; 5 was asked for."), (violation.Field, violation.Message));
+        Assert.Equal("limit", violation.Field);
+        Assert.StartsWith("limit is 3 here; 5 was asked for.", violation.Message, StringComparison.Ordinal);
         _rig.Release(1);
     }
 

@@ -22,6 +22,16 @@ public sealed class FakeLocksTests : IDisposable
     public void Dispose() => _locks.Dispose();
 
     [Fact]
+    public async Task Acquire_WithAnotherLimitAndAllowMixedLimits_IsGranted()
+    {
+        await using var old = await _grain.AcquireAsync(new AcquireOptions { Limit = 1 });
+
+        await using var raised = await _grain.TryAcquireAsync(new() { Limit = 2, AllowMixedLimits = true });
+
+        Assert.NotNull(raised);
+    }
+
+    [Fact]
     public async Task Acquire_ExcludesOtherCallersUntilTheHandleIsDisposedOf()
     {
         var first = await _grain.AcquireAsync(TimeSpan.FromSeconds(10));

@@ -27,9 +27,19 @@ public sealed partial record LockRequest
     /// Default: none.</summary>
     public LeaseId Raises { get; init; }
 
-    /// <summary>The semaphore's total number of permits; all concurrent users must specify the same value. Default: 0,
-    /// for the other modes.</summary>
+    /// <summary>The semaphore's total number of permits; all concurrent users must specify the same value, unless they
+    /// set <see cref="AllowMixedLimits"/>. Default: 0, for the other modes.</summary>
     public int Limit { get; init; }
+
+    /// <summary>Whether the request may share a semaphore with users of another <see cref="Limit"/>. It is granted when
+    /// the permits in use, with its own, fit its own limit. Default: false; the other modes ignore it.</summary>
+    public bool AllowMixedLimits { get; init; }
+
+    /// <summary>The limit that other requests without <see cref="AllowMixedLimits"/> must have, or 0 for any.</summary>
+    internal int FixedLimit => AllowMixedLimits ? 0 : Limit;
+
+    /// <summary>Whether it asks for permits of a semaphore, and allows mixed limits.</summary>
+    internal bool MixesLimits => AllowMixedLimits && Limit > 0;
 
     /// <summary>The number of semaphore permits to acquire. Default: 1.</summary>
     public int Permits { get; init; } = 1;

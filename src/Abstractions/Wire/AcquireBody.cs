@@ -51,9 +51,13 @@ public sealed record AcquireBody
     /// outcome. Default: none.</summary>
     public string? Raises { get; init; }
 
-    /// <summary>The semaphore's total number of permits: 1 to 10,000, the same for all concurrent users. Default: none,
-    /// for the other modes.</summary>
+    /// <summary>The semaphore's total number of permits: 1 to 10,000, the same for all concurrent users that do not
+    /// set <c>allowMixedLimits</c>. Default: none, for the other modes.</summary>
     public int? Limit { get; init; }
+
+    /// <summary>Whether the request may share a semaphore with users of another <c>limit</c>. It is granted when the
+    /// permits in use, with its own, fit its own limit. Default: false; the other modes ignore it.</summary>
+    public bool? AllowMixedLimits { get; init; }
 
     /// <summary>The number of semaphore permits to acquire: 1 to <c>limit</c>, at most 100. Default: 1.</summary>
     public int? Permits { get; init; }
@@ -84,6 +88,9 @@ public sealed record AcquireBody
             Mode = WireEnumNames.UnlessExclusive(request.Mode),
             Raises = request.Raises.IsNone ? null : request.Raises.Reveal(),
             Limit = request.Limit == 0 ? null : request.Limit,
+
+            // A server of release 0.7 rejects a field that it does not know.
+            AllowMixedLimits = request is { AllowMixedLimits: true, Mode: LockMode.Semaphore } ? true : null,
             Permits = request.Permits == 1 ? null : request.Permits,
             TokenBlock = request.TokenBlock == 1 ? null : request.TokenBlock,
             Confirm = request.NeedsConfirm ? true : null,
@@ -104,6 +111,7 @@ public sealed record AcquireBody
             Mode = ReadMode(ref violation),
             Raises = ReadRaises(ref violation),
             Limit = Limit ?? 0,
+            AllowMixedLimits = AllowMixedLimits ?? false,
             Permits = Permits ?? 1,
             Ttl = TtlMs is { } ttl ? WireDurations.ReadAsked(ttl) : LockRequest.DefaultTtl,
             Wait = WireDurations.ReadAsked(WaitMs),

@@ -44,6 +44,7 @@ internal static class AcquireCommand
                     ReentrancyScope = parsed.GetValue(scope),
                     Mode = kind,
                     Limit = limit,
+                    AllowMixedLimits = mode.AllowsMixedLimits(parsed),
                     Permits = permits,
                 },
                 parsed.GetResult(wait) is { Implicit: false });

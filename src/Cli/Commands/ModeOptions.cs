@@ -19,12 +19,18 @@ internal sealed class ModeOptions
     private readonly Option<int> _permits = Number(
         "--permits", "How many permits of --limit to take (default: 1).");
 
+    private readonly Option<bool> _allowMixedLimits = new("--allow-mixed-limits")
+    {
+        Description = "Share the semaphore with commands that name another --limit, as while that number changes.",
+    };
+
     /// <summary>Adds these options to a command.</summary>
     public void AddTo(Command command)
     {
         command.Add(_shared);
         command.Add(_limit);
         command.Add(_permits);
+        command.Add(_allowMixedLimits);
         command.Validators.Add(Check);
     }
 
@@ -41,12 +47,19 @@ internal sealed class ModeOptions
         return (mode, limit, Math.Max(1, parsed.GetValue(_permits)));
     }
 
+    public bool AllowsMixedLimits(ParseResult parsed) => parsed.GetValue(_allowMixedLimits);
+
     private void Check(CommandResult result)
     {
         var hasLimit = result.GetResult(_limit) is not null;
         if (result.GetResult(_permits) is not null && !hasLimit)
         {
             result.AddError("--permits needs --limit, the number of all permits");
+        }
+
+        if (result.GetValue(_allowMixedLimits) && !hasLimit)
+        {
+            result.AddError("--allow-mixed-limits needs --limit, the number of all permits");
         }
 
         if (hasLimit && result.GetValue(_shared))

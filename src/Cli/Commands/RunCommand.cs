@@ -63,6 +63,7 @@ internal static class RunCommand
                     ReentrancyScope = parsed.GetValue(scope),
                     Mode = kind,
                     Limit = limit,
+                    AllowMixedLimits = mode.AllowsMixedLimits(parsed),
                     Permits = permits,
                     MinHold = parsed.GetValue(atLeast),
                 },

@@ -54,6 +54,9 @@ internal struct AcquireOptionsSurrogate
     [Id(13)]
     public bool? OutlivesActivation;
 
+    [Id(14)]
+    public bool? AllowMixedLimits;
+
     internal sealed class Registration() : DefaultConverters(typeof(Converter));
 
     internal sealed class Converter : IConverter<AcquireOptions, AcquireOptionsSurrogate>
@@ -74,6 +77,7 @@ internal struct AcquireOptionsSurrogate
             GivenDetectDeadlocks = surrogate.DetectDeadlocks,
             GivenLossPolicy = surrogate.LossPolicy,
             GivenOutlivesActivation = surrogate.OutlivesActivation,
+            AllowMixedLimits = surrogate.AllowMixedLimits,
         };
 
         public AcquireOptionsSurrogate ConvertToSurrogate(in AcquireOptions value) => new()
@@ -92,6 +96,7 @@ internal struct AcquireOptionsSurrogate
             DetectDeadlocks = value.GivenDetectDeadlocks,
             LossPolicy = value.GivenLossPolicy,
             OutlivesActivation = value.GivenOutlivesActivation,
+            AllowMixedLimits = value.AllowMixedLimits,
         };
     }
 }

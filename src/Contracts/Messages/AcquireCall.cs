@@ -82,6 +82,11 @@ public sealed record AcquireCall
     [Id(12)]
     public int Limit { get; init; }
 
+    /// <summary>Whether the request may share a semaphore with users of another <see cref="Limit"/>; see
+    /// <see cref="LockRequest.AllowMixedLimits"/>. Default: false.</summary>
+    [Id(26)]
+    public bool AllowMixedLimits { get; init; }
+
     /// <summary>The id of the upgradeable lease to upgrade to exclusive. Default: all zero, none.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     [Id(14)]

@@ -7,6 +7,7 @@ namespace LockActors.Engine;
 /// </param>
 /// <param name="Until">The latest time until which the holder may have been promised its lock.</param>
 /// <param name="IsDone">Whether the holder has finished, and lets its lease expire.</param>
+/// <param name="MixesLimits">See <see cref="LockRequest.AllowMixedLimits"/>.</param>
 internal readonly record struct HolderRecord(
     LeaseId Lease,
     RequestId Request,
@@ -16,4 +17,5 @@ internal readonly record struct HolderRecord(
     TimeSpan Until,
     TimeSpan Ttl,
     bool IsDone,
-    HolderName Name);
+    HolderName Name,
+    bool MixesLimits = false);

@@ -6,9 +6,11 @@ namespace LockActors.Engine;
 /// <summary>Formats and parses the text of a <see cref="HolderJournal"/>, which is the same in every store.</summary>
 /// <remarks>Each line ends with a line feed, and times are in milliseconds. The holder's name is last because it may
 /// contain spaces. The Redis script reads the last two fields of the last line. Another format needs another tag than
-/// <c>C1</c>, so that this release treats its holders as unknown.
+/// <c>C1</c>, so that this release treats its holders as unknown. Release 0.7 does so with a journal that has a line
+/// <c>M</c>.
 /// <code>
 /// H LEASE REQUEST SCOPE TOKEN GRANTED_AT UNTIL TTL IS_DONE NAME     a holder was admitted or has changed
+/// M LEASE                                                           that holder allows mixed limits
 /// E LEASE                                                           a holder has ended
 /// C1 AT TTL LIMIT UNKNOWN_FOR ONLY_READERS LEASE VERSION            the end of a write
 /// </code></remarks>
@@ -38,6 +40,10 @@ internal static class JournalFormat
             text.Append(Culture, $"H {holder.Lease.ToBits():N} {holder.Request.Value:N} {scope} {holder.Token.Value} ");
             text.Append(Culture, $"{RoundDown(holder.GrantedAt)} {RoundUp(holder.Until)} {RoundUp(holder.Ttl)} ");
             text.Append(Culture, $"{(holder.IsDone ? 1 : 0)} {holder.Name.Value}\n");
+            if (holder.MixesLimits)
+            {
+                text.Append(Culture, $"M {holder.Lease.ToBits():N}\n");
+            }
         }
 
         // Each time is rounded in the direction that lets holders last longer.
@@ -76,6 +82,11 @@ internal static class JournalFormat
             else if (fields is ["E", var id] && LeaseId.TryParse(id, out var ended))
             {
                 holders.Remove(ended);
+            }
+            else if (fields is ["M", var of] && LeaseId.TryParse(of, out var lease)
+                && holders.TryGetValue(lease, out var mixing))
+            {
+                holders[lease] = mixing with { MixesLimits = true };
             }
             else if (fields[0] != "C1")
             {

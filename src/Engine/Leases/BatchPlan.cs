@@ -19,6 +19,7 @@ internal sealed class BatchPlan
             var request = waiter.Request;
             taken += request.Permits;
             if (request.Mode != first.Mode.OfLock() || request.Limit != first.Limit || request.Ttl > longestTtl
+                || request.FixedLimit != first.FixedLimit
                 || (request.Mode == LockMode.Semaphore && taken > request.Limit))
             {
                 break;

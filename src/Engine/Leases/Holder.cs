@@ -56,6 +56,9 @@ internal sealed class Holder
     /// before. It is then the limit that its saved lock named, or 0.</summary>
     public int? UnprovenLimit;
 
+    /// <summary>See <see cref="LockRequest.AllowMixedLimits"/>.</summary>
+    public bool MixesLimits;
+
     /// <summary>The other locks that it waits for. Null until its client reports any.</summary>
     public WaitForEdges? Awaits;
 
@@ -117,14 +120,15 @@ internal sealed class Holder
             Ttl = record.Ttl,
             GrantedAt = record.GrantedAt + clockOffset,
             RecordedUntil = until,
+            MixesLimits = record.MixesLimits,
             Deadline = deadline,
             FullDeadline = deadline,
             _done = record.IsDone ? [record.Request] : null,
         };
     }
 
-    public HolderRecord ToRecord(bool hasPermits) =>
-        new(Lease, Request, Scope, hasPermits ? Token : default, GrantedAt, RecordedUntil, Ttl, IsDone, Name);
+    public HolderRecord ToRecord(bool hasPermits) => new(
+        Lease, Request, Scope, hasPermits ? Token : default, GrantedAt, RecordedUntil, Ttl, IsDone, Name, MixesLimits);
 
     public bool Has(RequestId request) =>
         !request.IsNone && (Request == request || (_more?.Contains(request) ?? false));

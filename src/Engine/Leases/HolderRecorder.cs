@@ -188,7 +188,7 @@ internal sealed class HolderRecorder
         IsOpen = lacksOnlyReaders && _readers.IsHot(now);
         _defersReaders &= IsOpen;
         var unknownFor = IsOpen ? ttl : Later(holders.Unknown?.Deadline - now ?? default, TimeSpan.Zero);
-        var commit = new JournalCommit(now, ttl, holders.Permits.Limit, unknownFor, lease.Id, ++_version)
+        var commit = new JournalCommit(now, ttl, holders.Limits.Current, unknownFor, lease.Id, ++_version)
         {
             LacksOnlyReaders = lacksOnlyReaders,
         };

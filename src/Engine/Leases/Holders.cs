@@ -4,6 +4,7 @@ namespace LockActors.Engine;
 internal struct Holders()
 {
     public Permits Permits = new();
+    public HolderLimits Limits;
 
     /// <summary>Exists only while the lock is shared.</summary>
     private Dictionary<LeaseId, Holder>? _byLease;
@@ -55,7 +56,7 @@ internal struct Holders()
     {
         Clear();
         Mode = mode.OfLock();
-        Permits.Limit = 0;
+        Permits.CheckedLimit = 0;
         Permits.Reserved = reserved;
         Permits.TokensLeft = tokens;
         if (mode != LockMode.Exclusive)
@@ -74,6 +75,8 @@ internal struct Holders()
         _byLease = null;
         _byRequest = null;
         Permits.Taken = 0;
+        Permits.HasReleased = false;
+        Limits = default;
         IsClosed = false;
         _nextDue = TimeSpan.MaxValue;
     }
@@ -100,7 +103,8 @@ internal struct Holders()
         holder.Silo = request.CallerSilo;
         holder.Ttl = request.Ttl;
         holder.Deadline = deadline;
-        Permits.Limit = request.Limit;
+        holder.MixesLimits = request.MixesLimits;
+        Limits.OnAdmitting(request);
         holder.IsOfThisProcess = request.IsInProcess;
         holder.LossListener = request.LossListener;
         holder.SetHolds(waiter.Id);
@@ -171,6 +175,7 @@ internal struct Holders()
 
         _byLease.Add(holder.Lease, holder);
         Permits.Taken += holder.Lease.Permits;
+        Limits.OnAdded(holder);
         if (!holder.Request.IsNone)
         {
             _byRequest!.Add(holder.Request, holder);
@@ -192,6 +197,8 @@ internal struct Holders()
 
         Invariant.Require(_byLease.Remove(holder.Lease));
         Permits.Taken -= holder.Lease.Permits;
+        Permits.HasReleased = true;
+        Limits.OnRemoved(holder);
         _byRequest!.Remove(holder.Request);
     }
 

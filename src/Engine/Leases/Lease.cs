@@ -165,6 +165,7 @@ internal struct Lease
             TokenBlock = waiter.Block,
             Ttl = waiter.MayCache ? Earlier(waiter.Request.Ttl, CachedLease.Ttl) : waiter.Request.Ttl,
             Limit = waiter.Request.Limit,
+            MixesLimits = waiter.Request.MixesLimits,
             Permits = waiter.Request.Permits,
             Longest = limits.Longest(),
             Holder = waiter.Request.Holder,

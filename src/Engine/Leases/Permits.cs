@@ -12,12 +12,17 @@ internal struct Permits()
     /// <summary>The most waiters that one write serves, which bounds its size.</summary>
     private const int LargestBatch = 1000;
 
-    /// <summary>The total number of permits. It is 0 for readers, and while the limit is unknown.</summary>
-    public int Limit;
     public int Taken;
 
     /// <summary>The permits that the store has reserved for this service, or null if it has all permits.</summary>
     public int? Reserved;
+
+    /// <summary>The limit against which the store last checked <see cref="Reserved"/>. With the permits of other
+    /// services, a lower one may be exceeded.</summary>
+    public int CheckedLimit;
+
+    /// <summary>Whether a holder has left since the store last replied.</summary>
+    public bool HasReleased;
 
     /// <summary>The unused fencing tokens, which lie just below the lease's fencing counter.</summary>
     public int TokensLeft;
@@ -41,7 +46,7 @@ internal struct Permits()
     public readonly bool HasRoomFor(LockRequest request) => Taken + request.Permits <= request.Limit;
 
     public readonly bool Fits(LockRequest request) =>
-        HasRoomFor(request) && (Reserved is null || (Taken + request.Permits <= Reserved && TokensLeft > 0));
+        HasRoomFor(request) && (Reserved is null || IsReservedFor(request));
 
     /// <summary>Since when the reservation needs an update, because the next waiter needs more permits or some are
     /// unused. Null if the reservation is right.</summary>
@@ -68,6 +73,8 @@ internal struct Permits()
     public void OnExtended(in StoreEffect effect, int permits, TimeSpan now)
     {
         IsReturning = false;
+        HasReleased = false;
+        CheckedLimit = effect.Limit;
         if (effect.Permits > 0 && Reserved is not null)
         {
             Reserved = permits;
@@ -79,4 +86,9 @@ internal struct Permits()
     /// <summary>Whether the next waiter has room here, and needs permits or a token from the store.</summary>
     public readonly bool LacksFor([NotNullWhen(true)] Waiter? next) =>
         next is { Request: { Mode: LockMode.Semaphore } request } && HasRoomFor(request) && !Fits(request);
+
+    /// <summary>A request that allows mixed limits takes a released permit only from the store, because other services
+    /// may have taken more than its limit allows since the permit was reserved.</summary>
+    private readonly bool IsReservedFor(LockRequest request) => Taken + request.Permits <= Reserved && TokensLeft > 0
+        && request.Limit >= CheckedLimit && !(request.AllowMixedLimits && HasReleased);
 }

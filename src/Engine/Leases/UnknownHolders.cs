@@ -73,7 +73,8 @@ internal static class UnknownHolders
         }
 
         var taken = holders.Permits.Taken + permits;
-        return IsAbove(lease.FoundPermits) || IsAbove(holders.Permits.Limit) || IsAbove(limit);
+        var common = holders.Limits.AnyMixes ? 0 : holders.Limits.Current;
+        return IsAbove(lease.FoundPermits) || IsAbove(common) || IsAbove(limit);
 
         bool IsAbove(int bound) => bound > 0 && taken > bound;
     }

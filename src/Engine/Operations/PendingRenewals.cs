@@ -58,9 +58,13 @@ internal struct PendingRenewals
         // shortens the grant.
         holders.Only?.GrantedTo = default;
         _calls.MarkAsked();
+        var joining = next?.Request is { Limit: > 0 } request && holders.CountsPermits
+            && holders.Permits.HasRoomFor(request) ? request : null;
         return lease.Extension(_calls.All, sharesPermits, limits, now) with
         {
-            Limit = holders.Permits.Limit,
+            Limit = joining?.Limit ?? holders.Limits.Current,
+            MixesLimits = joining?.MixesLimits ?? holders.Limits.AllMix,
+            HoldersLimit = holders.Limits.AllMix ? StoreEffect.NoFixedLimit : holders.Limits.Current,
             Permits = holders.CountsPermits ? holders.Permits.Ask(next) : 0,
             PermitsInUse = holders.CountsPermits ? Math.Max(1, holders.Permits.Taken) : 0,
             IsReentered = lease.IsReentered || holders.Only?.Count > 1,

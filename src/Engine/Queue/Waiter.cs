@@ -93,7 +93,7 @@ internal sealed class Waiter
     public bool IsUpgrade => !Request.Raises.IsNone;
 
     /// <summary>The semaphore limit that later requests must match, or 0 for any.</summary>
-    public int Limit => HasMetOtherLimit ? 0 : Request.Limit;
+    public int Limit => HasMetOtherLimit ? 0 : Request.FixedLimit;
 
     /// <summary>The request's name in deadlock queries. It is cached, because it costs a hash.</summary>
     public string Name => _name ??= Id.ToString();
@@ -167,7 +167,7 @@ internal sealed class Waiter
     /// </summary>
     public HolderRecord ToRecord(LeaseId group, FencingToken token, TimeSpan now) => new(
         IdIn(group), Id, Request.ReentrancyScope, group.IsOfSemaphore ? token : default, now, now + Request.Ttl,
-        Request.Ttl, IsDone: false, Request.Holder);
+        Request.Ttl, IsDone: false, Request.Holder, Request.MixesLimits);
 
     public bool AskedBefore(Waiter other) =>
         Order < other.Order || (Order == other.Order && Number < other.Number);

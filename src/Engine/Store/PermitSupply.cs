@@ -15,6 +15,10 @@ internal readonly record struct PermitSupply(int Limit, int Own, int OfOthers, i
     /// keep most of them. No further waiter may pass a process that is waiting.</summary>
     private int Share => OthersWait ? 0 : (long)Own * Leases < Limit ? Limit / Leases : Limit;
 
+    /// <summary>Whether a lease with some permits has more than the limit leaves it, because another request had a
+    /// higher one. Its service must then return released permits, as it does when other processes wait.</summary>
+    public bool IsExceededBy(int permits) => OfOthers > 0 && permits > Free;
+
     /// <summary>The permits to reserve for a write: the largest quota of its batch within the lease's share, or else
     /// <see cref="StoreEffect.Permits"/>. It is 0 if not even those are free.</summary>
     public int QuotaFor(in StoreEffect write) => write.Permits > Free ? 0

@@ -7,6 +7,9 @@ public readonly partial record struct StoreEffect
     /// <summary>An epoch that no lease has.</summary>
     internal const int NoEpoch = -1;
 
+    /// <summary>The <see cref="HoldersLimit"/> of holders that all allow mixed limits.</summary>
+    internal const int NoFixedLimit = -1;
+
     /// <summary>The operation, or <see cref="StoreVerb.None"/> if there is nothing to do.</summary>
     public StoreVerb Verb { get; init; }
 
@@ -81,6 +84,13 @@ public readonly partial record struct StoreEffect
 
     /// <summary>The semaphore's total number of permits. Default: 0, for a lock that is not a semaphore.</summary>
     public int Limit { get; init; }
+
+    /// <summary>Whether <see cref="Limit"/> is that of a request which allows mixed limits.</summary>
+    internal bool MixesLimits { get; init; }
+
+    /// <summary>For an extension, the fixed limit of the lease's holders, or <see cref="NoFixedLimit"/>. Default: 0,
+    /// it is unknown.</summary>
+    internal int HoldersLimit { get; init; }
 
     /// <summary>The number of permits that this service needs. Default: 0, to keep as many as the store has reserved
     /// for it.</summary>

@@ -47,6 +47,7 @@ internal static class GrainMessageMapper
             ReentrancyScope = ReentrancyScope.FromBits(call.Scope),
             Mode = call.Mode,
             Limit = call.Limit,
+            AllowMixedLimits = call.AllowMixedLimits,
             ApiKeyName = call.ApiKeyName,
             TraceId = call.TraceId,
             Raises = LeaseId.FromBits(call.Raises),

@@ -21,6 +21,7 @@ internal static class JsonErrorMessages
         ["mode"] = $"a string; the modes are: {WireEnumNames.Modes}",
         ["raises"] = "a string of 32 hexadecimal digits",
         ["limit"] = "a whole number from 1 to 10000",
+        ["allowMixedLimits"] = "true or false",
         ["permits"] = "a whole number from 1 to 100",
         ["ttlMs"] = "a whole number of milliseconds",
         ["waitMs"] = "a whole number of milliseconds",

@@ -29,7 +29,7 @@ internal sealed class LockRow
     /// <summary>The first token of the leases.</summary>
     public long Token { get; set; }
 
-    /// <summary>The limit of a semaphore; otherwise 0.</summary>
+    /// <summary>The <see cref="StoredLimit"/> of a semaphore; otherwise 0.</summary>
     public int Limit { get; set; }
 
     /// <summary>One lease, or one for each lock service that shares the lock.</summary>
@@ -88,7 +88,7 @@ internal sealed class LockRow
             return new(StoreOutcome.Refused, refusal);
         }
 
-        if (joins && Limit != effect.Limit)
+        if (joins && new StoredLimit(Limit, others.Exists(static each => !each.MixesLimits)).Refuses(effect))
         {
             return new(StoreOutcome.Refused, StoreRefusal.OtherLimit(Limit));
         }
@@ -114,7 +114,7 @@ internal sealed class LockRow
         Leases = [.. others, StoredLease.Of(effect, permits, now)];
         IsChanged = true;
         Token = joins ? Token : effect.Token.Value;
-        Limit = effect.Limit;
+        Limit = joins && effect.MixesLimits ? Limit : effect.Limit;
         if (!joins)
         {
             Fence = effect.Fence.Value;
@@ -152,7 +152,11 @@ internal sealed class LockRow
         }
 
         var taken = Leases.Sum(static each => each.Permits) - own.Permits;
-        var supply = new PermitSupply(Limit, own.Permits, taken, Leases.Count, OthersWait(process));
+        var isFixedByOthers = Leases.Exists(each => each != own && !each.MixesLimits);
+        var limit = new StoredLimit(Limit, isFixedByOthers, own.MixesLimits).After(effect);
+        var supply = new PermitSupply(limit.For(effect), own.Permits, taken, Leases.Count, OthersWait(process));
+        Limit = limit.Value;
+        own.MixesLimits = limit.Mixes;
         own.Permits = supply.QuotaFor(effect) is > 0 and var quota ? quota : own.Permits;
         own.Id = effect.Lease.ToBits();
         own.Term = new(now, left > effect.Ttl && !(isRenamed && effect.Shortens) ? left : effect.Ttl);
@@ -163,7 +167,8 @@ internal sealed class LockRow
         Fence = Math.Max(Fence, effect.Fence.Value) + effect.MoreTokens;
         NewJournal = JournalFor(effect, own.Permits);
         IsChanged = true;
-        return Done(process) with { Permits = own.Permits, Fence = new(Fence) };
+        var mustReturn = supply.OthersWait || supply.IsExceededBy(own.Permits);
+        return StoreReply.Done with { OthersWait = mustReturn, Permits = own.Permits, Fence = new(Fence) };
     }
 
     public StoreReply Remove(in StoreEffect effect, Guid process, TimeSpan now)

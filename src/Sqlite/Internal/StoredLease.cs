@@ -21,6 +21,9 @@ internal sealed class StoredLease
     /// <summary>The number of permits of a semaphore lease; otherwise 0.</summary>
     public int Permits { get; set; }
 
+    /// <summary>See <see cref="StoredLimit.Mixes"/>. Release 0.7 drops it when it writes the row.</summary>
+    public bool MixesLimits { get; set; }
+
     /// <summary>The version of its holders in the <see cref="JournalTable"/>, or 0 if it has none there. An earlier
     /// release drops it when it writes the row.</summary>
     public long JournalVersion { get; set; }
@@ -36,6 +39,7 @@ internal sealed class StoredLease
         Holder = effect.Holder.IsNone ? null : effect.Holder.Value,
         Scope = effect.ReentrancyScope.ToBits(),
         Permits = permits,
+        MixesLimits = effect.MixesLimits,
         JournalVersion = effect.Journal?.Version ?? 0,
     };
 

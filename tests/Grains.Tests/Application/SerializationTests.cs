@@ -27,6 +27,7 @@ public sealed partial class SerializationTests(ApplicationSilo silo) : IClassFix
         DetectDeadlocks = false,
         LossPolicy = LossPolicy.Continue,
         OutlivesActivation = true,
+        AllowMixedLimits = true,
     };
 
     private static readonly JsonSerializerOptions WebWithEnumNames =

@@ -83,6 +83,7 @@ public sealed class StoredValueTests(ApplicationSilo silo) : IClassFixture<Appli
             new() { DetectDeadlocks = false },
             new() { LossPolicy = LossPolicy.Cancel },
             new() { OutlivesActivation = false },
+            new() { AllowMixedLimits = false },
         ];
 
         Assert.All(options, one => Assert.Equal(one, storage.Deserialize<AcquireOptions>(storage.Serialize(one))));

@@ -15,6 +15,9 @@ internal sealed class Attempt(Node process, LockMode mode, TimeSpan ttl, TimeSpa
 
     public TimeSpan Asked => asked;
 
+    /// <summary>The limit of a semaphore; otherwise 0.</summary>
+    public int Limit { get; init; }
+
     public TimeSpan Answered { get; set; } = NotYet;
 
     public ILockHandle? Handle { get; set; }

@@ -16,7 +16,7 @@ internal sealed class SharingChecker(SharingHistory history)
             var at = each.Answered;
             var others = history.Attempts.FindAll(
                 other => other != each && other.Answered <= at && other.HeldUntil > at && IsProtected(other, at));
-            if (IsProtected(each, at) && Conflicts(each, others))
+            if (IsProtected(each, at) && Conflicts(each, others.FindAll(other => WasCounted(other, each))))
             {
                 yield return ("Exclusion", at, $"{each} was granted beside {string.Join(", ", others)}");
             }
@@ -52,7 +52,13 @@ internal sealed class SharingChecker(SharingHistory history)
 
     private static bool Conflicts(Attempt attempt, List<Attempt> others) =>
         others.Exists(other => other.Mode != attempt.Mode || other.Mode == LockMode.Exclusive)
-        || (attempt.Mode == LockMode.Semaphore && others.Count >= SharingProcess.Limit);
+        || (attempt.Mode == LockMode.Semaphore && others.Count >= attempt.Limit);
+
+    /// <summary>A holder with a higher limit may have got its permit after the store gave the attempt's, if their
+    /// acquires overlap. A caller that does not allow mixed limits may also get a permit that its service has kept.
+    /// </summary>
+    private static bool WasCounted(Attempt holder, Attempt attempt) => holder.Limit <= attempt.Limit
+        || (holder.Answered < attempt.Asked && attempt.Limit != SharingProcess.Limit);
 
     /// <summary>A holder is protected unless it was revoked, or was cut off for most of a grace period.</summary>
     private bool IsProtected(Attempt holder, TimeSpan now) => !WasRevoked(holder, now)

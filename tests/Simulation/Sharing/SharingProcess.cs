@@ -42,7 +42,7 @@ internal sealed class SharingProcess
             }
 
             var ttl = TimeSpan.FromSeconds(Ttls[simulator.Random.Next(Ttls.Length)]);
-            var attempt = new Attempt(Node, _run.DrawMode(), ttl, simulator.Now);
+            var attempt = new Attempt(Node, _run.DrawMode(), ttl, simulator.Now) { Limit = _run.DrawLimit() };
             _run.History.Attempts.Add(attempt);
             try
             {
@@ -65,7 +65,8 @@ internal sealed class SharingProcess
             Ttl = attempt.Ttl,
             Wait = simulator.Chance(0.8) ? TimeSpan.Zero : simulator.Between(1, 3),
             Mode = attempt.Mode,
-            Limit = attempt.Mode == LockMode.Semaphore ? Limit : 0,
+            Limit = attempt.Limit,
+            AllowMixedLimits = attempt.Limit != Limit,
         });
         attempt.Answered = simulator.Now;
         attempt.IsRefused = attempt.Handle is null;

@@ -9,12 +9,17 @@ internal sealed class SharingSimulation
     /// <summary>From this seed on, processes have more workers, which ask at the same moments.</summary>
     public const int FirstSeedWithBursts = 40_000_001;
 
+    /// <summary>From this seed on, the lock is a semaphore whose callers have different limits.</summary>
+    public const int FirstSeedWithMixedLimits = 50_000_001;
+
+    private static readonly int[] Limits = [2, SharingProcess.Limit, 5];
     private static readonly TimeSpan Length = TimeSpan.FromSeconds(90);
     private static readonly LockMode[] Modes = [LockMode.Exclusive, LockMode.Shared, LockMode.Semaphore];
 
     private readonly SharingProcess[] _processes;
     private readonly SharingProcess _operator;
     private readonly LockMode _mode;
+    private readonly bool _mixesLimits;
     private readonly Random _pauses;
     private int _lastProcess;
 
@@ -22,8 +27,9 @@ internal sealed class SharingSimulation
     {
         Simulator = new(seed);
         _pauses = new(seed);
-        HasBursts = seed >= FirstSeedWithBursts;
-        _mode = Modes[seed % Modes.Length];
+        _mixesLimits = seed >= FirstSeedWithMixedLimits;
+        HasBursts = _mixesLimits ? seed % 2 == 0 : seed >= FirstSeedWithBursts;
+        _mode = _mixesLimits ? LockMode.Semaphore : Modes[seed % Modes.Length];
         LongestPause = Simulator.Between(3, 25).TotalSeconds;
         Trail = hasTrail ? new(Simulator) : null;
         Store = new(Simulator, History, Trail);
@@ -59,6 +65,10 @@ internal sealed class SharingSimulation
     public bool HasBursts { get; }
 
     public LockMode DrawMode() => _mode == LockMode.Shared && Simulator.Chance(0.3) ? LockMode.Exclusive : _mode;
+
+    public int DrawLimit() => _mixesLimits ? Limits[Simulator.Random.Next(Limits.Length)]
+        : _mode == LockMode.Semaphore ? SharingProcess.Limit
+        : 0;
 
     /// <summary>Returns the first broken rule, or null.</summary>
     public async Task<string?> RunAsync()

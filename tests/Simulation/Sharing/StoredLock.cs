@@ -91,7 +91,12 @@ internal sealed record StoredLock
         MayHaveEnded = false;
         _token = effect.Token.Value;
         _fence = Math.Max(_fence, effect.Fence.Value) + effect.MoreTokens;
-        return StoreReply.Done with { Permits = permits, Fence = new(permits > 0 ? _fence : 0) };
+        return StoreReply.Done with
+        {
+            OthersWait = supply.IsExceededBy(permits),
+            Permits = permits,
+            Fence = new(permits > 0 ? _fence : 0),
+        };
     }
 
     public StoreReply Remove(StoreEffect effect, TimeSpan now)

@@ -3,8 +3,8 @@ using System.Text.Json.Serialization;
 
 namespace LockActors.Client;
 
-/// <summary>The JSON form of <see cref="AcquireOptions"/>. It has a value for every option, because a source-generated
-/// reader of release 0.6 would take a missing one for zero.</summary>
+/// <summary>The JSON form of <see cref="AcquireOptions"/>. It has a value for every option of release 0.6, whose
+/// source-generated reader would take a missing one for zero.</summary>
 internal record struct AcquireOptionsJson
 {
     public TimeSpan? Wait { get; set; }
@@ -14,6 +14,9 @@ internal record struct AcquireOptionsJson
     public LockMode? Mode { get; set; }
 
     public int Limit { get; set; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? AllowMixedLimits { get; set; }
 
     public int? Permits { get; set; }
 
@@ -49,6 +52,7 @@ internal record struct AcquireOptionsJson
         Ttl = options.Ttl,
         Mode = options.Mode,
         Limit = options.Limit,
+        AllowMixedLimits = options.AllowMixedLimits,
         Permits = options.Permits,
         Holder = options.Holder,
         ReentrancyScope = options.ReentrancyScope,
@@ -93,6 +97,7 @@ internal record struct AcquireOptionsJson
         GivenTtl = IfSet(Ttl, defaults.Ttl),
         GivenMode = IfSet(Mode, defaults.Mode),
         Limit = Limit,
+        AllowMixedLimits = AllowMixedLimits,
         GivenPermits = IfSet(Permits, defaults.Permits),
         Holder = Holder,
         ReentrancyScope = ReentrancyScope,

@@ -124,6 +124,7 @@ internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions cl
             ReentrancyScope = options.ReentrancyScope,
             Mode = options.Mode,
             Limit = options.Limit,
+            AllowMixedLimits = options.AllowMixedLimits ?? false,
             Permits = options.Permits,
             Ttl = options.FirstTtl,
             Wait = wait,

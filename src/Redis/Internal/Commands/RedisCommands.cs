@@ -41,7 +41,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
     /// wait queue.</summary>
     public LeaseCommand Queue(LockKey key, in StoreEffect effect, SharedWaitQueue queue)
     {
-        var limit = effect.Lease.IsOfGroup || effect.Old.IsOfGroup ? effect.Limit : NotShared;
+        var limit = effect.Lease.IsOfGroup || effect.Old.IsOfGroup ? LimitOf(effect) : NotShared;
         var values = ValuesOfPlace(key, effect, [limit, Quotas(effect), queue.Ticket, Waited(effect), queue.Channel]);
         return Placing(LeaseVerbs.Queue, key, _keys.AllOf(key), effect, values);
     }
@@ -104,8 +104,8 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
             Keys = _keys.AllOf(key),
             Values =
             [
-                .. extend.Values, queue.Ticket, queue.Channel, effect.Limit, Quotas(effect),
-                isReclaim ? effect.PermitsInUse : 0, effect.Shortens ? 1 : 0,
+                .. extend.Values, queue.Ticket, queue.Channel, LimitOf(effect), Quotas(effect),
+                isReclaim ? effect.PermitsInUse : 0, effect.Shortens ? 1 : 0, effect.HoldersLimit,
             ],
         };
         return shared.WithJournalOf(effect);
@@ -204,6 +204,10 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         Invariant.Require(lease.ToBits().TryFormat(digits, out _, "N"));
         return digits;
     }
+
+    /// <summary>The limit of a semaphore, followed by an <c>m</c> if its request allows mixed limits.</summary>
+    private static RedisValue LimitOf(in StoreEffect effect) =>
+        effect.MixesLimits ? FormattableString.Invariant($"{effect.Limit}m") : effect.Limit;
 
     /// <summary>The permits that a lease asks for, or the quotas of its batch with spaces between them.</summary>
     private static RedisValue Quotas(in StoreEffect effect) =>

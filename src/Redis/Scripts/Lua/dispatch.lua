@@ -39,7 +39,7 @@ return function(letter, key, first)
   elseif letter == 'L' then verb, keys, values = lease_verbs().load, 2, 0
   elseif letter == 'Q' then verb, keys, values = ARGV[first] == '-1' and queue or shared_verbs().queue, 3, 16
   elseif letter == 'V' then verb, keys, values = queue_verbs().await, 3, 13
-  elseif letter == 'K' then verb, keys, values = shared_verbs().extend, 3, 17
+  elseif letter == 'K' then verb, keys, values = shared_verbs().extend, 3, 18
   elseif letter == 'W' then verb, keys, values = queue_verbs().recall, 2, 3
   elseif letter == 'X' then verb, keys, values = queue_verbs().leave, 2, 2
   elseif letter == 'Z' then verb, keys, values = revoke, 3, 4

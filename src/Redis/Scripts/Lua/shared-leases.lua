@@ -5,6 +5,9 @@
 -- PERMITS;...', in milliseconds on this Redis's clock. The key expires with its last lease. Earlier releases treat the
 -- last two forms as a third-party client's key.
 --
+-- An entry ends in ' m' if all holders of its lease allow mixed limits. LIMIT follows the rules of StoredLimit.cs.
+-- Release 0.7 ignores that mark, and drops it when it writes the value.
+--
 -- The first token in the fence record is the token of all readers, and identifies the leases that belong together.
 -- Holders of permits take further tokens from the counter. Without the right to run TIME, joining is an error.
 
@@ -25,6 +28,17 @@ function shared_verbs()
     local sum = 0
     for i, each in ipairs(all) do if i ~= except then sum = sum + each[3] end end
     return sum
+  end
+
+  -- Whether a lease other than the one at an index fixes the stored limit.
+  local function is_fixed(all, except)
+    for i, each in ipairs(all) do if i ~= except and not each[4] then return true end end
+  end
+
+  -- Parses a request's limit, and whether it allows mixed limits.
+  local function read_limit(text)
+    local limit = tonumber(text)
+    return limit or tonumber(string.sub(text, 1, -2)), not limit
   end
 
   -- Parses the first of a request's quotas: the permits that it needs for one waiter, for two, and so on.
@@ -57,7 +71,8 @@ function shared_verbs()
     local latest, parts = 0, {}
     for i, each in ipairs(all) do
       latest = math.max(latest, each[2])
-      parts[i] = string.format(limit > 0 and '%s %.0f %.0f' or '%s %.0f', unpack(each))
+      parts[i] = string.format(limit > 0 and '%s %.0f %.0f' or '%s %.0f', each[1], each[2], each[3])
+      if each[4] then parts[i] = parts[i] .. ' m' end
     end
     local text = limit > 0 and string.format('permits%.0f:', limit) .. table.concat(parts, ';')
       or all[2] and 'readers:' .. table.concat(parts, ';')
@@ -65,18 +80,18 @@ function shared_verbs()
     redis.call('SET', lock, text, 'PX', string.format('%.0f', math.max(1, latest - now)))
   end
 
-  -- Returns the time, the unexpired leases as {id, expiry, permits}, and the limit, which is 0 for readers. It returns
-  -- no leases for any other kind of value. A reader that has outlasted all other readers becomes the whole value, as if
-  -- they had released.
+  -- Returns the time, the unexpired leases as {id, expiry, permits, mixes}, and the limit, which is 0 for readers. It
+  -- returns no leases for any other kind of value. A reader that has outlasted all other readers becomes the whole
+  -- value, as if they had released.
   local function read_shares(lock)
     local held, now, all = redis.pcall('GET', lock), queues.now_ms(), {}
     if not now or type(held) ~= 'string' then return now end
     if is_of_readers(held) then return now, {{held, now + redis.call('PTTL', lock), 0}}, 0 end
     local limit = string.match(held, '^permits(%d+):') or string.match(held, '^readers:') and 0
     if not limit then return now end
-    for id, expiry, permits in string.gmatch(held, '(%x+) (%d+) ?(%d*)') do
+    for id, expiry, permits, mark in string.gmatch(held, '(%x+) (%d+) ?(%d*) ?(m?)') do
       if #id == 32 and tonumber(expiry) > now then
-        all[#all + 1] = {id, tonumber(expiry), tonumber(permits) or 0}
+        all[#all + 1] = {id, tonumber(expiry), tonumber(permits) or 0, mark == 'm'}
       end
     end
     if limit == 0 and #all == 1 then write(lock, all, now, 0) end
@@ -132,15 +147,16 @@ function shared_verbs()
     return id and #id == 32 and is_of_readers(id) == (limit == 0) and (limit == 0 or permits < limit)
   end
 
-  -- Writes a shared lease, or replaces one. Guarantees: a lease joins only leases of its own kind and limit, never
-  -- exceeds the limit, and never passes a process that has waited longer, so that writers do not starve. An exclusive
-  -- lease replaces this service's shared lease only if there is no other.
+  -- Writes a shared lease, or replaces one. Guarantees: a lease joins only leases of its own kind, and of its own
+  -- limit unless one side allows mixed limits. It never exceeds its limit, and never passes a process that has waited
+  -- longer, so that writers do not starve. An exclusive lease replaces this service's shared lease only if there is no
+  -- other.
   -- A second result of true says that the lease has its last quota, and the very tokens from first to last.
   function verbs.queue(
       lock, fence, wait_queue, limit, quotas, ticket, waited, channel, lease, ttl, first, last, text, retention, old,
       old_left, old_epoch, ...)
     local now, all, stored_limit = read_shares(lock)
-    limit = tonumber(limit)
+    local limit, mixes = read_limit(limit)
     local permits = first_quota(quotas)
     local shares = limit > 0 or is_of_readers(lease)
     local own = find(all, old)
@@ -156,18 +172,18 @@ function shared_verbs()
       redis.call('SET', lock, old, 'PX', math.max(1, redis.call('PTTL', lock)))
       all = nil
     end
-    if all and all[1] and limit > 0 and stored_limit > 0 and limit ~= stored_limit then
+    if all and all[1] and limit > 0 and stored_limit > 0 and limit ~= stored_limit and not mixes and is_fixed(all) then
       return {OTHER_LIMIT, 0, stored_limit}
     end
-    if all and all[1] and shares and limit == stored_limit and not verbs.may_have_ended(lock) then
+    if all and all[1] and shares and (limit > 0) == (stored_limit > 0) and not verbs.may_have_ended(lock) then
       local others, known = queues.live_entries(wait_queue, now, ticket)
       local again = find(all, lease)
       local quota, served, serves_all = 0, 0, false
       if limit > 0 then quota, served, serves_all = largest_quota(quotas, limit, all, again or #all + 1, others[1]) end
       if (limit == 0 or served > 0) and (again or not others[1] or now - tonumber(waited) <= others[1][1]) then
         local record, counter = read_fence(fence)
-        all[again or #all + 1] = {lease, now + ttl, quota}
-        write(lock, all, now, limit)
+        all[again or #all + 1] = {lease, now + ttl, quota, mixes}
+        write(lock, all, now, mixes and stored_limit or limit)
         note_alive(lock)
         if known then queues.write(wait_queue, others) end
         local tokens = limit > 0 and served or record and 0 or 1
@@ -190,7 +206,7 @@ function shared_verbs()
     -- A single read lease is stored as its id, which place() has written. Without TIME, so is a semaphore lease.
     if limit == 0 then return true end
     local quota, _, serves_all = largest_quota(quotas, limit, {}, 1, others_wait)
-    if now then write(lock, {{lease, now + ttl, quota}}, now, limit) end
+    if now then write(lock, {{lease, now + ttl, quota, mixes}}, now, limit) end
     return {HAS_PERMITS, 0, quota, tonumber(last)}, serves_all
   end
 
@@ -202,11 +218,13 @@ function shared_verbs()
   -- in_use: in a grace period, the permits that its holders have; otherwise 0. They are restored even beyond the limit,
   --   because the surplus belongs to leases whose release Redis has lost.
   -- shortens: 1 if the TTL replaces a longer one, provided that the lease still has its former id.
+  -- holders_limit: the fixed limit of its holders, -1 if they have none, or 0 if that is unknown.
   function verbs.extend(
       lock, fence, wait_queue, lease, ttl, last, text, retention, if_missing, more, longest, old, former, most_left,
-      ticket, channel, limit, quotas, in_use, shortens)
+      ticket, channel, limit, quotas, in_use, shortens, holders_limit)
     local now, all, stored_limit = read_shares(lock)
-    limit, in_use = tonumber(limit), tonumber(in_use)
+    local limit, asks_mixed = read_limit(limit)
+    in_use, holders_limit = tonumber(in_use), tonumber(holders_limit)
     local permits = first_quota(quotas)
     local own = find(all, lease)
     if not own and former ~= '' then
@@ -220,7 +238,13 @@ function shared_verbs()
     local reply
     if all and all[1] and (all[2] or not own or stored_limit > 0) then
       local record, counter = read_fence(fence)
-      local fits = stored_limit == 0 or in_use > 0 or (permits > 0 and permits_taken(all) + permits <= stored_limit)
+      local is_fixed_by_others = is_fixed(all, own)
+      if stored_limit > 0 and holders_limit > 0 and not is_fixed_by_others then stored_limit = holders_limit end
+      local mixes = stored_limit > 0 and holders_limit ~= stored_limit and (holders_limit ~= 0 or own and all[own][4])
+      if limit == 0 or not (asks_mixed or (mixes and not is_fixed_by_others)) then
+        limit = limit > 0 and math.min(limit, stored_limit) or stored_limit
+      end
+      local fits = stored_limit == 0 or in_use > 0 or (permits > 0 and permits_taken(all) + permits <= limit)
       if not own and (if_missing == REFUSE or first_token(record) ~= first_token(text) or not fits) then
         return {HELD_BY_OTHER, redis.call('PTTL', lock), counter}
       end
@@ -232,17 +256,19 @@ function shared_verbs()
         own = own or #all + 1
         local before = all[own] or {lease, 0, 0}
         local quota, served
-        quota, served, serves_all = largest_quota(quotas, stored_limit, all, own, others_wait)
+        quota, served, serves_all = largest_quota(quotas, limit, all, own, others_wait)
         local has = permits == 0 and before[3] or served > 0 and quota or math.min(before[3], permits)
         has = math.max(has, in_use)
         local promised = (shortens or before[2] - now > tonumber(longest)) and 0 or before[2]
-        all[own] = {lease, math.max(promised, now + ttl), has}
+        all[own] = {lease, math.max(promised, now + ttl), has, mixes}
         write(lock, all, now, stored_limit)
         note_alive(lock)
         if has < before[3] then notify_next(lock, wait_queue, now, ticket, channel) end
       end
       if stored_limit > 0 then
-        return {HAS_PERMITS, others_wait and 1 or 0, all[own] and all[own][3] or 0, counter},
+        -- Beyond its limit, the service must return released permits, as it does when other processes wait.
+        local must_return = others_wait or (all[2] and permits_taken(all) > limit)
+        return {HAS_PERMITS, must_return and 1 or 0, all[own] and all[own][3] or 0, counter},
           serves_all and counter == tonumber(last)
       end
       reply = true
@@ -253,7 +279,7 @@ function shared_verbs()
       if tonumber(ttl) > 1 and (reply == true or reply[1] == PLACED_AGAIN) then note_alive(lock) end
       -- A semaphore lease that Redis had lost is back as a plain id, and needs its permits.
       if limit > 0 and now and type(reply) == 'table' and reply[1] == PLACED_AGAIN then
-        write(lock, {{lease, now + ttl, permits}}, now, limit)
+        write(lock, {{lease, now + ttl, permits, holders_limit < 0}}, now, holders_limit > 0 and holders_limit or limit)
         return {HAS_PERMITS, 0, permits, (select(2, read_fence(fence)))}
       end
       -- Without TIME, a semaphore lease is stored as its id, and has all permits.

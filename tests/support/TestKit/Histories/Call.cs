@@ -8,6 +8,9 @@ public sealed record Call(string Client, string Key, Verb Verb, TimeSpan Asked)
 
     public int Limit { get; init; }
 
+    /// <summary>Whether it may hold permits beside calls with another limit.</summary>
+    public bool AllowsMixedLimits { get; init; }
+
     /// <summary>The longest time to live that it may get; null where the log does not tell.</summary>
     public TimeSpan? Ttl { get; set; }
 

@@ -72,8 +72,7 @@ public static class HistoryChecker
                 _ when !holders.TrueForAll(grant.Shares) => Rule.Exclusion,
                 { Verb: Verb.Upgradeable } when holders.Exists(holder => holder.Verb == grant.Verb) =>
                     Rule.OneUpgradeable,
-                { Verb: Verb.Semaphore } when holders.Append(grant).Any(holder => permits > holder.Limit) =>
-                    Rule.Permits,
+                { Verb: Verb.Semaphore } when permits > LimitOf([.. holders, grant]) => Rule.Permits,
                 { Reads: true } when grant.From <= firstUpgradeable
                     && holders.Exists(holder => holder.Token != grant.Token) => Rule.ReadersToken,
                 _ => null,
@@ -166,6 +165,12 @@ public static class HistoryChecker
            where call.Failure is not null && failedAt < health.Until
            select new Finding(Rule.QuietWhenHealthy, call, call.Failure!) { At = failedAt },
     ];
+
+    /// <summary>Among mixed limits only the highest is certain, because answers do not show the order of grants.
+    /// </summary>
+    private static int LimitOf(List<Call> holders) => holders.Exists(static holder => holder.AllowsMixedLimits)
+        ? holders.Max(static holder => holder.Limit)
+        : holders.Min(static holder => holder.Limit);
 
     /// <summary>For each grant but the first, since when the lock had a waiter and no holder.</summary>
     private static IEnumerable<(TimeSpan From, Call Next)> Gaps(List<Call> grants)

@@ -1,0 +1,14 @@
+using LockActors.Actors;
+using LockActors.TestKit;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace LockActors.Grains.Tests;
+
+/// <summary>Settings change under held locks on one grain storage.</summary>
+public sealed class SettingChangeTests : SettingChangeSuite
+{
+    private readonly RowStorage _rows = new();
+
+    protected override ILeaseStore OpenStore() => new GrainStorageLeaseStore(
+        _rows, "test", new GrainStorageOptions(), new SimClock(), NullLogger.Instance, static () => false);
+}
