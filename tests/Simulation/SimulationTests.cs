@@ -22,6 +22,7 @@ public class SimulationTests(ITestOutputHelper output)
     [InlineData("30000001-30000200")]
     [InlineData("30000949")]
     [InlineData("40000001-40000060")]
+    [InlineData("50000001-50000100")]
     public async Task Simulation_OfEverySeed_KeepsEveryRule(string usual) =>
         output.WriteLine(await RunAsync(Seeds.AskedForOr(usual)));
 

@@ -52,6 +52,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
             TraceId = RecordedTrace.CurrentId,
             Mode = request.Mode,
             Limit = request.Limit,
+            AllowMixedLimits = request.AllowMixedLimits,
             Raises = request.Raises.ToBits(),
             Permits = request.Permits,
             Ttl = request.Ttl,

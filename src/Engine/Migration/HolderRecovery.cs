@@ -33,7 +33,7 @@ internal static class HolderRecovery
             }
         }
 
-        holders.Permits.Limit = commit.Limit;
+        holders.Limits.Current = holders.Count == 0 && records.Any(static each => each.MixesLimits) ? 0 : commit.Limit;
 
         // A replica that was promoted may have missed the last writes.
         var unknownFor = found.MayHaveEnded ? found.Left : commit.UnknownFor - elapsed;
