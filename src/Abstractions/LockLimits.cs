@@ -23,7 +23,8 @@ public sealed partial record LockLimits
     /// <summary>The longest TTL that a request may ask for. Default: 10 minutes; range: <see cref="MinTtl"/> to 24
     /// hours.</summary>
     /// <remarks>A restarted Redlock master cannot vote for this long, so do not make it longer than needed. A holder
-    /// that works for longer renews its lease.</remarks>
+    /// that works for longer renews its lease. After this is lowered, earlier holders are renewed for this long.
+    /// </remarks>
     public TimeSpan MaxTtl { get; init; } = TimeSpan.FromMinutes(10);
 
     /// <summary>How many requests may wait for one lock. Default: 1,024; range: 0 to 100,000.</summary>
@@ -138,6 +139,10 @@ public sealed partial record LockLimits
             "ttlMs",
             $"The time to live (ttlMs) is {OptionRanges.Show(ttl)}; "
             + $"it must be {OptionRanges.Show(MinTtl)} to {OptionRanges.Show(MaxTtl)}.");
+
+    /// <summary>Rejects only a TTL that no service grants. A held lease may have been granted under other limits, which
+    /// its lock's state machine knows.</summary>
+    internal LimitViolation? CheckRenewal(TimeSpan ttl) => ttl >= LowestTtl && ttl <= HighestTtl ? null : CheckTtl(ttl);
 
     /// <summary>Validates that each limit is within its allowed range.</summary>
     /// <exception cref="ArgumentOutOfRangeException">A limit is out of range; the message states the value and the

@@ -290,6 +290,7 @@ public sealed partial class LockMachine
         var token = _holders.NextToken(ref _lease, ref _tokens, At);
         var holder = _holders.Admit(waiter, _lease, token, Earlier(_lease.Deadline, ConfirmDeadline));
         holder.GrantedAt = Now;
+        holder.IsWithinLimits = _limits.Allows(waiter.Request.Ttl);
         holder.HasAskedBefore = waiter.HasQueued || servedAt - waiter.Since > LongestSettling;
 
         // A grant needs a confirmation if no call is open. It also needs one if the request was sent before: a call

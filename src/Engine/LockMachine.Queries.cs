@@ -27,6 +27,10 @@ public sealed partial class LockMachine
     /// it.</summary>
     internal bool MayWaitForOutside => !_lease.IsHeld && IsAwaited;
 
+    /// <summary>Whether the last grant was refused for a key that lasts longer than any lease of this service.
+    /// </summary>
+    internal bool HasMetOverlongKey => !_lease.IsHeld && _pause.Outside == LockState.HeldOverlong;
+
     /// <summary>Whether a request waits for the lock.</summary>
     internal bool IsAwaited =>
         _queue.FirstThatWaits is not null || _granting is { NoWait: false, CancelledWhileGranting: false };

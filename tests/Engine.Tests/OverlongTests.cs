@@ -96,9 +96,10 @@ public class OverlongTests
         Assert.Equal(LockState.Held, _rig.Snapshot().State);
     }
 
+    /// <summary>Its holder may have been promised that time, under a larger <c>MaxTtl</c>.</summary>
     [Fact]
-    public void RestoredLease_LastsForTheLongestTtlAtMost() => Assert.InRange(
-        Found(AnHour).Snapshot().Holder!.ExpiresIn, LockLimits.Default.MaxTtl, LockLimits.Default.MaxTtl * 1.02);
+    public void RestoredLease_KeepsAllOfItsTime() =>
+        Assert.InRange(Found(AnHour).Snapshot().Holder!.ExpiresIn.TotalSeconds, AnHour, AnHour * 1.02);
 
     /// <summary>The process that granted it may still renew it.</summary>
     [Fact]

@@ -16,5 +16,5 @@ public sealed record ResumeRequest(LeaseId Lease, TimeSpan Ttl)
     internal LimitViolation? Check(LockLimits limits) =>
         OptionRanges.ProblemOf(Limit, 0, LockLimits.MostPermits, "limit") is { } problem
             ? new("limit", problem)
-            : limits.CheckTtl(Ttl);
+            : limits.CheckRenewal(Ttl);
 }

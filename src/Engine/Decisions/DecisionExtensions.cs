@@ -16,6 +16,8 @@ internal static class DecisionExtensions
     public static void ReplyEnded(this Decision decision, in RenewalRequest asked, EndReason reason) =>
         decision.Reply(asked.Call, asked.Request.IsNone ? AnswerKind.Lost : AnswerKind.Ended, asked.Request, reason);
 
+    /// <summary>A lease from before <c>MaxTtl</c> was lowered may last longer than that. Its holder is told only
+    /// <c>MaxTtl</c>, so that it renews as often as other holders.</summary>
     public static void ReplyHeld(
         this Decision decision, in RenewalRequest asked, Holder holder, int block, bool mayCache, LockLimits limits) =>
         decision.Add(new()
@@ -27,9 +29,10 @@ internal static class DecisionExtensions
             Lease = holder.Lease,
             Token = holder.Token,
             TokenBlock = block,
-            Ttl = holder.Ttl,
+            Ttl = Earlier(holder.Ttl, limits.MaxTtl),
             CountedFrom = holder.CountedFrom,
-            ValidFor = holder.Confirmed ? holder.ValidFor : Earlier(limits.ConfirmWindow, holder.ValidFor),
+            ValidFor = Earlier(
+                holder.Confirmed ? holder.ValidFor : Earlier(limits.ConfirmWindow, holder.ValidFor), limits.MaxTtl),
             Confirmed = holder.Confirmed,
             MayKeep = mayCache,
         });

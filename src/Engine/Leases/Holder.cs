@@ -59,6 +59,10 @@ internal sealed class Holder
     /// <summary>See <see cref="LockRequest.AllowMixedLimits"/>.</summary>
     public bool MixesLimits;
 
+    /// <summary>Whether this machine granted it a TTL within its limits. Any other holder may have got its TTL under
+    /// other limits.</summary>
+    public bool IsWithinLimits;
+
     /// <summary>The other locks that it waits for. Null until its client reports any.</summary>
     public WaitForEdges? Awaits;
 

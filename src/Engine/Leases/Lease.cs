@@ -85,8 +85,8 @@ internal struct Lease
         Deadline = Drift.GrantorDeadline(now, placed.Ttl);
     }
 
-    /// <summary>Creates a lease that was found in the store. If it has more time left than this process ever grants, it
-    /// is checked again after the longest TTL.</summary>
+    /// <summary>Creates a lease that was found in the store. It keeps all of its time, even more than this process
+    /// ever grants, because its holders may have been promised that under a larger <c>MaxTtl</c>.</summary>
     public Lease(RestoredLease found, FencingToken fence, LockLimits limits, TimeSpan askedAt, Moment now)
     {
         Id = found.Lease;
@@ -101,7 +101,7 @@ internal struct Lease
         TokenBlock = Id.IsOfGroup ? 1 : found.TokenBlock;
         Epoch = Id.IsOfGroup ? 0 : found.TokenBlock;
         Fence = Math.Max(Id.IsOfGroup ? fence.Value : 0, Token.Value + found.TokenBlock - 1);
-        Ttl = limits.IsOverlong(found.Left) ? limits.MaxTtl : found.Left;
+        Ttl = limits.IsOverlong(found.Left) ? Earlier(found.Left, LockLimits.HighestTtl) : found.Left;
         CountedFrom = askedAt;
         GrantedAt = now.Monotonic - FencingTokenSource.AgeOf(Token, now);
         Deadline = Drift.GrantorDeadline(now.Monotonic, Ttl);
@@ -198,6 +198,7 @@ internal struct Lease
             ttl = Later(ttl, each.Ttl);
         }
 
+        var longest = Later(limits.Longest(), Deadline - now.Monotonic);
         var epochTokens = IsUnclaimed && Epoch > 0 ? 1 : 0;
 
         // A claim raises the fencing counter, which shows the previous activation that its lease did not expire early.
@@ -208,7 +209,7 @@ internal struct Lease
 
             // A shortening replaces this process's own id, so any extra time is from one of its own failed extensions.
             // A claim is guarded by the version of the journal.
-            OldLeftAtMost = IsShortening || AwaitsClaim ? limits.Longest()
+            OldLeftAtMost = IsShortening || AwaitsClaim ? longest
                 : Former.IsNone ? default
                 : Deadline - now.Monotonic,
             Fence = new(takesTokens ? Math.Max(fence, now.UnixMicroseconds) : fence),
@@ -219,7 +220,7 @@ internal struct Lease
             Ttl = IsUnclaimed ? Later(ttl, Earlier(ttl + (2 * Drift.Of(ttl)) + SlowestGrant, limits.MaxTtl)) : ttl,
 
             // The store shortens a lease that lasts longer. By then a shared lease has this process's id.
-            Longest = IsGrantedHere || Id.IsOfGroup ? limits.Longest() : default,
+            Longest = IsGrantedHere || Id.IsOfGroup ? longest : default,
         };
     }
 

@@ -155,7 +155,10 @@ public abstract class SettingChangeSuite : IAsyncLifetime
         _clock.Advance(Ttl / 3);
         var writer = Request(LockMode.Exclusive) with { Ttl = Lowered.MaxTtl };
         Assert.Equal(LockOutcome.Busy, (await next.AcquireAsync(writer).Soon()).Outcome);
-        Assert.Equal(RenewOutcome.Renewed, (await next.RenewAsync(silent.LeaseId, Ttl).Soon()).Outcome);
+        reply = await next.RenewAsync(silent.LeaseId, Ttl).Soon();
+        Assert.Equal(
+            (RenewOutcome.Renewed, _clock.Monotonic(), Lowered.MaxTtl),
+            (reply.Outcome, reply.CountedFrom, reply.ValidFor));
         Assert.Empty(_warnings.All);
     }
 
