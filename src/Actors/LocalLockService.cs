@@ -106,7 +106,7 @@ public sealed class LocalLockService
     public ValueTask<RenewReply> RenewAsync(
         LockKey key, LeaseId lease, TimeSpan ttl, CancellationToken cancellationToken = default)
     {
-        var violation = _table.Limits.CheckTtl(ttl);
+        var violation = _table.Limits.CheckRenewal(ttl);
         return violation is null
             ? _table.Get(key).RenewAsync(lease, ttl, cancellationToken)
             : new(new RenewReply(RenewOutcome.Rejected, Violation: violation));

@@ -104,7 +104,6 @@ public sealed partial class LockActor
         {
             // The cause of an earlier failure is kept, because a caller may be about to read it.
             _loaded = null;
-            _recorder.CheckRemainingTime(_table.Monitor, Key, found.Lease?.Left ?? TimeSpan.Zero, _table.Limits);
             return _machine.StoreLoaded(found.Leases, found.Fence, now);
         }
 
@@ -211,8 +210,12 @@ public sealed partial class LockActor
             }
 
             _isHandlingReply = true;
-            _recorder.CheckRemainingTime(_table.Monitor, Key, reply.Refusal.HeldFor, _table.Limits);
             Run_NeedsTurn(static (_, it, now) => it.Actor.ApplyReply_NeedsTurn(it.reply, now), (Actor: this, reply));
+            if (_machine.HasMetOverlongKey)
+            {
+                _recorder.CheckRemainingTime(_table.Monitor, Key, reply.Refusal.HeldFor, _table.Limits);
+            }
+
             answered = _answered;
             _answered = null;
             _isHandlingReply = false;

@@ -87,7 +87,7 @@ internal sealed partial class LockGrain : IGrainBase, ILockGrain, ILockWaitsGrai
         }
 
         var resume = ResumeEncoding.Read(lease, ttl);
-        if ((resume?.Check(_silo.Table.Limits) ?? _silo.Table.Limits.CheckTtl(ttl)) is { } violation)
+        if ((resume?.Check(_silo.Table.Limits) ?? _silo.Table.Limits.CheckRenewal(ttl)) is { } violation)
         {
             Actor.ReportIdle();
             return GrainMessageMapper.RejectRenewal(violation);

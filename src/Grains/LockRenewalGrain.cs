@@ -56,7 +56,7 @@ internal sealed class LockRenewalGrain(IGrainContext context, LockGrainServices 
         {
             // An actor on this silo is called directly, unless the call filters have a context to judge.
             if (call.Context is null && !services.IsSuperseded && LockKey.TryParse(call.Key, out var key, out _)
-                && services.Table.Find(key) is { } actor && services.Table.Limits.CheckTtl(call.Ttl) is null)
+                && services.Table.Find(key) is { } actor && services.Table.Limits.CheckRenewal(call.Ttl) is null)
             {
                 return GrainMessageMapper.Of(
                     await actor.RenewAsync(LeaseId.FromBits(call.LeaseId), call.Ttl), services.Time);

@@ -44,6 +44,7 @@ public static class Replies
         AnswerKind.Renewed =>
             new(RenewOutcome.Renewed, answer.ValidFor, answer.CountedFrom) { MayKeep = answer.MayKeep },
         AnswerKind.Lost => new(RenewOutcome.Lost, Reason: answer.Reason),
+        AnswerKind.Rejected => new(RenewOutcome.Rejected, Violation: answer.Violation),
         AnswerKind.Unavailable => new(RenewOutcome.Unavailable),
         _ => throw Unexpected(answer),
     };

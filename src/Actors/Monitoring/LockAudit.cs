@@ -84,8 +84,9 @@ public static partial class LockAudit
     private static partial void LeaseLeftBehind(this ILogger log, LoggedName key);
 
     [LoggerMessage(5005, LogLevel.Warning,
-        "Lock {Key} is in the lease store for another {Left}; this service sets {Longest} at most. The clock "
-        + "of Redis went back, or another program set the key. Revoke the lock to delete the key.",
+        "Lock {Key} is in the lease store for another {Left}; this service sets {Longest} at most. A process with "
+        + "a larger MaxTtl or another program set the key, or the clock of Redis went back. Revoke the lock only if "
+        + "its holder is gone.",
         EventName = nameof(KeyOverlong))]
     private static partial void KeyOverlong(this ILogger log, LoggedName key, TimeSpan left, TimeSpan longest);
 
