@@ -54,7 +54,8 @@ internal struct Permits()
     {
         if (LacksFor(next))
         {
-            return _refusedAt;
+            // The store's last refusal says nothing about a higher limit.
+            return next.Request.Limit > CheckedLimit ? LongAgo : _refusedAt;
         }
 
         return HasUnreturned ? lease.CountedFrom : null;

@@ -18,6 +18,8 @@ internal sealed class Attempt(Node process, LockMode mode, TimeSpan ttl, TimeSpa
     /// <summary>The limit of a semaphore; otherwise 0.</summary>
     public int Limit { get; init; }
 
+    public bool Waits { get; set; }
+
     public TimeSpan Answered { get; set; } = NotYet;
 
     public ILockHandle? Handle { get; set; }
@@ -30,5 +32,6 @@ internal sealed class Attempt(Node process, LockMode mode, TimeSpan ttl, TimeSpa
     /// <summary>When its last call completed, or its process was killed.</summary>
     public TimeSpan Ended { get; set; } = NotYet;
 
-    public override string ToString() => $"{process} {mode} (TTL {ttl.TotalSeconds}, asked {asked.TotalSeconds:0.000})";
+    public override string ToString() => $"{process} {mode} (TTL {ttl.TotalSeconds}, asked {asked.TotalSeconds:0.000})"
+        + (Limit > 0 ? $" of {Limit}" : "");
 }

@@ -78,6 +78,7 @@ internal sealed class SharingChecker(SharingHistory history)
         // A service pauses for its holders that lost their lease, and shared leases that survive a restart are not
         // joined until they have been renewed.
         return Conflicts(refused, others)
+            || others.Exists(other => IsEarlierWaiter(other, refused) && Conflicts(other, [.. others.Except([other])]))
             || others.Exists(other => other.Process == refused.Process && other.Answered <= until && !other.IsRefused
                 && (other.HeldUntil < until || WasRevoked(other, until)))
             || others.Exists(other => history.HasRestart(other.Asked, until)
@@ -87,6 +88,11 @@ internal sealed class SharingChecker(SharingHistory history)
             || history.Returned.Exists(each => each.At <= until && each.Lease.Until + (5 * Slack) >= from
                 && !MustRepeatRelease(each.Lease.Owner, each.Released, each.At));
     }
+
+    /// <summary>A request must not pass a waiter of its service, even if only its own limit has room.</summary>
+    private static bool IsEarlierWaiter(Attempt waiter, Attempt refused) => waiter.Process == refused.Process
+        && waiter.Limit < refused.Limit && waiter.Waits && waiter.Asked <= refused.Asked + Slack
+        && waiter.Answered >= refused.Asked;
 
     /// <summary>Whether a lease that came back was the last one that a running service had released.</summary>
     private bool MustRepeatRelease(Node process, TimeSpan released, TimeSpan restart) =>

@@ -60,10 +60,11 @@ internal sealed class SharingProcess
     private async Task UseAsync(LockClient client, Attempt attempt)
     {
         var simulator = _run.Simulator;
+        attempt.Waits = !simulator.Chance(0.8);
         attempt.Handle = await client.TryAcquireAsync(TestKit.Some.Key, new AcquireOptions
         {
             Ttl = attempt.Ttl,
-            Wait = simulator.Chance(0.8) ? TimeSpan.Zero : simulator.Between(1, 3),
+            Wait = attempt.Waits ? simulator.Between(1, 3) : TimeSpan.Zero,
             Mode = attempt.Mode,
             Limit = attempt.Limit,
             AllowMixedLimits = attempt.Limit != Limit,
