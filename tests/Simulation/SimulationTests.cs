@@ -23,6 +23,7 @@ public class SimulationTests(ITestOutputHelper output)
     [InlineData("30000949")]
     [InlineData("40000001-40000060")]
     [InlineData("50000001-50000100")]
+    [InlineData("50001180")]
     public async Task Simulation_OfEverySeed_KeepsEveryRule(string usual) =>
         output.WriteLine(await RunAsync(Seeds.AskedForOr(usual)));
 
