@@ -11,7 +11,7 @@ namespace LockActors.Grains.Tests;
 /// <summary>The values and exceptions of LockActors in grain calls and in grain state.</summary>
 public sealed partial class SerializationTests(ApplicationSilo silo) : IClassFixture<ApplicationSilo>
 {
-    private static readonly AcquireOptions AllSet = new()
+    private static readonly AcquireOptions OfRelease06 = new()
     {
         Wait = TimeSpan.Zero,
         Ttl = TimeSpan.FromSeconds(2),
@@ -27,8 +27,9 @@ public sealed partial class SerializationTests(ApplicationSilo silo) : IClassFix
         DetectDeadlocks = false,
         LossPolicy = LossPolicy.Continue,
         OutlivesActivation = true,
-        AllowMixedLimits = true,
     };
+
+    private static readonly AcquireOptions AllSet = OfRelease06 with { AllowMixedLimits = true };
 
     private static readonly JsonSerializerOptions WebWithEnumNames =
         new(JsonSerializerDefaults.Web) { Converters = { new JsonStringEnumConverter() } };
@@ -90,7 +91,7 @@ public sealed partial class SerializationTests(ApplicationSilo silo) : IClassFix
     {
         var json = """{"$id":"1",""" + StoredData.Read("45953fe1", "options.json")[1..];
 
-        Assert.Equal(AllSet, JsonSerializer.Deserialize<AcquireOptions>(json, StrictWithReferences));
+        Assert.Equal(OfRelease06, JsonSerializer.Deserialize<AcquireOptions>(json, StrictWithReferences));
     }
 
     [Fact]
@@ -141,7 +142,7 @@ public sealed partial class SerializationTests(ApplicationSilo silo) : IClassFix
     {
         var saved = ReadStored<SavedLock[]>("saved-locks", format);
 
-        Assert.Equal(AllSet, ReadStored<AcquireOptions>("options", format));
+        Assert.Equal(OfRelease06, ReadStored<AcquireOptions>("options", format));
         Assert.Equal(AllSet.ReentrancyScope, ReadStored<ReentrancyScope>("scope", format));
         Assert.Equal(7, saved.Length);
 
