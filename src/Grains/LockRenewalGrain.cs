@@ -11,7 +11,8 @@ namespace LockActors.Grains;
 internal sealed class LockRenewalGrain(IGrainContext context, LockGrainServices services)
     : IGrainBase, ILockRenewalGrain
 {
-    /// <summary>The batch waits for a slow lock for at most this fraction (1/12) of its shortest TTL.</summary>
+    /// <summary>The batch waits at the gate, and then for a slow lock, for at most this fraction (1/12) of its shortest
+    /// TTL.</summary>
     private const int TimeoutDivisor = 12;
 
     private static readonly RenewResult NoAnswer = new()
@@ -44,9 +45,10 @@ internal sealed class LockRenewalGrain(IGrainContext context, LockGrainServices 
             ContextEntries.Remove(sender.Keys);
         }
 
-        var patience = new TimeSpan(Math.Max(0, calls.Min(static call => call.Ttl.Ticks) / TimeoutDivisor));
-        return await _batches.RunAsync(
-            Array.ConvertAll(calls, static call => call.ValidFor), index => RenewAsync(calls[index]), patience);
+        var patience = new TimeSpan(
+            Math.Clamp(calls.Min(static call => call.Ttl.Ticks) / TimeoutDivisor, 0, TimeSpan.TicksPerDay));
+        var validities = Array.ConvertAll(calls, static call => call.ValidFor);
+        return await _batches.RunAsync(validities, index => RenewAsync(calls[index]), admission: patience, patience);
     }
 
     /// <summary>Renews one lease. A failure affects only its own result.</summary>

@@ -1,3 +1,4 @@
+using LockActors;
 using LockActors.Server;
 using LockActors.Server.Api;
 using LockActors.Server.Dashboard;
@@ -40,6 +41,7 @@ public static class LockServerServiceCollectionExtensions
 
         services.TryAddSingleton(TimeProvider.System);
         services.TryAddSingleton<BodyReader>();
+        services.TryAddSingleton<RenewalGate>();
         services.TryAddSingleton<LockApi>();
         services.TryAddSingleton<Readiness>();
         services.TryAddSingleton<ServiceProblemFinder>();

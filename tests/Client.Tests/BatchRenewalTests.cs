@@ -60,6 +60,49 @@ public class BatchRenewalTests : HandleTestBase
     }
 
     [Fact]
+    public void Renewal_ThatIsTurnedAway_IsRepeatedWhenItIsUrgentAndThenWithoutPauses()
+    {
+        Service.OnRenew = _ => new(new RenewReply(RenewOutcome.Unavailable, Cause: RenewalGate.OverloadCause));
+        Take();
+
+        Clock.Advance(18.1);
+
+        Assert.Equal([10, 17.75, 18], SecondsOf(Service.Renewals));
+    }
+
+    [Theory]
+    [InlineData(false, 3)]
+    [InlineData(true, 2)]
+    public void Renewal_WithoutAReply_IsRepeatedLaterIfTheServiceIsOverloaded(bool isOverloaded, int renewals)
+    {
+        Service.OnRenew = ttl => Service.Renewals.Count > 1 ? new(new TaskCompletionSource<RenewReply>().Task)
+            : isOverloaded ? new(new RenewReply(RenewOutcome.Unavailable, Cause: RenewalGate.OverloadCause))
+            : new(Service.Renewed(ttl));
+        Take();
+        Clock.Advance(1);
+        Take();
+
+        Clock.Advance(16);
+
+        Assert.Equal(renewals, Service.Renewals.Count);
+    }
+
+    [Fact]
+    public void Failure_OfAnAttemptThatAnotherHasOvertaken_IsIgnored()
+    {
+        var first = new TaskCompletionSource<RenewReply>();
+        Service.OnRenew = ttl => Service.Renewals.Count == 1 ? new(first.Task) : new(Service.Renewed(ttl));
+        Take();
+        Clock.Advance(15);
+
+        Clock.CreateTimer(_ => first.SetResult(new(RenewOutcome.Unavailable)), null, default, Timeout.InfiniteTimeSpan);
+        Clock.Advance(8);
+
+        Assert.Equal(2, Service.Renewals.Count);
+        Assert.Empty(Log.All);
+    }
+
+    [Fact]
     public async Task Renewals_OfABatchThatFails_AreTriedAgain()
     {
         Service.MaxRenewals = 10;

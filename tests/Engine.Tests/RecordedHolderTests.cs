@@ -61,6 +61,36 @@ public class RecordedHolderTests
         Assert.InRange(_key.Store.Load(_key.Now).Lease!.Journal!.Text.AsSpan().Count('\n'), holders, 3 * holders);
     }
 
+    /// <summary>Thousands of grains that repeat their writes keep a slow store from recovering.</summary>
+    [Fact]
+    public void Renewal_ThatFails_IsLeftToItsHolderToRepeat()
+    {
+        var held = _key.Take(_first, 1).Lease;
+        _first.Renew(held);
+        _first.Failed().Only(AnswerKind.Unavailable);
+
+        _first.Advance(5);
+
+        Assert.Equal(StoreVerb.None, _first.Effect.Verb);
+        _first.Renew(held);
+        _first.AnswerFrom(_key.Store).Only(AnswerKind.Renewed);
+    }
+
+    [Fact]
+    public void Release_WhoseWriteFailsWithARenewal_IsRepeatedUntilItIsStored()
+    {
+        var (stays, leaves) = (_key.Take(_first, 1).Lease, _key.Take(_first, 2).Lease);
+        _first.Release(leaves);
+        _first.Renew(stays);
+        _first.Failed();
+        _first.Failed();
+
+        _first.Advance(1);
+        _first.AnswerFrom(_key.Store);
+
+        Assert.Equal(AnswerKind.Lost, _key.Ask(_key.Start(), rig => rig.Renew(leaves)));
+    }
+
     [Fact]
     public void Holder_OfALockThatIsAlwaysBeingWritten_StillExpires()
     {

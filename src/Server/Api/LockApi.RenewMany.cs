@@ -12,6 +12,13 @@ internal sealed partial class LockApi
     /// <summary>How long the response waits for a slow renewal.</summary>
     private static readonly TimeSpan RenewTimeout = TimeSpan.FromSeconds(2.5);
 
+    private readonly GatedRenewals<RenewReply> _batches = new(
+        renewalGate,
+        Unanswered with { Cause = RenewalGate.OverloadCause },
+        Unanswered,
+        static reply => reply.Outcome != RenewOutcome.Unavailable,
+        time);
+
     public async Task RenewManyAsync(HttpContext context)
     {
         if (await ReadBodyAsync(context, WireJson.Default.RenewManyBody, BodyReader.MaxBytesOfMany)
@@ -33,10 +40,11 @@ internal sealed partial class LockApi
             return;
         }
 
-        Task<RenewReply>[] running = [.. renewals.Select(one => RenewOneAsync(caller, one))];
-        await ((Task)Task.WhenAll(running)).WaitAsync(RenewTimeout, time)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        var replies = running.Select(static one => one.IsCompleted ? one.Result : Unanswered);
+        var replies = await _batches.RunAsync(
+            new TimeSpan?[renewals.Length],
+            index => RenewOneAsync(caller, renewals[index]),
+            admission: RenewTimeout / 2,
+            patience: RenewTimeout).ConfigureAwait(false);
         var now = time.Monotonic();
         var answer = new RenewManyAnswer
         {

@@ -16,6 +16,7 @@ internal sealed partial class LockApi(
     ILockService service,
     TenantQuotaEnforcer tenants,
     BodyReader bodies,
+    RenewalGate renewalGate,
     TimeProvider time,
     IOptions<LockServerOptions> options,
     IOptions<RateLimiterOptions> rate,

@@ -9,13 +9,15 @@ internal sealed class GatedRenewals<T>(
 {
     /// <param name="validities">For each renewal, the validity that its lease has left if it is a retry.</param>
     /// <param name="renew">Makes the renewal with an index. It must not throw.</param>
-    /// <param name="patience">How long a renewal may wait at the gate, and how long the batch waits for its answer
-    /// after that. A lock that hangs must not cost the other holders theirs.</param>
-    public async Task<T[]> RunAsync(IReadOnlyList<TimeSpan?> validities, Func<int, Task<T>> renew, TimeSpan patience)
+    /// <param name="admission">How long renewals may wait at the gate.</param>
+    /// <param name="patience">How long the batch waits for answers after its last renewal has started. A lock that
+    /// hangs must not cost the other holders theirs.</param>
+    public async Task<T[]> RunAsync(
+        IReadOnlyList<TimeSpan?> validities, Func<int, Task<T>> renew, TimeSpan admission, TimeSpan patience)
     {
         var batch = gate.Enter(validities);
         var results = new Task<T>?[validities.Count];
-        using (time.CreateTimer(_ => gate.Withdraw(batch), null, patience, Timeout.InfiniteTimeSpan))
+        using (time.CreateTimer(_ => gate.Withdraw(batch), null, admission, Timeout.InfiniteTimeSpan))
         {
             await foreach (var index in batch.Admitted.ReadAllAsync().ConfigureAwait(true))
             {
