@@ -12,7 +12,7 @@ namespace LockActors.Redis.Redlock;
 /// never decrease. docs/reference/SAFETY.md states the guarantees, and when only fencing protects a resource.</remarks>
 internal sealed class RedlockLeaseStore
     : ILeaseStore, ILeaseStoreHealth, IHasKeyPrefix, IListableLeaseStore, IHasThirdPartyKeys, IMayLoseData,
-        IHasNoWaitQueue, IHasMasterChecks, IAsyncDisposable, IDisposable
+        IHasNoWaitQueue, IHasQuorum, IHasMasterChecks, IAsyncDisposable, IDisposable
 {
     /// <summary>The advice in the error for recently started masters, which a new installation need not wait
     /// for.</summary>
@@ -93,6 +93,8 @@ internal sealed class RedlockLeaseStore
     }
 
     public ValueTask<TimeSpan?> LookOutsideAsync(LockKey key) => _reader.LookOutsideAsync(key);
+
+    public Task<bool?[]> FindOnMastersAsync(LockKey key, LeaseId lease) => _reader.FindOnMastersAsync(key, lease);
 
     public ValueTask<StoreReply> RemoveOverlongAsync(LockKey key, StoreEffect effect) =>
         _overlong.RemoveAsync(key, effect);

@@ -67,6 +67,16 @@ internal sealed class RedlockReader(
         return MasterState.ThirdPartyLeftOn(states.OfType<MasterState>(), Majority);
     }
 
+    /// <inheritdoc cref="IHasQuorum.FindOnMastersAsync"/>
+    public Task<bool?[]> FindOnMastersAsync(LockKey key, LeaseId lease)
+    {
+        var load = commands.Load(key);
+        return Task.WhenAll(masters.Select(async master =>
+            await master.LoadAsync(load, master.TimeFor(options.CommandTimeout)).ConfigureAwait(false) is { } state
+                ? state.Held == lease.Reveal()
+                : (bool?)null));
+    }
+
     /// <summary>Combines the masters' states. A lease that cannot have a majority was never granted, or is being
     /// removed. One that may have a majority, counting silent masters, is restored, and its next extension
     /// decides.</summary>
