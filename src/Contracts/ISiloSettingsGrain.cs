@@ -12,4 +12,9 @@ internal interface ISiloSettingsGrain : IGrainWithStringKey
     /// it is named after.</summary>
     [Alias("Get")]
     ValueTask<Dictionary<string, string>?> GetAsync();
+
+    /// <summary>Looks for a lease in the silo's store; null if the grain is not on its silo. Silos up to release 0.7
+    /// lack this method, which their settings show.</summary>
+    [Alias("FindLease")]
+    Task<LeaseSighting?> FindLeaseAsync(string key, Guid leaseId);
 }

@@ -51,6 +51,7 @@ internal sealed class LockMonitorGrain(IGrainContext context, ILocalSiloDetails 
 
         var cluster = await services.Table.Monitor.DescribeAsync(
             Silo.SiloAddress.ToString(), Silo.Name, services.Table.Index.All(), services.Table.Store, withMasters);
+        cluster = cluster with { Findings = services.WithMismatches(cluster.Findings) };
         return JsonSerializer.SerializeToUtf8Bytes(cluster, MonitorJson.Default.LockCluster);
     }
 

@@ -18,9 +18,11 @@ public sealed class SiloSettingsMismatchCheckTests
 
         await cluster.StartAdditionalSiloAsync();
 
-        await Poll.UntilAsync(() => Differences(cluster).Length >= 2, "the warnings", TimeSpan.FromMinutes(1));
+        await Poll.UntilAsync(() => Differences(cluster).Length >= 4, "the warnings", TimeSpan.FromMinutes(1));
         Assert.Collection(
             Differences(cluster),
+            static line => Assert.StartsWith("Limits.MaxTtl is 00:10:00 on this silo, but 00:01:00 on silo ", line),
+            static line => Assert.StartsWith("Store is memory on this silo, but a store of the application", line),
             static line => Assert.StartsWith("Limits.MaxTtl is 00:01:00 on this silo, but 00:10:00 on silo ", line),
             static line => Assert.StartsWith("Store is a store of the application on this silo, but memory", line));
         await cluster.StopAllSilosAsync();

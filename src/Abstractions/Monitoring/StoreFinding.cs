@@ -4,8 +4,8 @@ namespace LockActors.Monitoring;
 public sealed record StoreFinding
 {
     /// <summary>What was examined: <c>server</c>, <c>eviction</c>, <c>memory</c>, <c>persistence</c>, <c>replicas</c>,
-    /// <c>access</c>, <c>proxy</c>, <c>failover</c>, <c>quorum</c>, <c>file</c> or <c>membership</c>. Later releases
-    /// may add subjects.</summary>
+    /// <c>access</c>, <c>proxy</c>, <c>failover</c>, <c>quorum</c>, <c>file</c>, <c>membership</c> or <c>silos</c>.
+    /// Later releases may add subjects.</summary>
     public required string Subject { get; init; }
 
     /// <summary>How serious the finding is.</summary>

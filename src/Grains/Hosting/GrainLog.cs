@@ -82,4 +82,20 @@ internal static partial class GrainLog
     [LoggerMessage(1022, LogLevel.Information, "The membership table lists this silo again.",
         EventName = nameof(MembershipRestored))]
     public static partial void MembershipRestored(this ILogger log);
+
+    [LoggerMessage(1023, LogLevel.Error,
+        "Silo {Silo} does not use the same lease store as this silo: {Evidence}. A lock can get two holders, or lose "
+        + "its lease when it moves. Stop the silos that have the wrong settings. To change the store or the key "
+        + "prefix, stop all silos first.",
+        EventName = nameof(StoreDiffers))]
+    public static partial void StoreDiffers(this ILogger log, IPEndPoint silo, string evidence);
+
+    [LoggerMessage(1024, LogLevel.Information,
+        "Silo {Silo}, which used another lease store, has left the cluster or now reaches the same store.",
+        EventName = nameof(StoreDiffersNoMore))]
+    public static partial void StoreDiffersNoMore(this ILogger log, IPEndPoint silo);
+
+    [LoggerMessage(1025, LogLevel.Debug, "Silo {Silo} uses the same lease store as this silo.",
+        EventName = nameof(StoreIsShared))]
+    public static partial void StoreIsShared(this ILogger log, IPEndPoint silo);
 }

@@ -20,6 +20,7 @@ internal sealed class LockGrainServices : IDisposable
     private readonly IClusterManifestProvider? _manifests;
     private readonly ILocalSiloDetails _silo;
     private readonly MembershipWatch? _watch;
+    private readonly StoreMismatches? _mismatches;
 
     public LockGrainServices(
         IOptions<LockGrainOptions> options,
@@ -35,6 +36,7 @@ internal sealed class LockGrainServices : IDisposable
         _manifests = services.GetService<IClusterManifestProvider>();
         _silo = silo;
         _watch = services.GetService<MembershipWatch>();
+        _mismatches = services.GetService<StoreMismatches>();
         var logs = services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance;
         Log = logs.CreateLogger("LockActors.Grains");
         var audit = logs.CreateLogger(LockAudit.Category);
@@ -75,12 +77,17 @@ internal sealed class LockGrainServices : IDisposable
     /// <inheritdoc cref="MembershipWatch.IsSuperseded"/>
     public bool IsSuperseded => _watch is { IsSuperseded: true };
 
-    /// <summary>Reads the findings about the lease store and the membership table.</summary>
+    /// <summary>Reads the findings about the lease store, the other silos and the membership table.</summary>
     public async ValueTask<IReadOnlyList<StoreFinding>?> ReadFindingsAsync(CancellationToken cancellationToken)
     {
         var findings = await Table.Store.ReadStoreFindingsAsync(cancellationToken).ConfigureAwait(false);
+        findings = WithMismatches(findings);
         return _watch?.Finding is { } membership ? [membership, .. findings ?? []] : findings;
     }
+
+    /// <summary>Adds an error for each silo that uses another store to the findings of the store.</summary>
+    public IReadOnlyList<StoreFinding>? WithMismatches(IReadOnlyList<StoreFinding>? findings) =>
+        _mismatches?.Findings is { Count: > 0 } mismatches ? [.. mismatches, .. findings ?? []] : findings;
 
     /// <summary>The other active silos that host lock grains, to which a grain can migrate. There are none if leases
     /// are in memory.</summary>

@@ -32,6 +32,7 @@ public static class LockGrainSiloBuilderExtensions
         LockInterfaceTypeCache.AddTo(builder.Services);
         UnusedStoreWarning.AddTo(builder.Services);
         MembershipWatch.AddTo(builder.Services);
+        SiloSettingsMismatchCheck.AddTo(builder.Services);
         builder.Services.TryAddSingleton<LockGrainServices>();
         builder.Services.TryAddSingleton<SiloPauseGuard>();
         builder.Services.TryAddSingleton<LocalSilo>();
@@ -45,8 +46,6 @@ public static class LockGrainSiloBuilderExtensions
             ServiceDescriptor.Singleton<ILifecycleParticipant<ISiloLifecycle>, SingleSiloGuard>());
         builder.Services.TryAddEnumerable(
             ServiceDescriptor.Singleton<ILifecycleParticipant<ISiloLifecycle>, StoreAnnouncement>());
-        builder.Services.TryAddEnumerable(
-            ServiceDescriptor.Singleton<ILifecycleParticipant<ISiloLifecycle>, SiloSettingsMismatchCheck>());
         builder.Services.TryAddEnumerable(
             ServiceDescriptor.Singleton<IConfigurationValidator, LockGrainOptionsValidator>());
         builder.Services.TryAddEnumerable(

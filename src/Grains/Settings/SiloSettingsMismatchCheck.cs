@@ -1,94 +1,68 @@
-using LockActors.Contracts;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
-using Orleans.Runtime.Placement;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace LockActors.Grains;
 
-/// <summary>Warns when a silo has started whose <see cref="ClusterWideSettings"/> differ from another silo's. It does
-/// not stop the silo, because a rolling change of a setting passes through that state.</summary>
+/// <summary>Runs the <see cref="SiloComparer"/> for each other silo, from when it is active until it is dead. A
+/// difference stops no silo, because a rolling change of a setting passes through that state.</summary>
 internal sealed class SiloSettingsMismatchCheck(
-    IOptions<LockGrainOptions> options,
-    IClusterMembershipService membership,
-    IClusterManifestProvider manifests,
-    ILocalSiloDetails silo,
-    IGrainFactory grains,
-    ILoggerFactory logs,
-    [FromKeyedServices(TimeProviderNames.Grains)] TimeProvider time) : ILifecycleParticipant<ISiloLifecycle>
+    IClusterMembershipService membership, ILocalSiloDetails silo, SiloComparer comparer)
+    : ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
-    /// <summary>A silo that has just started may not know yet which grains another one hosts. Silos of releases up to
-    /// 0.4 never answer.</summary>
-    private const int Attempts = 3;
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly Dictionary<SiloAddress, CancellationTokenSource> _compared = [];
 
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
-
-    private readonly ILogger _log = logs.CreateLogger("LockActors.Grains");
-
-    private volatile bool _isStopping;
+    public static void AddTo(IServiceCollection services)
+    {
+        services.TryAddSingleton<StoreMismatches>();
+        services.TryAddSingleton<SharedStoreProbe>();
+        services.TryAddSingleton<SiloComparer>();
+        services.TryAddEnumerable(
+            ServiceDescriptor.Singleton<ILifecycleParticipant<ISiloLifecycle>, SiloSettingsMismatchCheck>());
+    }
 
     public void Participate(ISiloLifecycle lifecycle) =>
         lifecycle.Subscribe(nameof(SiloSettingsMismatchCheck), ServiceLifecycleStage.Active, StartAsync, StopAsync);
 
+    public void Dispose() => _stopping.Dispose();
+
+    /// <summary>Each failure that matters is logged by the comparer. The rest are cancellations.</summary>
+    private static void Start(Func<Task> work) => _ = BackgroundWork.Detach(() => Task.Run(work)).Observed();
+
     private Task StartAsync(CancellationToken cancellationToken)
     {
-        foreach (var member in membership.CurrentSnapshot.Members.Values)
-        {
-            if (member.Status == SiloStatus.Active && !member.SiloAddress.Equals(silo.SiloAddress))
-            {
-                BackgroundWork.Run(
-                    () => BackgroundWork.Detach(() => Task.Run(() => CompareAsync(member.SiloAddress))),
-                    error => OnFailed(member.SiloAddress, error));
-            }
-        }
-
+        var stoppingToken = _stopping.Token;
+        Start(() => FollowMembersAsync(stoppingToken));
         return Task.CompletedTask;
     }
 
-    private Task StopAsync(CancellationToken cancellationToken)
-    {
-        _isStopping = true;
-        return Task.CompletedTask;
-    }
+    private Task StopAsync(CancellationToken cancellationToken) => _stopping.CancelAsync();
 
-    private async Task CompareAsync(SiloAddress other)
+    private async Task FollowMembersAsync(CancellationToken stoppingToken)
     {
-        RequestContext.Set(IPlacementDirector.PlacementHintKey, other);
-        var grain = grains.GetGrain<ISiloSettingsGrain>(other.ToParsableString());
-        for (var attempt = 0; attempt < Attempts && !_isStopping; attempt++)
+        await foreach (var snapshot in membership.MembershipUpdates.WithCancellation(stoppingToken)
+            .ConfigureAwait(false))
         {
-            if (manifests.Current.IsLockHost(other) == false)
+            foreach (var (other, left) in _compared.Where(one => HasLeft(snapshot, one.Key)).ToList())
             {
-                return;
+                _compared.Remove(other);
+                await left.CancelAsync().ConfigureAwait(false);
+                left.Dispose();
             }
 
-            if (await grain.GetAsync().ConfigureAwait(false) is { } theirs)
+            foreach (var other in snapshot.Members.Values.Where(IsNew).Select(static member => member.SiloAddress))
             {
-                Report(other, theirs);
-                return;
-            }
-
-            await Task.Delay(Pause, time).ConfigureAwait(false);
-        }
-    }
-
-    /// <summary>A silo that does not answer has crashed or is leaving, and its settings no longer matter.</summary>
-    private void OnFailed(SiloAddress other, Exception error)
-    {
-        if (!_isStopping && error is not (OrleansException or TimeoutException or OperationCanceledException))
-        {
-            _log.SettingsNotCompared(other.Endpoint, error.Message);
-        }
-    }
-
-    private void Report(SiloAddress other, Dictionary<string, string> theirs)
-    {
-        foreach (var (name, own) in ClusterWideSettings.Of(options.Value))
-        {
-            if (theirs.TryGetValue(name, out var value) && value != own)
-            {
-                _log.SettingDiffers(name, own, value, other.Endpoint);
+                _compared[other] = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken);
+                var leftToken = _compared[other].Token;
+                Start(() => comparer.CompareAsync(other, leftToken));
             }
         }
     }
+
+    /// <summary>A silo that is shutting down still serves locks.</summary>
+    private static bool HasLeft(ClusterMembershipSnapshot snapshot, SiloAddress other) =>
+        snapshot.GetSiloStatus(other) is SiloStatus.Dead or SiloStatus.None;
+
+    private bool IsNew(ClusterMember member) => member.Status == SiloStatus.Active
+        && !member.SiloAddress.Equals(silo.SiloAddress) && !_compared.ContainsKey(member.SiloAddress);
 }

@@ -1,0 +1,99 @@
+using LockActors.Actors;
+using LockActors.Contracts;
+using LockActors.Engine;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+
+namespace LockActors.Grains;
+
+/// <summary>Finds out whether another silo uses the same store: this silo writes a lease, and the other looks for it.
+/// </summary>
+/// <remarks>Addresses cannot show that. One store has many, and <c>localhost</c> is another store on each machine.
+/// </remarks>
+internal sealed class SharedStoreProbe(
+    IOptions<LockGrainOptions> options,
+    ILocalSiloDetails silo,
+    [FromKeyedServices(TimeProviderNames.Grains)] TimeProvider time) : IDisposable
+{
+    /// <summary>A store takes one call for a key at a time.</summary>
+    private readonly SemaphoreSlim _turn = new(1);
+
+    /// <summary>Listings omit this prefix. A restarted silo reuses its key, because grain storage keeps every row.
+    /// </summary>
+    private readonly LockKey _key = LockKey.Parse($"{LockKey.HealthProbe}/silo/{silo.SiloAddress.Endpoint}");
+
+    private FencingToken _fence;
+
+    private ILeaseStore Store => options.Value.Store;
+
+    /// <summary>Looks for a lease on each master of a store.</summary>
+    public static async Task<LeaseSighting> FindAsync(ILeaseStore store, LockKey key, LeaseId lease)
+    {
+        var found = store.Find<IHasQuorum>() is { } quorum
+            ? await quorum.FindOnMastersAsync(key, lease).ConfigureAwait(false)
+            : [await store.LoadAsync(key).ConfigureAwait(false) is { IsKnown: true } state
+                ? state.Lease?.Lease == lease
+                : null];
+        return new(found.Length, found.Count(static has => has == true), found.Count(static has => has == false));
+    }
+
+    /// <param name="find">Has the other silo look for a lease.</param>
+    /// <returns>Null if too few masters answered to tell.</returns>
+    public async Task<bool?> IsSharedAsync(
+        Func<LockKey, LeaseId, Task<LeaseSighting?>> find, CancellationToken cancellationToken)
+    {
+        await _turn.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            var lease = NewLease();
+            var placed = await Store.PlaceAsync(_key, lease).ConfigureAwait(false);
+            if (placed.Outcome != StoreOutcome.Done)
+            {
+                _fence = placed.Refusal.Fence;
+                return null;
+            }
+
+            try
+            {
+                return await CompareAsync(lease.Lease, find).ConfigureAwait(false);
+            }
+            finally
+            {
+                await Store.RemoveAsync(_key, lease with { Verb = StoreVerb.Remove }).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    public void Dispose() => _turn.Dispose();
+
+    private async Task<bool?> CompareAsync(LeaseId lease, Func<LockKey, LeaseId, Task<LeaseSighting?>> find)
+    {
+        // Only a master that has the lease before and afterwards must have shown it to the other silo.
+        var before = await FindAsync(Store, _key, lease).ConfigureAwait(false);
+        var theirs = await find(_key, lease).ConfigureAwait(false);
+        var after = await FindAsync(Store, _key, lease).ConfigureAwait(false);
+        var doubtful = before.Masters - Math.Min(before.With, after.With);
+        return theirs switch
+        {
+            null => null,
+            { Masters: > 1 } when before.Masters > 1 && before.Masters != theirs.Masters => false,
+            _ when theirs.Without > doubtful => false,
+            _ => theirs.With == theirs.Masters ? true : null,
+        };
+    }
+
+    private StoreEffect NewLease() => new()
+    {
+        Verb = StoreVerb.Place,
+        Lease = LeaseId.New(),
+        OldLeftAtMost = TimeSpan.MaxValue,
+        Token = _fence = new(Math.Max(time.UnixMicroseconds(), _fence.Value + 1)),
+        TokenBlock = 1,
+        Ttl = new[] { LockRequest.DefaultTtl, options.Value.Limits.MaxTtl }.Min(),
+        Request = RequestId.New(),
+    };
+}
