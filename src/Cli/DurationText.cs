@@ -11,7 +11,6 @@ internal static class DurationText
         ("s", TimeSpan.FromSeconds(1)),
         ("m", TimeSpan.FromMinutes(1)),
         ("h", TimeSpan.FromHours(1)),
-        ("", TimeSpan.FromSeconds(1)),
     ];
 
     /// <summary>The end of a message that says for how much longer a command retries.</summary>
@@ -22,24 +21,12 @@ internal static class DurationText
     public static TimeSpan LeftOf(TimeSpan wait, TimeSpan elapsed) =>
         wait - TimeSpan.FromSeconds(Math.Floor(elapsed.TotalSeconds));
 
-    /// <summary>Parses a duration, saturating at TimeSpan.MaxValue.</summary>
+    /// <summary>Parses a duration that is not negative, saturating at TimeSpan.MaxValue.</summary>
     public static bool TryParse(string text, out TimeSpan duration)
     {
-        var (unit, length) = Units.First(known => text.EndsWith(known.Unit, StringComparison.Ordinal));
-        var isNumber = double.TryParse(
-            text.AsSpan(0, text.Length - unit.Length),
-            NumberStyles.AllowDecimalPoint,
-            CultureInfo.InvariantCulture,
-            out var number);
-        if (!isNumber)
-        {
-            duration = default;
-            return false;
-        }
-
-        var ticks = Math.Round(number * length.Ticks);
-        duration = ticks >= TimeSpan.MaxValue.Ticks ? TimeSpan.MaxValue : new TimeSpan((long)ticks);
-        return true;
+        var parsed = LockActors.DurationText.Parse(text, DurationForms.BareSeconds);
+        duration = parsed ?? default;
+        return parsed >= TimeSpan.Zero;
     }
 
     /// <summary>Formats a duration for display, in its two largest units.</summary>
@@ -55,8 +42,7 @@ internal static class DurationText
     /// <summary>Formats a duration as an option value, in the largest unit that makes it a whole number.</summary>
     public static string Write(TimeSpan duration)
     {
-        var (unit, length) = Units.Where(static known => known.Unit.Length > 0)
-            .Last(known => duration.Ticks % known.Length.Ticks == 0);
+        var (unit, length) = Units.Last(known => duration.Ticks % known.Length.Ticks == 0);
         return string.Create(CultureInfo.InvariantCulture, $"{duration.Ticks / length.Ticks}{unit}");
     }
 }

@@ -16,7 +16,9 @@ internal static class TimeText
     {
         var now = time.GetLocalNow();
         var culture = CultureInfo.InvariantCulture;
-        if (DurationText.TryParse(text, out var ago))
+
+        // 15:00:00 is a time of day here.
+        if (!text.Contains(':', StringComparison.Ordinal) && DurationText.TryParse(text, out var ago))
         {
             return ago >= TimeSpan.Zero && ago <= ContentionWindow.Retention ? now - ago : null;
         }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Microsoft.Extensions.Configuration;
 
 namespace LockActors.Jobs;
@@ -66,11 +65,8 @@ internal static class JobSettingsReader
         ? flag
         : throw new ArgumentException($"'{DisplayText.Name(text)}' must be true or false.");
 
-    /// <summary>Parses a duration strictly, because .NET reads a bare number, and hours above 23, as days.</summary>
-    private static TimeSpan SpanOf(string text) =>
-        text.Count(static letter => letter == ':') == 2
-        && TimeSpan.TryParseExact(text, "c", CultureInfo.InvariantCulture, out var span)
-            ? span
-            : throw new ArgumentException($"'{DisplayText.Name(text)}' must be a time such as 00:05:00, "
-                + "or 1.00:00:00 with days.");
+    /// <summary>Refuses the ambiguous forms: a schedule of <c>05:00</c> looks like a time of day.</summary>
+    private static TimeSpan SpanOf(string text) => DurationText.Parse(text, DurationForms.Unambiguous)
+        ?? throw new ArgumentException($"'{DisplayText.Name(text)}' must be a time such as 5m or 00:05:00, "
+            + "or 1d or 1.00:00:00 with days.");
 }

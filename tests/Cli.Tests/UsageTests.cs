@@ -165,6 +165,8 @@ public sealed class UsageTests
     [InlineData("0.25", 250)]
     [InlineData("1.5m", 90_000)]
     [InlineData("1h", 3_600_000)]
+    [InlineData("5d", 432_000_000)]
+    [InlineData("00:01:30", 90_000)]
     public void Duration_OfAKnownForm_IsRead(string text, long milliseconds)
     {
         Assert.True(DurationText.TryParse(text, out var duration));
@@ -177,7 +179,8 @@ public sealed class UsageTests
     [InlineData("s")]
     [InlineData("-5s")]
     [InlineData("5 s")]
-    [InlineData("5d")]
+    [InlineData("24:00:00")]
+    [InlineData("05:00")]
     [InlineData("1e3s")]
     public void Duration_OfAnotherForm_IsNone(string text) => Assert.False(DurationText.TryParse(text, out _));
 

@@ -98,4 +98,7 @@ internal static partial class GrainLog
     [LoggerMessage(1025, LogLevel.Debug, "Silo {Silo} uses the same lease store as this silo.",
         EventName = nameof(StoreIsShared))]
     public static partial void StoreIsShared(this ILogger log, IPEndPoint silo);
+
+    [LoggerMessage(1026, LogLevel.Warning, "{Problem}", EventName = nameof(DurationMisread))]
+    public static partial void DurationMisread(this ILogger log, string problem);
 }

@@ -2,6 +2,7 @@ using LockActors.Actors;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Logging;
 using Orleans.Providers;
 
 namespace LockActors.Grains;
@@ -38,7 +39,13 @@ internal sealed class LockGrainsSection(IConfigurationSection section)
         AddStore(grains, (ProviderType)Provider.Parse(typeof(ProviderType)));
         RequireKnownKeys();
         grains.Services.Configure<LockGrainOptions>(Configure);
+        grains.Services.AddSingleton<IConfigurationValidator>(
+            services => new MisreadDurationWarning(Durations(), services.GetRequiredService<ILoggerFactory>()));
     }
+
+    private IEnumerable<IConfigurationSection> Durations() =>
+        new[] { typeof(LockGrainOptions), typeof(GrainStorageOptions), _redis?.OptionsType }.OfType<Type>()
+            .SelectMany(section.DurationsOf).Concat(Limits.DurationsOf(typeof(LockLimits)));
 
     private void AddStore(LockGrainsBuilder grains, ProviderType type)
     {

@@ -12,6 +12,11 @@ internal static class StrictBinder
     /// <summary>The keys that <see cref="BindTo"/> reads for a type.</summary>
     public static IEnumerable<string> KeysOf(Type options) => SettingsOf(options).Select(static one => one.Name);
 
+    /// <summary>The settings that <see cref="BindTo"/> reads as durations for a type.</summary>
+    public static IEnumerable<IConfigurationSection> DurationsOf(this IConfigurationSection section, Type options) =>
+        SettingsOf(options).Where(static one => one.PropertyType == typeof(TimeSpan))
+            .Select(one => section.GetSection(one.Name));
+
     /// <summary>Sets each option that is a single value, if the section has it.</summary>
     public static T BindTo<T>(this IConfigurationSection section, T options)
         where T : class
@@ -66,7 +71,8 @@ internal static class StrictBinder
             _ when type == typeof(bool) => (bool.TryParse(text, out var flag) ? flag : null, "true or false"),
             _ when type == typeof(int) =>
                 (int.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null, "a whole number"),
-            _ when type == typeof(TimeSpan) => (DurationText.Parse(text), "a time such as 500ms, 10s, 5m or 00:05:00"),
+            _ when type == typeof(TimeSpan) =>
+                (DurationText.ParseSetting(text), "a time such as 500ms, 10s, 5m or 00:05:00"),
             _ => throw new NotSupportedException($"{setting.Path} has the type {type}."),
         };
         return parsed.Value

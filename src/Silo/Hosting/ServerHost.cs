@@ -40,9 +40,9 @@ internal static class ServerHost
                 notices.Warn(overlooked);
             }
 
-            foreach (var ignored in SettingsBinder.Ignored(sources))
+            foreach (var warning in SettingsBinder.Warnings(sources))
             {
-                notices.Warn(ignored);
+                notices.Warn(warning);
             }
 
             var app = await StartAsync(settings, () => BuildSilo(settings), failure => SiloComposition.LostItsPorts(

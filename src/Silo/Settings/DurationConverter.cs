@@ -10,5 +10,6 @@ internal sealed class DurationConverter : TypeConverter
         sourceType == typeof(string);
 
     public override object ConvertFrom(ITypeDescriptorContext? context, CultureInfo? culture, object value) =>
-        DurationText.Parse((string)value) ?? throw new FormatException($"'{value}' is not a time with a unit.");
+        DurationText.ParseSetting((string)value)
+        ?? throw new FormatException($"'{value}' is not a time with a unit.");
 }

@@ -54,6 +54,12 @@ internal sealed class SettingsBinder
         return binder._errors;
     }
 
+    /// <summary>Returns a warning for each value that has no effect, or another one than it seems to have.</summary>
+    public static IEnumerable<string> Warnings(SettingsSources sources) => Ignored(sources).Concat(
+        Known().Where(static leaf => TypeOf(leaf.Value) == typeof(TimeSpan))
+            .Select(leaf => sources.Find(leaf.Key) is var (text, origin) ? DurationText.WarningFor(origin, text) : null)
+            .OfType<string>());
+
     /// <summary>Returns a warning for each value that is set but has no effect.</summary>
     public static IEnumerable<string> Ignored(SettingsSources sources)
     {
@@ -175,7 +181,7 @@ internal sealed class SettingsBinder
     {
         // Mention the unit, because a bare number may look as if it is within the range.
         var needsUnit = TypeOf(property) == typeof(TimeSpan)
-            && DurationText.Parse(value) is null && value is [.., >= '0' and <= '9'];
+            && DurationText.ParseSetting(value) is null && value is [.., >= '0' and <= '9'];
         var limit = (needsUnit ? "a time with its unit, " : "") + LimitOf(property);
         var shown = value switch
         {
@@ -211,7 +217,7 @@ internal sealed class SettingsBinder
     }
 
     private static string Show(object bound) => Convert.ToString(bound, CultureInfo.InvariantCulture) is { } text
-        && DurationText.Parse(text) is { } time ? OptionRanges.Show(time) : $"{bound}";
+        && DurationText.ParseSetting(text) is { } time ? OptionRanges.Show(time) : $"{bound}";
 
     private static string OneOf(string[] words) => $"{string.Join(", ", words[..^1])} or {words[^1]}";
 

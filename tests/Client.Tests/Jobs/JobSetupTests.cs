@@ -29,6 +29,7 @@ public sealed class JobSetupTests : JobTestBase, IDisposable
     [Theory]
     [InlineData("""{ "Schedule": "30 2 * * *\n", "timeZone": "Europe/Berlin" }""", "2026-01-01 01:30:00Z")]
     [InlineData("""{ "Schedule": "00:05:00", "MisfireThreshold": "00:01:00", "Name": null }""", "00:05:00Z")]
+    [InlineData("""{ "Schedule": "5m", "MisfireThreshold": "60s" }""", "00:05:00Z")]
     [InlineData("""{ "Schedule": "@daily", "Enabled": false }""", "is disabled")]
     public Task Job_FromASection_HasItsSchedule(string json, string logged) =>
         StartAsync(services => services.AddLockedJob<JobInstance.Job>("job", Section(json)), logged);
@@ -36,7 +37,7 @@ public sealed class JobSetupTests : JobTestBase, IDisposable
     [Theory]
     [InlineData("""{ "Name": "n" }""", "Job:Schedule is missing")]
     [InlineData("""{ "Schedule": "0 25 * * *" }""", "Job:Schedule: '0 25 * * *' must be")]
-    [InlineData("""{ "Schedule": "5m" }""", "Job:Schedule: '5m' must be a time such as 00:05:00")]
+    [InlineData("""{ "Schedule": "05:00" }""", "Job:Schedule: '05:00' must be a time such as 5m or 00:05:00")]
     [InlineData("""{ "Schedule": "24:00:00" }""", "Job:Schedule: '24:00:00' must be a time")]
     [InlineData("""{ "Schedule": "@daily", "TimeZone": "Mars" }""", "Job:TimeZone: TimeZone is 'Mars'")]
     [InlineData("""{ "Schedule": "@daily", "Enabled": "no" }""", "Job:Enabled: 'no' must be true or false")]

@@ -123,6 +123,20 @@ public sealed class ConfigurationSectionTests : IDisposable
     }
 
     [Fact]
+    public async Task Time_WhoseHoursAreReadAsDays_KeepsItsValueWithAWarning()
+    {
+        using var host = Build($"{Redis} FenceRetention=24:00:00 KeyPrefix=48:00:00 Limits:MaxTtl=23:00:00");
+
+        await host.StartAsync();
+
+        Assert.Equal(TimeSpan.FromDays(24), OptionsOf<RedisLeaseOptions>(host).FenceRetention);
+        Assert.Equal(
+            "Leases:FenceRetention is '24:00:00', which means 24 days. Write 24h for hours, or 24d.",
+            Assert.Single(_log.All, static line => line.Contains(" days", StringComparison.Ordinal)));
+        await host.StopAsync();
+    }
+
+    [Fact]
     public void AddLockGrains_WithNull_StillMeansNoCallback()
     {
         using var host = SiloHost.Build(_log, static silo => silo.AddLockGrains(null));

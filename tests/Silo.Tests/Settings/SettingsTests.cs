@@ -68,6 +68,23 @@ public sealed class SettingsTests : IDisposable
         Assert.Empty(SettingsBinder.Ignored(new SettingsSources(CommandLine.Read([])!)));
     }
 
+    [Theory]
+    [InlineData("24:00:00", 24, true)]
+    [InlineData("1.00:00:00", 1, false)]
+    [InlineData("24:00:00:00", 24, false)]
+    [InlineData("12:00:00", 0.5, false)]
+    [InlineData("12:00", 0.5, false)]
+    [InlineData("24h", 1, false)]
+    public void Time_WhoseHoursAreReadAsDays_KeepsItsValueWithAWarning(string text, double days, bool warns)
+    {
+        string[] line = ["--Store:FenceRetention", text];
+
+        Assert.Equal(days, Read(line).Store.FenceRetention?.TotalDays);
+        Assert.Equal(
+            warns ? ["--Store:FenceRetention is '24:00:00', which means 24 days. Write 24h for hours, or 24d."] : [],
+            SettingsBinder.Warnings(new SettingsSources(CommandLine.Read(line)!)));
+    }
+
     [Fact]
     public void Sources_ThatDisagree_CommandLineBeatsEnvironmentBeatsFile()
     {
