@@ -20,14 +20,14 @@ internal sealed class RedisMasterSettings(IConfigurationSection section, IConfig
 
     private IConfigurationSection Masters => section.GetSection(nameof(Masters));
 
-    public Master ReadOne() => Masters.Items().Any()
+    public Master ReadOne() => ReadItems().Count > 0
         ? throw Masters.Error(
             $"is for a quorum; set {section.Path}:ProviderType to Redlock, or name one Redis by {ConnectionString}")
         : ReadConnection(section);
 
     public IReadOnlyList<Master> ReadQuorum()
     {
-        List<Master> masters = [.. Masters.Items().Select(ReadItem)];
+        List<Master> masters = ReadItems().ConvertAll(ReadItem);
         if (masters.GroupBy(static one => one.Value).FirstOrDefault(static same => same.Count() > 1) is { } repeated)
         {
             throw repeated.Last().Error("repeats another master; each master must be a separate Redis");
@@ -36,6 +36,16 @@ internal sealed class RedisMasterSettings(IConfigurationSection section, IConfig
         return masters.Count > 1
             ? masters
             : throw Masters.Error($"must list several masters for Redlock, preferably 3 or 5; it has {masters.Count}");
+    }
+
+    private List<IConfigurationSection> ReadItems()
+    {
+        List<IConfigurationSection> items = [.. Masters.Items()];
+        var empty = items.Where(static item => !item.GetChildren().Any() && item.Text() is null)
+            .Select(static item => $"{nameof(Masters)}:{item.Key}").ToList();
+        return empty.Count == 0 ? items : throw Masters.Error(
+            $"has empty items ({string.Join(", ", empty)}); an override cannot remove a master, so list the masters "
+            + "only in the settings of each environment");
     }
 
     private Master ReadItem(IConfigurationSection item)

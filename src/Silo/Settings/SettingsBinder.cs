@@ -136,6 +136,12 @@ internal sealed class SettingsBinder
         bool isHidden = false,
         bool isRest = false)
     {
+        if (IsList(property) && property.IsDefined(typeof(HostAndPortAttribute)) && string.IsNullOrWhiteSpace(value))
+        {
+            _errors.Add($"{origin} is empty, or has an empty item. To remove a master, list all that remain.");
+            return;
+        }
+
         var type = IsList(property) ? typeof(string) : TypeOf(property);
         var isRead = type.IsEnum
             ? Enum.GetNames(type).Contains(value, StringComparer.OrdinalIgnoreCase)

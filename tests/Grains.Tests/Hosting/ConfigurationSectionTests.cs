@@ -59,6 +59,10 @@ public sealed class ConfigurationSectionTests : IDisposable
     [InlineData("ProviderType=Redlock Masters:0:ServiceKey=", "Masters:0 names no Redis")]
     [InlineData("ProviderType=Redlock Masters:0:Key=a", "Masters:0:Key is not a setting")]
     [InlineData("ProviderType=Redlock Masters:0:ServiceKey=a Masters:1:ServiceKey=a", "Masters:1:ServiceKey repeats")]
+    [InlineData(
+        "ProviderType=Redlock Masters:0=127.0.0.1:2 Masters:1=127.0.0.1:3 Masters:2=127.0.0.1:4 Masters:3= Masters:4=",
+        "Masters has empty items (Masters:3, Masters:4)")]
+    [InlineData($"{Redis} Masters:0=", "Masters has empty items (Masters:0)")]
     [InlineData("ProviderType=GrainStorage CallTimeout=3", "CallTimeout is '3'")]
     public void Section_WithAMistake_IsRefusedWithItsPath(string settings, string message)
     {

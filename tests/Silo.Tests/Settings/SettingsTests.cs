@@ -86,6 +86,19 @@ public sealed class SettingsTests : IDisposable
     }
 
     [Fact]
+    public void Masters_ThatAnOverrideEmpties_AreEachNamedAsEmpty()
+    {
+        Write("""{ "LockActors": { "Store": { "Masters": ["a:1", "b:1", "c:1", "d:1", "e:1"] } } }""");
+
+        var errors = ErrorsOf("--settings", _file, "--Store:Masters:3", "", "--Store:Masters:4", "");
+
+        Assert.Collection(
+            errors,
+            static error => Assert.StartsWith("--Store:Masters:3 is empty", error),
+            static error => Assert.StartsWith("--Store:Masters:4 is empty", error));
+    }
+
+    [Fact]
     public void Sources_ThatDisagree_CommandLineBeatsEnvironmentBeatsFile()
     {
         Write("""{ "LockActors": { "Http": { "Port": 1 }, "Limits": { "MaxTtl": "1m", "LockDelay": "1s" } } }""");
