@@ -173,17 +173,28 @@ public sealed class StoreCheckTests
 
     /// <summary>The client library ignores the refusal, and stays in database 0.</summary>
     [RedisTheory]
-    [InlineData("-select", Warning)]
-    [InlineData("+select", Info)]
-    public async Task Check_InAnotherDatabase_WarnsIfTheUserMayNotSelectIt(string change, StoreFindingLevel level)
+    [InlineData("-select", "", 0)]
+    [InlineData("+select", "", 3)]
+    [InlineData("+select|0", "", 0)]
+    [InlineData("+select|3", "", 3)]
+    [InlineData("-select", "+select", 0)]
+    public async Task Check_InAnotherDatabase_WarnsIfLeasesGoElsewhere(string atFirst, string later, int database)
     {
         await using var rig = await RedisRig.StartAsync();
-        await AccessRuleTests.AllowAsync(rig.Server, change);
+        await AccessRuleTests.AllowAsync(rig.Server, atFirst);
+        var store = rig.Store(static options =>
+            options with { Masters = [$"{options.Masters[0]},{AccessRuleTests.User},defaultDatabase=3"] });
+        await rig.Service(store).TakeAsync("k");
+        await AccessRuleTests.AllowAsync(rig.Server, $"{atFirst} {later}");
 
-        var findings = await CheckAsync(rig.Store(static options =>
-            options with { Masters = [$"{options.Masters[0]},{AccessRuleTests.User},defaultDatabase=3"] }));
+        // The first call may share a check that began before the change.
+        await CheckAsync(store);
+        var findings = await CheckAsync(store);
 
-        Assert.Equal(level, findings.Where(static one => one.Subject == "access").Max(static one => one.Level));
+        Assert.True(await (await rig.ConnectAsync()).GetDatabase(database).KeyExistsAsync("lock:k"));
+        Assert.Equal(
+            database == 3 ? Info : Warning,
+            findings.Where(static one => one.Subject == "access").Max(static one => one.Level));
     }
 
     [RedisFact]

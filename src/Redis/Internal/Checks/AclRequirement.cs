@@ -58,13 +58,13 @@ internal sealed record AclRequirement(
         if (options.Replicas > 0)
         {
             yield return new("WAIT 1 1", "+wait");
-            yield return new("SELECT 0", "+select");
+            yield return new("SELECT DATABASE", "+select");
         }
         else if (selectsDatabase)
         {
             const string Elsewhere = "its leases are in database 0, where a process that may select the database does "
                 + "not see them";
-            yield return new("SELECT 0", "+select", Warning, Elsewhere);
+            yield return new("SELECT DATABASE", "+select", Warning, Elsewhere);
         }
 
         if (isCluster)

@@ -64,4 +64,11 @@ internal static partial class CheckLog
         + "database 0. Remove defaultDatabase, and separate applications by KeyPrefix.",
         EventName = nameof(DatabaseRefused))]
     public static partial void DatabaseRefused(this ILogger log, string master, string cause);
+
+    [LoggerMessage(2083, LogLevel.Warning,
+        "Redis {Master} keeps the leases of this process in database 0, because it refused to select the database of "
+        + "the connection string when the process connected. Processes that connect now do not see them. Restart this "
+        + "process while no lock is held.",
+        EventName = nameof(DatabaseNotSelected))]
+    public static partial void DatabaseNotSelected(this ILogger log, string master);
 }

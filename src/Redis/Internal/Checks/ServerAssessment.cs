@@ -190,6 +190,11 @@ internal sealed class ServerAssessment(ServerFacts facts, RedisLeaseOptions opti
             yield return new(FindingSubjects.Access, Warning, log => log.DatabaseRefused(facts.Name, ofDatabase));
         }
 
+        if (facts.IsInOtherDatabase)
+        {
+            yield return new(FindingSubjects.Access, Warning, log => log.DatabaseNotSelected(facts.Name));
+        }
+
         if (facts.MarkerError is { Length: > 0 } ofMarker)
         {
             yield return new(FindingSubjects.Failover, Warning, log => log.MarkerHidden(facts.Name, ofMarker));

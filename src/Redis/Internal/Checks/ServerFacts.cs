@@ -23,6 +23,9 @@ internal sealed record ServerFacts(string Name, ServerInfo Info)
     /// <summary>The error with which it refuses the database of the connection, or empty.</summary>
     public string DatabaseError { get; init; } = "";
 
+    /// <summary>Whether the connection is not in its database, although the user may select that now.</summary>
+    public bool IsInOtherDatabase { get; init; }
+
     /// <summary>The error with which it hides the uptime that its vote depends on, or empty.</summary>
     public string UptimeError { get; init; } = "";
 

@@ -1,8 +1,8 @@
--- Reads what the store check needs to know of a server. Guarantees: it changes nothing.
+-- Reads what the store check needs to know of a server. Guarantees: it changes no key but its own, which expires.
 --
 -- KEYS: an auxiliary key that never exists, or none if the user may not name it.
 -- ARGV: the name of a lease; that of its fence; the name of a channel; a key of another slot on this server, or empty;
--- the number of the database; the command lines to test, with KEY and CHANNEL as placeholders.
+-- the number of the database; the command lines to test, with KEY, CHANNEL and DATABASE as placeholders.
 -- Returns
 --   1. the text of INFO;
 --   2. the error with which a write fails, or empty;
@@ -10,7 +10,8 @@
 --   4. the error with which it refuses the key of the other slot, or empty;
 --   5. the error with which it refuses the database, or empty;
 --   6. the command lines that the user may not run, or nil if the server cannot tell. 'LEASE' and 'FENCE' among them
---      stand for those keys.
+--      stand for those keys;
+--   7. 1 if the connection is certainly not in that database, or 0.
 
 local lease, fence, channel, other_slot, database = unpack(ARGV, 1, 5)
 local is_harmless = {PTTL = true, MGET = true, GETRANGE = true, TIME = true}
@@ -30,7 +31,7 @@ local denied = false
 local unverified = {}
 if KEYS[1] and may('PING') ~= nil then
   denied = {}
-  local names = {KEY = KEYS[1], CHANNEL = channel}
+  local names = {KEY = KEYS[1], CHANNEL = channel, DATABASE = database}
   for i = 6, #ARGV - 1 do
     local words = {}
     for word in string.gmatch(ARGV[i], '%S+') do words[#words + 1] = names[word] or word end
@@ -52,5 +53,13 @@ local info = try('INFO')
 local write = KEYS[1] and try('SET', KEYS[1], '', 'XX')
 -- The script of a lock reads the restart marker in the same way: undeclared, and in another slot.
 local read = KEYS[1] and other_slot ~= '' and try('GET', other_slot)
+-- The client library ignores a refused SELECT, and never repeats it. So a permission does not show where leases go, but
+-- a key does that is written before selecting, and looked for afterwards.
+local witness = database ~= '0' and KEYS[1] and KEYS[1] .. ':database'
+local is_written = witness and try('SET', witness, '1', 'PX', 1000)
 local selection = database ~= '0' and try('SELECT', database)
-return {type(info) == 'string' and info or '', error_of(write), unverified, error_of(read), error_of(selection), denied}
+local function is_ok(reply) return type(reply) == 'table' and reply.ok ~= nil end
+local is_elsewhere = is_ok(is_written) and is_ok(selection) and try('DEL', witness) == 0
+return {
+  type(info) == 'string' and info or '', error_of(write), unverified, error_of(read), error_of(selection), denied,
+  is_elsewhere and 1 or 0}
