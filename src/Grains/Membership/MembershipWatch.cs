@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Orleans.Configuration;
 
 namespace LockActors.Grains;
 
@@ -15,6 +16,7 @@ internal sealed class MembershipWatch(
     IMembershipTable table,
     ISiloStatusOracle silo,
     IOptions<LockGrainOptions> options,
+    IOptions<ClusterMembershipOptions> membership,
     ILoggerFactory logs,
     [FromKeyedServices(TimeProviderNames.Membership)] TimeProvider time,
     IMembershipWatchListener? listener = null) : ILifecycleParticipant<ISiloLifecycle>, IGrantGuard, IDisposable
@@ -22,7 +24,7 @@ internal sealed class MembershipWatch(
     public const string SupersededCause =
         "the membership table lists another silo instead of this one, whose leases are in memory";
 
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2.5);
+    private static readonly TimeSpan ShortInterval = TimeSpan.FromSeconds(2.5);
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(10);
 
     private readonly ILogger _log = logs.CreateLogger("LockActors.Grains");
@@ -41,6 +43,12 @@ internal sealed class MembershipWatch(
 
     private bool HasLeasesInMemory =>
         !options.Value.Store.IsDurable || options.Value.Store.Find<GrainStorageLeaseStore>() is { IsInMemory: true };
+
+    /// <summary>A watch that can only warn need not be faster than Orleans, whose table may be billed by the read.
+    /// </summary>
+    private TimeSpan Interval => HasLeasesInMemory || listener is not null
+        ? ShortInterval
+        : new(Math.Clamp(membership.Value.TableRefreshTimeout.Ticks, ShortInterval.Ticks, TimeSpan.TicksPerDay));
 
     public static void AddTo(IServiceCollection services)
     {
@@ -109,14 +117,27 @@ internal sealed class MembershipWatch(
     {
         try
         {
-            var rows = await table.ReadRowAsync(silo.SiloAddress).ConfigureAwait(false);
-            rows = rows.Members.Count > 0 ? rows : await table.ReadAllAsync().ConfigureAwait(false);
+            var rows = await TryReadOwnRowAsync().ConfigureAwait(false) is { Members.Count: > 0 } own
+                ? own
+                : await table.ReadAllAsync().ConfigureAwait(false);
             return [.. rows.Members.Select(static row => row.Item1)];
         }
-        catch (Exception error) when (error.Message.Contains("table version is missing", StringComparison.Ordinal))
+        catch (Exception error) when (MissingTableError.Is(error))
         {
-            // Orleans' Redis provider reports a table that does not exist only by this text.
             return [];
+        }
+    }
+
+    private async Task<MembershipTableData?> TryReadOwnRowAsync()
+    {
+        try
+        {
+            return await table.ReadRowAsync(silo.SiloAddress).ConfigureAwait(false);
+        }
+        catch (Exception)
+        {
+            // Some providers throw for a missing row. An outage fails the read of all rows too.
+            return null;
         }
     }
 

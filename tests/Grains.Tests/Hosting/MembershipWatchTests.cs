@@ -1,8 +1,10 @@
 using LockActors.Actors;
 using LockActors.TestKit;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using NSubstitute;
+using Orleans.Configuration;
 
 namespace LockActors.Grains.Tests;
 
@@ -24,7 +26,7 @@ public sealed class MembershipWatchTests : IMembershipWatchListener, IDisposable
     {
         _silo.SiloAddress.Returns(SiloAddress.FromParsableString(Own));
         _silo.CurrentStatus.Returns(SiloStatus.Active);
-        _watch = new(_table, _silo, Options.Create(_options), _log, _clock, this);
+        _watch = NewWatch(this);
     }
 
     public void Dispose()
@@ -99,6 +101,7 @@ public sealed class MembershipWatchTests : IMembershipWatchListener, IDisposable
     {
         var read = new TaskCompletionSource<MembershipTableData>();
         _table.ReadRowAsync(null!).ReturnsForAnyArgs(read.Task);
+        _table.ReadAllAsync().ReturnsForAnyArgs(read.Task);
 
         var hanging = _watch.CheckAsync();
         _clock.Advance(10);
@@ -109,17 +112,86 @@ public sealed class MembershipWatchTests : IMembershipWatchListener, IDisposable
         AssertSilent();
     }
 
+    /// <summary>Cosmos DB throws for a missing row.</summary>
+    [Fact]
+    public async Task Check_WhoseRowCannotBeRead_JudgesByTheWholeTable()
+    {
+        await CheckAsync(Other, rowError: new IOException("no such row"));
+        Assert.True(_watch.IsSuperseded);
+
+        await CheckAsync(Own, rowError: new IOException("throttled"));
+        Assert.Null(_watch.Finding);
+    }
+
+    [Theory]
+    [InlineData("Redis", true)]
+    [InlineData("ADO.NET", true)]
+    [InlineData("Azure Table", true)]
+    [InlineData("Azure Table with rows", true)]
+    [InlineData("DynamoDB", true)]
+    [InlineData("Cosmos DB", true)]
+    [InlineData("Cosmos DB with a lagging replica", false)]
+    public async Task Check_OfATableWithoutItsVersionRow_ReportsTheLoss(string provider, bool isLost)
+    {
+        const string NotFound = "Response status code does not indicate success: NotFound (404); Substatus: ";
+        var read = Task.FromException<MembershipTableData>(provider switch
+        {
+            "Redis" => new IOException("The Redis membership table version is missing."),
+            "ADO.NET" => Record.Exception(static () => new List<int>()[0]),
+            "Azure Table" => new KeyNotFoundException("Could not find enough rows in the FindAllSiloEntries call."),
+            "Azure Table with rows" => new KeyNotFoundException("Did not find table version row. Read = []"),
+            "DynamoDB" => new KeyNotFoundException("No version row found for membership table"),
+            "Cosmos DB" => new IOException($"{NotFound}0; ActivityId: 1"),
+            _ => new IOException($"{NotFound}1002; ActivityId: 1"),
+        });
+        _table.ReadRowAsync(null!).ReturnsForAnyArgs(read);
+        _table.ReadAllAsync().ReturnsForAnyArgs(read);
+
+        await _watch.CheckAsync();
+
+        Assert.Equal(isLost ? 1020 : null, _watch.Finding?.EventId);
+    }
+
+    [Theory]
+    [InlineData(false, false, 2.5)]
+    [InlineData(true, true, 2.5)]
+    [InlineData(true, false, 45)]
+    public async Task Watch_ThatCanOnlyWarn_ReadsAsRarelyAsOrleans(bool isShared, bool hasListener, double seconds)
+    {
+        _options.Store = isShared ? new SharedLeaseStore(_clock) : NoLeaseStore.Instance;
+        using var watch = NewWatch(hasListener ? this : null);
+        var lifecycle = new SiloLifecycleSubject(NullLogger<SiloLifecycleSubject>.Instance);
+        watch.Participate(lifecycle);
+        await lifecycle.OnStart();
+        var started = _clock.GetUtcNow();
+
+        _clock.AdvanceToNextTimer(within: TimeSpan.FromHours(1));
+
+        Assert.Equal(seconds, (_clock.GetUtcNow() - started).TotalSeconds);
+    }
+
     void IMembershipWatchListener.OnMissing(int checks) => _misses.Add(checks);
 
     void IMembershipWatchListener.OnUnreadable(Exception error) =>
         Assert.True(error is TimeoutException or IOException, $"{error}");
 
-    private Task CheckAsync(string onlySilo, SiloStatus status = SiloStatus.Active)
+    private MembershipWatch NewWatch(IMembershipWatchListener? listener) => new(
+        _table,
+        _silo,
+        Options.Create(_options),
+        Options.Create(new ClusterMembershipOptions { TableRefreshTimeout = TimeSpan.FromSeconds(45) }),
+        _log,
+        _clock,
+        listener);
+
+    private Task CheckAsync(string onlySilo, SiloStatus status = SiloStatus.Active, Exception? rowError = null)
     {
         var row = new MembershipEntry { SiloAddress = SiloAddress.FromParsableString(onlySilo), Status = status };
         var all = new MembershipTableData(Tuple.Create(row, "1"), new TableVersion(1, "1"));
         _table.ReadAllAsync().ReturnsForAnyArgs(all);
-        _table.ReadRowAsync(null!).ReturnsForAnyArgs(onlySilo == Own ? all : new MembershipTableData(all.Version));
+        var own = onlySilo == Own ? all : new MembershipTableData(all.Version);
+        _table.ReadRowAsync(null!).ReturnsForAnyArgs(
+            rowError is null ? Task.FromResult(own) : Task.FromException<MembershipTableData>(rowError));
         return _watch.CheckAsync();
     }
 
