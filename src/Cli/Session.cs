@@ -177,9 +177,9 @@ internal sealed class Session
             return $"the store is unavailable{lockOf}: {cause ?? Store}";
         }
 
-        if (Store is not null && error is LockRejectedException { Violation.Field: "ttl" or "ttlMs" })
+        if (error is LockRejectedException { Violation.Field: "ttl" or TtlRejection.Field })
         {
-            return $"{error.Message} --max-ttl sets the limit.";
+            return TtlRejection.Rename(error.Message, "--ttl") + (Store is null ? "" : " --max-ttl sets the limit.");
         }
 
         var isUnknown = error is LockUnavailableException;

@@ -17,9 +17,6 @@ public sealed class LockClient : ILockClient, IDisposable, IAsyncDisposable
     private readonly LocalAdmission _admission;
     private readonly LeaseResumer _resumer;
 
-    /// <summary>Overrides the default TTL if the service's maximum is shorter; otherwise null.</summary>
-    private readonly AcquireOptions? _shorterTtl;
-
     /// <summary>Creates a lock client.</summary>
     /// <param name="service">The lock service, in process or remote. The client does not dispose it.</param>
     /// <param name="options">The options. Default: the defaults of <see cref="LockClientOptions"/>.</param>
@@ -52,11 +49,6 @@ public sealed class LockClient : ILockClient, IDisposable, IAsyncDisposable
         _runtime = new ClientRuntime(service, _options, _time, _log, meters);
         _admission = new LocalAdmission(_runtime, _options);
         _resumer = new LeaseResumer(_runtime, _options);
-        if (service.Find<IStoreBackedLockService>()?.LongestDefaultTtl is { } longest
-            && longest < LockRequest.DefaultTtl)
-        {
-            _shorterTtl = new AcquireOptions { Ttl = longest };
-        }
     }
 
     /// <summary>Objects that are disposed with the client, in this order.</summary>
@@ -73,8 +65,10 @@ public sealed class LockClient : ILockClient, IDisposable, IAsyncDisposable
     /// <summary>Whether the application has chosen the client's TTL.</summary>
     internal bool HasGivenTtl => _options.Acquire.GivenTtl is not null;
 
-    internal AcquireOptions Defaults =>
-        _shorterTtl is null ? _options.Acquire : _options.Acquire.Over(_shorterTtl);
+    /// <summary>The TTL of a call that sets none.</summary>
+    internal TimeSpan Ttl => _options.Acquire.GivenTtl ?? _runtime.DefaultTtl.Value;
+
+    internal AcquireOptions Defaults => _options.Acquire;
 
     /// <inheritdoc/>
     public ValueTask<ILockHandle> AcquireAsync(

@@ -20,8 +20,8 @@ internal sealed class JobLocks(JobDefinition job, ILockClient client)
         KeepIdle = TimeSpan.Zero,
     };
 
-    private readonly TimeSpan _clientTtl = LockSetExtensions.DefaultsOf(client).Ttl;
-    private volatile bool _isShortTtlRejected;
+    /// <summary>Once the service has rejected the TTL of a run, the client chooses it.</summary>
+    private volatile bool _isRunTtlRejected;
 
     /// <summary>The client's lock service; null for a custom implementation of the client.</summary>
     public ILockService? Service { get; } = client.Find<LockClient>()?.Service;
@@ -30,19 +30,21 @@ internal sealed class JobLocks(JobDefinition job, ILockClient client)
     /// which only the holder of the turn lock may do.</summary>
     public bool CanRead => Service is not null;
 
+    private TimeSpan ClientTtl => client.Find<LockClient>()?.Ttl ?? LockRequest.DefaultTtl;
+
     /// <summary>The TTL of the locks that are renewed during a run. It is short enough that a crash costs at most one
     /// further occurrence, and leaves time for a rerun. A TTL that the application has set is not
     /// shortened.</summary>
     public TimeSpan RunTtlOf(JobOccurrence occurrence)
     {
-        if (_isShortTtlRejected || client.Find<LockClient>() is { HasGivenTtl: true })
+        if (_isRunTtlRejected || client.Find<LockClient>() is { HasGivenTtl: true })
         {
-            return _clientTtl;
+            return ClientTtl;
         }
 
         var ttl = (occurrence.Next - occurrence.Due) / 2;
         ttl = job.Options.RerunIfInterrupted ? Shorter(ttl, occurrence.MisfireThreshold / 3) : ttl;
-        return Shorter(_clientTtl, ttl > ShortestRunTtl ? ttl : ShortestRunTtl);
+        return Shorter(ClientTtl, ttl > ShortestRunTtl ? ttl : ShortestRunTtl);
     }
 
     /// <summary>How often another instance's run is polled, so that its done marker is not missed.</summary>
@@ -71,7 +73,7 @@ internal sealed class JobLocks(JobDefinition job, ILockClient client)
             var ttl = RunTtlOf(occurrence);
             var options = Alone with
             {
-                Ttl = ttl,
+                GivenTtl = _isRunTtlRejected ? null : ttl,
                 Wait = waits ? Shorter(1.5 * ttl, LongestWait) : TimeSpan.Zero,
                 MaxHold = job.Options.MaxHold,
                 ReentrancyScope = scope,
@@ -80,9 +82,10 @@ internal sealed class JobLocks(JobDefinition job, ILockClient client)
             {
                 return await client.TryAcquireAsync(key, options, cancellationToken).ConfigureAwait(false);
             }
-            catch (LockRejectedException error) when (error.Violation.Field == "ttlMs" && ttl < _clientTtl)
+            catch (LockRejectedException error)
+                when (error.Violation.Field == TtlRejection.Field && options.GivenTtl is not null)
             {
-                _isShortTtlRejected = true;
+                _isRunTtlRejected = true;
             }
         }
     }
@@ -98,7 +101,7 @@ internal sealed class JobLocks(JobDefinition job, ILockClient client)
             {
                 return await client.TryAcquireAsync(key, options).ConfigureAwait(false);
             }
-            catch (LockRejectedException error) when (error.Violation.Field == "ttlMs")
+            catch (LockRejectedException error) when (error.Violation.Field == TtlRejection.Field)
             {
                 if (!occurrence.TryShortenHold())
                 {

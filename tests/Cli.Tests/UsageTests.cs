@@ -99,7 +99,7 @@ public sealed class UsageTests
 
         Assert.Equal(ExitCodes.Usage, run.Code);
         Assert.Contains(
-            "The time to live (ttlMs) is 1ms; it must be 100ms to 10m.", run.Error, StringComparison.Ordinal);
+            "The time to live (--ttl) is 1ms; it must be 100ms to 10m.", run.Error, StringComparison.Ordinal);
     }
 
     [Theory]

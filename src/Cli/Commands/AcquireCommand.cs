@@ -47,13 +47,14 @@ internal static class AcquireCommand
                     AllowMixedLimits = mode.AllowsMixedLimits(parsed),
                     Permits = permits,
                 },
-                parsed.GetResult(wait) is { Implicit: false });
+                CommonOptions.IsGiven(parsed, wait),
+                CommonOptions.IsGiven(parsed, ttl));
         });
         return command;
     }
 
     private static async Task<int> RunAsync(
-        Session session, string? server, bool json, LockKey key, LockRequest request, bool isWaitAsked)
+        Session session, string? server, bool json, LockKey key, LockRequest request, bool isWaitAsked, bool hasTtl)
     {
         var backend = new ServerBackend(session, server, request.Wait);
         await using var disposal = backend.ConfigureAwait(false);
@@ -67,7 +68,11 @@ internal static class AcquireCommand
                 Wait = await backend.ConnectAsync(request.Wait, isWaitAsked, signals.Ended).ConfigureAwait(false),
             };
             using var progress = WaitProgress.Begin(session, backend, () => key, request.Holder, request.Wait);
-            reply = await service.AcquireAsync(key, request, signals.Ended).ConfigureAwait(false);
+            reply = await TtlRejection.SendAsync(
+                request.Ttl,
+                hasTtl,
+                ttl => service.AcquireAsync(key, request with { Ttl = ttl }, signals.Ended),
+                static reply => reply.Violation).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (signals.Ended.IsCancellationRequested)
         {

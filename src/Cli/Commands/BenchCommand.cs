@@ -58,11 +58,11 @@ internal static class BenchCommand
     {
         using var service = session.Open(server);
         await service.PingAsync().ConfigureAwait(false);
-        await TryAsync(service, prefix).ConfigureAwait(false);
+        var ttl = await TryAsync(service, prefix).ConfigureAwait(false);
         var clock = session.Time;
         var from = clock.Monotonic() + TimeSpan.FromSeconds(1);
         var results = await Task.WhenAll(Enumerable.Range(0, workers).Select(worker => Task.Run(() => WorkAsync(
-            clock, service, hot ? prefix : $"{prefix}/{worker}", from, from + length)))).ConfigureAwait(false);
+            clock, service, hot ? prefix : $"{prefix}/{worker}", ttl, from, from + length)))).ConfigureAwait(false);
         var measured = clock.Monotonic() - from;
         var times = results.SelectMany(static result => result.Times).Order().ToArray();
         var failed = results.Sum(static result => result.Failed);
@@ -84,10 +84,15 @@ internal static class BenchCommand
     private static string Cause(Session session) => session.LastFailure is { } failure ? $": {failure.Reason}" : "";
 
     /// <summary>Runs one trial pair, so that a rejection is reported once and not by every worker.</summary>
-    private static async Task TryAsync(HttpLockService service, LockKey key)
+    /// <returns>A TTL that the server allows.</returns>
+    private static async Task<TimeSpan> TryAsync(HttpLockService service, LockKey key)
     {
         var request = new LockRequest { Id = RequestId.New(), Wait = Wait };
-        var reply = await service.AcquireAsync(key, request).ConfigureAwait(false);
+        var reply = await TtlRejection.SendAsync(
+            request.Ttl,
+            isGiven: false,
+            ttl => service.AcquireAsync(key, request with { Ttl = ttl }),
+            static reply => reply.Violation).ConfigureAwait(false);
         if (!reply.IsGranted)
         {
             throw reply.Violation is { } violation
@@ -96,18 +101,19 @@ internal static class BenchCommand
         }
 
         await service.ReleaseAsync(key, reply.Grant.LeaseId).ConfigureAwait(false);
+        return reply.Grant.Ttl;
     }
 
     /// <summary>Runs pairs until the time is up, and until at least one is counted, or a slow machine would measure
     /// nothing.</summary>
     private static async Task<(List<double> Times, int Failed)> WorkAsync(
-        TimeProvider clock, HttpLockService service, LockKey key, TimeSpan from, TimeSpan until)
+        TimeProvider clock, HttpLockService service, LockKey key, TimeSpan ttl, TimeSpan from, TimeSpan until)
     {
         var times = new List<double>();
         var failed = 0;
         for (var begun = clock.Monotonic(); begun < until || times.Count + failed == 0; begun = clock.Monotonic())
         {
-            var request = new LockRequest { Id = RequestId.New(), Wait = Wait, NeedsConfirm = true };
+            var request = new LockRequest { Id = RequestId.New(), Ttl = ttl, Wait = Wait, NeedsConfirm = true };
             var reply = await service.AcquireAsync(key, request).ConfigureAwait(false);
             var isDone = reply.IsGranted && (await service.ReleaseAsync(key, reply.Grant.LeaseId, request.Id)
                 .ConfigureAwait(false)).Outcome == ReleaseOutcome.Released;

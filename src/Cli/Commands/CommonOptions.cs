@@ -156,6 +156,9 @@ internal sealed class CommonOptions
     public static Option<TimeSpan> Ttl() => Duration(
         "--ttl", "How long the lock outlives a crashed holder", LockRequest.DefaultTtl, LongestOfAServer);
 
+    /// <summary>Whether the command line has an option, which otherwise has its default.</summary>
+    public static bool IsGiven(ParseResult parsed, Option option) => parsed.GetResult(option) is { Implicit: false };
+
     public static Option<TimeSpan> Wait() => Duration(
         "--wait",
         "How long to wait for the lock; 0 does not wait. If set, an unreachable server or store is retried too",

@@ -18,15 +18,18 @@ internal static class RenewCommand
             parsed.GetValue(common.Json),
             parsed.GetValue(key),
             common.LeaseOf(parsed, lease, parsed.GetValue(key)),
-            parsed.GetValue(ttl)));
+            parsed.GetValue(ttl),
+            CommonOptions.IsGiven(parsed, ttl)));
         return command;
     }
 
     private static async Task<int> RunAsync(
-        Session session, string? server, bool json, LockKey key, LeaseId lease, TimeSpan ttl)
+        Session session, string? server, bool json, LockKey key, LeaseId lease, TimeSpan ttl, bool hasTtl)
     {
         using var service = session.Open(server);
-        var reply = await service.RenewAsync(key, lease, ttl).ConfigureAwait(false);
+        var reply = await TtlRejection.SendAsync(
+                ttl, hasTtl, fitted => service.RenewAsync(key, lease, fitted), static reply => reply.Violation)
+            .ConfigureAwait(false);
         switch (reply.Outcome)
         {
             case RenewOutcome.Rejected:

@@ -57,7 +57,7 @@ internal static class RunCommand
                 [.. parsed.GetValue(words)!.Select(ArgumentParser.Unmask)],
                 new AcquireOptions
                 {
-                    Ttl = parsed.GetValue(ttl),
+                    GivenTtl = CommonOptions.IsGiven(parsed, ttl) ? parsed.GetValue(ttl) : null,
                     Wait = parsed.GetValue(wait),
                     Holder = parsed.GetValue(holder),
                     ReentrancyScope = parsed.GetValue(scope),
@@ -67,7 +67,7 @@ internal static class RunCommand
                     Permits = permits,
                     MinHold = parsed.GetValue(atLeast),
                 },
-                parsed.GetResult(wait) is { Implicit: false },
+                CommonOptions.IsGiven(parsed, wait),
                 parsed.GetValue(grace));
         });
         return command;

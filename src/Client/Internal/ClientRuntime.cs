@@ -20,6 +20,7 @@ internal sealed class ClientRuntime : IDisposable
         BestEffortRetry = new BestEffortRetry(time, options.CleanupTimeout);
         Throttle = new RenewalThrottle(options.MaxConcurrentRenewals, time);
         ActivationEnds = new ActivationEndLog(log, time);
+        DefaultTtl = new DefaultTtl(service);
         Batch = new RenewalBatch(this);
         UnansweredReleases = new UnansweredReleases(this);
         Expiries = new ExpiryBatch(log.BackgroundWorkFailed);
@@ -51,6 +52,8 @@ internal sealed class ClientRuntime : IDisposable
     public RenewalThrottle Throttle { get; }
 
     public ActivationEndLog ActivationEnds { get; }
+
+    public DefaultTtl DefaultTtl { get; }
 
     public RenewalBatch Batch { get; }
 

@@ -31,8 +31,10 @@ internal sealed partial class LockApi
             return Refuse(ApiError.Of(violation));
         }
 
+        var hasTtl = body.TtlMs is not null;
         var request = asked with
         {
+            Ttl = TenantQuotaEnforcer.FitTtl(caller, asked.Ttl, hasTtl),
             Id = IdOf(caller, asked.Id),
             ApiKeyName = caller == CallerIdentity.Anyone ? null : caller.Name,
             ReentrancyScope = caller.Bind(asked.ReentrancyScope),
@@ -56,7 +58,7 @@ internal sealed partial class LockApi
                 return Refuse(new ApiError(StatusCodes.Status429TooManyRequests, full, "key"));
             }
 
-            var reply = await HoldAsync(key, request, usage, aborted).ConfigureAwait(false);
+            var reply = await HoldAsync(caller, key, request, hasTtl, usage, aborted).ConfigureAwait(false);
             if (!aborted.IsCancellationRequested)
             {
                 return Answer(reply.For(caller), asked.Id);
@@ -75,12 +77,22 @@ internal sealed partial class LockApi
     }
 
     private async ValueTask<AcquireReply> HoldAsync(
-        LockKey key, LockRequest request, TenantUsage? usage, CancellationToken aborted)
+        ApiKeyEntry caller,
+        LockKey key,
+        LockRequest request,
+        bool hasTtl,
+        TenantUsage? usage,
+        CancellationToken aborted)
     {
         var outcome = LockOutcome.Queued;
         try
         {
-            var reply = await HoldAsync(key, request, aborted).ConfigureAwait(false);
+            var reply = await TtlRejection.SendAsync(
+                request.Ttl,
+                hasTtl,
+                ttl => HoldAsync(
+                    key, request with { Ttl = TenantQuotaEnforcer.FitTtl(caller, ttl, hasTtl) }, aborted),
+                static reply => reply.Violation).ConfigureAwait(false);
             outcome = aborted.IsCancellationRequested ? LockOutcome.Queued : reply.Outcome;
             return reply;
         }

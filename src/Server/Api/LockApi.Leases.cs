@@ -17,24 +17,27 @@ internal sealed partial class LockApi
 
     private async Task RenewAsync(HttpContext context, LockKey key, RenewBody body)
     {
-        if ((body.Read(out var lease, out var ttl) ?? CheckTtl(context, ttl)) is { } violation)
-        {
-            await context.Response.WriteProblemAsync(violation).ConfigureAwait(false);
-        }
-        else
-        {
-            await AnswerAsync(context, await service.RenewAsync(key, lease, ttl).ConfigureAwait(false))
-                .ConfigureAwait(false);
-        }
+        var reply = body.Read(out var lease, out var asked) is { } violation
+            ? new RenewReply(RenewOutcome.Rejected, Violation: violation)
+            : await RenewWithinLimitsAsync(
+                CallerIdentity.Of(context.User)!.Entry,
+                asked,
+                body.TtlMs is not null,
+                ttl => service.RenewAsync(key, lease, ttl)).ConfigureAwait(false);
+        await AnswerAsync(context, reply).ConfigureAwait(false);
     }
 
     public async Task ResumeAsync(HttpContext context)
     {
         if (await ReadAsync(context, WireJson.Default.ResumeBody).ConfigureAwait(false) is var (key, body))
         {
-            var reply = (body.Read(out var request) ?? CheckTtl(context, request.Ttl)) is { } violation
+            var reply = body.Read(out var request) is { } violation
                 ? new RenewReply(RenewOutcome.Rejected, Violation: violation)
-                : await service.ResumeOrRenewAsync(key, request).ConfigureAwait(false);
+                : await RenewWithinLimitsAsync(
+                    CallerIdentity.Of(context.User)!.Entry,
+                    request.Ttl,
+                    body.TtlMs is not null,
+                    ttl => new(service.ResumeOrRenewAsync(key, request with { Ttl = ttl }))).ConfigureAwait(false);
             await AnswerAsync(context, reply).ConfigureAwait(false);
         }
     }
@@ -121,8 +124,17 @@ internal sealed partial class LockApi
     private static RequestId OtherIdOf(ApiKeyEntry caller, RequestId sent, RequestId? tried) =>
         tried == sent ? caller.Bind(sent) : sent;
 
-    private static LimitViolation? CheckTtl(HttpContext context, TimeSpan ttl) =>
-        TenantQuotaEnforcer.CheckTtl(CallerIdentity.Of(context.User)!.Entry, ttl);
+    /// <summary>Renews a lease if the API key allows the TTL. A TTL that the caller did not set fits its limit, and
+    /// those of the service.</summary>
+    private static ValueTask<RenewReply> RenewWithinLimitsAsync(
+        ApiKeyEntry caller, TimeSpan ttl, bool isGiven, Func<TimeSpan, ValueTask<RenewReply>> renew) =>
+        TtlRejection.SendAsync(
+            ttl,
+            isGiven,
+            fitted => TenantQuotaEnforcer.CheckTtl(caller, fitted) is { } violation
+                ? new(new RenewReply(RenewOutcome.Rejected, Violation: violation))
+                : renew(fitted),
+            static reply => reply.Violation);
 
     private async ValueTask AnswerAsync(HttpContext context, RenewReply reply)
     {

@@ -42,7 +42,7 @@ internal sealed partial class LockApi
 
         var replies = await _batches.RunAsync(
             new TimeSpan?[renewals.Length],
-            index => RenewOneAsync(caller, renewals[index]),
+            index => RenewOneAsync(caller, renewals[index], body.Renewals![index].TtlMs is not null),
             admission: RenewTimeout / 2,
             patience: RenewTimeout).ConfigureAwait(false);
         var now = time.Monotonic();
@@ -63,16 +63,13 @@ internal sealed partial class LockApi
     }
 
     /// <summary>Renews one lease of a batch. Its failure does not affect the other renewals.</summary>
-    private async Task<RenewReply> RenewOneAsync(ApiKeyEntry caller, LeaseRenewal renewal)
+    private async Task<RenewReply> RenewOneAsync(ApiKeyEntry caller, LeaseRenewal renewal, bool hasTtl)
     {
-        if (TenantQuotaEnforcer.CheckTtl(caller, renewal.Ttl) is { } violation)
-        {
-            return new RenewReply(RenewOutcome.Rejected, Violation: violation);
-        }
-
         try
         {
-            return await service.RenewAsync(renewal.Key, renewal.Lease, renewal.Ttl).ConfigureAwait(false);
+            return await RenewWithinLimitsAsync(
+                    caller, renewal.Ttl, hasTtl, ttl => service.RenewAsync(renewal.Key, renewal.Lease, ttl))
+                .ConfigureAwait(false);
         }
         catch (Exception error)
         {

@@ -15,6 +15,10 @@ internal sealed class TenantQuotaEnforcer(ILockService service, TimeProvider tim
             + $"{OptionRanges.Show(caller.MaxTtl.Value)}.")
         : null;
 
+    /// <summary>Shortens a TTL that the caller did not set to the limit of its API key.</summary>
+    public static TimeSpan FitTtl(ApiKeyEntry caller, TimeSpan ttl, bool isGiven) =>
+        !isGiven && ttl > caller.MaxTtl ? caller.MaxTtl.Value : ttl;
+
     /// <summary>Returns the tracked usage of an API key; null if it has no quota of locks or waiters.</summary>
     public TenantUsage? UsageOf(ApiKeyEntry caller) => caller is { MaxLocks: null, MaxWaiters: null }
         ? null

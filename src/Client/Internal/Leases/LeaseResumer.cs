@@ -48,6 +48,13 @@ internal sealed class LeaseResumer(ClientRuntime runtime, LockClientOptions clie
         };
         var reply = await SendAsync(saved.Key, request, options.WaitOrMaxValue, cancellationToken)
             .ConfigureAwait(false);
+        if (reply.Outcome == RenewOutcome.Rejected)
+        {
+            throw new LockRejectedException(saved.Key, reply.Violation!.Field == TtlRejection.Field
+                ? options.Explain(saved.Key, reply.Violation)
+                : reply.Violation);
+        }
+
         if (reply.Outcome == RenewOutcome.Lost)
         {
             if (MayHaveExpired(saved, reply.Reason) && _expiries.TryAdmit(out var others))
@@ -74,7 +81,7 @@ internal sealed class LeaseResumer(ClientRuntime runtime, LockClientOptions clie
         }.Begin();
     }
 
-    /// <summary>Retries until the lease is renewed or known to be lost.</summary>
+    /// <summary>Retries until the lease is renewed or known to be lost, or the request is rejected.</summary>
     private async Task<RenewReply> SendAsync(
         LockKey key, ResumeRequest request, TimeSpan wait, CancellationToken cancellationToken)
     {
@@ -96,9 +103,7 @@ internal sealed class LeaseResumer(ClientRuntime runtime, LockClientOptions clie
             var now = runtime.Time.Monotonic();
             switch (reply.Outcome)
             {
-                case RenewOutcome.Rejected:
-                    throw new LockRejectedException(key, reply.Violation!);
-                case RenewOutcome.Lost:
+                case RenewOutcome.Rejected or RenewOutcome.Lost:
                 case RenewOutcome.Renewed when now < reply.ValidUntil:
                     return reply;
                 default:

@@ -27,10 +27,12 @@ internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions cl
             using var either = call.CancellationToken.CanBeCanceled
                 ? CancellationTokenSource.CreateLinkedTokenSource(call.CancellationToken, runtime.Closing)
                 : null;
+            var ttlRetries = 0;
             while (true)
             {
                 ObjectDisposedException.ThrowIf(runtime.IsClosed, typeof(LockClient));
-                var request = RequestOf(call.Options, wait, admission);
+                var options = runtime.DefaultTtl.ApplyTo(call.Options);
+                var request = RequestOf(options, wait, admission);
                 AcquireReply reply;
                 try
                 {
@@ -54,7 +56,7 @@ internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions cl
                 switch (reply.Outcome)
                 {
                     case LockOutcome.Granted:
-                        var handle = Hold(request, reply.Grant!, call.Options, admission);
+                        var handle = Hold(request, reply.Grant!, options, admission);
                         keepsSlot = !admission.IsFollower;
                         admission.Queue?.OnGranted(call.Options);
                         (admission.MayReuse ? admission.Queue : null)?.OnHeld(request.Holder, now);
@@ -64,9 +66,13 @@ internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions cl
                     case LockOutcome.Rejected when request.TokenBlock > 1 && reply.Violation!.Field == "tokenBlock":
                         _blocksRefused = true;
                         break;
+                    case LockOutcome.Rejected when call.Options.GivenTtl is null
+                        && ttlRetries++ < TtlRejection.MaxRetries
+                        && runtime.DefaultTtl.TryFit(reply.Violation, options.Ttl):
+                        break;
                     case LockOutcome.Rejected:
                         keepsSlot = admission.IsExtra && reply.Violation!.MayPass;
-                        throw new LockRejectedException(call.Key, call.Options.Explain(call.Key, reply.Violation!));
+                        throw new LockRejectedException(call.Key, options.Explain(call.Key, reply.Violation!));
                     case LockOutcome.Ended when wait > TimeSpan.Zero:
                         break;
                     case LockOutcome.TimedOut when request.Wait > TimeSpan.Zero && call.Options.EndsWithATry:
