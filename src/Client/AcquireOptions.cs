@@ -25,9 +25,9 @@ public sealed partial record AcquireOptions
         init => GivenWait = Given(value, DefaultWait);
     }
 
-    /// <summary>How long the lease lasts without a renewal. Default: 30 s, or the <c>MaxTtl</c> of a service in
-    /// this process if that is less. The service's limits apply. A lock whose holder dies stays blocked for this long.
-    /// </summary>
+    /// <summary>How long the lease lasts without a renewal. Default: 30 s, or the nearest TTL that the service and the
+    /// API key allow. One that you set must be within their limits. A lock whose holder dies stays blocked for this
+    /// long.</summary>
     [DefaultValue(null)]
     [JsonConverter(typeof(OptionJsonConverter<TimeSpan>)), JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public TimeSpan Ttl
@@ -255,8 +255,11 @@ public sealed partial record AcquireOptions
     /// <summary>Rephrases a violation from the service's API in terms of these options.</summary>
     internal LimitViolation Explain(LockKey key, LimitViolation violation) => violation.Field switch
     {
-        "ttlMs" when MinHold > Ttl =>
-            new("minHold", $"{nameof(MinHold)} exceeds the maximum TTL. {violation.Message}"),
+        TtlRejection.Field when MinHold > Ttl => new(
+            "minHold",
+            $"{nameof(MinHold)} exceeds the maximum TTL. {TtlRejection.Rename(violation.Message, nameof(MinHold))}"),
+        TtlRejection.Field =>
+            new(violation.Field, TtlRejection.Rename(violation.Message, $"{nameof(AcquireOptions)}.{nameof(Ttl)}")),
         "limit" => FindViolationOfSemaphore()
             ?? new("limit", $"{nameof(Limit)} is rejected for '{key}': {violation.Message}"),
         _ => violation,

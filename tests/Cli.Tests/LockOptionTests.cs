@@ -129,7 +129,7 @@ public sealed class LockOptionTests(SharedServer shared) : IClassFixture<SharedS
 
         Assert.Equal(
             (ExitCodes.Usage,
-                "lockctl: --at-least exceeds the maximum TTL. The time to live (ttlMs) is 11m; "
+                "lockctl: --at-least exceeds the maximum TTL. The time to live (--at-least) is 11m; "
                 + "it must be 100ms to 10m.\n"),
             (run.Code, run.Error));
         Assert.Equal(LockState.Free, (await _server.Service.GetAsync(_key)).State);

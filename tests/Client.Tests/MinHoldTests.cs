@@ -112,7 +112,7 @@ public sealed class MinHoldTests : LocalTestBase
     [InlineData(86401, "MinHold is 86401s; it must be 0s to 1d.")]
     [InlineData(
         601,
-        "MinHold exceeds the maximum TTL. The time to live (ttlMs) is 601s; it must be 100ms to 10m.")]
+        "MinHold exceeds the maximum TTL. The time to live (MinHold) is 601s; it must be 100ms to 10m.")]
     public async Task MinHold_OutOfRange_IsRefusedAndNothingIsHeld(int seconds, string message)
     {
         var options = new AcquireOptions { MinHold = TimeSpan.FromSeconds(seconds) };
