@@ -51,7 +51,8 @@ public sealed class DefaultTtlTests : JobTestBase
         var isLowered = false;
         var service = Interposed.Before(Remote(before), (name, arguments) =>
             isLowered && name == nameof(ILockService.AcquireAsync)
-                ? after.AcquireAsync((LockKey)arguments[0]!, (LockRequest)arguments[1]!)
+                ? new ValueTask<AcquireReply>(
+                    after.AcquireAsync((LockKey)arguments[0]!, (LockRequest)arguments[1]!).AsTask())
                 : null);
         using var client = new LockClient(service, time: Clock);
         await using var first = await client.AcquireAllAsync(["a", "b"]).Soon();

@@ -7,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Orleans.Storage;
 
 namespace LockActors.Grains.Tests;
 
@@ -42,7 +43,7 @@ public sealed class StoreMismatchTests : IAsyncLifetime
     [InlineData("0", "0 1 2", "")]
     [InlineData("0 1 2", "0 1 3", "")]
     [InlineData("0 1 2", "0 1 2 3 4", "")]
-    public async Task Join_WithAnotherRedisStore_DegradesBothSilosUntilOneLeaves(string own, string other, string prefix)
+    public async Task Join_WithAnotherRedisStore_DegradesBothUntilOneLeaves(string own, string other, string prefix)
     {
         var first = await StartAsync(await RedisAsync(own));
         var second = await StartAsync(await RedisAsync(other, prefix));
@@ -60,6 +61,18 @@ public sealed class StoreMismatchTests : IAsyncLifetime
         var second = await StartAsync(In(new SharedLeaseStore(TimeProvider.System)));
 
         await AssertMismatchAsync(first, second);
+    }
+
+    [RedisTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Join_WithAGrainStorage_ComparesItsRowsAndNotItsName(bool isSame)
+    {
+        var rows = new RowStorage();
+        var first = await StartAsync(In("first", rows));
+        var second = await StartAsync(isSame ? In("second", rows) : In("first", new RowStorage()));
+
+        await (isSame ? AssertAgreementAsync(first, second) : AssertMismatchAsync(first, second));
     }
 
     [RedisFact]
@@ -149,6 +162,9 @@ public sealed class StoreMismatchTests : IAsyncLifetime
         Patience);
 
     private static Action<ISiloBuilder> In(ILeaseStore store) => silo => silo.AddLockGrains(one => one.Store = store);
+
+    private static Action<ISiloBuilder> In(string name, IGrainStorage storage) =>
+        silo => silo.AddLockGrains().StoreIn(name).Services.AddKeyedSingleton(name, storage);
 
     /// <summary>Fails calls as Orleans does while a silo that has just joined is not known everywhere.</summary>
     private static Action<ISiloBuilder> FailingAtFirst(Action<ISiloBuilder> configure) => silo =>
