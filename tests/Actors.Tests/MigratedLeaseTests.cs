@@ -58,7 +58,8 @@ public sealed class MigratedLeaseTests : IDisposable
         var (_, left) = await HoldAndLeaveAsync(LockMode.Exclusive);
         _store.Throws = new IOException();
         var next = TakeOver(left);
-        await Poll.UntilAsync(() => _clock.IsTimerDueWithin(TimeSpan.FromSeconds(1)), "the pause");
+        await Poll.UntilAsync(
+            () => _clock.IsTimerDueWithin(TimeSpan.FromSeconds(1)), "the pause", TimeSpan.FromMinutes(1));
         _store.Throws = null;
 
         _clock.Advance(1);

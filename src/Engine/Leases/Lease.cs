@@ -124,7 +124,7 @@ internal struct Lease
     /// <summary>Whether a failed extension may have prolonged this shared lease. No other activation can have done so,
     /// because it would have changed the id.</summary>
     public readonly bool MayBeProlongedOnlyHere =>
-        Id.IsOfGroup && (IsGrantedHere || (HasLoadedHolders && !IsUnclaimed)) && MayLastUntil > Deadline;
+        Id.IsOfGroup && (IsGrantedHere || HasLoadedHolders) && MayLastUntil > Deadline;
 
     public readonly bool MayBeJoined => IsHeld && !MayHaveEnded;
 
