@@ -73,18 +73,19 @@ public class BatchRenewalTests : HandleTestBase
     [Theory]
     [InlineData(false, 3)]
     [InlineData(true, 2)]
-    public void Renewal_WithoutAReply_IsRepeatedLaterIfTheServiceIsOverloaded(bool isOverloaded, int renewals)
+    public async Task Renewal_WithoutAReply_IsRepeatedLaterIfTheServiceIsOverloaded(bool isOverloaded, int renewals)
     {
         Service.OnRenew = ttl => Service.Renewals.Count > 1 ? new(new TaskCompletionSource<RenewReply>().Task)
             : isOverloaded ? new(new RenewReply(RenewOutcome.Unavailable, Cause: RenewalGate.OverloadCause))
             : new(Service.Renewed(ttl));
         Take();
         Clock.Advance(1);
-        Take();
+        var second = await Client.AcquireAsync("second");
 
         Clock.Advance(16);
 
         Assert.Equal(renewals, Service.Renewals.Count);
+        Assert.True(second.IsHeld);
     }
 
     [Fact]

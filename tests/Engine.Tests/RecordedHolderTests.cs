@@ -91,6 +91,27 @@ public class RecordedHolderTests
         Assert.Equal(AnswerKind.Lost, _key.Ask(_key.Start(), rig => rig.Renew(leaves)));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Upgrade_ThatFailsAtAnOutdatedActivation_DoesNotUndoTheOneOfItsSuccessor(bool recordsHolders)
+    {
+        var outdated = _key.Start(recordsHolders);
+        var reader = _key.Run(outdated, static rig => rig.Acquire(1, mode: LockMode.Upgradeable))
+            .Only(AnswerKind.Granted);
+        var successor = _key.Start(recordsHolders);
+        var left = outdated.Machine.Leave(outdated.Now);
+        successor.Machine.TakeOver(left, successor.Moment);
+        _key.Run(successor, rig => rig.Renew(reader.Lease)).Only(AnswerKind.Renewed);
+        _key.Run(successor, rig => rig.Upgrade(reader, 2, wait: 60)).Only(AnswerKind.Granted);
+        outdated.Now = _key.Now += TimeSpan.FromSeconds(1);
+
+        outdated.Upgrade(reader, 2);
+        _key.Run(outdated, static rig => rig.Failed());
+
+        Assert.Equal(reader.Lease, _key.Store.LeaseAt(_key.Now));
+    }
+
     [Fact]
     public void Holder_OfALockThatIsAlwaysBeingWritten_StillExpires()
     {

@@ -14,6 +14,7 @@ public class SimulationTests(ITestOutputHelper output)
     [InlineData("1-200")]
     [InlineData("2000001-2000050")]
     [InlineData("6000001-6000100")]
+    [InlineData("13000073")]
     [InlineData("13000134")]
     [InlineData("20000001-20000100")]
     [InlineData("22000001-22000030")]

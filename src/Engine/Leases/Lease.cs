@@ -202,7 +202,8 @@ internal struct Lease
         var epochTokens = IsUnclaimed && Epoch > 0 ? 1 : 0;
 
         // A claim raises the fencing counter, which shows the previous activation that its lease did not expire early.
-        var fence = AwaitsClaim ? Fence + 1 : Fence;
+        // It also makes this activation's upgrade token higher than any that the previous one can propose.
+        var fence = IsUnclaimed && Id.IsOfGroup ? Fence + 1 : Fence;
         return Verification() with
         {
             Shortens = IsShortening,

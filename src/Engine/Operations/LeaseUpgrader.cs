@@ -20,6 +20,11 @@ internal struct LeaseUpgrader()
     public static bool NeedsExtension(in WaiterQueue queue, in Lease lease) =>
         queue.First is { IsUpgrade: true } && (lease.IsUnclaimed || !lease.Former.IsNone);
 
+    /// <summary>The lowest token that an upgrade can have. Every activation gives the writer the same lease id, so only
+    /// a higher fencing counter keeps a rollback from undoing the upgrade that another activation has granted.
+    /// </summary>
+    public static FencingToken TokenFor(in Lease lease) => new(lease.Fence + 1);
+
     public readonly TimeSpan Due(Holder? soleReader) => soleReader is null ? Never : _retryAt;
 
     public void RetryNow() => _retryAt = LongAgo;
