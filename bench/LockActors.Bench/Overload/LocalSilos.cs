@@ -20,6 +20,8 @@ internal sealed class LocalSilos : IIncomingGrainCallFilter, IAsyncDisposable
 
     public IGrainFactory Grains => _silos[0].Services.GetRequiredService<IGrainFactory>();
 
+    public LossWarnings Losses { get; } = new();
+
     /// <summary>How often lock grains have been asked for a lock.</summary>
     public long AcquireCalls => Interlocked.Read(ref _acquireCalls);
 
@@ -38,7 +40,8 @@ internal sealed class LocalSilos : IIncomingGrainCallFilter, IAsyncDisposable
         for (var i = 0; i < count; i++)
         {
             var builder = Host.CreateApplicationBuilder();
-            builder.Logging.ClearProviders();
+            builder.Logging.ClearProviders().AddProvider(Losses)
+                .AddFilter(static (category, _) => category == LossWarnings.Category);
             builder.Services.AddSingleton<IIncomingGrainCallFilter>(this);
             builder.Services.AddRedisLeaseStore(new RedisLeaseOptions
             {
@@ -81,5 +84,7 @@ internal sealed class LocalSilos : IIncomingGrainCallFilter, IAsyncDisposable
             await silo.StopAsync(TimeSpan.FromSeconds(2)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             silo.Dispose();
         }
+
+        Losses.Dispose();
     }
 }

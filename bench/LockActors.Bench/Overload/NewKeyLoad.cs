@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using LockActors.Contracts;
 
@@ -8,12 +9,15 @@ internal sealed class NewKeyLoad(LocalSilos silos, TimeSpan wait)
 {
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(20);
 
-    private int _served;
+    private readonly ConcurrentQueue<Guid> _served = new();
     private int _failed;
 
-    public int Served => _served;
+    public int Served => _served.Count;
 
     public int Failed => _failed;
+
+    /// <summary>Whether a caller was granted a key.</summary>
+    public bool HasHeld(string key) => Guid.TryParse(key, out var id) && _served.Contains(id);
 
     public Task OnceAsync() => OnceAsync(silos.LocalGrains);
 
@@ -38,8 +42,9 @@ internal sealed class NewKeyLoad(LocalSilos silos, TimeSpan wait)
     {
         try
         {
-            await using var held = await grains.GetGrain<ILockGrain>($"{Guid.NewGuid()}").AcquireAsync(wait);
-            Interlocked.Increment(ref _served);
+            var key = Guid.NewGuid();
+            await using var held = await grains.GetGrain<ILockGrain>($"{key}").AcquireAsync(wait);
+            _served.Enqueue(key);
         }
         catch (LockException)
         {

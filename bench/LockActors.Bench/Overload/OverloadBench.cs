@@ -9,7 +9,8 @@ internal static class OverloadBench
     public static async Task RunAsync(RunOptions options, CancellationToken cancellationToken)
     {
         var table = new Table(
-            "served/s", "of capacity", "served", "failed", "seconds", $"locks lost of {OverloadLoad.Holders}");
+            "served/s", "of capacity", "served", "failed", "seconds", $"lost of {Holders.Count}, TTL 10 s",
+            $"lost of {Holders.Count}, TTL 30 s", "losses logged", "that no caller had");
         foreach (var (store, masters) in new[] { ("one Redis", 1), ("Redlock of three", 3) })
         {
             foreach (var build in TrialProcess.BuildsOf(options))
@@ -45,6 +46,7 @@ internal static class OverloadBench
 
         void Add(string name, Outcome row) => table.Add(
             name, $"{row.Rate:N0}", $"{row.Rate / best.Rate:0.00}", $"{row.Served:N0}", $"{row.Failed:N0}",
-            $"{row.Seconds:0.0}", $"{row.Lost}");
+            $"{row.Seconds:0.0}", $"{row.Lost}", $"{row.LostWithDefaultTtl}", $"{row.Warnings}",
+            $"{row.FalseWarnings}");
     }
 }

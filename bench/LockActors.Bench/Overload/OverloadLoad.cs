@@ -1,17 +1,14 @@
 using System.Diagnostics;
-using LockActors.Client;
-using LockActors.Contracts;
 
 namespace LockActors.Bench.Overload;
 
 /// <summary>Grains that acquire new keys, beside other grains that hold locks.</summary>
 internal static class OverloadLoad
 {
-    public const int Holders = 500;
-
     private const int Callers = 128;
 
-    private static readonly TimeSpan HolderTtl = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ShortTtl = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan AfterDefaultTtl = TimeSpan.FromSeconds(35);
     private static readonly TimeSpan Wait = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan BroadcastWait = TimeSpan.FromSeconds(10);
 
@@ -31,30 +28,23 @@ internal static class OverloadLoad
     {
         var load = new NewKeyLoad(silos, wait);
         var crowd = await Crowd.GatherAsync(silos.Grains, callers, () => call(load));
-        var allHold = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var end = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var (holding, lost) = (0, 0);
-        var holders = (await Crowd.GatherAsync(silos.Grains, Holders, HoldAsync)).RunAsync();
-        await allHold.Task.WaitAsync(TimeSpan.FromMinutes(2));
+        var brief = await Holders.StartAsync(silos, ShortTtl);
+        var usual = await Holders.StartAsync(silos, ttl: null);
 
         var clock = Stopwatch.StartNew();
         await crowd.RunAsync();
         var seconds = clock.Elapsed.TotalSeconds;
-        end.SetResult();
-        await holders;
-        return new(load.Served, load.Failed, seconds, lost);
+        var lost = await Task.WhenAll(brief.ReleaseAsync(), usual.ReleaseAsync());
 
-        async Task HoldAsync()
+        // The lease of a failed acquire is logged only when it expires.
+        await Task.Delay(load.Failed > 0 ? AfterDefaultTtl : TimeSpan.Zero);
+        var logged = silos.Losses.Take();
+        return new(load.Served, load.Failed, seconds, lost[0])
         {
-            await using var held = await silos.LocalGrains.GetGrain<ILockGrain>($"{Guid.NewGuid()}")
-                .AcquireAsync(new AcquireOptions { Ttl = HolderTtl, Wait = TimeSpan.FromMinutes(2) });
-            if (Interlocked.Increment(ref holding) == Holders)
-            {
-                allHold.SetResult();
-            }
-
-            await end.Task;
-            Interlocked.Add(ref lost, held.IsHeld ? 0 : 1);
-        }
+            LostWithDefaultTtl = lost[1],
+            Warnings = logged.Length,
+            FalseWarnings = logged.Count(
+                key => !key.StartsWith(Holders.Prefix, StringComparison.Ordinal) && !load.HasHeld(key)),
+        };
     }
 }
