@@ -12,8 +12,10 @@ namespace LockActors;
 /// <para>This type is not thread-safe.</para>
 /// </remarks>
 /// <param name="baseLimit">The limit without recent answers.</param>
-/// <param name="stallTimeout">How long a call counts at most.</param>
-internal sealed class CallLimit(TimeProvider time, int baseLimit, TimeSpan stallTimeout)
+/// <param name="stallTimeout">How long a call counts at most, unless the process is behind.</param>
+/// <param name="isBehind">Whether this process is behind with its own work. Late calls then wait in this process, and
+/// more calls would delay them further, together with the renewals. Default: never.</param>
+internal sealed class CallLimit(TimeProvider time, int baseLimit, TimeSpan stallTimeout, Func<bool>? isBehind = null)
 {
     /// <summary>The most calls in flight, including hung ones, as a multiple of the base limit.</summary>
     public const int CeilingFactor = 128;
@@ -38,6 +40,9 @@ internal sealed class CallLimit(TimeProvider time, int baseLimit, TimeSpan stall
     private long _slice;
     private long _latestAnsweredStart = -1;
     private int _inFlight;
+
+    /// <summary>What the probe returned in this slice. The calls that it admits must not change its result.</summary>
+    private bool? _isBehind;
 
     /// <summary>Starts a call if the limit allows it.</summary>
     /// <param name="start">The value to pass to <see cref="End"/>.</param>
@@ -102,6 +107,11 @@ internal sealed class CallLimit(TimeProvider time, int baseLimit, TimeSpan stall
     {
         var notHungFrom = Math.Min(_slice - longestLatency - 1, _latestAnsweredStart + 1);
         var notStalledFrom = Math.Max(0, _slice - _started.Length + 1);
+        if (notHungFrom < notStalledFrom && (_isBehind ??= isBehind?.Invoke()) == true)
+        {
+            return _inFlight;
+        }
+
         var count = 0;
         for (var slice = Math.Max(notHungFrom, notStalledFrom); slice <= _slice; slice++)
         {
@@ -125,6 +135,7 @@ internal sealed class CallLimit(TimeProvider time, int baseLimit, TimeSpan stall
             _answers[slice % WindowSlices] = default;
         }
 
+        _isBehind = current == _slice ? _isBehind : null;
         _slice = current;
         return now;
     }
