@@ -34,6 +34,38 @@ public sealed class AcquireGateTests : IDisposable
     }
 
     [Fact]
+    public void Calls_ThatAreLateWhileTheProcessIsBehind_CountUntilItHasCaughtUp()
+    {
+        var isBehind = true;
+        using var gate = new AcquireGate(_clock, AcquireGate.TransportStallTimeout, () => isBehind);
+        var first = gate.TryEnter()!.Value;
+        Fill(gate);
+
+        _clock.Advance(10 * AcquireGate.TransportStallTimeout);
+
+        Assert.Equal(0, Fill(gate));
+        first.End(CallEnding.Answered);
+        Assert.InRange(Fill(gate), 1, 2);
+        isBehind = false;
+        _clock.Advance(AcquireGate.TransportStallTimeout);
+        Assert.InRange(Fill(gate), AcquireGate.Capacity, int.MaxValue);
+    }
+
+    [Fact]
+    public void Calls_ThatHangWhileTheProcessIsBehind_StopCountingOnceTheyAreOvertaken()
+    {
+        using var gate = new AcquireGate(_clock, AcquireGate.TransportStallTimeout, static () => true);
+        var first = gate.TryEnter()!.Value;
+        Fill(gate);
+        _clock.Advance(10 * AcquireGate.TransportStallTimeout);
+        first.End(CallEnding.Unanswered);
+
+        gate.TryEnter()!.Value.End(CallEnding.Answered);
+
+        Assert.Equal(AcquireGate.Capacity, Fill(gate));
+    }
+
+    [Fact]
     public async Task Dispose_WithWaiters_RefusesThemAndLetsLaterCallsPass()
     {
         var waiter = _gate.EnterAsync(Patience, default).AsTask();
@@ -42,5 +74,17 @@ public sealed class AcquireGateTests : IDisposable
 
         Assert.Null(await waiter.Soon());
         Assert.NotNull(_gate.TryEnter());
+    }
+
+    /// <returns>How many calls the gate has admitted.</returns>
+    private static int Fill(AcquireGate gate)
+    {
+        var admitted = 0;
+        while (gate.TryEnter() is not null)
+        {
+            admitted++;
+        }
+
+        return admitted;
     }
 }

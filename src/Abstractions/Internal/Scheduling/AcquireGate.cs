@@ -3,8 +3,10 @@ namespace LockActors;
 /// <summary>The queue of the acquire calls that a <see cref="CallLimit"/> does not admit yet. They wait here in
 /// order, where they cost nothing. Renewals, confirmations and releases never pass this gate, so no queue behind it
 /// delays them for long.</summary>
-/// <param name="stallTimeout">How long a call counts against the limit at most.</param>
-internal sealed class AcquireGate(TimeProvider time, TimeSpan stallTimeout)
+/// <param name="stallTimeout">How long a call counts against the limit at most, unless the process is behind.
+/// </param>
+/// <param name="isBehind">Whether the process is behind with its work. Default: its thread pool has a backlog.</param>
+internal sealed class AcquireGate(TimeProvider time, TimeSpan stallTimeout, Func<bool>? isBehind = null)
     : IDeadlineOwner, IThreadPoolWorkItem, IDisposable
 {
     /// <summary>How many waiters are turned away before other work gets a thread. Each of their callers throws an
@@ -35,7 +37,7 @@ internal sealed class AcquireGate(TimeProvider time, TimeSpan stallTimeout)
     private static readonly TimeSpan LeastPatience = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
-    private readonly CallLimit _limit = new(time, Capacity, stallTimeout);
+    private readonly CallLimit _limit = new(time, Capacity, stallTimeout, isBehind ?? ThreadPoolBacklog.ProbeFor(time));
     private readonly LinkedList<Waiter> _waiting = new();
     private readonly Queue<Waiter> _refused = new();
     private DeadlineTimer<IDeadlineOwner>? _timer;
