@@ -32,7 +32,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     private bool _signalled;
     private bool _listens;
     private bool _answered;
-    private bool _wasSent;
+    private bool _wasEverUnanswered;
     private bool _wasQueued;
     private CancellationTokenRegistration _cancelled;
 
@@ -93,7 +93,8 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     /// <summary>A request that was queued by its first call has yet to register the observer.</summary>
     protected override bool PollsAtOnce => !_listens;
 
-    protected override bool MayHaveLeftSomething => _wasSent && !_answered;
+    /// <summary>A call without an answer may be granted at any time, even after a later call was turned away.</summary>
+    protected override bool MayHaveLeftSomething => _wasEverUnanswered;
 
     /// <summary>Whether a call stays open for the grant. The grain confirms such a grant at once, so this does not suit
     /// a request whose caller may leave without cancelling it.</summary>
@@ -271,7 +272,6 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
             call = call with { WaitedFor = AcquireSchedule.WaitedFor(Request, sent - _madeAt) };
         }
 
-        _wasSent = true;
         AcquireResult? result = null;
         string? cause;
         try
@@ -296,6 +296,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         _answered = result is not null;
         if (result is null)
         {
+            _wasEverUnanswered = true;
             return new AcquireReply(LockOutcome.Unavailable, Cause: cause);
         }
 

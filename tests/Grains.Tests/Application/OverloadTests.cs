@@ -10,6 +10,7 @@ public sealed class OverloadTests
 {
     private static readonly int Bound = AcquireGate.Capacity;
     private static readonly TimeSpan Ttl = TimeSpan.FromMinutes(9);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     private readonly SimClock _clock = new();
     private readonly StalledStore _store;
@@ -93,6 +94,49 @@ public sealed class OverloadTests
             }
 
             await call.Invoke();
+        }
+    }
+
+    /// <summary>An overloaded silo grants the first call too late for its client, and turns the later ones away.
+    /// </summary>
+    [Fact]
+    public async Task Acquire_ThatIsRefusedAfterAnUnansweredCall_LeavesNoLease()
+    {
+        var wait = TimeSpan.FromSeconds(1);
+        var calls = 0;
+        await using var cluster = await ApplicationCluster.StartAsync(
+            [true], client: client => client.AddOutgoingGrainCallFilter(OverloadAsync));
+        using var service = new OrleansLockService(cluster.Client, time: _clock);
+
+        var acquire = service.AcquireAsync("key", Request(wait)).AsTask();
+        await Poll.UntilAsync(
+            () =>
+            {
+                _clock.AdvanceToNextTimer(wait);
+                return acquire.IsCompleted;
+            },
+            "the acquire to end",
+            Patience);
+
+        Assert.Equal(LockOutcome.Unavailable, (await acquire).Outcome);
+        Assert.InRange(calls, 2, int.MaxValue);
+        await Poll.UntilAsync(
+            async () => (await service.GetAsync("key")).State == LockState.Free, "the lease to end", Patience);
+
+        async Task OverloadAsync(IOutgoingGrainCallContext call)
+        {
+            var isAcquire = call.MethodName == nameof(ILockGrain.AcquireAsync);
+            if (isAcquire && Interlocked.Increment(ref calls) > 1)
+            {
+                call.Result = new AcquireResult { Outcome = LockOutcome.Unavailable };
+                return;
+            }
+
+            await call.Invoke();
+            if (isAcquire)
+            {
+                throw new TimeoutException();
+            }
         }
     }
 
