@@ -55,6 +55,11 @@ public static partial class LockAudit
                 note.By ?? "a caller without a name",
                 note.Reason ?? RevokeNote.NoReason);
         }
+        else if (fact is { Kind: LockEventKind.Expired, IsUnconfirmed: true })
+        {
+            // A client returns a lock to its caller only after the confirmation, so no work was interrupted.
+            log.GrantNotConfirmed(key, fact.HolderText, fact.Token);
+        }
         else
         {
             log.LeaseLost(key, fact.HolderText, fact.Token, fact.Kind.ToString().ToLowerInvariant());
@@ -95,4 +100,10 @@ public static partial class LockAudit
         + "is {Highest}. Another program wrote its fence.",
         EventName = nameof(TokensUsedUp))]
     private static partial void TokensUsedUp(this ILogger log, LoggedName key, FencingToken last, long highest);
+
+    [LoggerMessage(5009, LogLevel.Information,
+        "{Holder} did not confirm its grant of lock {Key} (token {Token}) in time, so the grant expired.",
+        EventName = nameof(GrantNotConfirmed))]
+    private static partial void GrantNotConfirmed(
+        this ILogger log, LoggedName key, LoggedName holder, FencingToken token);
 }

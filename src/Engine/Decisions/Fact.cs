@@ -42,6 +42,9 @@ public readonly record struct Fact
     /// <summary>The holder's silo, if it is known.</summary>
     internal string? Silo { get; init; }
 
+    /// <summary>Whether the lease was provisional: its caller had not yet confirmed the grant.</summary>
+    internal bool IsUnconfirmed { get; init; }
+
     /// <summary>The holder's name for display, or its request id if it has no name.</summary>
     public string HolderText => Holder.IsNone ? $"{Request}" : Holder.Value;
 

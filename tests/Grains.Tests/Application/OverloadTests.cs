@@ -2,6 +2,7 @@ using LockActors.Actors;
 using LockActors.Client.Orleans;
 using LockActors.Contracts;
 using LockActors.TestKit;
+using Microsoft.Extensions.Logging;
 
 namespace LockActors.Grains.Tests;
 
@@ -138,6 +139,30 @@ public sealed class OverloadTests
                 throw new TimeoutException();
             }
         }
+    }
+
+    /// <summary>The grant of a waiter is provisional, and an overloaded client may confirm it too late.</summary>
+    [Theory]
+    [InlineData(false, "did not confirm")]
+    [InlineData(true, "lost lock")]
+    public async Task Grant_ThatExpires_IsLoggedAsLostOnlyIfItWasConfirmed(bool confirms, string logged)
+    {
+        using var log = new LogLines(LogLevel.Information);
+        using var service = new LocalLockService(new() { Store = _store, Audit = log }, _clock);
+        var held = (await service.AcquireAsync("key", Request(Ttl)).Soon()).Grant!;
+        var acquire = service.AcquireAsync("key", Request(Ttl) with { NeedsConfirm = true });
+        await service.ReleaseAsync("key", held.LeaseId).Soon();
+        var grant = (await acquire.Soon()).Grant!;
+        Assert.False(grant.Confirmed);
+        if (confirms)
+        {
+            await service.ConfirmAsync("key", grant.LeaseId).Soon();
+        }
+
+        _clock.Advance(2 * Ttl);
+
+        await Poll.UntilAsync(() => !log.All.IsEmpty, "the expiry to be logged", Patience);
+        Assert.Contains(logged, Assert.Single(log.All), StringComparison.Ordinal);
     }
 
     private static LockRequest Request(TimeSpan wait) => new() { Id = RequestId.New(), Ttl = Ttl, Wait = wait };
