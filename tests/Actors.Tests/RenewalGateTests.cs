@@ -15,15 +15,36 @@ public sealed class RenewalGateTests : IDisposable
     public void Dispose() => _gate.Dispose();
 
     [Fact]
-    public void Batch_AboveTheCapacity_IsAdmittedAsAnswersArrive()
+    public void Batch_AboveTheCapacity_IsAdmittedAsCallsEnd()
     {
         var batch = _gate.Enter(new TimeSpan?[RenewalGate.Capacity + 10]);
         Assert.Equal(RenewalGate.Capacity, Admitted(batch).Count);
 
-        _gate.Exit(batch, 0, CallEnding.Answered);
-        _gate.Exit(batch, 0, CallEnding.Answered);
+        _gate.Exit(batch, 0, CallEnding.Unanswered);
+        _gate.Exit(batch, 0, CallEnding.Unanswered);
 
         Assert.Equal([RenewalGate.Capacity], Admitted(batch));
+    }
+
+    /// <summary>Release 0.7 kept 4,000 locks with a TTL of 8 s on a Redis that was 600 ms away.</summary>
+    [Fact]
+    public void Limit_OnAStoreThatIsMerelySlow_GrowsWithEachRoundTrip() =>
+        Assert.InRange(BasesInFlightAfter(4, static _ => 0.6), 8, 32);
+
+    [Fact]
+    public void Limit_OnAStoreThatQueues_StaysNearTheBase() =>
+        Assert.InRange(BasesInFlightAfter(20, static bases => 0.25 * bases), 1, 3);
+
+    [Fact]
+    public void SmallBatch_BehindALargeOneThatHangs_GetsTheNextSlots()
+    {
+        var hung = _gate.Enter(new TimeSpan?[10 * RenewalGate.Capacity]);
+        var healthy = _gate.Enter(new TimeSpan?[10]);
+
+        _clock.Advance(AcquireGate.StoreStallTimeout);
+
+        Assert.Equal(10, Admitted(healthy).Count);
+        Assert.False(hung.Admitted.Completion.IsCompleted);
     }
 
     [Fact]
@@ -36,7 +57,7 @@ public sealed class RenewalGateTests : IDisposable
 
         for (var index = 0; index < 3; index++)
         {
-            _gate.Exit(blocking, index, CallEnding.Answered);
+            _gate.Exit(blocking, index, CallEnding.Unanswered);
             order.AddRange(Admitted(early).Select(static each => $"early {each}"));
             order.AddRange(Admitted(late).Select(static each => $"late {each}"));
         }
@@ -103,6 +124,20 @@ public sealed class RenewalGateTests : IDisposable
 
         Assert.Equal(["unanswered"], (await results.Soon()).Distinct());
         Assert.Single(Admitted(_gate.Enter([null])));
+    }
+
+    /// <param name="secondsFor">The latency of a round, for its size as a multiple of the base.</param>
+    private double BasesInFlightAfter(int rounds, Func<double, double> secondsFor)
+    {
+        var batch = _gate.Enter(new TimeSpan?[200 * RenewalGate.Capacity]);
+        for (var round = 0; round < rounds; round++)
+        {
+            var started = Admitted(batch);
+            _clock.Advance(secondsFor((double)started.Count / RenewalGate.Capacity));
+            started.ForEach(index => _gate.Exit(batch, index, CallEnding.Answered));
+        }
+
+        return (double)Admitted(batch).Count / RenewalGate.Capacity;
     }
 
     private static List<int> Admitted(RenewalGate.Batch batch)

@@ -12,6 +12,9 @@ internal sealed partial class LockApi
     /// <summary>How long the response waits for a slow renewal.</summary>
     private static readonly TimeSpan RenewTimeout = TimeSpan.FromSeconds(2.5);
 
+    /// <summary>How long a renewal waits at the gate. With its own time, that is less than clients wait.</summary>
+    private static readonly TimeSpan AdmissionTimeout = TimeSpan.FromSeconds(2);
+
     private readonly GatedRenewals<RenewReply> _batches = new(
         renewalGate,
         Unanswered with { Cause = RenewalGate.OverloadCause },
@@ -43,8 +46,8 @@ internal sealed partial class LockApi
         var replies = await _batches.RunAsync(
             new TimeSpan?[renewals.Length],
             index => RenewOneAsync(caller, renewals[index], body.Renewals![index].TtlMs is not null),
-            admission: RenewTimeout / 2,
-            patience: RenewTimeout).ConfigureAwait(false);
+            AdmissionTimeout,
+            RenewTimeout).ConfigureAwait(false);
         var now = time.Monotonic();
         var answer = new RenewManyAnswer
         {

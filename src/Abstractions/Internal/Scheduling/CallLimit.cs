@@ -46,10 +46,11 @@ internal sealed class CallLimit(TimeProvider time, int baseLimit, TimeSpan stall
 
     /// <summary>Starts a call if the limit allows it.</summary>
     /// <param name="start">The value to pass to <see cref="End"/>.</param>
-    public bool TryStart(out TimeSpan start)
+    /// <param name="headroom">How many calls above the base may be in flight in any case.</param>
+    public bool TryStart(out TimeSpan start, int headroom = 0)
     {
         start = ReadClock();
-        if (_inFlight >= baseLimit && !HasRoomAboveBase())
+        if (_inFlight >= baseLimit + headroom && !HasRoomAboveBase())
         {
             return false;
         }
@@ -65,7 +66,8 @@ internal sealed class CallLimit(TimeProvider time, int baseLimit, TimeSpan stall
     }
 
     /// <summary>Ends a call.</summary>
-    public void End(TimeSpan start, CallEnding ending)
+    /// <returns>How long it took.</returns>
+    public TimeSpan End(TimeSpan start, CallEnding ending)
     {
         var now = ReadClock();
         var startSlice = start.Ticks / Slice.Ticks;
@@ -87,6 +89,8 @@ internal sealed class CallLimit(TimeProvider time, int baseLimit, TimeSpan stall
             answers = answers.Plus(new(1, slices));
             _latestAnsweredStart = Math.Max(_latestAnsweredStart, startSlice);
         }
+
+        return now - start;
     }
 
     private bool HasRoomAboveBase()

@@ -5,8 +5,8 @@ namespace LockActors;
 /// <summary>The queue of the batched renewals that a <see cref="CallLimit"/> does not admit yet. Without it, a process
 /// that falls behind starts more renewals than it can finish before their batches time out. All its work is then
 /// wasted, and the retries keep it from catching up.</summary>
-/// <remarks>First attempts wait in order of arrival, and retries in order of their leases' expiry. Retries get most
-/// slots, but not all, because those for a hung silo or shard are always the most urgent. The queues hold whole
+/// <remarks>The batches of first attempts take turns, and retries wait in order of their leases' expiry. Retries get
+/// most slots, but not all, because those for a hung silo or shard are always the most urgent. The queues hold whole
 /// batches, so that a renewal that is turned away costs almost nothing.</remarks>
 internal sealed class RenewalGate(TimeProvider time) : IDeadlineOwner, IDisposable
 {
@@ -21,6 +21,7 @@ internal sealed class RenewalGate(TimeProvider time) : IDeadlineOwner, IDisposab
 
     private readonly Lock _lock = new();
     private readonly CallLimit _limit = new(time, Capacity, AcquireGate.StoreStallTimeout);
+    private readonly RenewalHeadroom _headroom = new(Capacity);
     private readonly Queue<Batch> _firstAttempts = new();
     private readonly PriorityQueue<Batch, TimeSpan> _retries = new();
     private DeadlineTimer<RenewalGate>? _timer;
@@ -67,7 +68,16 @@ internal sealed class RenewalGate(TimeProvider time) : IDeadlineOwner, IDisposab
             if (batch.Starts[index] is { } start)
             {
                 batch.Starts[index] = null;
-                _limit.End(start, ending);
+                var latency = _limit.End(start, ending);
+                if (ending == CallEnding.Unanswered)
+                {
+                    _headroom.OnFailed();
+                }
+                else
+                {
+                    _headroom.OnAnswered(latency, isNeeded: DropEmptyBatches_NeedsLock());
+                }
+
                 Admit_NeedsLock();
             }
         }
@@ -85,16 +95,17 @@ internal sealed class RenewalGate(TimeProvider time) : IDeadlineOwner, IDisposab
     {
         while (DropEmptyBatches_NeedsLock())
         {
-            if (!_limit.TryStart(out var start))
+            if (!_limit.TryStart(out var start, _headroom.Calls))
             {
                 Tick_NeedsLock();
                 return;
             }
 
             _turn = (_turn + 1) % Turns;
-            if (_firstAttempts.TryPeek(out var oldest) && (_turn == 0 || _retries.Count == 0))
+            if ((_turn == 0 || _retries.Count == 0) && _firstAttempts.TryDequeue(out var next))
             {
-                oldest.Admit(oldest.FirstAttempts.Dequeue(), start);
+                next.Admit(next.FirstAttempts.Dequeue(), start);
+                _firstAttempts.Enqueue(next);
             }
             else
             {
@@ -129,8 +140,7 @@ internal sealed class RenewalGate(TimeProvider time) : IDeadlineOwner, IDisposab
         return _firstAttempts.Count + _retries.Count > 0;
     }
 
-    /// <summary>Checks the limit periodically while renewals wait, because hung calls stop counting as they age.
-    /// </summary>
+    /// <summary>Checks the limit periodically while renewals wait, because time alone can make room.</summary>
     private void Tick_NeedsLock()
     {
         if (!_isTicking)
