@@ -36,6 +36,15 @@ public sealed class RenewalGateTests : IDisposable
         Assert.InRange(BasesInFlightAfter(20, static bases => 0.25 * bases), 1, 3);
 
     [Fact]
+    public void Limit_AfterARoundOfFailures_DoesNotGrowForAWhile()
+    {
+        var failing = _gate.Enter(new TimeSpan?[RenewalGate.Capacity]);
+        Admitted(failing).ForEach(index => _gate.Exit(failing, index, CallEnding.Unanswered));
+
+        Assert.InRange(BasesInFlightAfter(4, static _ => 0.6), 1, 3);
+    }
+
+    [Fact]
     public void SmallBatch_BehindALargeOneThatHangs_GetsTheNextSlots()
     {
         var hung = _gate.Enter(new TimeSpan?[10 * RenewalGate.Capacity]);

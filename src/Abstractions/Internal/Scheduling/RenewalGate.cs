@@ -21,7 +21,7 @@ internal sealed class RenewalGate(TimeProvider time) : IDeadlineOwner, IDisposab
 
     private readonly Lock _lock = new();
     private readonly CallLimit _limit = new(time, Capacity, AcquireGate.StoreStallTimeout);
-    private readonly RenewalHeadroom _headroom = new(Capacity);
+    private readonly RenewalHeadroom _headroom = new(Capacity, time);
     private readonly Queue<Batch> _firstAttempts = new();
     private readonly PriorityQueue<Batch, TimeSpan> _retries = new();
     private DeadlineTimer<RenewalGate>? _timer;

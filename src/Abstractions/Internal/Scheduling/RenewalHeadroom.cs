@@ -1,10 +1,11 @@
 namespace LockActors;
 
 /// <summary>How many renewals may be in flight above the base of a <see cref="RenewalGate"/>. A store that is merely
-/// slow needs many, and answers them as fast as a few. So the headroom doubles with each round trip, until calls fail
-/// or take longer than they did without it.</summary>
+/// slow needs many, and answers them as fast as a few. So the headroom doubles with each round trip, until calls take
+/// longer than they did without it. After a run of failures there is none for a while, because the queue may have
+/// been too long already.</summary>
 /// <remarks>This type is not thread-safe.</remarks>
-internal sealed class RenewalHeadroom(int baseLimit)
+internal sealed class RenewalHeadroom(int baseLimit, TimeProvider time)
 {
     /// <summary>A latency above this multiple of the one without headroom is caused by queueing.</summary>
     private const double Tolerance = 1.25;
@@ -12,26 +13,42 @@ internal sealed class RenewalHeadroom(int baseLimit)
     /// <summary>The weight of one answer in the average latency.</summary>
     private const double Weight = 1.0 / 16;
 
-    /// <summary>Headroom below this part (1/8) of the base counts as none.</summary>
+    /// <summary>Headroom or failures below this part (1/8) of the base count as none.</summary>
     private const int NegligiblePart = 8;
 
+    private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(30);
+
+    private TimeSpan _pausedUntil = TimeSpan.MinValue;
     private TimeSpan _average;
     private TimeSpan _withoutHeadroom;
 
+    /// <summary>The failures since the last answer.</summary>
+    private int _failures;
+
     public int Calls { get; private set; }
 
-    public void OnFailed() => Calls = Math.Max(0, Calls - 2);
+    public void OnFailed()
+    {
+        // A few failures are no sign of a queue, which makes a whole round of calls time out.
+        _failures++;
+        if (_failures >= baseLimit / NegligiblePart)
+        {
+            (Calls, _failures, _pausedUntil) = (0, 0, time.Monotonic() + PauseAfterFailure);
+        }
+    }
 
     /// <param name="isNeeded">Whether further renewals wait.</param>
     public void OnAnswered(TimeSpan latency, bool isNeeded)
     {
+        _failures = 0;
         _average += (latency - _average) * Weight;
         if (Calls < baseLimit / NegligiblePart || _average < _withoutHeadroom)
         {
             _withoutHeadroom = _average;
         }
 
-        var change = latency > _withoutHeadroom * Tolerance ? -1 : isNeeded ? 1 : 0;
+        var mayGrow = isNeeded && time.Monotonic() >= _pausedUntil;
+        var change = latency > _withoutHeadroom * Tolerance ? -1 : mayGrow ? 1 : 0;
         Calls = Math.Clamp(Calls + change, 0, baseLimit * (CallLimit.CeilingFactor - 1));
     }
 }
