@@ -19,6 +19,7 @@ internal sealed class RenewalHeadroom(int baseLimit, TimeProvider time)
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(30);
 
     private TimeSpan _pausedUntil = TimeSpan.MinValue;
+    private TimeSpan _usedAt = TimeSpan.MinValue;
     private TimeSpan _average;
     private TimeSpan _withoutHeadroom;
 
@@ -40,14 +41,18 @@ internal sealed class RenewalHeadroom(int baseLimit, TimeProvider time)
     /// <param name="isNeeded">Whether further renewals wait.</param>
     public void OnAnswered(TimeSpan latency, bool isNeeded)
     {
+        var now = time.Monotonic();
         _failures = 0;
         _average += (latency - _average) * Weight;
-        if (Calls < baseLimit / NegligiblePart || _average < _withoutHeadroom)
+        _usedAt = Calls < baseLimit / NegligiblePart ? _usedAt : now;
+
+        // A call that started soon after there was headroom may have queued behind the calls that used it.
+        if (_usedAt < now - (2 * latency) || _average < _withoutHeadroom)
         {
             _withoutHeadroom = _average;
         }
 
-        var mayGrow = isNeeded && time.Monotonic() >= _pausedUntil;
+        var mayGrow = isNeeded && now >= _pausedUntil;
         var change = latency > _withoutHeadroom * Tolerance ? -1 : mayGrow ? 1 : 0;
         Calls = Math.Clamp(Calls + change, 0, baseLimit * (CallLimit.CeilingFactor - 1));
     }
