@@ -41,7 +41,7 @@ public static class LockServerServiceCollectionExtensions
 
         services.TryAddSingleton(TimeProvider.System);
         services.TryAddSingleton<BodyReader>();
-        services.TryAddSingleton<RenewalGate>();
+        services.TryAddSingleton(static provider => new RenewalGate(provider.GetRequiredService<TimeProvider>()));
         services.TryAddSingleton<LockApi>();
         services.TryAddSingleton<Readiness>();
         services.TryAddSingleton<ServiceProblemFinder>();

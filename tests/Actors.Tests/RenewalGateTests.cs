@@ -9,8 +9,9 @@ public sealed class RenewalGateTests : IDisposable
 
     private readonly SimClock _clock = new();
     private readonly RenewalGate _gate;
+    private bool _isBehind = true;
 
-    public RenewalGateTests() => _gate = new(_clock);
+    public RenewalGateTests() => _gate = new(_clock, () => _isBehind);
 
     public void Dispose() => _gate.Dispose();
 
@@ -20,28 +21,43 @@ public sealed class RenewalGateTests : IDisposable
         var batch = _gate.Enter(new TimeSpan?[RenewalGate.Capacity + 10]);
         Assert.Equal(RenewalGate.Capacity, Admitted(batch).Count);
 
-        _gate.Exit(batch, 0, CallEnding.Unanswered);
-        _gate.Exit(batch, 0, CallEnding.Unanswered);
+        _gate.Exit(batch, 0, isAnswered: null);
+        _gate.Exit(batch, 0, isAnswered: null);
 
         Assert.Equal([RenewalGate.Capacity], Admitted(batch));
     }
 
     /// <summary>Release 0.7 kept 4,000 locks with a TTL of 8 s on a Redis that was 600 ms away.</summary>
-    [Fact]
-    public void Limit_OnAStoreThatIsMerelySlow_GrowsWithEachRoundTrip() =>
-        Assert.InRange(BasesInFlightAfter(4, static _ => 0.6), 8, 32);
-
-    [Fact]
-    public void Limit_OnAStoreThatQueues_StaysNearTheBase() =>
-        Assert.InRange(BasesInFlightAfter(20, static bases => 0.25 * bases), 1, 3);
-
-    [Fact]
-    public void Limit_AfterARoundOfFailures_DoesNotGrowForAWhile()
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(OverloadDetector.FailureRun - 1, true)]
+    [InlineData(OverloadDetector.FailureRun, false)]
+    public void Renewals_OnASlowStoreInAProcessThatKeepsUp_AreNotLimitedUnlessCallsFail(int failures, bool admitsAll)
     {
-        var failing = _gate.Enter(new TimeSpan?[RenewalGate.Capacity]);
-        Admitted(failing).ForEach(index => _gate.Exit(failing, index, CallEnding.Unanswered));
+        _isBehind = false;
+        Fail(failures);
+        var batch = _gate.Enter(new TimeSpan?[4000]);
 
-        Assert.InRange(BasesInFlightAfter(4, static _ => 0.6), 1, 3);
+        _clock.Advance(0.32);
+
+        Assert.Equal(admitsAll ? 4000 : RenewalGate.Capacity, Admitted(batch).Count);
+    }
+
+    [Theory]
+    [InlineData(false, 2)]
+    [InlineData(true, 1)]
+    public void Overload_AfterFailures_LastsWhileRenewalsAreTurnedAway(bool turnsAway, int bases)
+    {
+        _isBehind = false;
+        Fail(OverloadDetector.FailureRun);
+        _clock.Advance(OverloadDetector.Memory * 0.7);
+        _gate.Withdraw(_gate.Enter(new TimeSpan?[RenewalGate.Capacity + (turnsAway ? 1 : 0)]));
+        _clock.Advance(OverloadDetector.Memory * 0.7);
+        var batch = _gate.Enter(new TimeSpan?[2 * RenewalGate.Capacity]);
+
+        _clock.Advance(CallLimit.Slice);
+
+        Assert.Equal(bases * RenewalGate.Capacity, Admitted(batch).Count);
     }
 
     [Fact]
@@ -66,7 +82,7 @@ public sealed class RenewalGateTests : IDisposable
 
         for (var index = 0; index < 3; index++)
         {
-            _gate.Exit(blocking, index, CallEnding.Unanswered);
+            _gate.Exit(blocking, index, isAnswered: null);
             order.AddRange(Admitted(early).Select(static each => $"early {each}"));
             order.AddRange(Admitted(late).Select(static each => $"late {each}"));
         }
@@ -86,7 +102,7 @@ public sealed class RenewalGateTests : IDisposable
         {
             var admitted = Admitted(healthy);
             _clock.Advance(0.002);
-            admitted.ForEach(index => _gate.Exit(healthy, index, CallEnding.Answered));
+            admitted.ForEach(index => _gate.Exit(healthy, index, isAnswered: true));
             served += admitted.Count;
         }
 
@@ -115,7 +131,7 @@ public sealed class RenewalGateTests : IDisposable
             return answer.Task;
         });
         _clock.Advance(Patience * 0.9);
-        _gate.Exit(blocking, 0, CallEnding.Answered);
+        _gate.Exit(blocking, 0, isAnswered: true);
         await started.Task.Soon();
 
         _clock.Advance(Patience * 0.9);
@@ -135,18 +151,10 @@ public sealed class RenewalGateTests : IDisposable
         Assert.Single(Admitted(_gate.Enter([null])));
     }
 
-    /// <param name="secondsFor">The latency of a round, for its size as a multiple of the base.</param>
-    private double BasesInFlightAfter(int rounds, Func<double, double> secondsFor)
+    private void Fail(int renewals)
     {
-        var batch = _gate.Enter(new TimeSpan?[200 * RenewalGate.Capacity]);
-        for (var round = 0; round < rounds; round++)
-        {
-            var started = Admitted(batch);
-            _clock.Advance(secondsFor((double)started.Count / RenewalGate.Capacity));
-            started.ForEach(index => _gate.Exit(batch, index, CallEnding.Answered));
-        }
-
-        return (double)Admitted(batch).Count / RenewalGate.Capacity;
+        var batch = _gate.Enter(new TimeSpan?[renewals]);
+        Admitted(batch).ForEach(index => _gate.Exit(batch, index, isAnswered: false));
     }
 
     private static List<int> Admitted(RenewalGate.Batch batch)

@@ -46,11 +46,11 @@ internal sealed class CallLimit(TimeProvider time, int baseLimit, TimeSpan stall
 
     /// <summary>Starts a call if the limit allows it.</summary>
     /// <param name="start">The value to pass to <see cref="End"/>.</param>
-    /// <param name="headroom">How many calls above the base may be in flight in any case.</param>
-    public bool TryStart(out TimeSpan start, int headroom = 0)
+    /// <param name="ignoresLimit">Whether the call starts in any case. It then counts like any other.</param>
+    public bool TryStart(out TimeSpan start, bool ignoresLimit = false)
     {
         start = ReadClock();
-        if (_inFlight >= baseLimit + headroom && !HasRoomAboveBase())
+        if (!ignoresLimit && _inFlight >= baseLimit && !HasRoomAboveBase())
         {
             return false;
         }
@@ -66,8 +66,7 @@ internal sealed class CallLimit(TimeProvider time, int baseLimit, TimeSpan stall
     }
 
     /// <summary>Ends a call.</summary>
-    /// <returns>How long it took.</returns>
-    public TimeSpan End(TimeSpan start, CallEnding ending)
+    public void End(TimeSpan start, CallEnding ending)
     {
         var now = ReadClock();
         var startSlice = start.Ticks / Slice.Ticks;
@@ -89,8 +88,6 @@ internal sealed class CallLimit(TimeProvider time, int baseLimit, TimeSpan stall
             answers = answers.Plus(new(1, slices));
             _latestAnsweredStart = Math.Max(_latestAnsweredStart, startSlice);
         }
-
-        return now - start;
     }
 
     private bool HasRoomAboveBase()

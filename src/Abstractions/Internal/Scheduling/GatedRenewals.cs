@@ -30,7 +30,7 @@ internal sealed class GatedRenewals<T>(
             .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
         for (var index = 0; !started.IsCompletedSuccessfully && index < results.Length; index++)
         {
-            gate.Exit(batch, index, CallEnding.Unanswered);
+            gate.Exit(batch, index, isAnswered: null);
         }
 
         return Array.ConvertAll(results, result => result switch
@@ -43,7 +43,7 @@ internal sealed class GatedRenewals<T>(
         async Task<T> RenewAsync(int index)
         {
             var result = await renew(index).ConfigureAwait(true);
-            gate.Exit(batch, index, isAnswered(result) ? CallEnding.Answered : CallEnding.Unanswered);
+            gate.Exit(batch, index, isAnswered(result));
             return result;
         }
     }

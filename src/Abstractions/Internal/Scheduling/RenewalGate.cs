@@ -8,7 +8,8 @@ namespace LockActors;
 /// <remarks>The batches of first attempts take turns, and retries wait in order of their leases' expiry. Retries get
 /// most slots, but not all, because those for a hung silo or shard are always the most urgent. The queues hold whole
 /// batches, so that a renewal that is turned away costs almost nothing.</remarks>
-internal sealed class RenewalGate(TimeProvider time) : IDeadlineOwner, IDisposable
+/// <param name="isBehind">Whether this process is behind with its work. Default: its thread pool has a backlog.</param>
+internal sealed class RenewalGate(TimeProvider time, Func<bool>? isBehind = null) : IDeadlineOwner, IDisposable
 {
     /// <summary>Why a renewal was not admitted in time.</summary>
     public const string OverloadCause = "the lock service is overloaded, or its store is slow: too many renewals wait";
@@ -21,7 +22,7 @@ internal sealed class RenewalGate(TimeProvider time) : IDeadlineOwner, IDisposab
 
     private readonly Lock _lock = new();
     private readonly CallLimit _limit = new(time, Capacity, AcquireGate.StoreStallTimeout);
-    private readonly RenewalHeadroom _headroom = new(Capacity, time);
+    private readonly OverloadDetector _overload = new(time, isBehind ?? ThreadPoolBacklog.ProbeFor(time));
     private readonly Queue<Batch> _firstAttempts = new();
     private readonly PriorityQueue<Batch, TimeSpan> _retries = new();
     private DeadlineTimer<RenewalGate>? _timer;
@@ -54,6 +55,11 @@ internal sealed class RenewalGate(TimeProvider time) : IDeadlineOwner, IDisposab
     {
         lock (_lock)
         {
+            if (batch.FirstAttempts.Count + batch.Retries.Count > 0)
+            {
+                _overload.OnTurnedAway();
+            }
+
             batch.FirstAttempts.Clear();
             batch.Retries.Clear();
             batch.CompleteIfEmpty();
@@ -61,25 +67,28 @@ internal sealed class RenewalGate(TimeProvider time) : IDeadlineOwner, IDisposab
     }
 
     /// <summary>Frees the slot of a renewal, unless it has none.</summary>
-    public void Exit(Batch batch, int index, CallEnding ending)
+    /// <param name="isAnswered">Whether its result is definite; null if it has no result yet.</param>
+    public void Exit(Batch batch, int index, bool? isAnswered)
     {
         lock (_lock)
         {
-            if (batch.Starts[index] is { } start)
+            if (batch.Starts[index] is not { } start)
             {
-                batch.Starts[index] = null;
-                var latency = _limit.End(start, ending);
-                if (ending == CallEnding.Unanswered)
-                {
-                    _headroom.OnFailed();
-                }
-                else
-                {
-                    _headroom.OnAnswered(latency, isNeeded: DropEmptyBatches_NeedsLock());
-                }
-
-                Admit_NeedsLock();
+                return;
             }
+
+            batch.Starts[index] = null;
+            _limit.End(start, isAnswered == true ? CallEnding.Answered : CallEnding.Unanswered);
+            if (isAnswered == true)
+            {
+                _overload.OnAnswered();
+            }
+            else if (isAnswered == false)
+            {
+                _overload.OnFailed();
+            }
+
+            Admit_NeedsLock();
         }
     }
 
@@ -91,11 +100,12 @@ internal sealed class RenewalGate(TimeProvider time) : IDeadlineOwner, IDisposab
         }
     }
 
-    private void Admit_NeedsLock()
+    /// <param name="extra">How many renewals may start beyond the limit.</param>
+    private void Admit_NeedsLock(int extra = 0)
     {
         while (DropEmptyBatches_NeedsLock())
         {
-            if (!_limit.TryStart(out var start, _headroom.Calls))
+            if (!_limit.TryStart(out var start, ignoresLimit: extra-- > 0))
             {
                 Tick_NeedsLock();
                 return;
@@ -140,7 +150,7 @@ internal sealed class RenewalGate(TimeProvider time) : IDeadlineOwner, IDisposab
         return _firstAttempts.Count + _retries.Count > 0;
     }
 
-    /// <summary>Checks the limit periodically while renewals wait, because time alone can make room.</summary>
+    /// <summary>Admits more periodically while renewals wait, unless there is an overload.</summary>
     private void Tick_NeedsLock()
     {
         if (!_isTicking)
@@ -156,7 +166,7 @@ internal sealed class RenewalGate(TimeProvider time) : IDeadlineOwner, IDisposab
         lock (_lock)
         {
             _isTicking = false;
-            Admit_NeedsLock();
+            Admit_NeedsLock(extra: _overload.IsOverloaded ? 0 : Capacity);
         }
     }
 
