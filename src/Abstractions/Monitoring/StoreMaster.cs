@@ -22,13 +22,17 @@ public sealed record StoreMaster
     /// <summary>Whether the server rejects writes because it has become a replica.</summary>
     public bool ReadOnly { get; init; }
 
-    /// <summary>Whether the master's vote counts: it responds, accepts writes, and has been up for longer than the
-    /// maximum TTL (where that is required).</summary>
+    /// <summary>Whether the master's vote counts: it responds, accepts writes, and lacks no valid lease because of a
+    /// restart.</summary>
     public bool Votes { get; init; }
 
-    /// <summary>The time until a recently restarted master may vote again.</summary>
+    /// <summary>The time until a recently restarted master may vote again, unless it catches up before that.</summary>
     [JsonPropertyName("votesInMs")]
     public TimeSpan? VotesIn { get; init; }
+
+    /// <summary>Whether a process is copying the leases of the other masters to this recently restarted one, which
+    /// votes as soon as that is done.</summary>
+    public bool CatchingUp { get; init; }
 
     /// <summary>Explains why a recently restarted master cannot vote, in the same words wherever it is
     /// reported.</summary>
