@@ -69,13 +69,14 @@ public sealed record RedisLeaseOptions
     /// Third-party clients and releases before 0.7 leave no trace of asking. Default: false.</summary>
     public bool AlwaysTakeTurns { get; set; }
 
-    /// <summary>Whether a recently restarted master votes in a quorum. Default:
+    /// <summary>When a recently restarted master of a quorum votes again. Default:
     /// <see cref="YoungMasters.Exclude"/>.</summary>
     public YoungMasters YoungMasters { get; set; }
 
-    /// <summary>The longest TTL of a lease on a quorum. A restarted master has no vote for this long, so all instances
-    /// need the same value, and a silo needs the same <see cref="LockLimits.MaxTtl"/>. On one Redis, a value below the
-    /// default only limits the default TTL and <see cref="GracePeriod"/>. Default: 10 minutes.</summary>
+    /// <summary>The longest TTL of a lease on a quorum. A restarted master has no vote for this long unless it
+    /// catches up, so all instances need the same value, and a silo needs the same <see cref="LockLimits.MaxTtl"/>. On
+    /// one Redis, a value below the default only limits the default TTL and <see cref="GracePeriod"/>. Default: 10
+    /// minutes.</summary>
     public TimeSpan MaxTtl { get; set; } = LockLimits.Default.MaxTtl;
 
     /// <summary>How many replicas must acknowledge a grant, a hand-off or a renewal (<c>WAIT</c>). With all of the
@@ -120,6 +121,13 @@ public sealed record RedisLeaseOptions
         {
             throw new ArgumentException(
                 $"KeyPrefix is '{KeyPrefix}'; it takes at most 128 characters, without braces.");
+        }
+
+        if (KeyPrefix.Length == 0 && IsQuorum && YoungMasters == YoungMasters.CatchUp)
+        {
+            throw new ArgumentException(
+                "KeyPrefix is empty, but catching up needs one to tell locks from other data; set a prefix, or set "
+                + "YoungMasters to Exclude.");
         }
 
         Within(CommandTimeout, TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(30), nameof(CommandTimeout));

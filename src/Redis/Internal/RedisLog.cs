@@ -117,4 +117,25 @@ internal static partial class RedisLog
         "The key prefix '{Prefix}' ends with {Character}. Processes that omit it use other keys, and can hold the same "
         + "locks.", EventName = nameof(PrefixEndsWithWhiteSpace))]
     public static partial void PrefixEndsWithWhiteSpace(this ILogger log, string prefix, string character);
+
+    [LoggerMessage(2050, LogLevel.Information,
+        "Redis {Master} started {Age} ago and may have lost leases. It has no vote until it has caught up.",
+        EventName = nameof(MasterMustCatchUp))]
+    public static partial void MasterMustCatchUp(this ILogger log, string master, TimeSpan age);
+
+    [LoggerMessage(2051, LogLevel.Information,
+        "Redis {Master} has caught up in {Duration} and votes again. It has the leases of {Copied} locks, and blocks "
+        + "{Blocked} on which the other masters disagreed.", EventName = nameof(MasterCaughtUp))]
+    public static partial void MasterCaughtUp(
+        this ILogger log, string master, TimeSpan duration, int copied, int blocked);
+
+    [LoggerMessage(2052, LogLevel.Warning,
+        "Redis {Master} cannot catch up, and has no vote for another {Left} unless that changes: {Cause}.",
+        EventName = nameof(MasterCannotCatchUp))]
+    public static partial void MasterCannotCatchUp(this ILogger log, string master, TimeSpan left, string cause);
+
+    [LoggerMessage(2053, LogLevel.Information,
+        "Redis {Master} votes, because it has caught up or its quorum was declared new.",
+        EventName = nameof(MasterAdmitted))]
+    public static partial void MasterAdmitted(this ILogger log, string master);
 }

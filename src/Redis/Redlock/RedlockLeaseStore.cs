@@ -12,14 +12,8 @@ namespace LockActors.Redis.Redlock;
 /// never decrease. docs/reference/SAFETY.md states the guarantees, and when only fencing protects a resource.</remarks>
 internal sealed class RedlockLeaseStore
     : ILeaseStore, ILeaseStoreHealth, IHasKeyPrefix, IListableLeaseStore, IHasThirdPartyKeys, IMayLoseData,
-        IHasNoWaitQueue, IHasQuorum, IHasMasterChecks, IAsyncDisposable, IDisposable
+        IHasNoWaitQueue, IHasQuorum, IHasQuorumOperations, IHasMasterChecks, IAsyncDisposable, IDisposable
 {
-    /// <summary>The advice in the error for recently started masters, which a new installation need not wait
-    /// for.</summary>
-    private const string NewInstallationHint =
-        ". Masters that were started empty together with this service have forgotten nothing: let them "
-        + "vote with YoungMasters = Allow (--redis-young allow)";
-
     /// <summary>How long disposal waits for the cleanup of failed rounds.</summary>
     private static readonly TimeSpan LongestDrain = TimeSpan.FromSeconds(1);
 
@@ -27,6 +21,7 @@ internal sealed class RedlockLeaseStore
     private readonly RedisCommands _commands;
     private readonly RedisMaster[] _masters;
     private readonly QuorumGuard[] _voters;
+    private readonly YoungMasterWatcher[] _watchers;
     private readonly RedlockCleanup _cleanup;
     private readonly RedlockContention _contention;
     private readonly RedlockDemand _demand;
@@ -49,10 +44,11 @@ internal sealed class RedlockLeaseStore
         _cleanup = new RedlockCleanup(_commands, time, log);
         _findings = new ReportedFindings(log);
         var members = new QuorumMembers(
-            options.YoungMasters == YoungMasters.Exclude ? options.MaxTtl : TimeSpan.Zero,
+            options.YoungMasters == YoungMasters.Allow ? TimeSpan.Zero : options.MaxTtl,
             new MaxTtlRecord(options, _findings));
         _masters = [.. options.Sources(time).Select(source => new RedisMaster(source, options, time, log, members))];
         _voters = [.. _masters.Select(static master => (QuorumGuard)master.Guard!)];
+        _watchers = options.YoungMasters == YoungMasters.Allow ? [] : [.. _voters.Select(Watch)];
         _contention = new RedlockContention(_commands, _masters.Length, time);
         _demand = new RedlockDemand(_masters, _commands, options);
         _reader = new RedlockReader(_masters, _commands, options, time);
@@ -66,11 +62,19 @@ internal sealed class RedlockLeaseStore
                 StoreFindingLevel.Warning,
                 logger => logger.EvenMasters(_masters.Length, _masters.Length - 1));
         }
+
+        YoungMasterWatcher Watch(QuorumGuard voter) => new(
+            voter,
+            options.YoungMasters == YoungMasters.CatchUp ? new(voter, _voters, options, time, log) : null,
+            time,
+            log);
     }
 
     public IStoreListing Listing { get; }
 
     public ThirdPartyKeys ThirdPartyKeys => new(_masters, _options, _time);
+
+    public QuorumOperations Operations => new(_voters, _options, _time);
 
     public bool IsDurable => true;
 
@@ -80,9 +84,10 @@ internal sealed class RedlockLeaseStore
 
     public bool TakesTurns => _options.TakeTurns;
 
-    /// <summary>A restarted master votes again after <c>MaxTtl</c>, so no lease may last longer.</summary>
+    /// <summary>A restarted master votes again after <c>MaxTtl</c> at the latest, so no lease may last longer.
+    /// </summary>
     public TimeSpan LongestTtl =>
-        _options.YoungMasters == YoungMasters.Exclude ? _options.MaxTtl : TimeSpan.MaxValue;
+        _options.YoungMasters == YoungMasters.Allow ? TimeSpan.MaxValue : _options.MaxTtl;
 
     public async ValueTask<StoredState> LoadAsync(LockKey key)
     {
@@ -127,6 +132,7 @@ internal sealed class RedlockLeaseStore
 
     public async ValueTask DisposeAsync()
     {
+        Array.ForEach(_watchers, static watcher => watcher.Dispose());
         await _cleanup.DrainAsync(LongestDrain).ConfigureAwait(false);
         await Task.WhenAll(_masters.Select(static master => master.DisposeAsync().AsTask())).ConfigureAwait(false);
     }
@@ -139,13 +145,12 @@ internal sealed class RedlockLeaseStore
     public override string ToString() => $"Redlock {string.Join(", ", _masters.Select(master => master.Name))}";
 
     /// <summary>Reports an unknown outcome, with the number of masters that can vote and why the rest cannot.</summary>
-    private StoreReply Unanswered(RedlockRound round) =>
-        StoreReply.Unanswered(Why(round.Read(static quorum => quorum.Causes)));
+    private StoreReply Unanswered(RedlockRound round) => StoreReply.Unanswered(Why(round.Causes));
 
     private string Why(IReadOnlyList<string> causes) =>
         $"{_masters.Length - causes.Count} of {_masters.Length} masters may vote, and {Majority} must"
         + string.Concat(causes.Select(static cause => $"; {cause}"))
-        + (Array.Exists(_voters, static voter => voter.Status == VoterStatus.Young) ? NewInstallationHint : "");
+        + QuorumOperations.AdviceFor(_voters);
 
     private TimeSpan TimeoutFor(TimeSpan ttl) => RedlockQuorum.NodeTimeout(_options.NodeTimeout, ttl);
 
@@ -228,6 +233,8 @@ internal sealed class RedlockLeaseStore
             return StoreReply.Done;
         }
 
+        // A master without a vote can decide the round before the voters have shown whether the lease is lost.
+        await round.AllRepliesAsync().ConfigureAwait(false);
         if (won || !round.Read(static quorum => quorum.IsCertainlyRefused))
         {
             return Unanswered(round);
@@ -241,7 +248,6 @@ internal sealed class RedlockLeaseStore
 
         // The lease is lost, but its holder may rely on it until it expires. If a master has restarted, only the
         // remaining votes keep other clients out. So just the votes that this round wrote are withdrawn.
-        await round.AllRepliesAsync().ConfigureAwait(false);
         var written = round.Read(quorum => _masters.Where((_, at) => quorum.HasPlacedAgain(at)).ToArray());
 
         // The cleanup names the fencing counter, which another activation has raised if it claimed the lease.
@@ -266,9 +272,9 @@ internal sealed class RedlockLeaseStore
             return StoreReply.Done;
         }
 
-        return round.Read(quorum => quorum.IsCertainlyRefused
-            ? StoreReply.Refused(StoreRefusalKind.Absent, fence: quorum.KnownFence)
-            : StoreReply.Unanswered(Why(quorum.Causes)));
+        return round.Read(static quorum => quorum.IsCertainlyRefused)
+            ? StoreReply.Refused(StoreRefusalKind.Absent, fence: round.Read(static quorum => quorum.KnownFence))
+            : Unanswered(round);
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]

@@ -6,6 +6,11 @@ namespace LockActors.Redis.Redlock;
 /// with an equal or higher counter refuses, and any two majorities share a master, so tokens never decrease.</remarks>
 internal sealed class RedlockQuorum
 {
+    /// <summary>The longest round whose votes count without a check that their masters have not restarted since. A
+    /// restarted master catches up only after this time, so a process that uses a longer one would break exclusion.
+    /// </summary>
+    public static readonly TimeSpan LongestUncheckedRound = TimeSpan.FromSeconds(4);
+
     private readonly MasterReply?[] _replies;
     private int _done;
     private int _against;
@@ -31,10 +36,12 @@ internal sealed class RedlockQuorum
 
     public bool HasAllReplies => _done + _against == _replies.Length;
 
-    /// <summary>Whether so many masters have refused that a majority definitely did not make the change.</summary>
-    public bool IsCertainlyRefused =>
-        _replies.Count(reply => reply is { IsRefusal: true } or { Answer: MasterResultCode.PlacedAgain })
-        > _replies.Length - Majority;
+    /// <summary>Whether so many masters have refused that repeating the round is of no use: either no majority can make
+    /// the change, or the voters show that the lease had none. A master without a vote shows nothing, because it may
+    /// have lost the lease in a restart.</summary>
+    public bool IsCertainlyRefused => RulesOutMajority(static reply => reply.IsRefusal)
+        || RulesOutMajority(static reply => reply.Answer is MasterResultCode.PlacedAgain
+            || reply is { IsRefusal: true, Answer: not MasterResultCode.NoVote });
 
     /// <summary>Why masters did not vote or answer.</summary>
     public IReadOnlyList<string> Causes => [.. _replies.Select(static reply => reply?.Cause).OfType<string>()];
@@ -68,8 +75,11 @@ internal sealed class RedlockQuorum
         .FirstOrDefault(votes => votes.Count() >= Majority);
 
     /// <summary>Whether a master replied and may vote, for or against.</summary>
-    public bool HasVoted(int master) =>
-        _replies[master] is { Answer: not (MasterResultCode.Unknown or MasterResultCode.NoVote) };
+    public bool HasVoted(int master) => _replies[master]?.Answer
+        is not (null or MasterResultCode.Unknown or MasterResultCode.NoVote or MasterResultCode.Uncounted);
+
+    /// <summary>Whether a master's vote for the change has been counted.</summary>
+    public bool HasAccepted(int master) => _replies[master] is { Answer: MasterResultCode.Done };
 
     public void Add(int master, in MasterReply reply)
     {
@@ -114,4 +124,7 @@ internal sealed class RedlockQuorum
         var timeout = configured < most ? configured : most;
         return timeout > least ? timeout : least;
     }
+
+    private bool RulesOutMajority(Func<MasterReply, bool> isAgainst) =>
+        _replies.OfType<MasterReply>().Count(isAgainst) > _replies.Length - Majority;
 }

@@ -9,15 +9,28 @@ internal sealed class RedlockRound
     private readonly RedlockQuorum _quorum;
     private readonly TaskCompletionSource<bool> _decided = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    private readonly IReadOnlyList<RedisMaster> _masters;
+    private readonly TimeSpan _started;
+    private readonly TimeSpan _timeout;
     private readonly Action<RedlockRound, int, MasterReply>? _onReply;
     private readonly bool _refusalIsDone;
     private TaskCompletionSource? _allReplied;
 
+    /// <summary>Why the votes of a slow round did not count.</summary>
+    private string[] _unconfirmed = [];
+
     private RedlockRound(
-        int masters, LeaseCommand command, Action<RedlockRound, int, MasterReply>? onReply, bool refusalIsDone)
+        IReadOnlyList<RedisMaster> masters,
+        LeaseCommand command,
+        TimeSpan timeout,
+        Action<RedlockRound, int, MasterReply>? onReply,
+        bool refusalIsDone)
     {
         Command = command;
-        _quorum = new RedlockQuorum(masters);
+        _masters = masters;
+        _started = masters[0].Now;
+        _timeout = timeout;
+        _quorum = new RedlockQuorum(masters.Count);
         _onReply = onReply;
         _refusalIsDone = refusalIsDone;
     }
@@ -27,6 +40,9 @@ internal sealed class RedlockRound
 
     /// <summary>Whether any master has replied that another lease holds the lock.</summary>
     public bool HasMetOtherLease { get; private set; }
+
+    /// <summary>Why masters did not vote or answer, or why their votes did not count.</summary>
+    public IReadOnlyList<string> Causes => [.. Read(static quorum => quorum.Causes), .. _unconfirmed];
 
     /// <summary>Sends a command to all masters.</summary>
     /// <param name="timeout">The timeout of each master.</param>
@@ -40,7 +56,7 @@ internal sealed class RedlockRound
         Action<RedlockRound, int, MasterReply>? onReply = null,
         bool refusalIsDone = false)
     {
-        var round = new RedlockRound(masters.Count, command, onReply, refusalIsDone);
+        var round = new RedlockRound(masters, command, timeout, onReply, refusalIsDone);
         for (var i = 0; i < masters.Count; i++)
         {
             masters[i].Begin(new Vote(round, i, masters[i], timeout));
@@ -75,13 +91,19 @@ internal sealed class RedlockRound
 
     private void OnReply(int master, in MasterReply reply)
     {
+        RedisMaster[]? toCheck = null;
         lock (_gate)
         {
+            var wasDecided = _quorum.IsDecided;
             HasMetOtherLease |= reply.Answer == MasterResultCode.HeldByOther;
             _quorum.Add(master, _refusalIsDone && reply.IsRefusal ? new MasterReply(MasterResultCode.Done) : reply);
-            if (_quorum.IsDecided)
+            if (!wasDecided && _quorum.IsWon && _masters[0].Now - _started > RedlockQuorum.LongestUncheckedRound)
             {
-                _decided.TrySetResult(_quorum.IsWon);
+                toCheck = [.. _masters.Where((_, at) => _quorum.HasAccepted(at))];
+            }
+            else if (!wasDecided && _quorum.IsDecided)
+            {
+                _decided.SetResult(_quorum.IsWon);
             }
 
             if (_quorum.HasAllReplies)
@@ -90,13 +112,50 @@ internal sealed class RedlockRound
             }
         }
 
+        if (toCheck is not null)
+        {
+            BackgroundWork.Watch(CheckVotesAsync(toCheck), _ => _decided.TrySetResult(false));
+        }
+
         _onReply?.Invoke(this, master, reply);
+    }
+
+    /// <summary>Decides a slow round. One master may have voted, restarted and caught up before the change reached
+    /// another, and would then vote for a rival too. If all are still running now, any later copy finds the change.
+    /// </summary>
+    private async Task CheckVotesAsync(RedisMaster[] counted)
+    {
+        var answers = await Task.WhenAll(
+            counted.Select(master => ((QuorumGuard)master.Guard!).HasRunSinceAsync(_started, _timeout)))
+            .ConfigureAwait(false);
+        _unconfirmed =
+        [
+            .. counted.Where((_, at) => !answers[at])
+                .Select(static master => $"{master.Name} may have restarted after its vote in a slow round"),
+        ];
+        _decided.SetResult(_unconfirmed.Length == 0);
     }
 
     /// <summary>The call to one master of the round.</summary>
     private sealed class Vote(RedlockRound round, int number, RedisMaster master, TimeSpan timeout)
         : LeaseCall(master, round.Command, timeout)
     {
-        protected override void OnReply(in MasterReply reply, bool isAlone) => round.OnReply(number, reply);
+        private bool _hasReplied;
+
+        public override bool HasAbstained => Volatile.Read(ref _hasReplied) && !IsOver;
+
+        public override Task<bool> AbstainAsync(in MasterReply reply)
+        {
+            OnReply(reply, isAlone: false);
+            return round.IsWonAsync();
+        }
+
+        protected override void OnReply(in MasterReply reply, bool isAlone)
+        {
+            if (!Interlocked.Exchange(ref _hasReplied, true))
+            {
+                round.OnReply(number, reply);
+            }
+        }
     }
 }

@@ -11,7 +11,8 @@ internal static class LeaseVerbs
         IsVote: true,
         MasterResultCode.Done,
         MasterResultCode.HeldByOther,
-        MasterResultCode.FenceTooLow);
+        MasterResultCode.FenceTooLow,
+        MasterResultCode.NoVote);
 
     /// <summary>Like <see cref="Place"/> with half of the arguments, if no lease is replaced and the fencing counter
     /// does not expire early.</summary>
@@ -24,7 +25,7 @@ internal static class LeaseVerbs
         IsVote: true,
         [
             .. Place.Answers, MasterResultCode.Absent, MasterResultCode.PlacedAgain, MasterResultCode.MayBeEvicted,
-            MasterResultCode.JournalBehind,
+            MasterResultCode.JournalBehind, MasterResultCode.Uncounted,
         ]);
 
     /// <summary>Extends a shared lease, and reports whether other processes are waiting.</summary>

@@ -16,7 +16,7 @@ internal static class ServerScripts
     /// <summary>Reads the facts for the store check. Its key is <see cref="RedisKeys.Check"/>.</summary>
     public static readonly RedisScript Check = new(LuaFiles.Read("check-store.lua"));
 
-    /// <summary>Writes a value to a key, and returns the previous one.</summary>
+    /// <summary>Writes a value to a key, and returns the previous one with its remaining time.</summary>
     public static readonly RedisScript Exchange = new(LuaFiles.Read("exchange.lua"));
 
     /// <summary>Returns the section of <c>INFO</c> that its argument names.</summary>

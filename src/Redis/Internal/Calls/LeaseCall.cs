@@ -11,7 +11,7 @@ internal abstract class LeaseCall(RedisMaster master, LeaseCommand command, Time
 
     public RedisMaster Master => master;
 
-    /// <summary>The command. It is replaced with a weaker one for a master that may not write new leases.</summary>
+    /// <summary>The command. It is replaced with a variant for a recently restarted master.</summary>
     public LeaseCommand Command { get; set; } = command;
 
     public TimeSpan Timeout => timeout;
@@ -69,6 +69,13 @@ internal abstract class LeaseCall(RedisMaster master, LeaseCommand command, Time
             return true;
         }
     }
+
+    /// <summary>Whether the round of this call has been told that the master has no vote.</summary>
+    public virtual bool HasAbstained => false;
+
+    /// <summary>Tells the round of this call that the master has no vote. The call stays in flight.</summary>
+    /// <returns>Whether the other masters win the round; false if the call belongs to none.</returns>
+    public virtual Task<bool> AbstainAsync(in MasterReply reply) => Task.FromResult(false);
 
     /// <summary>Delivers the reply.</summary>
     public void Complete(in MasterReply reply, RedisResult? result, bool isAlone)

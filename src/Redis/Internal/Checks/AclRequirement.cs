@@ -42,8 +42,10 @@ internal sealed record AclRequirement(
         yield return new("MGET KEY", "+mget", Info, "locks take more commands");
         yield return new("APPEND KEY x", "+append", Info, SlowJournal);
         yield return new("GETRANGE KEY 0 0", "+getrange", Info, SlowJournal);
-        yield return new("SCAN 0", "+scan", Info, "the locks in the store cannot be listed");
-        yield return options.IsQuorum && options.YoungMasters == YoungMasters.Exclude
+        yield return options is { IsQuorum: true, YoungMasters: YoungMasters.CatchUp }
+            ? new("SCAN 0", "+scan", Warning, "a restarted master cannot catch up, and has no vote for MaxTtl")
+            : new("SCAN 0", "+scan", Info, "the locks in the store cannot be listed");
+        yield return options.IsQuorum && options.YoungMasters != YoungMasters.Allow
             ? new("INFO", "+info")
             : new("INFO", "+info", Info, "its settings cannot be checked");
         if (!options.IsQuorum)

@@ -104,6 +104,8 @@ internal sealed class ServerAssessment(ServerFacts facts, RedisLeaseOptions opti
         var afterRestart = options switch
         {
             { YoungMasters: YoungMasters.Exclude, IsQuorum: true } => "After a restart, it has no vote for MaxTtl",
+            { YoungMasters: YoungMasters.CatchUp, IsQuorum: true } =>
+                "After a restart, it catches up from the other masters",
             { EffectiveGracePeriod.Ticks: > 0 } => "After a restart, holders restore their leases in the grace period",
             _ => "No grant waits after a restart, so held locks are safe only with appendonly yes and appendfsync "
                 + "always",

@@ -41,7 +41,7 @@ internal sealed class ServerFactsReader(MasterConnection link, RedisLeaseOptions
             return facts with { WhyNoInfo = "this user may not run INFO" };
         }
 
-        if (options is { IsQuorum: true, YoungMasters: YoungMasters.Exclude })
+        if (options is { IsQuorum: true, YoungMasters: not YoungMasters.Allow })
         {
             facts = facts with { UptimeError = await TestUptimeAsync(connection).ConfigureAwait(false) };
         }

@@ -24,8 +24,13 @@ internal sealed record LeaseCommand(LeaseVerb Verb, LockKey Key, RedisKey[] Keys
     /// <summary>The arguments of <see cref="Journal"/>, which follow those of the verb.</summary>
     public RedisValue[] JournalValues { get; init; } = [];
 
+    /// <summary>The command that this one stands for on a recently restarted master, or null.</summary>
+    public LeaseCommand? Original { get; private init; }
+
     /// <summary>The letter that selects the verb in the script, in lower case if a journal follows.</summary>
-    public char Letter => Journal is null ? Verb.Letter : char.ToLowerInvariant(Verb.Letter);
+    public char Letter => Original is not null ? 'Y'
+        : Journal is null ? Verb.Letter
+        : char.ToLowerInvariant(Verb.Letter);
 
     /// <summary>Whether the command may grant the lock to a new holder.</summary>
     public bool Places => Verb == LeaseVerbs.PlaceNew || Verb == LeaseVerbs.Place || Verb == LeaseVerbs.Queue;
@@ -38,21 +43,25 @@ internal sealed record LeaseCommand(LeaseVerb Verb, LockKey Key, RedisKey[] Keys
     /// replicas.</summary>
     public bool IsReclaim { get; init; }
 
-    private bool Extends => Verb == LeaseVerbs.Extend || Verb == LeaseVerbs.ExtendShared;
+    /// <summary>Whether the command extends a lease, or checks that it exists.</summary>
+    public bool Extends => Verb == LeaseVerbs.Extend || Verb == LeaseVerbs.ExtendShared;
 
     /// <summary>The most time that a lease can have left, or zero if the command does not check that.</summary>
     public TimeSpan Longest { get; init; }
 
-    /// <summary>The variant for a master that may not write missing leases, or null if the command has none.</summary>
-    public LeaseCommand? WithoutPlacing()
+    /// <summary>The variant of an extension that does not write a missing lease.</summary>
+    public LeaseCommand WithoutPlacing()
     {
-        if (!Extends)
-        {
-            return null;
-        }
-
+        Invariant.Require(Extends);
         RedisValue[] values = [.. Values];
         values[Again] = 0;
         return this with { Values = values };
     }
+
+    /// <summary>Wraps a variant of this command in <c>on_young_master</c> of <c>young-masters.lua</c>.</summary>
+    public LeaseCommand OnYoungMaster(LeaseCommand variant, string role, TimeSpan marksTtl) => variant with
+    {
+        Original = this,
+        Values = [$"{variant.Letter}", role, (long)marksTtl.TotalMilliseconds, .. variant.Values],
+    };
 }

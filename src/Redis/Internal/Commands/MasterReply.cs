@@ -31,7 +31,7 @@ internal readonly record struct MasterReply(
     public bool IsRefusal =>
         Answer is not (MasterResultCode.Unknown or MasterResultCode.Done or MasterResultCode.PlacedAgain
             or MasterResultCode.OthersWait or MasterResultCode.Joined
-            or MasterResultCode.HasPermits);
+            or MasterResultCode.HasPermits or MasterResultCode.Uncounted);
 
     /// <summary>Parses <see cref="RedisScript.Done"/> or <c>{code, milliseconds, fence[, more]}</c>. A reply that the
     /// verb cannot give is an unknown outcome.</summary>

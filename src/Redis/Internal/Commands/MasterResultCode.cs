@@ -22,7 +22,7 @@ internal enum MasterResultCode
     /// <summary>The lease was missing, and has been written again.</summary>
     PlacedAgain = 5,
 
-    /// <summary>The master may not vote. See <see cref="VoterStatus"/>.</summary>
+    /// <summary>The master lacks the lease, and has no vote on it. See <see cref="VoterStatus"/>.</summary>
     NoVote = 6,
 
     /// <summary>The change was made, and other processes are waiting for the lock.</summary>
@@ -45,4 +45,8 @@ internal enum MasterResultCode
 
     /// <summary>Nothing was changed, because the master lacks the previous version of the holder journal.</summary>
     JournalBehind = 12,
+
+    /// <summary>A recently restarted master extended a lease that was written to it after its restart. That is neither
+    /// a vote nor a refusal.</summary>
+    Uncounted = 13,
 }

@@ -37,7 +37,15 @@ internal sealed class RedisKeys(string prefix)
     public static RedisKey Check(string tag) => $"{{{tag}}}:check";
 
     /// <summary>The key with the <c>MaxTtl</c> of the instance that connected to a Redlock master last.</summary>
-    public static RedisKey MaxTtl(string prefix) => $"{{{prefix}}}:maxttl";
+    public static RedisKey MaxTtl(string prefix) => OfQuorum(prefix, "maxttl");
+
+    /// <summary>One of the keys of a <see cref="QuorumRecord"/>.</summary>
+    public static RedisKey OfQuorum(string prefix, string name) => $"{{{prefix}}}:{name}";
+
+    /// <summary>Whether a key that begins with a brace and the key prefix is a fencing counter or a high-water mark.
+    /// </summary>
+    public static bool IsCounter(string name) =>
+        name.EndsWith("}:fence", StringComparison.Ordinal) || name.EndsWith("}:top", StringComparison.Ordinal);
 
     /// <summary>The keys of the lock, its fencing counter and its wait queue, without caching the names.</summary>
     public static RedisKey[] AllOf(LockKey key, string prefix)

@@ -1,13 +1,11 @@
-using System.Text;
 using LockActors.Actors;
 using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
 /// <summary>Finds the keys of locks on a Redis with <c>SCAN</c>.</summary>
-/// <remarks>The client library's <c>KeysAsync</c> is not used: it falls back to <c>KEYS</c>, which blocks Redis, when
-/// it does not know the server's version. An index of held locks would cost every grant a write in another hash slot,
-/// and would miss earlier releases and third-party clients.</remarks>
+/// <remarks>An index of held locks would cost every grant a write in another hash slot, and would miss earlier releases
+/// and third-party clients.</remarks>
 internal sealed class KeyScanner(string keyPrefix, TimeSpan timeout, TimeProvider time)
 {
     /// <summary>How many keys one command examines. Locks wait while it runs, for about 0.2 ms.</summary>
@@ -19,9 +17,33 @@ internal sealed class KeyScanner(string keyPrefix, TimeSpan timeout, TimeProvide
 
     /// <summary>Adds the keys of one master, or of every shard of its cluster.</summary>
     /// <returns>Why keys are missing; null if none is.</returns>
-    public async Task<string?> ScanAsync(RedisMaster master, string prefix, KeyScan scan)
+    public Task<string?> ScanAsync(RedisMaster master, string prefix, KeyScan scan) =>
+        ScanAsync(master, keyPrefix + RedisKeys.Escape(prefix), (names, pages) => Add(scan, names, pages));
+
+    /// <summary>Finds a lock or a fencing counter on one master.</summary>
+    /// <returns>The name of its key, or null; and why keys may have been missed, or null.</returns>
+    public async Task<(string? Key, string? Problem)> FindUseAsync(RedisMaster master)
     {
-        var pattern = PatternOf(keyPrefix + RedisKeys.Escape(prefix));
+        string? found = null;
+        var problem = await ScanAsync(master, keyPrefix, (names, _) => (found ??= names.FirstOrDefault()) is null)
+            .ConfigureAwait(false);
+        problem ??= await ScanAsync(
+                master, $"{{{keyPrefix}", (names, _) => (found ??= names.FirstOrDefault(RedisKeys.IsCounter)) is null)
+            .ConfigureAwait(false);
+        return (found, problem);
+    }
+
+    /// <summary>The master among the servers of a connection that is not to a cluster.</summary>
+    public static IServer MasterOf(IConnectionMultiplexer connection)
+    {
+        var servers = connection.GetServers();
+        return Array.Find(servers, static server => server is { IsConnected: true, IsReplica: false }) ?? servers[0];
+    }
+
+    /// <param name="onPage">Gets the names of a page and the number of the server's pages so far. It returns whether
+    /// that server's scan goes on.</param>
+    private async Task<string?> ScanAsync(RedisMaster master, string beginning, Func<string[], int, bool> onPage)
+    {
         var problems = new List<string>();
         try
         {
@@ -36,7 +58,7 @@ internal sealed class KeyScanner(string keyPrefix, TimeSpan timeout, TimeProvide
             var limit = master.TimeFor(timeout);
             if (await ShardsOfAsync(connection, limit).ConfigureAwait(false) is not { } shards)
             {
-                await ScanAsync(MasterOf(connection), database, pattern, limit, scan).ConfigureAwait(false);
+                await ScanAsync(MasterOf(connection), database, beginning, limit, onPage).ConfigureAwait(false);
                 return null;
             }
 
@@ -53,7 +75,7 @@ internal sealed class KeyScanner(string keyPrefix, TimeSpan timeout, TimeProvide
                 try
                 {
                     var server = connection.GetServer(shard.EndPoint!);
-                    await ScanAsync(server, database, pattern, limit, scan).ConfigureAwait(false);
+                    await ScanAsync(server, database, beginning, limit, onPage).ConfigureAwait(false);
                 }
                 catch (Exception error) when (RedisMaster.IsFailure(error))
                 {
@@ -67,25 +89,6 @@ internal sealed class KeyScanner(string keyPrefix, TimeSpan timeout, TimeProvide
         }
 
         return problems.Count == 0 ? null : string.Join("; ", problems);
-    }
-
-    private static IServer MasterOf(IConnectionMultiplexer connection)
-    {
-        var servers = connection.GetServers();
-        return Array.Find(servers, static server => server is { IsConnected: true, IsReplica: false }) ?? servers[0];
-    }
-
-    /// <summary>Matches the names that begin with a text. The keys beside a lock begin with a brace, and no lock does.
-    /// </summary>
-    private static string PatternOf(string beginning)
-    {
-        var pattern = new StringBuilder();
-        foreach (var letter in beginning)
-        {
-            pattern.Append(letter is '*' or '?' or '[' or ']' or '\\' ? "\\" : "").Append(letter);
-        }
-
-        return beginning.Length == 0 ? "[^{]*" : $"{pattern}*";
     }
 
     /// <summary>The masters that have hash slots; null if this is no cluster.</summary>
@@ -117,44 +120,40 @@ internal sealed class KeyScanner(string keyPrefix, TimeSpan timeout, TimeProvide
         return [.. cluster.Nodes.Where(static node => node is { IsReplica: false, Slots.Count: > 0, EndPoint: { } })];
     }
 
-    private async Task ScanAsync(IServer server, int database, string pattern, TimeSpan limit, KeyScan scan)
+    private async Task ScanAsync(
+        IServer server, int database, string beginning, TimeSpan limit, Func<string[], int, bool> onPage)
     {
-        var cursor = "0";
-        var commands = 0;
-        do
+        var cursor = new ScanCursor(server, database, beginning, KeysPerCommand);
+        for (var goesOn = true; goesOn && !cursor.IsAtEnd;)
         {
-            var reply = await server.ExecuteAsync(database, "SCAN", [cursor, "MATCH", pattern, "COUNT", KeysPerCommand])
-                .Observed().WaitAsync(limit, time).ConfigureAwait(false);
-            if (reply.Length != 2 || reply[0].Length >= 0 || reply[1].Length < 0)
-            {
-                throw new IOException("its reply to SCAN cannot be read");
-            }
+            var page = await cursor.NextAsync().Observed().WaitAsync(limit, time).ConfigureAwait(false);
+            goesOn = onPage(Array.ConvertAll(page, static name => (string?)name ?? ""), cursor.Pages);
+        }
+    }
 
-            cursor = (string?)reply[0];
-            commands++;
-
-            // The masters of a quorum are scanned at the same time.
-            lock (scan)
+    /// <returns>Whether the scan has room for more keys.</returns>
+    private bool Add(KeyScan scan, string[] names, int commands)
+    {
+        // The masters of a quorum are scanned at the same time.
+        lock (scan)
+        {
+            scan.IsCostly |= commands > CheapCommands;
+            foreach (var name in names)
             {
-                scan.IsCostly |= commands > CheapCommands;
-                foreach (var name in (string?[]?)reply[1] ?? [])
+                if (RedisKeys.KeyOf(name, keyPrefix) is { } key && LockKey.TryParse(key, out _, out _))
                 {
-                    if (RedisKeys.KeyOf(name ?? "", keyPrefix) is { } key && LockKey.TryParse(key, out _, out _))
-                    {
-                        scan.Add(key);
-                    }
-                    else if (name?.StartsWith(keyPrefix, StringComparison.Ordinal) == true)
-                    {
-                        scan.AddUnlisted(name[keyPrefix.Length..]);
-                    }
+                    scan.Add(key);
+                }
+                else if (name.StartsWith(keyPrefix, StringComparison.Ordinal))
+                {
+                    scan.AddUnlisted(name[keyPrefix.Length..]);
                 }
             }
+
+            return !scan.IsFull;
         }
-        while (cursor is not (null or "0") && !scan.IsFull);
     }
 
     private string CauseOf(RedisMaster master, Exception error) =>
-        error is RedisServerException && RedisErrorParser.TextOf(error).StartsWith("NOPERM", StringComparison.Ordinal)
-            ? "the Redis user may not run SCAN; add +scan to its access rule"
-            : master.Outages.CauseOf(error, master.TimeFor(timeout));
+        ScanCursor.CauseOf(master, error, master.TimeFor(timeout));
 }

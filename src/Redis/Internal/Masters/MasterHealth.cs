@@ -51,6 +51,19 @@ internal static class MasterHealth
         }
 
         var votesIn = master.Guard?.AdmitsIn(info) ?? TimeSpan.Zero;
+        var isCatchingUp = false;
+        if (votesIn > TimeSpan.Zero && !info.IsReadOnly && master.Guard is QuorumGuard guard)
+        {
+            var runId = info.IsClusterNode ? guard.RunIf(VoterStatus.Young)?.Id : info.RunId;
+
+            // A copy ends with the admission, so the master is shown as catching up until it is shown as voting.
+            isCatchingUp = await guard.Record.IsCatchingUpAsync(connection).ConfigureAwait(false);
+            if (await guard.Record.IsAdmittedAsync(connection, runId).ConfigureAwait(false))
+            {
+                (votesIn, isCatchingUp) = (TimeSpan.Zero, false);
+            }
+        }
+
         var isDuplicate = master.Guard is QuorumGuard { Status: VoterStatus.Duplicate };
         return new StoreMaster
         {
@@ -61,6 +74,7 @@ internal static class MasterHealth
             ReadOnly = info.IsReadOnly,
             Votes = votesIn == TimeSpan.Zero && !info.IsReadOnly && !isDuplicate,
             VotesIn = votesIn > TimeSpan.Zero ? votesIn : null,
+            CatchingUp = isCatchingUp,
         };
     }
 }

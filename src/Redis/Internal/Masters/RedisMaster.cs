@@ -31,7 +31,7 @@ internal sealed class RedisMaster : IAsyncDisposable
     public RedisMaster(
         ConnectionSource source, RedisLeaseOptions options, TimeProvider time, ILogger log, QuorumMembers members)
         : this(source, options, toleratedTimeouts: options.CommandTimeout, time, log) =>
-        Guard = new QuorumGuard(this, members, time, log);
+        Guard = new QuorumGuard(this, members, options, time, log);
 
     /// <summary>Creates a single Redis.</summary>
     public RedisMaster(RedisLeaseOptions options, TimeProvider time, ILogger log)
@@ -69,6 +69,9 @@ internal sealed class RedisMaster : IAsyncDisposable
     public string Name => Link.Source.Name;
 
     public MasterConnection Link { get; }
+
+    /// <summary>The monotonic time.</summary>
+    public TimeSpan Now => _time.Monotonic();
 
     public OutageLog Outages { get; }
 
@@ -271,6 +274,11 @@ internal sealed class RedisMaster : IAsyncDisposable
             }
 
             Outages.OnAnswer(hasWritten: !reply.IsRefusal && !call.Command.Lease.IsNone);
+            if (call.Command.Original is not null && ((QuorumGuard)Guard!).YoungCalls.TryWriteLater(call, reply))
+            {
+                return;
+            }
+
             reply = missing is null || reply.IsRefusal ? reply : MasterReply.Unanswered($"{Name}: {missing}");
             End(call, reply, result, isAlone);
         }

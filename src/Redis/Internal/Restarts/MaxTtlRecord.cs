@@ -7,21 +7,32 @@ namespace LockActors.Redis;
 /// <summary>Records this instance's <c>MaxTtl</c> on the masters of a quorum, and warns once if the previous instance
 /// had a different one. The instance with the smaller value would let a restarted master vote while longer leases are
 /// still valid.</summary>
+/// <remarks>Releases before 0.8 write the key without an expiry, and later ones with a distant one. That is how an
+/// earlier release is recognized.</remarks>
 internal sealed class MaxTtlRecord(RedisLeaseOptions options, ReportedFindings findings)
 {
+    private static readonly TimeSpan Distant = TimeSpan.FromDays(3650);
+
+    private readonly QuorumRecord _record = new(options.KeyPrefix);
     private bool _hasWarned;
 
     public async Task CompareAsync(RedisMaster master, IConnectionMultiplexer connection)
     {
         var own = (long)options.MaxTtl.TotalMilliseconds;
-        var reply = await master.Link.EvaluateAsync(
-                connection, ServerScripts.Exchange, [own, RedisValue.Null], [RedisKeys.MaxTtl(options.KeyPrefix)])
+        RedisValue[] values = [own, (long)Distant.TotalMilliseconds, RedisValue.Null];
+        var before = await master.Link
+            .EvaluateAsync(connection, ServerScripts.Exchange, values, [RedisKeys.MaxTtl(options.KeyPrefix)])
             .ConfigureAwait(false);
-        if (((RedisValue)reply).TryParse(out long other) && other != own && options.YoungMasters == YoungMasters.Exclude
-            && !Interlocked.Exchange(ref _hasWarned, true))
+        if (((RedisValue)before[0]).TryParse(out long other) && other != own
+            && options.YoungMasters != YoungMasters.Allow && !Interlocked.Exchange(ref _hasWarned, true))
         {
             findings.Add(FindingSubjects.Quorum, StoreFindingLevel.Warning, log => log.MaxTtlDiffers(
                 OptionRanges.Show(options.MaxTtl), OptionRanges.Show(TtlConverter.In(other)), master.Name));
+        }
+
+        if ((long)before[1] == -1)
+        {
+            await _record.NoteEarlierReleaseAsync(connection, 2 * options.MaxTtl).ConfigureAwait(false);
         }
     }
 }

@@ -7,7 +7,8 @@ namespace LockActors.Redis;
 
 /// <summary>Decides whether one master of a Redlock quorum may vote. It has no vote while it may have lost valid
 /// leases in a restart, or if it is another master under a second name.</summary>
-internal sealed class QuorumGuard(RedisMaster master, QuorumMembers members, TimeProvider time, ILogger log)
+internal sealed class QuorumGuard(
+    RedisMaster master, QuorumMembers members, RedisLeaseOptions options, TimeProvider time, ILogger log)
     : IRestartGuard
 {
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
@@ -25,6 +26,9 @@ internal sealed class QuorumGuard(RedisMaster master, QuorumMembers members, Tim
     /// <summary><see cref="TimeSpan.MaxValue"/> until the server of this generation has been probed.</summary>
     private TimeSpan _votesFrom = TimeSpan.MaxValue;
 
+    /// <summary>The run that was probed last, in this generation or an earlier one.</summary>
+    private MasterRun? _run;
+
     private Task? _probe;
     private TimeSpan _nextProbeAt = TimeSpan.MinValue;
     private bool _isDuplicate;
@@ -35,6 +39,18 @@ internal sealed class QuorumGuard(RedisMaster master, QuorumMembers members, Tim
 
     /// <summary>Whether the master has been connected since the last invalidation.</summary>
     private volatile bool _wasUp;
+
+    /// <summary>Raised when a probe finds that the master has restarted recently.</summary>
+    public event Action? FoundYoung;
+
+    public RedisMaster Master => master;
+
+    public QuorumRecord Record { get; } = new(options.KeyPrefix);
+
+    public YoungMasterCalls YoungCalls => field ??= new(master, members.MinimumAge, WhyNoVote);
+
+    /// <summary>For a recently restarted master, the time until its uptime lets it vote.</summary>
+    public TimeSpan VotesIn => _votesFrom - time.Monotonic();
 
     /// <summary>Whether the master may vote, as far as is known without a probe.</summary>
     public VoterStatus Status
@@ -72,17 +88,63 @@ internal sealed class QuorumGuard(RedisMaster master, QuorumMembers members, Tim
     /// <summary>Explains why the master has no vote, or returns null if it has one.</summary>
     public string? WhyNoVote() => master.Failure ?? Status switch
     {
-        VoterStatus.Young => StoreMaster.DescribeYoung(master.Name, _votesFrom - time.Monotonic()),
+        VoterStatus.Young => StoreMaster.DescribeYoung(master.Name, VotesIn),
         VoterStatus.Duplicate => $"{master.Name} is the same Redis as another master",
         VoterStatus.Unknown => $"{master.Name} has not reported its uptime{_advice}",
         _ => null,
     };
+
+    /// <summary>Gets the master's current run if it has a status, and otherwise null.</summary>
+    public MasterRun? RunIf(VoterStatus status)
+    {
+        lock (_gate)
+        {
+            return Status == status ? _run : null;
+        }
+    }
+
+    /// <summary>Counts the votes of a run that has been admitted, unless another run has followed.</summary>
+    public void LetVote(MasterRun run)
+    {
+        lock (_gate)
+        {
+            _votesFrom = RunIf(VoterStatus.Young) == run ? time.Monotonic() : _votesFrom;
+        }
+    }
+
+    /// <summary>Asks the master whether the run that answered a call is still running.</summary>
+    /// <param name="sent">A time before the call was sent.</param>
+    /// <returns>False if it does not answer. True for a master that cannot tell, because such a master never catches
+    /// up.</returns>
+    public async Task<bool> HasRunSinceAsync(TimeSpan sent, TimeSpan timeout)
+    {
+        if (Volatile.Read(ref _run) is not { IsVerifiable: true } run)
+        {
+            return true;
+        }
+
+        if (master.Link.Connection is not { } connection || (run.FollowsAnother && run.FirstSeen > sent))
+        {
+            return false;
+        }
+
+        var asking = master.Link.InfoAsync(connection, "server").Observed();
+        await ((Task)asking.WaitAsync(ProbeTimeout(timeout), time))
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return asking.IsCompletedSuccessfully && asking.Result.RunId == run.Id;
+    }
 
     public void Admit(LeaseCall call)
     {
         var hasLease = !call.Command.Lease.IsNone;
         if (!call.Command.Verb.IsVote)
         {
+            // A master whose status is unknown may have restarted too.
+            if (hasLease && members.MinimumAge > TimeSpan.Zero && Status != VoterStatus.Voter)
+            {
+                call.Command = YoungCalls.WithMark(call.Command);
+            }
+
             // A round is decided by a majority, so the lease may still be on its way to this master. Its removal must
             // not overtake it.
             if (!hasLease || !_writes.TryDefer(call))
@@ -151,6 +213,8 @@ internal sealed class QuorumGuard(RedisMaster master, QuorumMembers members, Tim
     {
     }
 
+    private static TimeSpan ProbeTimeout(TimeSpan timeout) => timeout > MinProbeTimeout ? timeout : MinProbeTimeout;
+
     private async Task ProbeAndVoteAsync(LeaseCall call)
     {
         var status = await GetStatusAsync(call.Timeout).ConfigureAwait(false);
@@ -170,14 +234,14 @@ internal sealed class QuorumGuard(RedisMaster master, QuorumMembers members, Tim
     private void Vote(LeaseCall call, VoterStatus status, long? generation)
     {
         call.Generation = generation;
-        if (status == VoterStatus.Voter)
+        call.Command = call.Command.Original ?? call.Command;
+        if (status == VoterStatus.Voter && !call.HasAbstained)
         {
             master.Send(call);
         }
-        else if (status == VoterStatus.Young && call.Command.WithoutPlacing() is { } command)
+        else if (status == VoterStatus.Young && !call.HasAbstained)
         {
-            call.Command = command;
-            master.Send(call);
+            YoungCalls.Vote(call);
         }
         else
         {
@@ -233,7 +297,7 @@ internal sealed class QuorumGuard(RedisMaster master, QuorumMembers members, Tim
                 return null;
             }
 
-            _probe = ProbeAsync(timeout > MinProbeTimeout ? timeout : MinProbeTimeout);
+            _probe = ProbeAsync(ProbeTimeout(timeout));
             return _probe;
         }
     }
@@ -252,12 +316,18 @@ internal sealed class QuorumGuard(RedisMaster master, QuorumMembers members, Tim
             // If the server refuses this write or does not answer it, only a warning is missed.
             var comparing = members.MaxTtl.CompareAsync(master, connection).Observed();
 
+            // The marker names a run, so it does not matter which run answers this read.
+            var admitted = members.MinimumAge > TimeSpan.Zero ? Record.ReadAdmittedAsync(connection).Observed() : null;
+
             var info = await master.Link.InfoAsync(connection, "server").Observed()
                 .WaitAsync(timeout, time).ConfigureAwait(false);
             await loading.WaitAsync(timeout, time).ConfigureAwait(false);
             await comparing.WaitAsync(timeout, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             var reading = VoterReport.ReadAsync(master.Link, connection, info);
-            Apply(generation, await reading.Observed().WaitAsync(timeout, time).ConfigureAwait(false));
+            var report = await reading.Observed().WaitAsync(timeout, time).ConfigureAwait(false);
+            await (admitted ?? Task.CompletedTask).WaitAsync(timeout, time)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            Apply(generation, report, admitted is { IsCompletedSuccessfully: true } ? admitted.Result : null);
         }
         catch (RedisServerException error) when (members.MinimumAge == TimeSpan.Zero)
         {
@@ -288,7 +358,8 @@ internal sealed class QuorumGuard(RedisMaster master, QuorumMembers members, Tim
     private UptimeTracker UptimeOf(string server) =>
         _uptimes.TryGetValue(server, out var uptime) ? uptime : _uptimes[server] = new();
 
-    private void Apply(long generation, VoterReport report)
+    /// <param name="admitted">The id of the run that may vote whatever its uptime, or null.</param>
+    private void Apply(long generation, VoterReport report, string? admitted)
     {
         // This throws if a server reports no uptime, so it comes before any change.
         var runs = report.Servers.Select(static run => (run.Name, run.Info.RunId, run.Info.Uptime)).ToList();
@@ -296,6 +367,7 @@ internal sealed class QuorumGuard(RedisMaster master, QuorumMembers members, Tim
         Volatile.Write(ref _hasLoggedUnknownAge, false);
         RedisMaster first;
         TimeSpan age;
+        bool isYoung;
         lock (_gate)
         {
             if (_generation != generation)
@@ -311,7 +383,9 @@ internal sealed class QuorumGuard(RedisMaster master, QuorumMembers members, Tim
             // A cluster is as young as its youngest shard.
             var started = runs.Max(run => UptimeOf(run.Name).Record(run.RunId, run.Uptime, now));
             age = now - started;
-            _votesFrom = started + members.MinimumAge;
+            _run = MasterRun.Of(report, _run, now);
+            isYoung = age < members.MinimumAge && (_run.Id.Length == 0 || _run.Id != admitted);
+            _votesFrom = isYoung ? started + members.MinimumAge : now;
         }
 
         if (report.Ids.Count == 0)
@@ -324,7 +398,20 @@ internal sealed class QuorumGuard(RedisMaster master, QuorumMembers members, Tim
         {
             Report(StoreFindingLevel.Error, logger => logger.MasterIsTwin(master.Name, first.Name));
         }
-        else if (age < members.MinimumAge)
+        else if (isYoung)
+        {
+            LogYoung(age);
+            FoundYoung?.Invoke();
+        }
+    }
+
+    private void LogYoung(TimeSpan age)
+    {
+        if (options.YoungMasters == YoungMasters.CatchUp)
+        {
+            log.MasterMustCatchUp(master.Name, age);
+        }
+        else
         {
             log.MasterIsYoung(master.Name, age, members.MinimumAge - age);
         }

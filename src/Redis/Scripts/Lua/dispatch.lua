@@ -22,8 +22,10 @@ local ended_lease_at = {R = 0, N = 0, Z = 0, P = 6, Q = 11}
 
 -- Runs the verb of a letter, whose keys and arguments begin at the given indexes. Returns its reply, and the numbers of
 -- its keys and arguments. After the arguments of a letter in lower case come those of a holder journal.
+-- The letter Y has three arguments: the letter that it stands for, and those of on_young_master().
 return function(letter, key, first)
-  local verb, keys, values
+  local verb, keys, values, role, marks_ttl
+  if letter == 'Y' then first, letter, role, marks_ttl = first + 3, unpack(ARGV, first, first + 2) end
   local upper = string.upper(letter)
   local has_journal = upper ~= letter
   letter = upper
@@ -47,6 +49,7 @@ return function(letter, key, first)
   end
   local last = first + values - 1
   if has_journal then verb, values = with_journal(verb, last + 1), values + 8 end
+  if role then verb, values = on_young_master(verb, role, marks_ttl, first), values + 3 end
   local reply = run(verb, key, keys, first, last)
   -- A full Redis refuses a SET only if it is a script's first write. A held lock must still be renewed and released,
   -- so those verbs run again after a write that changes nothing.

@@ -54,6 +54,8 @@ local function lease_verbs()
       lock, fence, lease, ttl, last, text, retention, if_missing, more, longest, old, former, most_left)
     local held = redis.pcall('GET', lock)
     if is_third_party(held) then return {HELD_BY_OTHER, redis.call('PTTL', lock), 0} end
+    -- A placeholder may stand for this very lease, so it does not show that the lease has ended.
+    if held == PLACEHOLDER then return {NO_VOTE, 0, 0} end
     local known, counter = read_fence(fence)
     if former ~= '' and held == former then
       if tonumber(ttl) > 1 then

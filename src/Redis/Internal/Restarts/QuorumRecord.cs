@@ -1,0 +1,65 @@
+using LockActors.Redis.Scripts;
+using StackExchange.Redis;
+
+namespace LockActors.Redis;
+
+/// <summary>The keys on each master of a quorum in which the processes of one key prefix record its restarts. To a
+/// Redis user who may not read them, they are missing.</summary>
+internal sealed class QuorumRecord(string keyPrefix)
+{
+    /// <summary>The <see cref="MasterRun.Id"/> of the run that may vote before its uptime reaches <c>MaxTtl</c>.
+    /// </summary>
+    private readonly RedisKey _admitted = RedisKeys.OfQuorum(keyPrefix, "admitted");
+
+    /// <summary>The process that is copying leases to the master. It expires if that process dies.</summary>
+    private readonly RedisKey _copier = RedisKeys.OfQuorum(keyPrefix, "copier");
+
+    /// <summary>Exists while a lock of the master may have a placeholder.</summary>
+    private readonly RedisKey _blocked = RedisKeys.OfQuorum(keyPrefix, "blocked");
+
+    /// <summary>Exists for some time after a release before 0.8 has connected.</summary>
+    private readonly RedisKey _earlier = RedisKeys.OfQuorum(keyPrefix, "earlier");
+
+    private readonly RedisKey _maxTtl = RedisKeys.MaxTtl(keyPrefix);
+
+    /// <summary>The keys in the order of <c>catch-up.lua</c>.</summary>
+    public RedisKey[] Keys => [_admitted, _copier, _blocked, _earlier, _maxTtl];
+
+    /// <summary>Reads the id of the run that was admitted last; null if there is none.</summary>
+    public Task<string?> ReadAdmittedAsync(IConnectionMultiplexer connection) => ReadAsync(connection, _admitted);
+
+    public async Task<bool> IsAdmittedAsync(IConnectionMultiplexer connection, string? runId) =>
+        !string.IsNullOrEmpty(runId) && await ReadAdmittedAsync(connection).ConfigureAwait(false) == runId;
+
+    public Task<bool> AdmitAsync(IConnectionMultiplexer connection, MasterRun run) =>
+        connection.GetDatabase().StringSetAsync(_admitted, run.Id);
+
+    public async Task<bool> IsCatchingUpAsync(IConnectionMultiplexer connection) =>
+        await ReadAsync(connection, _copier).ConfigureAwait(false) is not null;
+
+    public async Task<bool> HasPlaceholdersAsync(IConnectionMultiplexer connection) =>
+        await ReadAsync(connection, _blocked).ConfigureAwait(false) is not null;
+
+    /// <summary>Whether a release before 0.8 has connected. See <see cref="MaxTtlRecord"/>.</summary>
+    public async Task<bool> HasEarlierReleaseAsync(IConnectionMultiplexer connection) =>
+        (await ReadAsync(connection, _maxTtl).ConfigureAwait(false) is not null
+            && await connection.GetDatabase().KeyTimeToLiveAsync(_maxTtl, CommandFlags.DemandMaster)
+                .ConfigureAwait(false) is null)
+        || await ReadAsync(connection, _earlier).ConfigureAwait(false) is not null;
+
+    /// <summary>Uses a script, because the client library may send <c>SETEX</c>, which an ACL may forbid.</summary>
+    public Task NoteEarlierReleaseAsync(IConnectionMultiplexer connection, TimeSpan ttl) => ServerScripts.Exchange
+        .RunAnewAsync(connection.GetDatabase(), [_earlier], [1, (long)ttl.TotalMilliseconds, RedisValue.Null]);
+
+    private static async Task<string?> ReadAsync(IConnectionMultiplexer connection, RedisKey key)
+    {
+        try
+        {
+            return await connection.GetDatabase().StringGetAsync(key, CommandFlags.DemandMaster).ConfigureAwait(false);
+        }
+        catch (RedisServerException error) when (error.Message.StartsWith("NOPERM", StringComparison.Ordinal))
+        {
+            return null;
+        }
+    }
+}

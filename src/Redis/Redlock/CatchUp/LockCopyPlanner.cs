@@ -1,0 +1,80 @@
+namespace LockActors.Redis.Redlock;
+
+/// <summary>Decides, from repeated reads, what a restarted master (the target) must store for one lock. It does no I/O.
+/// </summary>
+/// <remarks>A lease that still relies on the target's lost vote stays on at least one source until it ends. So only
+/// values that every read has found are <em>suspects</em>, and a busy lock soon has none. A suspect that a majority of
+/// the masters has is copied. Any other may be valid, but may also have been released on the target and on the sources
+/// that lack it. A copy would revive it, so the lock gets a placeholder instead.</remarks>
+/// <param name="name">The name of the lock's key.</param>
+/// <param name="majority">A majority of all masters, including the target.</param>
+/// <param name="kept">The value that the target had before all rounds in flight began; null if it had none.</param>
+internal sealed class LockCopyPlanner(string name, int majority, string? kept)
+{
+    /// <summary>Null before the first read.</summary>
+    private HashSet<string>? _suspects;
+
+    private TimeSpan _longest;
+    private string? _copied;
+
+    public string Name => name;
+
+    /// <summary>Whether the lock needs no further read.</summary>
+    public bool IsSettled { get; private set; }
+
+    /// <summary>Whether the target has the lock's lease.</summary>
+    public bool HasCopy { get; private set; }
+
+    /// <summary>The write of a placeholder that the lock needs if it is not read again; null if it needs none.
+    /// </summary>
+    public LockWrite? Block => HasCopy || _suspects is not { Count: > 0 }
+        ? null
+        : new(name, LockReading.Free, LockReading.Free with { Value = LockReading.Placeholder, Left = _longest });
+
+    /// <summary>Takes in one read of the lock.</summary>
+    /// <param name="target">What the target had.</param>
+    /// <param name="sources">What a majority of the masters had afterwards. All of them may vote.</param>
+    /// <returns>The write to make, whose result goes to <see cref="OnWritten"/>; null if there is none.</returns>
+    public LockWrite? Plan(LockReading target, IReadOnlyList<LockReading> sources)
+    {
+        Invariant.Require(sources.Count >= majority);
+        var held = sources.Where(static source => !source.IsFree).ToList();
+        var identities = held.Select(static source => source.Identity).ToHashSet();
+        (_suspects ??= identities).IntersectWith(identities);
+        held.RemoveAll(source => !_suspects.Contains(source.Identity));
+        _longest = held.Select(static source => source.Left).DefaultIfEmpty().Max();
+        HasCopy = false;
+
+        // Any other value may be the vote of a round in flight, by a client that does not know of the restart.
+        var mayReplace = target.IsMarked || target.Value == kept || target.Value == _copied;
+        if (held.Count == 0)
+        {
+            IsSettled = target.IsFree || !mayReplace || identities.Contains(target.Identity);
+            return IsSettled ? null : new(name, target, LockReading.Free);
+        }
+
+        var lease = held.GroupBy(static source => source.Value).FirstOrDefault(votes =>
+            votes.Count() >= majority || (votes.Key == target.Value && votes.Count() == held.Count));
+        return lease is not null && (target.IsFree || mayReplace || target.Value == lease.Key)
+            ? new(name, target, Merge([.. lease], held))
+            : null;
+    }
+
+    /// <summary>Takes in the result of the planned write.</summary>
+    public void OnWritten(LockWrite write, bool isDone)
+    {
+        HasCopy = isDone && !write.Wanted.IsFree;
+        _copied = HasCopy && write.Seen.Value != write.Wanted.Value ? write.Wanted.Value : _copied;
+
+        // A new copy is read again, because its release may have reached the target before it did.
+        IsSettled = isDone && (write.Wanted.IsFree || write.Seen.Value == write.Wanted.Value);
+    }
+
+    /// <summary>Each source may have missed writes, so the copy gets the latest of everything.</summary>
+    private static LockReading Merge(LockReading[] votes, List<LockReading> suspects) =>
+        votes.MaxBy(static vote => FenceRecord.TokenOf(vote.Fence))! with
+        {
+            Left = suspects.Where(suspect => suspect.Identity == votes[0].Identity).Max(static vote => vote.Left),
+            Journal = votes.Select(static vote => vote.Journal).MaxBy(static journal => journal?.Version ?? 0),
+        };
+}

@@ -1,0 +1,148 @@
+using LockActors.Monitoring;
+using StackExchange.Redis;
+
+namespace LockActors.Redis.Redlock;
+
+/// <summary>Serves the operator of a quorum, who declares it new or restarts its masters one after another.</summary>
+internal sealed class QuorumOperations(IReadOnlyList<QuorumGuard> masters, RedisLeaseOptions options, TimeProvider time)
+{
+    private readonly KeyScanner _scanner = new(options.KeyPrefix, options.CommandTimeout, time);
+
+    /// <summary>The last sentence of an error if the quorum may be new, with the full stop before it; otherwise empty.
+    /// </summary>
+    public static string AdviceFor(IReadOnlyList<QuorumGuard> masters) =>
+        masters.Count(static guard => guard.Status == VoterStatus.Young) >= RedlockQuorum.MajorityOf(masters.Count)
+            ? ". If this quorum is new and has never granted a lock, let its masters vote with lockctl init"
+            : "";
+
+    /// <summary>Lets all masters vote, unless one of them shows that locks have been granted.</summary>
+    public async Task<QuorumInitResult> InitializeAsync()
+    {
+        await Task.WhenAll(masters.Select(ProbeAsync)).ConfigureAwait(false);
+        if (masters.All(static guard => guard.Status == VoterStatus.Voter))
+        {
+            return new(QuorumInitOutcome.AlreadyVoting);
+        }
+
+        // Only the runs that were checked are admitted.
+        MasterRun?[] runs =
+            [.. masters.Select(static guard => guard.RunIf(VoterStatus.Young) ?? guard.RunIf(VoterStatus.Voter))];
+        var refusals = await Task.WhenAll(masters.Zip(runs, (guard, run) => TryAsync(guard, run, FindUseAsync)))
+            .ConfigureAwait(false);
+        if (refusals.OfType<QuorumInitResult>().MinBy(static result => result.Outcome) is { } refusal)
+        {
+            return refusal;
+        }
+
+        var failures = await Task.WhenAll(masters.Zip(runs, (guard, run) => TryAsync(guard, run, AdmitAsync)))
+            .ConfigureAwait(false);
+
+        // Running processes get the time to notice it, so that the next lock is granted.
+        await Task.Delay(2 * YoungMasterWatcher.Interval, time).ConfigureAwait(false);
+        return failures.OfType<QuorumInitResult>().FirstOrDefault() ?? new(QuorumInitOutcome.Initialized);
+    }
+
+    /// <summary>Lists the reasons why restarting a master now might cost a lock or a grant. Their texts stay the same
+    /// while they apply.</summary>
+    public async Task<IReadOnlyList<string>> WhyNoRestartAsync() =>
+        [.. (await Task.WhenAll(masters.Select(WhyNoRestartAsync)).ConfigureAwait(false)).OfType<string>()];
+
+    private TimeSpan TimeoutOf(QuorumGuard guard) => guard.Master.TimeFor(options.CommandTimeout);
+
+    private Task<VoterStatus> ProbeAsync(QuorumGuard guard) => guard.GetStatusAsync(TimeoutOf(guard)).AsTask();
+
+    private async Task<QuorumInitResult?> TryAsync(
+        QuorumGuard guard, MasterRun? run, Func<QuorumGuard, MasterRun, Task<QuorumInitResult?>> step)
+    {
+        if (run is not { Id.Length: > 0 })
+        {
+            var cause = run is null ? guard.WhyNoVote() : $"{guard.Master.Name} does not report its run id";
+            return new(QuorumInitOutcome.Unavailable, cause);
+        }
+
+        try
+        {
+            return await step(guard, run).ConfigureAwait(false);
+        }
+        catch (Exception error) when (RedisMaster.IsFailure(error))
+        {
+            return new(QuorumInitOutcome.Unavailable, DescribeFailure(guard, error));
+        }
+    }
+
+    private async Task<QuorumInitResult?> FindUseAsync(QuorumGuard guard, MasterRun run)
+    {
+        var name = guard.Master.Name;
+        if (await CallAsync(guard, guard.Record.ReadAdmittedAsync).ConfigureAwait(false) is { } id && id != run.Id)
+        {
+            return new(QuorumInitOutcome.Used, $"{name} has voted before its restart");
+        }
+
+        var (key, problem) = await _scanner.FindUseAsync(guard.Master).ConfigureAwait(false);
+        return key is not null ? new(QuorumInitOutcome.Used, $"{name} has the key {key}")
+            : problem is not null ? new(QuorumInitOutcome.Unavailable, problem)
+            : null;
+    }
+
+    private async Task<QuorumInitResult?> AdmitAsync(QuorumGuard guard, MasterRun run)
+    {
+        await CallAsync(guard, connection => guard.Record.AdmitAsync(connection, run)).ConfigureAwait(false);
+        return null;
+    }
+
+    private async Task<string?> WhyNoRestartAsync(QuorumGuard guard)
+    {
+        var name = guard.Master.Name;
+        var status = await ProbeAsync(guard).ConfigureAwait(false);
+        var state = await MasterHealth.ReadAsync(guard.Master, options.CommandTimeout, time).ConfigureAwait(false);
+        try
+        {
+            return state switch
+            {
+                { Up: false } => $"{name} does not answer",
+                { ReadOnly: true } => $"{name} is a replica",
+                { CatchingUp: true } => $"{name} is catching up",
+                _ when status is VoterStatus.Unknown or VoterStatus.Duplicate => $"{guard.WhyNoVote()}",
+                _ => await WhyIncompleteAsync(guard, state).ConfigureAwait(false),
+            };
+        }
+        catch (Exception error) when (RedisMaster.IsFailure(error))
+        {
+            return DescribeFailure(guard, error);
+        }
+    }
+
+    /// <summary>Explains why a master that answers may lack leases, or returns null.</summary>
+    private async Task<string?> WhyIncompleteAsync(QuorumGuard guard, StoreMaster state)
+    {
+        var name = guard.Master.Name;
+
+        // An earlier release writes to the master only after MaxTtl, and renews every lease within another MaxTtl.
+        if (state.RunTime < 2 * options.MaxTtl
+            && await CallAsync(guard, guard.Record.HasEarlierReleaseAsync).ConfigureAwait(false))
+        {
+            return $"a release before 0.8 uses {name}, which has all of its leases only at an uptime of "
+                + OptionRanges.Show(2 * options.MaxTtl);
+        }
+
+        if (!state.Votes)
+        {
+            return $"{name} has no vote until it has caught up, or has an uptime of "
+                + OptionRanges.Show(options.MaxTtl);
+        }
+
+        return state.RunTime < options.MaxTtl
+            && await CallAsync(guard, guard.Record.HasPlaceholdersAsync).ConfigureAwait(false)
+                ? $"{name} blocks locks on which the other masters disagreed, until those leases have expired"
+                : null;
+    }
+
+    private async Task<T> CallAsync<T>(QuorumGuard guard, Func<IConnectionMultiplexer, Task<T>> call)
+    {
+        var connection = await guard.Master.Link.ConnectAsync().ConfigureAwait(false);
+        return await call(connection).Observed().WaitAsync(TimeoutOf(guard), time).ConfigureAwait(false);
+    }
+
+    private string DescribeFailure(QuorumGuard guard, Exception error) =>
+        $"{guard.Master.Name}: {guard.Master.Outages.CauseOf(error, TimeoutOf(guard))}";
+}

@@ -1,0 +1,141 @@
+-- Reads the locks of a quorum's masters, and writes them to a restarted one (see MasterCopier.cs).
+--
+-- ARGV: the verb; the run id that the master must have; the id of the copying process; the TTL of its claim; the
+-- arguments of the verb.
+-- KEYS: for the verbs that write, those of QuorumRecord.Keys; then those of the verb.
+-- Returns true or a list, or a word that says why nothing was done.
+
+local verb, run, process, claim_ttl = unpack(ARGV, 1, 4)
+if not string.find(redis.call('INFO', 'server'), 'run_id:' .. run, 1, true) then return 'restarted' end
+
+-- Returns the value of a string key and its remaining time. The value of any other key is empty.
+local function read(key)
+  local value = redis.pcall('GET', key)
+  return type(value) == 'string' and value or '', redis.call('PTTL', key)
+end
+
+-- Returns the value and the remaining time of a lock. A key without an expiry is not a lease, and counts as free.
+local function read_lock(lock)
+  local value, left = read(lock)
+  if left < 0 then return '', 0 end
+  return value == '' and '?' or value, left
+end
+
+-- The key of the holder journal of a shared lease, or false for any other value (see journals.lua).
+local function journal_key(lock, value)
+  return string.find(value, '^' .. string.rep('%x', 20) .. '000000000000$')
+    and '{' .. lock .. '}:holders:' .. string.sub(value, 1, 16)
+end
+
+-- Returns a lease's journal, its version and by how much it expires before the lease, or nothing if there is none.
+local function read_journal(lock, value)
+  local key = journal_key(lock, value)
+  local text = key and redis.pcall('GET', key)
+  local version = type(text) == 'string' and string.match(string.sub(text, -64), ' ' .. value .. ' (%d+)\n$')
+  if not version then return end
+  return text, tonumber(version), math.max(0, redis.call('PTTL', lock) - redis.call('PTTL', key))
+end
+
+-- The digits that stay when a lease is renamed or upgraded.
+local function identity_of(lease) return string.sub(lease, 1, 16) end
+
+-- Whether a lease was written or removed while the master had no vote (see young-masters.lua).
+local function is_marked(marks, value)
+  return #value == 32 and string.find(redis.call('GET', marks) or '', identity_of(value), 1, true)
+end
+
+if verb == 'check' then return true end
+
+-- KEYS: fencing counters and high-water marks. Returns the value and the remaining time of each.
+if verb == 'read counters' then
+  local counters = {}
+  for i, key in ipairs(KEYS) do counters[i] = {read(key)} end
+  return counters
+end
+
+-- KEYS: the key, the fence and the marks of each lock. Returns the fields of LockReading.cs for each.
+if verb == 'read locks' then
+  local locks = {}
+  for at = 1, #KEYS, 3 do
+    local value, left = read_lock(KEYS[at])
+    local fence, fence_left = read(KEYS[at + 1])
+    local mark = is_marked(KEYS[at + 2], value) and 1 or 0
+    locks[#locks + 1] = {value, left, fence, fence_left, mark, read_journal(KEYS[at], value)}
+  end
+  return locks
+end
+
+-- The remaining verbs write. Guarantees: none of them changes a master that has been admitted.
+local admitted, copier, blocked, earlier, max_ttl = unpack(KEYS, 1, 5)
+if redis.call('GET', admitted) == run then return 'admitted' end
+if (redis.call('GET', copier) or process) ~= process then return 'claimed' end
+if verb == 'resign' then return redis.call('DEL', copier) >= 0 end
+if redis.call('GET', earlier) or redis.call('PTTL', max_ttl) == -1 then return 'earlier release' end
+redis.call('SET', copier, process, 'PX', claim_ttl)
+if verb == 'claim' then return true end
+
+if verb == 'admit' then
+  redis.call('SET', admitted, run)
+  redis.call('DEL', copier)
+  return true
+end
+
+-- Redis would format a large Lua number with an exponent.
+local function at_least(ttl, key) return string.format('%.0f', math.max(1, tonumber(ttl), redis.call('PTTL', key))) end
+
+-- Replaces a fence record or a high-water mark with a higher one. A ttl of -1 means no expiry.
+local function raise(key, text, ttl)
+  local function counter_of(record)
+    local counter = tonumber(string.match(record, '^%d+')) or 0
+    return counter > 9007199254740991 and 0 or counter
+  end
+  if counter_of(text) <= counter_of((read(key))) then return end
+  if ttl == '-1' then redis.call('SET', key, text) else redis.call('SET', key, text, 'PX', at_least(ttl, key)) end
+end
+
+-- KEYS: fencing counters and high-water marks. ARGV: the value and the TTL of each.
+if verb == 'raise counters' then
+  for i = 1, #KEYS - 5 do raise(KEYS[5 + i], ARGV[3 + 2 * i], ARGV[4 + 2 * i]) end
+  return true
+end
+
+-- Makes a lock hold a value, or with an empty one frees it. Guarantees: a value is never shortened; only a placeholder
+-- replaces a value that the caller has not seen; and a lease whose removal has reached the master is not written.
+-- seen, seen_fence: the lock's value and its fence record before the other masters were read.
+-- journal, version, early: the lease's journal or empty, its version, and by how much it expires before the lease.
+-- Returns whether the lock has the value.
+local function write_lock(
+    lock, fence, marks, marks_ttl, seen, seen_fence, value, ttl, record, record_ttl, journal, version, early)
+  if redis.call('PTTL', lock) == -1 then return true end
+  local held = read_lock(lock)
+  if held == value or value == PLACEHOLDER then
+    if value == '' then return true end
+    ttl = at_least(ttl, lock)
+  elseif held ~= seen or read(fence) ~= seen_fence then
+    return false
+  elseif value == '' then
+    return redis.call('DEL', lock) == 1
+  elseif is_marked(marks, value) then
+    if identity_of(held) ~= identity_of(value) then return false end
+  elseif #value == 32 and string.find(record, identity_of(value), 1, true) then
+    redis.call('SET', marks, string.sub(identity_of(value) .. ' ' .. read(marks), 1, 4 * 17), 'PX', marks_ttl)
+  end
+
+  local own, own_version, own_early = read_journal(lock, value)
+  if own and held == value and own_version > tonumber(version) then journal, early = own, own_early end
+  redis.call('SET', lock, value, 'PX', ttl)
+  raise(fence, record, record_ttl)
+  if journal ~= '' then
+    redis.call('SET', journal_key(lock, value), journal, 'PX', string.format('%.0f', math.max(1, ttl - early)))
+  end
+  if value == PLACEHOLDER then redis.call('SET', blocked, '1', 'PX', at_least(ttl, blocked)) end
+  return true
+end
+
+-- KEYS: as for 'read locks'. ARGV: the TTL of marks, and nine arguments of write_lock for each lock.
+local results = {}
+for i = 0, (#KEYS - 5) / 3 - 1 do
+  local key, at = 6 + 3 * i, 6 + 9 * i
+  results[i + 1] = write_lock(KEYS[key], KEYS[key + 1], KEYS[key + 2], ARGV[5], unpack(ARGV, at, at + 8)) and 1 or 0
+end
+return results
