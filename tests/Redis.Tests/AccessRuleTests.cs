@@ -8,10 +8,10 @@ namespace LockActors.Redis.Tests;
 public sealed class AccessRuleTests
 {
     /// <summary>As it stands there.</summary>
-    private const string Documented =
+    internal const string Documented =
         "user locks on >PASSWORD ~lock:* ~{lock:* resetchannels &__keyspace@*__:lock:* -@all"
         + " +hello +ping +echo +client|setname +client|id +eval +evalsha +script|load"
-        + " +get +mget +getrange +set +append +del +pttl +pexpire +info +time +publish +subscribe +unsubscribe";
+        + " +get +mget +getrange +set +append +del +pttl +pexpire +scan +info +time +publish +subscribe +unsubscribe";
 
     /// <summary>And for a user of a Sentinel.</summary>
     internal const string DocumentedOfSentinel =
@@ -166,16 +166,12 @@ public sealed class AccessRuleTests
         Masters = [.. options.Masters.Select(static master => $"{master},{User}")],
     };
 
-    private static Task<RedisRig> StartAsync(int masters, string rules)
-    {
-        string[] words = rules.Replace("PASSWORD", Password, StringComparison.Ordinal).Split(' ');
-        return RedisRig.StartAsync(
-            masters,
-            new RedisServerOptions
-            {
-                ExtraArguments = ["--notify-keyspace-events", "KA", $"--{words[0]}", .. words[1..]],
-            });
-    }
+    private static Task<RedisRig> StartAsync(int masters, string rules) => RedisRig.StartAsync(
+        masters, new() { ExtraArguments = ["--notify-keyspace-events", "KA", .. ArgumentsOf(rules)] });
+
+    /// <summary>The arguments of a server that has a user.</summary>
+    internal static string[] ArgumentsOf(string rules) =>
+        $"--{rules}".Replace("PASSWORD", Password, StringComparison.Ordinal).Split(' ');
 
     /// <summary>Gives a running server the documented user.</summary>
     /// <param name="server">The server.</param>

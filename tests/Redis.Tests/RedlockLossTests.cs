@@ -13,12 +13,11 @@ public sealed class RedlockLossTests
 
     /// <summary>The holder may be paused, or the reply to its renewal may never arrive.</summary>
     [RedisTheory]
-    [InlineData(LockMode.Exclusive, false)]
-    [InlineData(LockMode.Exclusive, true)]
-    [InlineData(LockMode.Shared, false)]
-    [InlineData(LockMode.Semaphore, true)]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
     [Trait(TestLength.Name, TestLength.Medium)]
-    public async Task Lease_WhoseMajorityEndedInARestart_StillExcludesOthers(LockMode mode, bool isContended)
+    public async Task Lease_WhoseMajorityEndedInARestart_StillExcludesOthers(LockMode mode)
     {
         await using var rig = await RedisRig.StartBehindPathsAsync(3);
         foreach (var path in rig.Paths)
@@ -29,9 +28,9 @@ public sealed class RedlockLossTests
         var service = rig.Service(ExcludeYoungMasters);
         var grant = await TakeOnAllMastersAsync(rig, service, mode);
 
-        // As if the third master had missed the grant. A contender's vote also keeps the renewal from writing there.
+        // As if the third master had missed the grant. A contender's vote keeps the renewal from writing there.
         var third = await rig.PlainAsync(2);
-        await (isContended ? third.StringSetAsync(RedisKey, "contender") : third.KeyDeleteAsync(RedisKey));
+        await third.StringSetAsync(RedisKey, "contender");
         await rig.Servers[1].KillAsync();
         rig.Paths[1].StepClock(TimeSpan.Zero);
         await rig.Servers[1].RestartAsync(keepData: false);
@@ -48,7 +47,7 @@ public sealed class RedlockLossTests
         async Task<bool> IsLostAsync()
         {
             var isLost = (await service.RenewAsync(Key, grant.LeaseId, Ttl)).Outcome == RenewOutcome.Lost;
-            if (isLost || !isContended)
+            if (isLost)
             {
                 await third.KeyDeleteAsync(RedisKey);
             }

@@ -74,6 +74,9 @@ internal sealed class RedlockLeaseStore
 
     public ThirdPartyKeys ThirdPartyKeys => new(_masters, _options, _time);
 
+    /// <summary>The guard of each master.</summary>
+    public IReadOnlyList<QuorumGuard> Voters => _voters;
+
     public QuorumOperations Operations => new(_voters, _options, _time);
 
     public bool IsDurable => true;

@@ -13,7 +13,9 @@ internal sealed class CatchUpAttempt(
 
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(1);
 
-    private readonly string _process = $"{RandomBits.Next():N}";
+    /// <summary>Identifies the claim to the copy, and shows an operator which process has it.</summary>
+    private readonly string _process = $"{Environment.MachineName}:{Environment.ProcessId}:{RandomBits.Next():N}";
+
     private (MasterRun Run, string Cause)? _logged;
     private TimeSpan _nextAt = TimeSpan.MinValue;
 
@@ -21,8 +23,9 @@ internal sealed class CatchUpAttempt(
     /// <returns>Whether this process has admitted the run.</returns>
     public async Task<bool> TryAsync(MasterRun run, CancellationToken cancellationToken)
     {
+        // A master that may soon vote anyway gains nothing from a copy.
         var started = time.Monotonic();
-        if (started < _nextAt)
+        if (started < _nextAt || target.VotesIn < RedlockQuorum.LongestUncheckedRound + RetryAfter)
         {
             return false;
         }

@@ -46,15 +46,17 @@ internal sealed class LockCopyPlanner(string name, int majority, string? kept)
         HasCopy = false;
 
         // Any other value may be the vote of a round in flight, by a client that does not know of the restart.
-        var mayReplace = target.IsMarked || target.Value == kept || target.Value == _copied;
+        var isCopy = target.IsMarked || target.Value == _copied;
+        var mayReplace = isCopy || target.Value == kept;
         if (held.Count == 0)
         {
             IsSettled = target.IsFree || !mayReplace || identities.Contains(target.Identity);
             return IsSettled ? null : new(name, target, LockReading.Free);
         }
 
+        // A value that the target has of its own is not revived by leaving it there.
         var lease = held.GroupBy(static source => source.Value).FirstOrDefault(votes =>
-            votes.Count() >= majority || (votes.Key == target.Value && votes.Count() == held.Count));
+            votes.Count() >= majority || (votes.Key == target.Value && !isCopy && votes.Count() == held.Count));
         return lease is not null && (target.IsFree || mayReplace || target.Value == lease.Key)
             ? new(name, target, Merge([.. lease], held))
             : null;

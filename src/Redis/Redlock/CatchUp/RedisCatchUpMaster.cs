@@ -51,7 +51,7 @@ internal sealed class RedisCatchUpMaster(
         var results = await RunAsync(
                 "write locks",
                 [.. _record, .. writes.SelectMany(static write => KeysOfLock(write.Name))],
-                [Milliseconds(options.MaxTtl), .. writes.SelectMany(ValuesOf)])
+                [.. writes.SelectMany(ValuesOf)])
             .ConfigureAwait(false);
         return (bool[])results!;
     }
@@ -116,7 +116,10 @@ internal sealed class RedisCatchUpMaster(
     private async Task<RedisResult> RunAsync(string verb, RedisKey[] keys, RedisValue[]? arguments = null)
     {
         RedisValue[] values =
-            [verb, run.Id, process, Milliseconds(MasterCopier.ClaimTtl), .. arguments ?? [], RedisValue.Null];
+        [
+            verb, run.Id, process, Milliseconds(MasterCopier.ClaimTtl), Milliseconds(options.MaxTtl),
+            .. arguments ?? [], RedisValue.Null,
+        ];
         var reply = await CallAsync(async () => await master.Link.EvaluateAsync(
                 await master.Link.ConnectAsync().ConfigureAwait(false), LeaseScripts.CatchUp, values, keys)
             .ConfigureAwait(false)).ConfigureAwait(false);
@@ -128,6 +131,7 @@ internal sealed class RedisCatchUpMaster(
         "restarted" => new($"{master.Name} has restarted during the copy"),
         "earlier release" => new(
             "a release before 0.8 uses it, and might count a vote from before the restart; upgrade all processes"),
+        "old enough" => new($"the uptime of {master.Name} is about to reach MaxTtl"),
         _ => new($"another process has {word} {master.Name}") { IsSuperseded = true },
     };
 

@@ -1,12 +1,13 @@
 -- Reads the locks of a quorum's masters, and writes them to a restarted one (see MasterCopier.cs).
 --
--- ARGV: the verb; the run id that the master must have; the id of the copying process; the TTL of its claim; the
--- arguments of the verb.
+-- ARGV: the verb; the run id that the master must have; the id of the copying process; the TTL of its claim; MaxTtl;
+-- the arguments of the verb.
 -- KEYS: for the verbs that write, those of QuorumRecord.Keys; then those of the verb.
 -- Returns true or a list, or a word that says why nothing was done.
 
-local verb, run, process, claim_ttl = unpack(ARGV, 1, 4)
-if not string.find(redis.call('INFO', 'server'), 'run_id:' .. run, 1, true) then return 'restarted' end
+local verb, run, process, claim_ttl, max_ttl = unpack(ARGV, 1, 5)
+local info = redis.call('INFO', 'server')
+if not string.find(info, 'run_id:' .. run, 1, true) then return 'restarted' end
 
 -- Returns the value of a string key and its remaining time. The value of any other key is empty.
 local function read(key)
@@ -65,12 +66,13 @@ if verb == 'read locks' then
   return locks
 end
 
--- The remaining verbs write. Guarantees: none of them changes a master that has been admitted.
-local admitted, copier, blocked, earlier, max_ttl = unpack(KEYS, 1, 5)
+-- The remaining verbs write. Guarantees: none of them changes a master that may vote.
+local admitted, copier, blocked, earlier, last_max_ttl = unpack(KEYS, 1, 5)
 if redis.call('GET', admitted) == run then return 'admitted' end
 if (redis.call('GET', copier) or process) ~= process then return 'claimed' end
 if verb == 'resign' then return redis.call('DEL', copier) >= 0 end
-if redis.call('GET', earlier) or redis.call('PTTL', max_ttl) == -1 then return 'earlier release' end
+if redis.call('GET', earlier) or redis.call('PTTL', last_max_ttl) == -1 then return 'earlier release' end
+if (string.match(info, 'uptime_in_seconds:(%d+)') + 1) * 1000 >= tonumber(max_ttl) then return 'old enough' end
 redis.call('SET', copier, process, 'PX', claim_ttl)
 if verb == 'claim' then return true end
 
@@ -95,30 +97,32 @@ end
 
 -- KEYS: fencing counters and high-water marks. ARGV: the value and the TTL of each.
 if verb == 'raise counters' then
-  for i = 1, #KEYS - 5 do raise(KEYS[5 + i], ARGV[3 + 2 * i], ARGV[4 + 2 * i]) end
+  for i = 1, #KEYS - 5 do raise(KEYS[5 + i], ARGV[4 + 2 * i], ARGV[5 + 2 * i]) end
   return true
 end
 
 -- Makes a lock hold a value, or with an empty one frees it. Guarantees: a value is never shortened; only a placeholder
--- replaces a value that the caller has not seen; and a lease whose removal has reached the master is not written.
+-- replaces a value that the caller has not seen, or for whose renewal the master has voted; and a lease whose removal
+-- has reached the master is not written.
 -- seen, seen_fence: the lock's value and its fence record before the other masters were read.
 -- journal, version, early: the lease's journal or empty, its version, and by how much it expires before the lease.
 -- Returns whether the lock has the value.
-local function write_lock(
-    lock, fence, marks, marks_ttl, seen, seen_fence, value, ttl, record, record_ttl, journal, version, early)
+local function write_lock(lock, fence, marks, seen, seen_fence, value, ttl, record, record_ttl, journal, version, early)
   if redis.call('PTTL', lock) == -1 then return true end
-  local held = read_lock(lock)
+  local held, counted = read_lock(lock), '{' .. lock .. '}:counted'
+  local is_counted = redis.call('GET', counted) == identity_of(held)
   if held == value or value == PLACEHOLDER then
     if value == '' then return true end
+    if is_counted then redis.call('SET', counted, identity_of(value), 'PX', max_ttl) end
     ttl = at_least(ttl, lock)
-  elseif held ~= seen or read(fence) ~= seen_fence then
+  elseif is_counted or held ~= seen or read(fence) ~= seen_fence then
     return false
   elseif value == '' then
     return redis.call('DEL', lock) == 1
   elseif is_marked(marks, value) then
     if identity_of(held) ~= identity_of(value) then return false end
   elseif #value == 32 and string.find(record, identity_of(value), 1, true) then
-    redis.call('SET', marks, string.sub(identity_of(value) .. ' ' .. read(marks), 1, 4 * 17), 'PX', marks_ttl)
+    redis.call('SET', marks, string.sub(identity_of(value) .. ' ' .. read(marks), 1, 4 * 17), 'PX', max_ttl)
   end
 
   local own, own_version, own_early = read_journal(lock, value)
@@ -132,10 +136,10 @@ local function write_lock(
   return true
 end
 
--- KEYS: as for 'read locks'. ARGV: the TTL of marks, and nine arguments of write_lock for each lock.
+-- KEYS: as for 'read locks'. ARGV: nine arguments of write_lock for each lock.
 local results = {}
 for i = 0, (#KEYS - 5) / 3 - 1 do
   local key, at = 6 + 3 * i, 6 + 9 * i
-  results[i + 1] = write_lock(KEYS[key], KEYS[key + 1], KEYS[key + 2], ARGV[5], unpack(ARGV, at, at + 8)) and 1 or 0
+  results[i + 1] = write_lock(KEYS[key], KEYS[key + 1], KEYS[key + 2], unpack(ARGV, at, at + 8)) and 1 or 0
 end
 return results

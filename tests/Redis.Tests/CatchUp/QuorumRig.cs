@@ -1,0 +1,61 @@
+using LockActors.Actors;
+using LockActors.Monitoring;
+using LockActors.Redis.Redlock;
+using LockActors.TestKit;
+
+namespace LockActors.Redis.Tests;
+
+/// <summary>Starts, restarts and reads the masters of a quorum whose uptime is far below <c>MaxTtl</c>.</summary>
+internal static class QuorumRig
+{
+    public const string Admitted = "{lock:}:admitted";
+
+    /// <summary>Starts masters, and declares them new.</summary>
+    public static async Task<RedisRig> StartAsync(int masters = 3, RedisServerOptions? options = null)
+    {
+        var rig = await RedisRig.StartAsync(masters, options);
+        await Task.WhenAll(rig.Servers.Select(AdmitAsync));
+        return rig;
+    }
+
+    public static RedisLeaseOptions Excluding(RedisLeaseOptions options) =>
+        options with { YoungMasters = YoungMasters.Exclude };
+
+    public static RedisLeaseOptions CatchingUp(RedisLeaseOptions options) =>
+        options with { YoungMasters = YoungMasters.CatchUp };
+
+    public static async Task<string> RunIdAsync(this RedisServer server) =>
+        new ServerInfo(await server.AskAsync("INFO server")).RunId;
+
+    public static async Task AdmitAsync(this RedisServer server) =>
+        await server.AskAsync($"SET {Admitted} {await server.RunIdAsync()}");
+
+    public static async Task<bool> IsAdmittedAsync(this RedisServer server) =>
+        await server.GetAsync(Admitted) == await server.RunIdAsync();
+
+    public static async Task<string?> GetAsync(this RedisServer server, string key) =>
+        await server.AskAsync($"EXISTS {key}") == "1" ? await server.AskAsync($"GET {key}") : null;
+
+    public static async Task<TimeSpan> LeftAsync(this RedisServer server, string key) =>
+        TimeSpan.FromMilliseconds(long.Parse(await server.AskAsync($"PTTL {key}"), provider: null));
+
+    public static QuorumOperations Operations(this ILeaseStore store) =>
+        store.Find<IHasQuorumOperations>()!.Operations;
+
+    public static async Task<StoreMaster> AskAsync(this ILeaseStore store, int master) =>
+        (await ((ILeaseStoreHealth)store).AskAsync())[master];
+
+    /// <summary>Waits until a store counts the vote of each master, or has found that it must not.</summary>
+    public static Task UntilStatusAsync(this ILeaseStore store, params VoterStatus[] expected)
+    {
+        var guards = ((RedlockLeaseStore)store).Voters;
+        return Poll.UntilAsync(
+            async () => (await Task.WhenAll(guards.Select(static guard =>
+                guard.GetStatusAsync(LockRequests.Patience).AsTask()))).SequenceEqual(expected),
+            () => $"the masters to be {string.Join(", ", expected)}",
+            LockRequests.Patience);
+    }
+
+    public static Task UntilValueAsync(this RedisServer server, string key, string? value) => Poll.UntilAsync(
+        async () => await server.GetAsync(key) == value, $"the value of {key}", LockRequests.Patience);
+}

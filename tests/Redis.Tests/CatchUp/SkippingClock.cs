@@ -1,0 +1,29 @@
+using LockActors.TestKit;
+
+namespace LockActors.Redis.Tests;
+
+/// <summary>A running clock that a test can move ahead. Its timers keep their real time, so that a skip times no
+/// command out.</summary>
+internal sealed class SkippingClock : TimeProvider
+{
+    private long _skipped;
+
+    /// <summary>Whether a timer fires at once, and the clock skips its time.</summary>
+    public bool SkipsTimers { get; init; }
+
+    public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+    public void Skip(TimeSpan span) => Interlocked.Add(ref _skipped, span.Ticks);
+
+    public override long GetTimestamp() => LivedTime.Now.Ticks + Interlocked.Read(ref _skipped);
+
+    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+    {
+        if (SkipsTimers)
+        {
+            Skip(dueTime);
+        }
+
+        return LivedTimeProvider.Instance.CreateTimer(callback, state, SkipsTimers ? TimeSpan.Zero : dueTime, period);
+    }
+}
