@@ -1,10 +1,13 @@
 #!/usr/bin/env bash
 # Replaces the silos of a cluster one by one, from the release of a commit to today's build, under the load of clients
-# of both, and says which promises were kept. Usage: eng/upgrade.sh [--delay-ms N] [--held] FROM [COUNT]
+# of both, and says which promises were kept.
+# Usage: eng/upgrade.sh [--delay-ms N] [--held|--patch|--patch-kill] FROM [COUNT]
 # COUNT is the number of rounds. Each reply of Redis is delayed by N ms, by default 2; 0 turns that off.
 # With --held, it only replaces an application's two silos while a client holds COUNT locks, by default 20,000. All
 # processes then share one core. FROM must be 0.6 or later, or "today" for a deployment within today's build.
-# Before that, it runs eng/extensions.sh FROM.
+# With --patch, it restarts the COUNT masters of a quorum instead, by default 3, under 10,000 held locks. One silo is of
+# FROM, which may be "today", and one of today's build. --patch-kill also kills the silo that copies to the second master.
+# Without one of these flags, it first runs eng/extensions.sh FROM.
 # A release with saved locks also gets semaphores and read locks, and is first upgraded and rolled back.
 # From the second round on, silos of today's build take the place of silos of today's build.
 # What is built of FROM stays in artifacts/upgrade/FROM; LOCKACTORS_RELEASE_BIN names the bin folder of a build
@@ -19,7 +22,7 @@ quiet=(-v q)
 
 build_today() {
   local project
-  for project in src/Silo tests/support/Upgrade tests/support/UpgradeClient; do
+  for project in src/Silo src/Cli tests/support/Upgrade tests/support/UpgradeClient; do
     dotnet_build "$root/$project" "${quiet[@]}" || return 1
   done
 }
@@ -34,9 +37,13 @@ if [[ ${1:-} == --held ]]; then
   kind=held count=20000 pin=(taskset -c 0)
   command -v taskset >/dev/null || give_up "taskset is not on PATH."
   shift
+elif [[ ${1:-} == --patch || ${1:-} == --patch-kill ]]; then
+  kind=${1#--} count=3
+  shift
 fi
 if (($# < 1 || $# > 2)) || [[ $1 == -* || ! $delay =~ ^[0-9]{1,4}$ ]]; then
-  echo "Usage: eng/upgrade.sh [--delay-ms N] [--held] FROM [COUNT], where FROM is the commit or tag of a release" >&2
+  echo "Usage: eng/upgrade.sh [--delay-ms N] [--held|--patch|--patch-kill] FROM [COUNT]," \
+    "where FROM is the commit or tag of a release" >&2
   exit 64
 fi
 command -v redis-server >/dev/null || give_up "redis-server is not on PATH."
@@ -47,10 +54,10 @@ client=bin/LockActors.UpgradeClient/release/LockActors.UpgradeClient.dll
 run() { # NAME SILO CLIENT SAVES_LOCKS
   mkdir -p "$artifacts/upgrade/$1/run" && cd "$artifacts/upgrade/$1/run" || exit 69
   "${pin[@]}" dotnet "$artifacts/bin/LockActors.Upgrade/release/LockActors.Upgrade.dll" "$kind" "$count" "$delay" "$@" \
-    "$silo" "$artifacts/$client"
+    "$silo" "$artifacts/$client" "$artifacts/bin/LockActors.Cli/release/lockctl.dll"
 }
 
-if [[ $kind == held && $1 == today ]]; then
+if [[ $kind != load && $1 == today ]]; then
   build_today || give_up "this tree could not be built."
   run today "$silo" "$artifacts/$client" true
   exit
@@ -63,7 +70,7 @@ bin=${LOCKACTORS_RELEASE_BIN:-$folder/build/bin}
 mkdir -p "$folder"
 saves=false
 git -C "$root" grep -q 'record SavedLock' "$commit" -- src && saves=true
-[[ $kind == load || $saves == true ]] || give_up "--held needs release 0.6 or later."
+[[ $kind == load || $saves == true ]] || give_up "--$kind needs release 0.6 or later."
 
 if [[ ! -f $bin/LockActors.Silo/release/LockActors.Silo.dll || ! -d $bin/LockActors.Cli/release ]]; then
   take_out "$commit" "$folder/source" || give_up "$name could not be taken out of the history."

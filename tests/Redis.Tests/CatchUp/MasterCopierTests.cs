@@ -355,7 +355,7 @@ public sealed class MasterCopierTests : IAsyncLifetime
         var error = await Assert.ThrowsAsync<CatchUpException>(() => CopyAsync());
 
         Assert.Equal($"{_rig.Servers[master].EndPoint} has restarted during the copy", error.Message);
-        Assert.Null(await Target.GetAsync(QuorumRig.Admitted));
+        Assert.Null(await Target.GetAsync(QuorumMarker.Key));
     }
 
     [RedisTheory]
@@ -395,7 +395,7 @@ public sealed class MasterCopierTests : IAsyncLifetime
     private async Task StartAsync(int masters = 3, TimeSpan? maxTtl = null)
     {
         _rig = await QuorumRig.StartAsync(masters);
-        await Target.AskAsync($"DEL {QuorumRig.Admitted}");
+        await Target.AskAsync($"DEL {QuorumMarker.Key}");
         _store = _rig.Store(QuorumRig.Excluding);
         await _store.UntilStatusAsync([Young, .. Enumerable.Repeat(Voter, masters - 1)]);
         var options = new RedisLeaseOptions { CommandTimeout = TimeSpan.FromSeconds(30) };

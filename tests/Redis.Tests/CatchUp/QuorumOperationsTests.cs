@@ -26,7 +26,7 @@ public sealed class QuorumOperationsTests
     [InlineData(0, "lock:held", "has the key lock:held")]
     [InlineData(1, "{lock:released}:fence", "has the key {lock:released}:fence")]
     [InlineData(2, "{lock:7}:top", "has the key {lock:7}:top")]
-    [InlineData(2, QuorumRig.Admitted, "has voted before its restart")]
+    [InlineData(2, QuorumMarker.Key, "has voted before its restart")]
     public async Task Initialize_WhereOneMasterShowsUse_AdmitsNone(int used, string key, string reason)
     {
         await using var rig = await RedisRig.StartAsync(3);
@@ -34,7 +34,7 @@ public sealed class QuorumOperationsTests
 
         Assert.Equal(new(QuorumInitOutcome.Used, $"{rig.Servers[used].EndPoint} {reason}"), await InitializeAsync(rig));
 
-        Assert.DoesNotContain(true, await Task.WhenAll(rig.Servers.Select(QuorumRig.IsAdmittedAsync)));
+        Assert.DoesNotContain(true, await Task.WhenAll(rig.Servers.Select(QuorumMarker.IsAdmittedAsync)));
     }
 
     [RedisFact]
@@ -71,14 +71,14 @@ public sealed class QuorumOperationsTests
 
         await rig.Servers[0].RestartAsync(keepData: true);
 
-        Assert.NotNull(await rig.Servers[0].GetAsync(QuorumRig.Admitted));
+        Assert.NotNull(await rig.Servers[0].GetAsync(QuorumMarker.Key));
         await rig.Store(QuorumRig.Excluding).UntilStatusAsync(Young, Voter, Voter);
     }
 
     [RedisTheory]
     [InlineData("PING", null)]
-    [InlineData($"DEL {QuorumRig.Admitted}", "has no vote until it has caught up, or has an uptime of 10m")]
-    [InlineData($"MSET {QuorumRig.Admitted} earlier {{lock:}}:copier other", "is catching up")]
+    [InlineData($"DEL {QuorumMarker.Key}", "has no vote until it has caught up, or has an uptime of 10m")]
+    [InlineData($"MSET {QuorumMarker.Key} earlier {{lock:}}:copier other", "is catching up")]
     [InlineData("SET {lock:}:blocked 1", "blocks locks")]
     [InlineData("SET {lock:}:maxttl 600000", "which has all of its leases only at an uptime of 20m")]
     [InlineData("REPLICAOF 127.0.0.1 0", "is a replica")]

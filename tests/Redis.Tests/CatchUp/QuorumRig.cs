@@ -8,13 +8,11 @@ namespace LockActors.Redis.Tests;
 /// <summary>Starts, restarts and reads the masters of a quorum whose uptime is far below <c>MaxTtl</c>.</summary>
 internal static class QuorumRig
 {
-    public const string Admitted = "{lock:}:admitted";
-
     /// <summary>Starts masters, and declares them new.</summary>
     public static async Task<RedisRig> StartAsync(int masters = 3, RedisServerOptions? options = null)
     {
         var rig = await RedisRig.StartAsync(masters, options);
-        await Task.WhenAll(rig.Servers.Select(AdmitAsync));
+        await Task.WhenAll(rig.Servers.Select(QuorumMarker.AdmitAsync));
         return rig;
     }
 
@@ -23,18 +21,6 @@ internal static class QuorumRig
 
     public static RedisLeaseOptions CatchingUp(RedisLeaseOptions options) =>
         options with { YoungMasters = YoungMasters.CatchUp };
-
-    public static async Task<string> RunIdAsync(this RedisServer server) =>
-        new ServerInfo(await server.AskAsync("INFO server")).RunId;
-
-    public static async Task AdmitAsync(this RedisServer server) =>
-        await server.AskAsync($"SET {Admitted} {await server.RunIdAsync()}");
-
-    public static async Task<bool> IsAdmittedAsync(this RedisServer server) =>
-        await server.GetAsync(Admitted) == await server.RunIdAsync();
-
-    public static async Task<string?> GetAsync(this RedisServer server, string key) =>
-        await server.AskAsync($"EXISTS {key}") == "1" ? await server.AskAsync($"GET {key}") : null;
 
     public static async Task<TimeSpan> LeftAsync(this RedisServer server, string key) =>
         TimeSpan.FromMilliseconds(long.Parse(await server.AskAsync($"PTTL {key}"), provider: null));

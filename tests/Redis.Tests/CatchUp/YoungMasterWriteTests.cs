@@ -177,7 +177,7 @@ public sealed class YoungMasterWriteTests
 
     private static async Task<ILeaseStore> StoreBesideYoungAsync(RedisRig rig, int young = 0)
     {
-        await rig.Servers[young].AskAsync($"DEL {QuorumRig.Admitted}");
+        await rig.Servers[young].AskAsync($"DEL {QuorumMarker.Key}");
         var store = rig.Store(QuorumRig.Excluding);
         await store.UntilStatusAsync([.. Enumerable.Range(0, 3).Select(at => at == young ? Young : Voter)]);
         return store;

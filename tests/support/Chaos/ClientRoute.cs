@@ -1,4 +1,5 @@
 using LockActors.Actors;
+using LockActors.Chaos.Stores;
 using LockActors.Client.Http;
 using LockActors.Cluster;
 using LockActors.Redis;
@@ -21,19 +22,22 @@ internal static class ClientRoute
 
     public static LockMode[] ModesOf(string[] way) => way switch
     {
-        ["redis", _, _, _] or ["file", _] => [LockMode.Exclusive, LockMode.Shared, LockMode.Semaphore],
+        ["redis", _, _, _, _] or ["file", _] => [LockMode.Exclusive, LockMode.Shared, LockMode.Semaphore],
         ["redis", ..] => [LockMode.Exclusive],
         _ => [LockMode.Exclusive, LockMode.Shared, LockMode.Semaphore, LockMode.Upgradeable],
     };
 
     private static LocalLockService OverRedis(string[] words, LogLines errors, bool isHealthy)
     {
-        var limits = isHealthy ? HealthyRun.Limits : new LockLimits { MaxTtl = Load.Ttl };
+        var catchesUp = bool.Parse(words[2]);
+        var maxTtl = catchesUp ? CatchingUpMasters.LongTtl : Load.Ttl;
+        var limits = isHealthy ? HealthyRun.Limits : new LockLimits { MaxTtl = maxTtl };
         var options = new RedisLeaseOptions
         {
             Replicas = CommandLine.Number("replicas", words[0], 0),
             ShortFences = bool.Parse(words[1]),
-            Masters = words[2..],
+            YoungMasters = catchesUp ? YoungMasters.CatchUp : YoungMasters.Exclude,
+            Masters = words[3..],
             MaxTtl = limits.MaxTtl,
         };
         var store = RedisLeaseStores.Create(isHealthy ? HealthyRun.Patient(options) : options, log: errors);

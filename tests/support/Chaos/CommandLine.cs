@@ -9,8 +9,8 @@ namespace LockActors.Chaos;
 internal static class CommandLine
 {
     public const string Usage = """
-        Usage: [--minutes N] [--seed N] [--setups redis,replicas,awaited,sentinel,cluster,quorum,postgres,healthy]
-                 [--delay-ms N]
+        Usage: [--minutes N] [--seed N] [--delay-ms N]
+                 [--setups redis,replicas,awaited,sentinel,cluster,quorum,catchup,postgres,healthy]
                failovers [N] | kills [N [HOME]] | file-kills [N] | drain [KEYS]
         The setups share the minutes; healthy, which has no faults, gets a fifth of a share.
         --delay-ms delays each reply of the store, as a network does; 0 turns that off.

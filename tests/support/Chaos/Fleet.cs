@@ -15,10 +15,11 @@ internal sealed class Fleet : IDisposable
     public Fleet(Store store, RedisServer membership, Random random, bool isHealthy)
     {
         AppDomain.CurrentDomain.ProcessExit += EndAll;
+        var maxTtl = store.CatchesUp ? CatchingUpMasters.LongTtl : Load.Ttl;
         string[] args =
         [
             "--cluster-id", _clusterId, "--clustering", "redis", "--cluster-redis", membership.EndPoint,
-            .. isHealthy ? HealthyRun.SiloArguments : ["--Limits:MaxTtl", $"{Load.Ttl}"],
+            .. isHealthy ? HealthyRun.SiloArguments : ["--Limits:MaxTtl", $"{maxTtl}"],
         ];
         string[] flags = isHealthy ? [HealthyRun.Flag] : [];
         for (var i = 0; i < 2; i++)
@@ -27,7 +28,8 @@ internal sealed class Fleet : IDisposable
             Silos.Add(new SiloProcess(i, "LockActors.Silo", args, store.OpenForSilo(shortFences)));
             if (store.Open() is [_, ..] masters)
             {
-                string[] way = [.. flags, "redis", $"{store.Awaited}", $"{shortFences}", .. masters];
+                string[] way =
+                    [.. flags, "redis", $"{store.Awaited}", $"{shortFences}", $"{store.CatchesUp}", .. masters];
                 Clients.Add(new($"redis{i}", random.Next(), way));
             }
         }

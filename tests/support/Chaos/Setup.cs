@@ -13,6 +13,9 @@ internal enum Setup
     /// <summary>One Redis, and no fault.</summary>
     Healthy,
 
-    /// <summary>A Redis Cluster. It comes last because a setup's number is a part of its seed.</summary>
+    /// <summary>A Redis Cluster. New setups come last, because a setup's number is a part of its seed.</summary>
     Cluster,
+
+    /// <summary>A quorum whose restarted masters catch up.</summary>
+    CatchUp,
 }

@@ -6,11 +6,17 @@ namespace LockActors.TestKit;
 
 public sealed partial class RedisServer
 {
+    /// <summary>Reads a string key; null if it does not exist.</summary>
+    public Task<string?> GetAsync(string key) => AskOrNullAsync($"GET {key}");
+
     /// <summary>Sends one command by a connection of its own.</summary>
     /// <param name="command">The command, with a space between its words.</param>
     /// <returns>Its reply, which must be no list.</returns>
     /// <exception cref="InvalidOperationException">Redis refused; the message says why.</exception>
-    public async Task<string> AskAsync(string command)
+    public async Task<string> AskAsync(string command) =>
+        await AskOrNullAsync(command) ?? throw new FormatException($"{command}: the reply is null");
+
+    private async Task<string?> AskOrNullAsync(string command)
     {
         if (IsGarnet && command.StartsWith("KEYS ", StringComparison.OrdinalIgnoreCase))
         {
@@ -32,6 +38,11 @@ public sealed partial class RedisServer
         if (first[0] != '$')
         {
             return first[1..];
+        }
+
+        if (first == "$-1")
+        {
+            return null;
         }
 
         var text = new char[int.Parse(first.AsSpan(1), NumberStyles.None, CultureInfo.InvariantCulture)];

@@ -12,16 +12,19 @@ namespace LockActors.UpgradeClient;
 /// <summary>An application's own silo with lock grains, and otherwise Orleans' default settings.</summary>
 internal static class ApplicationSilo
 {
-    /// <summary>Prints "ready" and its warnings, and runs until SIGTERM.</summary>
-    public static async Task RunAsync(string redis, string clusterId, int port, int gatewayPort)
+    /// <summary>Prints "ready", its warnings and the events of its store, and runs until SIGTERM.</summary>
+    /// <param name="redis">The Redis of the membership table.</param>
+    public static async Task RunAsync(
+        string redis, RedisLeaseOptions store, string clusterId, int port, int gatewayPort)
     {
         using var host = new HostBuilder()
             .UseConsoleLifetime()
             .ConfigureLogging(static logging => logging
                 .SetMinimumLevel(LogLevel.Warning)
+                .AddFilter("LockActors.Redis", LogLevel.Information)
                 .AddSimpleConsole(static console => (console.SingleLine, console.TimestampFormat) = (true, "mm:ss.f ")))
             .ConfigureServices(services => services
-                .AddRedisLeaseStore(new RedisLeaseOptions { Masters = [redis] })
+                .AddRedisLeaseStore(store)
 
                 // The build against a release has no code generator that would list its assemblies.
                 .AddSerializer(static serializer => serializer
@@ -32,7 +35,7 @@ internal static class ApplicationSilo
                 .Configure<ClusterOptions>(
                     options => (options.ClusterId, options.ServiceId) = (clusterId, "lockactors"))
                 .ConfigureEndpoints(IPAddress.Loopback, port, gatewayPort)
-                .AddLockGrains())
+                .AddLockGrains(options => options.Limits = LockLimits.Default.WithMaxTtl(store.MaxTtl)))
             .Build();
         await host.StartAsync();
         Console.WriteLine("ready");

@@ -14,17 +14,47 @@ internal static class HoldingLoad
         Exclusive with { Mode = LockMode.Semaphore, Limit = 3 },
     ];
 
-    /// <summary>Prints "ready". It then answers each line with the number of lost locks, and with the shortest
-    /// validity in milliseconds that a lock has had since the previous line.</summary>
-    public static async Task RunAsync(ILockService service, int count)
+    private static readonly ParallelOptions Paced = new() { MaxDegreeOfParallelism = 64 };
+
+    /// <summary>Prints "ready". It then answers each line with the number of lost locks, the shortest validity in
+    /// milliseconds that a lock has had since the previous line, and the granted and failed acquires of busy keys.
+    /// Before it answers the line "renew", it renews every lock.</summary>
+    /// <param name="longTtl">If it is given, a tenth of the locks have this TTL, a quarter are upgradeable, and a
+    /// <see cref="BusyLoad"/> runs.</param>
+    public static async Task RunAsync(ILockService service, int count, TimeSpan? longTtl)
     {
         await using var client = new LockClient(service);
+        var modes = longTtl is null ? Modes : [.. Modes, Exclusive with { Mode = LockMode.Upgradeable }];
         var handles = new ILockHandle[count];
-        await Parallel.ForAsync(
-            0, count, new ParallelOptions { MaxDegreeOfParallelism = 64 },
-            async (i, token) => handles[i] = await client.AcquireAsync($"held/{i}", Modes[i % Modes.Length], token));
+        await Parallel.ForAsync(0, count, Paced, async (i, token) =>
+        {
+            var options = modes[i % modes.Length];
+            options = i < count / 10 && longTtl is { } ttl ? options with { Ttl = ttl } : options;
+            handles[i] = await client.AcquireAsync($"held/{i}", options, token);
+        });
+        var busy = new BusyLoad(client, modes);
+        using var stop = new CancellationTokenSource();
+        var running = longTtl is null ? Task.CompletedTask : busy.RunAsync(longTtl.Value, stop.Token);
         Console.WriteLine("ready");
+        await AnswerAsync(handles, busy);
+        await stop.CancelAsync();
+        await running;
+    }
 
+    private static async ValueTask RenewAsync(ILockHandle handle, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await handle.RenewAsync(cancellationToken);
+        }
+        catch (LockLostException)
+        {
+            // The handle is counted as lost.
+        }
+    }
+
+    private static async Task AnswerAsync(ILockHandle[] handles, BusyLoad busy)
+    {
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1));
         while (true)
         {
@@ -41,8 +71,13 @@ internal static class HoldingLoad
                 return;
             }
 
+            if (question == "renew")
+            {
+                await Parallel.ForEachAsync(handles, Paced, RenewAsync);
+            }
+
             var lost = handles.Count(static handle => !handle.IsHeld);
-            Console.WriteLine($"{question}: {lost} {(long)shortest.TotalMilliseconds}");
+            Console.WriteLine($"{question}: {lost} {(long)shortest.TotalMilliseconds} {busy.Granted} {busy.Failed}");
         }
     }
 }

@@ -1,25 +1,37 @@
 #if SAVED_LOCKS
 using System.Globalization;
+using LockActors.Redis;
 #endif
 using LockActors.UpgradeClient;
 
 // NAME NEXT http SERVER | NAME NEXT orleans MEMBERSHIP CLUSTER-ID: a client that loads a cluster while its silos are
 // replaced, from the first line that it reads to the line "end". After "go saving" it also saves locks, and each line
 // in between makes it resume released ones. It is compiled against releases too, so it uses only what they have.
-// silo REDIS CLUSTER-ID PORT GATEWAY-PORT | hold REDIS CLUSTER-ID LOCKS: an application's silo, and a client of it.
+// silo REDIS CLUSTER-ID PORT GATEWAY-PORT [MASTERS YOUNG-MASTERS MAX-TTL]: an application's silo.
+// hold REDIS CLUSTER-ID LOCKS | busy REDIS CLUSTER-ID LOCKS LONG-TTL: a client of it.
 #if SAVED_LOCKS
 if (args[0] == "silo")
 {
-    await ApplicationSilo.RunAsync(args[1], args[2], Number(args[3]), Number(args[4]));
+    var store = args is [_, _, _, _, _, var masters, var young, var maxTtl]
+        ? new RedisLeaseOptions
+        {
+            Masters = masters.Split(','),
+            YoungMasters = Enum.Parse<YoungMasters>(young),
+            MaxTtl = Duration(maxTtl),
+        }
+        : new RedisLeaseOptions { Masters = [args[1]] };
+    await ApplicationSilo.RunAsync(args[1], store, args[2], Number(args[3]), Number(args[4]));
     return;
 }
 
-if (args[0] == "hold")
+if (args[0] is "hold" or "busy")
 {
     await using var cluster = await Connection.OverOrleansAsync(args[1], args[2]);
-    await HoldingLoad.RunAsync(cluster.Service, Number(args[3]));
+    await HoldingLoad.RunAsync(cluster.Service, Number(args[3]), args[0] == "busy" ? Duration(args[4]) : null);
     return;
 }
+
+static TimeSpan Duration(string text) => TimeSpan.Parse(text, CultureInfo.InvariantCulture);
 
 static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
 #endif

@@ -12,6 +12,9 @@ internal abstract class Store(params IAsyncDisposable[] servers) : IAsyncDisposa
     /// <summary>How many replicas must have a lease.</summary>
     public int Awaited { get; init; }
 
+    /// <summary>Whether processes make restarted masters catch up.</summary>
+    public virtual bool CatchesUp => false;
+
     /// <summary>The delay of each reply to a silo or a client process.</summary>
     public TimeSpan Latency { get; private set; }
 
@@ -34,6 +37,7 @@ internal abstract class Store(params IAsyncDisposable[] servers) : IAsyncDisposa
                 new Replicas(await ReplicatedRedis.StartAsync(TimeSpan.FromMilliseconds(20), options)) { Awaited = 1 },
             Setup.Sentinel => new Sentinel(await RedisSentinel.StartAsync(new() { Latency = latency })),
             Setup.Cluster => await Shards.StartAsync(latency),
+            Setup.CatchUp => await CatchingUpMasters.StartAsync(),
             Setup.Postgres => new Postgres(await PostgresServer.StartAsync()),
             _ => new Masters(await Task.WhenAll(
                 Enumerable.Repeat(options, setup == Setup.Quorum ? 3 : 1).Select(RedisServer.StartAsync))),
@@ -49,6 +53,7 @@ internal abstract class Store(params IAsyncDisposable[] servers) : IAsyncDisposa
     public virtual Dictionary<string, string> OpenForSilo(bool shortFences) => Open()
         .Select(static (master, i) => ($"LOCKACTORS_STORE__MASTERS__{i}", master))
         .Append(("LOCKACTORS_STORE__REPLICAS", $"{Awaited}"))
+        .Append(("LOCKACTORS_STORE__YOUNGMASTERS", CatchesUp ? "catch-up" : "exclude"))
         .Append(("LOCKACTORS_STORE__SHORTFENCES", $"{shortFences}")).ToDictionary();
 
     /// <inheritdoc cref="LatencyCheck.RunAsync"/>

@@ -1,0 +1,149 @@
+using System.Globalization;
+using LockActors.TestKit;
+
+namespace LockActors.Upgrade;
+
+/// <summary>One client holds many locks on two silos, and keeps some keys busy. Each master of their quorum restarts
+/// empty, as soon as <c>lockctl wait</c> allows it.</summary>
+/// <param name="lockctl">The assembly of today's lockctl.</param>
+/// <param name="maxTtl">The <c>MaxTtl</c> of all processes. A tenth of the locks have four fifths of it.</param>
+internal sealed class MasterPatching(RedisServer membership, RedisServer[] masters, string lockctl, TimeSpan maxTtl)
+    : IDisposable
+{
+    /// <summary>Longer than the default TTL, so that a lock that is no longer renewed is lost by then.</summary>
+    private static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(32);
+
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+
+    private readonly string _clusterId = $"patch-{Guid.NewGuid():N}";
+    private readonly List<ChildProcess> _silos = [];
+    private ChildProcess? _client;
+
+    private string Store => string.Join(',', masters.Select(static master => master.AnnouncedEndPoint));
+
+    /// <summary>Whether the silo that copies the leases to the second master is killed meanwhile.</summary>
+    private bool KillsCopier { get; init; }
+
+    /// <param name="other">The build of the second silo; the first is of <paramref name="today"/>. An earlier release
+    /// waits for <c>MaxTtl</c>, which is then shortened.</param>
+    /// <returns>Whether no lock was lost, and no acquire failed.</returns>
+    public static async Task<bool> RunAsync(
+        int masterCount, Build today, Build other, string lockctl, TimeSpan latency, bool killsCopier)
+    {
+        await using var membership = await RedisServer.StartAsync();
+        var masters = await Task.WhenAll(
+            Enumerable.Range(0, masterCount).Select(_ => RedisServer.StartAsync(new() { Latency = latency })));
+        try
+        {
+            var maxTtl = other.Name == today.Name ? TimeSpan.FromMinutes(10) : TimeSpan.FromSeconds(40);
+            using var patching = new MasterPatching(membership, masters, lockctl, maxTtl) { KillsCopier = killsCopier };
+            AppDomain.CurrentDomain.ProcessExit += (_, _) => patching.Dispose();
+            return await patching.RunAsync(today, other);
+        }
+        finally
+        {
+            await Task.WhenAll(masters.Select(static master => master.DisposeAsync().AsTask()));
+        }
+    }
+
+    public void Dispose()
+    {
+        _client?.Dispose();
+        _client = null;
+        _silos.ForEach(static silo => silo.Dispose());
+        _silos.Clear();
+    }
+
+    private static TimeSpan Now() => TimeProvider.System.Monotonic();
+
+    private async Task<bool> RunAsync(Build today, Build other)
+    {
+        const int Locks = 10_000;
+        var isMixed = other.Name != today.Name;
+        await LockctlAsync("init");
+
+        // An earlier release ignores the markers.
+        await PassAsync(isMixed ? maxTtl : TimeSpan.Zero);
+        await StartSiloAsync(today, "CatchUp");
+        await StartSiloAsync(other, isMixed ? "Exclude" : "CatchUp");
+        string[] args = ["busy", membership.EndPoint, _clusterId, $"{Locks}", $"{maxTtl * 0.8}"];
+        _client = new(Build.Start(today.Client, args));
+        await _client.HearAsync("ready");
+        await LockctlAsync("wait");
+        Console.WriteLine(
+            $"A client holds {Locks:N0} locks on silos of {today.Name} and {other.Name}, with {masters.Length} masters "
+            + $"and a MaxTtl of {maxTtl}. Cores: {Environment.ProcessorCount}.");
+        foreach (var (at, master) in masters.Index())
+        {
+            await master.RestartAsync(keepData: false);
+            var restarted = Now();
+            var killing = KillsCopier && at == 1 ? KillCopierAsync(master) : Task.CompletedTask;
+            var voting = isMixed ? Task.FromResult("") : TimeAdmissionAsync(master, restarted);
+            await LockctlAsync("wait");
+            var waited = Now() - restarted;
+            await killing;
+            await ReportAsync($"Master {at + 1}: {await voting}lockctl wait returned after {waited.TotalSeconds:0.0} s");
+        }
+
+        await PassAsync(Aftermath);
+        _client.Tell("renew");
+        await _client.HearAsync("renew:");
+        var (lost, failed) = await ReportAsync($"{Aftermath.TotalSeconds} s later, and after a renewal of every lock");
+        await File.WriteAllLinesAsync("patch.log", [.. _silos.SelectMany(static silo => silo.Lines), .. _client.Lines]);
+        return lost == 0 && failed == 0;
+    }
+
+    private static async Task PassAsync(TimeSpan span)
+    {
+        using var timer = new PeriodicTimer(span + TimeSpan.FromMilliseconds(1));
+        await timer.WaitForNextTickAsync();
+    }
+
+    private static async Task<string> TimeAdmissionAsync(RedisServer master, TimeSpan restarted)
+    {
+        await Poll.UntilAsync(master.IsAdmittedAsync, "the master to catch up", Patience);
+        return $"voted after {(Now() - restarted).TotalSeconds:0.0} s; ";
+    }
+
+    /// <summary>The copy has begun when the master has the fencing counter of a lock that is not renewed yet.</summary>
+    private async Task KillCopierAsync(RedisServer master)
+    {
+        await Poll.UntilAsync(
+            async () => await master.GetAsync("{lock:held/0}:fence") is not null, "the copy to begin", Patience);
+        var claim = await master.GetAsync("{lock:}:copier") ?? throw new InvalidOperationException("The copy is over.");
+        await _silos.Single(silo => claim.Contains($":{silo.Process.Id}:", StringComparison.Ordinal)).KillAsync();
+        Console.WriteLine("The silo that was copying has been killed.");
+    }
+
+    private async Task LockctlAsync(string command)
+    {
+        string[] args = [command, "--store", Store, "--max-ttl", $"{maxTtl.TotalSeconds}s"];
+        using var child = new ChildProcess(Build.Start(lockctl, args));
+        await child.Process.WaitForExitAsync().WaitAsync(Patience);
+        if (child.Process.ExitCode != 0)
+        {
+            throw new InvalidOperationException($"lockctl {command} failed: {string.Join('\n', child.Lines)}");
+        }
+    }
+
+    private async Task StartSiloAsync(Build build, string youngMasters)
+    {
+        var ports = FreePorts.Find(2);
+        string[] args =
+            ["silo", membership.EndPoint, _clusterId, $"{ports[0]}", $"{ports[1]}", Store, youngMasters, $"{maxTtl}"];
+        _silos.Add(new ChildProcess(Build.Start(build.Client, args)));
+        await _silos[^1].HearAsync("ready");
+    }
+
+    private async Task<(int Lost, int Failed)> ReportAsync(string stage)
+    {
+        var question = $"{Guid.NewGuid():N}";
+        _client!.Tell(question);
+        var answer = (await _client.HearAsync($"{question}:")).Split(' ')
+            .Select(static number => int.Parse(number, CultureInfo.InvariantCulture)).ToArray();
+        Console.WriteLine(
+            $"{stage}. So far {answer[0]:N0} locks were lost, and {answer[3]:N0} of {answer[2] + answer[3]:N0} "
+            + $"acquires failed. The shortest validity was {answer[1] / 1000.0:0.0} s.");
+        return (answer[0], answer[3]);
+    }
+}
