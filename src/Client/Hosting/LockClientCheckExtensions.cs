@@ -8,7 +8,8 @@ namespace Microsoft.Extensions.DependencyInjection;
 public static class LockClientCheckExtensions
 {
     /// <summary>Adds a health check that fails while the lock client's service does not respond. It is degraded
-    /// while Redis refuses leases or evicts keys, and its description gives the cause.</summary>
+    /// while Redis refuses leases or evicts keys, or too few masters of a quorum can vote. Its description gives the
+    /// cause.</summary>
     /// <param name="builder">The health checks builder.</param>
     /// <param name="name">The name of the check. Default: <c>lock-client</c>.</param>
     /// <param name="client">The name of a named lock client. Default: null, the default client.</param>

@@ -111,8 +111,8 @@ internal sealed class RedlockLeaseStore
 
     public async Task<IReadOnlyList<StoreFinding>> CheckMastersAsync(TimeSpan wait)
     {
-        var each = await Task.WhenAll(_masters.Select(master => master.Check.ReadAsync(wait))).ConfigureAwait(false);
-        return [.. each.SelectMany(static found => found), .. _findings.All.Select(static one => one.Value)];
+        var findings = await QuorumCheck.ReadAsync(_masters, Majority, wait).ConfigureAwait(false);
+        return [.. findings, .. _findings.All.Select(static one => one.Value)];
     }
 
     public IDisposable? WatchOutside(LockKey key, Action onFreed) => null;

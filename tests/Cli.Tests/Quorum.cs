@@ -1,0 +1,20 @@
+using LockActors.TestKit;
+
+namespace LockActors.Cli.Tests;
+
+/// <summary>Three Redis masters that have just started, and have never been used.</summary>
+internal sealed class Quorum(RedisServer[] masters) : IAsyncDisposable
+{
+    public RedisServer this[int index] => masters[index];
+
+    public string[] Addresses => [.. masters.Select(static master => $"{master.EndPoint},{PatientRedis.Words}")];
+
+    /// <summary>The options of lockctl that name the masters.</summary>
+    public string[] Store => ["--store", string.Join(',', Addresses)];
+
+    public static async Task<Quorum> StartAsync() => new(await Task.WhenAll(Enumerable.Range(0, 3)
+        .Select(static _ => RedisServer.StartAsync(new RedisServerOptions { MayHaveForgotten = true }))));
+
+    public async ValueTask DisposeAsync() =>
+        await Task.WhenAll(masters.Select(static master => master.DisposeAsync().AsTask()));
+}
