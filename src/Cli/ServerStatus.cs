@@ -132,6 +132,8 @@ internal sealed record ServerStatus
     {
         { Up: false } => "does not answer",
         { ReadOnly: true } => "refuses writes: it is a replica",
+        { Votes: false, CatchingUp: true } =>
+            "is catching up, and votes as soon as it has the leases of the other masters",
         { Votes: false, VotesIn: { } left } => $"answers, and votes in {DurationText.Show(left)}: it has just started",
         { Votes: false } => "answers, and does not vote",
         _ when Reasons?.GetValueOrDefault("store")?.Contains($"{master.EndPoint}: ", StringComparison.Ordinal) is true

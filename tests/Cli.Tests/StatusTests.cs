@@ -138,6 +138,7 @@ public sealed class StatusTests
                     new StoreMaster { EndPoint = "r3", Up = true, ReadOnly = true },
                     new StoreMaster { EndPoint = "r4" },
                     new StoreMaster { EndPoint = "r5", Up = true, Votes = true },
+                    new StoreMaster { EndPoint = "r6", Up = true, VotesIn = TimeSpan.FromHours(1), CatchingUp = true },
                 ],
             },
         };
@@ -149,12 +150,13 @@ public sealed class StatusTests
             locks    3 held, 5 waiting (2 locks have waiters) below team/
             silos    one is active, 3 held, 0 waiting
                      two is dead and did not answer
-            store    redlock, 2 of 5 masters vote
+            store    redlock, 2 of 6 masters vote
             masters  r1 answers within 1.0 ms
                      r2 answers, and votes in 1m30s: it has just started
                      r3 refuses writes: it is a replica
                      r4 does not answer
                      r5 answers, and takes no writes
+                     r6 is catching up, and votes as soon as it has the leases of the other masters
             """.ReplaceLineEndings("\n"),
             status.Describe());
     }

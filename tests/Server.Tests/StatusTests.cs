@@ -30,6 +30,7 @@ public sealed class StatusTests
             new() { EndPoint = "redis-2:6379" },
             new() { EndPoint = "redis-3:6379", Up = true, ReadOnly = true },
             new() { EndPoint = "redis-4:6379", Up = true, VotesIn = TimeSpan.FromSeconds(95) },
+            new() { EndPoint = "redis-5:6379", Up = true, VotesIn = TimeSpan.FromSeconds(95), CatchingUp = true },
         ],
     };
 
@@ -60,6 +61,7 @@ public sealed class StatusTests
                 "master: redis-2:6379 does not answer, so it has no vote",
                 "master: redis-3:6379 refuses writes, because it is a replica, so it has no vote",
                 "master: redis-4:6379 started recently and may have lost leases, so it votes in 1 min 35 s",
+                "master: redis-5:6379 is catching up, and votes as soon as it has the leases of the other masters",
             ],
             await ProblemsAsync(server));
     }

@@ -62,7 +62,8 @@ public sealed class StoreMasterStatusTests : IAsyncLifetime
         Assert.True(MastersOf(left)[0].GetProperty("up").GetBoolean());
         Assert.Equal(
             _servers.Skip(1).Select(server =>
-                $$"""{"endPoint":"{{server.EndPoint}}","up":false,"readOnly":false,"votes":false}"""),
+                $$"""{"endPoint":"{{server.EndPoint}}","up":false,"readOnly":false,"votes":false,"""
+                + "\"catchingUp\":false}"),
             MastersOf(left).Skip(1).Select(master => master.GetRawText()));
     }
 

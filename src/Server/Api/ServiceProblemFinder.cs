@@ -79,6 +79,8 @@ internal sealed class ServiceProblemFinder(
     {
         { Up: false } => $"{master.EndPoint} does not answer, so it has no vote",
         { ReadOnly: true } => $"{master.EndPoint} refuses writes, because it is a replica, so it has no vote",
+        { CatchingUp: true } =>
+            $"{master.EndPoint} is catching up, and votes as soon as it has the leases of the other masters",
         { VotesIn: { } left } => StoreMaster.DescribeYoung(master.EndPoint, left),
         _ => $"{master.EndPoint} has no vote",
     };

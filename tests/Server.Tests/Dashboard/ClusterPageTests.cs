@@ -44,6 +44,24 @@ public sealed class ClusterPageTests(Browser browser)
     }
 
     [ChromiumFact]
+    public async Task Master_ThatCatchesUp_IsToldApartFromOneThatWaits()
+    {
+        using var local = new LocalLockService();
+        StoreMaster waiting = new() { EndPoint = "redis-1:6379", Up = true, VotesIn = TimeSpan.FromMinutes(9) };
+        await using var server = await StartAsync(local, new LockCluster
+        {
+            Members = [],
+            Store = "redlock",
+            Masters = [waiting, waiting with { EndPoint = "redis-2:6379", CatchingUp = true }],
+        });
+        await using var open = await OpenPage.OpenAsync(browser, server.Address, "#/cluster");
+
+        await open.Expect("#masters .pill").ToHaveTextAsync(["Recently restarted", "Catching up"]);
+        await open.Expect("#masters dt:last-of-type").ToHaveTextAsync(["Can vote in", "Can vote within"]);
+        open.HasNoComplaints();
+    }
+
+    [ChromiumFact]
     public async Task Findings_AreListedAsText_TheMostSeriousFirst()
     {
         using var local = new LocalLockService();

@@ -93,14 +93,16 @@ function masterCard(master, store) {
   const isQuorum = store === "redlock";
   const tone = master.votes ? "up" : master.up ? "wait" : "bad";
   const name = master.votes ? (isQuorum ? "Can vote" : "Up")
-    : !master.up ? "Down" : master.readOnly ? "Read-only" : "Recently restarted";
+    : !master.up ? "Down" : master.readOnly ? "Read-only" : master.catchingUp ? "Catching up" : "Recently restarted";
+  // A master that catches up votes long before its wait is over.
+  const wait = !isQuorum ? "Grants resume in" : master.catchingUp ? "Can vote within" : "Can vote in";
   return h("section", { class: "card member", "data-tone": tone, "aria-label": master.endPoint },
     h("header", {}, h("h3", { class: "mono", title: master.endPoint }, breakable(master.endPoint)),
       h("span", { class: "pill", "data-state": tone }, name)),
     h("dl", { class: "facts" },
       h("dt", {}, "Latency"), h("dd", {}, span(master.latencyMs)),
       store === "file" ? null : [h("dt", {}, "Uptime"), h("dd", {}, span(master.runTimeMs))],
-      master.votesInMs ? [h("dt", {}, isQuorum ? "Can vote in" : "Grants resume in"), h("dd", {}, span(master.votesInMs))] : null));
+      master.votesInMs ? [h("dt", {}, wait), h("dd", {}, span(master.votesInMs))] : null));
 }
 
 function limitFacts(limits) {
