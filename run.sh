@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs a LockActors server, or its command line:
 #   ./run.sh [--port N] [--store none|file|redis|redlock|postgres] [--redis HOST:PORT,...] [--postgres CONNECTION]
-#            [--redis-young allow] [--demo|--demo-crashes] [-- MORE...]
+#            [--redis-young exclude|catch-up|allow] [--demo|--demo-crashes] [-- MORE...]
 #   ./run.sh --silos 3 [--store redis|redlock|postgres] [--redis HOST:PORT,...] [--postgres CONNECTION] [--port N]
 #            [--cluster-id NAME] [--demo|--demo-crashes] [-- MORE...]
 #   ./run.sh lockctl ARGS...
@@ -10,7 +10,8 @@ set -euo pipefail
 source "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/eng/build.sh"
 
 usage="Usage: ./run.sh [--port N] [--store none|file|redis|redlock|postgres] [--redis HOST:PORT,...]"
-usage+=" [--postgres CONNECTION] [--redis-young allow] [--demo|--demo-crashes] [--silos N] [--cluster-id NAME] [-- MORE...]"
+usage+=" [--postgres CONNECTION] [--redis-young exclude|catch-up|allow] [--demo|--demo-crashes] [--silos N]"
+usage+=" [--cluster-id NAME] [-- MORE...]"
 
 refuse() {
   echo "run.sh: $1. $usage" >&2

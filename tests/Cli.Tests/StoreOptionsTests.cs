@@ -21,7 +21,7 @@ public sealed class StoreOptionsTests
     [InlineData("--key-prefix is '{'", "ls", "--store", Nowhere, "--key-prefix", "{")]
     [InlineData("are for Redis, and --store names a file", "ls", "--store", "a.db", "--key-prefix", "x")]
     [InlineData("--max-ttl takes a time of at least 1s", "ls", "--store", Nowhere, "--max-ttl", "0")]
-    [InlineData("--redis-young takes allow or exclude", "ls", "--store", Nowhere, "--redis-young", "1")]
+    [InlineData("--redis-young takes exclude, catch-up or allow", "ls", "--store", Nowhere, "--redis-young", "1")]
     [InlineData("--third-party needs --store", "revoke", "k", "--reason", "r", "--third-party")]
     [InlineData(
         "--scope and LOCK_SCOPE need a lock server",

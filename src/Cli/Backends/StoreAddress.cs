@@ -24,7 +24,7 @@ internal sealed record StoreAddress(string Source, IReadOnlyList<string> Address
     /// <summary>The longest TTL that the store grants; null for the default.</summary>
     public TimeSpan? MaxTtl { get; init; }
 
-    /// <summary>Whether a recently restarted Redlock master may vote; null for the default.</summary>
+    /// <summary>When a recently restarted Redlock master votes again; null for the default.</summary>
     public YoungMasters? YoungMasters { get; init; }
 
     /// <summary>Opens the store.</summary>

@@ -35,12 +35,12 @@ internal sealed class BackendOptions(Session session)
 
     private readonly Option<YoungMasters?> _young = new("--redis-young")
     {
-        Description = "With --store: whether a recently restarted master of a quorum may vote, allow or exclude "
-            + "(default: exclude).",
+        Description = "With --store: when a recently restarted master of a quorum votes again: exclude, catch-up or "
+            + "allow (default: exclude).",
         HelpName = "RULE",
         Recursive = true,
         CustomParser = static result =>
-            CommonOptions.ReadChoice<YoungMasters>(result, "--redis-young takes allow or exclude"),
+            CommonOptions.ReadChoice<YoungMasters>(result, "--redis-young takes exclude, catch-up or allow"),
     };
 
     public Option<string?> Server { get; } = new("--server")

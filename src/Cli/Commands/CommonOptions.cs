@@ -133,9 +133,9 @@ internal sealed class CommonOptions
         where T : struct, Enum
     {
         var text = result.Tokens[0].Value;
-        if (Enum.GetNames<T>().Contains(text, StringComparer.OrdinalIgnoreCase))
+        if (EnumSettingNames.Parse(typeof(T), text) is T choice)
         {
-            return Enum.Parse<T>(text, ignoreCase: true);
+            return choice;
         }
 
         result.AddError($"{rule}, not '{text}'");

@@ -67,7 +67,8 @@ internal static class StrictBinder
         var text = setting.Text() ?? "";
         (object? Value, string Expected) parsed = type switch
         {
-            { IsEnum: true } => (ParseName(type, text), $"one of {string.Join(", ", Enum.GetNames(type))}"),
+            { IsEnum: true } =>
+                (EnumSettingNames.Parse(type, text), $"one of {string.Join(", ", Enum.GetNames(type))}"),
             _ when type == typeof(bool) => (bool.TryParse(text, out var flag) ? flag : null, "true or false"),
             _ when type == typeof(int) =>
                 (int.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null, "a whole number"),
@@ -87,11 +88,6 @@ internal static class StrictBinder
     private static int Distance(string key, string name) => Math.Min(
         EditDistance.Distance(key.ToUpperInvariant(), name.ToUpperInvariant()),
         name.Contains(key, StringComparison.OrdinalIgnoreCase) ? 2 : int.MaxValue);
-
-    private static object? ParseName(Type type, string text) =>
-        Enum.GetNames(type).Contains(text, StringComparer.OrdinalIgnoreCase)
-            ? Enum.Parse(type, text, ignoreCase: true)
-            : null;
 
     /// <summary>Hidden properties exist only for earlier releases, and have no effect.</summary>
     private static IEnumerable<PropertyInfo> SettingsOf(Type options) => options.GetProperties().Where(static one =>

@@ -1,6 +1,6 @@
 namespace LockActors.Silo.Settings;
 
-/// <summary>Whether a recently restarted Redlock master may vote.</summary>
+/// <summary>When a recently restarted Redlock master votes again.</summary>
 internal enum RestartedMasterPolicy
 {
     /// <summary>It may not vote, because it may have lost leases.</summary>
@@ -8,4 +8,7 @@ internal enum RestartedMasterPolicy
 
     /// <summary>It may vote, because it persists every write or losing leases is acceptable.</summary>
     Allow = 1,
+
+    /// <summary>It may vote once it has been given the leases of the other masters.</summary>
+    CatchUp = 2,
 }

@@ -143,13 +143,12 @@ internal sealed class SettingsBinder
         }
 
         var type = IsList(property) ? typeof(string) : TypeOf(property);
-        var isRead = type.IsEnum
-            ? Enum.GetNames(type).Contains(value, StringComparer.OrdinalIgnoreCase)
-            : TypeDescriptor.GetConverter(type).IsValid(value);
+        var member = type.IsEnum ? EnumSettingNames.Parse(type, value)?.ToString() : null;
+        var isRead = type.IsEnum ? member is not null : TypeDescriptor.GetConverter(type).IsValid(value);
         if (isRead && (type != typeof(string) || Rules(property).All(rule =>
             isRest && rule is HostAndPortAttribute ? HostAndPortAttribute.HasPort(value) : rule.IsValid(value))))
         {
-            _values[path] = value;
+            _values[path] = member ?? value;
         }
         else
         {
@@ -213,7 +212,7 @@ internal sealed class SettingsBinder
 
         return rules.FirstOrDefault()?.ErrorMessage ?? type switch
         {
-            { IsEnum: true } => OneOf([.. Enum.GetNames(type).Select(static name => name.ToLowerInvariant())]),
+            { IsEnum: true } => OneOf([.. EnumSettingNames.Of(type)]),
             _ when type == typeof(bool) => "true or false",
             _ when type == typeof(int) => "a whole number",
             _ when type == typeof(TimeSpan) => "such as 500ms, 10s, 5m, 2h or 1d",

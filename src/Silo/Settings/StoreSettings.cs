@@ -26,7 +26,7 @@ internal sealed record StoreSettings : IValidatableObject
     /// <c>locks.db</c>.</summary>
     public string Path { get; init; } = "";
 
-    /// <summary>Whether recently restarted Redlock masters may vote. Default: exclude.</summary>
+    /// <summary>When a recently restarted Redlock master votes again. Default: exclude.</summary>
     public RestartedMasterPolicy YoungMasters { get; init; }
 
     /// <summary>The prefix of all Redis keys. Default: the store's own.</summary>
@@ -83,9 +83,12 @@ internal sealed record StoreSettings : IValidatableObject
         return usual with
         {
             Masters = Masters,
-            YoungMasters = YoungMasters == RestartedMasterPolicy.Allow
-                ? Redis.YoungMasters.Allow
-                : Redis.YoungMasters.Exclude,
+            YoungMasters = YoungMasters switch
+            {
+                RestartedMasterPolicy.Allow => Redis.YoungMasters.Allow,
+                RestartedMasterPolicy.CatchUp => Redis.YoungMasters.CatchUp,
+                _ => Redis.YoungMasters.Exclude,
+            },
             KeyPrefix = KeyPrefix ?? usual.KeyPrefix,
             CommandTimeout = CommandTimeout ?? usual.CommandTimeout,
             NodeTimeout = NodeTimeout ?? usual.NodeTimeout,

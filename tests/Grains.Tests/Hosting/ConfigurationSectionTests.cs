@@ -24,6 +24,8 @@ public sealed class ConfigurationSectionTests : IDisposable
     [InlineData("providertype=memory", "memory")]
     [InlineData("ProviderType=Memory Masters:0:ConnectionName=absent KeyPrefix=shop:", "memory")]
     [InlineData(Redis, "Redis 127.0.0.1:1")]
+    [InlineData($"{Redis} YoungMasters=CatchUp", "Redis 127.0.0.1:1")]
+    [InlineData($"{Redis} YoungMasters=catch-up", "Redis 127.0.0.1:1")]
     [InlineData($"{Redis} ServiceKey= ConnectionString=redis://127.0.0.1:2", "Redis 127.0.0.1:2")]
     [InlineData(
         $"{Redis} ProviderType=Redlock Masters:0=127.0.0.1:2 Masters:1=127.0.0.1:3 Masters:2=127.0.0.1:4",

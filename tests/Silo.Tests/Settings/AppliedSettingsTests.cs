@@ -126,6 +126,19 @@ public sealed class AppliedSettingsTests
         Assert.Equal((TimeSpan.FromSeconds(7), TimeSpan.FromMinutes(2)), (redis.GracePeriod, redis.MaxTtl));
     }
 
+    [Theory]
+    [InlineData("--redis-young catch-up", YoungMasters.CatchUp)]
+    [InlineData("--redis-young catchup", YoungMasters.CatchUp)]
+    [InlineData("--Store:YoungMasters CatchUp", YoungMasters.CatchUp)]
+    [InlineData("--Store:YoungMasters Catch-Up", YoungMasters.CatchUp)]
+    [InlineData("--redis-young exclude", YoungMasters.Exclude)]
+    public void YoungMasters_InEachSpelling_ReachesTheOptions(string flag, YoungMasters expected)
+    {
+        var settings = Read($"--Store:Masters 127.0.0.1:1 {flag}");
+
+        Assert.Equal(expected, settings.Store.ToRedisOptions(settings.Limits).YoungMasters);
+    }
+
     [Fact]
     public void FenceRetention_ByDefault_OutlastsTheLongestLease()
     {

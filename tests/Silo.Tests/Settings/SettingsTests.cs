@@ -181,7 +181,7 @@ public sealed class SettingsTests : IDisposable
     [InlineData("--redis a:1,b:2", "--redis asks for redlock, which takes 3 to 15 masters, not 2.")]
     [InlineData("--store redis --redis a:1,b:2,c:3", "--store is redis, which takes one master, not 3;")]
     [InlineData("--store none --redis a:1", "--store is none, which takes no Redis master.")]
-    [InlineData("--redis-young perhaps", "--redis-young is 'perhaps'; it must be exclude or allow.")]
+    [InlineData("--redis-young perhaps", "--redis-young is 'perhaps'; it must be exclude, allow or catch-up.")]
     [InlineData("--Store:NodeTimeout 1ms", "--Store:NodeTimeout is '1ms'; it must be 5ms to 5s.")]
     [InlineData("--Http:Address here", "--Http:Address is 'here'; it must be an IP address.")]
     [InlineData("--Http:Address 0.0.0.0", "--Http:Address is '0.0.0.0'; it must be a loopback address")]
