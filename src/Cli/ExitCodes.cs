@@ -18,10 +18,11 @@ internal static class ExitCodes
     /// <summary>EX_IOERR: the lock was lost, or is not held.</summary>
     public const int Lost = 74;
 
-    /// <summary>EX_TEMPFAIL: the lock was not acquired in time.</summary>
+    /// <summary>EX_TEMPFAIL: the lock was not acquired in time, or <c>wait</c> timed out.</summary>
     public const int NotAcquired = 75;
 
-    /// <summary>EX_CONFIG: with <c>status --strict</c>, the store check has a warning or an error.</summary>
+    /// <summary>EX_CONFIG: with <c>status --strict</c>, the store check has a warning or an error. With
+    /// <c>init</c>, the quorum has been used.</summary>
     public const int UnfitStore = 78;
 
     public const int CannotExecute = 126;

@@ -23,6 +23,8 @@ internal static class LockCtl
             RevokeCommand.Create(common),
             WatchCommand.Create(common),
             ContentionCommand.Create(common),
+            InitCommand.Create(common),
+            WaitCommand.Create(common),
             BenchCommand.Create(common),
             KeyCommand.Create(common),
         };

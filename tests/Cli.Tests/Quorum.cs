@@ -15,6 +15,12 @@ internal sealed class Quorum(RedisServer[] masters) : IAsyncDisposable
     public static async Task<Quorum> StartAsync() => new(await Task.WhenAll(Enumerable.Range(0, 3)
         .Select(static _ => RedisServer.StartAsync(new RedisServerOptions { MayHaveForgotten = true }))));
 
+    public Task<(int Code, string Output, string Error)> LockCtlAsync(params string[] args) =>
+        Called.LockCtlAsync(null, [.. args, .. Store]);
+
+    public async Task InitAsync(params string[] options) =>
+        Assert.Equal(ExitCodes.Ok, (await LockCtlAsync(["init", .. options])).Code);
+
     public async ValueTask DisposeAsync() =>
         await Task.WhenAll(masters.Select(static master => master.DisposeAsync().AsTask()));
 }

@@ -41,7 +41,7 @@ public sealed class QuorumHealthTests
     {
         await using var quorum = await Quorum.StartAsync();
 
-        var strict = await Called.LockCtlAsync(null, ["status", "--strict", .. quorum.Store]);
+        var strict = await quorum.LockCtlAsync("status", "--strict");
 
         Assert.Equal(ExitCodes.NoServer, strict.Code);
     }
@@ -57,6 +57,21 @@ public sealed class QuorumHealthTests
         clock.Advance(LockLimits.Default.MaxTtl + TimeSpan.FromSeconds(2));
 
         await UntilAsync(client, HealthStatus.Healthy);
+    }
+
+    [RedisFact]
+    public async Task Client_AfterInit_IsHealthyUntilOneMasterHasRestartedAndAnotherIsDown()
+    {
+        await using var quorum = await Quorum.StartAsync();
+        await using var client = Client(quorum.Addresses, static _ => { });
+        await UntilAsync(client, HealthStatus.Degraded, "lockctl init");
+        await quorum.InitAsync();
+        await UntilAsync(client, HealthStatus.Healthy);
+
+        await quorum[0].RestartAsync(keepData: false);
+        await quorum[1].KillAsync();
+
+        await UntilAsync(client, HealthStatus.Degraded, $"1 of 3 {CannotGrant}: {quorum[0].EndPoint} started recently");
     }
 
     /// <summary>Two masters still answer reads, so only the count of votes shows the problem.</summary>

@@ -1,5 +1,6 @@
 using LockActors.Actors;
 using LockActors.Monitoring;
+using LockActors.Redis.Redlock;
 
 namespace LockActors.Cli.Backends;
 
@@ -30,6 +31,10 @@ internal sealed class DirectStoreBackend : ILockBackend
     public Func<Task> CheckOptionsAsync { get; init; } = static () => Task.CompletedTask;
 
     public ILockService Service => _service;
+
+    /// <summary>The operations of a Redlock quorum.</summary>
+    public QuorumOperations Quorum => _store.Find<IHasQuorumOperations>()?.Operations
+        ?? throw new InvalidOperationException($"{Name} is not a quorum.");
 
     private IStoreReader Reader => _service.Table.StoreReader!;
 

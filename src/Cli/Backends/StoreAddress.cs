@@ -27,6 +27,15 @@ internal sealed record StoreAddress(string Source, IReadOnlyList<string> Address
     /// <summary>When a recently restarted Redlock master votes again; null for the default.</summary>
     public YoungMasters? YoungMasters { get; init; }
 
+    /// <summary>What is named instead of a Redlock quorum; null for a quorum, or an address that is invalid.</summary>
+    public string? WhyNoQuorum => Addresses switch
+    {
+        [var only] when !IsRedis(only) && !only.Contains(',') => $"{Source} names a file",
+        [var only] when IsRedis(only) && ConnectionStrings.Split(only).Count() == 1 => $"{Source} names one Redis",
+        [var only] when !IsRedis(only) => "write each of them with its port, as HOST:PORT",
+        _ => null,
+    };
+
     /// <summary>Opens the store.</summary>
     /// <exception cref="UsageException">A setting is wrong.</exception>
     /// <exception cref="LockUnavailableException">The file cannot store leases.</exception>
@@ -45,6 +54,21 @@ internal sealed record StoreAddress(string Source, IReadOnlyList<string> Address
         }
 
         return OpenFile(session, path, mayCreate: use == StoreAccessKind.Lock);
+    }
+
+    /// <summary>Opens a quorum. Without <see cref="MaxTtl"/>, it takes that of the quorum's processes. The default
+    /// might end a wait too early, and would make the next process warn of a difference.</summary>
+    /// <exception cref="UsageException">A setting is wrong.</exception>
+    public async Task<DirectStoreBackend> OpenQuorumAsync(Session session)
+    {
+        var longest = MaxTtl;
+        if (longest is null && Addresses.All(IsRedis))
+        {
+            var options = RedisOptions(StoreAccessKind.Check);
+            longest = await RecordedMaxTtl.ReadAsync(options, session.Time).ConfigureAwait(false);
+        }
+
+        return (this with { MaxTtl = longest }).Open(session, StoreAccessKind.Check);
     }
 
     private static bool IsRedis(string address) =>
@@ -75,9 +99,10 @@ internal sealed record StoreAddress(string Source, IReadOnlyList<string> Address
     private UsageException Refuse(ArgumentException error) =>
         new(error.Message.Replace(nameof(RedisLeaseOptions.Masters), Source, StringComparison.Ordinal)
             .Replace(nameof(RedisLeaseOptions.KeyPrefix), "--key-prefix", StringComparison.Ordinal)
+            .Replace("YoungMasters to Exclude", "--redis-young to exclude", StringComparison.Ordinal)
             .TrimEnd('.'));
 
-    private DirectStoreBackend OpenRedis(Session session, StoreAccessKind use)
+    private RedisLeaseOptions RedisOptions(StoreAccessKind use)
     {
         var options = new RedisLeaseOptions { Masters = [.. Addresses.SelectMany(ConnectionStrings.Split)] };
         if (options.Masters is [var first, _, ..] && HasPassword(first)
@@ -100,6 +125,20 @@ internal sealed record StoreAddress(string Source, IReadOnlyList<string> Address
             options.YoungMasters = Redis.YoungMasters.Allow;
         }
 
+        try
+        {
+            options.Validate();
+            return options;
+        }
+        catch (ArgumentException error)
+        {
+            throw Refuse(error);
+        }
+    }
+
+    private DirectStoreBackend OpenRedis(Session session, StoreAccessKind use)
+    {
+        var options = RedisOptions(use);
         try
         {
             var log = new StoreWarningLogger(session, takesLocks: use == StoreAccessKind.Lock);

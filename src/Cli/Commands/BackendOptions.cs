@@ -18,7 +18,8 @@ internal sealed class BackendOptions(Session session)
     private readonly Option<string[]> _store = new("--store")
     {
         Description = "Use a lease store directly, without a server: redis://HOST:PORT, several of them for a Redlock "
-            + $"quorum, or the path of a lease file (default: {StoreVariable}). For run, ls, show, revoke and status.",
+            + $"quorum, or the path of a lease file (default: {StoreVariable}). For run, ls, show, revoke, status, "
+            + "init and wait.",
         HelpName = "STORE",
         Recursive = true,
     };
@@ -62,12 +63,28 @@ internal sealed class BackendOptions(Session session)
         ? store.Open(session, wait is null ? StoreAccessKind.Inspect : StoreAccessKind.Lock)
         : new ServerBackend(session, parsed.GetValue(Server), wait ?? TimeSpan.Zero);
 
+    /// <summary>The store of a command that works on the masters of a Redlock quorum.</summary>
+    /// <exception cref="UsageException">The options are wrong, or name no quorum.</exception>
+    public StoreAddress QuorumOf(ParseResult parsed)
+    {
+        var store = StoreOf(parsed);
+        var problem = store is null ? "name all of them with --store HOST:PORT,HOST:PORT,HOST:PORT" : store.WhyNoQuorum;
+        if (problem is not null)
+        {
+            throw new UsageException(
+                $"{parsed.CommandResult.Command.Name} works directly on the masters of a Redlock quorum; {problem}");
+        }
+
+        // With allow, a master that has lost its leases would seem to vote.
+        return store!.YoungMasters == YoungMasters.Allow ? store with { YoungMasters = null } : store;
+    }
+
     /// <summary>The server that the command line names, if any, for a command that needs one.</summary>
     /// <exception cref="UsageException">A store is named.</exception>
     public string? ServerOf(ParseResult parsed) => StoreOf(parsed) is { } store
         ? throw new UsageException(
             $"{parsed.CommandResult.Command.Name} needs a lock server, and {store.Source} names a store; name a "
-            + "server with --server. Only run, ls, show, revoke and status work without one")
+            + "server with --server. Only run, ls, show, revoke, status, init and wait work without one")
         : parsed.GetValue(Server);
 
     /// <summary>The store of a command; null if it uses a server.</summary>

@@ -1,0 +1,69 @@
+using System.Text.Json.Nodes;
+using LockActors.TestKit;
+
+namespace LockActors.Cli.Tests;
+
+/// <summary>lockctl init, on real masters.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
+public sealed class InitTests
+{
+    [RedisTheory]
+    [InlineData("exclude")]
+    [InlineData("allow")]
+    [InlineData("catch-up")]
+    public async Task Init_OfNewMasters_LetsThemGrantForItsPrefixOnly(string young)
+    {
+        await using var quorum = await Quorum.StartAsync();
+
+        var first = await quorum.LockCtlAsync("init", "--key-prefix", "shop:", "--redis-young", young);
+        var again = await quorum.LockCtlAsync("init", "--key-prefix", "shop:", "--json");
+
+        Assert.Equal((ExitCodes.Ok, "initialized: all masters vote", ""), (first.Code, first.Output.Trim(), first.Error));
+        Assert.Equal((ExitCodes.Ok, "alreadyVoting"), (again.Code, StatusOf(again.Output)));
+        Assert.Equal(ExitCodes.Ok, (await quorum.LockCtlAsync("status", "--strict", "--key-prefix", "shop:")).Code);
+        Assert.Equal(ExitCodes.NoServer, (await quorum.LockCtlAsync("status")).Code);
+    }
+
+    /// <summary>A status request and the readiness check of a server both try to write a test lease.</summary>
+    [RedisFact]
+    public async Task Init_AfterAStatusRequest_Succeeds_AndKeepsTheRecordedMaxTtl()
+    {
+        await using var quorum = await Quorum.StartAsync();
+        await quorum.LockCtlAsync("status", "--max-ttl", "1h");
+
+        var init = await quorum.LockCtlAsync("init");
+        var status = await quorum.LockCtlAsync("status", "--strict", "--max-ttl", "1h");
+
+        Assert.Equal((ExitCodes.Ok, ""), (init.Code, init.Error));
+        Assert.Equal((ExitCodes.Ok, ""), (status.Code, status.Error));
+    }
+
+    [RedisTheory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public async Task Init_WhenAMasterHasALease_RefusesAndSaysWhatToDo(int used)
+    {
+        await using var quorum = await Quorum.StartAsync();
+        await quorum[used].AskAsync("SET lock:k holder EX 600");
+
+        var told = await quorum.LockCtlAsync("init", "--json");
+
+        Assert.Equal((ExitCodes.UnfitStore, "used"), (told.Code, StatusOf(told.Output)));
+        Assert.Matches($"^lockctl: .*{quorum[used].EndPoint}.*lockctl wait.*catch-up", told.Error);
+        Assert.Contains("0 of 3 masters vote", (await quorum.LockCtlAsync("status")).Output, StringComparison.Ordinal);
+    }
+
+    [RedisFact]
+    public async Task Init_WhenAMasterIsDown_NamesIt()
+    {
+        await using var quorum = await Quorum.StartAsync();
+        await quorum[1].KillAsync();
+
+        var told = await quorum.LockCtlAsync("init");
+
+        Assert.Equal((ExitCodes.NoServer, ""), (told.Code, told.Output));
+        Assert.Matches($"^lockctl: .*{quorum[1].EndPoint}.*'lockctl init' again\\s*$", told.Error);
+    }
+
+    private static string StatusOf(string json) => $"{JsonNode.Parse(json)!["status"]}";
+}
