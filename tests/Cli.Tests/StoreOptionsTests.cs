@@ -22,6 +22,9 @@ public sealed class StoreOptionsTests
     [InlineData("are for Redis, and --store names a file", "ls", "--store", "a.db", "--key-prefix", "x")]
     [InlineData("--max-ttl takes a time of at least 1s", "ls", "--store", Nowhere, "--max-ttl", "0")]
     [InlineData("--redis-young takes exclude, catch-up or allow", "ls", "--store", Nowhere, "--redis-young", "1")]
+    [InlineData(
+        "set a prefix, or set --redis-young to exclude",
+        "ls", "--store", "127.0.0.1:1,127.0.0.1:2,127.0.0.1:3", "--key-prefix", "", "--redis-young", "catch-up")]
     [InlineData("--third-party needs --store", "revoke", "k", "--reason", "r", "--third-party")]
     [InlineData(
         "--scope and LOCK_SCOPE need a lock server",

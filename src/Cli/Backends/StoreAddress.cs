@@ -97,9 +97,9 @@ internal sealed record StoreAddress(string Source, IReadOnlyList<string> Address
 
     /// <summary>Rephrases a library error, replacing property names with the names of options.</summary>
     private UsageException Refuse(ArgumentException error) =>
-        new(error.Message.Replace(nameof(RedisLeaseOptions.Masters), Source, StringComparison.Ordinal)
+        new(error.Message.Replace("YoungMasters to Exclude", "--redis-young to exclude", StringComparison.Ordinal)
+            .Replace(nameof(RedisLeaseOptions.Masters), Source, StringComparison.Ordinal)
             .Replace(nameof(RedisLeaseOptions.KeyPrefix), "--key-prefix", StringComparison.Ordinal)
-            .Replace("YoungMasters to Exclude", "--redis-young to exclude", StringComparison.Ordinal)
             .TrimEnd('.'));
 
     private RedisLeaseOptions RedisOptions(StoreAccessKind use)
