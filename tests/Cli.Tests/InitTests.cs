@@ -18,7 +18,8 @@ public sealed class InitTests
         var first = await quorum.LockCtlAsync("init", "--key-prefix", "shop:", "--redis-young", young);
         var again = await quorum.LockCtlAsync("init", "--key-prefix", "shop:", "--json");
 
-        Assert.Equal((ExitCodes.Ok, "initialized: all masters vote", ""), (first.Code, first.Output.Trim(), first.Error));
+        Assert.Equal((ExitCodes.Ok, ""), (first.Code, first.Error));
+        Assert.Equal("initialized: all masters vote", first.Output.Trim());
         Assert.Equal((ExitCodes.Ok, "alreadyVoting"), (again.Code, StatusOf(again.Output)));
         Assert.Equal(ExitCodes.Ok, (await quorum.LockCtlAsync("status", "--strict", "--key-prefix", "shop:")).Code);
         Assert.Equal(ExitCodes.NoServer, (await quorum.LockCtlAsync("status")).Code);

@@ -19,7 +19,7 @@ public sealed class WaitTests
 
         var told = await waiting.EndAsync();
         Assert.Equal((ExitCodes.Ok, """{"status":"safe","reasons":[]}"""), (told.Code, told.Output.Trim()));
-        Assert.Equal(3, LinesOf(told.Error).Count(static line => line.Contains("has no vote", StringComparison.Ordinal)));
+        Assert.Equal(3, told.Error.AsSpan().Count("has no vote"));
     }
 
     [RedisTheory]

@@ -3,7 +3,8 @@ namespace LockActors.Cli.Commands;
 /// <summary>Polls a quorum until it is safe to restart one of its masters.</summary>
 /// <param name="whyNotAsync">Reads the reasons against a restart.</param>
 /// <param name="say">Gets each reason once.</param>
-internal sealed class RestartWaiter(Func<Task<IReadOnlyList<string>>> whyNotAsync, Action<string> say, TimeProvider time)
+internal sealed class RestartWaiter(
+    Func<Task<IReadOnlyList<string>>> whyNotAsync, Action<string> say, TimeProvider time)
 {
     /// <summary>The pause between two reads. It is longer than other processes take to notice that a master votes
     /// again, and until then they could not do without the next one.</summary>
