@@ -35,7 +35,7 @@ internal static class ApplicationSilo
                 .Configure<ClusterOptions>(
                     options => (options.ClusterId, options.ServiceId) = (clusterId, "lockactors"))
                 .ConfigureEndpoints(IPAddress.Loopback, port, gatewayPort)
-                .AddLockGrains(options => options.Limits = LockLimits.Default.WithMaxTtl(store.MaxTtl)))
+                .AddLockGrains(options => options.Limits = new LockLimits { MaxTtl = store.MaxTtl }))
             .Build();
         await host.StartAsync();
         Console.WriteLine("ready");
