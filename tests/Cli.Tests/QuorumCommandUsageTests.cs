@@ -1,7 +1,7 @@
 namespace LockActors.Cli.Tests;
 
-/// <summary>The command lines of <c>lockctl init</c> and <c>lockctl wait</c>, and those that only contain these words.
-/// </summary>
+/// <summary>The command lines of <c>lockctl init</c> and <c>lockctl wait</c>, and other command lines that contain
+/// these words.</summary>
 public sealed class QuorumCommandUsageTests
 {
     [Theory]
