@@ -151,6 +151,10 @@ public sealed record RedisLeaseOptions
     /// <summary>Whether a test has replaced the store, so that these options need not name a Redis.</summary>
     internal bool IsReplaced { get; set; }
 
+    /// <summary>Whether the store serves only an operator of the quorum. It grants no lock, so its
+    /// <see cref="MaxTtl"/> is not recorded on the masters.</summary>
+    internal bool IsOfOperator { get; set; }
+
     /// <summary>A second clock for the grace period, if the store has the application's clock, which a test may never
     /// advance.</summary>
     internal TimeProvider? RealClock { get; init; }

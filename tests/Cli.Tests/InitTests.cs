@@ -25,6 +25,17 @@ public sealed class InitTests
         Assert.Equal(ExitCodes.NoServer, (await quorum.LockCtlAsync("status")).Code);
     }
 
+    [RedisFact]
+    public async Task Init_BeforeTheFirstProcess_RecordsNoMaxTtl()
+    {
+        await using var quorum = await Quorum.StartAsync();
+        await quorum.InitAsync();
+
+        var status = await quorum.LockCtlAsync("status", "--strict", "--max-ttl", "2m");
+
+        Assert.Equal((ExitCodes.Ok, ""), (status.Code, status.Error));
+    }
+
     /// <summary>A status request and the readiness check of a server both try to write a test lease.</summary>
     [RedisFact]
     public async Task Init_AfterAStatusRequest_Succeeds_AndKeepsTheRecordedMaxTtl()

@@ -57,7 +57,7 @@ internal sealed record StoreAddress(string Source, IReadOnlyList<string> Address
     }
 
     /// <summary>Opens a quorum. Without <see cref="MaxTtl"/>, it takes that of the quorum's processes. The default
-    /// might end a wait too early, and would make the next process warn of a difference.</summary>
+    /// might end a wait too early.</summary>
     /// <exception cref="UsageException">A setting is wrong.</exception>
     public async Task<DirectStoreBackend> OpenQuorumAsync(Session session)
     {
@@ -68,7 +68,7 @@ internal sealed record StoreAddress(string Source, IReadOnlyList<string> Address
             longest = await RecordedMaxTtl.ReadAsync(options, session.Time).ConfigureAwait(false);
         }
 
-        return (this with { MaxTtl = longest }).Open(session, StoreAccessKind.Check);
+        return (this with { MaxTtl = longest }).Open(session, StoreAccessKind.Quorum);
     }
 
     private static bool IsRedis(string address) =>
@@ -118,6 +118,7 @@ internal sealed record StoreAddress(string Source, IReadOnlyList<string> Address
         options.YoungMasters = YoungMasters ?? options.YoungMasters;
         options.FenceRetention = options.MaxTtl > options.FenceRetention ? options.MaxTtl : options.FenceRetention;
         options.NodeTimeout = NodeTimeout;
+        options.IsOfOperator = use == StoreAccessKind.Quorum;
         options.CommandTimeout = use == StoreAccessKind.Lock ? options.CommandTimeout : OperatorTimeout;
         if (use == StoreAccessKind.Inspect && options.Masters.Count == 1)
         {

@@ -18,7 +18,7 @@ public sealed class MasterCopierTests : IAsyncLifetime
     private static readonly string Y = Some.Lease(2).Reveal();
     private static readonly TimeSpan AboveShort = TimeSpan.FromMinutes(6);
 
-    private readonly SkippingClock _clock = new() { SkipsTimers = true };
+    private readonly SkippingClock _clock = new() { LongestTimer = TimeSpan.FromSeconds(1) };
     private RedisRig _rig = null!;
     private ILeaseStore _store = null!;
     private GatedCatchUpMaster[] _masters = [];

@@ -8,8 +8,8 @@ internal sealed class SkippingClock : TimeProvider
 {
     private long _skipped;
 
-    /// <summary>Whether a timer fires at once, and the clock skips its time.</summary>
-    public bool SkipsTimers { get; init; }
+    /// <summary>A longer timer fires at once, and the clock skips its time. Default: no limit.</summary>
+    public TimeSpan LongestTimer { get; init; } = TimeSpan.MaxValue;
 
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
@@ -19,11 +19,12 @@ internal sealed class SkippingClock : TimeProvider
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
-        if (SkipsTimers)
+        if (dueTime > LongestTimer)
         {
             Skip(dueTime);
+            dueTime = TimeSpan.Zero;
         }
 
-        return LivedTimeProvider.Instance.CreateTimer(callback, state, SkipsTimers ? TimeSpan.Zero : dueTime, period);
+        return LivedTimeProvider.Instance.CreateTimer(callback, state, dueTime, period);
     }
 }

@@ -43,13 +43,17 @@ internal static class HoldingLoad
 
     private static async ValueTask RenewAsync(ILockHandle handle, CancellationToken cancellationToken)
     {
-        try
+        while (handle.IsHeld)
         {
-            await handle.RenewAsync(cancellationToken);
-        }
-        catch (LockLostException)
-        {
-            // The handle is counted as lost.
+            try
+            {
+                await handle.RenewAsync(cancellationToken);
+                return;
+            }
+            catch (Exception error) when (error is LockLostException or LockUnavailableException)
+            {
+                // Only a renewal that succeeds shows that the masters still have the lease.
+            }
         }
     }
 

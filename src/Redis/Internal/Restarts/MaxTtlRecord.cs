@@ -18,6 +18,11 @@ internal sealed class MaxTtlRecord(RedisLeaseOptions options, ReportedFindings f
 
     public async Task CompareAsync(RedisMaster master, IConnectionMultiplexer connection)
     {
+        if (options.IsOfOperator)
+        {
+            return;
+        }
+
         var own = (long)options.MaxTtl.TotalMilliseconds;
         RedisValue[] values = [own, (long)Distant.TotalMilliseconds, RedisValue.Null];
         var before = await master.Link

@@ -10,12 +10,11 @@ internal sealed class CopySources(IEnumerable<ICatchUpMaster> voters, int majori
 
     public int Majority => majority;
 
-    /// <summary>Runs work on one source after another.</summary>
-    /// <param name="read">Returns what the work needs of a source.</param>
+    /// <summary>Reads all sources at once, each item by item.</summary>
+    /// <param name="read">Returns the items of a source.</param>
     /// <param name="use">Processes one item. Its failures are not those of the source.</param>
-    public async Task ForEachAsync<T>(Func<ICatchUpMaster, IAsyncEnumerable<T>> read, Func<T, Task> use)
-    {
-        foreach (var source in _remaining.ToArray())
+    public Task ForEachAsync<T>(Func<ICatchUpMaster, IAsyncEnumerable<T>> read, Func<T, Task> use) =>
+        Task.WhenAll(_remaining.ToList().Select(async source =>
         {
             var items = read(source).GetAsyncEnumerator();
             await using var disposal = items.ConfigureAwait(false);
@@ -23,8 +22,7 @@ internal sealed class CopySources(IEnumerable<ICatchUpMaster> voters, int majori
             {
                 await use(items.Current).ConfigureAwait(false);
             }
-        }
-    }
+        }));
 
     /// <summary>Reads locks on all sources at once.</summary>
     /// <returns>The readings of each source that remains.</returns>
@@ -50,10 +48,17 @@ internal sealed class CopySources(IEnumerable<ICatchUpMaster> voters, int majori
         {
             return await call.ConfigureAwait(false);
         }
-        catch (CatchUpException) when (_remaining.Count > majority)
+        catch (CatchUpException) when (TryLeaveOut(source))
         {
-            _remaining.Remove(source);
             return default;
+        }
+    }
+
+    private bool TryLeaveOut(ICatchUpMaster source)
+    {
+        lock (_remaining)
+        {
+            return _remaining.Count > majority && _remaining.Remove(source);
         }
     }
 }

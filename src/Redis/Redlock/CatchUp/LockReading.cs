@@ -1,3 +1,5 @@
+using LockActors.Redis.Scripts;
+
 namespace LockActors.Redis.Redlock;
 
 /// <summary>All that one master stores for a lock, in a form that can be written to another master.</summary>
@@ -7,8 +9,8 @@ namespace LockActors.Redis.Redlock;
 /// <param name="FenceLeft">The remaining time of the fence record.</param>
 internal sealed record LockReading(string Value, TimeSpan Left, string Fence, TimeSpan FenceLeft)
 {
-    /// <summary>The value that blocks a lock on one master, and that no client can extend or release.</summary>
-    public const string Placeholder = "lockactors:blocked";
+    /// <inheritdoc cref="LeaseScripts.Placeholder"/>
+    public const string Placeholder = LeaseScripts.Placeholder;
 
     private const int IdentityDigits = 16;
 

@@ -11,8 +11,8 @@ internal sealed class MasterCopier(
     /// </summary>
     public static readonly TimeSpan ClaimTtl = TimeSpan.FromSeconds(3);
 
-    /// <summary>How many keys one script handles. Other calls wait while it runs, for a millisecond or two.</summary>
-    private const int BatchSize = 250;
+    /// <summary>How many keys one script handles. Other calls wait while it runs, for a few milliseconds.</summary>
+    private const int BatchSize = 500;
 
     /// <summary>Bounds the memory of a copy.</summary>
     private const int MaxLocks = 1_000_000;
@@ -25,16 +25,41 @@ internal sealed class MasterCopier(
 
     private static readonly TimeSpan ClaimInterval = TimeSpan.FromMilliseconds(500);
 
-    private TimeSpan _claimedAt;
-    private TimeSpan _workingSince;
+    /// <summary>The pause after each batch, about as long as a master works on one. A busy process or master slows the
+    /// copy down further, because each master has only one batch in flight.</summary>
+    private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(5);
 
     /// <param name="restartSeen">A time after the target's restart, on the monotonic clock.</param>
     /// <returns>How many locks the target has a lease for, and how many a placeholder.</returns>
     /// <exception cref="CatchUpException">The target was not admitted.</exception>
     public async Task<(int Copied, int Blocked)> RunAsync(TimeSpan restartSeen)
     {
-        await ClaimAsync().ConfigureAwait(false);
-        _workingSince = time.Monotonic();
+        await target.ClaimAsync().ConfigureAwait(false);
+        using var done = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var claiming = KeepClaimAsync(done.Token);
+        try
+        {
+            return await CopyAndAdmitAsync(restartSeen).ConfigureAwait(false);
+        }
+        finally
+        {
+            done.Cancel();
+            await claiming.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    /// <summary>Renews the claim while the copy waits. If that fails, so does the next write.</summary>
+    private async Task KeepClaimAsync(CancellationToken done)
+    {
+        while (true)
+        {
+            await Task.Delay(ClaimInterval, time, done).ConfigureAwait(false);
+            await target.ClaimAsync().ConfigureAwait(false);
+        }
+    }
+
+    private async Task<(int Copied, int Blocked)> CopyAndAdmitAsync(TimeSpan restartSeen)
+    {
         var kept = await ReadKeptAsync().ConfigureAwait(false);
 
         // A round that has the target's lost vote must have ended, so that the sources show its result. So must any
@@ -129,25 +154,26 @@ internal sealed class MasterCopier(
 
         Task AddAsync(string[] page)
         {
-            names.UnionWith(page);
-            RequireRoomFor(names.Count);
+            lock (names)
+            {
+                names.UnionWith(page);
+                RequireRoomFor(names.Count);
+            }
+
             return RestAsync();
         }
     }
 
     private async Task CopyAsync(List<LockCopyPlanner> locks)
     {
-        var nextRead = time.Monotonic();
         for (var read = 0; read < MaxReads && locks.Exists(static each => !each.IsSettled); read++)
         {
-            await WaitUntilAsync(nextRead).ConfigureAwait(false);
+            await Task.Delay(read == 0 ? TimeSpan.Zero : ReadInterval, time, cancellationToken).ConfigureAwait(false);
             foreach (var batch in locks.Where(static each => !each.IsSettled).Chunk(BatchSize))
             {
                 await CopyBatchAsync(batch).ConfigureAwait(false);
                 await RestAsync().ConfigureAwait(false);
             }
-
-            nextRead = time.Monotonic() + ReadInterval;
         }
     }
 
@@ -178,40 +204,14 @@ internal sealed class MasterCopier(
         }
     }
 
-    /// <summary>Pauses for as long as the last step took. The copy thus leaves at least half of the time to renewals,
-    /// and slows down when this process or a master is busy.</summary>
-    private Task RestAsync()
-    {
-        var now = time.Monotonic();
-        return WaitUntilAsync(now + (now - _workingSince));
-    }
+    private Task RestAsync() => Task.Delay(Rest, time, cancellationToken);
 
-    /// <summary>Waits, and keeps the claim meanwhile.</summary>
     private async Task WaitUntilAsync(TimeSpan end)
     {
-        while (true)
+        // A timer counts whole milliseconds, and may fire a moment early.
+        for (var left = end - time.Monotonic(); left > TimeSpan.Zero; left = end - time.Monotonic())
         {
-            cancellationToken.ThrowIfCancellationRequested();
-            if (time.Monotonic() - _claimedAt >= ClaimInterval)
-            {
-                await ClaimAsync().ConfigureAwait(false);
-            }
-
-            _workingSince = time.Monotonic();
-            if (_workingSince >= end)
-            {
-                return;
-            }
-
-            // A timer counts whole milliseconds.
-            var left = Math.Ceiling(Math.Min((end - _workingSince).TotalMilliseconds, ClaimInterval.TotalMilliseconds));
-            await Task.Delay(TimeSpan.FromMilliseconds(left), time, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(left + Rest, time, cancellationToken).ConfigureAwait(false);
         }
-    }
-
-    private Task ClaimAsync()
-    {
-        _claimedAt = time.Monotonic();
-        return target.ClaimAsync();
     }
 }

@@ -10,11 +10,11 @@ namespace LockActors.Redis.Redlock;
 internal sealed class RedisCatchUpMaster(
     RedisMaster master, MasterRun run, string process, RedisLeaseOptions options, TimeProvider time) : ICatchUpMaster
 {
-    /// <summary>How many keys one <c>SCAN</c> examines. Locks wait while it runs, for about a millisecond.</summary>
-    private const int KeysPerScan = 1000;
+    /// <summary>How many keys one <c>SCAN</c> examines. Locks wait while it runs, for a few milliseconds.</summary>
+    private const int KeysPerScan = 2500;
 
     /// <summary>A failed call ends the whole copy, so it gets more time than a lease command.</summary>
-    private static readonly TimeSpan MinTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MinTimeout = TimeSpan.FromSeconds(5);
 
     private readonly RedisKey[] _record = new QuorumRecord(options.KeyPrefix).Keys;
 
