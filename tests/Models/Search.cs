@@ -6,27 +6,31 @@ namespace LockActors.Models;
 /// <param name="Finding">The promise, with the shortest way to break it; null when there is none.</param>
 internal sealed record Search(int States, IReadOnlySet<string> Steps, string? Finding)
 {
-    public static Search Of(Specification specification)
+    /// <param name="stepsFrom">Lists the steps that are possible in a state.</param>
+    public static Search Of<TState>(Func<TState, IEnumerable<(string Name, TState Next)>> stepsFrom)
+        where TState : struct, IState
     {
-        List<Visit> visits = [new(default, "start", null)];
-        var (seen, steps) = (new HashSet<State> { default }, new HashSet<string>());
-        for (var at = 0; at < visits.Count; at++)
+        var queue = new Queue<(TState State, History History)>([(default, new History("start", null))]);
+        var (seen, steps) = (new HashSet<TState> { default }, new HashSet<string>());
+        while (queue.TryDequeue(out var visit))
         {
-            foreach (var (name, next) in specification.Steps(visits[at].State).Where(step => seen.Add(step.Next)))
+            foreach (var (name, next) in stepsFrom(visit.State).Where(step => seen.Add(step.Next)))
             {
                 steps.Add(name);
-                visits.Add(new Visit(next, name, visits[at]));
+                var history = new History(name, visit.History);
                 if (next.Broken is { } promise)
                 {
-                    return new(seen.Count, steps, $"{promise}: {visits[^1]}");
+                    return new(seen.Count, steps, $"{promise}: {history}");
                 }
+
+                queue.Enqueue((next, history));
             }
         }
 
         return new(seen.Count, steps, null);
     }
 
-    private sealed record Visit(State State, string Step, Visit? Before)
+    private sealed record History(string Step, History? Before)
     {
         public override string ToString() => Before is null ? Step : $"{Before}, {Step}";
     }

@@ -22,7 +22,7 @@ public sealed class SpecificationTests(ITestOutputHelper output)
     public void Specification_WithoutARule_BreaksAPromise(Rule rule)
     {
         var (faults, drift) = rule == Rule.Drift ? (0, 1) : (1, 0);
-        var search = Search.Of(new Specification(faults, drift, without: rule));
+        var search = Search.Of<State>(new Specification(faults, drift, without: rule).Steps);
 
         output.WriteLine($"{search.States:N0} states; {search.Finding}");
         Assert.NotNull(search.Finding);
@@ -30,7 +30,7 @@ public sealed class SpecificationTests(ITestOutputHelper output)
 
     private void Exhaust(int faults, int drift)
     {
-        var search = Search.Of(new Specification(faults, drift));
+        var search = Search.Of<State>(new Specification(faults, drift).Steps);
 
         output.WriteLine($"{search.States:N0} states");
         Assert.True(search.Finding is null, search.Finding);

@@ -6,8 +6,8 @@ namespace LockActors.Models;
 /// <param name="Faults">How many there were.</param>
 internal readonly record struct State(
     Store Store, Two<Silo> Silos, Two<Client> Clients, Change? Late, int Used, int Faults, int Drifted, bool TokenFell)
+    : IState
 {
-    /// <summary>The promise that this state breaks.</summary>
     public string? Broken => Clients[0].Is == Role.Holds && Clients[1].Is == Role.Holds ? "two holders"
         : TokenFell ? "a token did not rise"
         : null;
@@ -39,15 +39,3 @@ internal enum Phase : byte { Idle, Unsure, Pushed, Found, Held }
 
 /// <summary>A client is told while its grant is on its way.</summary>
 internal enum Role : byte { Waits, Told, Holds, Done }
-
-internal readonly record struct Two<T>(T First, T Second)
-{
-    public T this[int at] => at == 0 ? First : Second;
-
-    public Two<T> With(int at, T item) => at == 0 ? new(item, Second) : new(First, item);
-
-    public Two<T> Map(Func<T, T> map) => new(map(First), map(Second));
-
-    /// <summary>The hash of a record is a sum, in which small numbers of nested records collide.</summary>
-    public override int GetHashCode() => HashCode.Combine(First, Second);
-}
