@@ -1,3 +1,4 @@
+using LockActors.Simulation.CatchingUp;
 using LockActors.Simulation.Jobs;
 using LockActors.Simulation.Sharing;
 using LockActors.TestKit.Histories;
@@ -14,8 +15,34 @@ internal static class Program
         QuietPool.Narrow();
         var seeds = Seeds.Parse(args[^1]);
         return Task.Run(() => args is ["jobs", _] ? RunJobsAsync(seeds)
+            : seeds.First >= CatchUpSimulation.FirstSeed ? RunCatchUpAsync(seeds)
             : seeds.First >= SharingSimulation.FirstSeed ? RunSharingAsync(seeds)
             : RunAsync(seeds, mostFailures: args is ["all", _] ? seeds.Count : 5));
+    }
+
+    private static async Task<int> RunCatchUpAsync(Seeds seeds)
+    {
+        var (tally, failures) = (new CatchUpTally(), 0);
+        for (var seed = seeds.First; seed <= seeds.Last; seed++)
+        {
+            if (await new CatchUpSimulation(seed, tally).RunAsync() is not { } finding)
+            {
+                continue;
+            }
+
+            Console.WriteLine($"{Seeds.Repeat(seed)}: {finding}");
+            failures++;
+            if (seeds.Count == 1)
+            {
+                var again = new CatchUpSimulation(seed, new CatchUpTally(), explained: finding);
+                await again.RunAsync();
+                Console.WriteLine(again.Trail);
+            }
+        }
+
+        Console.WriteLine($"{seeds.Count} runs, {failures} failed, {tally}");
+        var didEnough = tally.Admissions > seeds.Count && tally.Copied > seeds.Count;
+        return failures == 0 && (didEnough || seeds.Count == 1) ? 0 : 1;
     }
 
     private static async Task<int> RunSharingAsync(Seeds seeds)

@@ -5,7 +5,8 @@ using Xunit.Abstractions;
 namespace LockActors.Simulation;
 
 /// <summary>Seeded runs of the code that ships: clients, transport, grains and actors, with faults or, from seed
-/// 20,000,001 on, without. Seeds from 30,000,001 on run <see cref="Sharing.SharingSimulation"/>.
+/// 20,000,001 on, without. Seeds from 30,000,001 on run <see cref="Sharing.SharingSimulation"/>, and from
+/// 60,000,001 on <see cref="CatchingUp.CatchUpSimulation"/>.
 /// LOCKACTORS_SEEDS=FROM-TO or =SEED runs other seeds. Each range runs in a process of its own;
 /// see <see cref="Program"/>.</summary>
 public class SimulationTests(ITestOutputHelper output)
@@ -25,6 +26,10 @@ public class SimulationTests(ITestOutputHelper output)
     [InlineData("40000001-40000060")]
     [InlineData("50000001-50000100")]
     [InlineData("50001180")]
+    [InlineData("60000001-60000030")]
+    [InlineData("61000001-61000080")]
+    [InlineData("61000213")]
+    [InlineData("61000521")]
     public async Task Simulation_OfEverySeed_KeepsEveryRule(string usual) =>
         output.WriteLine(await RunAsync(Seeds.AskedForOr(usual)));
 
@@ -51,15 +56,19 @@ public class SimulationTests(ITestOutputHelper output)
     [InlineData("30001913")]
     [InlineData("30002182")]
     [InlineData("30003178")]
+    [InlineData("60000031-60000200")]
+    [InlineData("61000081-61000400")]
     [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Simulation_OfFurtherSeeds_KeepsEveryRule(string usual) =>
         output.WriteLine(await RunAsync(Seeds.AskedForOr(usual)));
 
     /// <summary>The output counts events, grants and refusals.</summary>
-    [Fact]
+    [Theory]
+    [InlineData("1-10")]
+    [InlineData("61000001-61000030")]
     [Trait(TestLength.Name, TestLength.Medium)]
-    public async Task Simulation_OfTheSameSeeds_IsTheSame() =>
-        Assert.Equal(await RunAsync(new Seeds(1, 10)), await RunAsync(new Seeds(1, 10)));
+    public async Task Simulation_OfTheSameSeeds_IsTheSame(string seeds) =>
+        Assert.Equal(await RunAsync(Seeds.Parse(seeds)), await RunAsync(Seeds.Parse(seeds)));
 
     [Theory]
     [InlineData("1-15")]

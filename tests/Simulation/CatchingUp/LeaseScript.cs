@@ -1,0 +1,88 @@
+using LockActors.Engine;
+using LockActors.Redis;
+using LockActors.Redis.Redlock;
+
+namespace LockActors.Simulation.CatchingUp;
+
+/// <summary>A model of the Lua verbs that place, extend, remove and revoke a lease on a quorum's master.</summary>
+internal static class LeaseScript
+{
+    /// <param name="mayPlaceAgain">Whether an extension writes a lease that is missing.</param>
+    public static MasterReply Run(LockKeys keys, Command command, bool mayPlaceAgain = true)
+    {
+        var counter = keys.Counter;
+        var answer = command.Kind switch
+        {
+            CommandKind.Place => Place(keys, command),
+            CommandKind.Extend => Extend(keys, command, mayPlaceAgain),
+            CommandKind.Remove => Remove(keys, command),
+            _ => Revoke(keys, command),
+        };
+        return new(answer, Fence: new FencingToken(counter));
+    }
+
+    private static string RecordOf(Command command, long counter) => $"{counter}|{command.Token}|{command.Lease}|";
+
+    private static MasterResultCode Place(LockKeys keys, Command command)
+    {
+        if (!keys.IsFree && keys.Value != command.Lease && keys.Value != command.Replaces)
+        {
+            return MasterResultCode.HeldByOther;
+        }
+
+        if (keys.Counter >= command.Token && !(keys.Value == command.Lease && keys.Counter == command.Token))
+        {
+            return MasterResultCode.FenceTooLow;
+        }
+
+        keys.Set(command.Lease, command.Ttl, command.Version);
+        keys.Fence = RecordOf(command, command.Token);
+        return MasterResultCode.Done;
+    }
+
+    private static MasterResultCode Extend(LockKeys keys, Command command, bool mayPlaceAgain)
+    {
+        if (keys.Value == command.Lease || keys.Value == command.Replaces)
+        {
+            keys.Set(command.Lease, TimeMath.Later(keys.Left, command.Ttl), command.Version);
+            keys.Raise(RecordOf(command, command.Token));
+            return MasterResultCode.Done;
+        }
+
+        var answer = keys.Value == LockReading.Placeholder ? MasterResultCode.NoVote
+            : !keys.IsFree ? MasterResultCode.HeldByOther
+            : !mayPlaceAgain ? MasterResultCode.Absent
+            : keys.Counter > command.Token && !keys.Describes(command.Lease) ? MasterResultCode.FenceTooLow
+            : MasterResultCode.PlacedAgain;
+        if (answer == MasterResultCode.PlacedAgain)
+        {
+            keys.Set(command.Lease, command.Ttl, command.Version);
+            keys.Fence = RecordOf(command, Math.Max(keys.Counter, command.Token));
+        }
+
+        return answer;
+    }
+
+    private static MasterResultCode Remove(LockKeys keys, Command command)
+    {
+        if (keys.Value != command.Lease)
+        {
+            return keys.IsFree ? MasterResultCode.Absent : MasterResultCode.HeldByOther;
+        }
+
+        keys.Delete();
+        return MasterResultCode.Done;
+    }
+
+    private static MasterResultCode Revoke(LockKeys keys, Command command)
+    {
+        var answer = Remove(keys, command);
+        if (answer == MasterResultCode.Done || keys.Describes(command.Lease)
+            || (keys.IsFree && keys.Counter <= command.Token))
+        {
+            keys.Fence = $"{Math.Max(keys.Counter, command.Token) + 1}";
+        }
+
+        return answer;
+    }
+}

@@ -1,0 +1,59 @@
+using LockActors.Redis;
+
+namespace LockActors.Simulation.CatchingUp;
+
+/// <summary>A model of <c>young-masters.lua</c>, with one method for each of its roles.</summary>
+internal static class YoungMasterScript
+{
+    public static MasterReply Count(LockKeys keys, Command extension)
+    {
+        var reply = LeaseScript.Run(keys, extension, mayPlaceAgain: false);
+        if (reply.Answer != MasterResultCode.Done)
+        {
+            return reply;
+        }
+
+        if (keys.IsMarked(extension.Lease))
+        {
+            return new(MasterResultCode.Uncounted);
+        }
+
+        keys.Counted = LeaseNames.IdentityOf(extension.Lease);
+        return reply;
+    }
+
+    public static MasterReply Write(LockKeys keys, Command command)
+    {
+        var hadIt = keys.Has(command.Lease);
+        if (!hadIt && keys.IsMarked(command.Lease))
+        {
+            return new(MasterResultCode.NoVote);
+        }
+
+        var isOurs = !keys.IsFree && (keys.Describes(keys.Value) || keys.IsMarked(keys.Value));
+        if (isOurs && !hadIt && keys.Counter < command.Token)
+        {
+            keys.Delete();
+        }
+
+        var reply = LeaseScript.Run(keys, command);
+        if (keys.Has(command.Lease))
+        {
+            keys.Mark(command.Lease);
+            keys.IsFromCatchUp |= !hadIt;
+        }
+
+        return reply;
+    }
+
+    public static MasterReply Remove(LockKeys keys, Command removal)
+    {
+        var reply = LeaseScript.Run(keys, removal);
+        if (!keys.Has(removal.Lease))
+        {
+            keys.Mark(removal.Lease);
+        }
+
+        return reply;
+    }
+}
