@@ -69,10 +69,12 @@ internal sealed class MasterPatching(RedisServer membership, RedisServer[] maste
         string[] args = ["busy", membership.EndPoint, _clusterId, $"{Locks}", $"{maxTtl * 0.8}"];
         _client = new(Build.Start(today.Client, args));
         await _client.HearAsync("ready");
-        await LockctlAsync("wait");
         Console.WriteLine(
             $"A client holds {Locks:N0} locks on silos of {today.Name} and {other.Name}, with {masters.Length} masters "
             + $"and a MaxTtl of {maxTtl}. Cores: {Environment.ProcessorCount}.");
+        await PassAsync(Aftermath);
+        await LockctlAsync("wait");
+        await ReportAsync($"After {Aftermath.TotalSeconds} s without a restart");
         foreach (var (at, master) in masters.Index())
         {
             await master.RestartAsync(keepData: false);
@@ -86,9 +88,8 @@ internal sealed class MasterPatching(RedisServer membership, RedisServer[] maste
         }
 
         await PassAsync(Aftermath);
-        _client.Tell("renew");
-        await _client.HearAsync("renew:");
-        var (lost, failed) = await ReportAsync($"{Aftermath.TotalSeconds} s later, and after a renewal of every lock");
+        var (lost, failed) = await ReportAsync(
+            $"{Aftermath.TotalSeconds} s later, and after a renewal of every lock", question: "renew");
         await File.WriteAllLinesAsync("patch.log", [.. _silos.SelectMany(static silo => silo.Lines), .. _client.Lines]);
         return lost == 0 && failed == 0;
     }
@@ -99,17 +100,27 @@ internal sealed class MasterPatching(RedisServer membership, RedisServer[] maste
         await timer.WaitForNextTickAsync();
     }
 
+    /// <summary>Polls rarely, to leave the processors to the silos.</summary>
+    private static async Task UntilAsync(Func<Task<bool>> condition)
+    {
+        using var patience = new CancellationTokenSource(Patience, TimeProvider.System);
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
+        while (!await condition())
+        {
+            await timer.WaitForNextTickAsync(patience.Token);
+        }
+    }
+
     private static async Task<string> TimeAdmissionAsync(RedisServer master, TimeSpan restarted)
     {
-        await Poll.UntilAsync(master.IsAdmittedAsync, "the master to catch up", Patience);
+        await UntilAsync(master.IsAdmittedAsync);
         return $"voted after {(Now() - restarted).TotalSeconds:0.0} s; ";
     }
 
     /// <summary>The copy has begun when the master has the fencing counter of a lock that is not renewed yet.</summary>
     private async Task KillCopierAsync(RedisServer master)
     {
-        await Poll.UntilAsync(
-            async () => await master.GetAsync("{lock:held/0}:fence") is not null, "the copy to begin", Patience);
+        await UntilAsync(async () => await master.GetAsync("{lock:held/0}:fence") is not null);
         var claim = await master.GetAsync("{lock:}:copier") ?? throw new InvalidOperationException("The copy is over.");
         await _silos.Single(silo => claim.Contains($":{silo.Process.Id}:", StringComparison.Ordinal)).KillAsync();
         Console.WriteLine("The silo that was copying has been killed.");
@@ -135,9 +146,9 @@ internal sealed class MasterPatching(RedisServer membership, RedisServer[] maste
         await _silos[^1].HearAsync("ready");
     }
 
-    private async Task<(int Lost, int Failed)> ReportAsync(string stage)
+    private async Task<(int Lost, int Failed)> ReportAsync(string stage, string? question = null)
     {
-        var question = $"{Guid.NewGuid():N}";
+        question ??= $"{Guid.NewGuid():N}";
         _client!.Tell(question);
         var answer = (await _client.HearAsync($"{question}:")).Split(' ')
             .Select(static number => int.Parse(number, CultureInfo.InvariantCulture)).ToArray();
