@@ -267,7 +267,7 @@ public sealed class FailureCauseTests
             LockRequests.Patience);
 
         Assert.StartsWith("0 of 3 masters may vote, and 2 must; 127.0.0.1:", cause, StringComparison.Ordinal);
-        Assert.EndsWith("let its masters vote with lockctl init", cause, StringComparison.Ordinal);
+        Assert.EndsWith("let its masters vote with lockctl init --key-prefix 'lock:'", cause, StringComparison.Ordinal);
         Assert.Equal(StoreOutcome.Failed, (await store.PlaceAsync(Key, Effect())).Outcome);
     }
 

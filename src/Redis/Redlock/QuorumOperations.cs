@@ -12,7 +12,7 @@ internal sealed class QuorumOperations(IReadOnlyList<QuorumGuard> masters, Redis
     /// </summary>
     public static string AdviceFor(IReadOnlyList<QuorumGuard> masters) =>
         masters.Count(static guard => guard.Status == VoterStatus.Young) >= RedlockQuorum.MajorityOf(masters.Count)
-            ? ". If this quorum is new and has never granted a lock, let its masters vote with lockctl init"
+            ? $". If this quorum has never granted a lock, let its masters vote with {masters[0].Record.InitCommand}"
             : "";
 
     /// <summary>Lets all masters vote, unless one of them shows that locks have been granted.</summary>

@@ -13,7 +13,8 @@ public sealed class QuorumOperationsTests
         await using var rig = await RedisRig.StartAsync(3);
         var running = rig.Store(QuorumRig.Excluding);
         await running.UntilStatusAsync(Young, Young, Young);
-        Assert.EndsWith("lockctl init", await running.CheckAsync("health"), StringComparison.Ordinal);
+        var cause = await running.CheckAsync("health");
+        Assert.EndsWith("lockctl init --key-prefix 'lock:'", cause, StringComparison.Ordinal);
 
         Assert.Equal(new(QuorumInitOutcome.Initialized), await InitializeAsync(rig));
 

@@ -23,7 +23,7 @@ internal static class QuorumCheck
         }
 
         var remedy = Array.TrueForAll(masters, static master => GuardOf(master).Status == VoterStatus.Young)
-            ? "If the quorum is new, declare that with 'lockctl init', and otherwise wait"
+            ? $"If the quorum is new, run {GuardOf(masters[0]).Record.InitCommand}, and otherwise wait"
             : "Repair those masters, or wait until they vote";
 
         // Each master logs its own cause.

@@ -22,6 +22,9 @@ internal sealed class QuorumRecord(string keyPrefix)
 
     private readonly RedisKey _maxTtl = RedisKeys.MaxTtl(keyPrefix);
 
+    /// <summary>The command that declares the quorum new for this key prefix.</summary>
+    public string InitCommand => $"lockctl init --key-prefix '{keyPrefix}'";
+
     /// <summary>The keys in the order of <c>catch-up.lua</c>.</summary>
     public RedisKey[] Keys => [_admitted, _copier, _blocked, _earlier, _maxTtl];
 

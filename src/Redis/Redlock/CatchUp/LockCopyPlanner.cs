@@ -57,6 +57,13 @@ internal sealed class LockCopyPlanner(string name, int majority, string? kept)
         // A value that the target has of its own is not revived by leaving it there.
         var lease = held.GroupBy(static source => source.Value).FirstOrDefault(votes =>
             votes.Count() >= majority || (votes.Key == target.Value && !isCopy && votes.Count() == held.Count));
+        if (lease is not null && lease.Key == _copied && lease.Key == target.Value)
+        {
+            // The copy has lasted, and any later renewal has a majority without the target.
+            (HasCopy, IsSettled) = (true, true);
+            return null;
+        }
+
         return lease is not null && (target.IsFree || mayReplace || target.Value == lease.Key)
             ? new(name, target, Merge([.. lease], held))
             : null;

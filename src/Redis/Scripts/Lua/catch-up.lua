@@ -24,7 +24,7 @@ end
 
 -- The key of the holder journal of a shared lease, or false for any other value (see journals.lua).
 local function journal_key(lock, value)
-  return string.find(value, '^' .. string.rep('%x', 20) .. '000000000000$')
+  return #value == 32 and string.sub(value, 21) == '000000000000' and not string.find(value, '%X')
     and '{' .. lock .. '}:holders:' .. string.sub(value, 1, 16)
 end
 
@@ -110,7 +110,7 @@ end
 local function write_lock(lock, fence, marks, seen, seen_fence, value, ttl, record, record_ttl, journal, version, early)
   if redis.call('PTTL', lock) == -1 then return true end
   local held, counted = read_lock(lock), '{' .. lock .. '}:counted'
-  local is_counted = redis.call('GET', counted) == identity_of(held)
+  local is_counted = held ~= '' and redis.call('GET', counted) == identity_of(held)
   if held == value or value == PLACEHOLDER then
     if value == '' then return true end
     if is_counted then redis.call('SET', counted, identity_of(value), 'PX', max_ttl) end
