@@ -151,8 +151,8 @@ public sealed record RedisLeaseOptions
     /// <summary>Whether a test has replaced the store, so that these options need not name a Redis.</summary>
     internal bool IsReplaced { get; set; }
 
-    /// <summary>Whether the store serves only an operator of the quorum. It grants no lock, so its
-    /// <see cref="MaxTtl"/> is not recorded on the masters.</summary>
+    /// <summary>Whether the store serves only an operator. It grants no lock, so its <see cref="MaxTtl"/> must not
+    /// replace the one that the masters of a quorum have recorded.</summary>
     internal bool IsOfOperator { get; set; }
 
     /// <summary>A second clock for the grace period, if the store has the application's clock, which a test may never

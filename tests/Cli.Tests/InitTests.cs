@@ -38,16 +38,27 @@ public sealed class InitTests
 
     /// <summary>A status request and the readiness check of a server both try to write a test lease.</summary>
     [RedisFact]
-    public async Task Init_AfterAStatusRequest_Succeeds_AndKeepsTheRecordedMaxTtl()
+    public async Task Init_AfterAStatusRequestWhileOneMasterVotes_Succeeds()
     {
         await using var quorum = await Quorum.StartAsync();
-        await quorum.LockCtlAsync("status", "--max-ttl", "1h");
+        await quorum[0].AdmitAsync();
+        await quorum.LockCtlAsync("status");
 
         var init = await quorum.LockCtlAsync("init");
-        var status = await quorum.LockCtlAsync("status", "--strict", "--max-ttl", "1h");
 
         Assert.Equal((ExitCodes.Ok, ""), (init.Code, init.Error));
-        Assert.Equal((ExitCodes.Ok, ""), (status.Code, status.Error));
+    }
+
+    [RedisFact]
+    public async Task Init_WithoutAPassword_SaysSo()
+    {
+        await using var quorum = await Quorum.StartAsync();
+        await quorum[1].AskAsync("CONFIG SET requirepass hush");
+
+        var told = await quorum.LockCtlAsync("init");
+
+        Assert.Equal(ExitCodes.NoServer, told.Code);
+        Assert.Matches($"{quorum[1].EndPoint}.*(password|NOAUTH)", told.Error);
     }
 
     [RedisTheory]

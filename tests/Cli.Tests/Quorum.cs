@@ -21,6 +21,10 @@ internal sealed class Quorum(RedisServer[] masters) : IAsyncDisposable
     public async Task InitAsync(params string[] options) =>
         Assert.Equal(ExitCodes.Ok, (await LockCtlAsync(["init", .. options])).Code);
 
+    /// <summary>Records a <c>MaxTtl</c> of two hours, as a process does when it connects.</summary>
+    public Task RecordMaxTtlAsync() =>
+        Task.WhenAll(masters.Select(static master => master.AskAsync("SET {lock:}:maxttl 7200000 EX 86400")));
+
     public async ValueTask DisposeAsync() =>
         await Task.WhenAll(masters.Select(static master => master.DisposeAsync().AsTask()));
 }

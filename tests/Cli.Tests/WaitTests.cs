@@ -12,7 +12,8 @@ public sealed class WaitTests
     {
         await using var quorum = await Quorum.StartAsync();
         var waiting = Called.Begin(null, ["wait", "--json", .. quorum.Store]);
-        await Poll.UntilAsync(() => LinesOf(waiting.Said).Length == 3, "three reasons", Started.Patience);
+        await Poll.UntilAsync(
+            () => LinesOf(waiting.Said).Length == 4, "a warning and three reasons", Started.Patience);
         Assert.False(waiting.HasEnded);
 
         await quorum.InitAsync();
@@ -20,6 +21,7 @@ public sealed class WaitTests
         var told = await waiting.EndAsync();
         Assert.Equal((ExitCodes.Ok, """{"status":"safe","reasons":[]}"""), (told.Code, told.Output.Trim()));
         Assert.Equal(3, told.Error.AsSpan().Count("has no vote"));
+        Assert.Contains("no master shows a process with the key prefix 'lock:'", told.Error, StringComparison.Ordinal);
     }
 
     [RedisTheory]
@@ -28,8 +30,10 @@ public sealed class WaitTests
     public async Task Wait_ForARestartedMaster_TimesOut_WithTheMaxTtlOfTheQuorum(string young)
     {
         await using var quorum = await Quorum.StartAsync();
-        await quorum.InitAsync("--max-ttl", "2h");
+        await quorum.InitAsync();
+        await quorum.RecordMaxTtlAsync();
         await quorum[1].RestartAsync(keepData: false);
+        await quorum.LockCtlAsync("status");
 
         var told = await quorum.LockCtlAsync("wait", "--timeout", "0", "--json", "--redis-young", young);
 
@@ -44,7 +48,8 @@ public sealed class WaitTests
     public async Task Wait_WithAnotherMaxTtl_Warns()
     {
         await using var quorum = await Quorum.StartAsync();
-        await quorum.InitAsync("--max-ttl", "2h");
+        await quorum.InitAsync();
+        await quorum.RecordMaxTtlAsync();
 
         var told = await quorum.LockCtlAsync("wait", "--max-ttl", "1m");
 
@@ -61,7 +66,7 @@ public sealed class WaitTests
         await quorum[2].KillAsync();
         var waiting = Called.Begin(null, ["wait", "--redis-young", "catch-up", .. quorum.Store]);
         await Poll.UntilAsync(
-            () => waiting.Said.Contains($"{quorum[2].EndPoint} does not answer", StringComparison.Ordinal),
+            () => waiting.Said.Contains($"lockctl: {quorum[2].EndPoint}", StringComparison.Ordinal),
             "the outage",
             Started.Patience);
 

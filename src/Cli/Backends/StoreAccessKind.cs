@@ -11,7 +11,4 @@ internal enum StoreAccessKind
 
     /// <summary>It takes a lock, and creates a lease file that does not exist.</summary>
     Lock,
-
-    /// <summary>It declares a quorum new, or waits for its masters, and asks for no vote.</summary>
-    Quorum,
 }

@@ -58,17 +58,22 @@ internal sealed record StoreAddress(string Source, IReadOnlyList<string> Address
 
     /// <summary>Opens a quorum. Without <see cref="MaxTtl"/>, it takes that of the quorum's processes. The default
     /// might end a wait too early.</summary>
+    /// <param name="expectsUse">Whether to warn if no process has used the key prefix.</param>
     /// <exception cref="UsageException">A setting is wrong.</exception>
-    public async Task<DirectStoreBackend> OpenQuorumAsync(Session session)
+    public async Task<DirectStoreBackend> OpenQuorumAsync(Session session, bool expectsUse)
     {
-        var longest = MaxTtl;
-        if (longest is null && Addresses.All(IsRedis))
+        TimeSpan? recorded = null;
+        if (Addresses.All(IsRedis))
         {
             var options = RedisOptions(StoreAccessKind.Check);
-            longest = await RecordedMaxTtl.ReadAsync(options, session.Time).ConfigureAwait(false);
+            recorded = await RecordedMaxTtl.ReadAsync(options, session.Time).ConfigureAwait(false);
+            if (recorded is null && expectsUse)
+            {
+                session.Say($"no master shows a process with the key prefix '{options.KeyPrefix}'; check --key-prefix");
+            }
         }
 
-        return (this with { MaxTtl = longest }).Open(session, StoreAccessKind.Quorum);
+        return (this with { MaxTtl = MaxTtl ?? recorded }).Open(session, StoreAccessKind.Check);
     }
 
     private static bool IsRedis(string address) =>
@@ -118,7 +123,7 @@ internal sealed record StoreAddress(string Source, IReadOnlyList<string> Address
         options.YoungMasters = YoungMasters ?? options.YoungMasters;
         options.FenceRetention = options.MaxTtl > options.FenceRetention ? options.MaxTtl : options.FenceRetention;
         options.NodeTimeout = NodeTimeout;
-        options.IsOfOperator = use == StoreAccessKind.Quorum;
+        options.IsOfOperator = use != StoreAccessKind.Lock;
         options.CommandTimeout = use == StoreAccessKind.Lock ? options.CommandTimeout : OperatorTimeout;
         if (use == StoreAccessKind.Inspect && options.Masters.Count == 1)
         {

@@ -25,7 +25,7 @@ internal static class InitCommand
         {
             // A new quorum has nothing to copy.
             var store = common.Backend.QuorumOf(parsed) with { YoungMasters = null };
-            var backend = await store.OpenQuorumAsync(common.Session).ConfigureAwait(false);
+            var backend = await store.OpenQuorumAsync(common.Session, expectsUse: false).ConfigureAwait(false);
             await using var disposal = backend.ConfigureAwait(false);
             await backend.CheckOptionsAsync().ConfigureAwait(false);
             var result = await backend.Quorum.InitializeAsync().ConfigureAwait(false);

@@ -20,7 +20,8 @@ internal static class WaitCommand
         command.SetAction(async (parsed, cancelled) =>
         {
             var session = common.Session;
-            var backend = await common.Backend.QuorumOf(parsed).OpenQuorumAsync(session).ConfigureAwait(false);
+            var backend = await common.Backend.QuorumOf(parsed).OpenQuorumAsync(session, expectsUse: true)
+                .ConfigureAwait(false);
             await using var disposal = backend.ConfigureAwait(false);
             await backend.CheckOptionsAsync().ConfigureAwait(false);
             var waiter = new RestartWaiter(backend.Quorum.WhyNoRestartAsync, session.Say, session.Time);

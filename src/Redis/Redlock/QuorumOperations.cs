@@ -6,14 +6,27 @@ namespace LockActors.Redis.Redlock;
 /// <summary>Serves the operator of a quorum, who declares it new or restarts its masters one after another.</summary>
 internal sealed class QuorumOperations(IReadOnlyList<QuorumGuard> masters, RedisLeaseOptions options, TimeProvider time)
 {
+    private readonly RedisCommands _commands = new(options);
     private readonly KeyScanner _scanner = new(options.KeyPrefix, options.CommandTimeout, time);
+
+    /// <summary>Whether so many masters have started recently that the rest are no majority.</summary>
+    public static bool IsTooYoung(IReadOnlyList<QuorumGuard> masters)
+    {
+        // Each grant asks this, so it allocates no enumerator.
+        var rest = masters.Count;
+        for (var i = 0; i < masters.Count; i++)
+        {
+            rest -= masters[i].Status == VoterStatus.Young ? 1 : 0;
+        }
+
+        return rest < RedlockQuorum.MajorityOf(masters.Count);
+    }
 
     /// <summary>The last sentence of an error if the quorum may be new, with the full stop before it; otherwise empty.
     /// </summary>
-    public static string AdviceFor(IReadOnlyList<QuorumGuard> masters) =>
-        masters.Count(static guard => guard.Status == VoterStatus.Young) >= RedlockQuorum.MajorityOf(masters.Count)
-            ? $". If this quorum has never granted a lock, let its masters vote with {masters[0].Record.InitCommand}"
-            : "";
+    public static string AdviceFor(IReadOnlyList<QuorumGuard> masters) => IsTooYoung(masters)
+        ? $". If this quorum has never granted a lock, let its masters vote with {masters[0].Record.InitCommand}"
+        : "";
 
     /// <summary>Lets all masters vote, unless one of them shows that locks have been granted.</summary>
     public async Task<QuorumInitResult> InitializeAsync()
@@ -49,7 +62,17 @@ internal sealed class QuorumOperations(IReadOnlyList<QuorumGuard> masters, Redis
 
     private TimeSpan TimeoutOf(QuorumGuard guard) => guard.Master.TimeFor(options.CommandTimeout);
 
-    private Task<VoterStatus> ProbeAsync(QuorumGuard guard) => guard.GetStatusAsync(TimeoutOf(guard)).AsTask();
+    /// <summary>Only a failed lease command records its cause, such as a wrong password.</summary>
+    private async Task<VoterStatus> ProbeAsync(QuorumGuard guard)
+    {
+        var status = await guard.GetStatusAsync(TimeoutOf(guard)).ConfigureAwait(false);
+        if (status == VoterStatus.Unknown || guard.Master.Failure is not null)
+        {
+            await guard.Master.LoadAsync(_commands.Load(LockKey.HealthProbe), TimeoutOf(guard)).ConfigureAwait(false);
+        }
+
+        return status;
+    }
 
     private async Task<QuorumInitResult?> TryAsync(
         QuorumGuard guard, MasterRun? run, Func<QuorumGuard, MasterRun, Task<QuorumInitResult?>> step)
@@ -99,7 +122,7 @@ internal sealed class QuorumOperations(IReadOnlyList<QuorumGuard> masters, Redis
         {
             return state switch
             {
-                { Up: false } => $"{name} does not answer",
+                { Up: false } => guard.Master.Failure ?? $"{name} does not answer",
                 { ReadOnly: true } => $"{name} is a replica",
                 { CatchingUp: true } => $"{name} is catching up",
                 _ when status is VoterStatus.Unknown or VoterStatus.Duplicate => $"{guard.WhyNoVote()}",

@@ -95,9 +95,7 @@ internal sealed class RedlockLeaseStore
     public async ValueTask<StoredState> LoadAsync(LockKey key)
     {
         var state = await _reader.LoadAsync(key).ConfigureAwait(false);
-        return state.IsKnown
-            ? state
-            : StoredState.Unanswered(Why([.. _voters.Select(static voter => voter.WhyNoVote()).OfType<string>()]));
+        return state.IsKnown ? state : StoredState.Unanswered(WhyNoMajority());
     }
 
     public ValueTask<TimeSpan?> LookOutsideAsync(LockKey key) => _reader.LookOutsideAsync(key);
@@ -150,6 +148,8 @@ internal sealed class RedlockLeaseStore
     /// <summary>Reports an unknown outcome, with the number of masters that can vote and why the rest cannot.</summary>
     private StoreReply Unanswered(RedlockRound round) => StoreReply.Unanswered(Why(round.Causes));
 
+    private string WhyNoMajority() => Why([.. _voters.Select(static voter => voter.WhyNoVote()).OfType<string>()]);
+
     private string Why(IReadOnlyList<string> causes) =>
         $"{_masters.Length - causes.Count} of {_masters.Length} masters may vote, and {Majority} must"
         + string.Concat(causes.Select(static cause => $"; {cause}"))
@@ -163,6 +163,12 @@ internal sealed class RedlockLeaseStore
         _cleanup.Stop(effect.Lease);
         var attempts = _contention.Resume(key, effect);
         var timeout = await TimeForVoteAsync(TimeoutFor(effect.Ttl), effect.Ttl).ConfigureAwait(false);
+        if (QuorumOperations.IsTooYoung(_voters))
+        {
+            // The round could only leave a fencing counter behind, which would make a new quorum look used.
+            return StoreReply.Unanswered(WhyNoMajority());
+        }
+
         var started = _time.Monotonic();
         var round = RedlockRound.Start(_masters, _commands.Place(key, effect), timeout, _heal);
         var won = await round.IsWonAsync().ConfigureAwait(false);

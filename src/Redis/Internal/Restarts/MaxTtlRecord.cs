@@ -16,28 +16,34 @@ internal sealed class MaxTtlRecord(RedisLeaseOptions options, ReportedFindings f
     private readonly QuorumRecord _record = new(options.KeyPrefix);
     private bool _hasWarned;
 
+    private long Own => (long)options.MaxTtl.TotalMilliseconds;
+
     public async Task CompareAsync(RedisMaster master, IConnectionMultiplexer connection)
     {
+        var key = RedisKeys.MaxTtl(options.KeyPrefix);
         if (options.IsOfOperator)
         {
+            Compare(master, await connection.GetDatabase().StringGetAsync(key).ConfigureAwait(false));
             return;
         }
 
-        var own = (long)options.MaxTtl.TotalMilliseconds;
-        RedisValue[] values = [own, (long)Distant.TotalMilliseconds, RedisValue.Null];
-        var before = await master.Link
-            .EvaluateAsync(connection, ServerScripts.Exchange, values, [RedisKeys.MaxTtl(options.KeyPrefix)])
+        RedisValue[] values = [Own, (long)Distant.TotalMilliseconds, RedisValue.Null];
+        var before = await master.Link.EvaluateAsync(connection, ServerScripts.Exchange, values, [key])
             .ConfigureAwait(false);
-        if (((RedisValue)before[0]).TryParse(out long other) && other != own
+        Compare(master, (RedisValue)before[0]);
+        if ((long)before[1] == -1)
+        {
+            await _record.NoteEarlierReleaseAsync(connection, 2 * options.MaxTtl).ConfigureAwait(false);
+        }
+    }
+
+    private void Compare(RedisMaster master, RedisValue recorded)
+    {
+        if (!recorded.IsNull && recorded.TryParse(out long other) && other != Own
             && options.YoungMasters != YoungMasters.Allow && !Interlocked.Exchange(ref _hasWarned, true))
         {
             findings.Add(FindingSubjects.Quorum, StoreFindingLevel.Warning, log => log.MaxTtlDiffers(
                 OptionRanges.Show(options.MaxTtl), OptionRanges.Show(TtlConverter.In(other)), master.Name));
-        }
-
-        if ((long)before[1] == -1)
-        {
-            await _record.NoteEarlierReleaseAsync(connection, 2 * options.MaxTtl).ConfigureAwait(false);
         }
     }
 }
