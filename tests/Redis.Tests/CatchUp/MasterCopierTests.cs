@@ -370,7 +370,7 @@ public sealed class MasterCopierTests : IAsyncLifetime
 
         var error = await Record.ExceptionAsync(() => CopyAsync());
 
-        Assert.Equal(isAdmitted, error is null);
+        Assert.Equal(isAdmitted ? null : typeof(CatchUpException), error?.GetType());
         Assert.Equal(isAdmitted, await Target.IsAdmittedAsync());
         Assert.Equal(isAdmitted ? LockReading.Placeholder : null, await Target.GetAsync(Key));
     }
