@@ -244,9 +244,11 @@ internal sealed class RedlockLeaseStore
 
         // A master without a vote can decide the round before the voters have shown whether the lease is lost.
         await round.AllRepliesAsync().ConfigureAwait(false);
+        var written = round.Read(quorum => _masters.Where((_, at) => quorum.HasPlacedAgain(at)).ToArray());
         if (won || !round.Read(static quorum => quorum.IsCertainlyRefused))
         {
-            return Unanswered(round);
+            return StoreReply.Unanswered(Why(round.Causes) + string.Concat(written.Select(
+                static master => $"; {master.Name} lacked the lease, and counts from the next renewal on")));
         }
 
         if (effect.Old.IsOfGroup && round.Read(Refusal) is { Refusal.Kind: StoreRefusalKind.FenceTooLow } behind)
@@ -257,8 +259,6 @@ internal sealed class RedlockLeaseStore
 
         // The lease is lost, but its holder may rely on it until it expires. If a master has restarted, only the
         // remaining votes keep other clients out. So just the votes that this round wrote are withdrawn.
-        var written = round.Read(quorum => _masters.Where((_, at) => quorum.HasPlacedAgain(at)).ToArray());
-
         // The cleanup names the fencing counter, which another activation has raised if it claimed the lease.
         var counter = round.Read(static quorum => quorum.HighestFence);
         var undone = effect.Journal is not null && counter > effect.Fence ? effect with { Fence = counter } : effect;

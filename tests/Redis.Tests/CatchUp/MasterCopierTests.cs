@@ -149,7 +149,7 @@ public sealed class MasterCopierTests : IAsyncLifetime
     public async Task Copy_OntoAKeptLeaseWhoseRenewalCountedTheTarget_LeavesIt()
     {
         await StartAsync();
-        await SetAsync(0, $"{Key} {X} {Long}");
+        await SetAsync(0, $"{Key} {X} {Long}", $"{Fence} 1000 {Long}");
         _masters[0].Before(nameof(ICatchUpMaster.WriteLocksAsync), async () =>
         {
             await SetAsync(1, $"{Key} {X} {Long}");
@@ -207,7 +207,8 @@ public sealed class MasterCopierTests : IAsyncLifetime
         Assert.InRange(await Target.LeftAsync(Key), AboveShort, TimeSpan.MaxValue);
     }
 
-    /// <summary>The last master misses the removal, so a copy would give the lease a majority again.</summary>
+    /// <summary>The removal reaches one source after the copy and misses the other, so a copy would give the lease a
+    /// majority again.</summary>
     [RedisTheory]
     [InlineData(false)]
     [InlineData(true)]
@@ -217,12 +218,13 @@ public sealed class MasterCopierTests : IAsyncLifetime
         var lease = await PlaceOnSourcesAsync(1);
         _masters[0].Before(nameof(ICatchUpMaster.WriteLocksAsync), async () =>
         {
-            await _rig.Servers[2].AskAsync("ACL SETUSER default -del");
-            var removal = lease with { Verb = StoreVerb.Remove, WithOthers = isRevoked };
-            Assert.Equal(StoreOutcome.Done, (await _store.RemoveAsync("k", removal)).Outcome);
+            await Task.WhenAll(_rig.Servers.Skip(1).Select(static one => one.AskAsync("ACL SETUSER default -del")));
+            await _store.RemoveAsync("k", lease with { Verb = StoreVerb.Remove, WithOthers = isRevoked });
+            await Target.UntilValueAsync($"{{{Key}}}:young", $"{lease.Lease.Reveal()[..16]} ");
         });
 
         await CopyAsync();
+        await _rig.Servers[1].AskAsync($"UNLINK {Key}");
 
         Assert.Equal(LockReading.Placeholder, await Target.GetAsync(Key));
         Assert.Null((await _store.LoadAsync("k")).Lease);

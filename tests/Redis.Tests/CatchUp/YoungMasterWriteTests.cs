@@ -159,7 +159,10 @@ public sealed class YoungMasterWriteTests
             await store.UntilStatusAsync(Voter, Voter, Voter);
         }
 
-        Assert.Equal(StoreOutcome.Failed, (await store.ExtendAsync(Key, Lease)).Outcome);
+        var first = await store.ExtendAsync(Key, Lease);
+
+        Assert.Equal(StoreOutcome.Failed, first.Outcome);
+        Assert.Contains($"{rig.Servers[1].EndPoint} lacked the lease", first.Cause, StringComparison.Ordinal);
         Assert.Equal(StoreOutcome.Done, (await store.ExtendAsync(Key, Lease)).Outcome);
     }
 

@@ -114,11 +114,11 @@ internal sealed class QuorumGuard(
 
     /// <summary>Asks the master whether the run that answered a call is still running.</summary>
     /// <param name="sent">A time before the call was sent.</param>
-    /// <returns>False if it does not answer. True for a master that cannot tell, because such a master never catches
-    /// up.</returns>
+    /// <returns>False if it does not answer. True for a master that cannot tell, because it never catches up, and for
+    /// one that is trusted to lose no vote in a restart.</returns>
     public async Task<bool> HasRunSinceAsync(TimeSpan sent, TimeSpan timeout)
     {
-        if (Volatile.Read(ref _run) is not { IsVerifiable: true } run)
+        if (members.MinimumAge == TimeSpan.Zero || Volatile.Read(ref _run) is not { IsVerifiable: true } run)
         {
             return true;
         }
