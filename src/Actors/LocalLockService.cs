@@ -67,6 +67,7 @@ public sealed class LocalLockService
 
         if ((_table.Limits.Check(key, request) ?? CheckMode(request)) is { } violation)
         {
+            _table.Outcomes.RecordRejection(key, request.Ttl, violation);
             return new(AcquireReply.Reject(violation));
         }
 

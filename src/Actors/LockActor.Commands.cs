@@ -84,19 +84,33 @@ public sealed partial class LockActor
         }
 
         var reply = ReadAcquire(answer, this);
+        if (request.Wait == TimeSpan.Zero)
+        {
+            _table.Outcomes.RecordTry(Key, reply);
+        }
+
         return owner is not null && PendingAcquire.IsTransientRejection(request, reply)
             ? owner.ResumeAsync(Key, request, _table.Time.Monotonic(), Task.FromResult(reply), cancellationToken)
             : new(reply);
     }
 
-    private static AcquireReply ReadAcquire(in Answer answer, LockActor actor) =>
-        actor.Explain(Replies.ToAcquire(answer, actor.Key));
+    private static AcquireReply ReadAcquire(in Answer answer, LockActor actor)
+    {
+        var reply = actor.Explain(Replies.ToAcquire(answer, actor.Key));
+        if (reply.Violation is { MayPass: false })
+        {
+            actor._table.Outcomes.Record(actor.Key, FailureKind.Rejected);
+        }
+
+        return reply;
+    }
 
     /// <summary>A try-acquire is answered as queued if a later call of the same request has replaced its call. Its
     /// caller would cancel a queued request, and with it the grant of the other call.</summary>
     private static AcquireReply ReadTry(in Answer answer, LockActor actor)
     {
         var reply = ReadAcquire(answer, actor);
+        actor._table.Outcomes.RecordTry(actor.Key, reply);
         return reply.Outcome == LockOutcome.Queued ? reply with { Outcome = LockOutcome.Busy } : reply;
     }
 

@@ -178,7 +178,7 @@ public sealed partial class LockActor : IDeadlineOwner
 
             if (decision.Facts.Length > 0)
             {
-                _recorder.Record(_table, Key, decision.Facts, _machine.At);
+                _recorder.Record(_table, Key, decision.Facts, _machine.At, isStoreFailing: _cause is not null);
             }
 
             if (decision.Effect.Verb == StoreVerb.None)

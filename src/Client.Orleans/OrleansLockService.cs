@@ -17,6 +17,7 @@ public sealed partial class OrleansLockService
     private readonly TimeProvider _time;
     private readonly ClusterSilos _silos;
     private readonly OrleansLockMonitor _monitor;
+    private readonly CallerReporter _reporter;
     private bool _isAttached;
     private ILocalSilo? _localSilo;
     private IGrainContextAccessor? _contexts;
@@ -36,6 +37,7 @@ public sealed partial class OrleansLockService
         _monitor = new OrleansLockMonitor(grains, _time);
         _transport = new OrleansTransport(grains, options, _time);
         _renewer = new OrleansRenewer(_transport, _time);
+        _reporter = new CallerReporter(_transport, _time);
     }
 
     /// <inheritdoc/>
@@ -188,6 +190,7 @@ public sealed partial class OrleansLockService
     public void Dispose()
     {
         LeaseCache.CloseAll(this);
+        _reporter.Dispose();
         _transport.Dispose();
     }
 
@@ -197,7 +200,7 @@ public sealed partial class OrleansLockService
     ValueTask<IReadOnlyList<StoreFinding>?> IHasStoreFindings.ReadFindingsAsync(CancellationToken cancellationToken) =>
         _localSilo?.ReadFindingsAsync(cancellationToken) ?? _monitor.ReadFindingsAsync(cancellationToken);
 
-    void ILocalWaitRecorder.Record(in LocalWait wait) => _localSilo?.Record(wait);
+    void ILocalWaitRecorder.Record(in LocalWait wait) => ((ILocalWaitRecorder?)_localSilo ?? _reporter).Record(wait);
 
     ICallerContext? IDetectsCallingGrain.CaptureContext() => OrleansCallerContext.Capture();
 
@@ -210,7 +213,11 @@ public sealed partial class OrleansLockService
         OwnSilo = application.GetService<ILocalSiloDetails>()?.SiloAddress.ToString();
         _localSilo = application.GetService<ILocalSilo>();
         _contexts = application.GetService<IGrainContextAccessor>();
-        ShutdownHook.Watch(application, () => LeaseCache.CloseAll(this));
+        ShutdownHook.Watch(application, () =>
+        {
+            _reporter.Dispose();
+            LeaseCache.CloseAll(this);
+        });
     }
 
     private static async ValueTask<LockView> Describe(ILockGrain grain) =>

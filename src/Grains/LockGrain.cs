@@ -57,6 +57,7 @@ internal sealed partial class LockGrain : IGrainBase, ILockGrain, ILockWaitsGrai
         if (!GrainMessageMapper.TryRead(call, out var request, out var violation)
             || (violation = _silo.Table.Limits.Check(_key, request)) is not null)
         {
+            _silo.Table.Outcomes.RecordRejection(_key, call.Ttl, violation);
             Actor.ReportIdle();
             return new(GrainMessageMapper.Reject(violation));
         }
@@ -110,6 +111,11 @@ internal sealed partial class LockGrain : IGrainBase, ILockGrain, ILockWaitsGrai
         var request = new RequestId(requestId);
         if (request.IsNone)
         {
+            if (_keyError is null && CallerSummaryEncoding.Current is { } summary)
+            {
+                _silo.Table.Outcomes.Record(_key, summary);
+            }
+
             Actor.ReportIdle();
             return new(CancelOutcome.Unknown);
         }

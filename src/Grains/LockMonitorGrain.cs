@@ -28,6 +28,12 @@ internal sealed class LockMonitorGrain(IGrainContext context, ILocalSiloDetails 
         }
 
         var monitor = services.Table.Monitor;
+        if (HistoryHandOverEncoding.Current is { } intervals)
+        {
+            // A silo that is leaving too has handed over its own history already.
+            return new(services.Table.IsLeaving ? null : Take(intervals));
+        }
+
         var actors = services.Table.Index.All();
         var json = MonitorJson.Default;
         return new(ContentionRequest.Current is { } window
@@ -73,6 +79,12 @@ internal sealed class LockMonitorGrain(IGrainContext context, ILocalSiloDetails 
             Missed = missed,
             HasMore = events.Count == ProcessMonitor.MaxEventsAtOnce,
         });
+    }
+
+    private byte[] Take(HistoryInterval[] intervals)
+    {
+        services.Table.Monitor.Contention.Add(intervals);
+        return HistoryHandOverEncoding.Taken;
     }
 
     /// <summary>Records events for a minute after each read, because readers do not say when they stop.</summary>

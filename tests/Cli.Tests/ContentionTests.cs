@@ -18,7 +18,7 @@ public sealed class ContentionTests
 
         var text = new ContentionText(TimeZoneInfo.Utc).Describe(await service.ContentionAsync());
 
-        Assert.Matches(@"\nstock/\* +2m00s +2 .* 20 +0\n", text);
+        Assert.Matches(@"\nstock/\* +2m00s +2 .* 20 +0 +0 +0 +0\n", text);
         Assert.Contains(
             "restock caused 100% of the waiting on stock/*\n"
             + "the mean hold of orders/* rose from 500ms to 2.5s between 00:06 and 00:07; its main holder is order\n",

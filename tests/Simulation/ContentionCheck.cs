@@ -15,8 +15,10 @@ internal static class ContentionCheck
         var overview = silo.Monitor.Overview([]);
         var losses = overview.Losses.Expired + overview.Losses.Lost + overview.Losses.Revoked;
 
-        Assert.Equal(
-            (overview.Grants, overview.Failures.TimedOut, losses), (family.Grants, family.Timeouts, family.Losses));
+        Assert.Equal((overview.Grants, losses), (family.Grants, family.Losses));
+
+        // The overview counts a wait for a failing store as a timeout.
+        Assert.InRange(overview.Failures.TimedOut - family.Timeouts, 0, family.Failures?.StoreUnavailable ?? 0);
         Assert.All(family.Points, static point => Assert.True(point.TimeWaited >= TimeSpan.Zero, "negative waiting"));
         Assert.All(family.Holders, static holder => Assert.InRange(holder.WaitShare, 0, 1));
     }

@@ -13,6 +13,8 @@ namespace LockActors.Monitoring;
 [JsonSerializable(typeof(LockCluster))]
 [JsonSerializable(typeof(LockContention))]
 [JsonSerializable(typeof(ContentionWindow))]
+[JsonSerializable(typeof(CallerSummary))]
+[JsonSerializable(typeof(HistoryInterval[]))]
 [JsonSerializable(typeof(StoreAgeAnswer))]
 [JsonSerializable(typeof(StoreFindingsAnswer))]
 [JsonSerializable(typeof(LockEvent))]

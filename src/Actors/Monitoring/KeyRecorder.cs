@@ -25,13 +25,17 @@ internal struct KeyRecorder
 
     public readonly ContentionIncident? OngoingIncident(Moment now) => _waits?.Ongoing(now);
 
-    public void Record(ActorTable table, LockKey key, ReadOnlySpan<Fact> facts, Moment now)
+    public void Record(ActorTable table, LockKey key, ReadOnlySpan<Fact> facts, Moment now, bool isStoreFailing = false)
     {
         var monitor = table.Monitor;
         _history ??= monitor.Begin(key);
         foreach (ref readonly var fact in facts)
         {
-            var entry = new HistoryEntry(WithOwnTrace(fact), now.UnixMicroseconds);
+            var entry = new HistoryEntry(
+                fact.IsFailure
+                    ? fact with { IsOfStore = isStoreFailing, IsOfLongHeldKey = table.IsHeldForLong(key) }
+                    : WithOwnTrace(fact),
+                now.UnixMicroseconds);
             _history.Add(entry);
             monitor.Record(key, entry, now);
             TrackIncident(table, key, fact, now);

@@ -253,16 +253,7 @@ public sealed class ProcessMonitor
     {
         using (Contention.Edit(wait.Key, now, out var family))
         {
-            family.AddWaiting(wait.Waited);
-            if (wait.BehindHolder > TimeSpan.Zero)
-            {
-                family.Holders.Add(HolderGroup.Of(wait.Holder), wait.BehindHolder, default);
-            }
-
-            if (wait.End == LockEventKind.Granted)
-            {
-                family.Wait.Add(wait.Waited);
-            }
+            family.AddLocalWait(wait);
         }
 
         // The lock's actor logs a wait for any other holder.

@@ -156,13 +156,16 @@ internal sealed class ActorTable : IDisposable
         }
     }
 
+    /// <summary>Counts the outcomes of requests that are not events of an actor.</summary>
+    public OutcomeRecorder Outcomes => new(this);
+
     public Moment Now() => new(Time.Monotonic(), Time.UnixMicroseconds());
 
     /// <summary>Counts a wait inside a lock client of this process. The key's actor may be on another silo.</summary>
     public void Record(in LocalWait wait)
     {
         var now = Now();
-        if (!IsHeldForLong(wait.Key))
+        if (wait.Failure is not null || !IsHeldForLong(wait.Key))
         {
             Monitor.Record(wait, now);
         }
@@ -174,6 +177,7 @@ internal sealed class ActorTable : IDisposable
             Mode = wait.Mode,
             Lasted = wait.Waited,
             TraceId = RecordedTrace.CurrentId,
+            IsOfLongHeldKey = IsHeldForLong(wait.Key),
         };
         if (fact.IsFailure && Find(wait.Key)?.TryRecord(fact) != true)
         {

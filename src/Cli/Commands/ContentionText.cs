@@ -11,7 +11,10 @@ internal sealed class ContentionText(TimeZoneInfo zone)
 
     /// <summary>Scripts read columns by position, so add new ones at the end.</summary>
     private static readonly string[] FamilyColumns =
-        ["FAMILY", "WAITED", "GRANTS", "WAIT P50", "WAIT P99", "HOLD P50", "HOLD P99", "TIMEOUTS", "LOSSES"];
+    [
+        "FAMILY", "WAITED", "GRANTS", "WAIT P50", "WAIT P99", "HOLD P50", "HOLD P99", "TIMEOUTS", "LOSSES",
+        "UNAVAILABLE", "REJECTED", "REFUSED",
+    ];
 
     private static readonly string[] IncidentColumns =
         ["TIME", "KEY", "HOLDER", "HELD FOR", "WAITERS", "FAILED", "SILO", "TRACE"];
@@ -37,13 +40,28 @@ internal sealed class ContentionText(TimeZoneInfo zone)
     private static string Show(TimeSpan duration) =>
         duration.TotalSeconds < 1 ? Invariant($"{duration.TotalMilliseconds:0}ms") : DurationText.Show(duration);
 
+    private static string Describe(ContentionProblem problem) => problem.Kind switch
+    {
+        ContentionProblem.Saturated => "timed out, because it was saturated with "
+            + Invariant($"{problem.RequestsPerMinute:0} requests and {problem.GrantsPerMinute:0} grants a minute"),
+        ContentionProblem.Timeouts => "timed out",
+        ContentionProblem.Store => "failed, because the lease store was unavailable",
+        ContentionProblem.Silo => "failed, because a silo did not answer",
+        ContentionProblem.Overload => "failed, because the lock service was overloaded",
+        ContentionProblem.Rejected => "were rejected",
+        _ => "failed",
+    };
+
     private static string[] PercentilesOf(DurationSummary summary) =>
         summary.Count == 0 ? ["-", "-"] : [Show(summary.P50), Show(summary.P99)];
 
     private static string[] RowOf(FamilyContention family) =>
     [
-        NameOf(family), Show(family.TimeWaited), $"{family.Grants}", .. PercentilesOf(family.Wait),
+        NameOf(family), Show(family.TimeWaited), $"{family.Grants}", .. PercentilesOf(family.AllWaits ?? family.Wait),
         .. PercentilesOf(family.Hold), $"{family.Timeouts}", $"{family.Losses}",
+        .. family.Failures is { } failures
+            ? [$"{failures.Unavailable}", $"{failures.Rejected}", $"{failures.Refused}"]
+            : new[] { "-", "-", "-" },
     ];
 
     private string[] RowOf(ContentionIncident incident) =>
@@ -55,6 +73,12 @@ internal sealed class ContentionText(TimeZoneInfo zone)
 
     private IEnumerable<string> CausesOf(LockContention report, FamilyContention family)
     {
+        foreach (var problem in family.Problems)
+        {
+            yield return $"{problem.Failed} of the requests for {NameOf(family)} {Describe(problem)}, "
+                + $"between {Format(problem.From, "HH:mm")} and {Format(problem.To, "HH:mm")}";
+        }
+
         if (family.Holders is [{ WaitShare: > 0 } first, ..])
         {
             yield return Invariant(

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using LockActors.Contracts;
+using LockActors.Monitoring;
 
 namespace LockActors.Client.Orleans;
 
@@ -21,6 +22,9 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     /// <summary>A wait this short does not affect the order of the waiters.</summary>
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(1);
 
+    /// <summary>A caller that polls by itself makes its last attempt within this time of its timeout.</summary>
+    private static readonly TimeSpan LastAttempt = TimeSpan.FromMilliseconds(250);
+
     private readonly OrleansTransport _transport;
     private readonly TimeSpan _madeAt;
     private readonly bool _mayBeRecalled;
@@ -34,6 +38,10 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     private bool _answered;
     private bool _wasEverUnanswered;
     private bool _wasQueued;
+
+    /// <summary>The failure of the lease store that the grain reported last, and has counted itself.</summary>
+    private string? _storeFailure;
+
     private CancellationTokenRegistration _cancelled;
 
     public OrleansAcquire(
@@ -153,6 +161,21 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     /// <summary>The request keeps its position, but must not delay waiters that are still connected.</summary>
     protected override void Detach() => BackgroundWork.Run(
         () => _transport.GrainOf(Key).DetachAsync(_call.RequestId, _call.Ask).AsTask(), static _ => { });
+
+    protected override void OnFailed(string? cause)
+    {
+        var waited = Request.WaitedFor + (Time.Monotonic() - _madeAt);
+        var isRepeated = Request.OutlivesCall && waited < Request.Wait - LastAttempt;
+        var isOverload = cause == AcquireGate.Overloaded.Cause;
+        if (!isRepeated && (isOverload || cause is null || cause != _storeFailure))
+        {
+            ((ILocalWaitRecorder)Service).Record(
+                new(Key, Request.Holder, Request.Mode, LockEventKind.Unknown, Request.WaitedLocally + waited)
+                {
+                    Failure = isOverload ? FailureKind.Overloaded : FailureKind.SiloUnavailable,
+                });
+        }
+    }
 
     protected override void End()
     {
@@ -300,6 +323,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
             return new AcquireReply(LockOutcome.Unavailable, Cause: cause);
         }
 
+        _storeFailure = result.Field is null ? result.Message : null;
         if (result.Outcome == LockOutcome.Queued)
         {
             _wasQueued = true;

@@ -43,20 +43,26 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
             .. hosts.GroupBy(host => host.SiloAddress.Endpoint)
                 .Select(same => same.MaxBy(host => host.SiloAddress.Generation)!)
                 .Where(host => IsLockHost(host.SiloAddress) != false)
-                .Where(static host => host is not { Status: SiloStatus.Dead, SuspectTimes: [.., var last] }
-                    || !last.Item1.Equals(host.SiloAddress)),
+                .Where(static host => !HasShutDown(host)),
         ];
     }
 
-    /// <summary>When a silo last left the cluster, as far as the membership table shows.</summary>
-    public async ValueTask<DateTimeOffset> LastDepartureAsync(CancellationToken cancellationToken)
+    /// <summary>The silos that have left the cluster, as far as the membership table shows.</summary>
+    /// <returns>When each was last seen or suspected, and whether other silos declared it dead.</returns>
+    public async ValueTask<(SiloAddress Silo, DateTimeOffset At, bool IsLost)[]> DeparturesAsync(
+        CancellationToken cancellationToken)
     {
         var hosts = await CallManagementAsync(static management => management.GetDetailedHosts(), cancellationToken)
             .ConfigureAwait(false);
-        var last = hosts.Where(static host => host.Status.IsTerminating())
-            .SelectMany(static host => (host.SuspectTimes ?? []).Select(vote => vote.Item2).Append(host.IAmAliveTime))
-            .DefaultIfEmpty().Max();
-        return new(last.Ticks, TimeSpan.Zero);
+        return
+        [
+            .. hosts.Where(static host => host.Status.IsTerminating()).Select(static host => (
+                host.SiloAddress,
+                new DateTimeOffset(
+                    (host.SuspectTimes ?? []).Select(vote => vote.Item2).Append(host.IAmAliveTime).Max().Ticks,
+                    TimeSpan.Zero),
+                host.Status == SiloStatus.Dead && !HasShutDown(host))),
+        ];
     }
 
     /// <summary>Calls a per-silo grain on each of the silos at once.</summary>
@@ -90,6 +96,9 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
             return new(silo, null, IsUnreachable: true);
         }
     }
+
+    private static bool HasShutDown(MembershipEntry host) =>
+        host is { Status: SiloStatus.Dead, SuspectTimes: [.., var last] } && last.Item1.Equals(host.SiloAddress);
 
     private bool? IsLockHost(SiloAddress silo) => Manifests?.Current.IsLockHost(silo);
 

@@ -47,12 +47,19 @@ public sealed partial class OrleansLockMonitor(IGrainFactory grains, TimeProvide
             families.Of(family.Name).Add(family);
         }
 
-        var lastLeft = await _silos.LastDepartureAsync(cancellationToken).ConfigureAwait(false);
-        var completeSince = reports.Select(static report => report.CompleteSince).Append(lastLeft).Max();
+        var left = await _silos.DeparturesAsync(cancellationToken).ConfigureAwait(false);
+        var completeSince = reports.Select(static report => report.CompleteSince)
+            .Concat(left.Select(static silo => silo.At)).Max();
         return families.Summarize(window, completeSince) with
         {
             Unreachable = answers.Unreachable() is { Count: > 0 } missing ? missing : null,
+            Outdated = NamesOf(answers.Where(static each => each.Value is { HasFailures: false })
+                .Select(static each => each.Silo)),
+            Lost = NamesOf(left.Where(silo => silo.IsLost && silo.At >= window.From).Select(static silo => silo.Silo)),
         };
+
+        static string[]? NamesOf(IEnumerable<SiloAddress> silos) =>
+            silos.Select(static silo => silo.ToString()).ToArray() is [_, ..] names ? names : null;
     }
 
     /// <inheritdoc/>

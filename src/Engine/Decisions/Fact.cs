@@ -45,6 +45,12 @@ public readonly record struct Fact
     /// <summary>Whether the lease was provisional: its caller had not yet confirmed the grant.</summary>
     internal bool IsUnconfirmed { get; init; }
 
+    /// <summary>Whether a wait ended while the lease store was failing, so that its caller got no timeout.</summary>
+    internal bool IsOfStore { get; init; }
+
+    /// <summary>Whether the event is of a <c>LongHeld</c> key, whose waits are expected to last.</summary>
+    internal bool IsOfLongHeldKey { get; init; }
+
     /// <summary>The holder's name for display, or its request id if it has no name.</summary>
     public string HolderText => Holder.IsNone ? $"{Request}" : Holder.Value;
 

@@ -101,4 +101,9 @@ internal static partial class GrainLog
 
     [LoggerMessage(1026, LogLevel.Warning, "{Problem}", EventName = nameof(DurationMisread))]
     public static partial void DurationMisread(this ILogger log, string problem);
+
+    [LoggerMessage(1027, LogLevel.Information,
+        "The contention history of this silo was not handed over completely before its shutdown.",
+        EventName = nameof(HistoryNotHandedOver))]
+    public static partial void HistoryNotHandedOver(this ILogger log, Exception error);
 }

@@ -57,6 +57,7 @@ internal sealed class LocalSilo(IServiceProvider services, ISiloStatusOracle sta
     private Task BeginLeavingAsync(CancellationToken cancellationToken)
     {
         Silo.Table.IsLeaving = Silo.OtherSilos().Count > 0;
+        HistoryHandOver.Begin(Silo);
         return Task.CompletedTask;
     }
 

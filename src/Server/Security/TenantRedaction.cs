@@ -47,6 +47,8 @@ internal static class TenantRedaction
                     }),
             ],
             Unreachable = report.Unreachable is { } silos ? Hide(silos) : null,
+            Outdated = report.Outdated is { } outdated ? Hide(outdated) : null,
+            Lost = report.Lost is { } lost ? Hide(lost) : null,
         };
 
     public static AcquireReply For(this AcquireReply reply, ApiKeyEntry reader) =>

@@ -82,6 +82,11 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
                 {
                     reply = await ConcludeAsync(reply, cancellationToken).ConfigureAwait(false);
                     cancellationToken.ThrowIfCancellationRequested();
+                    if (reply.Outcome == LockOutcome.Unavailable)
+                    {
+                        OnFailed(reply.Cause);
+                    }
+
                     return reply;
                 }
 
@@ -137,6 +142,11 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
     /// <summary>Called when an attempt has failed.</summary>
     /// <param name="again">Whether it will be retried.</param>
     protected virtual void OnUnavailable(bool again)
+    {
+    }
+
+    /// <summary>Called when the request ends as unavailable.</summary>
+    protected virtual void OnFailed(string? cause)
     {
     }
 

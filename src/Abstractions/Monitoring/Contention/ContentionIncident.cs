@@ -41,5 +41,8 @@ public sealed record ContentionIncident
     /// <summary>A failed request weighs as much as a second of waiting.</summary>
     internal (double Harm, TimeSpan HeldFor) Severity => (WaitCaused.TotalSeconds + Failed, HeldFor);
 
+    /// <summary>Whether it is worth a highlight. The dashboard's <c>highlights.js</c> has the same rule.</summary>
+    internal bool IsSerious => HeldFor.TotalSeconds >= 2 && (Failed > 0 || WaitCaused.TotalSeconds >= 10);
+
     internal bool IsWorseThan(ContentionIncident other) => Severity.CompareTo(other.Severity) > 0;
 }

@@ -11,8 +11,28 @@ public readonly record struct ContentionPoint(
     long Releases,
     [property: JsonPropertyName("timeHeldMs")] TimeSpan TimeHeld)
 {
+    /// <summary>The number of grants.</summary>
+    public long Grants { get; init; }
+
+    /// <summary>The number of waits that timed out, apart from those for <c>LongHeld</c> keys.</summary>
+    public long Timeouts { get; init; }
+
+    /// <summary>The number of requests that failed because of the store, a silo or overload.</summary>
+    public long Unavailable { get; init; }
+
+    /// <summary>The number of requests that were rejected.</summary>
+    public long Rejected { get; init; }
+
+    internal long Requests => Grants + Timeouts + Unavailable + Rejected;
+
     internal TimeSpan MeanHold => TimeHeld / Math.Max(1, Releases);
 
     internal ContentionPoint Plus(ContentionPoint other) =>
-        new(TimeWaited + other.TimeWaited, Releases + other.Releases, TimeHeld + other.TimeHeld);
+        new(TimeWaited + other.TimeWaited, Releases + other.Releases, TimeHeld + other.TimeHeld)
+        {
+            Grants = Grants + other.Grants,
+            Timeouts = Timeouts + other.Timeouts,
+            Unavailable = Unavailable + other.Unavailable,
+            Rejected = Rejected + other.Rejected,
+        };
 }

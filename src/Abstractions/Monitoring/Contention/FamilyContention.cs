@@ -16,7 +16,8 @@ public sealed record FamilyContention
     [JsonPropertyName("timeWaitedMs")]
     public TimeSpan TimeWaited { get; init; }
 
-    /// <summary>The number of waits that timed out.</summary>
+    /// <summary>The number of waits that timed out. A wait for a failing store is in <see cref="Failures"/> instead.
+    /// </summary>
     public long Timeouts { get; init; }
 
     /// <summary>The number of leases that expired, were revoked or were lost.</summary>
@@ -24,6 +25,19 @@ public sealed record FamilyContention
 
     /// <summary>The wait times of the granted requests.</summary>
     public DurationSummary Wait { get; init; } = DurationSummary.Empty;
+
+    /// <summary>The wait times of the requests that timed out, were cancelled or failed.</summary>
+    public DurationSummary FailedWait { get; init; } = DurationSummary.Empty;
+
+    /// <summary>The wait times of <see cref="Wait"/> and <see cref="FailedWait"/> together; null in a report of
+    /// release 0.7.</summary>
+    public DurationSummary? AllWaits { get; init; }
+
+    /// <summary>The other requests that ended without the lock; null in a report of release 0.7.</summary>
+    public RequestFailures? Failures { get; init; }
+
+    /// <summary>Why requests failed, the most frequent reason first.</summary>
+    public IReadOnlyList<ContentionProblem> Problems { get; init; } = [];
 
     /// <summary>The hold times of the released leases.</summary>
     public DurationSummary Hold { get; init; } = DurationSummary.Empty;

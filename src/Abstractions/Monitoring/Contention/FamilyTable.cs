@@ -64,6 +64,7 @@ internal sealed class FamilyTable
             To = window.To,
             Step = window.Step,
             CompleteSince = completeSince,
+            HasFailures = true,
             Families =
             [
                 .. _families.Select(each => each.Value.Summarize(each.Key, window))

@@ -4,14 +4,19 @@ namespace LockActors.Monitoring;
 internal sealed class FamilyTotals
 {
     private const int MaxIncidents = 5;
-    private const int BytesOfObjects = 640;
+    private const int BytesOfObjects = 680;
     private const int BytesPerIncident = 360;
+
+    private static readonly RequestFailures NoFailures = new();
 
     private readonly List<ContentionIncident> _incidents = [];
 
     /// <summary>The sum for each step. It is empty unless these totals are part of a report.</summary>
     private ContentionPoint[] _points = [];
     private ContentionPoint _sum;
+
+    /// <summary>Null until a request fails, because most families never have one.</summary>
+    private FailureTotals? _failures;
 
     public DurationHistogram Wait { get; } = new();
 
@@ -27,13 +32,64 @@ internal sealed class FamilyTotals
 
     /// <summary>Decides which families stay apart. Trouble counts most, and then use.</summary>
     public double Importance =>
-        _sum.TimeWaited.TotalSeconds + Timeouts + Losses + ((_sum.TimeHeld.TotalSeconds + Wait.Count) / 1000);
+        _sum.TimeWaited.TotalSeconds + Timeouts + Losses + _sum.Unavailable + _sum.Rejected
+        + ((_sum.TimeHeld.TotalSeconds + Wait.Count) / 1000);
 
     /// <summary>An upper estimate of its memory.</summary>
     public int Bytes => BytesOfObjects + Wait.Bytes + Hold.Bytes + Holders.Bytes
+        + (_failures is null ? 0 : FailureTotals.Bytes + _failures.Wait.Bytes)
         + _incidents.Sum(static each => BytesPerIncident + (sizeof(char) * (each.Key.Length + each.Holder.Length)));
 
     public void AddWaiting(TimeSpan waited) => _sum = _sum with { TimeWaited = _sum.TimeWaited + waited };
+
+    public void AddGrant(TimeSpan waited)
+    {
+        _sum = _sum with { Grants = _sum.Grants + 1 };
+        Wait.Add(waited);
+    }
+
+    /// <summary>Counts a wait that timed out or was cancelled.</summary>
+    public void AddFailedWait(TimeSpan waited, bool isTimeout)
+    {
+        (_failures ??= new()).Wait.Add(waited);
+        Timeouts += isTimeout ? 1 : 0;
+        _sum = _sum with { Timeouts = _sum.Timeouts + (isTimeout ? 1 : 0) };
+    }
+
+    public void AddFailure(FailureKind kind, TimeSpan waited)
+    {
+        (_failures ??= new()).Add(kind);
+        if (kind == FailureKind.Rejected)
+        {
+            _sum = _sum with { Rejected = _sum.Rejected + 1 };
+        }
+        else if (kind != FailureKind.Refused)
+        {
+            _sum = _sum with { Unavailable = _sum.Unavailable + 1 };
+            _failures.Wait.Add(waited);
+        }
+    }
+
+    /// <summary>Counts a failure inside a client, or the time of a wait there and its hand-off.</summary>
+    public void AddLocalWait(in LocalWait wait)
+    {
+        if (wait.Failure is { } failure)
+        {
+            AddFailure(failure, wait.Waited);
+            return;
+        }
+
+        AddWaiting(wait.Waited);
+        if (wait.BehindHolder > TimeSpan.Zero)
+        {
+            Holders.Add(HolderGroup.Of(wait.Holder), wait.BehindHolder, default);
+        }
+
+        if (wait.End == LockEventKind.Granted)
+        {
+            AddGrant(wait.Waited);
+        }
+    }
 
     public void AddRelease(TimeSpan held)
     {
@@ -70,12 +126,26 @@ internal sealed class FamilyTotals
     /// <summary>Adds the report of another silo.</summary>
     public void Add(FamilyContention other)
     {
+        Import(other);
+        AddPoints(other.Points);
+    }
+
+    /// <summary>Returns the totals of one interval, for another process.</summary>
+    public FamilyContention Export(string name) => Describe(name) with { Points = [_sum] };
+
+    /// <summary>Adds the totals that another process has exported.</summary>
+    public void Import(FamilyContention other)
+    {
+        if (other.Failures is { } failures && (other.FailedWait.Count > 0 || failures != NoFailures))
+        {
+            (_failures ??= new()).Add(failures, other.FailedWait);
+        }
+
         _sum = other.Points.Aggregate(_sum, static (sum, point) => sum.Plus(point));
         Wait.Add(other.Wait);
         Hold.Add(other.Hold);
         Timeouts += other.Timeouts;
         Losses += other.Losses;
-        AddPoints(other.Points);
         foreach (var holder in other.Holders)
         {
             Holders.Add(holder.Name, holder.WaitCaused, holder.TimeHeld);
@@ -100,21 +170,33 @@ internal sealed class FamilyTotals
     public FamilyContention Summarize(string name, ContentionWindow window)
     {
         Array.Resize(ref _points, window.Steps);
-        return new()
+        var family = Describe(name);
+        var allWaits = new DurationHistogram();
+        allWaits.Add(Wait);
+        allWaits.Add(family.FailedWait);
+        return family with
         {
-            Name = name,
-            Grants = Wait.Count,
-            TimeWaited = _sum.TimeWaited,
-            Timeouts = Timeouts,
-            Losses = Losses,
-            Wait = Wait.Summarize(),
-            Hold = Hold.Summarize(),
-            Holders = Holders.Summarize(),
-            Incidents = _incidents,
+            AllWaits = allWaits.Summarize(),
+            Problems = ContentionProblem.Find(_points, family.Failures!, _incidents, window),
             Slowdown = name == KeyFamily.Other ? null : HoldSlowdown.Find(_points, window),
             Points = _points,
         };
     }
+
+    private FamilyContention Describe(string name) => new()
+    {
+        Name = name,
+        Grants = Wait.Count,
+        TimeWaited = _sum.TimeWaited,
+        Timeouts = Timeouts,
+        Losses = Losses,
+        Wait = Wait.Summarize(),
+        FailedWait = _failures?.Wait.Summarize() ?? DurationSummary.Empty,
+        Failures = _failures?.Summarize() ?? NoFailures,
+        Hold = Hold.Summarize(),
+        Holders = Holders.Summarize(),
+        Incidents = _incidents,
+    };
 
     private void AddCounts(FamilyTotals other)
     {
@@ -122,6 +204,11 @@ internal sealed class FamilyTotals
         Wait.Add(other.Wait);
         Hold.Add(other.Hold);
         Holders.Add(other.Holders);
+        if (other._failures is not null)
+        {
+            (_failures ??= new()).Add(other._failures);
+        }
+
         Timeouts += other.Timeouts;
         Losses += other.Losses;
     }

@@ -1,11 +1,14 @@
 namespace LockActors.Monitoring;
 
-/// <summary>A finished wait in a queue of a lock client.</summary>
+/// <summary>A finished wait in a queue of a lock client, or a request that has failed without an answer.</summary>
 /// <param name="End">Granted after a local hand-off, timed out or cancelled; or queued, if the caller goes on to ask
 /// the service.</param>
 internal readonly record struct LocalWait(
     LockKey Key, HolderName Waiter, LockMode Mode, LockEventKind End, TimeSpan Waited)
 {
+    /// <summary>Why the request has failed; null for a wait in a queue.</summary>
+    public FailureKind? Failure { get; init; }
+
     /// <summary>The name under which callers of that queue hold the lock.</summary>
     public HolderName Holder { get; init; }
 

@@ -25,4 +25,15 @@ public sealed record LockContention
     /// <summary>The members whose data is missing, because they did not respond or run a release up to 0.6; null if
     /// there are none.</summary>
     public IReadOnlyList<string>? Unreachable { get; init; }
+
+    /// <summary>The members that count no <see cref="FamilyContention.Failures"/> and no waits inside clients, because
+    /// they run release 0.7; null if there are none.</summary>
+    public IReadOnlyList<string>? Outdated { get; init; }
+
+    /// <summary>The members that were declared dead during the period or later, whose history is lost; null if there
+    /// are none.</summary>
+    public IReadOnlyList<string>? Lost { get; init; }
+
+    /// <summary>Whether the report has <see cref="FamilyContention.Failures"/>, as from release 0.8 on.</summary>
+    public bool HasFailures { get; init; }
 }

@@ -45,17 +45,21 @@ internal sealed class ContentionHistory
 
     public void Count(LockKey key, in Fact fact, Moment now)
     {
-        if (fact is not ({ IsEnd: true } or { Kind: LockEventKind.Granted or LockEventKind.TimedOut }))
+        if (fact is { IsFailure: true, Kind: not LockEventKind.Rejected })
+        {
+            CountFailedWait(key, fact, now);
+        }
+
+        if (fact is not ({ IsEnd: true } or { Kind: LockEventKind.Granted }))
         {
             return;
         }
 
         using var edit = Edit(key, now, out var family);
-        family.Timeouts += fact.Kind == LockEventKind.TimedOut ? 1 : 0;
         family.Losses += fact.IsLoss ? 1 : 0;
         if (fact.Kind == LockEventKind.Granted)
         {
-            family.Wait.Add(fact.Lasted);
+            family.AddGrant(fact.Lasted);
         }
         else if (fact.Kind == LockEventKind.Released)
         {
@@ -72,6 +76,41 @@ internal sealed class ContentionHistory
     {
         using var edit = Edit(key, now, out var family);
         family.Add(incident);
+    }
+
+    /// <summary>Adds the intervals of a silo that is shutting down.</summary>
+    public void Add(IEnumerable<HistoryInterval> intervals)
+    {
+        foreach (var interval in intervals)
+        {
+            var table = new FamilyTable();
+            foreach (var family in interval.Families)
+            {
+                table.Of(family.Name).Import(family);
+            }
+
+            lock (_gate)
+            {
+                Store_NeedsLock(interval.Start, table);
+            }
+        }
+    }
+
+    /// <summary>Empties the history, and returns its intervals for another silo, the newest first.</summary>
+    public IEnumerable<HistoryInterval> TakeAll()
+    {
+        KeyValuePair<DateTimeOffset, FamilyTable>[] intervals;
+        lock (_gate)
+        {
+            intervals = [.. _past, new(CurrentStart, _current)];
+            _past.Clear();
+            _current = new();
+        }
+
+        return intervals.Where(static each => each.Value.Families.Count > 0)
+            .OrderByDescending(static each => each.Key)
+            .Select(static each => new HistoryInterval(
+                each.Key, [.. each.Value.Families.Select(static family => family.Value.Export(family.Key))]));
     }
 
     /// <summary>Sums the intervals of a window.</summary>
@@ -109,6 +148,24 @@ internal sealed class ContentionHistory
         }
 
         return all;
+    }
+
+    private void CountFailedWait(LockKey key, in Fact fact, Moment now)
+    {
+        var isTimeout = fact.Kind == LockEventKind.TimedOut;
+        using var edit = Edit(key, now, out var family);
+        if (isTimeout && fact.IsOfStore)
+        {
+            family.AddFailure(FailureKind.StoreUnavailable, fact.Lasted);
+        }
+        else if (fact.IsOfLongHeldKey)
+        {
+            family.Timeouts += isTimeout ? 1 : 0;
+        }
+        else
+        {
+            family.AddFailedWait(fact.Lasted, isTimeout);
+        }
     }
 
     private KeyValuePair<DateTimeOffset, FamilyTable>[] Intervals()

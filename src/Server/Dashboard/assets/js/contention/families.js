@@ -16,10 +16,13 @@ export function familyTable(families, selected, onSelect) {
     ["Key family", "name", button],
     ["Waiting over time", "trend", family => sparkline(family.points, highest)],
     ["Time waited", "num", family => h("b", {}, span(family.timeWaitedMs))],
-    ["Wait p50 / p99", "num", family => percentiles(family.wait)],
+    ["Wait p50 / p99", "num", family => percentiles(family.allWaits ?? family.wait)],
     ["Hold p50 / p99", "num", family => percentiles(family.hold)],
     ["Grants", "num", family => number(family.grants)],
     ["Timeouts", "num", family => failures(family.timeouts)],
+    ["Failed", "num", ({ failures: of }) =>
+      of ? failures(of.storeUnavailable + of.siloUnavailable + of.overloaded + of.rejected) : "–"],
+    ["Refused", "num", ({ failures: of }) => of ? number(of.refused) : "–"],
     ["Losses", "num", family => failures(family.losses)],
   ], families);
 }

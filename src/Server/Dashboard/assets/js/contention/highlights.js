@@ -1,8 +1,8 @@
-// What stands out in a report: holds that blocked other callers, and families whose holds became slow.
+// What stands out in a report: failed requests, holds that blocked other callers, and holds that became slow.
 import { card, h, repaint } from "../dom.js";
 import { minute } from "../format.js";
 import { get, oneAtATime } from "../api.js";
-import { causeOf, incidentOf, slowdownOf } from "./sentences.js";
+import { causeOf, gapsOf, incidentOf, problemOf, slowdownOf } from "./sentences.js";
 import { hrefOfView, LENGTHS, MINUTE } from "./view.js";
 
 const MOST = 4;
@@ -10,6 +10,11 @@ const REFRESH = 30000;
 const LONG_HOLD_MS = 2000;
 const MUCH_WAITING_MS = 10000;
 
+// A failed request weighs as much as a second of waiting.
+const FAILURE_MS = 1000;
+const LABELS = { saturated: "Saturated", timeouts: "Timeouts", rejected: "Rejected" };
+
+// ContentionIncident.IsSerious has the same rule.
 const isSerious = incident =>
   incident.heldForMs >= LONG_HOLD_MS && (incident.failed > 0 || incident.waitCausedMs >= MUCH_WAITING_MS);
 
@@ -18,8 +23,15 @@ function* highlightsOf(report, family) {
   if (incident) {
     const from = Date.parse(incident.at);
     yield {
-      family, from, to: from + incident.heldForMs, lostMs: incident.waitCausedMs,
+      family, from, to: from + incident.heldForMs, lostMs: incident.waitCausedMs + incident.failed * FAILURE_MS,
       label: "Blocked", tone: "bad", words: incidentOf(incident),
+    };
+  }
+
+  for (const problem of family.problems ?? []) {
+    yield {
+      family, from: Date.parse(problem.from), to: Date.parse(problem.to), lostMs: problem.failed * FAILURE_MS,
+      label: LABELS[problem.kind] ?? "Unavailable", tone: "bad", words: problemOf(report, family, problem),
     };
   }
 
@@ -54,6 +66,8 @@ export function recentContentionCard(signal) {
     try {
       const report = await get("v1/contention", signal);
       const rows = highlightRows(report);
+      const gaps = gapsOf(report);
+      if (gaps) rows.push(note(gaps));
       repaint(list, rows.length > 0 ? rows : note("Nothing stands out. ", report.families.map(causeOf)[0]));
     } catch (error) {
       repaint(list, note(error.status ? error.message : "The server does not answer."));

@@ -1,11 +1,12 @@
 // The Contention page: where callers waited during a period, and for which holders.
 import { card, empty, h, repaint, replace, skeleton, text } from "../dom.js";
-import { full, memberOf, minute } from "../format.js";
+import { full, minute } from "../format.js";
 import { get, oneAtATime } from "../api.js";
 import { listen } from "../live.js";
 import { paintDetail } from "./detail.js";
 import { familyTable } from "./families.js";
 import { highlightRows } from "./highlights.js";
+import { gapsOf } from "./sentences.js";
 import { peakOf } from "./steps.js";
 import { hrefOfView, lastOccurrence, LENGTHS, pathOfReport, periodOf, readView } from "./view.js";
 
@@ -102,8 +103,8 @@ function reportParts(onSelect) {
     paint(report, family, peak) {
       text(period, PERIOD.formatRange(new Date(report.from), new Date(report.to)));
       text(complete, `complete since ${full(report.completeSince)}`);
-      missing.hidden = !report.unreachable;
-      text(missing, `No data from ${(report.unreachable ?? []).map(memberOf).join(", ")}.`);
+      text(missing, gapsOf(report));
+      missing.hidden = !missing.textContent;
       if (!family) {
         showInstead("No lock use is recorded", "Choose another period, or a shorter prefix.");
         return;

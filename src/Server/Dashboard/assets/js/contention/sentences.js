@@ -1,6 +1,6 @@
 // Explains a report in words. Each sentence is a list of nodes, in which keys and names are only text.
 import { h } from "../dom.js";
-import { number, plural, shown, span } from "../format.js";
+import { memberOf, number, plural, shown, span } from "../format.js";
 import { stepsOf } from "./steps.js";
 
 export const nameOf = family => family.name === "" ? "(other)" : shown(family.name);
@@ -27,4 +27,32 @@ export function incidentOf({ holder, key, isOngoing, heldForMs, waiters, failed 
   const failures = failed > 0 ? `, and ${number(failed)} failed` : "";
   return [code(shown(holder)), isOngoing ? " has held " : " held ", code(shown(key)), " for ",
     h("b", {}, span(heldForMs)), `. ${plural(waiters, "request")} waited${failures}.`];
+}
+
+const siloOf = ({ lost }) => lost ? `a silo did not answer. The cluster lost ${lost.map(memberOf).join(", ")}.`
+  : "a silo did not answer.";
+
+export function problemOf(report, family, { kind, failed, requestsPerMinute, grantsPerMinute }) {
+  const requests = [h("b", {}, plural(failed, "request")), " for ", code(nameOf(family))];
+  const rate = count => number(Math.round(count));
+  switch (kind) {
+    case "saturated": return [code(nameOf(family)), ` is saturated: ${rate(requestsPerMinute)} requests a minute got `,
+      `${rate(grantsPerMinute)} grants, and `, h("b", {}, number(failed)), " timed out."];
+    case "timeouts": return [requests, " timed out."];
+    case "store": return [requests, " failed, because the lease store was unavailable."];
+    case "silo": return [requests, ` failed, because ${siloOf(report)}`];
+    case "overload": return [requests, " failed, because the lock service was overloaded."];
+    case "rejected": return [requests, ` ${failed === 1 ? "was" : "were"} rejected, for example for another limit.`];
+    default: return [requests, " failed."];
+  }
+}
+
+// What a report lacks, so that its zeros are not taken as proof. Empty if it lacks nothing.
+export function gapsOf({ unreachable, outdated, lost }) {
+  const names = members => members.map(memberOf).join(", ");
+  return [
+    unreachable && `No data from ${names(unreachable)}.`,
+    outdated && `Release 0.7 on ${names(outdated)} counts neither failures nor the waits inside clients.`,
+    lost && `The history of ${names(lost)} was lost in a crash.`,
+  ].filter(Boolean).join(" ");
 }

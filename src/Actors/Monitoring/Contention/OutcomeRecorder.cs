@@ -1,0 +1,49 @@
+using LockActors.Monitoring;
+
+namespace LockActors.Actors.Monitoring;
+
+/// <summary>Adds the outcomes of requests that are not events of an actor to the contention history.</summary>
+internal readonly struct OutcomeRecorder(ActorTable table)
+{
+    /// <summary>Counts a request that has ended at once without the lock.</summary>
+    public void Record(LockKey key, FailureKind failure)
+    {
+        using var edit = table.Monitor.Contention.Edit(key, table.Now(), out var family);
+        family.AddFailure(failure, TimeSpan.Zero);
+    }
+
+    /// <summary>Counts a try-acquire that was refused, or failed with the store. Neither is an event of its lock.
+    /// </summary>
+    public void RecordTry(LockKey key, in AcquireReply reply)
+    {
+        if (reply is { Outcome: LockOutcome.Busy } or { Outcome: LockOutcome.Unavailable, Cause: not null })
+        {
+            Record(key, reply.Outcome == LockOutcome.Busy ? FailureKind.Refused : FailureKind.StoreUnavailable);
+        }
+    }
+
+    /// <summary>Counts a request that is invalid, unless a client will adapt it and ask again.</summary>
+    public void RecordRejection(LockKey key, TimeSpan ttl, LimitViolation violation)
+    {
+        var isAdapted = violation.MayPass || violation.Field == "tokenBlock"
+            || (ttl == LockRequest.DefaultTtl && TtlRejection.NearestAllowed(violation, ttl) is not null);
+        if (!isAdapted && key.Value.Length > 0)
+        {
+            Record(key, FailureKind.Rejected);
+        }
+    }
+
+    /// <summary>Counts what the callers of a key have experienced in another process.</summary>
+    public void Record(LockKey key, CallerSummary summary)
+    {
+        if (!table.IsHeldForLong(key))
+        {
+            var name = summary.Totals.Name;
+            var place = name.Length == 0 ? key
+                : name != CallerSummary.AnyFamily && LockKey.TryParse(name, out var pattern, out _) ? pattern
+                : default;
+            using var edit = table.Monitor.Contention.Edit(place, table.Now(), out var family);
+            family.Import(summary.Totals);
+        }
+    }
+}

@@ -1,0 +1,171 @@
+using LockActors.Contracts;
+using LockActors.Monitoring;
+
+namespace LockActors.Client.Orleans;
+
+/// <summary>Sums what the callers of a process without lock grains experience in it, and sends that to the grains of
+/// their locks now and then. Locks without waits and failures cause no message, and no call waits for a report.
+/// </summary>
+internal sealed class CallerReporter(OrleansTransport transport, TimeProvider time) : ILocalWaitRecorder, IDisposable
+{
+    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
+
+    /// <summary>Further keys are summed by family, and further families as one.</summary>
+    private const int MaxKeys = 32;
+
+    private const int MaxFamilies = 32;
+
+    /// <summary>How long a summary is retried. That outlasts the detection of a crashed silo.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+
+    private readonly Lock _gate = new();
+
+    /// <summary>By key, or by family. An entry stays while its summary is in flight, which bounds the calls too.
+    /// </summary>
+    private readonly Dictionary<(string Name, bool IsFamily), Entry> _entries = [];
+
+    private ITimer? _timer;
+    private bool _isDue;
+    private bool _isClosed;
+
+    public void Record(in LocalWait wait)
+    {
+        lock (_gate)
+        {
+            if (_isClosed)
+            {
+                return;
+            }
+
+            var totals = EntryOf_NeedsLock(wait.Key).Totals ??= new();
+            totals.AddLocalWait(wait);
+            if (wait is { Failure: null, End: LockEventKind.TimedOut or LockEventKind.Cancelled })
+            {
+                totals.AddFailedWait(wait.Waited, isTimeout: wait.End == LockEventKind.TimedOut);
+            }
+
+            Schedule_NeedsLock();
+        }
+    }
+
+    /// <summary>Sends what is left, without waiting for it.</summary>
+    public void Dispose()
+    {
+        lock (_gate)
+        {
+            _isClosed = true;
+            _timer?.Dispose();
+        }
+
+        Flush();
+    }
+
+    /// <summary>Starts sending each entry that has totals, unless its last summary is still in flight.</summary>
+    private void Flush()
+    {
+        List<(Entry Entry, FamilyTotals Totals)> due = [];
+        lock (_gate)
+        {
+            _isDue = false;
+            foreach (var entry in _entries.Values.Where(static entry => !entry.IsSending))
+            {
+                due.Add((entry, entry.Totals!));
+                (entry.Totals, entry.IsSending) = (null, true);
+            }
+        }
+
+        due.ForEach(each => BackgroundWork.Run(() => SendAsync(each.Entry, each.Totals), static _ => { }));
+    }
+
+    private Entry EntryOf_NeedsLock(LockKey key)
+    {
+        var id = (Name: key.Value, IsFamily: false);
+        if (!_entries.ContainsKey(id) && _entries.Count >= MaxKeys)
+        {
+            id = (KeyFamily.Of(key.Value), true);
+        }
+
+        if (!_entries.ContainsKey(id) && _entries.Count >= MaxKeys + MaxFamilies)
+        {
+            id = (CallerSummary.AnyFamily, true);
+        }
+
+        return _entries.TryGetValue(id, out var entry)
+            ? entry
+            : _entries[id] = new(id, key, OrleansCallerContext.Capture()) { GivesUpAt = time.Monotonic() + Patience };
+    }
+
+    private void Schedule_NeedsLock()
+    {
+        if (!_isDue && !_isClosed)
+        {
+            _isDue = true;
+            _timer ??= BackgroundWork.Detach(
+                () => time.CreateTimer(_ => Flush(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan));
+            _timer.Change(Interval, Timeout.InfiniteTimeSpan);
+        }
+    }
+
+    private async Task SendAsync(Entry entry, FamilyTotals totals)
+    {
+        var isToRetry = false;
+        try
+        {
+            var summary = new CallerSummary(totals.Export(entry.Id.IsFamily ? entry.Id.Name : ""));
+            await entry.Context.Call(Send, (transport, entry.Key, summary)).ConfigureAwait(false);
+        }
+        catch (Exception error) when (GrainCallErrors.IsOutage(error))
+        {
+            // The lock's silo has probably crashed, and any copy that it got is gone with it.
+            isToRetry = time.Monotonic() < entry.GivesUpAt;
+        }
+        finally
+        {
+            OnSent(entry, isToRetry ? totals : null);
+        }
+
+        static async Task Send((OrleansTransport Transport, LockKey Key, CallerSummary Summary) it) =>
+            await OrleansCallerContext.CallAsync(
+                static it => CallerSummaryEncoding.SendAsync(it.Transport.GrainOf(it.Key), it.Summary), it)
+                .ConfigureAwait(false);
+    }
+
+    /// <param name="unsent">The totals to send again, or null.</param>
+    private void OnSent(Entry entry, FamilyTotals? unsent)
+    {
+        lock (_gate)
+        {
+            entry.IsSending = false;
+            if (unsent is null)
+            {
+                entry.GivesUpAt = time.Monotonic() + Patience;
+            }
+            else
+            {
+                (entry.Totals ??= new()).Add(unsent);
+            }
+
+            if (entry.Totals is null)
+            {
+                _entries.Remove(entry.Id);
+            }
+            else
+            {
+                Schedule_NeedsLock();
+            }
+        }
+    }
+
+    /// <param name="Key">The key whose grain gets the summary.</param>
+    /// <param name="Context">The context of that key's first caller, which the application's call filters admit.
+    /// </param>
+    private sealed record Entry((string Name, bool IsFamily) Id, LockKey Key, ICallerContext? Context)
+    {
+        /// <summary>Null if nothing has happened since the summary in flight was taken.</summary>
+        public FamilyTotals? Totals { get; set; }
+
+        public bool IsSending { get; set; }
+
+        public TimeSpan GivesUpAt { get; set; }
+    }
+}
