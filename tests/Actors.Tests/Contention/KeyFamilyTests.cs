@@ -20,6 +20,14 @@ public sealed class KeyFamilyTests
     [InlineData("t7/orders/42", "t7/orders/*")]
     [InlineData("api/v2/users/ada", "api/v2/users/*")]
     [InlineData("migration", "migration")]
+    [InlineData("users/ann@example.com/cart", "users/*/cart")]
+    [InlineData("ann@163.com:inbox", "*:inbox")]
+    [InlineData("users/ann@example.com/*", "users/*")]
+    [InlineData("users/ann@example.com*/cart", "users/*/cart")]
+    [InlineData("wallet/dkRtWqPzHmAxYbNcFeGu/nonce", "wallet/*/nonce")]
+    [InlineData("SQLServerBackup/GetUserById/7", "SQLServerBackup/GetUserById/*")]
+    [InlineData("S3UploadCoordinator/7", "S3UploadCoordinator/*")]
+    [InlineData("job:7:https://example.com/a", "job:*:https://*")]
     public void Key_IsInItsFamily(string key, string family) => Assert.Equal(family, KeyFamily.Of(key));
 
     [Theory]
@@ -36,20 +44,57 @@ public sealed class KeyFamilyTests
     [Fact]
     public void Family_OfAnyKey_IsValidTextAndOnlyUnderPrefixesOfThatKey()
     {
-        var random = new Random(1);
-        string[] parts = ["/", "/", ":", "*", "7", "2026", "ab", "v2", "-", "\U0001F512", "deadbeef", "orders"];
-        for (var i = 0; i < 3000; i++)
+        foreach (var key in RandomKeys())
         {
-            var key = string.Concat(random.GetItems(parts, random.Next(1, i % 2 == 0 ? 8 : 150)));
-            var family = KeyFamily.Of(key);
-            family = KeyFamily.Generalize(family, random.Next(4)) ?? family;
-
-            Assert.InRange(family.Length, 1, KeyFamily.MaxLength);
-            Assert.Equal(family, string.Concat(family.EnumerateRunes()));
-            Assert.All(
-                Enumerable.Range(1, family.Length).Select(end => family[..end])
-                    .Where(prefix => KeyFamily.IsUnder(family, prefix)),
-                prefix => Assert.StartsWith(prefix, key, StringComparison.Ordinal));
+            foreach (var family in PatternsOf(key))
+            {
+                Assert.InRange(family.Length, 1, KeyFamily.MaxLength);
+                Assert.Equal(family, string.Concat(family.EnumerateRunes()));
+                Assert.StartsWith(family.Split('*')[0], key, StringComparison.Ordinal);
+            }
         }
+    }
+
+    [Fact]
+    public void Family_OfAnyPattern_IsThatPattern()
+    {
+        foreach (var key in RandomKeys())
+        {
+            Assert.Equal((key, KeyFamily.Of(key)), (key, KeyFamily.Of(KeyFamily.Of(key))));
+        }
+    }
+
+    [Fact]
+    public void Family_AfterAnyPrefixOfItsKey_ContinuesThatKey()
+    {
+        var buffer = new char[KeyFamily.MaxLength];
+        foreach (var key in RandomKeys().Where(static each => each.Length < 40))
+        {
+            for (var length = 0; length <= key.Length; length++)
+            {
+                var rest = KeyFamily.Of(key, buffer, length, out var afterPrefix)[afterPrefix..].ToString();
+
+                Assert.StartsWith(rest.Split('*')[0], key[length..], StringComparison.Ordinal);
+            }
+        }
+    }
+
+    private static IEnumerable<string> RandomKeys()
+    {
+        var random = new Random(1);
+        string[] parts =
+        [
+            "/", "/", ":", "*", "7", "2026", "ab", "v2", "-", "\U0001F512", "deadbeef", "orders", "@", ".", "://",
+            "Xy", "QZ", "%40",
+        ];
+        return Enumerable.Range(0, 20_000)
+            .Select(at => string.Concat(random.GetItems(parts, random.Next(1, at % 2 == 0 ? 8 : 150))));
+    }
+
+    private static IEnumerable<string> PatternsOf(string key)
+    {
+        var family = KeyFamily.Of(key);
+        return FamilyPart.FindIn(family, new FamilyPart[FamilyPart.MaxCount]).ToArray()
+            .Select(part => part.Generalize(family, new char[family.Length]).ToString()).Append(family);
     }
 }

@@ -148,7 +148,7 @@ public sealed class ClusterContentionTests : IAsyncLifetime
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Metrics_OnlyIfAsked_HaveUpToAHundredFamilies(bool isAsked)
+    public async Task Metrics_OnlyIfAsked_HaveFamilies(bool isAsked)
     {
         var families = new ConcurrentQueue<object?>();
         using var listener = new MeterListener
@@ -167,8 +167,7 @@ public sealed class ClusterContentionTests : IAsyncLifetime
         }
 
         Assert.Equal(
-            isAsked ? [.. Enumerable.Range(0, 100).Select(static shop => $"shop{shop}/*"), "(other)"] : [],
-            families.OfType<string>().Distinct());
+            isAsked ? ["shop0/*", "shop1/*", "shop2/*", "shop*/*"] : [], families.OfType<string>().Distinct());
     }
 
     [Fact]

@@ -5,16 +5,15 @@ namespace LockActors.Monitoring;
 /// <summary>The totals of a bounded number of key families. To make room, it first joins families that differ in one
 /// name, and then moves the least important to <see cref="KeyFamily.Other"/>. No count is ever dropped.</summary>
 /// <remarks>Not thread-safe.</remarks>
-internal sealed class FamilyTable
+/// <param name="learned">The variety of the parts in earlier tables, which this table adds to. Without it, many shapes
+/// of keys would fill each new table before any of them has shown its variable. Default: none.</param>
+internal sealed class FamilyTable(PartVariety? learned = null)
 {
     private const int Capacity = 256;
     private const int MaxReported = 50;
+    private const int MaxVariablesToFind = 5;
 
-    /// <summary>A segment with more values than this is an id, such as a user name.</summary>
-    private const int MaxVariants = 32;
-
-    private const int SegmentsToGeneralize = 5;
-
+    private readonly PartVariety? _learned = learned;
     private readonly Dictionary<string, FamilyTotals> _families = new(StringComparer.Ordinal);
 
     public IReadOnlyDictionary<string, FamilyTotals> Families => _families;
@@ -27,12 +26,13 @@ internal sealed class FamilyTable
             return known;
         }
 
-        if (_families.Count >= Capacity)
+        var parts = FamilyPart.FindIn(family, stackalloc FamilyPart[FamilyPart.MaxCount]);
+        if (FamilyPart.TryFindGeneral(family, parts, _families, out var general))
         {
-            Keep(Capacity / 4, static (_, _) => 1);
+            return _families[general];
         }
 
-        return GetOrAdd(family.ToString());
+        return GetOrMakeRoom(_learned is null ? family : _learned.Learn(family, stackalloc char[family.Length]));
     }
 
     public void Add(FamilyTable other)
@@ -57,7 +57,7 @@ internal sealed class FamilyTable
 
     public LockContention Summarize(ContentionWindow window, DateTimeOffset completeSince)
     {
-        Keep(MaxReported, static (_, _) => 1);
+        Keep(MaxReported, static (_, _) => 1, window);
         return new()
         {
             From = window.From,
@@ -74,11 +74,14 @@ internal sealed class FamilyTable
         };
     }
 
-    private void Keep(int budget, Func<string, FamilyTotals, int> costOf)
+    private void Keep(int budget, Func<string, FamilyTotals, int> costOf, ContentionWindow? window = null)
     {
-        for (var segment = 0; segment < SegmentsToGeneralize; segment++)
+        for (var round = 0; round < MaxVariablesToFind; round++)
         {
-            JoinVariants(segment);
+            if (!JoinVariants(window))
+            {
+                break;
+            }
         }
 
         foreach (var (name, totals) in _families.OrderByDescending(static each => each.Value.Importance).ToList())
@@ -90,15 +93,52 @@ internal sealed class FamilyTable
         }
     }
 
-    private void JoinVariants(int segment)
+    /// <summary>Replaces at most one part of each family with a wildcard, but never a part of a window's prefix.
+    /// </summary>
+    /// <returns>Whether any family has changed.</returns>
+    private bool JoinVariants(ContentionWindow? window)
     {
-        foreach (var variants in _families.Keys.ToLookup(name => KeyFamily.Generalize(name, segment)))
+        Span<FamilyPart> buffer = stackalloc FamilyPart[FamilyPart.MaxCount];
+        var variety = new PartVariety();
+        var names = _families.Keys.ToList();
+        foreach (var name in names)
         {
-            if (variants.Key is { } general && (variants.Count() > MaxVariants || _families.ContainsKey(general)))
+            variety.Add(name, FamilyPart.FindIn(name, buffer));
+        }
+
+        var hasChanged = false;
+        foreach (var name in names)
+        {
+            if (Generalize(name, FamilyPart.FindIn(name, buffer), variety) is { } general
+                && window?.Covers(general) != false)
             {
-                variants.ToList().ForEach(name => Move(name, general));
+                Move(name, general);
+                hasChanged = true;
             }
         }
+
+        return hasChanged;
+    }
+
+    private string? Generalize(string family, ReadOnlySpan<FamilyPart> parts, PartVariety variety) =>
+        FamilyPart.TryFindGeneral(family, parts, _families, out var known) ? known
+        : variety.MostVaried(family, parts) is (var part, > PartVariety.MaxConstants)
+            ? part.Generalize(family, stackalloc char[family.Length]).ToString()
+        : null;
+
+    private FamilyTotals GetOrMakeRoom(ReadOnlySpan<char> family)
+    {
+        if (_families.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(family, out var known))
+        {
+            return known;
+        }
+
+        if (_families.Count >= Capacity)
+        {
+            Keep(Capacity / 4, static (_, _) => 1);
+        }
+
+        return GetOrAdd(family.ToString());
     }
 
     private void Move(string from, string to)

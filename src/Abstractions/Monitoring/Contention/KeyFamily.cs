@@ -1,13 +1,10 @@
-using System.Buffers;
-
 namespace LockActors.Monitoring;
 
 /// <summary>Derives the pattern that a key shares with similar keys. It depends on the key alone, so that all silos
-/// agree.</summary>
-/// <remarks>A later segment is an id if it has a digit. So is the last one, unless it follows an id: <c>stock/lamp</c>
-/// is in <c>stock/*</c>, and <c>orders/42/payment</c> in <c>orders/*/payment</c>. The first segment often names a
-/// tenant, so only a long number counts there. Names elsewhere are found by their variety; see
-/// <see cref="Generalize"/>.</remarks>
+/// agree, and the family of a pattern is that pattern.</summary>
+/// <remarks>A segment is a variable if it is <see cref="IdSpelling">spelled like an id</see>. So is the last one,
+/// unless it follows a variable: <c>stock/lamp</c> is in <c>stock/*</c>, and <c>orders/42/payment</c> in
+/// <c>orders/*/payment</c>. Names elsewhere are found by their variety; see <see cref="PartVariety"/>.</remarks>
 internal static class KeyFamily
 {
     /// <summary>The family that sums up the minor ones. No key is empty.</summary>
@@ -16,48 +13,67 @@ internal static class KeyFamily
     /// <summary>The size of the buffer for a pattern. A longer pattern ends in a wildcard.</summary>
     public const int MaxLength = 100;
 
-    private const char Wildcard = '*';
-    private const int DigitsOfALongNumber = 4;
-    private const int ShortestHash = 8;
+    public const char Wildcard = '*';
 
-    private static readonly SearchValues<char> HexDigits = SearchValues.Create("0123456789abcdefABCDEF");
+    private const string RestOfUrl = "://";
 
     public static string Of(string key) => Of(key, stackalloc char[MaxLength]).ToString();
 
-    public static ReadOnlySpan<char> Of(ReadOnlySpan<char> key, Span<char> buffer)
+    public static ReadOnlySpan<char> Of(ReadOnlySpan<char> key, Span<char> buffer) => Of(key, buffer, 0, out _);
+
+    /// <summary>Derives a key's family, and finds where the text after a prefix of the key begins in it. If the prefix
+    /// ends within a variable, that is the variable's wildcard.</summary>
+    public static ReadOnlySpan<char> Of(
+        ReadOnlySpan<char> key, Span<char> buffer, int prefixLength, out int afterPrefix)
     {
         var length = 0;
         var followsId = false;
+        var followsWildcard = false;
+        afterPrefix = -1;
         for (int start = 0, end; start < key.Length; start = end)
         {
             // A segment includes the separator before it.
-            end = EndOfSegment(key, start);
+            var isUrl = start > 0 && key[start..].StartsWith(RestOfUrl);
+            end = isUrl ? key.Length : EndOfSegment(key, start);
             var segment = key[start..end];
             var isLast = end == key.Length;
-            var isId = start == 0
-                ? DigitsIn(segment) >= (isLast ? 1 : DigitsOfALongNumber)
-                : (isLast && !followsId) || (DigitsIn(segment) > 0 && segment is not [_, 'v', _]);
-            if (isId && followsId)
+            var isWildcard = segment is [.. var stem, Wildcard] && !isUrl && IdSpelling.IsAbsent(stem);
+            var kept = isUrl ? RestOfUrl.Length
+                : isWildcard ? segment.Length - 1
+                : start == 0 ? IdSpelling.StartInFirst(segment, isLast)
+                : (isLast && !followsId) || IdSpelling.IsInLater(segment) ? 1
+                : -1;
+            var isId = kept >= 0;
+            kept = isId ? kept : segment.Length;
+
+            // The last segment that fits leaves room for a separator and a wildcard.
+            if (length + kept + (isId ? 1 : 0) > MaxLength - 2)
             {
-                continue;
+                (kept, isId, end) = (start == 0 ? 0 : 1, true, key.Length);
             }
 
-            var text = !isId ? segment : start == 0 ? BeforeId(segment) : segment[..1];
-            var kept = Truncate(text, MaxLength - 2 - length);
-            kept.CopyTo(buffer[length..]);
-            length += kept.Length;
-            followsId = isId;
-            if (isId || kept.Length < text.Length)
+            // Neighbouring ids, such as the parts of a date, are one variable. A pattern keeps all its wildcards.
+            if (!(isId && followsId) || (isWildcard && followsWildcard))
             {
-                buffer[length++] = Wildcard;
+                afterPrefix = afterPrefix < 0 && prefixLength < end
+                    ? length + Math.Min(prefixLength - start, kept)
+                    : afterPrefix;
+                segment[..kept].CopyTo(buffer[length..]);
+                length += kept;
+                if (isId)
+                {
+                    buffer[length++] = Wildcard;
+                }
+            }
+            else if (afterPrefix < 0 && prefixLength < end)
+            {
+                afterPrefix = length - 1;
             }
 
-            if (kept.Length < text.Length)
-            {
-                break;
-            }
+            (followsId, followsWildcard) = (isId, isWildcard);
         }
 
+        afterPrefix = afterPrefix < 0 ? length : afterPrefix;
         return buffer[..length];
     }
 
@@ -69,58 +85,13 @@ internal static class KeyFamily
     public static bool IsUnder(string family, IReadOnlyList<string> prefixes) =>
         prefixes.Count == 0 || prefixes.Any(each => IsUnder(family, each));
 
-    /// <summary>Returns the pattern in which one more segment is an id, or null if that segment cannot be one.
-    /// </summary>
-    public static string? Generalize(string family, int segment)
-    {
-        var start = 0;
-        for (var i = 0; i < segment && start < family.Length; i++)
-        {
-            start = EndOfSegment(family, start);
-        }
-
-        if (start == family.Length)
-        {
-            return null;
-        }
-
-        var end = EndOfSegment(family, start);
-        var from = start == 0 ? BeforeId(family.AsSpan(0, end)).Length : start + 1;
-        return from == end || family[end - 1] == Wildcard ? null : $"{family[..from]}{Wildcard}{family[end..]}";
-    }
-
-    /// <summary>Returns the text before the first number or hexadecimal id.</summary>
-    public static ReadOnlySpan<char> BeforeId(ReadOnlySpan<char> text)
-    {
-        var digit = text.IndexOfAnyInRange('0', '9');
-        if (digit < 0)
-        {
-            return text;
-        }
-
-        var hex = text[..digit].LastIndexOfAnyExcept(HexDigits) + 1;
-        var isHash = (hex == 0 || !char.IsLetter(text[hex - 1])) && text.Length - hex >= ShortestHash
-            && !text.Slice(hex, ShortestHash).ContainsAnyExcept(HexDigits);
-        return text[..(isHash ? hex : digit)];
-    }
-
     /// <summary>Shortens text without splitting a surrogate pair.</summary>
     public static ReadOnlySpan<char> Truncate(ReadOnlySpan<char> text, int length) =>
         text.Length <= length ? text
         : length <= 0 ? []
         : text[..(char.IsLowSurrogate(text[length]) ? length - 1 : length)];
 
-    private static int EndOfSegment(ReadOnlySpan<char> key, int start) =>
-        key[(start + 1)..].IndexOfAny('/', ':') is >= 0 and var next ? start + 1 + next : key.Length;
-
-    private static int DigitsIn(ReadOnlySpan<char> text)
-    {
-        var count = 0;
-        foreach (var each in text)
-        {
-            count += char.IsAsciiDigit(each) ? 1 : 0;
-        }
-
-        return count;
-    }
+    /// <summary>Returns the end of the segment that contains a position.</summary>
+    public static int EndOfSegment(ReadOnlySpan<char> key, int position) =>
+        key[(position + 1)..].IndexOfAny('/', ':') is >= 0 and var next ? position + 1 + next : key.Length;
 }

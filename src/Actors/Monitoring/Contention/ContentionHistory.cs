@@ -20,8 +20,11 @@ internal sealed class ContentionHistory
     /// <summary>The intervals that are over, by their start. They are replaced instead of changed, so that a report can
     /// read them without holding up the actors.</summary>
     private readonly Dictionary<DateTimeOffset, FamilyTable> _past = [];
-    private FamilyTable _current = new();
+    private readonly PartVariety _variety = new();
+    private FamilyTable _current;
     private long _minute;
+
+    public ContentionHistory() => _current = new(_variety);
 
     private DateTimeOffset CurrentStart => DateTimeOffset.UnixEpoch.AddMinutes(_minute);
 
@@ -182,7 +185,7 @@ internal sealed class ContentionHistory
     {
         Store_NeedsLock(CurrentStart, _current);
         _minute = minute;
-        _current = new();
+        _current = new(_variety);
         var now = CurrentStart;
         foreach (var (start, interval) in _past.ToList())
         {

@@ -1,29 +1,102 @@
+using System.Runtime.InteropServices;
 using LockActors.Monitoring;
 
 namespace LockActors.Actors.Monitoring;
 
-/// <summary>The values of the metric tag <c>lock.family</c>. Each value adds time series, so only the first 100
-/// families of a process get their own. Thread-safe.</summary>
+/// <summary>The values of the metric tag <c>lock.family</c>. Each value adds time series, so a process has at most
+/// 100. Thread-safe.</summary>
+/// <remarks>A tag cannot be taken back, and a name is known to be an id only after many others. So a family that has
+/// several similar ones is on probation: it shares their pattern until it has recurred while they remained few.
+/// </remarks>
 internal sealed class FamilyTags
 {
     private const int Capacity = 100;
     private const string Other = "(other)";
 
+    /// <summary>How many values of a part get a tag at once.</summary>
+    private const int TrustedValues = 3;
+
+    /// <summary>How many families of a single word, such as <c>orders/*</c>, get a tag at once.</summary>
+    private const int TrustedWords = 50;
+
+    private const int EventsOfProbation = 100;
+
+    /// <summary>The tags that no family gets after a probation, so that new shapes of keys always find room.</summary>
+    private const int Reserve = 10;
+
+    private const int MaxOnProbation = 4096;
+
     private readonly Lock _gate = new();
-    private readonly HashSet<string> _known = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _tags = new(StringComparer.Ordinal);
+    private readonly PartVariety _variety = new();
+
+    /// <summary>The events of each family on probation, by the hash code of its pattern.</summary>
+    private readonly Dictionary<int, int> _events = [];
+    private int _words;
 
     public string Of(LockKey key)
     {
         var family = KeyFamily.Of(key.Value, stackalloc char[KeyFamily.MaxLength]);
-        var known = _known.GetAlternateLookup<ReadOnlySpan<char>>();
         lock (_gate)
         {
-            if (_known.Count < Capacity)
-            {
-                known.Add(family);
-            }
-
-            return known.TryGetValue(family, out var tag) ? tag : Other;
+            return Of_NeedsLock(family);
         }
+    }
+
+    private string Of_NeedsLock(ReadOnlySpan<char> family)
+    {
+        if (_tags.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(family, out var tag))
+        {
+            return tag;
+        }
+
+        var parts = FamilyPart.FindIn(family, stackalloc FamilyPart[FamilyPart.MaxCount]);
+        _variety.Add(family, parts);
+        var (part, values) = _variety.MostVaried(family, parts);
+        if (values <= PartVariety.MaxConstants && PassesProbation_NeedsLock(family))
+        {
+            return Add_NeedsLock(family);
+        }
+
+        if (values > TrustedValues)
+        {
+            return Of_NeedsLock(part.Generalize(family, stackalloc char[family.Length]));
+        }
+
+        if (FamilyPart.TryFindGeneral(family, parts, _tags, out var general))
+        {
+            return general;
+        }
+
+        if (parts.IsEmpty && _words == TrustedWords)
+        {
+            return Other;
+        }
+
+        _words += parts.IsEmpty ? 1 : 0;
+        return Add_NeedsLock(family);
+    }
+
+    private bool PassesProbation_NeedsLock(ReadOnlySpan<char> family)
+    {
+        if (_events.Count >= MaxOnProbation)
+        {
+            _events.Clear();
+        }
+
+        return _tags.Count < Capacity - Reserve
+            && ++CollectionsMarshal.GetValueRefOrAddDefault(_events, string.GetHashCode(family), out _)
+                >= EventsOfProbation;
+    }
+
+    private string Add_NeedsLock(ReadOnlySpan<char> family)
+    {
+        if (_tags.Count == Capacity)
+        {
+            return Other;
+        }
+
+        var tag = family.ToString();
+        return _tags[tag] = tag;
     }
 }

@@ -1,0 +1,117 @@
+using System.Buffers;
+
+namespace LockActors.Monitoring;
+
+/// <summary>Recognizes the ids that give themselves away by their spelling: numbers, hashes, random text such as
+/// base58, and e-mail addresses.</summary>
+internal static class IdSpelling
+{
+    private const int DigitsOfALongNumber = 4;
+    private const int ShortestHash = 8;
+    private const int LeastDisorder = 6;
+
+    /// <summary>The most disorder of a word that has one number, such as <c>run12b</c>.</summary>
+    private const int DisorderOfANumber = 4;
+
+    private static readonly SearchValues<char> HexDigits = SearchValues.Create("0123456789abcdefABCDEF");
+
+    /// <summary>Text without these has no id. Most segments are decided by this one search.</summary>
+    private static readonly SearchValues<char> Signs = SearchValues.Create("0123456789@ABCDEFGHIJKLMNOPQRSTUVWXYZ");
+
+    /// <summary>Whether text has no digit and no other sign of an id.</summary>
+    public static bool IsAbsent(ReadOnlySpan<char> text) => !text.ContainsAny(Signs)
+        || (!text.ContainsAnyInRange('0', '9') && !HasAddress(text) && FindRandomWord(text, int.MaxValue) < 0);
+
+    /// <summary>Whether a segment after the first is an id. A version such as <c>v2</c> is none.</summary>
+    public static bool IsInLater(ReadOnlySpan<char> segment) => !IsAbsent(segment) && segment is not [_, 'v', _];
+
+    /// <summary>Returns where the id begins in a key's first segment, or -1. That segment often names a tenant or an
+    /// application, so a short number counts only if it is the whole key.</summary>
+    public static int StartInFirst(ReadOnlySpan<char> segment, bool isWholeKey)
+    {
+        if (!segment.ContainsAny(Signs))
+        {
+            return -1;
+        }
+
+        if (HasAddress(segment))
+        {
+            return segment[0] is '/' or ':' ? 1 : 0;
+        }
+
+        var hasNumber = DigitsIn(segment) >= (isWholeKey ? 1 : DigitsOfALongNumber);
+        var random = FindRandomWord(segment, hasNumber ? DisorderOfANumber : int.MaxValue);
+        return random >= 0 ? Math.Min(random, BeforeId(segment).Length) : hasNumber ? BeforeId(segment).Length : -1;
+    }
+
+    /// <summary>Returns the text before the first number or hexadecimal id.</summary>
+    public static ReadOnlySpan<char> BeforeId(ReadOnlySpan<char> text)
+    {
+        var digit = text.IndexOfAnyInRange('0', '9');
+        if (digit < 0)
+        {
+            return text;
+        }
+
+        var hex = text[..digit].LastIndexOfAnyExcept(HexDigits) + 1;
+        var isHash = (hex == 0 || !char.IsLetter(text[hex - 1])) && text.Length - hex >= ShortestHash
+            && !text.Slice(hex, ShortestHash).ContainsAnyExcept(HexDigits);
+        return text[..(isHash ? hex : digit)];
+    }
+
+    /// <summary>Whether text has an e-mail address, also a percent-encoded one. The occurrence of a job, such as
+    /// <c>invoices@2026-12-30</c>, is none.</summary>
+    private static bool HasAddress(ReadOnlySpan<char> text)
+    {
+        var host = text.IndexOf('@') is > 0 and var at ? text[(at + 1)..]
+            : text.IndexOf("%40") is > 0 and var encoded ? text[(encoded + 3)..]
+            : [];
+        return (host is [var first, ..] && char.IsLetter(first))
+            || (host.LastIndexOf('.') is > 0 and var dot && host[dot..] is [_, var next, ..] && char.IsLetter(next));
+    }
+
+    /// <summary>Returns the start of the first word that looks random, or -1. Such a word changes between digits,
+    /// capitals and small letters much more often than a name in camel case does.</summary>
+    /// <param name="text">The text.</param>
+    /// <param name="tolerated">The disorder above which a word counts, however long it is.</param>
+    private static int FindRandomWord(ReadOnlySpan<char> text, int tolerated)
+    {
+        for (int start = 0, end; start < text.Length; start = end + 1)
+        {
+            var (disorder, capitalPairs, hasSmall) = (0, 0, false);
+            for (end = start; end < text.Length && char.IsAsciiLetterOrDigit(text[end]); end++)
+            {
+                var (last, next) = (text[Math.Max(start, end - 1)], text[end]);
+                hasSmall |= char.IsAsciiLetterLower(next);
+                if (char.IsAsciiDigit(last) != char.IsAsciiDigit(next))
+                {
+                    disorder += 2;
+                }
+                else if (end > start && char.IsAsciiLetterUpper(next))
+                {
+                    disorder += char.IsAsciiLetterLower(last) ? 1 : 0;
+                    capitalPairs += char.IsAsciiLetterUpper(last) ? 1 : 0;
+                }
+            }
+
+            disorder += hasSmall ? capitalPairs : 0;
+            if (disorder > tolerated || (disorder >= LeastDisorder && disorder * 3 >= end - start))
+            {
+                return start;
+            }
+        }
+
+        return -1;
+    }
+
+    private static int DigitsIn(ReadOnlySpan<char> text)
+    {
+        var count = 0;
+        foreach (var each in text)
+        {
+            count += char.IsAsciiDigit(each) ? 1 : 0;
+        }
+
+        return count;
+    }
+}
