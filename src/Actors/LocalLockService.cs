@@ -10,7 +10,7 @@ namespace LockActors.Actors;
 /// as a cluster.</summary>
 public sealed class LocalLockService
     : ILockService, ILockMonitor, IAcquireRetrier, IStoreBackedLockService, ILeaseDurabilityInfo, IHasStoreReader,
-        IHasStoreFindings, ILocalWaitRecorder, IReportsTimeouts, IDisposable, IAsyncDisposable
+        IHasStoreFindings, ILocalWaitRecorder, IReportsTimeouts, IHasTenantPrefixes, IDisposable, IAsyncDisposable
 {
     private static readonly TimeSpan EventTick = TimeSpan.FromMilliseconds(50);
 
@@ -203,6 +203,8 @@ public sealed class LocalLockService
     public ValueTask<LockContention> ContentionAsync(
         ContentionQuery? query = null, CancellationToken cancellationToken = default) =>
         new(_table.Monitor.ReadContention(ContentionWindow.Of(query, _table.Time.GetUtcNow()), _table.Index.All()));
+
+    TenantPrefixes IHasTenantPrefixes.TenantPrefixes => _table.Monitor.Contention.Tenants;
 
     void ILocalWaitRecorder.Record(in LocalWait wait) => _table.Record(wait);
 

@@ -34,6 +34,7 @@ public static class LockServerEndpointRouteBuilderExtensions
         LockRoutes.Map(routes, services.GetRequiredService<LockApi>());
         MonitorRoutes.MapStatus(routes, services.GetRequiredService<StatusApi>());
         MonitorRoutes.Map(routes, services.GetRequiredService<MonitorApi>(), services.GetRequiredService<EventApi>());
+        TenantHistorySetup.Apply(services);
         routes.RefuseOtherMethods();
         ServerRoutes.RefuseOtherPaths(all, RawLockKey.Root);
         return all;

@@ -48,6 +48,7 @@ public static class LockServerServiceCollectionExtensions
         services.TryAddSingleton<HealthApi>();
         services.TryAddSingleton<StatusApi>();
         services.TryAddSingleton<MonitorApi>();
+        TenantHistorySetup.AddTo(services);
         services.TryAddSingleton<DashboardAssets>();
         services.TryAddSingleton<EventApi>();
         services.TryAddSingleton<EventHub>();

@@ -91,11 +91,12 @@ public sealed class ProcessMonitor
     /// <summary>Reports the contention in a window, including the waits and incidents that are not over.</summary>
     internal LockContention ReadContention(ContentionWindow window, IEnumerable<LockActor> actors)
     {
+        Contention.Tenants.Add(window.Tenants ?? []);
         var ongoing = new FamilyTable();
         foreach (var actor in actors)
         {
             if (actor.ChargeWaits() is { } incident && window.Overlaps(incident)
-                && KeyFamily.Of(incident.Key) is var family && window.Covers(family))
+                && window.FamilyOf(incident.Key, Contention.Tenants) is { } family)
             {
                 ongoing.Of(family).Add(incident with { IsOngoing = true });
             }

@@ -49,6 +49,7 @@ internal sealed class LockGrainServices : IDisposable
                 ? new[] { new CrashRecoveryTime(services).ShortestSafeTtl, options.Value.Limits.MaxTtl }.Min()
                 : TimeSpan.Zero,
         };
+        monitor.Contention.Tenants.Add(services.GetService<TenantPrefixes>()?.All ?? []);
         Table = new ActorTable(options.Value.Limits, options.Value.Store, options.Value.IdleAfter, time, monitor)
         {
             GrantGuard = options.Value.Store.IsDurable ? services.GetService<SiloPauseGuard>() : _watch,

@@ -29,10 +29,11 @@ internal static class TenantRedaction
     };
 
     /// <summary>Limits a query to the reader's prefixes, so that no total includes other keys.</summary>
-    public static ContentionQuery For(this ContentionQuery query, ApiKeyEntry reader) =>
-        query.Prefixes.Count > 0 && query.Prefixes.All(reader.CoversText)
-            ? query
-            : query with { Prefixes = reader.Prefixes };
+    public static ContentionQuery For(this ContentionQuery query, ApiKeyEntry reader) => query with
+    {
+        Prefixes = query.Prefixes.Count > 0 && query.Prefixes.All(reader.CoversText) ? query.Prefixes : reader.Prefixes,
+        Tenants = reader.Prefixes.IsEmpty ? null : reader.Prefixes,
+    };
 
     /// <param name="asked">The query before it was limited to the reader's prefixes.</param>
     public static LockContention For(this LockContention report, ApiKeyEntry reader, ContentionQuery asked) =>

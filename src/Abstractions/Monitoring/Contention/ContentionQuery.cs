@@ -14,6 +14,10 @@ public sealed record ContentionQuery
     /// <summary>Only the key families that lie entirely under one of these prefixes. Default: none, all keys.</summary>
     public IReadOnlyList<string> Prefixes { get; init; } = [];
 
+    /// <summary>The prefixes of the API key that asks, if it has any. A silo that did not know them keeps their history
+    /// apart from then on.</summary>
+    internal IReadOnlyList<string>? Tenants { get; init; }
+
     internal LimitViolation? Check(DateTimeOffset now) =>
         To <= now - ContentionWindow.Retention ? new("to", "to must be within the last 24 hours.")
         : From >= now ? new("from", "from must be in the past.")

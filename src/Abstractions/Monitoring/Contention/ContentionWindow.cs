@@ -11,6 +11,9 @@ internal sealed record ContentionWindow(DateTimeOffset From, TimeSpan Step, int 
     /// <summary>How far back a window with fine steps may begin: an hour, also by a caller's slow clock.</summary>
     public static readonly TimeSpan FineReach = TimeSpan.FromMinutes(62);
 
+    /// <inheritdoc cref="ContentionQuery.Tenants"/>
+    public IReadOnlyList<string>? Tenants { get; init; }
+
     public DateTimeOffset To => From + (Step * Steps);
 
     /// <exception cref="ArgumentException">The period is empty, or outside the history.</exception>
@@ -26,7 +29,10 @@ internal sealed record ContentionWindow(DateTimeOffset From, TimeSpan Step, int 
         var from = query.From ?? last.AddTicks(1).AddHours(-1);
         var step = now - from <= FineReach ? FineStep : CoarseStep;
         from = Floor(now - from > Retention ? now - Retention : from, step);
-        return new(from, step, (int)((last - from).Ticks / step.Ticks) + 1, query.Prefixes);
+        return new(from, step, (int)((last - from).Ticks / step.Ticks) + 1, query.Prefixes)
+        {
+            Tenants = query.Tenants,
+        };
     }
 
     public static DateTimeOffset Floor(DateTimeOffset time, TimeSpan step) =>
@@ -37,6 +43,19 @@ internal sealed record ContentionWindow(DateTimeOffset From, TimeSpan Step, int 
         time >= From && time < To ? (int)((time - From).Ticks / Step.Ticks) : null;
 
     public bool Covers(string family) => KeyFamily.IsUnder(family, Prefixes);
+
+    /// <summary>Returns the prefixes without those that another one covers.</summary>
+    public IEnumerable<string> OutermostPrefixes() => Prefixes.Distinct().Where(prefix =>
+        !Prefixes.Any(other => other != prefix && prefix.StartsWith(other, StringComparison.Ordinal)));
+
+    /// <summary>Returns the family in which the window shows a key, or null if it does not show the key.</summary>
+    public string? FamilyOf(string key, TenantPrefixes tenants)
+    {
+        var prefix = tenants.Of(key);
+        var family = KeyFamily.Of(key, stackalloc char[KeyFamily.MaxLength], prefix?.Length ?? 0, out var afterPrefix)
+            .ToString();
+        return Covers(family) ? family : prefix + family[afterPrefix..] is var own && Covers(own) ? own : null;
+    }
 
     public bool Overlaps(ContentionIncident incident) => incident.At < To && incident.At + incident.HeldFor >= From;
 }

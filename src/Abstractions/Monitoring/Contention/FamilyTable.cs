@@ -13,10 +13,43 @@ internal sealed class FamilyTable(PartVariety? learned = null)
     private const int MaxReported = 50;
     private const int MaxVariablesToFind = 5;
 
+    /// <summary>The size of the families and the tenants together, after <see cref="Compact"/>.</summary>
+    private const int BytesWithTenants = 104_000;
+
+    /// <summary>The size that tenants always leave to the families.</summary>
+    private const int BytesBesideTenants = 35_000;
+
     private readonly PartVariety? _learned = learned;
     private readonly Dictionary<string, FamilyTotals> _families = new(StringComparer.Ordinal);
+    private TenantTable? _tenants;
+    private TenantCounters? _counters;
 
+    /// <summary>The totals of each family. The events that were counted for a tenant appear only in the table to which
+    /// this one is added.</summary>
     public IReadOnlyDictionary<string, FamilyTotals> Families => _families;
+
+    public TenantTable Tenants => _tenants ??= new();
+
+    /// <summary>Gets or creates the totals for an event of a tenant. They are valid until the next call.</summary>
+    /// <param name="family">The key's family.</param>
+    /// <param name="prefix">The tenant's prefix, or null if the key has no tenant.</param>
+    /// <param name="afterPrefix">Where the text after that prefix begins in the family.</param>
+    public FamilyTotals Of(ReadOnlySpan<char> family, string? prefix, int afterPrefix)
+    {
+        if (prefix is null)
+        {
+            return Of(family);
+        }
+
+        if (_counters is { IsFull: true })
+        {
+            _counters.AddTo(this, _learned);
+            _counters.Clear();
+            Tenants.Compact(BytesWithTenants);
+        }
+
+        return (_counters ??= new()).Of(prefix, family, afterPrefix);
+    }
 
     /// <summary>Gets or creates the totals of a family. They are valid until the next call.</summary>
     public FamilyTotals Of(ReadOnlySpan<char> family)
@@ -41,18 +74,26 @@ internal sealed class FamilyTable(PartVariety? learned = null)
         {
             Of(name).Add(totals);
         }
+
+        other._counters?.AddTo(this, other._learned);
+        if (other._tenants is { } tenants)
+        {
+            Tenants.Add(tenants);
+        }
     }
 
-    /// <summary>Shrinks the table to a size, plus that of <see cref="KeyFamily.Other"/>.</summary>
-    public void Compact(int bytes)
+    /// <summary>Returns the families that lie wholly under a window's prefixes.</summary>
+    public IEnumerable<KeyValuePair<string, FamilyTotals>> FamiliesIn(ContentionWindow window) =>
+        window.Prefixes.Count == 0 ? _families : window.OutermostPrefixes().SelectMany(FamiliesUnder);
+
+    /// <summary>Shrinks the table to a size, plus that of <see cref="KeyFamily.Other"/>. Its tenants get what
+    /// is left of <see cref="BytesWithTenants"/>.</summary>
+    /// <returns>The remaining size of the families.</returns>
+    public int Compact(int bytes)
     {
-        Keep(bytes, static (name, totals) =>
-        {
-            totals.Compact();
-            return totals.Bytes + (sizeof(char) * name.Length);
-        });
-        _families.GetValueOrDefault(KeyFamily.Other)?.Compact();
-        _families.TrimExcess();
+        var size = Shrink(bytes);
+        var left = BytesWithTenants - _tenants?.Compact(BytesWithTenants - Math.Min(size, BytesBesideTenants));
+        return left < size ? Shrink(left.Value) : size;
     }
 
     public LockContention Summarize(ContentionWindow window, DateTimeOffset completeSince)
@@ -72,6 +113,32 @@ internal sealed class FamilyTable(PartVariety? learned = null)
                     .ThenBy(static each => each.Name, StringComparer.Ordinal),
             ],
         };
+    }
+
+    private static int CompactedSizeOf(string name, FamilyTotals totals)
+    {
+        totals.Compact();
+        return totals.Bytes + (sizeof(char) * name.Length);
+    }
+
+    /// <summary>Both the families and the tenants' families may count the same events, and either may lack some. So it
+    /// takes those that have more.</summary>
+    private List<KeyValuePair<string, FamilyTotals>> FamiliesUnder(string prefix)
+    {
+        const double Rounding = 1e-9;
+        var shared = _families.Where(each => KeyFamily.IsUnder(each.Key, prefix)).ToList();
+        var own = _tenants?.FamiliesUnder(prefix).ToList() ?? [];
+        return shared.Count == 0 || ImportanceOf(own) > ImportanceOf(shared) * (1 + Rounding) ? own : shared;
+
+        static double ImportanceOf(List<KeyValuePair<string, FamilyTotals>> families) =>
+            families.Sum(static each => each.Value.Importance);
+    }
+
+    private int Shrink(int bytes)
+    {
+        Keep(bytes, CompactedSizeOf);
+        _families.TrimExcess();
+        return _families.Sum(static each => CompactedSizeOf(each.Key, each.Value));
     }
 
     private void Keep(int budget, Func<string, FamilyTotals, int> costOf, ContentionWindow? window = null)

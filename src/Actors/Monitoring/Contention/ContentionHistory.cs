@@ -26,12 +26,15 @@ internal sealed class ContentionHistory
 
     public ContentionHistory() => _current = new(_variety);
 
+    public TenantPrefixes Tenants { get; } = new();
+
     private DateTimeOffset CurrentStart => DateTimeOffset.UnixEpoch.AddMinutes(_minute);
 
     /// <summary>Locks the history, for a change to the current totals of a key's family.</summary>
     public Lock.Scope Edit(LockKey key, Moment now, out FamilyTotals totals)
     {
-        var family = KeyFamily.Of(key.Value, stackalloc char[KeyFamily.MaxLength]);
+        var tenant = Tenants.Of(key.Value);
+        var family = KeyFamily.Of(key.Value, stackalloc char[KeyFamily.MaxLength], tenant?.Length ?? 0, out var rest);
         var minute = now.UnixMicroseconds / MicrosecondsPerMinute;
         lock (_gate)
         {
@@ -41,7 +44,7 @@ internal sealed class ContentionHistory
                 Begin_NeedsLock(minute);
             }
 
-            totals = _current.Of(family);
+            totals = _current.Of(family, tenant, rest);
             return _gate.EnterScope();
         }
     }
@@ -122,7 +125,7 @@ internal sealed class ContentionHistory
         var report = new FamilyTable();
         foreach (var (start, interval) in Intervals())
         {
-            foreach (var (name, totals) in interval.Families.Where(each => window.Covers(each.Key)))
+            foreach (var (name, totals) in interval.FamiliesIn(window))
             {
                 // An interval is in the future if the clock has stepped back, and no lock has been used since.
                 if (window.StepOf(start > now ? now : start) is { } step)
