@@ -28,6 +28,22 @@ public sealed class ContentionTests
     }
 
     [Fact]
+    public async Task Describe_OfASaturatedLock_GivesItsRatesAndRefusals()
+    {
+        var clock = new SimClock();
+        using var service = new LocalLockService(time: clock);
+        await SaturatedLock.RunAsync(service, clock);
+
+        var text = new ContentionText(TimeZoneInfo.Utc).Describe(await service.ContentionAsync());
+
+        Assert.Matches(@"\napi/\* +15s +25 +208ms +208ms .* 75 +0 +0 +0 +25\n", text);
+        Assert.Contains(
+            "75 of the requests for api/* timed out, because it was saturated with 100 requests and 25 grants a minute",
+            text,
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Contention_WithOptions_AsksForThatPeriodAndPrefix()
     {
         await using var server = await Server.StartAsync();

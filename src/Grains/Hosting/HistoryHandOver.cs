@@ -1,23 +1,27 @@
 using LockActors.Contracts;
-using Microsoft.Extensions.Logging;
 using Orleans.Runtime.Placement;
 
 namespace LockActors.Grains;
 
 /// <summary>Gives the contention history of a silo that is shutting down to another one, because operators restart
-/// first and ask why afterwards. It runs beside the shutdown, which does not wait for it.</summary>
+/// first and ask why afterwards. It runs while the silo's grains migrate.</summary>
 internal static class HistoryHandOver
 {
     /// <summary>Keeps a message below about a megabyte.</summary>
     private const int IntervalsAtOnce = 4;
 
-    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
 
-    public static void Begin(LockGrainServices silo) => BackgroundWork.Watch(
-        BackgroundWork.Detach(() => Task.Run(() => RunAsync(silo))), silo.Log.HistoryNotHandedOver);
+    /// <summary>Starts the hand-over, and logs its failure.</summary>
+    public static Task BeginAsync(LockGrainServices silo, IGrainFactory grains)
+    {
+        var running = BackgroundWork.Detach(() => Task.Run(() => RunAsync(silo, grains)));
+        BackgroundWork.Watch(running, silo.Log.HistoryNotHandedOver);
+        return running;
+    }
 
     /// <summary>The newest intervals go first, in case the process ends before the rest.</summary>
-    private static async Task RunAsync(LockGrainServices silo)
+    private static async Task RunAsync(LockGrainServices silo, IGrainFactory grains)
     {
         // The newest silo is the last to stop in a rolling deployment, and has the newest release.
         var others = new Queue<SiloAddress>(silo.OtherSilos().OrderByDescending(static other => other.Generation));
@@ -31,7 +35,7 @@ internal static class HistoryHandOver
             while (others.TryPeek(out var other))
             {
                 RequestContext.Set(IPlacementDirector.PlacementHintKey, other);
-                var grain = silo.Runtime.GrainFactory.GetGrain<ILockMonitorGrain>(other.ToParsableString());
+                var grain = grains.GetGrain<ILockMonitorGrain>(other.ToParsableString());
                 if (await HistoryHandOverEncoding.SendAsync(grain, intervals).Observed()
                     .WaitAsync(CallTimeout, silo.Time).ConfigureAwait(false))
                 {

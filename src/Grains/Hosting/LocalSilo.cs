@@ -11,6 +11,7 @@ internal sealed class LocalSilo(IServiceProvider services, ISiloStatusOracle sta
 
     private readonly Lock _gate = new();
     private readonly List<Task> _releases = [];
+    private Task _handOver = Task.CompletedTask;
 
     public bool LeasesOutliveProcess => Silo.Table.Store.IsDurable;
 
@@ -30,6 +31,11 @@ internal sealed class LocalSilo(IServiceProvider services, ISiloStatusOracle sta
     {
         lifecycle.Subscribe(
             nameof(LocalSilo), ServiceLifecycleStage.First, static _ => Task.CompletedTask, FinishReleasesAsync);
+        lifecycle.Subscribe(
+            nameof(LocalSilo),
+            ServiceLifecycleStage.ApplicationServices,
+            static _ => Task.CompletedTask,
+            cancellationToken => WaitBrieflyAsync(_handOver, cancellationToken));
         lifecycle.Subscribe(nameof(LocalSilo), ServiceLifecycleStage.Active, ResolveAsync, BeginLeavingAsync);
     }
 
@@ -57,22 +63,24 @@ internal sealed class LocalSilo(IServiceProvider services, ISiloStatusOracle sta
     private Task BeginLeavingAsync(CancellationToken cancellationToken)
     {
         Silo.Table.IsLeaving = Silo.OtherSilos().Count > 0;
-        HistoryHandOver.Begin(Silo);
+        _handOver = HistoryHandOver.BeginAsync(Silo, services.GetRequiredService<IGrainFactory>());
         return Task.CompletedTask;
     }
 
     /// <summary>Waits up to 2 s for the releases of the grains that were deactivated.</summary>
-    private async Task FinishReleasesAsync(CancellationToken cancellationToken)
+    private Task FinishReleasesAsync(CancellationToken cancellationToken)
     {
-        Task releases;
         lock (_gate)
         {
-            releases = Task.WhenAll(_releases);
+            return WaitBrieflyAsync(Task.WhenAll(_releases), cancellationToken);
         }
+    }
 
-        if (!releases.IsCompleted)
+    private async Task WaitBrieflyAsync(Task work, CancellationToken cancellationToken)
+    {
+        if (!work.IsCompleted)
         {
-            await releases.WaitAsync(LongestWait, Silo.Time, cancellationToken)
+            await work.WaitAsync(LongestWait, Silo.Time, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }

@@ -87,7 +87,7 @@ public sealed class ClusterContentionTests : IAsyncLifetime
     [Theory]
     [InlineData(LockMode.Exclusive)]
     [InlineData(LockMode.Shared)]
-    public async Task Silo_ThatLeaves_PassesOnTheHoldersTraceButNotItsHistory(LockMode mode)
+    public async Task Silo_ThatLeaves_PassesOnTheHoldersTraceAndIsNoted(LockMode mode)
     {
         _cluster = await ApplicationCluster.StartAsync([true]);
         var stays = _cluster.Silos[0];

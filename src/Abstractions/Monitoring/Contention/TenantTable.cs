@@ -16,6 +16,12 @@ internal sealed class TenantTable
     /// <summary>The families of all tenants, with names that begin with their prefixes.</summary>
     public IEnumerable<KeyValuePair<string, FamilyTotals>> Families => FamiliesUnder("");
 
+    /// <summary>The table of each prefix.</summary>
+    public IReadOnlyDictionary<string, FamilyTable> Tables => _tenants;
+
+    public FamilyTable TableOf(string prefix) =>
+        _tenants.TryGetValue(prefix, out var table) ? table : _tenants[prefix] = new();
+
     /// <summary>Gets or creates the totals of a tenant's family. They are valid until the next call.</summary>
     /// <param name="prefix">The tenant's prefix.</param>
     /// <param name="rest">The pattern after the prefix.</param>
@@ -64,7 +70,4 @@ internal sealed class TenantTable
     }
 
     private int Compact(string prefix, int bytes) => BytesPerTenant + _tenants[prefix].Compact(bytes);
-
-    private FamilyTable TableOf(string prefix) =>
-        _tenants.TryGetValue(prefix, out var table) ? table : _tenants[prefix] = new();
 }

@@ -89,12 +89,7 @@ internal sealed class ContentionHistory
     {
         foreach (var interval in intervals)
         {
-            var table = new FamilyTable();
-            foreach (var family in interval.Families)
-            {
-                table.Of(family.Name).Import(family);
-            }
-
+            var table = interval.ToTable();
             lock (_gate)
             {
                 Store_NeedsLock(interval.Start, table);
@@ -108,15 +103,14 @@ internal sealed class ContentionHistory
         KeyValuePair<DateTimeOffset, FamilyTable>[] intervals;
         lock (_gate)
         {
-            intervals = [.. _past, new(CurrentStart, _current)];
+            intervals = Intervals();
             _past.Clear();
-            _current = new();
+            _current = new(_variety);
         }
 
         return intervals.Where(static each => each.Value.Families.Count > 0)
             .OrderByDescending(static each => each.Key)
-            .Select(static each => new HistoryInterval(
-                each.Key, [.. each.Value.Families.Select(static family => family.Value.Export(family.Key))]));
+            .Select(static each => HistoryInterval.Of(each.Key, each.Value));
     }
 
     /// <summary>Sums the intervals of a window.</summary>
