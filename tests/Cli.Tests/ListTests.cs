@@ -14,10 +14,10 @@ public sealed class ListTests : IAsyncLifetime
     private readonly JsonObject[] _locks =
     [
         Lock("a", heldForMs: 5_000, waiters: 3, longestWaitMs: 2_000),
-        Lock("b", heldForMs: 90 * Minute, waiters: 1, longestWaitMs: 80 * Minute),
+        Lock("b", heldForMs: 90 * Minute, waiters: 1, longestWaitMs: 80 * Minute, mode: "shared"),
         new() { ["key"] = "c", ["state"] = "paused", ["waiterCount"] = 7, ["longestWaitMs"] = 30_000 },
-        Lock("d", heldForMs: 12 * Minute, waiters: 0),
-        Lock("e", heldForMs: 12 * Minute, waiters: 1),
+        Lock("d", heldForMs: 12 * Minute, waiters: 0, mode: "upgradeable"),
+        Lock("e", heldForMs: 12 * Minute, waiters: 1, mode: "semaphore"),
     ];
 
     public ListTests() => _server = new FakeServer(AnswerAsync);
@@ -28,19 +28,19 @@ public sealed class ListTests : IAsyncLifetime
 
     /// <summary>Scripts read the first six columns by their place.</summary>
     [Fact]
-    public async Task List_ShowsHowLongLocksAreHeldAndWaitedFor_AfterItsFirstColumns()
+    public async Task List_ShowsTheTimesAndTheModeOfLocks_AfterItsFirstColumns()
     {
         var (code, output, _) = await ListAsync();
 
         Assert.Equal(0, code);
         Assert.Equal(
             """
-            KEY  STATE   HOLDER  TOKEN  LEFT   WAITING  HELD FOR  LONGEST WAIT
-            a    held    job     7      30.0s  3        5.0s      2.0s
-            b    held    job     7      30.0s  1        1h30m     1h20m
-            c    paused  -       -      -      7        -         30.0s
-            d    held    job     7      30.0s  0        12m00s    -
-            e    held    job     7      30.0s  1        12m00s    -
+            KEY  STATE   HOLDER  TOKEN  LEFT   WAITING  HELD FOR  LONGEST WAIT  MODE
+            a    held    job     7      30.0s  3        5.0s      2.0s          exclusive
+            b    held    job     7      30.0s  1        1h30m     1h20m         shared
+            c    paused  -       -      -      7        -         30.0s         -
+            d    held    job     7      30.0s  0        12m00s    -             upgradeable
+            e    held    job     7      30.0s  1        12m00s    -             semaphore
 
             """.ReplaceLineEndings("\n"),
             output);
@@ -70,7 +70,8 @@ public sealed class ListTests : IAsyncLifetime
         Assert.Equal(3, _asked.Count);
     }
 
-    private static JsonObject Lock(string key, long heldForMs, int waiters, long? longestWaitMs = null)
+    private static JsonObject Lock(
+        string key, long heldForMs, int waiters, long? longestWaitMs = null, string? mode = null)
     {
         var holder = new JsonObject
         {
@@ -89,6 +90,11 @@ public sealed class ListTests : IAsyncLifetime
             ["holder"] = holder,
             ["waiterCount"] = waiters,
         };
+
+        if (mode is not null)
+        {
+            holder["mode"] = mode;
+        }
 
         // An earlier release does not tell it.
         if (longestWaitMs is not null)

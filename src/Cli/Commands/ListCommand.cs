@@ -14,7 +14,7 @@ internal static class ListCommand
 
     /// <summary>Scripts read columns by position, so add new ones at the end.</summary>
     private static readonly string[] Columns =
-        ["KEY", "STATE", "HOLDER", "TOKEN", "LEFT", "WAITING", "HELD FOR", "LONGEST WAIT"];
+        ["KEY", "STATE", "HOLDER", "TOKEN", "LEFT", "WAITING", "HELD FOR", "LONGEST WAIT", "MODE"];
 
     private static IEnumerable<string> States => Enum.GetValues<LockState>().Select(WireEnumNames.Of);
 
@@ -177,6 +177,7 @@ internal static class ListCommand
         found.WaiterCount.ToString(CultureInfo.InvariantCulture),
         found.Holder is { HeldFor: var time } ? DurationText.Show(time) : "-",
         found.LongestWait is { } wait ? DurationText.Show(wait) : "-",
+        found.Holder is { Mode: var mode } ? WireEnumNames.Of(mode) : "-",
     ];
 
     private static string TimeLeftOf(LockSnapshot found) => found switch
