@@ -65,13 +65,7 @@ internal sealed class CallResult
 
     private void AddReads(ILocalSymbol variable, IOperation call)
     {
-        var root = call;
-        while (root.Parent is { } parent)
-        {
-            root = parent;
-        }
-
-        _uses.AddRange(root.Descendants().OfType<ILocalReferenceOperation>()
+        _uses.AddRange(call.Root().Descendants().OfType<ILocalReferenceOperation>()
             .Where(use => SymbolEqualityComparer.Default.Equals(use.Local, variable))
             .Where(static use => (use.Parent as ISimpleAssignmentOperation)?.Target != use)
             .Select(static use => use.Parent as IConversionOperation ?? (IOperation)use));

@@ -54,7 +54,10 @@ internal sealed class IgnoredAcquireAnalyzer : DiagnosticAnalyzer
         {
             // A warning about an assignment would fail builds that pass with release 0.6.
             var rule = IsMeantForTheExtension(call) && !result.IsAssigned ? WrongOverload : Unread;
-            context.ReportDiagnostic(Diagnostic.Create(rule, call.Syntax.GetLocation(), method.Name));
+            if (rule == WrongOverload || !call.IsExpectedToThrow())
+            {
+                context.ReportDiagnostic(Diagnostic.Create(rule, call.Syntax.GetLocation(), method.Name));
+            }
         }
     }
 

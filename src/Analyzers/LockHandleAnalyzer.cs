@@ -57,11 +57,16 @@ internal sealed class LockHandleAnalyzer : DiagnosticAnalyzer
         }
 
         var handle = new CallResult(call);
+        if (handle is { IsAwaited: true, IsIgnored: true } && call.IsExpectedToThrow())
+        {
+            return;
+        }
+
         if (!handle.IsAwaited)
         {
             Report(NotAwaited, handle.IsIgnored ? call : null);
         }
-        else if (type.NullableAnnotation == NullableAnnotation.Annotated && handle.Uses.All(IgnoresNull))
+        else if (type.NullableAnnotation == NullableAnnotation.Annotated && RunsUnchecked(call, handle))
         {
             Report(Unchecked, call);
         }
@@ -81,6 +86,30 @@ internal sealed class LockHandleAnalyzer : DiagnosticAnalyzer
                 context.ReportDiagnostic(Diagnostic.Create(rule, at.Syntax.GetLocation(), at.TargetMethod.Name));
             }
         }
+    }
+
+    /// <summary>Whether code relies on a handle that may be null. A null check that guards only the disposal does not
+    /// protect the work before it, and a lock that is resumed only to release it needs no check.</summary>
+    private static bool RunsUnchecked(IInvocationOperation call, CallResult handle)
+    {
+        if (!handle.Uses.All(static use => IgnoresNull(use) || HandleDisposal.IsGuardedBy(use)))
+        {
+            return false;
+        }
+
+        var isOnlyReleased = call.TargetMethod.Name == "TryResumeAsync"
+            && (handle.UsingScope is not null || !handle.IsIgnored)
+            && handle.Uses.All(static use => use.Parent is IUsingOperation);
+        return !(isOnlyReleased || handle.Uses.Any(HandleDisposal.IsGuardedBy)) || WorksWhileHeld(call, handle);
+    }
+
+    private static bool WorksWhileHeld(IInvocationOperation call, CallResult handle)
+    {
+        var end = handle.Uses.Select(static use => use.Parent).Append(handle.UsingScope)
+            .Max(static each => each?.Syntax.Span.End);
+        return call.Root().Descendants().Any(each => IsWork(each) && !HandleDisposal.IsDisposal(each)
+            && each is not IInvocationOperation { TargetMethod.Name: "ClearStateAsync" }
+            && each.Syntax.SpanStart >= call.Syntax.Span.End && each.Syntax.SpanStart < end);
     }
 
     private static bool IgnoresNull(IOperation use) =>
@@ -109,12 +138,7 @@ internal sealed class LockHandleAnalyzer : DiagnosticAnalyzer
     /// in between, the save lets that work resume after a crash.</summary>
     private static bool IsLastWork(IInvocationOperation save, CallResult handle)
     {
-        IOperation statement = save;
-        while (statement.Parent is { } parent and not IBlockOperation)
-        {
-            statement = parent;
-        }
-
+        var statement = save.Statement();
         if (statement is ILoopOperation || statement.Parent is not IBlockOperation block)
         {
             return false;

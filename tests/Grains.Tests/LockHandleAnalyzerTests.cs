@@ -8,16 +8,49 @@ public sealed class LockHandleAnalyzerTests
 {
     private const string Acquire = "await grain.AcquireAsync()";
     private const string Try = "await grain.TryAcquireAsync()";
+    private const string Resume = "await locks.TryResumeAsync(saved)";
+    private const string Expect = "await Xunit.Assert.ThrowsAsync<LockTimeoutException>";
 
     [Theory]
     [InlineData($"await using var h = {Try}; await WorkAsync();")]
     [InlineData($"await using ({Try}) await WorkAsync();")]
     [InlineData($"{Try};")]
     [InlineData($"var h = {Try}; await WorkAsync(); await h!.DisposeAsync();")]
-    [InlineData("await using var h = await locks.TryResumeAsync(saved).ConfigureAwait(false);")]
+    [InlineData($"await using var h = {Resume}.ConfigureAwait(false); await WorkAsync();")]
+    [InlineData($"var h = {Resume}; await h!.ReleaseAsync();")]
     [InlineData("await using var set = await locks.TryAcquireAllAsync(new LockKey[] { \"a\", \"b\" });")]
     public Task Try_ThatIsNeverChecked_IsReported(string code) =>
         AssertSuggestsAsync(code, "LOCKACTORS003", "returns null");
+
+    [Theory]
+    [InlineData($"var h = {Try}; try {{ await WorkAsync(); }} finally {{ if (h != null) await h.DisposeAsync(); }}")]
+    [InlineData($"var h = {Try}; await WorkAsync(); if (h is not null) {{ await h.ReleaseAsync(); }}")]
+    [InlineData($"var h = {Try}; await WorkAsync(); if (h is {{ }} held) await held.DisposeAsync();")]
+    [InlineData($"var h = {Try}; await WorkAsync(); if (h is null) return; await h.DisposeAsync();")]
+    [InlineData($"var h = {Try}; await WorkAsync(); await (h?.DisposeAsync() ?? default);")]
+    [InlineData($"var h = {Resume}; await WorkAsync(); if (h != null) await h.ReleaseAsync().ConfigureAwait(false);")]
+    public Task Try_ThatIsCheckedOnlyForItsDisposal_IsReported(string code) =>
+        AssertSuggestsAsync(code, "LOCKACTORS003", "returns null");
+
+    [Theory]
+    [InlineData($"await using var h = {Resume};")]
+    [InlineData($"await using var h = {Resume}; saved = null; await WriteStateAsync();")]
+    [InlineData($"await using ({Resume}) {{ }} await WorkAsync();")]
+    [InlineData($"var h = {Resume}; await using (h) {{ }} await WorkAsync();")]
+    [InlineData($"var h = {Resume}; if (h is not null) await h.ReleaseAsync(); await WorkAsync();")]
+    public async Task Resume_ThatIsOnlyReleased_IsNotReported(string code) =>
+        Assert.Empty(await AnalyzedCode.CompileAsync(code));
+
+    [Theory]
+    [InlineData($"{Expect}(async () => {Acquire});")]
+    [InlineData($"{Expect}(async () => {{ await WorkAsync(); {Try}; }});")]
+    [InlineData($"{Expect}(async () => await kept.TryUpgradeAsync());")]
+    [InlineData($"Func<Task> act = async () => {Acquire}; {Expect}(act);")]
+    [InlineData($"async Task ActAsync() => {Acquire}; {Expect}(ActAsync);")]
+    [InlineData($"await Xunit.Record.ExceptionAsync(async () => {Acquire});")]
+    [InlineData($"try {{ {Acquire}; Xunit.Assert.Fail(); }} catch (LockTimeoutException) {{ }}")]
+    public async Task Acquire_ThatATestExpectsToThrow_IsNotReported(string code) =>
+        Assert.Empty(await AnalyzedCode.CompileAsync(code));
 
     [Theory]
     [InlineData("var h = grain.AcquireAsync(); await WorkAsync();")]
@@ -29,6 +62,9 @@ public sealed class LockHandleAnalyzerTests
     [Theory]
     [InlineData($"{Acquire};")]
     [InlineData($"var h = {Acquire}; await WorkAsync(h.Token); await h.FenceAsync(null);")]
+    [InlineData($"Func<Task> take = async () => {Acquire}; await take(); await WorkAsync();")]
+    [InlineData($"try {{ {Acquire}; await WorkAsync(); }} catch (LockTimeoutException) {{ }}")]
+    [InlineData($"{Expect}(async () => {{ {Acquire}; await WorkAsync(); }});")]
     [InlineData($"ILockHandle h; h = {Acquire}; await h.RenewAsync();")]
     [InlineData($"if ({Try} != null) await WorkAsync();")]
     [InlineData($"var h = {Try}; if (h is null) return; await WorkAsync();")]
@@ -45,6 +81,11 @@ public sealed class LockHandleAnalyzerTests
     [Theory]
     [InlineData($"await using var h = {Try}; if (h is null) return;")]
     [InlineData($"await using var h = {Try}; if (h?.IsHeld == true) await WorkAsync();")]
+    [InlineData($"var h = {Try}; if (h != null) {{ await WorkAsync(); await h.DisposeAsync(); }}")]
+    [InlineData($"var h = {Try}; await WorkAsync(); if (h is null) return; await WorkAsync(); await h.DisposeAsync();")]
+    [InlineData($"var h = {Try}; await WorkAsync(h != null); if (h != null) await h.DisposeAsync();")]
+    [InlineData($"await using var h = {Try}; await WorkAsync(); if (h is null) return;")]
+    [InlineData($"var h = {Try}; if (h != null) await h.DisposeAsync(); await WorkAsync();")]
     [InlineData($"await using var h = {Try} ?? throw new Exception();")]
     [InlineData($"if ({Try} is {{ }} h) await using (h) await WorkAsync();")]
     [InlineData($"await using ({Acquire}) await WorkAsync();")]
