@@ -17,7 +17,8 @@ internal static class ExpectedException
 
         return (statement.StatementsAfter().FirstOrDefault(), statement.Parent?.Parent) switch
         {
-            (IExpressionStatementOperation { Operation: IInvocationOperation { TargetMethod.Name: "Fail" } }, _) => true,
+            (IExpressionStatementOperation { Operation: IInvocationOperation { TargetMethod.Name: "Fail" } }, _) =>
+                true,
             (null, IAnonymousFunctionOperation lambda) => IsAsserted(lambda) || IsAsserted(VariableOf(lambda), call),
             (null, ILocalFunctionOperation function) => IsAsserted(function.Symbol, call),
             _ => false,
