@@ -41,14 +41,14 @@ internal sealed class FamilyTable(PartVariety? learned = null)
             return Of(family);
         }
 
-        if (_counters is { IsFull: true })
+        if (_counters is { IsWorthClearing: true })
         {
             _counters.AddTo(this, _learned);
             _counters.Clear();
             Tenants.Compact(BytesWithTenants);
         }
 
-        return (_counters ??= new()).Of(prefix, family, afterPrefix);
+        return (_counters ??= new()).Of(prefix, family, afterPrefix) ?? Of(family);
     }
 
     /// <summary>Gets or creates the totals of a family. They are valid until the next call.</summary>

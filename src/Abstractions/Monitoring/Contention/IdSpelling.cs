@@ -15,12 +15,9 @@ internal static class IdSpelling
 
     private static readonly SearchValues<char> HexDigits = SearchValues.Create("0123456789abcdefABCDEF");
 
-    /// <summary>Text without these has no id. Most segments are decided by this one search.</summary>
-    private static readonly SearchValues<char> Signs = SearchValues.Create("0123456789@ABCDEFGHIJKLMNOPQRSTUVWXYZ");
-
     /// <summary>Whether text has no digit and no other sign of an id.</summary>
-    public static bool IsAbsent(ReadOnlySpan<char> text) => !text.ContainsAny(Signs)
-        || (!text.ContainsAnyInRange('0', '9') && !HasAddress(text) && FindRandomWord(text, int.MaxValue) < 0);
+    public static bool IsAbsent(ReadOnlySpan<char> text) => Count(text) is (0, var capitals, var marks)
+        && !(marks > 0 && HasAddress(text)) && (capitals < LeastDisorder || FindRandomWord(text, int.MaxValue) < 0);
 
     /// <summary>Whether a segment after the first is an id. A version such as <c>v2</c> is none.</summary>
     public static bool IsInLater(ReadOnlySpan<char> segment) => !IsAbsent(segment) && segment is not [_, 'v', _];
@@ -29,19 +26,24 @@ internal static class IdSpelling
     /// application, so a short number counts only if it is the whole key.</summary>
     public static int StartInFirst(ReadOnlySpan<char> segment, bool isWholeKey)
     {
-        if (!segment.ContainsAny(Signs))
-        {
-            return -1;
-        }
-
-        if (HasAddress(segment))
+        var (digits, capitals, marks) = Count(segment);
+        if (marks > 0 && HasAddress(segment))
         {
             return segment[0] is '/' or ':' ? 1 : 0;
         }
 
-        var hasNumber = DigitsIn(segment) >= (isWholeKey ? 1 : DigitsOfALongNumber);
-        var random = FindRandomWord(segment, hasNumber ? DisorderOfANumber : int.MaxValue);
-        return random >= 0 ? Math.Min(random, BeforeId(segment).Length) : hasNumber ? BeforeId(segment).Length : -1;
+        if (digits < (isWholeKey ? 1 : DigitsOfALongNumber))
+        {
+            return (digits > 0 || capitals >= LeastDisorder)
+                && FindRandomWord(segment, int.MaxValue) is >= 0 and var word
+                ? Math.Min(word, BeforeId(segment).Length)
+                : -1;
+        }
+
+        // Without capitals, only the word of the first digit can begin an id before that digit.
+        var number = BeforeId(segment).Length;
+        return number > 0 && (capitals > 0 || char.IsAsciiLetter(segment[number - 1]))
+            && FindRandomWord(segment, DisorderOfANumber) is >= 0 and var random ? Math.Min(random, number) : number;
     }
 
     /// <summary>Returns the text before the first number or hexadecimal id.</summary>
@@ -104,14 +106,18 @@ internal static class IdSpelling
         return -1;
     }
 
-    private static int DigitsIn(ReadOnlySpan<char> text)
+    /// <summary>Counts the characters that may belong to an id. This one pass decides most segments.</summary>
+    private static (int Digits, int Capitals, int Marks) Count(ReadOnlySpan<char> text)
     {
-        var count = 0;
+        var (digits, capitals, marks) = (0, 0, 0);
         foreach (var each in text)
         {
-            count += char.IsAsciiDigit(each) ? 1 : 0;
+            // Branches would be mispredicted in a random id.
+            digits += char.IsAsciiDigit(each) ? 1 : 0;
+            capitals += char.IsAsciiLetterUpper(each) ? 1 : 0;
+            marks += (each == '@' ? 1 : 0) + (each == '%' ? 1 : 0);
         }
 
-        return count;
+        return (digits, capitals, marks);
     }
 }

@@ -6,19 +6,27 @@ internal sealed class TenantCounters
 {
     private const int Capacity = 1024;
 
+    /// <summary>With more tenants than this, an interval would drop most of them anyway.</summary>
+    private const int FewTenants = 128;
+
     private readonly Dictionary<string, Counter> _counters = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _prefixes = new(StringComparer.Ordinal);
 
-    public bool IsFull => _counters.Count >= Capacity;
+    /// <summary>Whether a few tenants have filled it with their families. Many tenants would only fill it again and
+    /// again, which would allocate for each event.</summary>
+    public bool IsWorthClearing => _counters.Count >= Capacity && _prefixes.Count <= FewTenants;
 
-    public FamilyTotals Of(string prefix, ReadOnlySpan<char> family, int afterPrefix)
+    /// <summary>Gets or creates the totals of a tenant's family, or returns null if there is no room.</summary>
+    public FamilyTotals? Of(string prefix, ReadOnlySpan<char> family, int afterPrefix)
     {
         Span<char> id = stackalloc char[2 + family.Length + prefix.Length];
         (id[0], id[1]) = ((char)family.Length, (char)afterPrefix);
         family.CopyTo(id[2..]);
         prefix.CopyTo(id[(2 + family.Length)..]);
         var counters = _counters.GetAlternateLookup<ReadOnlySpan<char>>();
-        if (!counters.TryGetValue(id, out var counter))
+        if (!counters.TryGetValue(id, out var counter) && _counters.Count < Capacity)
         {
+            _prefixes.Add(prefix);
             counters[id] = counter = new(prefix, family.ToString(), afterPrefix, new());
         }
 
@@ -40,7 +48,11 @@ internal sealed class TenantCounters
         }
     }
 
-    public void Clear() => _counters.Clear();
+    public void Clear()
+    {
+        _counters.Clear();
+        _prefixes.Clear();
+    }
 
     private readonly record struct Counter(string Prefix, string Family, int AfterPrefix, FamilyTotals Totals);
 }

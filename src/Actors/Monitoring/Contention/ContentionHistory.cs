@@ -5,8 +5,8 @@ namespace LockActors.Actors.Monitoring;
 
 /// <summary>The totals of each key family in this process: for each minute of the last hour, and for each quarter of an
 /// hour before that. It uses the wall clock, so that the histories of several silos can be merged.</summary>
-/// <remarks>Thread-safe. Its memory is bounded by <see cref="BytesPerInterval"/> for each of about 165 intervals.
-/// </remarks>
+/// <remarks>Thread-safe. Its memory is bounded by <see cref="BytesPerInterval"/> for each of about 165 intervals,
+/// or a little more with <see cref="Tenants"/>.</remarks>
 internal sealed class ContentionHistory
 {
     private const int BytesPerInterval = 80_000;
