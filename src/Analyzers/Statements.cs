@@ -10,7 +10,7 @@ internal static class Statements
     public static IOperation Statement(this IOperation operation) =>
         operation.Parent is { } parent and not IBlockOperation ? parent.Statement() : operation;
 
-    /// <summary>The statements that follow a statement in its block, without those that the compiler adds.</summary>
+    /// <summary>The explicit statements that follow a statement in its block.</summary>
     public static IEnumerable<IOperation> StatementsAfter(this IOperation statement) =>
         statement.Parent is IBlockOperation block
             ? block.Operations.SkipWhile(each => each != statement).Skip(1).Where(static each => !each.IsImplicit)

@@ -2,6 +2,8 @@ using LockActors.Monitoring;
 
 namespace LockActors.Actors.Tests;
 
+[Collection(nameof(TenantTableTests))]
+[CollectionDefinition(nameof(TenantTableTests), DisableParallelization = true)]
 public sealed class TenantTableTests
 {
     private const string Orders = "t/*/orders/*";

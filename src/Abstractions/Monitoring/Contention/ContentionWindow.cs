@@ -44,7 +44,7 @@ internal sealed record ContentionWindow(DateTimeOffset From, TimeSpan Step, int 
 
     public bool Covers(string family) => KeyFamily.IsUnder(family, Prefixes);
 
-    /// <summary>Returns the prefixes without those that another one covers.</summary>
+    /// <summary>Returns each prefix that no other one covers.</summary>
     public IEnumerable<string> OutermostPrefixes() => Prefixes.Distinct().Where(prefix =>
         !Prefixes.Any(other => other != prefix && prefix.StartsWith(other, StringComparison.Ordinal)));
 

@@ -122,7 +122,7 @@ internal sealed class FamilyTable(PartVariety? learned = null)
     }
 
     /// <summary>Both the families and the tenants' families may count the same events, and either may lack some. So it
-    /// takes those that have more.</summary>
+    /// takes the side with the higher counts.</summary>
     private List<KeyValuePair<string, FamilyTotals>> FamiliesUnder(string prefix)
     {
         const double Rounding = 1e-9;
