@@ -12,15 +12,16 @@ internal sealed class CatchingUpMasters(RedisServer[] masters) : Store([.. maste
 
     public override bool CatchesUp => true;
 
-    /// <summary>No lease may be lost, so <see cref="Harm.Forgets"/> excuses nothing here.</summary>
+    /// <summary>A lease that a master has missed is shown as free after another one restarts, until its renewal.
+    /// </summary>
     public override Harm[] Harms =>
     [
         .. HarmsOf(masters),
         Cut,
-        new("restart a Redis empty", random => RestartAsync(random, keepData: false)),
+        new("restart a Redis empty", random => RestartAsync(random, keepData: false), Forgets: true),
         new("restart a Redis with its data", random => RestartAsync(random, keepData: true)),
-        new("restart a Redis twice", random => RestartAsync(random, keepData: false, times: 2)),
-        new("restart a Redis and cut a process off", random => RestartAsync(random, keepData: false, during: Cut)),
+        new("restart a Redis twice", random => RestartAsync(random, keepData: false, times: 2), Forgets: true),
+        new("restart a Redis and cut", random => RestartAsync(random, keepData: false, during: Cut), Forgets: true),
     ];
 
     public static async Task<Store> StartAsync()
