@@ -6,7 +6,7 @@
 # With --held, it only replaces an application's two silos while a client holds COUNT locks, by default 20,000. All
 # processes then share one core. FROM must be 0.6 or later, or "today" for a deployment within today's build.
 # With --patch, it restarts the COUNT masters of a quorum instead, by default 3, under 10,000 held locks. One silo is of
-# FROM, which may be "today", and one of today's build. --patch-kill also kills the silo that copies to the second master.
+# FROM, which may be "today", and one of today's build. --patch-kill also kills the silo that copies the leases.
 # Without one of these flags, it first runs eng/extensions.sh FROM.
 # A release with saved locks also gets semaphores and read locks, and is first upgraded and rolled back.
 # From the second round on, silos of today's build take the place of silos of today's build.

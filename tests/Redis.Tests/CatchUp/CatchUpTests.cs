@@ -109,7 +109,7 @@ public sealed class CatchUpTests : IDisposable
         await rig.Store(QuorumRig.CatchingUp, log: _log).LoadAsync("any");
 
         var second = rig.Servers[1].EndPoint;
-        await UntilRefusedAsync(rig, $"must read 2 other masters that may vote, but {second} has also started recently");
+        await UntilRefusedAsync(rig, $"2 other masters that may vote, but {second} has also started recently");
     }
 
     [RedisFact]

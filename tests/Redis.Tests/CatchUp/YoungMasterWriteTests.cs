@@ -67,7 +67,7 @@ public sealed class YoungMasterWriteTests
     [RedisTheory]
     [InlineData(false, StoreOutcome.Failed)]
     [InlineData(true, StoreOutcome.Done)]
-    public async Task Renewal_ThatNeedsTheYoungMaster_SucceedsOnlyForALeaseThatItKept(bool isKept, StoreOutcome expected)
+    public async Task Renewal_ThatNeedsTheYoungMaster_SucceedsOnlyForAKeptLease(bool isKept, StoreOutcome expected)
     {
         await using var rig = await QuorumRig.StartAsync();
         var store = await StoreBesideYoungAsync(rig);

@@ -5,7 +5,7 @@ using LockActors.Redis.Redlock;
 namespace LockActors.Simulation.CatchingUp;
 
 /// <summary>The connection of one process to one master, and what the process knows of that master's run. Calls keep
-/// their order, and a restart drops those that have not arrived.</summary>
+/// their order, and a restart drops the calls that have not arrived.</summary>
 internal sealed class MasterLink
 {
     private readonly CatchUpSimulation _run;

@@ -84,7 +84,7 @@ internal sealed class MasterPatching(RedisServer membership, RedisServer[] maste
             await LockctlAsync("wait");
             var waited = Now() - restarted;
             await killing;
-            await ReportAsync($"Master {at + 1}: {await voting}lockctl wait returned after {waited.TotalSeconds:0.0} s");
+            await ReportAsync($"Master {at + 1}: {await voting}lockctl wait took {waited.TotalSeconds:0.0} s");
         }
 
         await PassAsync(Aftermath);
