@@ -10,7 +10,8 @@ namespace LockActors.Actors;
 /// as a cluster.</summary>
 public sealed class LocalLockService
     : ILockService, ILockMonitor, IAcquireRetrier, IStoreBackedLockService, ILeaseDurabilityInfo, IHasStoreReader,
-        IHasStoreFindings, ILocalWaitRecorder, IReportsTimeouts, IHasTenantPrefixes, IDisposable, IAsyncDisposable
+        IHasStoreFindings, ILocalWaitRecorder, IReportsTimeouts, IHasTenantPrefixes, ICallerSummaryRecorder,
+        IDisposable, IAsyncDisposable
 {
     private static readonly TimeSpan EventTick = TimeSpan.FromMilliseconds(50);
 
@@ -207,6 +208,12 @@ public sealed class LocalLockService
     TenantPrefixes IHasTenantPrefixes.TenantPrefixes => _table.Monitor.Contention.Tenants;
 
     void ILocalWaitRecorder.Record(in LocalWait wait) => _table.Record(wait);
+
+    ValueTask<bool> ICallerSummaryRecorder.RecordAsync(LockKey key, CallerSummary summary)
+    {
+        _table.Outcomes.Record(key, summary);
+        return new(true);
+    }
 
     /// <inheritdoc/>
     public ValueTask<LockActivity> ActivityAsync(LockKey key, CancellationToken cancellationToken = default) =>

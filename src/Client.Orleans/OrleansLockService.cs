@@ -10,7 +10,7 @@ namespace LockActors.Client.Orleans;
 /// <remarks>Failed calls are retried with the same request id until the wait timeout.</remarks>
 public sealed partial class OrleansLockService
     : ILockService, IDetectsCallingGrain, ILeaseDurabilityInfo, IHasStoreReader, IHasStoreFindings, ILocalWaitRecorder,
-        IReportsTimeouts, IDisposable
+        ICallerSummaryRecorder, IReportsTimeouts, IDisposable
 {
     private readonly OrleansTransport _transport;
     private readonly OrleansRenewer _renewer;
@@ -37,7 +37,7 @@ public sealed partial class OrleansLockService
         _monitor = new OrleansLockMonitor(grains, _time);
         _transport = new OrleansTransport(grains, options, _time);
         _renewer = new OrleansRenewer(_transport, _time);
-        _reporter = new CallerReporter(_transport, _time);
+        _reporter = new CallerReporter(new OrleansSummarySender(_transport), _time, OrleansCallerContext.Capture);
     }
 
     /// <inheritdoc/>
@@ -201,6 +201,9 @@ public sealed partial class OrleansLockService
         _localSilo?.ReadFindingsAsync(cancellationToken) ?? _monitor.ReadFindingsAsync(cancellationToken);
 
     void ILocalWaitRecorder.Record(in LocalWait wait) => ((ILocalWaitRecorder?)_localSilo ?? _reporter).Record(wait);
+
+    ValueTask<bool> ICallerSummaryRecorder.RecordAsync(LockKey key, CallerSummary summary) =>
+        new OrleansSummarySender(_transport).RecordAsync(key, summary);
 
     ICallerContext? IDetectsCallingGrain.CaptureContext() => OrleansCallerContext.Capture();
 

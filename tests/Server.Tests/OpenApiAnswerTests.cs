@@ -40,6 +40,7 @@ public sealed class OpenApiAnswerTests
         await AskAsync(server, 200, "DELETE /v1/locks/{key}", "c");
         await AskAsync(server, 409, "DELETE /v1/locks/{key}", "c");
         await AskAsync(server, 200, "GET /v1/locks/{key}/activity", "a/b");
+        await AskAsync(server, 200, "POST /v1/locks/{key}/waits", "a/b", new { waitedMs = 1 });
         await AskAsync(server, 200, "GET /v1/overview", "");
         await AskAsync(server, 200, "GET /v1/cluster", "");
         await AskAsync(server, 200, "GET /v1/status", "");

@@ -26,6 +26,8 @@ namespace LockActors.Wire;
 [JsonSerializable(typeof(CancelAnswer))]
 [JsonSerializable(typeof(DeadlockBody))]
 [JsonSerializable(typeof(DeadlockAnswer))]
+[JsonSerializable(typeof(WaitsBody))]
+[JsonSerializable(typeof(WaitsAnswer))]
 [JsonSerializable(typeof(RevokeBody))]
 [JsonSerializable(typeof(RevokeAnswer))]
 [JsonSerializable(typeof(LockItem))]

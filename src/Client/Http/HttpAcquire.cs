@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using LockActors.Monitoring;
 using LockActors.Wire;
 using Microsoft.Extensions.Logging;
 
@@ -26,6 +27,9 @@ internal sealed class HttpAcquire(
     private bool _isShed;
     private bool _reported;
 
+    /// <summary>How long the request had waited when the gate turned it away.</summary>
+    private TimeSpan _shedAfter;
+
     protected override TimeSpan MaxAttemptTime => options.HoldFor;
 
     protected override RetryBackoff Pauses => new(options.ShortestRetry, options.LongestRetry);
@@ -50,6 +54,7 @@ internal sealed class HttpAcquire(
             _isShed = slot is null;
             if (_isShed)
             {
+                _shedAfter = times.WaitedFor + (Time.Monotonic() - start);
                 return AcquireGate.Overloaded;
             }
 
@@ -122,6 +127,21 @@ internal sealed class HttpAcquire(
         }
 
         _reported = true;
+    }
+
+    /// <summary>Counts a request that this client has shed. The server counts the failures that it answers with.
+    /// </summary>
+    protected override void OnFailed(string? cause)
+    {
+        var isRepeated = Request.OutlivesCall && _shedAfter < Request.Wait;
+        if (_isShed && !isRepeated)
+        {
+            ((ILocalWaitRecorder)Service).Record(
+                new(Key, Request.Holder, Request.Mode, LockEventKind.Unknown, Request.WaitedLocally + _shedAfter)
+                {
+                    Failure = FailureKind.Overloaded,
+                });
+        }
     }
 
     protected override void OnNotUndone() => log.NotUndone(calls.Server, Key, Request.Id);

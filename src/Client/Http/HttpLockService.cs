@@ -1,3 +1,4 @@
+using LockActors.Monitoring;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -7,13 +8,14 @@ namespace LockActors.Client.Http;
 /// resumes with the same request id if the connection breaks or the server restarts.</summary>
 /// <remarks>A lease's validity is counted from before the request that returned it was sent.</remarks>
 public sealed partial class HttpLockService
-    : ILockService, ILeaseDurabilityInfo, IHasStoreFindings, IReportsTimeouts, IDisposable
+    : ILockService, ILeaseDurabilityInfo, IHasStoreFindings, ILocalWaitRecorder, IReportsTimeouts, IDisposable
 {
     private readonly HttpLockOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
     private readonly HttpSender _calls;
     private readonly HttpBatcher _batches;
+    private readonly CallerReporter _reporter;
 
     /// <summary>Creates a lock service that calls a lock server.</summary>
     /// <param name="server">The server's address, for example <c>http://127.0.0.1:8080</c>.</param>
@@ -38,6 +40,7 @@ public sealed partial class HttpLockService
         _log = log ?? NullLogger<HttpLockService>.Instance;
         _calls = new HttpSender(server, _options, _time);
         _batches = new HttpBatcher(_calls, _options, _time);
+        _reporter = new CallerReporter(new HttpSummarySender(_calls, _options, _time), _time);
         NewAcquires = new(_time, AcquireGate.TransportStallTimeout);
     }
 
@@ -54,5 +57,10 @@ public sealed partial class HttpLockService
     {
         _calls.Dispose();
         NewAcquires.Dispose();
+
+        // After the sender, so that the last summaries are dropped instead of being started and aborted.
+        _reporter.Dispose();
     }
+
+    void ILocalWaitRecorder.Record(in LocalWait wait) => _reporter.Record(wait);
 }

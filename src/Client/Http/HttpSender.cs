@@ -83,6 +83,15 @@ internal sealed class HttpSender : IDisposable
         SendAsync(
             HttpMethod.Post, Server + path, "", ContentOf(body, type), limit, CancellationToken.None, read);
 
+    /// <summary>Sends a request that no caller has made, and so leaves <see cref="LastFailure"/> as it is.</summary>
+    public ValueTask<HttpResult> ReportAsync<T>(LockKey key, string verb, T body, JsonTypeInfo<T> type, TimeSpan limit)
+    {
+        var name = Escape(key);
+        var url = $"{Server}{Locks}{name}/{verb}";
+        return SendAsync(
+            HttpMethod.Post, url, name, ContentOf(body, type), limit, CancellationToken.None, isNoted: false);
+    }
+
     public static HttpContent ContentOf<T>(T body, JsonTypeInfo<T> type)
     {
         var content = new CountedContent(JsonSerializer.SerializeToUtf8Bytes(body, type));
@@ -97,6 +106,7 @@ internal sealed class HttpSender : IDisposable
     /// <param name="key">The escaped key in the URL; empty if the URL names no lock.</param>
     /// <param name="read">Streams the body of a successful response. If null, the body is buffered and
     /// returned.</param>
+    /// <param name="isNoted">Whether the result updates <see cref="LastFailure"/>.</param>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<HttpResult> SendAsync(
         HttpMethod method,
@@ -105,7 +115,8 @@ internal sealed class HttpSender : IDisposable
         HttpContent? content,
         TimeSpan limit,
         CancellationToken cancellationToken,
-        StreamingBodyReader? read = null)
+        StreamingBodyReader? read = null,
+        bool isNoted = true)
     {
         cancellationToken.ThrowIfCancellationRequested();
         ObjectDisposedException.ThrowIf(_closed.IsCancellationRequested, typeof(HttpLockService));
@@ -141,7 +152,8 @@ internal sealed class HttpSender : IDisposable
             await response.Content.LoadIntoBufferAsync(LargestAnswer, end.Token).ConfigureAwait(false);
             var body = await response.Content.ReadAsByteArrayAsync(end.Token).ConfigureAwait(false);
             var wasResent = content is CountedContent { WasResent: true };
-            return Note(new HttpResult(sent, (int)response.StatusCode, body) { WasResent = wasResent });
+            var answer = new HttpResult(sent, (int)response.StatusCode, body) { WasResent = wasResent };
+            return isNoted ? Note(answer) : answer;
         }
         catch (Exception error) when (
             error is not (InvariantViolationException or OutOfMemoryException or ObjectDisposedException))
@@ -149,7 +161,8 @@ internal sealed class HttpSender : IDisposable
             // An application's handler may throw any exception; in every case no response arrived.
             cancellationToken.ThrowIfCancellationRequested();
             var isLate = end.IsCancellationRequested && !_closed.IsCancellationRequested;
-            return Note(new HttpResult(sent, 0, [], isLate ? NothingWithin(limit) : HttpFailure.Explain(error)));
+            var none = new HttpResult(sent, 0, [], isLate ? NothingWithin(limit) : HttpFailure.Explain(error));
+            return isNoted ? Note(none) : none;
         }
     }
 

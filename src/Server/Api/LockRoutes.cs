@@ -28,6 +28,7 @@ internal static class LockRoutes
         MapAcquire(routes, locks);
         MapLeases(routes, locks);
         MapCancel(routes, locks);
+        MapWaits(routes, locks);
     }
 
     private static QueryParameterDoc IncludeStore(string description) =>
@@ -152,6 +153,15 @@ internal static class LockRoutes
                 .Refuses(BadBody)
                 .RequireAuthorization(AccessRule.Lock);
     }
+
+    private static void MapWaits(ServerRoutes routes, LockApi locks) =>
+        routes.Api(HttpMethods.Post, RawLockKey.Pattern + "/waits", locks.ReportWaitsAsync)
+            .Describe("reportWaits", Tag, "Adds the waits inside a client to the contention history.")
+            .Takes<WaitsBody>()
+            .WithMetadata(RequestRateLimit.Exempt)
+            .Answers<WaitsAnswer>(200, "Noted; or unsupported, if the lock service keeps no contention history.")
+            .Refuses([.. BadBody, 503])
+            .RequireAuthorization(AccessRule.Lock);
 
     private static void MapCancel(ServerRoutes routes, LockApi locks)
     {

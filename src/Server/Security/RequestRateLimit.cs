@@ -15,7 +15,7 @@ namespace LockActors.Server.Security;
 /// renew or end a lease are exempt: rejecting them would lose held locks and make waiters poll for longer.</summary>
 internal static class RequestRateLimit
 {
-    /// <summary>Endpoint metadata that exempts renewals and releases from the limit.</summary>
+    /// <summary>Endpoint metadata that exempts renewals, releases and reports of waits from the limit.</summary>
     public static readonly object Exempt = new();
 
     private const int Network = 8;

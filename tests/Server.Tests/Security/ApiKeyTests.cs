@@ -42,6 +42,7 @@ public sealed class ApiKeyTests
         { "POST", "/v1/locks/a/1/confirm", Lease, ApiRole.Lock, 410 },
         { "POST", "/v1/locks/a/1/release", Lease, ApiRole.Lock, 410 },
         { "POST", "/v1/locks/a/1/cancel", Request, ApiRole.Lock, 200 },
+        { "POST", "/v1/locks/a/1/waits", "{\"waitedMs\":1}", ApiRole.Lock, 200 },
         { "POST", "/v1/renew", Many, ApiRole.Lock, 200 },
         { "POST", "/v1/batch", Calls, ApiRole.Lock, 200 },
         { "DELETE", "/v1/locks/a/1", null, ApiRole.Admin, 409 },

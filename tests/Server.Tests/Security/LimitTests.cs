@@ -46,7 +46,7 @@ public sealed class LimitTests
         [
             ("locks/k/renew", $"{{{lease}}}", "lost"), ("locks/k/confirm", $"{{{lease}}}", "lost"),
             ("locks/k/release", $"{{{lease}}}", "notHeld"), ("batch", $"{{\"calls\":[{release}]}}", "notHeld"),
-            ("locks/k/let-expire", $"{{{lease}}}", "notHeld"),
+            ("locks/k/let-expire", $"{{{lease}}}", "notHeld"), ("locks/k/waits", "{\"waitedMs\":1}", "noted"),
             ("renew", $"{{\"renewals\":[{renewal}]}}", "lost"),
             ("locks/k/cancel", $"{{\"requestId\":\"{Guid.NewGuid()}\"}}", "\"status\":\""),
         ];

@@ -16,7 +16,7 @@ public sealed record FamilyContention
     [JsonPropertyName("timeWaitedMs")]
     public TimeSpan TimeWaited { get; init; }
 
-    /// <summary>The number of waits that timed out. A wait for a failing store is in <see cref="Failures"/> instead.
+    /// <summary>The number of waits that timed out. A wait for a failing store is in <c>failures</c> instead.
     /// </summary>
     public long Timeouts { get; init; }
 
@@ -29,7 +29,7 @@ public sealed record FamilyContention
     /// <summary>The wait times of the requests that timed out, were cancelled or failed.</summary>
     public DurationSummary FailedWait { get; init; } = DurationSummary.Empty;
 
-    /// <summary>The wait times of <see cref="Wait"/> and <see cref="FailedWait"/> together; null in a report of
+    /// <summary>The wait times of <c>wait</c> and <c>failedWait</c> together; null in a report of
     /// release 0.7.</summary>
     public DurationSummary? AllWaits { get; init; }
 

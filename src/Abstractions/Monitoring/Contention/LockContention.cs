@@ -26,7 +26,7 @@ public sealed record LockContention
     /// there are none.</summary>
     public IReadOnlyList<string>? Unreachable { get; init; }
 
-    /// <summary>The members that count no <see cref="FamilyContention.Failures"/> and no waits inside clients, because
+    /// <summary>The members that count no <c>failures</c> and no waits inside clients, because
     /// they run release 0.7; null if there are none.</summary>
     public IReadOnlyList<string>? Outdated { get; init; }
 
@@ -34,6 +34,6 @@ public sealed record LockContention
     /// are none.</summary>
     public IReadOnlyList<string>? Lost { get; init; }
 
-    /// <summary>Whether the report has <see cref="FamilyContention.Failures"/>, as from release 0.8 on.</summary>
+    /// <summary>Whether the report has <c>failures</c>, as from release 0.8 on.</summary>
     public bool HasFailures { get; init; }
 }

@@ -1,12 +1,14 @@
-using LockActors.Contracts;
 using LockActors.Monitoring;
 
-namespace LockActors.Client.Orleans;
+namespace LockActors.Client;
 
-/// <summary>Sums what the callers of a process without lock grains experience in it, and sends that to the grains of
-/// their locks now and then. Locks without waits and failures cause no message, and no call waits for a report.
-/// </summary>
-internal sealed class CallerReporter(OrleansTransport transport, TimeProvider time) : ILocalWaitRecorder, IDisposable
+/// <summary>Sums what the callers of a process without lock actors experience in it, and sends that to the lock
+/// service now and then. Locks without waits and failures cause no message, and no call waits for a report.</summary>
+/// <param name="sender">The transport's way to send a summary.</param>
+/// <param name="captureContext">Returns the current caller's context, if the transport has any.</param>
+internal sealed class CallerReporter(
+    ICallerSummaryRecorder sender, TimeProvider time, Func<ICallerContext?>? captureContext = null)
+    : ILocalWaitRecorder, IDisposable
 {
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
@@ -92,7 +94,7 @@ internal sealed class CallerReporter(OrleansTransport transport, TimeProvider ti
 
         return _entries.TryGetValue(id, out var entry)
             ? entry
-            : _entries[id] = new(id, key, OrleansCallerContext.Capture()) { GivesUpAt = time.Monotonic() + Patience };
+            : _entries[id] = new(id, key, captureContext?.Invoke()) { GivesUpAt = time.Monotonic() + Patience };
     }
 
     private void Schedule_NeedsLock()
@@ -112,22 +114,15 @@ internal sealed class CallerReporter(OrleansTransport transport, TimeProvider ti
         try
         {
             var summary = new CallerSummary(totals.Export(entry.Id.IsFamily ? entry.Id.Name : ""));
-            await entry.Context.Call(Send, (transport, entry.Key, summary)).ConfigureAwait(false);
-        }
-        catch (Exception error) when (GrainCallErrors.IsOutage(error))
-        {
-            // The lock's silo has probably crashed, and any copy that it got is gone with it.
-            isToRetry = time.Monotonic() < entry.GivesUpAt;
+            var isDone = await entry.Context.Call(
+                static it => it.sender.RecordAsync(it.Key, it.summary), (sender, entry.Key, summary))
+                .ConfigureAwait(false);
+            isToRetry = !isDone && time.Monotonic() < entry.GivesUpAt;
         }
         finally
         {
             OnSent(entry, isToRetry ? totals : null);
         }
-
-        static async Task Send((OrleansTransport Transport, LockKey Key, CallerSummary Summary) it) =>
-            await OrleansCallerContext.CallAsync(
-                static it => CallerSummaryEncoding.SendAsync(it.Transport.GrainOf(it.Key), it.Summary), it)
-                .ConfigureAwait(false);
     }
 
     /// <param name="unsent">The totals to send again, or null.</param>
@@ -156,7 +151,7 @@ internal sealed class CallerReporter(OrleansTransport transport, TimeProvider ti
         }
     }
 
-    /// <param name="Key">The key whose grain gets the summary.</param>
+    /// <param name="Key">The key for which the summary is sent.</param>
     /// <param name="Context">The context of that key's first caller, which the application's call filters admit.
     /// </param>
     private sealed record Entry((string Name, bool IsFamily) Id, LockKey Key, ICallerContext? Context)

@@ -1,0 +1,90 @@
+using System.ComponentModel;
+using System.Text.Json.Serialization;
+using LockActors.Monitoring;
+
+namespace LockActors.Wire;
+
+/// <summary>The body of <c>POST /v1/locks/{key}/waits</c>: the waits that have ended inside a client since its last
+/// report.</summary>
+[JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class WaitsBody
+{
+    internal const long MaxCount = 10_000_000;
+    internal const long MaxWaitedMs = 10_000_000_000;
+
+    internal const string OfKey = "key";
+    internal const string OfFamily = "family";
+    internal const string OfAll = "all";
+
+    /// <summary>Which keys the report sums up: <c>key</c> for the key in the path, <c>family</c> for several keys of
+    /// its family, or <c>all</c> for keys of several families. Default: <c>key</c>.</summary>
+    public string? Scope { get; init; }
+
+    /// <summary>The total time that callers spent in the client's queues, from 0 to 10,000,000,000. Required.
+    /// </summary>
+    public long? WaitedMs { get; init; }
+
+    /// <summary>The number of waits that timed out in the client, from 0 to 10,000,000. Default: 0.</summary>
+    public long? Timeouts { get; init; }
+
+    /// <summary>The number of acquires that the client failed because too many were waiting, from 0 to 10,000,000.
+    /// Default: 0.</summary>
+    public long? Overloaded { get; init; }
+
+    /// <summary>The waits that ended with a hand-off inside the client; at most 64 items.</summary>
+    public IReadOnlyList<WaitCountItem>? HandOffs { get; init; }
+
+    /// <summary>The waits that timed out, were cancelled or failed from overload; at most 64 items.</summary>
+    public IReadOnlyList<WaitCountItem>? FailedWaits { get; init; }
+
+    /// <summary>The holders in the client for which its callers waited; at most 16 items.</summary>
+    public IReadOnlyList<WaitCauseItem>? Holders { get; init; }
+
+    /// <summary>Converts a summary, and cuts each number to its limit.</summary>
+    internal static WaitsBody Of(CallerSummary summary)
+    {
+        var totals = summary.Totals;
+        return new()
+        {
+            Scope = totals.Name switch { "" => null, CallerSummary.AnyFamily => OfAll, _ => OfFamily },
+            WaitedMs = Math.Min(WireDurations.Ceiling(totals.TimeWaited), MaxWaitedMs),
+            Timeouts = Math.Min(totals.Timeouts, MaxCount),
+            Overloaded = Math.Min(totals.Failures?.Overloaded ?? 0, MaxCount),
+            HandOffs = WaitCountItem.Of(totals.Wait),
+            FailedWaits = WaitCountItem.Of(totals.FailedWait),
+            Holders = WaitCauseItem.Of(totals.Holders),
+        };
+    }
+
+    /// <returns>The invalid field, or null if all fields are valid.</returns>
+    internal LimitViolation? Check() => Scope is not (null or OfKey or OfFamily or OfAll)
+        ? new("scope", $"scope must be {OfKey}, {OfFamily} or {OfAll}.")
+        : WireLimits.Check("waitedMs", WaitedMs, MaxWaitedMs)
+            ?? WireLimits.Check("timeouts", Timeouts ?? 0, MaxCount)
+            ?? WireLimits.Check("overloaded", Overloaded ?? 0, MaxCount)
+            ?? WaitCountItem.Check("handOffs", HandOffs)
+            ?? WaitCountItem.Check("failedWaits", FailedWaits)
+            ?? WaitCauseItem.Check("holders", Holders);
+
+    /// <summary>Converts a valid body.</summary>
+    /// <param name="name">The name of the totals, as <see cref="CallerSummary"/> defines it.</param>
+    internal CallerSummary Read(string name)
+    {
+        var (waited, handOffs) = (WireDurations.Read(WaitedMs), WaitCountItem.Read(HandOffs));
+        var (timeouts, overloaded) = (Timeouts ?? 0, Overloaded ?? 0);
+        var sum = new ContentionPoint { TimeWaited = waited, Grants = handOffs.Count };
+        return new(new()
+        {
+            Name = name,
+            Grants = handOffs.Count,
+            TimeWaited = waited,
+            Timeouts = timeouts,
+            Wait = handOffs,
+            FailedWait = WaitCountItem.Read(FailedWaits),
+            Failures = new() { Overloaded = overloaded },
+            Holders = [.. (Holders ?? []).Select(static holder => holder.Read())],
+            Points = [sum with { Timeouts = timeouts, Unavailable = overloaded }],
+        });
+    }
+}

@@ -1,0 +1,25 @@
+using LockActors.Contracts;
+using LockActors.Monitoring;
+
+namespace LockActors.Client.Orleans;
+
+/// <summary>Sends a <see cref="CallerSummary"/> to the grain of its lock.</summary>
+internal sealed class OrleansSummarySender(OrleansTransport transport) : ICallerSummaryRecorder
+{
+    public async ValueTask<bool> RecordAsync(LockKey key, CallerSummary summary)
+    {
+        try
+        {
+            await OrleansCallerContext.CallAsync(
+                static it => CallerSummaryEncoding.SendAsync(it.transport.GrainOf(it.key), it.summary),
+                (transport, key, summary)).ConfigureAwait(false);
+            return true;
+        }
+        catch (Exception error)
+        {
+            // In an outage, the lock's silo has probably crashed, and any copy that it got is gone with it. A call
+            // filter would only reject the summary again.
+            return !GrainCallErrors.IsOutage(error);
+        }
+    }
+}

@@ -1,0 +1,39 @@
+using LockActors.Monitoring;
+using LockActors.Wire;
+
+namespace LockActors.Server.Security;
+
+/// <summary>Limits the waiting time that each API key may report. A limit for each report is not enough, because the
+/// history adds them up, and its sums would overflow. Thread-safe.</summary>
+internal sealed class ReportedWaitBudget(TimeProvider time)
+{
+    /// <summary>How many callers may wait all the time. A day of that is a hundredth of what a sum can hold.</summary>
+    public const int MaxWaiters = 100_000;
+
+    /// <summary>How far reports may be ahead of that rate, because a wait is reported only when it ends.</summary>
+    private static readonly TimeSpan Burst = TimeSpan.FromMinutes(10);
+
+    private readonly Lock _gate = new();
+
+    /// <summary>When the whole budget of each API key is available again.</summary>
+    private readonly Dictionary<string, TimeSpan> _fullAt = new(StringComparer.Ordinal);
+
+    public bool TryTake(ApiKeyEntry caller, FamilyContention totals)
+    {
+        var ticks = Math.Max(totals.TimeWaited.Ticks, totals.Holders.Sum(static holder => holder.WaitCaused.Ticks));
+        var name = ApiKeyIdentityComparer.NameOf(caller);
+        var now = time.Monotonic();
+        lock (_gate)
+        {
+            var from = _fullAt.TryGetValue(name, out var known) && known > now ? known : now;
+            var fullAt = from + TimeSpan.FromTicks(ticks / MaxWaiters);
+            if (fullAt - now > Burst)
+            {
+                return false;
+            }
+
+            _fullAt[name] = fullAt;
+            return true;
+        }
+    }
+}
