@@ -63,7 +63,9 @@ public sealed class TenantHistoryClusterTests
                 LockKey key = $"{tenant}orders/{i}";
                 var request = new LockRequest
                 {
-                    Id = RequestId.New(), Ttl = TimeSpan.FromMinutes(1), Wait = ChildProcess.Patience,
+                    Id = RequestId.New(),
+                    Ttl = TimeSpan.FromMinutes(1),
+                    Wait = ChildProcess.Patience,
                 };
                 Assert.NotNull((await service.AcquireAsync(key, request)).Grant);
             }
