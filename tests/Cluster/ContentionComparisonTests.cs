@@ -28,6 +28,11 @@ public sealed class ContentionComparisonTests(ITestOutputHelper output) : IAsync
             await _cluster.UntilWholeAsync(_client);
             _http = new(_cluster.Silos[0].Http1);
             _callers = [new("orleans", _client.Locks), new("http", new(_http))];
+
+            // The callers' own times would include the compilation of cold code.
+            await using var warm = await _client.Locks.AcquireAsync("warm/up");
+            await Task.WhenAll(new LockClient[] { _client.Locks, new(_http) }.Select(static client =>
+                new CallerTally("warm", client).CallAsync("up", Brief)));
         }
     }
 

@@ -167,7 +167,8 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         var waited = Request.WaitedFor + (Time.Monotonic() - _madeAt);
         var isRepeated = Request.OutlivesCall && waited < Request.Wait - LastAttempt;
         var isOverload = cause == AcquireGate.Overloaded.Cause;
-        if (!isRepeated && (isOverload || cause is null || cause != _storeFailure))
+        if (!isRepeated && (isOverload || cause is null || cause != _storeFailure)
+            && (!Request.OutlivesCall || _transport.Failures.TryAdd(Request.Id)))
         {
             ((ILocalWaitRecorder)Service).Record(
                 new(Key, Request.Holder, Request.Mode, LockEventKind.Unknown, Request.WaitedLocally + waited)

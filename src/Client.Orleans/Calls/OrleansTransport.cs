@@ -40,6 +40,8 @@ internal sealed class OrleansTransport : IDisposable
 
     public RecentlyContendedKeys Hints { get; } = new();
 
+    public RecentFailures Failures { get; } = new();
+
     public GrantObserver Grants { get; } = new();
 
     /// <summary>The timer for the next poll of each waiting request.</summary>

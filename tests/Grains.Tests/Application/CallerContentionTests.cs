@@ -82,6 +82,26 @@ public sealed class CallerContentionTests : IAsyncLifetime
         Assert.Equal(("silo", 50), (stock.Problems[0].Kind, stock.Problems[0].Failed));
     }
 
+    /// <summary>A server makes such requests for an HTTP client, which repeats them until its timeout.</summary>
+    [Fact]
+    public async Task Request_ThatItsCallerRepeats_IsCountedOnce()
+    {
+        var isDown = true;
+        _cluster = await ApplicationCluster.StartAsync([true], silo => silo.AddIncomingGrainCallFilter(
+            call => Volatile.Read(ref isDown) && call.Grain is ILockGrain
+                ? throw new SiloUnavailableException()
+                : call.Invoke()));
+        using var service = new OrleansLockService(_cluster.Client);
+
+        foreach (var number in new[] { 1, 1, 1, 2 })
+        {
+            await service.AcquireAsync(Key, Some.LockRequest(number, wait: 0.1) with { OutlivesCall = true });
+        }
+
+        Volatile.Write(ref isDown, false);
+        await UntilAsync(static family => family.Failures == new RequestFailures { SiloUnavailable = 2 });
+    }
+
     [Fact]
     public async Task History_OfSilosThatShutDownOneAfterAnother_Remains()
     {
