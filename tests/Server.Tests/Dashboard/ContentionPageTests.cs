@@ -45,19 +45,23 @@ public sealed class ContentionPageTests(Browser browser) : IAsyncLifetime
     }
 
     [ChromiumFact]
-    public async Task Timeouts_OfShortHolds_AreShownAsSaturation()
+    public async Task Failures_WithoutALongHold_AreShownWithTheirCauses()
     {
         var clock = new SimClock();
         var service = new LocalLockService(time: clock);
         await SaturatedLock.RunAsync(service, clock);
+        await service.AcquireAsync("api/search", Some.LockRequest(200, ttl: 0.001));
         await using var server =
             await RunningServer.StartAsync(service, services: all => all.AddSingleton<TimeProvider>(clock));
 
         await using var open = await OpenPage.OpenAsync(browser, server.Address);
 
-        await open.Expect(".highlights .sentence")
-            .ToHaveTextAsync(["api/* is saturated: 100 requests a minute got 25 grants, and 75 timed out."]);
-        await open.Find(".highlights a").ClickAsync();
+        await open.Expect(".highlights .sentence").ToHaveTextAsync(
+        [
+            "api/* is saturated: 101 requests a minute got 25 grants, and 75 timed out.",
+            "1 request for api/* was rejected, for example for another limit.",
+        ]);
+        await open.Find(".highlights a").First.ClickAsync();
         await open.Expect("#families [data-title=Refused]").ToHaveTextAsync(["25"]);
         await open.Expect("#families [data-title='Wait p50 / p99']").ToHaveTextAsync(["208 ms / 208 ms"]);
         open.HasNoComplaints();

@@ -38,12 +38,12 @@ export function problemOf(report, family, { kind, failed, requestsPerMinute, gra
   switch (kind) {
     case "saturated": return [code(nameOf(family)), ` is saturated: ${rate(requestsPerMinute)} requests a minute got `,
       `${rate(grantsPerMinute)} grants, and `, h("b", {}, number(failed)), " timed out."];
-    case "timeouts": return [requests, " timed out."];
-    case "store": return [requests, " failed, because the lease store was unavailable."];
-    case "silo": return [requests, ` failed, because ${siloOf(report)}`];
-    case "overload": return [requests, " failed, because the lock service was overloaded."];
-    case "rejected": return [requests, ` ${failed === 1 ? "was" : "were"} rejected, for example for another limit.`];
-    default: return [requests, " failed."];
+    case "timeouts": return [...requests, " timed out."];
+    case "store": return [...requests, " failed, because the lease store was unavailable."];
+    case "silo": return [...requests, ` failed, because ${siloOf(report)}`];
+    case "overload": return [...requests, " failed, because the lock service was overloaded."];
+    case "rejected": return [...requests, ` ${failed === 1 ? "was" : "were"} rejected, for example for another limit.`];
+    default: return [...requests, " failed."];
   }
 }
 
