@@ -40,27 +40,30 @@ internal sealed class CatchUpAttempt(
             var sources = await FindSourcesAsync().ConfigureAwait(false);
             var (copied, blocked) = await new MasterCopier(master, sources, time, cancellationToken)
                 .RunAsync(run.FirstSeen).ConfigureAwait(false);
-            log.MasterCaughtUp(target.Master.Name, time.Monotonic() - started, copied, blocked);
+            log.MasterCaughtUp(target.Master.Name, InSeconds(time.Monotonic() - started), copied, blocked);
             return true;
         }
         catch (CatchUpException error) when (error.IsSuperseded)
         {
             return false;
         }
-        catch (CatchUpException error)
+        catch (Exception error) when (error is not OperationCanceledException)
         {
+            // Any other exception, as from a reply that cannot be read, must not end the watch of this master.
             cancellationToken.ThrowIfCancellationRequested();
             await (claimed?.ResignAsync() ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             _nextAt = time.Monotonic() + RetryAfter;
             if (_logged != (run, error.Message) && target.RunIf(VoterStatus.Young) == run)
             {
                 _logged = (run, error.Message);
-                log.MasterCannotCatchUp(target.Master.Name, target.VotesIn, error.Message);
+                log.MasterCannotCatchUp(target.Master.Name, InSeconds(target.VotesIn), error.Message);
             }
 
             return false;
         }
     }
+
+    private static TimeSpan InSeconds(TimeSpan span) => TimeSpan.FromSeconds(Math.Ceiling(span.TotalSeconds));
 
     private static void RequireCopyable(QuorumGuard guard, MasterRun run)
     {
