@@ -3,6 +3,7 @@ using System.Text.Json;
 using LockActors.Actors;
 using LockActors.Cli.Commands;
 using LockActors.TestKit;
+using Microsoft.AspNetCore.Http;
 
 namespace LockActors.Cli.Tests;
 
@@ -41,6 +42,26 @@ public sealed class ContentionTests
             "75 of the requests for api/* timed out, because it was saturated with 100 requests and 25 grants a minute",
             text,
             StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("", "")]
+    [InlineData(""" "outdated":["S1"],"lost":["S2"], """, "S1 runs release 0.7.*\\n.*S2 has crashed")]
+    public async Task Contention_WithFamiliesOfRelease07_ShowsNoFailureCounts(string members, string warnings)
+    {
+        const string Empty = """{"count":0,"buckets":[]}""";
+        await using var server = new FakeServer(context => context.Response.WriteAsync(
+            $$"""
+            {"stepMs":60000,{{members}}"families":[{"name":"a/*","grants":3,"wait":{{Empty}},"hold":{{Empty}},
+            "holders":[],"incidents":[],"points":[]}]}
+            """));
+        await server.StartAsync();
+
+        var (code, output, error) = await Called.LockCtlAsync(server.Address, "contention");
+
+        Assert.Equal(ExitCodes.Ok, code);
+        Assert.Matches(@"\na/\* +0ms +3 .* 0 +0 +- +- +-\n", output);
+        Assert.Matches(warnings.Length == 0 ? "^$" : warnings, error);
     }
 
     [Fact]

@@ -102,6 +102,7 @@ public sealed class ManagedRedisTests : IAsyncLifetime
     public async Task Check_OfAQuorumMasterWhoseUptimeCannotBeRead_SaysThatItNeverVotes(bool isServerless)
     {
         var servers = Own(await RedisRig.StartAsync(3)).Servers;
+        await Task.WhenAll(servers.Select(QuorumMarker.AdmitAsync));
         var limits = isServerless ? ScriptLimits.Serverless : ScriptLimits.Enterprise;
         string[] masters = [Limit(servers[0], new()), Limit(servers[1], new()), Limit(servers[2], limits)];
 

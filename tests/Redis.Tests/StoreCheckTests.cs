@@ -150,7 +150,7 @@ public sealed class StoreCheckTests
 
     [RedisTheory]
     [InlineData("+scan", Info, "allows every command")]
-    [InlineData("-mget", Info, "+mget +scan")]
+    [InlineData("-mget -scan", Info, "+mget +scan")]
     [InlineData("-eval", Error, "Add +eval to")]
     [InlineData("-evalsha -pttl", Error, "Add +evalsha +pttl to")]
     [InlineData("-time", Warning, "Add +time to")]

@@ -36,6 +36,16 @@ internal static class ContentionCommand
                 session.Say($"{member} did not answer or runs an earlier release; its locks are not counted");
             }
 
+            foreach (var member in report.Outdated ?? [])
+            {
+                session.Say($"{member} runs release 0.7; its failures and the waits inside clients are not counted");
+            }
+
+            foreach (var member in report.Lost ?? [])
+            {
+                session.Say($"{member} has crashed, and its history is lost");
+            }
+
             var text = new ContentionText(session.Time.LocalTimeZone).Describe(report);
             Output.Write(
                 session.Output, parsed.GetValue(common.Json), report, MonitorJson.Default.LockContention, text);

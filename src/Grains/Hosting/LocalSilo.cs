@@ -63,7 +63,11 @@ internal sealed class LocalSilo(IServiceProvider services, ISiloStatusOracle sta
     private Task BeginLeavingAsync(CancellationToken cancellationToken)
     {
         Silo.Table.IsLeaving = Silo.OtherSilos().Count > 0;
-        _handOver = HistoryHandOver.BeginAsync(Silo, services.GetRequiredService<IGrainFactory>());
+        if (services.GetService<SiloComparer>() is not { WasRejected: true })
+        {
+            _handOver = HistoryHandOver.BeginAsync(Silo, services.GetRequiredService<IGrainFactory>());
+        }
+
         return Task.CompletedTask;
     }
 

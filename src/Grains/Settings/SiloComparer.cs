@@ -27,6 +27,10 @@ internal sealed class SiloComparer(
 
     private readonly ILogger _log = logs.CreateLogger("LockActors.Grains");
 
+    /// <summary>Whether a call filter has probably rejected a comparison, and so rejects calls without a caller.
+    /// </summary>
+    public bool WasRejected { get; private set; }
+
     /// <summary>Compares until the result is certain, and keeps a mismatch reported until it is cancelled.</summary>
     /// <param name="cancellationToken">Signals that either silo has left the cluster.</param>
     public async Task CompareAsync(SiloAddress other, CancellationToken cancellationToken)
@@ -41,6 +45,7 @@ internal sealed class SiloComparer(
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {
+            WasRejected = true;
             _log.SettingsNotCompared(other.Endpoint, error.Message);
         }
         finally

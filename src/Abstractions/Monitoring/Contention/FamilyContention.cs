@@ -27,7 +27,7 @@ public sealed record FamilyContention
     public DurationSummary Wait { get; init; } = DurationSummary.Empty;
 
     /// <summary>The wait times of the requests that timed out, were cancelled or failed.</summary>
-    public DurationSummary FailedWait { get; init; } = DurationSummary.Empty;
+    public DurationSummary FailedWait { get => field ?? DurationSummary.Empty; init; }
 
     /// <summary>The wait times of <c>wait</c> and <c>failedWait</c> together; null in a report of
     /// release 0.7.</summary>
@@ -37,7 +37,7 @@ public sealed record FamilyContention
     public RequestFailures? Failures { get; init; }
 
     /// <summary>Why requests failed, the most frequent reason first.</summary>
-    public IReadOnlyList<ContentionProblem> Problems { get; init; } = [];
+    public IReadOnlyList<ContentionProblem> Problems { get => field ?? []; init; }
 
     /// <summary>The hold times of the released leases.</summary>
     public DurationSummary Hold { get; init; } = DurationSummary.Empty;
