@@ -101,7 +101,7 @@ public sealed class ContentionComparisonTests(ITestOutputHelper output) : IAsync
 
     private async Task<LockContention> ReadAsync() => await new OrleansLockMonitor(_client.Cluster).ContentionAsync();
 
-    /// <param name="kind">The kind of each family's main problem; null if a long hold explains the failures.</param>
+    /// <param name="kind">The kind of each family's main problem; null for plain timeouts.</param>
     private async Task<List<(CallerTally Callers, FamilyContention Family)>> CompareAsync(string? kind)
     {
         List<(CallerTally Callers, FamilyContention Family)> pairs = [];
@@ -110,7 +110,7 @@ public sealed class ContentionComparisonTests(ITestOutputHelper output) : IAsync
         Assert.All(pairs, pair =>
         {
             Assert.NotEqual(0, pair.Callers.Failed);
-            Assert.Equal(kind, pair.Family.Problems is [var main, ..] ? main.Kind : null);
+            Assert.Equal(kind, pair.Family.Problems.FirstOrDefault(static one => one.Kind != "timeouts")?.Kind);
         });
         return pairs;
 

@@ -145,6 +145,22 @@ public sealed class WaitsApiTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
+    [InlineData("family")]
+    [InlineData("all")]
+    public async Task Report_OfAnApiKeyForSeveralTenants_IsShownToNone(string scope)
+    {
+        var tenant = KeyFor("tenants/42/");
+        var both = _keys.Add(
+            new ApiKeyEntry { Name = "both", Role = ApiRole.Lock, Prefixes = ["tenants/42/", "tenants/43/"] });
+        await StartAsync();
+
+        await ReportAsync(both, "tenants/42/orders/1", $$"""{"waitedMs":1000,"scope":"{{scope}}"}""");
+
+        Assert.Equal(1, Assert.Single(await ReadAsync(_keys.Reader)).TimeWaited.TotalSeconds);
+        Assert.Empty(await ReadAsync(tenant));
+    }
+
+    [Theory]
     [InlineData("""{"waitedMs":10000000000}""")]
     [InlineData("""{"waitedMs":0,"holders":[{"name":"a","waitCausedMs":10000000000}]}""")]
     public async Task Reports_ThatWouldOverflowTheSums_AreRefusedForTheirApiKey(string most)

@@ -15,6 +15,15 @@ internal static class HistoryHandOver
     /// <summary>Starts the hand-over, and logs its failure.</summary>
     public static Task BeginAsync(LockGrainServices silo, IGrainFactory grains)
     {
+        // A stuck holder is the usual reason for a restart. Its incident would leave with its grain.
+        foreach (var actor in silo.Table.Index.All())
+        {
+            if (actor.ChargeWaits() is { } incident)
+            {
+                silo.Table.Monitor.Contention.Add(actor.Key, incident, silo.Table.Now());
+            }
+        }
+
         var running = BackgroundWork.Detach(() => Task.Run(() => RunAsync(silo, grains)));
         BackgroundWork.Watch(running, silo.Log.HistoryNotHandedOver);
         return running;
@@ -25,11 +34,6 @@ internal static class HistoryHandOver
     {
         // The newest silo is the last to stop in a rolling deployment, and has the newest release.
         var others = new Queue<SiloAddress>(silo.OtherSilos().OrderByDescending(static other => other.Generation));
-        if (others.Count == 0)
-        {
-            return;
-        }
-
         foreach (var intervals in silo.Table.Monitor.Contention.TakeAll().Chunk(IntervalsAtOnce))
         {
             while (others.TryPeek(out var other))

@@ -63,7 +63,7 @@ internal sealed class LocalSilo(IServiceProvider services, ISiloStatusOracle sta
     private Task BeginLeavingAsync(CancellationToken cancellationToken)
     {
         Silo.Table.IsLeaving = Silo.OtherSilos().Count > 0;
-        if (services.GetService<SiloComparer>() is not { WasRejected: true })
+        if (Silo.Table.IsLeaving && services.GetService<SiloComparer>() is not { WasRejected: true })
         {
             _handOver = HistoryHandOver.BeginAsync(Silo, services.GetRequiredService<IGrainFactory>());
         }

@@ -4,7 +4,7 @@ using LockActors.Wire;
 namespace LockActors.Server.Security;
 
 /// <summary>Decides under which name a client's report of several keys is counted. The name is derived from the key
-/// in the path, and always begins with a prefix of the caller, so it is a key that the caller could have locked.
+/// in the path. It begins with a prefix of the caller, or is under no prefix if the keys may be of several tenants.
 /// </summary>
 internal static class ReportedFamily
 {
@@ -22,6 +22,12 @@ internal static class ReportedFamily
         // The shortest prefix keeps the waits for other keys out of the history of a tenant below it.
         var prefix = caller.Prefixes.Where(each => key.Value.StartsWith(each, StringComparison.Ordinal))
             .MinBy(static each => each.Length) ?? "";
+        var hasOtherPrefix = caller.Prefixes.Any(each => !each.StartsWith(prefix, StringComparison.Ordinal));
+        if (hasOtherPrefix && (scope == WaitsBody.OfAll || !KeyFamily.IsUnder(KeyFamily.Of(key.Value), prefix)))
+        {
+            return CallerSummary.AnyFamily;
+        }
+
         var family = KeyFamily.Of(key.Value, stackalloc char[KeyFamily.MaxLength], prefix.Length, out var rest);
         var name = string.Concat(prefix, scope == WaitsBody.OfAll ? CallerSummary.AnyFamily : family[rest..]);
 

@@ -45,6 +45,21 @@ public sealed class FailureCountTests
     }
 
     [Fact]
+    public async Task Timeouts_BesideALongHoldOfAnotherKey_AreStillAProblem()
+    {
+        using var service = new LocalLockService(time: _clock);
+        await service.AcquireAsync("api/export", Some.LockRequest(500, ttl: 60));
+        var blocked = service.AcquireAsync("api/export", Some.LockRequest(501, wait: 5)).AsTask();
+
+        await SaturatedLock.RunAsync(service, _clock);
+
+        await blocked.Soon();
+        var family = await FamilyAsync(service);
+        Assert.Equal((76, 1), (family.Timeouts, family.Incidents[0].Failed));
+        Assert.Equal(("saturated", 75), (family.Problems[0].Kind, family.Problems[0].Failed));
+    }
+
+    [Fact]
     public async Task Refusals_AreCountedButNoProblem()
     {
         using var service = new LocalLockService(time: _clock);

@@ -127,6 +127,23 @@ public sealed class CallerContentionTests : IAsyncLifetime
         Assert.Null((await ReadAsync()).Lost);
     }
 
+    [Fact]
+    public async Task Incident_ThatIsOngoingWhenItsSiloShutsDown_Remains()
+    {
+        _cluster = await ApplicationCluster.StartAsync([true]);
+        var leaves = _cluster.Silos[0];
+        var grain = _cluster.Client.GetGrain<ILockGrain>(Key);
+        await using var held = await grain.AcquireAsync(Patient with { Holder = "restock/lamp" }, default);
+        await Assert.ThrowsAsync<LockTimeoutException>(() => grain.AcquireAsync(Hurried, default).AsTask());
+        await UntilAsync(static family => family.Incidents.Count == 1);
+        await _cluster.AddSiloAsync(hostsLocks: true);
+
+        await _cluster.StopAsync(leaves);
+
+        var incident = (await UntilAsync(static family => family.Incidents.Count > 0)).Incidents[0];
+        Assert.Equal(("restock/lamp", 1), (incident.Holder, incident.Failed));
+    }
+
     private static IGrainFactory GrainsOf(InProcessSiloHandle silo) =>
         silo.ServiceProvider.GetRequiredService<IGrainFactory>();
 

@@ -1,7 +1,8 @@
 namespace LockActors.Monitoring;
 
-/// <summary>Requests of a key family that failed for one reason, other than a single long hold.</summary>
-/// <param name="Kind"><c>saturated</c> if many requests timed out although no hold was long, and otherwise
+/// <summary>Requests of a key family that failed for one reason, apart from those of its worst incident.
+/// </summary>
+/// <param name="Kind"><c>saturated</c> if many requests timed out while many others were granted, and otherwise
 /// <c>timeouts</c>; or <c>store</c>, <c>silo</c>, <c>overload</c> or <c>rejected</c>. Later releases may add kinds.
 /// </param>
 /// <param name="From">The start of the first step with such failures.</param>
@@ -19,7 +20,7 @@ public sealed record ContentionProblem(
     internal const string Overload = "overload";
     internal const string Rejected = "rejected";
 
-    private const int FewestTimeoutsOfSaturation = 10;
+    private const int FewestOfSaturation = 10;
     private const double SmallestShareOfSaturation = 0.05;
 
     /// <summary>Finds the problems of a family, the one with the most failures first.</summary>
@@ -31,9 +32,12 @@ public sealed record ContentionProblem(
     {
         // A report shows only the worst incident of a family, so only that one explains timeouts.
         var blocking = incidents.FirstOrDefault(static incident => incident.IsSerious);
-        var timedOut = StepsWith(static point => point.Timeouts).Where(step => !IsBlocked(step)).ToList();
-        var timeouts = timedOut.Sum(step => points[step].Timeouts);
-        var isSaturated = timeouts >= FewestTimeoutsOfSaturation
+        var timedOut = StepsWith(static point => point.Timeouts);
+        var explained = Math.Min(blocking?.Failed ?? 0, timedOut.Where(IsBlocked).Sum(step => points[step].Timeouts));
+        var timeouts = timedOut.Sum(step => points[step].Timeouts) - explained;
+
+        // A saturated lock is granted all the time, unlike one whose holder is stuck.
+        var isSaturated = Math.Min(timeouts, timedOut.Sum(step => points[step].Grants)) >= FewestOfSaturation
             && timeouts >= SmallestShareOfSaturation * timedOut.Sum(step => points[step].Requests);
         var unavailable = StepsWith(static point => point.Unavailable);
         ContentionProblem?[] problems =
