@@ -37,7 +37,7 @@ public sealed class ContentionTests
 
         var text = new ContentionText(TimeZoneInfo.Utc).Describe(await service.ContentionAsync());
 
-        Assert.Matches(@"\napi/\* +15s +25 +208ms +208ms .* 75 +0 +0 +0 +25\n", text);
+        Assert.Matches(@"\napi/\* +15(\.0)?s +25 +208ms +208ms .* 75 +0 +0 +0 +25\n", text);
         Assert.Contains(
             "75 of the requests for api/* timed out, because it was saturated with 100 requests and 25 grants a minute",
             text,

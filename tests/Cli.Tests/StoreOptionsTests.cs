@@ -135,7 +135,7 @@ public sealed class StoreOptionsTests
         var kept = await Called.LockCtlAsync(null, [.. store, "revoke", "report", "--reason", "test"]);
         var deleted = await Called.LockCtlAsync(null, [.. store, "revoke", "report", "--reason", "r", "--third-party"]);
 
-        Assert.Matches(@"\nreport +heldOutside +- +- +\dm\d+s +0 +- +-\n$", list.Output);
+        Assert.Matches(@"\nreport +heldOutside +- +- +\dm\d+s +0 +- +- +-\n$", list.Output);
         Assert.Equal((ExitCodes.Lost, "not held\n"), (kept.Code, kept.Output));
         Assert.Equal("lockctl: a third-party client holds 'report'; --third-party deletes its key\n", kept.Error);
         Assert.Equal((ExitCodes.Ok, "revoked\n", ""), deleted);

@@ -6,6 +6,8 @@ namespace LockActors.Redis.Redlock;
 /// <summary>Serves the operator of a quorum, who declares it new or restarts its masters one after another.</summary>
 internal sealed class QuorumOperations(IReadOnlyList<QuorumGuard> masters, RedisLeaseOptions options, TimeProvider time)
 {
+    private const int MaxProbes = 4;
+
     private readonly RedisCommands _commands = new(options);
     private readonly KeyScanner _scanner = new(options.KeyPrefix, options.CommandTimeout, time);
 
@@ -31,15 +33,14 @@ internal sealed class QuorumOperations(IReadOnlyList<QuorumGuard> masters, Redis
     /// <summary>Lets all masters vote, unless one of them shows that locks have been granted.</summary>
     public async Task<QuorumInitResult> InitializeAsync()
     {
-        await Task.WhenAll(masters.Select(ProbeAsync)).ConfigureAwait(false);
-        if (masters.All(static guard => guard.Status == VoterStatus.Voter))
+        var probes = await Task.WhenAll(masters.Select(ProbeAsync)).ConfigureAwait(false);
+        if (probes.All(static probe => probe.Status == VoterStatus.Voter))
         {
             return new(QuorumInitOutcome.AlreadyVoting);
         }
 
         // Only the runs that were checked are admitted.
-        MasterRun?[] runs =
-            [.. masters.Select(static guard => guard.RunIf(VoterStatus.Young) ?? guard.RunIf(VoterStatus.Voter))];
+        var runs = Array.ConvertAll(probes, static probe => probe.Run);
         var refusals = await Task.WhenAll(masters.Zip(runs, (guard, run) => TryAsync(guard, run, FindUseAsync)))
             .ConfigureAwait(false);
         if (refusals.OfType<QuorumInitResult>().MinBy(static result => result.Outcome) is { } refusal)
@@ -62,16 +63,24 @@ internal sealed class QuorumOperations(IReadOnlyList<QuorumGuard> masters, Redis
 
     private TimeSpan TimeoutOf(QuorumGuard guard) => guard.Master.TimeFor(options.CommandTimeout);
 
-    /// <summary>Only a failed lease command records its cause, such as a wrong password.</summary>
-    private async Task<VoterStatus> ProbeAsync(QuorumGuard guard)
+    /// <returns>The master's status, and its run unless it is unknown or a duplicate.</returns>
+    private async Task<(VoterStatus Status, MasterRun? Run)> ProbeAsync(QuorumGuard guard)
     {
-        var status = await guard.GetStatusAsync(TimeoutOf(guard)).ConfigureAwait(false);
+        // The client library reports a first connection as restored, which can discard the probe that opened it.
+        var (status, run) = (VoterStatus.Unknown, (MasterRun?)null);
+        for (var i = 0; i < MaxProbes && run is null && (i == 0 || guard.Master.Link.IsConnected); i++)
+        {
+            status = await guard.GetStatusAsync(TimeoutOf(guard)).ConfigureAwait(false);
+            run = status is VoterStatus.Young or VoterStatus.Voter ? guard.RunIf(status) : null;
+        }
+
+        // Only a failed lease command records its cause, such as a wrong password.
         if (status == VoterStatus.Unknown || guard.Master.Failure is not null)
         {
             await guard.Master.LoadAsync(_commands.Load(LockKey.HealthProbe), TimeoutOf(guard)).ConfigureAwait(false);
         }
 
-        return status;
+        return (status, run);
     }
 
     private async Task<QuorumInitResult?> TryAsync(
@@ -116,7 +125,7 @@ internal sealed class QuorumOperations(IReadOnlyList<QuorumGuard> masters, Redis
     private async Task<string?> WhyNoRestartAsync(QuorumGuard guard)
     {
         var name = guard.Master.Name;
-        var status = await ProbeAsync(guard).ConfigureAwait(false);
+        var (status, _) = await ProbeAsync(guard).ConfigureAwait(false);
         var state = await MasterHealth.ReadAsync(guard.Master, options.CommandTimeout, time).ConfigureAwait(false);
         try
         {

@@ -43,7 +43,9 @@ public sealed class CatchUpTests : IDisposable
             var caughtUp = CountLines("has caught up in");
             await server.RestartAsync(keepsData);
             await Poll.UntilAsync(() => CountLines("has caught up in") > caughtUp, "the copy", LockRequests.Patience);
-            Assert.Empty(await store.Operations().WhyNoRestartAsync());
+            await Poll.UntilAsync(
+                async () => await store.Operations().WhyNoRestartAsync() is [], "a safe time", LockRequests.Patience);
+            await store.UntilStatusAsync(Voter, Voter, Voter);
         }
 
         // Another process knows the leases and their holders only from the masters.

@@ -74,7 +74,10 @@ public sealed class MasterCopierTests : IAsyncLifetime
 
         await AssertBlockedAsync();
         Assert.Null((await _store.LoadAsync("k")).Lease);
-        Assert.Contains(await _store.Operations().WhyNoRestartAsync(), static why => why.Contains("blocks locks"));
+        await Poll.UntilAsync(
+            async () => await _store.Operations().WhyNoRestartAsync() is [var why] && why.Contains("blocks locks"),
+            "a reason against the next restart",
+            LockRequests.Patience);
     }
 
     [RedisFact]
