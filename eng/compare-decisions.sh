@@ -15,13 +15,14 @@ decide() { # TREE ARGUMENT...
   dotnet "$1/artifacts/bin/LockActors.Decisions/release/LockActors.Decisions.dll" "${@:2}"
 }
 
-mkdir -p "$earlier/tests/support/TestKit"
+mkdir -p "$earlier/tests/support/TestKit/Stores"
 git -C "$root" archive "$commit" | tar -x -C "$earlier"
 cp -r "$root/tests/support/Decisions" "$earlier/tests/support"
-cp "$root/tests/support/TestKit/"{SimLeaseStore,Some}.cs "$earlier/tests/support/TestKit"
+cp "$root/tests/support/TestKit/Some.cs" "$earlier/tests/support/TestKit"
+cp "$root/tests/support/TestKit/Stores/SimLeaseStore.cs" "$earlier/tests/support/TestKit/Stores"
 # An engine without holder journals needs the store model of release 0.6.
 [[ -d $earlier/src/Engine/Journal ]] ||
-  git -C "$root" show 45953fe1:tests/TestKit/SimLeaseStore.cs >"$earlier/tests/support/TestKit/SimLeaseStore.cs"
+  git -C "$root" show 45953fe1:tests/TestKit/SimLeaseStore.cs >"$earlier/tests/support/TestKit/Stores/SimLeaseStore.cs"
 echo '[assembly: System.Runtime.CompilerServices.InternalsVisibleTo("LockActors.Decisions")]' \
   >"$earlier/src/Engine/Decisions.cs"
 # Release 0.5 has another name for one of those members.

@@ -37,7 +37,7 @@ case $part in
   leases)
     # Nearly every test holds a lease, so each mutant would also run the servers and the storms of other features.
     project=Client tests=Client.Tests files=(Internal/{Leases,Renewals}/'*.cs')
-    left_out='Http/**;../Server.Tests/**;Jobs/**;Recipes/**;FusionCache*;Configuration*;Deadlock*;Ambient*;Duration*'
+    left_out='Http/**;../Server.Tests/**;Jobs/**;Recipes/**;Deadlocks/**;*/FusionCache*;*/Configuration*;*/Duration*'
     ;;
   security) project=Server tests=Server.Tests filter=Tests.Security files=('Security/*.cs') ;;
   sqlite) project=Sqlite tests=Sqlite.Tests ;;

@@ -32,7 +32,7 @@ internal static class SourceRules
         InvocationExpressionSyntax call when MayNotBlock(file) && BlocksOnATask(call) =>
             $"'{call.Expression}()' blocks a thread on a task",
         InvocationExpressionSyntax call
-            when file.Path != "tests/support/TestKit/Poll.cs" && SleepsOnTheSystemClock(call) =>
+            when file.Path != "tests/support/TestKit/Time/Poll.cs" && SleepsOnTheSystemClock(call) =>
             $"'{call}' sleeps: advance the clock, or Poll.UntilAsync for another process",
         MemberAccessExpressionSyntax { Expression: ThisExpressionSyntax } member
             when member.Parent is not InvocationExpressionSyntax => $"'{member}' needs no 'this.'",
