@@ -21,7 +21,7 @@ public sealed partial class LockActor
         LockRequest request, IAcquireRetrier? owner, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);
-        if (request.TraceId is null && RecordedTrace.CurrentId is { } trace)
+        if (request.TraceId is null && SampledTraceId.CurrentId is { } trace)
         {
             request = request with { TraceId = trace };
         }

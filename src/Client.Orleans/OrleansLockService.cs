@@ -147,7 +147,7 @@ public sealed partial class OrleansLockService
         {
             var grain = _transport.GrainOf(key);
             var answer = OrleansCallerContext.CallAsync(
-                id => isTimeout ? TimeoutEncoding.SendAsync(grain, id) : grain.CancelAsync(id), request.Value);
+                id => isTimeout ? TimedOutCancelEncoding.SendAsync(grain, id) : grain.CancelAsync(id), request.Value);
             return await answer.AsTask().Observed().WaitAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (Exception error) when (

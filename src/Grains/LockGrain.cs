@@ -120,7 +120,7 @@ internal sealed partial class LockGrain : IGrainBase, ILockGrain, ILockWaitsGrai
             return new(CancelOutcome.Unknown);
         }
 
-        return TimeoutEncoding.IsTimeoutOf(requestId) ? Actor.TimeOutAsync(request) : Actor.CancelAsync(request);
+        return TimedOutCancelEncoding.IsTimeoutOf(requestId) ? Actor.TimeOutAsync(request) : Actor.CancelAsync(request);
     }
 
     public ValueTask DetachAsync(Guid requestId, long ask)

@@ -36,7 +36,7 @@ internal sealed class LockMonitorGrain(IGrainContext context, ILocalSiloDetails 
 
         var actors = services.Table.Index.All();
         var json = MonitorJson.Default;
-        return new(ContentionRequest.Current is { } window
+        return new(ContentionEncoding.Current is { } window
             ? JsonSerializer.SerializeToUtf8Bytes(monitor.ReadContention(window, actors), json.LockContention)
             : JsonSerializer.SerializeToUtf8Bytes(monitor.Overview(actors), json.LockOverview));
     }
@@ -48,7 +48,7 @@ internal sealed class LockMonitorGrain(IGrainContext context, ILocalSiloDetails 
             return null;
         }
 
-        if (StoreCheckRequest.IsCurrent)
+        if (StoreCheckEncoding.IsCurrent)
         {
             var findings = await services.ReadFindingsAsync(CancellationToken.None);
             return JsonSerializer.SerializeToUtf8Bytes(

@@ -45,7 +45,8 @@ internal sealed partial class UnusedStoreWarning(IServiceCollection services)
     private List<object?> KeysOf<T>() =>
         [.. services.Where(static one => one.ServiceType == typeof(T)).Select(static one => one.ServiceKey)];
 
-    /// <summary>By name, because this package does not depend on Microsoft.Extensions.Options.</summary>
+    /// <summary>The options types that the application has configured. Their registrations are matched by name, because
+    /// this package does not depend on Microsoft.Extensions.Options.</summary>
     private IEnumerable<Type> ConfiguredOptionsTypes() => services
         .Where(static one => one.ServiceType.Name is "IConfigureOptions`1" or "IPostConfigureOptions`1")
         .SelectMany(static one => one.ServiceType.GenericTypeArguments)

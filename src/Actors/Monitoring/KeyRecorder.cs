@@ -74,7 +74,7 @@ internal struct KeyRecorder
     /// <summary>A release and a revoke are calls of their own. Any other event may happen during another caller's call.
     /// </summary>
     private static Fact WithOwnTrace(in Fact fact) =>
-        fact.Kind is LockEventKind.Released or LockEventKind.Revoked && RecordedTrace.CurrentId is { } trace
+        fact.Kind is LockEventKind.Released or LockEventKind.Revoked && SampledTraceId.CurrentId is { } trace
             ? fact with { TraceId = trace }
             : fact;
 

@@ -92,7 +92,7 @@ public sealed class ProcessMonitor
     internal LockContention ReadContention(ContentionWindow window, IEnumerable<LockActor> actors)
     {
         Contention.Tenants.Add(window.Tenants ?? []);
-        var ongoing = new FamilyTable();
+        var ongoing = new KeyFamilyTable();
         foreach (var actor in actors)
         {
             if (actor.ChargeWaits() is { } incident && window.Overlaps(incident)

@@ -176,7 +176,7 @@ internal sealed class ActorTable : IDisposable
             Holder = wait.Waiter,
             Mode = wait.Mode,
             Lasted = wait.Waited,
-            TraceId = RecordedTrace.CurrentId,
+            TraceId = SampledTraceId.CurrentId,
             IsOfLongHeldKey = IsHeldForLong(wait.Key),
         };
         if (fact.IsFailure && Find(wait.Key)?.TryRecord(fact) != true)

@@ -57,7 +57,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
             Scope = request.ReentrancyScope.ToBits(),
             ReentrantOwner = request.ReentrancyScope.ToOwner(),
             ApiKeyName = request.ApiKeyName,
-            TraceId = RecordedTrace.CurrentId,
+            TraceId = SampledTraceId.CurrentId,
             Mode = request.Mode,
             Limit = request.Limit,
             AllowMixedLimits = request.AllowMixedLimits,

@@ -35,13 +35,13 @@ public sealed partial class OrleansLockMonitor(IGrainFactory grains, TimeProvide
         var window = ContentionWindow.Of(query, _time.GetUtcNow());
         var silos = await _silos.ActiveAsync(cancellationToken).ConfigureAwait(false);
         var answers = await _silos.CallEachAsync<ILockMonitorGrain, LockContention>(
-            silos, (grain, _) => ContentionRequest.SendAsync(grain, window), cancellationToken).ConfigureAwait(false);
+            silos, (grain, _) => ContentionEncoding.SendAsync(grain, window), cancellationToken).ConfigureAwait(false);
         if (answers.Values() is not { Count: > 0 } reports)
         {
             throw new LockUnavailableException(default, "no silo of release 0.7 or later answers");
         }
 
-        var families = new FamilyTable();
+        var families = new KeyFamilyTable();
         foreach (var family in reports.SelectMany(static report => report.Families))
         {
             families.Of(family.Name).Add(family);
@@ -115,7 +115,7 @@ public sealed partial class OrleansLockMonitor(IGrainFactory grains, TimeProvide
     {
         var silos = await _silos.ActiveAsync(cancellationToken).ConfigureAwait(false);
         var answer = await _silos.CallAsync<ILockMonitorGrain, byte[]>(
-            silos[Random.Shared.Next(silos.Count)], StoreCheckRequest.SendAsync, cancellationToken)
+            silos[Random.Shared.Next(silos.Count)], StoreCheckEncoding.SendAsync, cancellationToken)
             .ConfigureAwait(false);
         return answer.Value is { } json
             ? JsonSerializer.Deserialize(json, MonitorJson.Default.StoreFindingsAnswer)!.Findings

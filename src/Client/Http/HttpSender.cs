@@ -94,7 +94,7 @@ internal sealed class HttpSender : IDisposable
 
     public static HttpContent ContentOf<T>(T body, JsonTypeInfo<T> type)
     {
-        var content = new CountedContent(JsonSerializer.SerializeToUtf8Bytes(body, type));
+        var content = new ResendDetectingContent(JsonSerializer.SerializeToUtf8Bytes(body, type));
         content.Headers.ContentType = Json;
         return content;
     }
@@ -151,7 +151,7 @@ internal sealed class HttpSender : IDisposable
 
             await response.Content.LoadIntoBufferAsync(LargestAnswer, end.Token).ConfigureAwait(false);
             var body = await response.Content.ReadAsByteArrayAsync(end.Token).ConfigureAwait(false);
-            var wasResent = content is CountedContent { WasResent: true };
+            var wasResent = content is ResendDetectingContent { WasResent: true };
             var answer = new HttpResult(sent, (int)response.StatusCode, body) { WasResent = wasResent };
             return isNoted ? Note(answer) : answer;
         }

@@ -51,7 +51,8 @@ internal sealed class SurrogateLayout(ICodecProvider codecs, SerializerSessionPo
             && samples.Count > 0
             && !samples.Exists(static sample => new Tag(sample[0]) is { HasExtendedWireType: false, FieldIdDelta: 0 }));
 
-    /// <summary>Release 0.6 put its own field 0 before exactly these surrogates.</summary>
+    /// <summary>Whether all field ids are at least 1. Release 0.6 wrote its own field 0 before exactly these
+    /// surrogates.</summary>
     private bool NumbersAllFieldsFromOne() => surrogate.GetFields(Members).Length == surrogate.GetMembers(Members)
         .Count(static member => member.GetCustomAttribute<IdAttribute>() is { Id: > 0 });
 }

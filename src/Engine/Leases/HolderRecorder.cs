@@ -13,7 +13,8 @@ internal sealed class HolderRecorder
 
     private readonly HashSet<Holder> _changed = [];
 
-    /// <summary>The holders whose end the store has not acknowledged. The first ones are in the journal.</summary>
+    /// <summary>The ended holders that the store has not yet acknowledged. The first <see cref="_endedInJournal"/> of
+    /// them are already in the journal.</summary>
     private readonly List<(LeaseId Lease, EndReason Reason)> _ended = [];
     private int _endedInJournal;
 
@@ -38,7 +39,7 @@ internal sealed class HolderRecorder
     /// <summary>Whether the store may lack a change that must be written now.</summary>
     public bool HasUnwritten => _awaitsAcknowledgement || _hasUrgentChange;
 
-    /// <summary>Whether the last write says that readers may be missing. A later one must complete it.</summary>
+    /// <summary>Whether the stored journal may omit readers. If so, a later write must complete it.</summary>
     public bool IsOpen { get; private set; }
 
     /// <summary>Whether a holder may be answered before it is recorded.</summary>
@@ -46,7 +47,7 @@ internal sealed class HolderRecorder
 
     public void OnReaderJoined(TimeSpan now) => _readers.OnJoined(now);
 
-    /// <summary>Makes the next write complete, and all later ones, because the activation is ending.</summary>
+    /// <summary>Stops deferring the writes of readers, before a deactivation.</summary>
     public void Close()
     {
         _readers = new();

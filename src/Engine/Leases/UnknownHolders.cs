@@ -13,8 +13,8 @@ internal static class UnknownHolders
         holders.LacksOnlyReaders = false;
     }
 
-    /// <summary>Whether a call shows well enough that an id of the group has not ended. A renewal does, because a
-    /// client stops renewing a lease that has ended.</summary>
+    /// <summary>Whether to accept an unrecorded lease id as a holder. A renewal is enough evidence, because a client
+    /// stops renewing a lease that has ended.</summary>
     /// <param name="isConfirmation">Whether the call confirms a grant, which a crashed activation may have expired and
     /// given to another request.</param>
     public static bool MayIdentify(

@@ -45,7 +45,7 @@ public static class LockGrainSiloBuilderExtensions
         builder.Services.TryAddEnumerable(
             ServiceDescriptor.Singleton<ILifecycleParticipant<ISiloLifecycle>, SingleSiloGuard>());
         builder.Services.TryAddEnumerable(
-            ServiceDescriptor.Singleton<ILifecycleParticipant<ISiloLifecycle>, StoreAnnouncement>());
+            ServiceDescriptor.Singleton<ILifecycleParticipant<ISiloLifecycle>, LeaseStoreStartupLogger>());
         builder.Services.TryAddEnumerable(
             ServiceDescriptor.Singleton<IConfigurationValidator, LockGrainOptionsValidator>());
         builder.Services.TryAddEnumerable(

@@ -89,7 +89,7 @@ internal static class StrictBinder
         EditDistance.Distance(key.ToUpperInvariant(), name.ToUpperInvariant()),
         name.Contains(key, StringComparison.OrdinalIgnoreCase) ? 2 : int.MaxValue);
 
-    /// <summary>Hidden properties exist only for earlier releases, and have no effect.</summary>
+    /// <summary>The properties that can be bound, without the hidden ones that are kept for compatibility.</summary>
     private static IEnumerable<PropertyInfo> SettingsOf(Type options) => options.GetProperties().Where(static one =>
         one.CanWrite && (one.PropertyType.IsValueType || one.PropertyType == typeof(string))
         && !one.IsDefined(typeof(EditorBrowsableAttribute)));

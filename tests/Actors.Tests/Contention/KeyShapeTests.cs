@@ -63,7 +63,7 @@ public sealed class KeyShapeTests : IDisposable
     [Fact]
     public void Report_ForAPrefixWithinAName_KeepsItsFamiliesUnderIt()
     {
-        var ofSeveralSilos = new FamilyTable();
+        var ofSeveralSilos = new KeyFamilyTable();
         for (var i = 0; i < 40; i++)
         {
             ofSeveralSilos.Of(KeyShapes.KeyOf("sync-n{name}", _random));

@@ -9,7 +9,7 @@ public sealed class TenantTableTests
     private const string Orders = "t/*/orders/*";
     private const int AfterPrefix = 4;
 
-    private readonly FamilyTable _current = new();
+    private readonly KeyFamilyTable _current = new();
     private readonly string[] _prefixes = [.. Enumerable.Range(0, 2000).Select(static number => $"t/{number}/")];
 
     [Fact]
@@ -60,9 +60,9 @@ public sealed class TenantTableTests
         }
     }
 
-    private FamilyTable Close()
+    private KeyFamilyTable Close()
     {
-        var closed = new FamilyTable();
+        var closed = new KeyFamilyTable();
         closed.Add(_current);
         closed.Compact(80_000);
         return closed;

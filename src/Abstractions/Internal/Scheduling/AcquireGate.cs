@@ -13,8 +13,8 @@ internal sealed class AcquireGate(TimeProvider time, TimeSpan stallTimeout, Func
     /// exception, so thousands at once would hold up renewals for seconds.</summary>
     private const int RefusalsAtOnce = 32;
 
-    /// <summary>The calls in flight that a gate always admits. They are enough to keep the processors busy, and few
-    /// enough to be served within milliseconds.</summary>
+    /// <summary>The number of acquires in flight that a gate always admits. It is high enough to keep the processors
+    /// busy, and low enough that they are served within milliseconds.</summary>
     public static readonly int Capacity = Math.Clamp(64 * Environment.ProcessorCount, 128, 1024);
 
     /// <summary>The stall timeout for calls to a lock service, whose own gate protects its store.</summary>

@@ -7,12 +7,12 @@ internal sealed record HistoryInterval(
     DateTimeOffset Start, FamilyContention[] Families, Dictionary<string, FamilyContention[]> Tenants)
 {
     /// <param name="table">A table that is no longer changed, and whose tenants' events have been added.</param>
-    public static HistoryInterval Of(DateTimeOffset start, FamilyTable table) =>
+    public static HistoryInterval Of(DateTimeOffset start, KeyFamilyTable table) =>
         new(start, Export(table), table.Tenants.Tables.ToDictionary(each => each.Key, each => Export(each.Value)));
 
-    public FamilyTable ToTable()
+    public KeyFamilyTable ToTable()
     {
-        var table = new FamilyTable();
+        var table = new KeyFamilyTable();
         Import(Families, table);
         foreach (var (prefix, families) in Tenants)
         {
@@ -22,9 +22,9 @@ internal sealed record HistoryInterval(
         return table;
     }
 
-    private static FamilyContention[] Export(FamilyTable table) =>
+    private static FamilyContention[] Export(KeyFamilyTable table) =>
         [.. table.Families.Select(static family => family.Value.Export(family.Key))];
 
-    private static void Import(FamilyContention[] families, FamilyTable table) =>
+    private static void Import(FamilyContention[] families, KeyFamilyTable table) =>
         Array.ForEach(families, family => table.Of(family.Name).Import(family));
 }

@@ -17,7 +17,7 @@ internal sealed class TenantCounters
     public bool IsWorthClearing => _counters.Count >= Capacity && _prefixes.Count <= FewTenants;
 
     /// <summary>Gets or creates the totals of a tenant's family, or returns null if there is no room.</summary>
-    public FamilyTotals? Of(string prefix, ReadOnlySpan<char> family, int afterPrefix)
+    public KeyFamilyTotals? Of(string prefix, ReadOnlySpan<char> family, int afterPrefix)
     {
         Span<char> id = stackalloc char[2 + family.Length + prefix.Length];
         (id[0], id[1]) = ((char)family.Length, (char)afterPrefix);
@@ -33,7 +33,7 @@ internal sealed class TenantCounters
         return counter.Totals;
     }
 
-    public void AddTo(FamilyTable table, PartVariety? learned)
+    public void AddTo(KeyFamilyTable table, PartVariety? learned)
     {
         Span<char> buffer = stackalloc char[KeyFamily.MaxLength];
         foreach (var counter in _counters.Values)
@@ -54,5 +54,5 @@ internal sealed class TenantCounters
         _prefixes.Clear();
     }
 
-    private readonly record struct Counter(string Prefix, string Family, int AfterPrefix, FamilyTotals Totals);
+    private readonly record struct Counter(string Prefix, string Family, int AfterPrefix, KeyFamilyTotals Totals);
 }

@@ -1,7 +1,7 @@
 namespace LockActors.Monitoring;
 
 /// <summary>The key families of each of the <see cref="TenantPrefixes"/> in one interval. They repeat counts of the
-/// interval's <see cref="FamilyTable"/>, so that tenants can be dropped here without changing an operator's report.
+/// interval's <see cref="KeyFamilyTable"/>, so that tenants can be dropped here without changing an operator's report.
 /// </summary>
 /// <remarks>Not thread-safe.</remarks>
 internal sealed class TenantTable
@@ -11,23 +11,23 @@ internal sealed class TenantTable
 
     private const int BytesPerTenant = 280;
 
-    private readonly Dictionary<string, FamilyTable> _tenants = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, KeyFamilyTable> _tenants = new(StringComparer.Ordinal);
 
     /// <summary>The families of all tenants, with names that begin with their prefixes.</summary>
-    public IEnumerable<KeyValuePair<string, FamilyTotals>> Families => FamiliesUnder("");
+    public IEnumerable<KeyValuePair<string, KeyFamilyTotals>> Families => FamiliesUnder("");
 
     /// <summary>The table of each prefix.</summary>
-    public IReadOnlyDictionary<string, FamilyTable> Tables => _tenants;
+    public IReadOnlyDictionary<string, KeyFamilyTable> Tables => _tenants;
 
-    public FamilyTable TableOf(string prefix) =>
+    public KeyFamilyTable TableOf(string prefix) =>
         _tenants.TryGetValue(prefix, out var table) ? table : _tenants[prefix] = new();
 
     /// <summary>Gets or creates the totals of a tenant's family. They are valid until the next call.</summary>
     /// <param name="prefix">The tenant's prefix.</param>
     /// <param name="rest">The pattern after the prefix.</param>
-    public FamilyTotals Of(string prefix, ReadOnlySpan<char> rest) => TableOf(prefix).Of(string.Concat(Root, rest));
+    public KeyFamilyTotals Of(string prefix, ReadOnlySpan<char> rest) => TableOf(prefix).Of(string.Concat(Root, rest));
 
-    public IEnumerable<KeyValuePair<string, FamilyTotals>> FamiliesUnder(string prefix) =>
+    public IEnumerable<KeyValuePair<string, KeyFamilyTotals>> FamiliesUnder(string prefix) =>
         from tenant in _tenants
         where tenant.Key.StartsWith(prefix, StringComparison.Ordinal)
             || prefix.StartsWith(tenant.Key, StringComparison.Ordinal)

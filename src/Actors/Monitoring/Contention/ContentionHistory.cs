@@ -19,9 +19,9 @@ internal sealed class ContentionHistory
 
     /// <summary>The intervals that are over, by their start. They are replaced instead of changed, so that a report can
     /// read them without holding up the actors.</summary>
-    private readonly Dictionary<DateTimeOffset, FamilyTable> _past = [];
+    private readonly Dictionary<DateTimeOffset, KeyFamilyTable> _past = [];
     private readonly PartVariety _variety = new();
-    private FamilyTable _current;
+    private KeyFamilyTable _current;
     private long _minute;
 
     public ContentionHistory() => _current = new(_variety);
@@ -31,7 +31,7 @@ internal sealed class ContentionHistory
     private DateTimeOffset CurrentStart => DateTimeOffset.UnixEpoch.AddMinutes(_minute);
 
     /// <summary>Locks the history, for a change to the current totals of a key's family.</summary>
-    public Lock.Scope Edit(LockKey key, Moment now, out FamilyTotals totals)
+    public Lock.Scope Edit(LockKey key, Moment now, out KeyFamilyTotals totals)
     {
         var tenant = Tenants.Of(key.Value);
         var family = KeyFamily.Of(key.Value, stackalloc char[KeyFamily.MaxLength], tenant?.Length ?? 0, out var rest);
@@ -100,7 +100,7 @@ internal sealed class ContentionHistory
     /// <summary>Empties the history, and returns its intervals for another silo, the newest first.</summary>
     public IEnumerable<HistoryInterval> TakeAll()
     {
-        KeyValuePair<DateTimeOffset, FamilyTable>[] intervals;
+        KeyValuePair<DateTimeOffset, KeyFamilyTable>[] intervals;
         lock (_gate)
         {
             intervals = Intervals();
@@ -114,9 +114,9 @@ internal sealed class ContentionHistory
     }
 
     /// <summary>Sums the intervals of a window.</summary>
-    public FamilyTable Read(ContentionWindow window, DateTimeOffset now)
+    public KeyFamilyTable Read(ContentionWindow window, DateTimeOffset now)
     {
-        var report = new FamilyTable();
+        var report = new KeyFamilyTable();
         foreach (var (start, interval) in Intervals())
         {
             foreach (var (name, totals) in interval.FamiliesIn(window))
@@ -139,9 +139,9 @@ internal sealed class ContentionHistory
     }
 
     /// <summary>Sums all families, from the minute of a recent time on.</summary>
-    public FamilyTotals ReadAllSince(DateTimeOffset time)
+    public KeyFamilyTotals ReadAllSince(DateTimeOffset time)
     {
-        var all = new FamilyTotals();
+        var all = new KeyFamilyTotals();
         foreach (var (_, interval) in Intervals().Where(each => each.Key + ContentionWindow.FineStep > time))
         {
             interval.Families.Values.ToList().ForEach(all.Add);
@@ -168,11 +168,11 @@ internal sealed class ContentionHistory
         }
     }
 
-    private KeyValuePair<DateTimeOffset, FamilyTable>[] Intervals()
+    private KeyValuePair<DateTimeOffset, KeyFamilyTable>[] Intervals()
     {
         lock (_gate)
         {
-            var copy = new FamilyTable();
+            var copy = new KeyFamilyTable();
             copy.Add(_current);
             return [.. _past, new(CurrentStart, copy)];
         }
@@ -202,9 +202,9 @@ internal sealed class ContentionHistory
         }
     }
 
-    private void Store_NeedsLock(DateTimeOffset start, FamilyTable interval)
+    private void Store_NeedsLock(DateTimeOffset start, KeyFamilyTable interval)
     {
-        var sum = new FamilyTable();
+        var sum = new KeyFamilyTable();
         sum.Add(_past.GetValueOrDefault(start) ?? new());
         sum.Add(interval);
         sum.Compact(BytesPerInterval);

@@ -54,10 +54,10 @@ internal sealed class WaitTracker(ProcessMonitor monitor, LockKey key)
         return ended;
     }
 
-    /// <summary>The incident of the current holder, if it is one so far.</summary>
+    /// <summary>The incident of the current hold, or null.</summary>
     public ContentionIncident? Ongoing(Moment now) => _blocking.ToIncident(key, now);
 
-    private void ChargeHolders(FamilyTotals family, IReadOnlyCollection<Holder> holders, TimeSpan waited, Moment now)
+    private void ChargeHolders(KeyFamilyTotals family, IReadOnlyCollection<Holder> holders, TimeSpan waited, Moment now)
     {
         Holder? oldest = null;
         var isStillHeld = false;

@@ -65,7 +65,7 @@ internal sealed class CallerReporter(
     /// <summary>Starts sending each entry that has totals, unless its last summary is still in flight.</summary>
     private void Flush()
     {
-        List<(Entry Entry, FamilyTotals Totals)> due = [];
+        List<(Entry Entry, KeyFamilyTotals Totals)> due = [];
         lock (_gate)
         {
             _isDue = false;
@@ -108,7 +108,7 @@ internal sealed class CallerReporter(
         }
     }
 
-    private async Task SendAsync(Entry entry, FamilyTotals totals)
+    private async Task SendAsync(Entry entry, KeyFamilyTotals totals)
     {
         var isToRetry = false;
         try
@@ -126,7 +126,7 @@ internal sealed class CallerReporter(
     }
 
     /// <param name="unsent">The totals to send again, or null.</param>
-    private void OnSent(Entry entry, FamilyTotals? unsent)
+    private void OnSent(Entry entry, KeyFamilyTotals? unsent)
     {
         lock (_gate)
         {
@@ -157,7 +157,7 @@ internal sealed class CallerReporter(
     private sealed record Entry((string Name, bool IsFamily) Id, LockKey Key, ICallerContext? Context)
     {
         /// <summary>Null if nothing has happened since the summary in flight was taken.</summary>
-        public FamilyTotals? Totals { get; set; }
+        public KeyFamilyTotals? Totals { get; set; }
 
         public bool IsSending { get; set; }
 

@@ -2,7 +2,7 @@ namespace LockActors.Contracts;
 
 /// <summary>Encodes <see cref="IReportsTimeouts.TimeOutAsync"/> for a lock grain as a cancellation plus a request
 /// context entry, which a silo of an earlier release ignores.</summary>
-internal static class TimeoutEncoding
+internal static class TimedOutCancelEncoding
 {
     private const string Entry = "lockactors.timed-out";
 

@@ -6,7 +6,7 @@ namespace LockActors.Contracts;
 /// <summary>Asks a silo for its contention history, as <see cref="ILockMonitorGrain.OverviewAsync"/> with a request
 /// context entry. A silo of an earlier release ignores the entry, whereas it would log an unknown method as an error.
 /// </summary>
-internal static class ContentionRequest
+internal static class ContentionEncoding
 {
     private const string Entry = "lockactors.contention";
 

@@ -5,13 +5,13 @@ using Microsoft.Extensions.Options;
 namespace LockActors.Grains;
 
 /// <summary>Logs where a starting silo keeps its leases.</summary>
-internal sealed class StoreAnnouncement(IOptions<LockGrainOptions> options, ILoggerFactory logs)
+internal sealed class LeaseStoreStartupLogger(IOptions<LockGrainOptions> options, ILoggerFactory logs)
     : ILifecycleParticipant<ISiloLifecycle>
 {
     private readonly ILogger _log = logs.CreateLogger("LockActors.Grains");
 
     public void Participate(ISiloLifecycle lifecycle) =>
-        lifecycle.Subscribe(nameof(StoreAnnouncement), ServiceLifecycleStage.First, AnnounceAsync);
+        lifecycle.Subscribe(nameof(LeaseStoreStartupLogger), ServiceLifecycleStage.First, AnnounceAsync);
 
     private Task AnnounceAsync(CancellationToken cancellationToken)
     {

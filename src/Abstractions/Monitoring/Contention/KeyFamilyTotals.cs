@@ -1,7 +1,7 @@
 namespace LockActors.Monitoring;
 
 /// <summary>The running totals of one key family. Not thread-safe.</summary>
-internal sealed class FamilyTotals
+internal sealed class KeyFamilyTotals
 {
     private const int MaxIncidents = 5;
     private const int BytesOfObjects = 680;
@@ -108,7 +108,7 @@ internal sealed class FamilyTotals
         }
     }
 
-    public void Add(FamilyTotals other)
+    public void Add(KeyFamilyTotals other)
     {
         AddCounts(other);
         AddPoints(other._points);
@@ -116,7 +116,7 @@ internal sealed class FamilyTotals
     }
 
     /// <summary>Adds the totals of one step to a report, without their incidents.</summary>
-    public void AddStep(FamilyTotals other, int step, int steps)
+    public void AddStep(KeyFamilyTotals other, int step, int steps)
     {
         AddCounts(other);
         Array.Resize(ref _points, steps);
@@ -198,7 +198,7 @@ internal sealed class FamilyTotals
         Incidents = _incidents,
     };
 
-    private void AddCounts(FamilyTotals other)
+    private void AddCounts(KeyFamilyTotals other)
     {
         _sum = _sum.Plus(other._sum);
         Wait.Add(other.Wait);

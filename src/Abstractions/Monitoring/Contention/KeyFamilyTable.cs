@@ -7,7 +7,7 @@ namespace LockActors.Monitoring;
 /// <remarks>Not thread-safe.</remarks>
 /// <param name="learned">The variety of the parts in earlier tables, which this table adds to. Without it, many shapes
 /// of keys would fill each new table before any of them has shown its variable. Default: none.</param>
-internal sealed class FamilyTable(PartVariety? learned = null)
+internal sealed class KeyFamilyTable(PartVariety? learned = null)
 {
     private const int Capacity = 256;
     private const int MaxReported = 50;
@@ -20,13 +20,13 @@ internal sealed class FamilyTable(PartVariety? learned = null)
     private const int BytesBesideTenants = 35_000;
 
     private readonly PartVariety? _learned = learned;
-    private readonly Dictionary<string, FamilyTotals> _families = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, KeyFamilyTotals> _families = new(StringComparer.Ordinal);
     private TenantTable? _tenants;
     private TenantCounters? _counters;
 
     /// <summary>The totals of each family. The events that were counted for a tenant appear only in the table to which
     /// this one is added.</summary>
-    public IReadOnlyDictionary<string, FamilyTotals> Families => _families;
+    public IReadOnlyDictionary<string, KeyFamilyTotals> Families => _families;
 
     public TenantTable Tenants => _tenants ??= new();
 
@@ -34,7 +34,7 @@ internal sealed class FamilyTable(PartVariety? learned = null)
     /// <param name="family">The key's family.</param>
     /// <param name="prefix">The tenant's prefix, or null if the key has no tenant.</param>
     /// <param name="afterPrefix">Where the text after that prefix begins in the family.</param>
-    public FamilyTotals Of(ReadOnlySpan<char> family, string? prefix, int afterPrefix)
+    public KeyFamilyTotals Of(ReadOnlySpan<char> family, string? prefix, int afterPrefix)
     {
         if (prefix is null)
         {
@@ -52,7 +52,7 @@ internal sealed class FamilyTable(PartVariety? learned = null)
     }
 
     /// <summary>Gets or creates the totals of a family. They are valid until the next call.</summary>
-    public FamilyTotals Of(ReadOnlySpan<char> family)
+    public KeyFamilyTotals Of(ReadOnlySpan<char> family)
     {
         if (_families.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(family, out var known))
         {
@@ -68,7 +68,7 @@ internal sealed class FamilyTable(PartVariety? learned = null)
         return GetOrMakeRoom(_learned is null ? family : _learned.Learn(family, stackalloc char[family.Length]));
     }
 
-    public void Add(FamilyTable other)
+    public void Add(KeyFamilyTable other)
     {
         foreach (var (name, totals) in other._families)
         {
@@ -83,7 +83,7 @@ internal sealed class FamilyTable(PartVariety? learned = null)
     }
 
     /// <summary>Returns the families that lie wholly under a window's prefixes.</summary>
-    public IEnumerable<KeyValuePair<string, FamilyTotals>> FamiliesIn(ContentionWindow window) =>
+    public IEnumerable<KeyValuePair<string, KeyFamilyTotals>> FamiliesIn(ContentionWindow window) =>
         window.Prefixes.Count == 0 ? _families : window.OutermostPrefixes().SelectMany(FamiliesUnder);
 
     /// <summary>Shrinks the table to a size, plus that of <see cref="KeyFamily.Other"/>. Its tenants get what
@@ -115,7 +115,7 @@ internal sealed class FamilyTable(PartVariety? learned = null)
         };
     }
 
-    private static int CompactedSizeOf(string name, FamilyTotals totals)
+    private static int CompactedSizeOf(string name, KeyFamilyTotals totals)
     {
         totals.Compact();
         return totals.Bytes + (sizeof(char) * name.Length);
@@ -123,14 +123,14 @@ internal sealed class FamilyTable(PartVariety? learned = null)
 
     /// <summary>Both the families and the tenants' families may count the same events, and either may lack some. So it
     /// takes the side with the higher counts.</summary>
-    private List<KeyValuePair<string, FamilyTotals>> FamiliesUnder(string prefix)
+    private List<KeyValuePair<string, KeyFamilyTotals>> FamiliesUnder(string prefix)
     {
         const double Rounding = 1e-9;
         var shared = _families.Where(each => KeyFamily.IsUnder(each.Key, prefix)).ToList();
         var own = _tenants?.FamiliesUnder(prefix).ToList() ?? [];
         return shared.Count == 0 || ImportanceOf(own) > ImportanceOf(shared) * (1 + Rounding) ? own : shared;
 
-        static double ImportanceOf(List<KeyValuePair<string, FamilyTotals>> families) =>
+        static double ImportanceOf(List<KeyValuePair<string, KeyFamilyTotals>> families) =>
             families.Sum(static each => each.Value.Importance);
     }
 
@@ -141,7 +141,7 @@ internal sealed class FamilyTable(PartVariety? learned = null)
         return _families.Sum(static each => CompactedSizeOf(each.Key, each.Value));
     }
 
-    private void Keep(int budget, Func<string, FamilyTotals, int> costOf, ContentionWindow? window = null)
+    private void Keep(int budget, Func<string, KeyFamilyTotals, int> costOf, ContentionWindow? window = null)
     {
         for (var round = 0; round < MaxVariablesToFind; round++)
         {
@@ -193,7 +193,7 @@ internal sealed class FamilyTable(PartVariety? learned = null)
             ? part.Generalize(family, stackalloc char[family.Length]).ToString()
         : null;
 
-    private FamilyTotals GetOrMakeRoom(ReadOnlySpan<char> family)
+    private KeyFamilyTotals GetOrMakeRoom(ReadOnlySpan<char> family)
     {
         if (_families.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(family, out var known))
         {
@@ -214,6 +214,6 @@ internal sealed class FamilyTable(PartVariety? learned = null)
         GetOrAdd(to).Add(totals!);
     }
 
-    private FamilyTotals GetOrAdd(string family) =>
+    private KeyFamilyTotals GetOrAdd(string family) =>
         CollectionsMarshal.GetValueRefOrAddDefault(_families, family, out _) ??= new();
 }

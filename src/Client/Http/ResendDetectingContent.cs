@@ -3,12 +3,12 @@ using System.Net;
 namespace LockActors.Client.Http;
 
 /// <summary>A request body that notices when an application's handler retries or hedges its request.</summary>
-internal sealed class CountedContent : ByteArrayContent
+internal sealed class ResendDetectingContent : ByteArrayContent
 {
     private readonly byte[] _body;
     private int _sends;
 
-    public CountedContent(byte[] body)
+    public ResendDetectingContent(byte[] body)
         : base(body) => _body = body;
 
     public bool WasResent => Volatile.Read(ref _sends) > 1;

@@ -2,7 +2,7 @@ namespace LockActors.Contracts;
 
 /// <summary>Asks a silo only for the findings of its store, as <see cref="ILockMonitorGrain.DescribeAsync"/> with a
 /// request context entry. A silo of an earlier release ignores the entry, and reports no findings.</summary>
-internal static class StoreCheckRequest
+internal static class StoreCheckEncoding
 {
     private const string Entry = "lockactors.store-findings";
 
