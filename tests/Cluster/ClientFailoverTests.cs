@@ -4,9 +4,9 @@ using LockActors.TestKit;
 namespace LockActors.Cluster;
 
 /// <summary>What applications notice when their way into the cluster breaks.</summary>
-[Collection(RedisClusterTests.Name)]
+[Collection(SilosOnRedisTests.Name)]
 [Trait(TestLength.Name, TestLength.Long)]
-public sealed class ClientFailoverTests(RedisCluster cluster) : ClusterTestBase(cluster)
+public sealed class ClientFailoverTests(SilosOnRedis cluster) : ClusterTestBase(cluster)
 {
     [RedisFact]
     public async Task Kill_OfEveryGatewayInTurn_LosesNeitherLeasesNorPlaces()

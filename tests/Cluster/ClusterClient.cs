@@ -46,7 +46,7 @@ internal sealed class ClusterClient : IAsyncDisposable
     }
 
     /// <summary>The silo on which the key lives now; null when it lives nowhere.</summary>
-    public async Task<SiloProcess?> HostOfAsync(LockKey key, IEnumerable<SiloProcess> silos)
+    public async Task<SupervisedSilo?> HostOfAsync(LockKey key, IEnumerable<SupervisedSilo> silos)
     {
         var management = Cluster.GetGrain<IManagementGrain>(0);
         foreach (var (address, _) in await management.GetHosts(onlyActive: true))

@@ -5,9 +5,9 @@ namespace LockActors.Cluster;
 /// <summary>What the tests of a cluster have in common. Each begins with a cluster that is whole, and names its keys by
 /// itself.</summary>
 /// <param name="fixture">The cluster.</param>
-public abstract class ClusterTestBase(RedisCluster fixture) : IAsyncLifetime
+public abstract class ClusterTestBase(SilosOnRedis fixture) : IAsyncLifetime
 {
-    private protected const int SiloCount = RedisCluster.SiloCount;
+    private protected const int SiloCount = SilosOnRedis.SiloCount;
 
     /// <summary>Of leases whose end a test waits for.</summary>
     private protected static readonly TimeSpan Ttl = TimeSpan.FromSeconds(4);
@@ -51,9 +51,9 @@ public abstract class ClusterTestBase(RedisCluster fixture) : IAsyncLifetime
         return reply.Grant!;
     }
 
-    private protected async Task<SiloProcess> HostOfAsync(LockKey key)
+    private protected async Task<SupervisedSilo> HostOfAsync(LockKey key)
     {
-        SiloProcess? host = null;
+        SupervisedSilo? host = null;
         await Poll.UntilAsync(
             async () => (host = await App.HostOfAsync(key, Cluster.Silos)) is not null, $"a host of {key}", Long);
         return host!;

@@ -93,7 +93,7 @@ public sealed class ContentionComparisonTests(ITestOutputHelper output) : IAsync
         await Poll.UntilAsync(
             async () => (await ReadAsync()).Lost is [var lost] && lost.Contains($":{_cluster.Silos[1].SiloPort}:"),
             "the lost silo",
-            SiloProcess.Patience);
+            SupervisedSilo.Patience);
     }
 
     private Task EachAsync(int count, Func<CallerTally, int, Task> call) =>

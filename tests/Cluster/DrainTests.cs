@@ -3,8 +3,8 @@ using LockActors.TestKit;
 namespace LockActors.Cluster;
 
 /// <summary>A silo leaves in order (SIGTERM).</summary>
-[Collection(RedisClusterTests.Name)]
-public sealed class DrainTests(RedisCluster cluster) : ClusterTestBase(cluster)
+[Collection(SilosOnRedisTests.Name)]
+public sealed class DrainTests(SilosOnRedis cluster) : ClusterTestBase(cluster)
 {
     [RedisFact]
     public async Task Drain_OfTheHost_MovesLeasesAndQueues()

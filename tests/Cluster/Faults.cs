@@ -9,20 +9,20 @@ internal sealed class Faults(LocalCluster cluster, ClusterClient witness, Histor
     /// <summary>By then one that thawed knows whether it was declared dead.</summary>
     private static readonly TimeSpan Noticed = TimeSpan.FromSeconds(3);
 
-    public Task KillAsync(SiloProcess silo) => DoAsync($"kill -9 silo {silo.Number}", async () =>
+    public Task KillAsync(SupervisedSilo silo) => DoAsync($"kill -9 silo {silo.Number}", async () =>
     {
         await silo.KillAsync();
         await silo.StartAsync();
     });
 
-    public Task DrainAsync(SiloProcess silo) => DoAsync($"drain silo {silo.Number}", async () =>
+    public Task DrainAsync(SupervisedSilo silo) => DoAsync($"drain silo {silo.Number}", async () =>
     {
         // Nothing else ends it but having been declared dead while it was busy leaving.
-        Assert.Contains(await silo.DrainAsync(), new[] { 0, SiloProcess.DeclaredDead });
+        Assert.Contains(await silo.DrainAsync(), new[] { 0, SupervisedSilo.DeclaredDead });
         await silo.StartAsync();
     });
 
-    public Task FreezeAsync(SiloProcess silo) => DoAsync($"freeze silo {silo.Number}", async () =>
+    public Task FreezeAsync(SupervisedSilo silo) => DoAsync($"freeze silo {silo.Number}", async () =>
     {
         await silo.FreezeAsync();
         await PassAsync(Frozen);

@@ -22,7 +22,7 @@ public sealed class GrainStorageChaosTests(ITestOutputHelper output)
         var why = RedisServer.WhyMissing ?? (home == nameof(LeaseHome.Postgres) ? PostgresServer.WhyMissing : null);
         Skip.If(why is not null, why);
         await using var cluster = await LocalCluster.StartAsync(
-            SiloCount, Enum.Parse<LeaseHome>(home), settings: RedisCluster.Patient);
+            SiloCount, Enum.Parse<LeaseHome>(home), settings: SilosOnRedis.Patient);
         var (app, other) = (await cluster.ConnectAsync(), await cluster.ConnectAsync());
         var history = new History(Seed, cluster.Silos);
         var load = new Workload([app, other], history, "storage/", keys: 40);
@@ -44,12 +44,12 @@ public sealed class GrainStorageChaosTests(ITestOutputHelper output)
     {
         var random = new Random(Seed);
         var until = History.Now() + Storm;
-        var deck = new Queue<Func<SiloProcess, Task>>();
+        var deck = new Queue<Func<SupervisedSilo, Task>>();
         while (History.Now() < until)
         {
             if (deck.Count == 0)
             {
-                List<Func<SiloProcess, Task>> all = [faults.KillAsync, faults.FreezeAsync, faults.DrainAsync];
+                List<Func<SupervisedSilo, Task>> all = [faults.KillAsync, faults.FreezeAsync, faults.DrainAsync];
                 if (cluster.Postgres is not null)
                 {
                     all.Add(_ => faults.LosePostgresAsync());

@@ -6,7 +6,7 @@ namespace LockActors.Cluster;
 
 /// <summary>All that happened: every call with its start, end and answer, and every fault, whether it was done to the
 /// cluster or a silo ended unasked.</summary>
-internal sealed class History(int seed, IReadOnlyList<SiloProcess> silos)
+internal sealed class History(int seed, IReadOnlyList<SupervisedSilo> silos)
 {
     /// <summary>So long after a fault the queue may still be on its way, or come back from the waiters'
     /// polls.</summary>

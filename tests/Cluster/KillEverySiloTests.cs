@@ -41,7 +41,7 @@ public sealed class KillEverySiloTests(KillEverySiloTests.LongWindowCluster clus
     }
 
     /// <summary>A cluster whose restored queues are put in order for a minute.</summary>
-    public sealed class LongWindowCluster : RedisCluster
+    public sealed class LongWindowCluster : SilosOnRedis
     {
         private protected override IReadOnlyDictionary<string, string> Settings =>
             new Dictionary<string, string>(Patient) { ["LOCKACTORS_LIMITS__LIVENESSWINDOW"] = "00:01:00" };

@@ -4,8 +4,8 @@ using LockActors.TestKit;
 namespace LockActors.Cluster;
 
 /// <summary>A silo is killed (SIGKILL) while leases are in Redis.</summary>
-[Collection(RedisClusterTests.Name)]
-public sealed class KilledSiloTests(RedisCluster cluster) : ClusterTestBase(cluster)
+[Collection(SilosOnRedisTests.Name)]
+public sealed class KilledSiloTests(SilosOnRedis cluster) : ClusterTestBase(cluster)
 {
     [RedisFact]
     public async Task Kill_OfTheHostOfAHeldKey_LeavesTheLockWithItsHolderUntilItsRelease()

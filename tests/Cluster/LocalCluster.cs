@@ -28,7 +28,7 @@ internal sealed class LocalCluster : IAsyncDisposable
     /// <summary>Null when leases are not in PostgreSQL.</summary>
     public PostgresServer? Postgres { get; }
 
-    public List<SiloProcess> Silos { get; } = [];
+    public List<SupervisedSilo> Silos { get; } = [];
 
     public string ClusterId { get; } = $"cluster-{Guid.NewGuid():N}";
 
@@ -65,7 +65,7 @@ internal sealed class LocalCluster : IAsyncDisposable
         {
             for (var number = 0; number < silos; number++)
             {
-                cluster.Silos.Add(new SiloProcess(number, cluster.Program, cluster.Args(), all));
+                cluster.Silos.Add(new SupervisedSilo(number, cluster.Program, cluster.Args(), all));
             }
 
             // The first one makes the membership table.
@@ -93,7 +93,7 @@ internal sealed class LocalCluster : IAsyncDisposable
         async () => (await Task.WhenAll(Silos.Select(silo => silo.IsReadyAsync()))).All(static ready => ready)
             && await witness.CountSilosAsync() == Silos.Count,
         () => $"{Silos.Count} active silos; {Tails}",
-        SiloProcess.Patience);
+        SupervisedSilo.Patience);
 
     /// <summary>Starts what a test killed, and lets go on what it froze.</summary>
     public async Task RestoreAsync()

@@ -3,9 +3,9 @@ using LockActors.TestKit;
 namespace LockActors.Cluster;
 
 /// <summary>A silo stands still (SIGSTOP) and comes back.</summary>
-[Collection(RedisClusterTests.Name)]
+[Collection(SilosOnRedisTests.Name)]
 [Trait(TestLength.Name, TestLength.Medium)]
-public sealed class PausedSiloTests(RedisCluster cluster) : ClusterTestBase(cluster)
+public sealed class PausedSiloTests(SilosOnRedis cluster) : ClusterTestBase(cluster)
 {
     [RedisFact]
     [Trait(TestLength.Name, TestLength.Long)]

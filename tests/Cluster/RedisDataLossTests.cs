@@ -4,9 +4,9 @@ using LockActors.TestKit;
 namespace LockActors.Cluster;
 
 /// <summary>The Redis that keeps the leases is killed and starts again with nothing in it.</summary>
-[Collection(RedisClusterTests.Name)]
+[Collection(SilosOnRedisTests.Name)]
 [Trait(TestLength.Name, TestLength.Medium)]
-public sealed class RedisDataLossTests(RedisCluster cluster) : ClusterTestBase(cluster)
+public sealed class RedisDataLossTests(SilosOnRedis cluster) : ClusterTestBase(cluster)
 {
     [RedisFact]
     public async Task Loss_OfRedis_CostsNoHeldLock()

@@ -33,7 +33,7 @@ public sealed class RedlockTests(RedlockTests.RedlockCluster cluster)
     }
 
     /// <summary>Three silos on three Redis masters.</summary>
-    public sealed class RedlockCluster : RedisCluster
+    public sealed class RedlockCluster : SilosOnRedis
     {
         private protected override LeaseHome Home => LeaseHome.Redlock;
     }

@@ -114,7 +114,7 @@ public sealed class HttpAcquireTests
     public async Task Waiter_WhenTheServerStartsAgain_GoesOn()
     {
         var server = await RunningServer.StartAsync();
-        await using var proxy = new TcpProxy(server.Address.Port);
+        await using var proxy = new BreakableRelay(server.Address.Port);
         await TakeAsync(server);
         using var service = Open(proxy.Address, new Trip());
         var waiting = service.AcquireAsync(Key, Some.LockRequest(1, wait: 60)).AsTask();
@@ -123,7 +123,7 @@ public sealed class HttpAcquireTests
         await server.StopAsync();
         await server.DisposeAsync();
         await using var again = await RunningServer.StartAsync();
-        proxy.Target = again.Address.Port;
+        proxy.LeadTo(again.Address.Port);
 
         Assert.True((await waiting.Soon()).IsGranted);
         Assert.Equal(LockState.Held, (await again.Service.GetAsync(Key)).State);
@@ -133,16 +133,16 @@ public sealed class HttpAcquireTests
     public async Task Client_WhoseConnectionsAreCut_IsGrantedInTheEndAndLeavesNothing()
     {
         await using var server = await RunningServer.StartAsync();
-        await using var proxy = new TcpProxy(server.Address.Port);
+        await using var proxy = new BreakableRelay(server.Address.Port);
         var holder = await TakeAsync(server);
         using var service = Open(proxy.Address, new Trip());
         using var client = new LockClient(service);
         var waiting = client.AcquireAsync(Key).AsTask();
         await WaitersAsync(server, 1);
 
-        var before = proxy.Accepted;
+        var before = proxy.Connections;
         proxy.Cut();
-        await Poll.UntilAsync(() => proxy.Accepted > before, "the client to come back", RunningServer.Patience);
+        await Poll.UntilAsync(() => proxy.Connections > before, "the client to come back", RunningServer.Patience);
         await server.Service.ReleaseAsync(Key, holder.LeaseId);
 
         await using (var held = await waiting.Soon())
@@ -159,7 +159,7 @@ public sealed class HttpAcquireTests
     public async Task Waiter_WhoseConnectionIsCut_KeepsItsPlace()
     {
         await using var server = await RunningServer.StartAsync();
-        await using var proxy = new TcpProxy(server.Address.Port);
+        await using var proxy = new BreakableRelay(server.Address.Port);
         var holder = await TakeAsync(server);
         using var unlucky = Open(proxy.Address, new Trip());
         using var lucky = Open(server.Address, new Trip());
@@ -168,10 +168,10 @@ public sealed class HttpAcquireTests
         var second = lucky.AcquireAsync(Key, Some.LockRequest(2, wait: 60)).AsTask();
         await WaitersAsync(server, 2);
 
-        var before = proxy.Accepted;
+        var before = proxy.Connections;
         proxy.Cut();
         await Poll.UntilAsync(
-            async () => proxy.Accepted > before
+            async () => proxy.Connections > before
                 && (await server.Service.GetAsync(Key)).Waiters is [{ Connected: true }, { Connected: true }],
             "the client to be back", RunningServer.Patience);
         await server.Service.ReleaseAsync(Key, holder.LeaseId);
@@ -275,7 +275,7 @@ public sealed class HttpAcquireTests
     {
         var clock = new SimClock();
         await using var server = await RunningServer.StartAsync();
-        await using var proxy = new TcpProxy(server.Address.Port) { Silent = true };
+        await using var proxy = new BreakableRelay(server.Address.Port) { Silent = true };
         var options = new HttpLockOptions { Timeout = TimeSpan.FromSeconds(2), CreateHandler = () => new Trip() };
         using var service = new HttpLockService(proxy.Address, options, clock);
         var renewal = service.RenewAsync(Key, Some.Lease(1), LockRequest.DefaultTtl);
@@ -289,7 +289,7 @@ public sealed class HttpAcquireTests
     public async Task Acquire_OfAServerThatNeverAnswers_EndsByItsOwnTimeLimit()
     {
         await using var server = await RunningServer.StartAsync();
-        await using var proxy = new TcpProxy(server.Address.Port) { Silent = true };
+        await using var proxy = new BreakableRelay(server.Address.Port) { Silent = true };
         using var service = Open(
             proxy.Address, new Trip(), static options => options.Timeout = TimeSpan.FromMilliseconds(50));
 

@@ -22,9 +22,6 @@ internal sealed class MarkerHidingRelay(RedisServer server) : TcpRelay(server)
         }
     }
 
-    protected override Task CarryRepliesAsync(NetworkStream server, NetworkStream client, int number) =>
-        server.CopyToAsync(client, Stopping);
-
     /// <summary>In a call of the lease script, the marker's name follows the letters of the verbs.</summary>
     private void Hide(Span<byte> request)
     {

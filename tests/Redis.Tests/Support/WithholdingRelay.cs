@@ -65,9 +65,6 @@ internal sealed class WithholdingRelay(RedisServer server) : TcpRelay(server)
         return Task.WhenAny(ReadAsync(client, requests, number), WriteAsync(requests, server));
     }
 
-    protected override Task CarryRepliesAsync(NetworkStream server, NetworkStream client, int number) =>
-        server.CopyToAsync(client, Stopping);
-
     private async Task ReadAsync(NetworkStream client, ChannelWriter<byte[]> requests, int connection)
     {
         var buffer = new byte[1 << 16];

@@ -1,9 +1,9 @@
 using System.Text.Json;
 using LockActors.Client.Http;
+using LockActors.Cluster;
 using LockActors.TestKit;
 using LockActors.TestKit.Histories;
 using Microsoft.Extensions.DependencyInjection;
-using SiloProcess = LockActors.Cluster.SiloProcess;
 
 namespace LockActors.Chaos;
 
@@ -15,7 +15,7 @@ internal static class FileKills
         await using var folder = new TempFolder();
         var (path, random) = (folder.PathOf("locks.db"), Random.Shared);
         using var server =
-            new SiloProcess(0, "LockActors.Silo", ["--Store:Path", path], new Dictionary<string, string>());
+            new SupervisedSilo(0, "LockActors.Silo", ["--Store:Path", path], new Dictionary<string, string>());
         using var service = new HttpLockService(server.Http1, new() { Timeout = TimeSpan.FromMinutes(1) });
         using ClientProcess http = new("http", random.Next(), ["http", $"{server.Http1}"]),
             one = new("file1", random.Next(), ["file", path]),
@@ -58,7 +58,7 @@ internal static class FileKills
     /// <summary>Leases of the load may expire during a start. These outlast it, and are granted just before the kill.
     /// </summary>
     /// <returns>For each mode, whether its lease was kept.</returns>
-    private static async Task<bool[]> KillServerAsync(SiloProcess server, HttpLockService service, int kill)
+    private static async Task<bool[]> KillServerAsync(SupervisedSilo server, HttpLockService service, int kill)
     {
         var held = await Task.WhenAll(Enum.GetValues<LockMode>().Select(async mode =>
         {
@@ -66,7 +66,7 @@ internal static class FileKills
             var reply = await service.AcquireAsync(key, new()
             {
                 Id = RequestId.New(),
-                Ttl = SiloProcess.Patience,
+                Ttl = SupervisedSilo.Patience,
                 Mode = mode,
                 Limit = mode == LockMode.Semaphore ? 2 : 0,
             });
@@ -78,7 +78,7 @@ internal static class FileKills
             (await service.RenewAsync(each.Key, each.Grant.LeaseId, Load.Ttl)).Outcome == RenewOutcome.Renewed));
     }
 
-    private static bool Report(int kills, List<bool> kept, SiloProcess server, ClientProcess[] clients)
+    private static bool Report(int kills, List<bool> kept, SupervisedSilo server, ClientProcess[] clients)
     {
         var calls = clients.SelectMany(static client => client.Calls).OrderBy(static call => call.Asked).ToList();
         var findings = HistoryChecker.Check(calls).ToList();

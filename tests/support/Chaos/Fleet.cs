@@ -1,8 +1,8 @@
 using System.ComponentModel;
 using LockActors.Chaos.Stores;
+using LockActors.Cluster;
 using LockActors.TestKit;
 using LockActors.TestKit.Histories;
-using SiloProcess = LockActors.Cluster.SiloProcess;
 
 namespace LockActors.Chaos;
 
@@ -25,7 +25,7 @@ internal sealed class Fleet : IDisposable
         for (var i = 0; i < 2; i++)
         {
             var shortFences = i == 1;
-            Silos.Add(new SiloProcess(i, "LockActors.Silo", args, store.OpenForSilo(shortFences)));
+            Silos.Add(new SupervisedSilo(i, "LockActors.Silo", args, store.OpenForSilo(shortFences)));
             if (store.Open() is [_, ..] masters)
             {
                 string[] way =
@@ -38,7 +38,7 @@ internal sealed class Fleet : IDisposable
         Clients.Add(new("orleans", random.Next(), [.. flags, "orleans", membership.EndPoint, _clusterId]));
     }
 
-    public List<SiloProcess> Silos { get; } = [];
+    public List<SupervisedSilo> Silos { get; } = [];
 
     public List<ClientProcess> Clients { get; } = [];
 

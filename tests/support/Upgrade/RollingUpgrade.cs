@@ -25,7 +25,7 @@ internal static class RollingUpgrade
         var clusterId = $"upgrade-{Guid.NewGuid():N}";
         var silos = Enumerable.Range(0, 3).Select(_ => new Silo(redis, clusterId)).ToList();
         var clients = new List<(string Name, ChildProcess Process)>();
-        using var balancer = new Balancer(silos);
+        await using var balancer = new Balancer(silos);
         AppDomain.CurrentDomain.ProcessExit += EndAll;
         try
         {

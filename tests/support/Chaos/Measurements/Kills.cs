@@ -59,7 +59,7 @@ internal static class Kills
     }
 
     private static async Task<LockGrant> KeyOnAsync(
-        ClusterClient client, LocalCluster cluster, SiloProcess silo, string name, TimeSpan ttl)
+        ClusterClient client, LocalCluster cluster, SupervisedSilo silo, string name, TimeSpan ttl)
     {
         for (var i = 0; ; i++)
         {

@@ -29,10 +29,6 @@ public sealed class ScriptLimitingRelay(RedisServer server, ScriptLimits limits)
         }
     }
 
-    /// <inheritdoc/>
-    protected override Task CarryRepliesAsync(NetworkStream server, NetworkStream client, int number) =>
-        server.CopyToAsync(client, Stopping);
-
     private static List<string> WordsOf(ReadOnlySpan<byte> request)
     {
         List<string> words = [];

@@ -3,13 +3,13 @@ using System.Net.Sockets;
 
 namespace LockActors.TestKit;
 
-/// <summary>Stands between the clients of a redis-server and the server. What it does to the bytes of a connection, a
-/// derived class says.</summary>
+/// <summary>A TCP proxy for a server on loopback. It forwards all bytes unchanged, unless a derived class overrides
+/// how a connection is opened or carried.</summary>
 public abstract class TcpRelay : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _accepting;
-    private volatile IPEndPoint _server;
+    private volatile int _serverPort;
     private int _accepted;
 
     /// <summary>Starts to listen.</summary>
@@ -22,7 +22,7 @@ public abstract class TcpRelay : IAsyncDisposable
     /// <summary>The same for any server on a port of this machine.</summary>
     protected TcpRelay(int port)
     {
-        _server = new(IPAddress.Loopback, port);
+        _serverPort = port;
         Listener.Start();
         _accepting = AcceptAsync();
     }
@@ -43,7 +43,10 @@ public abstract class TcpRelay : IAsyncDisposable
     protected CancellationToken Stopping => _stop.Token;
 
     /// <summary>Leads new connections to another server, as a cloud's endpoint does. Open ones stay.</summary>
-    public void LeadTo(RedisServer server) => _server = IPEndPoint.Parse(server.EndPoint);
+    public void LeadTo(RedisServer server) => LeadTo(server.Port);
+
+    /// <summary>The same for any server on a port of this machine.</summary>
+    public void LeadTo(int port) => _serverPort = port;
 
     /// <inheritdoc/>
     public virtual async ValueTask DisposeAsync()
@@ -60,17 +63,38 @@ public abstract class TcpRelay : IAsyncDisposable
     /// <summary>Waits until the next connection may be accepted.</summary>
     protected virtual Task MayAcceptAsync() => Task.CompletedTask;
 
+    /// <summary>Opens the connection to the server for a client that has just connected.</summary>
+    protected virtual Task<TcpClient> ConnectAsync(TcpClient client) => ConnectAsync(_serverPort);
+
+    /// <summary>Opens a connection to a port of this machine.</summary>
+    protected async Task<TcpClient> ConnectAsync(int port)
+    {
+        var server = new TcpClient { NoDelay = true };
+        try
+        {
+            await server.ConnectAsync(IPAddress.Loopback, port, Stopping);
+            return server;
+        }
+        catch
+        {
+            server.Dispose();
+            throw;
+        }
+    }
+
     /// <summary>Carries what the client sends.</summary>
     /// <param name="client">Where it comes from.</param>
     /// <param name="server">Where it goes.</param>
     /// <param name="number">Which connection this is, from 1.</param>
-    protected abstract Task CarryRequestsAsync(NetworkStream client, NetworkStream server, int number);
+    protected virtual Task CarryRequestsAsync(NetworkStream client, NetworkStream server, int number) =>
+        client.CopyToAsync(server, Stopping);
 
     /// <summary>Carries what the server sends.</summary>
     /// <param name="server">Where it comes from.</param>
     /// <param name="client">Where it goes.</param>
     /// <param name="number">Which connection this is, from 1.</param>
-    protected abstract Task CarryRepliesAsync(NetworkStream server, NetworkStream client, int number);
+    protected virtual Task CarryRepliesAsync(NetworkStream server, NetworkStream client, int number) =>
+        server.CopyToAsync(client, Stopping);
 
     private async Task AcceptAsync()
     {
@@ -93,11 +117,10 @@ public abstract class TcpRelay : IAsyncDisposable
     private async Task CarryAsync(TcpClient client, int number)
     {
         using var near = client;
-        using var far = new TcpClient { NoDelay = true };
         near.NoDelay = true;
         try
         {
-            await far.ConnectAsync(_server, Stopping);
+            using var far = await ConnectAsync(near);
 
             // Before any read: a socket that was found reset gives no stream.
             var (asking, asked) = (near.GetStream(), far.GetStream());
@@ -105,7 +128,7 @@ public abstract class TcpRelay : IAsyncDisposable
         }
         catch (Exception error) when (error is OperationCanceledException or IOException or SocketException)
         {
-            // The client or the server went.
+            // The client or the server has closed its connection.
         }
     }
 }

@@ -1,7 +1,7 @@
 namespace LockActors.Conformance.Orleans;
 
 /// <summary>Silos that keep leases in one Redis.</summary>
-public sealed class RedisCluster() : ClusterFixture(masters: 1)
+public sealed class OneRedisCluster() : ClusterFixture(masters: 1)
 {
     /// <inheritdoc/>
     protected override bool CallsFromAGrain => true;

@@ -4,7 +4,7 @@ namespace LockActors.Cluster;
 
 /// <summary>Three silos that keep leases in Redis and two applications, shared by the tests of a collection: to start
 /// them takes longer than most tests.</summary>
-public class RedisCluster : IAsyncLifetime
+public class SilosOnRedis : IAsyncLifetime
 {
     internal const int SiloCount = 3;
 
@@ -13,7 +13,7 @@ public class RedisCluster : IAsyncLifetime
     internal static readonly Dictionary<string, string> Patient = new()
     {
         ["LOCKACTORS_SILO__PROBETIMEOUT"] = "00:00:01.5",
-        ["LOCKACTORS_DRAIN__TIMEOUT"] = $"{SiloProcess.Patience * 0.75:c}",
+        ["LOCKACTORS_DRAIN__TIMEOUT"] = $"{SupervisedSilo.Patience * 0.75:c}",
     };
 
     private protected virtual IReadOnlyDictionary<string, string> Settings => Patient;

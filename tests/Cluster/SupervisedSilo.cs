@@ -5,9 +5,9 @@ using LockActors.TestKit;
 
 namespace LockActors.Cluster;
 
-/// <summary>A silo in a process of its own, kept up as an orchestrator keeps one: when it ends unasked, because the
-/// others took it for dead, it is started again. It keeps its ports over restarts.</summary>
-internal sealed class SiloProcess : IDisposable
+/// <summary>A silo process that is restarted on the same ports, as an orchestrator would restart it, when it exits
+/// because it was declared dead.</summary>
+internal sealed class SupervisedSilo : IDisposable
 {
     public static readonly TimeSpan Patience = ChildProcess.Patience;
 
@@ -33,7 +33,7 @@ internal sealed class SiloProcess : IDisposable
     private Task _keptUp = Task.CompletedTask;
     private bool _isWanted;
 
-    public SiloProcess(
+    public SupervisedSilo(
         int number, string program, IReadOnlyList<string> args, IReadOnlyDictionary<string, string> settings)
     {
         _program = program;
@@ -103,7 +103,7 @@ internal sealed class SiloProcess : IDisposable
 
         // Another program may have taken the port. The silo of an application does not tell.
         bool HasItsPort() => _program != "LockActors.Silo" || Lines.Skip(said).Any(
-            static line => line.StartsWith(TestKit.SiloProcess.Listening, StringComparison.Ordinal));
+            static line => line.StartsWith(SiloProcess.Listening, StringComparison.Ordinal));
     }
 
     /// <summary>Starts it if it was killed, and lets it go on if it was frozen.</summary>
