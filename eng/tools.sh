@@ -29,7 +29,7 @@ missing_tools() {
   has shellcheck || echo shellcheck
   [[ -z ${short:-} ]] || return 0
   has chromium chromium-browser google-chrome || echo chromium
-  has docker-compose || echo docker-compose
+  docker compose version >/dev/null 2>&1 || has docker-compose || echo docker-compose
   has initdb || compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || echo postgresql
   has pgbouncer || echo pgbouncer
   has nutcracker || echo nutcracker

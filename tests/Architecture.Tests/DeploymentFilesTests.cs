@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using LockActors.TestKit;
+using YamlDotNet.RepresentationModel;
 
 namespace LockActors.Architecture.Tests;
 
@@ -8,44 +9,37 @@ namespace LockActors.Architecture.Tests;
 [Trait(TestLength.Name, TestLength.Medium)]
 public sealed partial class DeploymentFilesTests
 {
-    /// <summary>Prints kind and name of every document, so that one that is no object, or has neither, fails.</summary>
-    private const string ListDocuments = """
-        import sys
-        import yaml
-        for path in sys.argv[1:]:
-            with open(path) as text:
-                for document in yaml.safe_load_all(text):
-                    print(document["apiVersion"], document["kind"], document["metadata"]["name"])
-        """;
-
-    private static readonly string[] Config = ["docker-compose", "-f", "docker-compose.yml", "config"];
-
     private static readonly string[] Manifests =
         [.. Repository.Files.Where(path => path.StartsWith("deploy/kubernetes/", StringComparison.Ordinal)
             && Path.GetFileName(path) != "kustomization.yaml")];
 
-    [ProgramFact("docker-compose")]
+    [ComposeFact]
     public void Compose_OfTheRepository_IsValid()
     {
-        var (code, output) = Programs.Run(
-            "env", ["COMPOSE_API_KEY=lak_x", "COMPOSE_KEY_LINE=name=x", .. Config]);
+        var services = Compose.ReadServices("COMPOSE_API_KEY=lak_x", "COMPOSE_KEY_LINE=name=x");
 
-        Assert.True(code == 0, output);
-        Assert.Equal(5, ServiceName("redis").Count(output));
-        Assert.Equal(3, ServiceName("silo").Count(output));
+        Assert.Equal(5, Numbered(services, "redis").Count);
+        Assert.Equal(3, Numbered(services, "silo").Count);
     }
 
-    [ProgramFact("docker-compose")]
+    [ComposeFact]
     public void Compose_WithoutAnyVariable_BuildsEachImageOnceAndRunsTheShop()
     {
-        var (code, output) = Programs.Run(
-            "env", ["-u", "COMPOSE_API_KEY", "-u", "COMPOSE_KEY_LINE", "-u", "REGISTRY", .. Config]);
+        var services = Compose.ReadServices("-u", "COMPOSE_API_KEY", "-u", "COMPOSE_KEY_LINE", "-u", "REGISTRY");
 
-        Assert.True(code == 0, output);
-        Assert.Equal(2, output.AsSpan().Count("REGISTRY: mcr.microsoft.com/"));
-        Assert.Equal(3, output.AsSpan().Count("LOCKACTORS_DEMO:"));
-        Assert.Equal(3, output.AsSpan().Count("LOCKACTORS_AUTH__SESSIONKEYS: /data/"));
-        Assert.Equal(3, output.AsSpan().Count("image: lockactors-silo\n    init: true"));
+        var built = services.Children.Values.Cast<YamlMappingNode>()
+            .Where(static service => service.Children.ContainsKey("build"))
+            .Select(static service => $"{service["image"]} from {service["build"]["args"]["REGISTRY"]}");
+        Assert.Equal(
+            ["lockactors-lockctl from mcr.microsoft.com/", "lockactors-silo from mcr.microsoft.com/"], built.Order());
+        Assert.All(Numbered(services, "silo"), static silo =>
+        {
+            var environment = silo["environment"];
+            Assert.Equal("true", $"{environment["LOCKACTORS_DEMO"]}");
+            Assert.StartsWith("/data/", $"{environment["LOCKACTORS_AUTH__SESSIONKEYS"]}", StringComparison.Ordinal);
+            Assert.Equal("lockactors-silo", $"{silo["image"]}");
+            Assert.Equal("true", $"{silo["init"]}");
+        });
     }
 
     [Fact]
@@ -83,21 +77,20 @@ public sealed partial class DeploymentFilesTests
         Assert.All(ports, port => Assert.StartsWith("127.0.0.1:", port.Groups[1].Value, StringComparison.Ordinal));
     }
 
-    // The module that reads YAML comes with docker-compose.
-    [ProgramFact("docker-compose")]
+    [Fact]
     public void Manifests_OfKubernetes_AreObjectsWithNames()
     {
-        // Debian's own interpreter has the module; another that comes first on PATH may not.
-        var (code, output) = Programs.Run("/usr/bin/python3", ["-c", ListDocuments, .. Manifests]);
+        var objects = Manifests.SelectMany(static path => Yaml.Documents(Repository.ReadText(path)))
+            .Select(static root => $"{root["apiVersion"]} {root["kind"]} {root["metadata"]["name"]}")
+            .ToList();
 
-        Assert.True(code == 0, output);
         string[] expected =
         [
             "apps/v1 Deployment silo", "apps/v1 StatefulSet redis", "policy/v1 PodDisruptionBudget silo",
             "networking.k8s.io/v1 NetworkPolicy silo", "v1 Service lockactors", "v1 Secret silo-tls",
             "v1 Secret silo-keys",
         ];
-        Assert.All(expected, line => Assert.Contains(line, output.Split('\n')));
+        Assert.All(expected, line => Assert.Contains(line, objects));
     }
 
     [Fact]
@@ -136,7 +129,11 @@ public sealed partial class DeploymentFilesTests
     private static string Setting(string variable) =>
         $"`{variable["LOCKACTORS_".Length..].Replace("__", ":", StringComparison.Ordinal)}`";
 
-    private static Regex ServiceName(string name) => new($"^  {name}-[0-9]:$\n    [a-z]", RegexOptions.Multiline);
+    private static List<YamlNode> Numbered(YamlMappingNode services, string name) =>
+    [
+        .. services.Where(service => Regex.IsMatch($"{service.Key}", $"^{name}-[0-9]$"))
+            .Select(static service => service.Value),
+    ];
 
     [GeneratedRegex("""ports: \["([^"]+)"\]""")]
     private static partial Regex PublishedPort();

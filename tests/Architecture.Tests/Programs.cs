@@ -12,6 +12,13 @@ internal static class Programs
     /// <summary>Its exit code and all it wrote.</summary>
     public static (int Code, string Output) Run(string name, params string[] args)
     {
+        var (code, output, errors) = Capture(name, args);
+        return (code, output + errors);
+    }
+
+    /// <summary>Its exit code, standard output and standard error.</summary>
+    public static (int Code, string Output, string Errors) Capture(string name, params string[] args)
+    {
         var start = new ProcessStartInfo(name, args)
         {
             WorkingDirectory = Repository.Root,
@@ -20,8 +27,8 @@ internal static class Programs
         };
         using var process = Process.Start(start) ?? throw new InvalidOperationException($"{name} did not start.");
         var errors = process.StandardError.ReadToEndAsync();
-        var output = process.StandardOutput.ReadToEnd() + errors.Result;
+        var output = process.StandardOutput.ReadToEnd();
         process.WaitForExit();
-        return (process.ExitCode, output);
+        return (process.ExitCode, output, errors.Result);
     }
 }
