@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Lets Stryker.NET mutate one part of the product in a copy of HEAD, and reports the mutants that no test caught.
-# Usage: eng/stryker.sh engine|recovery|jobs|leases|security|sqlite [FILE...]    FILE narrows it: '**/JobAttempt.cs'.
+# Usage: eng/stryker.sh PART [FILE...]    FILE narrows it: '**/JobAttempt.cs'.
+# PART is engine, recovery, holders, catch-up, jobs, leases, security or sqlite.
 # STRYKER_WORKERS sets how many mutants are tested at once; the default is one for each core.
 # Exit codes: 0 the run ended, whatever survived; 64 wrong arguments; 69 Stryker cannot be installed.
 set -euo pipefail
@@ -33,6 +34,15 @@ case $part in
     files=("${recovery[@]}")
     options=(--test-project={LockActors.Engine.Tests,../Actors.Tests/LockActors.Actors.Tests}.csproj)
     ;;
+  holders)
+    project=Engine tests=Engine.Tests left_out='Histories/**;PropertyTests.cs;AllocationTests.cs'
+    files=(Migration/HolderRecovery.cs 'Journal/*.cs' Leases/{HolderRecorder,UnknownHolders}.cs)
+    ;;
+  catch-up)
+    # The Lua script is not mutated. Its rules have patches in tests/data/Mutants.
+    project=Redis tests=Redis.Tests filter=MasterCopierTests
+    files=(Redlock/CatchUp/{CatchUpAttempt,CopySources,LockCopyPlanner,LockReading,MasterCopier}.cs)
+    ;;
   jobs) project=Jobs tests=Client.Tests filter=Tests.Jobs ;;
   leases)
     # Nearly every test holds a lease, so each mutant would also run the servers and the storms of other features.
@@ -42,11 +52,12 @@ case $part in
   security) project=Server tests=Server.Tests filter=Tests.Security files=('Security/*.cs') ;;
   sqlite) project=Sqlite tests=Sqlite.Tests ;;
   --help | -h)
-    sed -n '2,5s/^# //p' "${BASH_SOURCE[0]}"
+    sed -n '2,6s/^# //p' "${BASH_SOURCE[0]}"
     exit 0
     ;;
   *)
-    echo "stryker.sh: the part is '$part'; it must be engine, recovery, jobs, leases, security or sqlite." >&2
+    echo "stryker.sh: the part is '$part'; it must be engine, recovery, holders, catch-up, jobs, leases, security" \
+      "or sqlite." >&2
     exit 64
     ;;
 esac
