@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace LockActors.Architecture.Tests;
 
-/// <summary>The tests that docs/CONTRIBUTING.md names for assumptions and known problems exist.</summary>
+/// <summary>The tests that tests/README.md names for assumptions and known problems exist.</summary>
 public sealed partial class SafetyDocumentTests
 {
     [Fact]
@@ -11,9 +11,8 @@ public sealed partial class SafetyDocumentTests
         var tests = Repository.SourceFiles.Where(static file => file.IsUnder("tests"))
             .SelectMany(static file => Declared().Matches(file.Text)).Select(static match => match.Groups[1].Value)
             .ToHashSet(StringComparer.Ordinal);
-        var section = Repository.ReadText("docs/CONTRIBUTING.md").Split("\n## ")
-            .Single(static text => text.StartsWith("How the promises are tested", StringComparison.Ordinal));
-        var named = Named().Matches(section).Select(static match => match.Groups[1].Value).ToList();
+        var named = Named().Matches(Repository.ReadText("tests/README.md"))
+            .Select(static match => match.Groups[1].Value).ToList();
 
         Assert.NotEmpty(named);
         Report.None(named.Where(name => !tests.Contains(name)));
