@@ -39,7 +39,7 @@ internal static class Pages
     [
         Of(
             "Client",
-            [.. BlocksOf(ClientPages), .. Source.ReadmeFragments()],
+            [.. BlocksOf(ClientPages).Where(static block => !IsOrleansClient(block)), .. Source.ReadmeFragments()],
             "ILockClient locks, IServiceCollection services, IConfiguration configuration, DbConnection connection, "
                 + "Shop shop, string postgres, IHostApplicationBuilder builder, string redis, IGrainFactory grains",
             [
@@ -51,6 +51,12 @@ internal static class Pages
             "LockActors.Jobs", "LockActors.TestingHost", "Microsoft.Orleans.Server 10.4.2",
             "Microsoft.Orleans.Clustering.Redis 10.4.2", "Npgsql.EntityFrameworkCore.PostgreSQL 10.0.3",
             "Microsoft.Extensions.TimeProvider.Testing 10.0.0", "xunit 2.9.3", "NSubstitute 5.3.0"),
+        Of(
+            "OrleansClient",
+            [BlocksOf(ClientPages).Single(IsOrleansClient)],
+            "",
+            [],
+            "LockActors", "Microsoft.Orleans.Client 10.4.2", "Microsoft.Orleans.Clustering.Redis 10.4.2"),
         Of(
             "Migration",
             BlocksOf(MigrationPages),
@@ -66,6 +72,11 @@ internal static class Pages
             "LockActors", "LockActors.Aspire.Client", "LockActors.Server", "Microsoft.Orleans.Client 10.4.2",
             "Microsoft.Orleans.Clustering.Redis 10.4.2", "Microsoft.Orleans.Connections.Security 10.4.2"),
     ];
+
+    /// <summary>The Orleans client of the guide is a whole program, with only the packages that its page adds.
+    /// </summary>
+    private static bool IsOrleansClient(string block) =>
+        Source.IsFile(block) && block.Contains("UseOrleansClient", StringComparison.Ordinal);
 
     private static IEnumerable<string> BlocksOf(string[] pages) =>
         pages.SelectMany(static page => Source.BlocksOf($"docs/{page}.md"));
