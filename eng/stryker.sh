@@ -41,7 +41,7 @@ case $part in
   catch-up)
     # The Lua script is not mutated. Its rules have patches in tests/data/Mutants.
     project=Redis tests=Redis.Tests filter=MasterCopierTests
-    files=(Redlock/CatchUp/{CatchUpAttempt,CopySources,LockCopyPlanner,LockReading,MasterCopier}.cs)
+    files=(Redlock/CatchUp/{CatchUpAttempt,CatchUpSources,LockCopyPlanner,LockReading,MasterCopier}.cs)
     ;;
   jobs) project=Jobs tests=Client.Tests filter=Tests.Jobs ;;
   leases)

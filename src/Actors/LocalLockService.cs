@@ -35,7 +35,7 @@ public sealed class LocalLockService
         {
             Metrics = ActorMetrics.Of(options.Meters),
             LongWaits = new(options.Audit, options.LongWaitThreshold),
-            FamilyTags = options.TagMetricsWithKeyFamily ? new() : null,
+            KeyFamilyTags = options.TagMetricsWithKeyFamily ? new() : null,
         };
         _table = new ActorTable(limits, options.Store, options.IdleAfter, time, monitor)
         {

@@ -42,7 +42,7 @@ public sealed partial class LockActor
     {
         if (cancellationToken.IsCancellationRequested)
         {
-            slot?.End(CallEnding.Unanswered);
+            slot?.End(LimitedCallOutcome.Unanswered);
             return ValueTask.FromCanceled<AcquireReply>(cancellationToken);
         }
 

@@ -46,7 +46,7 @@ public sealed partial class LockActor
     {
         if (_table.Gate is not { } gate || _slot is not null || _isOver || _machine.HasCallers)
         {
-            slot?.End(CallEnding.Unanswered);
+            slot?.End(LimitedCallOutcome.Unanswered);
             return true;
         }
 
@@ -60,7 +60,7 @@ public sealed partial class LockActor
         if (_slot is { } slot && (_isOver || !_machine.IsChanging || _machine.Tally(_machine.At.Monotonic).Held))
         {
             _slot = null;
-            slot.End(_isOver || _hasStoreFailed ? CallEnding.Unanswered : CallEnding.Answered);
+            slot.End(_isOver || _hasStoreFailed ? LimitedCallOutcome.Unanswered : LimitedCallOutcome.Answered);
         }
     }
 

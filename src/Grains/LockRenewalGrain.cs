@@ -23,7 +23,7 @@ internal sealed class LockRenewalGrain(IGrainContext context, LockGrainServices 
 
     private static readonly RenewResult Overloaded = NoAnswer with { Message = RenewalGate.OverloadCause };
 
-    private readonly GatedRenewals<RenewResult> _batches = new(
+    private readonly RenewalBatchRunner<RenewResult> _batches = new(
         services.Table.Renewals,
         Overloaded,
         NoAnswer,

@@ -62,7 +62,7 @@ public sealed class ProcessMonitor
     internal LongWaitLog LongWaits { get; init; }
 
     /// <summary>Null unless metrics are tagged with key families.</summary>
-    internal FamilyTags? FamilyTags { get; init; }
+    internal KeyFamilyTags? KeyFamilyTags { get; init; }
 
     /// <summary>No shorter TTL is suggested, because its leases would not survive a crash of this process.</summary>
     internal TimeSpan ShortestSafeTtl { get; init; }
@@ -238,7 +238,7 @@ public sealed class ProcessMonitor
     internal void Record(LockKey key, in HistoryEntry entry, Moment now)
     {
         var fact = entry.Fact;
-        Metrics.On(fact, FamilyTags?.Of(key));
+        Metrics.On(fact, KeyFamilyTags?.Of(key));
         _stripes[Environment.CurrentManagedThreadId % Stripes].Count(fact, now.Monotonic);
         Contention.Count(key, fact, now);
         if (fact.IsLoss && _audit is not null)

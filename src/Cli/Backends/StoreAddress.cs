@@ -66,7 +66,7 @@ internal sealed record StoreAddress(string Source, IReadOnlyList<string> Address
         if (Addresses.All(IsRedis))
         {
             var options = RedisOptions(StoreAccessKind.Check);
-            recorded = await RecordedMaxTtl.ReadAsync(options, session.Time).ConfigureAwait(false);
+            recorded = await RecordedMaxTtlReader.ReadAsync(options, session.Time).ConfigureAwait(false);
             if (recorded is null && expectsUse)
             {
                 session.Say($"no master shows a process with the key prefix '{options.KeyPrefix}'; check --key-prefix");

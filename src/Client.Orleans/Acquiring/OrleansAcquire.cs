@@ -285,7 +285,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         if (slot is null || (hasWaited && Notice is not null))
         {
             // A waiter keeps its position for a while without this poll, and needs none once it has its grant.
-            slot?.End(CallEnding.Unanswered);
+            slot?.End(LimitedCallOutcome.Unanswered);
             _transport.ThrowIfClosed();
             return _wasQueued ? new(LockOutcome.Queued) : AcquireGate.Overloaded;
         }
@@ -311,9 +311,9 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         {
             slot.Value.End(result?.Outcome switch
             {
-                null or LockOutcome.Unavailable => CallEnding.Unanswered,
-                LockOutcome.Granted when call.Hold <= TimeSpan.Zero => CallEnding.Answered,
-                _ => CallEnding.MayHaveWaited,
+                null or LockOutcome.Unavailable => LimitedCallOutcome.Unanswered,
+                LockOutcome.Granted when call.Hold <= TimeSpan.Zero => LimitedCallOutcome.Answered,
+                _ => LimitedCallOutcome.MayHaveWaited,
             });
         }
 

@@ -8,7 +8,7 @@ namespace LockActors.Client.Orleans;
 /// <param name="answer">Ends with the call, its timeout or its cancellation.</param>
 /// <param name="abandonable">The call itself, if the wait for it may end earlier.</param>
 internal readonly struct GrainCall<T>(
-    ValueTask<T> answer, Task? abandonable, OrleansStartup? startup, CancellationToken cancellationToken)
+    ValueTask<T> answer, Task? abandonable, OrleansNotStartedError? startup, CancellationToken cancellationToken)
     : ICriticalNotifyCompletion
     where T : class
 {
@@ -31,7 +31,7 @@ internal readonly struct GrainCall<T>(
         }
         catch (Exception) when (startup is { IsPending: true } && !cancellationToken.IsCancellationRequested)
         {
-            return (null, OrleansStartup.Cause);
+            return (null, OrleansNotStartedError.Cause);
         }
         catch (Exception error) when (
             GrainCallErrors.IsTransient(error, cancellationToken) || GrainCallErrors.LacksGrains(error))

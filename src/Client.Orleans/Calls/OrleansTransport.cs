@@ -30,7 +30,7 @@ internal sealed class OrleansTransport : IDisposable
     public OrleansLockOptions Options { get; }
 
     /// <summary>Null if the service was created without dependency injection.</summary>
-    public OrleansStartup? Startup { get; set; }
+    public OrleansNotStartedError? Startup { get; set; }
 
     /// <summary>Limits the calls for keys that are probably free.</summary>
     public AcquireGate NewAcquires { get; }
@@ -40,7 +40,7 @@ internal sealed class OrleansTransport : IDisposable
 
     public RecentlyContendedKeys Hints { get; } = new();
 
-    public RecentFailures Failures { get; } = new();
+    public RecentlyFailedRequests Failures { get; } = new();
 
     public GrantObserver Grants { get; } = new();
 

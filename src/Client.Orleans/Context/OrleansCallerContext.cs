@@ -7,7 +7,7 @@ namespace LockActors.Client.Orleans;
 /// <summary>The context of a caller of lock grains. It is the whole execution context, because an outgoing call filter
 /// may fill the request context from the application's own async-local values.</summary>
 /// <remarks>A lock may outlive the request that acquired it, and filters may then reject that request's deadline or
-/// service scope. So a rejected call is repeated in the <see cref="EmptyContext"/>, or the other way round, and the
+/// service scope. So a rejected call is repeated in the <see cref="EmptyCallContext"/>, or the other way round, and the
 /// context that worked is used first from then on.</remarks>
 internal sealed class OrleansCallerContext(ExecutionContext flow) : ICallerContext
 {
@@ -122,6 +122,6 @@ internal sealed class OrleansCallerContext(ExecutionContext flow) : ICallerConte
         NoteAttempt(hasFailed: false);
         return result;
 
-        ValueTask<T> CallIn(bool empty) => empty ? EmptyContext.Run(call, state) : call(state);
+        ValueTask<T> CallIn(bool empty) => empty ? EmptyCallContext.Run(call, state) : call(state);
     }
 }

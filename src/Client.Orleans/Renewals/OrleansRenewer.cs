@@ -60,7 +60,7 @@ internal sealed class OrleansRenewer(OrleansTransport transport, TimeProvider ti
         {
             results = calls.Length == 0
                 ? []
-                : await (isShared ? EmptyContext.Run(_routes.SendBatchAsync, calls) : _routes.SendBatchAsync(calls))
+                : await (isShared ? EmptyCallContext.Run(_routes.SendBatchAsync, calls) : _routes.SendBatchAsync(calls))
                     .Observed().WaitAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
@@ -136,7 +136,8 @@ internal sealed class OrleansRenewer(OrleansTransport transport, TimeProvider ti
     private async Task CheckBatchesAsync()
     {
         if (MaxRenewals > 1
-            && await EmptyContext.Run(_routes.SendBatchAsync, Array.Empty<RenewCall>()).ConfigureAwait(false) is null)
+            && await EmptyCallContext.Run(_routes.SendBatchAsync, Array.Empty<RenewCall>())
+                .ConfigureAwait(false) is null)
         {
             _batches.IsMissing();
         }

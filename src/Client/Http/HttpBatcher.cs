@@ -53,7 +53,7 @@ internal sealed class HttpBatcher(HttpSender calls, HttpLockOptions options, Tim
         }
         finally
         {
-            slot?.End(CallEnding.Unanswered);
+            slot?.End(LimitedCallOutcome.Unanswered);
             Interlocked.Decrement(ref _inFlight);
         }
     }
@@ -83,11 +83,11 @@ internal sealed class HttpBatcher(HttpSender calls, HttpLockOptions options, Tim
         }
     }
 
-    private static CallEnding EndingOf(in HttpResult result, bool isLongPoll) => result switch
+    private static LimitedCallOutcome EndingOf(in HttpResult result, bool isLongPoll) => result switch
     {
-        { IsTransient: true } => CallEnding.Unanswered,
-        { Status: Ok } when !isLongPoll => CallEnding.Answered,
-        _ => CallEnding.MayHaveWaited,
+        { IsTransient: true } => LimitedCallOutcome.Unanswered,
+        { Status: Ok } when !isLongPoll => LimitedCallOutcome.Answered,
+        _ => LimitedCallOutcome.MayHaveWaited,
     };
 
     /// <summary>Whether a call may be batched. A call whose trace is recorded is sent alone, so that the trace includes

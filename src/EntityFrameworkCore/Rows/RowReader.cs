@@ -11,7 +11,8 @@ internal static class RowReader
     public static async Task<List<CurrentDatabaseRow>> ReadAsync(IEnumerable<EntityEntry> entries, RowQueries queries)
     {
         List<CurrentDatabaseRow> rows = [];
-        foreach (var query in KeyQuery.For(entries.Where(static entry => !JsonArrays.IsElement(entry.Metadata))))
+        var keyed = entries.Where(static entry => !OwnedJsonCollections.IsElement(entry.Metadata));
+        foreach (var query in KeyQuery.For(keyed))
         {
             try
             {
@@ -54,7 +55,7 @@ internal static class RowReader
         IPropertyBase[] scalars = [.. RowValues.MembersOf(type).OfType<IProperty>()];
 
         // A query cannot select every such member by name, so they are taken from a copy of the entity.
-        IPropertyBase[] nested = [.. RowValues.MembersOf(type).Except(scalars), .. JsonArrays.Of(type)];
+        IPropertyBase[] nested = [.. RowValues.MembersOf(type).Except(scalars), .. OwnedJsonCollections.Of(type)];
         var rows = await queries.ListAsync(query.Values(scalars, withEntity: nested.Length > 0)).ConfigureAwait(false);
         return rows.ConvertAll(row => scalars.Zip(row)
             .Concat(nested.Select(member => (member, member.GetGetter().GetClrValue(row[^1]!))))

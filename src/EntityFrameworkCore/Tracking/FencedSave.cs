@@ -56,7 +56,7 @@ internal sealed class FencedSave(DbContextFenceTracker tracker, List<EntityEntry
     /// <summary>Even a new element rewrites its whole array.</summary>
     private void RefuseStaleJsonArrays()
     {
-        var elements = entries.FindAll(static entry => JsonArrays.IsElement(entry.Metadata));
+        var elements = entries.FindAll(static entry => OwnedJsonCollections.IsElement(entry.Metadata));
         foreach (var owner in elements.Count > 0 ? EntityGraph.Entries(tracker.Context) : [])
         {
             if (HistoryOf(owner).JsonArraysStaleUnder is { } key && elements.Exists(owner.Owns))

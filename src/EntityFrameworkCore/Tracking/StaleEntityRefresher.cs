@@ -12,7 +12,7 @@ internal sealed class StaleEntityRefresher(
     private readonly SortedSet<string> _changedTypes = new(StringComparer.Ordinal);
     private readonly HashSet<object> _deleted = new(ReferenceEqualityComparer.Instance);
     private readonly List<EntityEntry> _unsavedElements = changes.Entries.FindAll(
-        entry => changes.Unsaved.Contains(entry.Entity) && JsonArrays.IsElement(entry.Metadata));
+        entry => changes.Unsaved.Contains(entry.Entity) && OwnedJsonCollections.IsElement(entry.Metadata));
 
     /// <summary>The latest earlier token. While the fence table accepts it, the lock has had no other holder.</summary>
     public FencingToken? PreviousToken => Dependencies.Max(EarlierToken);
@@ -108,9 +108,9 @@ internal sealed class StaleEntityRefresher(
     {
         var isUnsaved = HasUnsavedElement(row.Entry);
         tracker.HistoryOf(row.Entry.Entity).JsonArraysStaleUnder = isUnsaved ? fence.Key : default(LockKey?);
-        foreach (var array in isUnsaved ? [] : JsonArrays.Of(row.Entry.Metadata))
+        foreach (var array in isUnsaved ? [] : OwnedJsonCollections.Of(row.Entry.Metadata))
         {
-            var content = JsonArrays.ContentOf(array, row.Entry.Entity).ToList();
+            var content = OwnedJsonCollections.ContentOf(array, row.Entry.Entity).ToList();
             content.ForEach(MarkCurrent);
             if (row.DiffersIn(array))
             {
@@ -121,7 +121,8 @@ internal sealed class StaleEntityRefresher(
     }
 
     private bool HasUnsavedElement(EntityEntry owner) => _unsavedElements.Exists(owner.Owns)
-        || JsonArrays.Of(owner.Metadata).SelectMany(array => JsonArrays.ContentOf(array, owner.Entity))
+        || OwnedJsonCollections.Of(owner.Metadata)
+            .SelectMany(array => OwnedJsonCollections.ContentOf(array, owner.Entity))
             .Any(changes.Undetected.Contains);
 
     private void MarkCurrent(object entity)

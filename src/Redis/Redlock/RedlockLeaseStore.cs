@@ -24,7 +24,7 @@ internal sealed class RedlockLeaseStore
     private readonly YoungMasterWatcher[] _watchers;
     private readonly RedlockCleanup _cleanup;
     private readonly RedlockContention _contention;
-    private readonly RedlockDemand _demand;
+    private readonly RedlockDemandSignal _demand;
     private readonly TimeProvider _time;
     private readonly WriteProbe _probe;
     private readonly RedlockReader _reader;
@@ -50,7 +50,7 @@ internal sealed class RedlockLeaseStore
         _voters = [.. _masters.Select(static master => (QuorumGuard)master.Guard!)];
         _watchers = options.YoungMasters == YoungMasters.Allow ? [] : [.. _voters.Select(Watch)];
         _contention = new RedlockContention(_commands, _masters.Length, time);
-        _demand = new RedlockDemand(_masters, _commands, options);
+        _demand = new RedlockDemandSignal(_masters, _commands, options);
         _reader = new RedlockReader(_masters, _commands, options, time);
         _overlong = new OverlongKeyRemover(_masters, _commands, options, log);
         _heal = _overlong.Heal;

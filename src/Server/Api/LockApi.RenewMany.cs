@@ -15,7 +15,7 @@ internal sealed partial class LockApi
     /// <summary>How long a renewal waits at the gate. With its own time, that is less than clients wait.</summary>
     private static readonly TimeSpan AdmissionTimeout = TimeSpan.FromSeconds(2);
 
-    private readonly GatedRenewals<RenewReply> _batches = new(
+    private readonly RenewalBatchRunner<RenewReply> _batches = new(
         renewalGate,
         Unanswered with { Cause = RenewalGate.OverloadCause },
         Unanswered,

@@ -32,7 +32,7 @@ internal sealed partial class LockApi
         }
 
         var caller = CallerIdentity.Of(context.User)!.Entry;
-        var summary = body.Read(ReportedFamily.NameOf(caller, key, body.Scope));
+        var summary = body.Read(ReportedFamilyResolver.NameOf(caller, key, body.Scope));
         if (!_reported.TryTake(caller, summary.Totals))
         {
             context.Response.Headers.RetryAfter = "60";

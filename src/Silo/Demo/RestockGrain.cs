@@ -4,7 +4,7 @@ using LockActors.Contracts;
 
 namespace LockActors.Silo.Demo;
 
-/// <summary>Holds the lock of an item for longer than orders wait.</summary>
+/// <summary>The demo's slow holder, which keeps an item's lock until waiting orders time out.</summary>
 [GrainType("demo-restock")]
 internal sealed class RestockGrain : Grain, IRestockGrain
 {

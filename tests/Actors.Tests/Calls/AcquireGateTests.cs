@@ -44,7 +44,7 @@ public sealed class AcquireGateTests : IDisposable
         _clock.Advance(10 * AcquireGate.TransportStallTimeout);
 
         Assert.Equal(0, Fill(gate));
-        first.End(CallEnding.Answered);
+        first.End(LimitedCallOutcome.Answered);
         Assert.InRange(Fill(gate), 1, 2);
         isBehind = false;
         _clock.Advance(AcquireGate.TransportStallTimeout);
@@ -58,9 +58,9 @@ public sealed class AcquireGateTests : IDisposable
         var first = gate.TryEnter()!.Value;
         Fill(gate);
         _clock.Advance(10 * AcquireGate.TransportStallTimeout);
-        first.End(CallEnding.Unanswered);
+        first.End(LimitedCallOutcome.Unanswered);
 
-        gate.TryEnter()!.Value.End(CallEnding.Answered);
+        gate.TryEnter()!.Value.End(LimitedCallOutcome.Answered);
 
         Assert.Equal(AcquireGate.Capacity, Fill(gate));
     }

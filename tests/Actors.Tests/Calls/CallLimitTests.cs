@@ -109,7 +109,7 @@ public sealed class CallLimitTests
     [Fact]
     public void LongPolls_ThatWaitForHolders_DoNotDelayOtherCalls()
     {
-        var (free, held) = (new Node(4), new Node(2_000) { Ending = CallEnding.MayHaveWaited });
+        var (free, held) = (new Node(4), new Node(2_000) { Ending = LimitedCallOutcome.MayHaveWaited });
 
         _gate.Run(10_000, (free, 500), (held, 500));
 

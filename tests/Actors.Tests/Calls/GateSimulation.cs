@@ -40,7 +40,7 @@ internal sealed class GateSimulation
             while (_inFlight.TryPeek(out var call, out var due) && due <= _now)
             {
                 _inFlight.Dequeue();
-                _limit.End(call.Start, call.IsAnswered ? call.Node.Ending : CallEnding.Unanswered);
+                _limit.End(call.Start, call.IsAnswered ? call.Node.Ending : LimitedCallOutcome.Unanswered);
                 call.Node.Answered += call.IsAnswered ? 1 : 0;
                 Admit();
             }
@@ -70,7 +70,7 @@ internal sealed class GateSimulation
 
         public int TimeoutMs { get; init; } = 5_000;
 
-        public CallEnding Ending { get; init; } = CallEnding.Answered;
+        public LimitedCallOutcome Ending { get; init; } = LimitedCallOutcome.Answered;
 
         public int Answered { get; set; }
 

@@ -169,6 +169,6 @@ public sealed class RenewalGateTests : IDisposable
     }
 
     private Task<string[]> RunAsync(int count, Func<int, Task<string>> renew) =>
-        new GatedRenewals<string>(_gate, "overloaded", "unanswered", static _ => true, _clock)
+        new RenewalBatchRunner<string>(_gate, "overloaded", "unanswered", static _ => true, _clock)
             .RunAsync(new TimeSpan?[count], renew, Patience, Patience);
 }

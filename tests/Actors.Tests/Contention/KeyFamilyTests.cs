@@ -94,7 +94,7 @@ public sealed class KeyFamilyTests
     private static IEnumerable<string> PatternsOf(string key)
     {
         var family = KeyFamily.Of(key);
-        return FamilyPart.FindIn(family, new FamilyPart[FamilyPart.MaxCount]).ToArray()
+        return KeyFamilyPart.FindIn(family, new KeyFamilyPart[KeyFamilyPart.MaxCount]).ToArray()
             .Select(part => part.Generalize(family, new char[family.Length]).ToString()).Append(family);
     }
 }

@@ -38,7 +38,7 @@ internal sealed class GatedCatchUpMaster(ICatchUpMaster master) : ICatchUpMaster
 
     public Task ClaimAsync() => master.ClaimAsync();
 
-    public async Task<bool[]> WriteLocksAsync(IReadOnlyList<LockWrite> writes)
+    public async Task<bool[]> WriteLocksAsync(IReadOnlyList<CatchUpWrite> writes)
     {
         await ActAsync(nameof(WriteLocksAsync));
         return await master.WriteLocksAsync(writes);

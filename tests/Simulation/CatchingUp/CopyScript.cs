@@ -13,7 +13,7 @@ internal static class CopyScript
     };
 
     /// <returns>Whether the lock has the wanted value.</returns>
-    public static bool Write(LockKeys keys, LockWrite write)
+    public static bool Write(LockKeys keys, CatchUpWrite write)
     {
         var (_, seen, wanted) = write;
         var (ttl, version) = (wanted.Left, wanted.Journal?.Version ?? 0);

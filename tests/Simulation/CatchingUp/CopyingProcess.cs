@@ -34,7 +34,7 @@ internal sealed class CopyingProcess
 
         try
         {
-            var sources = new CopySources(voters.Select(Open), majority);
+            var sources = new CatchUpSources(voters.Select(Open), majority);
             var (copied, blocked) = await new MasterCopier(Open(target), sources, Node, CancellationToken.None)
                 .RunAsync(target.FirstSeen);
             _run.Tally.Copied += copied;

@@ -29,7 +29,7 @@ internal sealed class SimulatedCatchUpMaster(CatchUpSimulation run, MasterLink l
 
     public Task ClaimAsync() => WriteAsync(static () => { });
 
-    public async Task<bool[]> WriteLocksAsync(IReadOnlyList<LockWrite> writes)
+    public async Task<bool[]> WriteLocksAsync(IReadOnlyList<CatchUpWrite> writes)
     {
         run.Network.OnCopierCall(link);
         bool[] results = [];
@@ -48,7 +48,7 @@ internal sealed class SimulatedCatchUpMaster(CatchUpSimulation run, MasterLink l
         return CopyScript.Read(_master[name]);
     }
 
-    private bool WriteLock(LockWrite write)
+    private bool WriteLock(CatchUpWrite write)
     {
         var keys = _master[write.Name];
         var isDone = CopyScript.Write(keys, write);

@@ -150,7 +150,7 @@ internal sealed class AcquireGate(TimeProvider time, TimeSpan stallTimeout, Func
         }
     }
 
-    private void Exit(TimeSpan start, CallEnding ending)
+    private void Exit(TimeSpan start, LimitedCallOutcome ending)
     {
         lock (_lock)
         {
@@ -211,7 +211,7 @@ internal sealed class AcquireGate(TimeProvider time, TimeSpan stallTimeout, Func
     /// <param name="gate">Null if the gate was disposed.</param>
     public readonly struct Slot(AcquireGate? gate, TimeSpan start)
     {
-        public void End(CallEnding ending) => gate?.Exit(start, ending);
+        public void End(LimitedCallOutcome ending) => gate?.Exit(start, ending);
     }
 
     private sealed class Waiter()

@@ -66,7 +66,7 @@ internal sealed class CallLimit(TimeProvider time, int baseLimit, TimeSpan stall
     }
 
     /// <summary>Ends a call.</summary>
-    public void End(TimeSpan start, CallEnding ending)
+    public void End(TimeSpan start, LimitedCallOutcome ending)
     {
         var now = ReadClock();
         var startSlice = start.Ticks / Slice.Ticks;
@@ -77,12 +77,13 @@ internal sealed class CallLimit(TimeProvider time, int baseLimit, TimeSpan stall
             _started[startSlice % _started.Length]--;
         }
 
-        if (ending == CallEnding.Answered)
+        if (ending == LimitedCallOutcome.Answered)
         {
             _roundTrip.Add(now - start);
         }
 
-        if (ending == CallEnding.Answered || (ending == CallEnding.MayHaveWaited && slices < WindowSlices))
+        if (ending == LimitedCallOutcome.Answered
+            || (ending == LimitedCallOutcome.MayHaveWaited && slices < WindowSlices))
         {
             ref var answers = ref _answers[_slice % WindowSlices];
             answers = answers.Plus(new(1, slices));

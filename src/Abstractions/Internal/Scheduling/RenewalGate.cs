@@ -78,7 +78,7 @@ internal sealed class RenewalGate(TimeProvider time, Func<bool>? isBehind = null
             }
 
             batch.Starts[index] = null;
-            _limit.End(start, isAnswered == true ? CallEnding.Answered : CallEnding.Unanswered);
+            _limit.End(start, isAnswered == true ? LimitedCallOutcome.Answered : LimitedCallOutcome.Unanswered);
             if (isAnswered == true)
             {
                 _overload.OnAnswered();

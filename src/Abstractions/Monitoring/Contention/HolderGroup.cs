@@ -20,7 +20,7 @@ internal static class HolderGroup
         var name = holder.Value.AsSpan();
         var group = name.IndexOfAny('/', ':', '@') is > 0 and var end
             ? name[..end]
-            : IdSpelling.BeforeId(name) is [.. var stem, '-' or '_' or '.' or ' ' or '#'] ? stem
+            : IdRecognizer.BeforeId(name) is [.. var stem, '-' or '_' or '.' or ' ' or '#'] ? stem
             : name.TrimEnd("0123456789");
         return KeyFamily.Truncate(group.IsEmpty ? name : group, MaxLength);
     }

@@ -2,9 +2,10 @@ namespace LockActors.Monitoring;
 
 /// <summary>Derives the pattern that a key shares with similar keys. It depends on the key alone, so that all silos
 /// agree, and the family of a pattern is that pattern.</summary>
-/// <remarks>A segment is a variable if it is <see cref="IdSpelling">spelled like an id</see>. So is the last one,
+/// <remarks>A segment is a variable if it is <see cref="IdRecognizer">spelled like an id</see>. So is the last one,
 /// unless it follows a variable: <c>stock/lamp</c> is in <c>stock/*</c>, and <c>orders/42/payment</c> in
-/// <c>orders/*/payment</c>. Names elsewhere are found by their variety; see <see cref="PartVariety"/>.</remarks>
+/// <c>orders/*/payment</c>. Other variables are found by their number of values; see
+/// <see cref="KeyPartValueCounter"/>.</remarks>
 internal static class KeyFamily
 {
     /// <summary>The family that sums up the minor ones. No key is empty.</summary>
@@ -37,11 +38,11 @@ internal static class KeyFamily
             end = isUrl ? key.Length : EndOfSegment(key, start);
             var segment = key[start..end];
             var isLast = end == key.Length;
-            var isWildcard = segment is [.. var stem, Wildcard] && !isUrl && IdSpelling.IsAbsent(stem);
+            var isWildcard = segment is [.. var stem, Wildcard] && !isUrl && IdRecognizer.IsAbsent(stem);
             var kept = isUrl ? RestOfUrl.Length
                 : isWildcard ? segment.Length - 1
-                : start == 0 ? IdSpelling.StartInFirst(segment, isLast)
-                : (isLast && !followsId) || IdSpelling.IsInLater(segment) ? 1
+                : start == 0 ? IdRecognizer.StartInFirst(segment, isLast)
+                : (isLast && !followsId) || IdRecognizer.IsInLater(segment) ? 1
                 : -1;
             var isId = kept >= 0;
             kept = isId ? kept : segment.Length;

@@ -7,7 +7,7 @@ namespace LockActors.Monitoring;
 /// <remarks>Not thread-safe.</remarks>
 /// <param name="learned">The variety of the parts in earlier tables, which this table adds to. Without it, many shapes
 /// of keys would fill each new table before any of them has shown its variable. Default: none.</param>
-internal sealed class KeyFamilyTable(PartVariety? learned = null)
+internal sealed class KeyFamilyTable(KeyPartValueCounter? learned = null)
 {
     private const int Capacity = 256;
     private const int MaxReported = 50;
@@ -19,7 +19,7 @@ internal sealed class KeyFamilyTable(PartVariety? learned = null)
     /// <summary>The size that tenants always leave to the families.</summary>
     private const int BytesBesideTenants = 35_000;
 
-    private readonly PartVariety? _learned = learned;
+    private readonly KeyPartValueCounter? _learned = learned;
     private readonly Dictionary<string, KeyFamilyTotals> _families = new(StringComparer.Ordinal);
     private TenantTable? _tenants;
     private TenantCounters? _counters;
@@ -59,8 +59,8 @@ internal sealed class KeyFamilyTable(PartVariety? learned = null)
             return known;
         }
 
-        var parts = FamilyPart.FindIn(family, stackalloc FamilyPart[FamilyPart.MaxCount]);
-        if (FamilyPart.TryFindGeneral(family, parts, _families, out var general))
+        var parts = KeyFamilyPart.FindIn(family, stackalloc KeyFamilyPart[KeyFamilyPart.MaxCount]);
+        if (KeyFamilyPart.TryFindGeneral(family, parts, _families, out var general))
         {
             return _families[general];
         }
@@ -165,18 +165,18 @@ internal sealed class KeyFamilyTable(PartVariety? learned = null)
     /// <returns>Whether any family has changed.</returns>
     private bool JoinVariants(ContentionWindow? window)
     {
-        Span<FamilyPart> buffer = stackalloc FamilyPart[FamilyPart.MaxCount];
-        var variety = new PartVariety();
+        Span<KeyFamilyPart> buffer = stackalloc KeyFamilyPart[KeyFamilyPart.MaxCount];
+        var variety = new KeyPartValueCounter();
         var names = _families.Keys.ToList();
         foreach (var name in names)
         {
-            variety.Add(name, FamilyPart.FindIn(name, buffer));
+            variety.Add(name, KeyFamilyPart.FindIn(name, buffer));
         }
 
         var hasChanged = false;
         foreach (var name in names)
         {
-            if (Generalize(name, FamilyPart.FindIn(name, buffer), variety) is { } general
+            if (Generalize(name, KeyFamilyPart.FindIn(name, buffer), variety) is { } general
                 && window?.Covers(general) != false)
             {
                 Move(name, general);
@@ -187,9 +187,9 @@ internal sealed class KeyFamilyTable(PartVariety? learned = null)
         return hasChanged;
     }
 
-    private string? Generalize(string family, ReadOnlySpan<FamilyPart> parts, PartVariety variety) =>
-        FamilyPart.TryFindGeneral(family, parts, _families, out var known) ? known
-        : variety.MostVaried(family, parts) is (var part, > PartVariety.MaxConstants)
+    private string? Generalize(string family, ReadOnlySpan<KeyFamilyPart> parts, KeyPartValueCounter variety) =>
+        KeyFamilyPart.TryFindGeneral(family, parts, _families, out var known) ? known
+        : variety.MostVaried(family, parts) is (var part, > KeyPartValueCounter.MaxConstants)
             ? part.Generalize(family, stackalloc char[family.Length]).ToString()
         : null;
 

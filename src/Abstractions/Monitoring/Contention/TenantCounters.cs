@@ -33,7 +33,7 @@ internal sealed class TenantCounters
         return counter.Totals;
     }
 
-    public void AddTo(KeyFamilyTable table, PartVariety? learned)
+    public void AddTo(KeyFamilyTable table, KeyPartValueCounter? learned)
     {
         Span<char> buffer = stackalloc char[KeyFamily.MaxLength];
         foreach (var counter in _counters.Values)

@@ -20,7 +20,7 @@ internal sealed class ContentionHistory
     /// <summary>The intervals that are over, by their start. They are replaced instead of changed, so that a report can
     /// read them without holding up the actors.</summary>
     private readonly Dictionary<DateTimeOffset, KeyFamilyTable> _past = [];
-    private readonly PartVariety _variety = new();
+    private readonly KeyPartValueCounter _variety = new();
     private KeyFamilyTable _current;
     private long _minute;
 

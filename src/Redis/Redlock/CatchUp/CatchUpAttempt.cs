@@ -81,7 +81,7 @@ internal sealed class CatchUpAttempt(
             ? $"{guard.Master.Name} is behind a proxy"
             : null;
 
-    private async Task<CopySources> FindSourcesAsync()
+    private async Task<CatchUpSources> FindSourcesAsync()
     {
         var others = masters.Where(guard => guard != target).ToList();
         await Task.WhenAll(others.Select(static guard => guard.GetStatusAsync(ProbeTimeout).AsTask()))

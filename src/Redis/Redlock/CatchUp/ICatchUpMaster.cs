@@ -23,7 +23,7 @@ internal interface ICatchUpMaster
     Task ClaimAsync();
 
     /// <returns>Whether each write was made.</returns>
-    Task<bool[]> WriteLocksAsync(IReadOnlyList<LockWrite> writes);
+    Task<bool[]> WriteLocksAsync(IReadOnlyList<CatchUpWrite> writes);
 
     /// <summary>Replaces each counter that is lower than the given one.</summary>
     Task RaiseCountersAsync(IReadOnlyList<CounterReading> counters);

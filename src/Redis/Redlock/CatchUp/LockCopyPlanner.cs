@@ -27,7 +27,7 @@ internal sealed class LockCopyPlanner(string name, int majority, string? kept)
 
     /// <summary>The write of a placeholder that the lock needs if it is not read again; null if it needs none.
     /// </summary>
-    public LockWrite? Block => HasCopy || _suspects is not { Count: > 0 }
+    public CatchUpWrite? Block => HasCopy || _suspects is not { Count: > 0 }
         ? null
         : new(name, LockReading.Free, LockReading.Free with { Value = LockReading.Placeholder, Left = _longest });
 
@@ -35,7 +35,7 @@ internal sealed class LockCopyPlanner(string name, int majority, string? kept)
     /// <param name="target">What the target had.</param>
     /// <param name="sources">What a majority of the masters had afterwards. All of them may vote.</param>
     /// <returns>The write to make, whose result goes to <see cref="OnWritten"/>; null if there is none.</returns>
-    public LockWrite? Plan(LockReading target, IReadOnlyList<LockReading> sources)
+    public CatchUpWrite? Plan(LockReading target, IReadOnlyList<LockReading> sources)
     {
         Invariant.Require(sources.Count >= majority);
         var held = sources.Where(static source => !source.IsFree).ToList();
@@ -70,7 +70,7 @@ internal sealed class LockCopyPlanner(string name, int majority, string? kept)
     }
 
     /// <summary>Takes in the result of the planned write.</summary>
-    public void OnWritten(LockWrite write, bool isDone)
+    public void OnWritten(CatchUpWrite write, bool isDone)
     {
         HasCopy = isDone && !write.Wanted.IsFree;
         _copied = HasCopy && write.Seen.Value != write.Wanted.Value ? write.Wanted.Value : _copied;

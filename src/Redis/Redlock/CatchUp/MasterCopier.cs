@@ -5,7 +5,7 @@ namespace LockActors.Redis.Redlock;
 /// <remarks><c>tests/Models/CatchUp</c> models the protocol, and docs/reference/SAFETY.md states its rules.</remarks>
 /// <param name="target">The restarted master.</param>
 internal sealed class MasterCopier(
-    ICatchUpMaster target, CopySources sources, TimeProvider time, CancellationToken cancellationToken)
+    ICatchUpMaster target, CatchUpSources sources, TimeProvider time, CancellationToken cancellationToken)
 {
     /// <summary>How long a claim to the copy lasts without a renewal, and so how soon another process takes over.
     /// </summary>
@@ -73,7 +73,7 @@ internal sealed class MasterCopier(
         List<LockCopyPlanner> locks =
             [.. names.Select(name => new LockCopyPlanner(name, sources.Majority, kept.GetValueOrDefault(name)))];
         await CopyAsync(locks).ConfigureAwait(false);
-        LockWrite[] blocks = [.. locks.Select(static each => each.Block).OfType<LockWrite>()];
+        CatchUpWrite[] blocks = [.. locks.Select(static each => each.Block).OfType<CatchUpWrite>()];
         foreach (var batch in blocks.Chunk(BatchSize))
         {
             await target.WriteLocksAsync(batch).ConfigureAwait(false);
@@ -184,7 +184,7 @@ internal sealed class MasterCopier(
         // The target is read first. A write then fails if a grant has reached the target since the sources were read.
         var seen = await target.ReadLocksAsync(names).ConfigureAwait(false);
         var readings = await sources.ReadLocksAsync(names).ConfigureAwait(false);
-        List<(LockCopyPlanner Planner, LockWrite Write)> planned = [];
+        List<(LockCopyPlanner Planner, CatchUpWrite Write)> planned = [];
         foreach (var (at, planner) in batch.Index())
         {
             if (planner.Plan(seen[at], readings.ConvertAll(source => source[at])) is { } write)

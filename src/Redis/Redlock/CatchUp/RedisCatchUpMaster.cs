@@ -46,7 +46,7 @@ internal sealed class RedisCatchUpMaster(
     /// <summary>Gives up the claim, so that another process can try at once.</summary>
     public Task ResignAsync() => RunAsync("resign", _record);
 
-    public async Task<bool[]> WriteLocksAsync(IReadOnlyList<LockWrite> writes)
+    public async Task<bool[]> WriteLocksAsync(IReadOnlyList<CatchUpWrite> writes)
     {
         var results = await RunAsync(
                 "write locks",
@@ -86,7 +86,7 @@ internal sealed class RedisCatchUpMaster(
     private static RedisValue[] ValuesOf(CounterReading counter) =>
         [BytesOf(counter.Text), counter.Left is { } left ? Milliseconds(left) : -1];
 
-    private static RedisValue[] ValuesOf(LockWrite write) =>
+    private static RedisValue[] ValuesOf(CatchUpWrite write) =>
     [
         BytesOf(write.Seen.Value),
         BytesOf(write.Seen.Fence),

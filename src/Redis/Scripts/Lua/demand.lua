@@ -1,4 +1,4 @@
--- Notes which process last asked in vain for a lock of a quorum (see RedlockDemand.cs).
+-- Notes which process last asked in vain for a lock of a quorum (see RedlockDemandSignal.cs).
 
 -- Writes the note, or with a ttl of 0 reports whether another process has written it. The key is not declared, because
 -- an ACL for single locks may forbid it. Other processes are then assumed to be waiting.

@@ -2,7 +2,7 @@ namespace LockActors;
 
 /// <summary>How a call that passed a <see cref="CallLimit"/> ended, which decides whether its duration shows how
 /// long calls queue.</summary>
-internal enum CallEnding
+internal enum LimitedCallOutcome
 {
     /// <summary>The call failed, timed out or was never sent. Its duration shows nothing.</summary>
     Unanswered,

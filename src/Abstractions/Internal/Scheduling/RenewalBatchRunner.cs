@@ -4,7 +4,7 @@ namespace LockActors;
 /// <param name="overloaded">The result of a renewal that was not admitted in time.</param>
 /// <param name="unanswered">The result of a renewal that was not answered in time.</param>
 /// <param name="isAnswered">Whether a result is a definite answer.</param>
-internal sealed class GatedRenewals<T>(
+internal sealed class RenewalBatchRunner<T>(
     RenewalGate gate, T overloaded, T unanswered, Func<T, bool> isAnswered, TimeProvider time)
 {
     /// <param name="validities">For each renewal, the validity that its lease has left if it is a retry.</param>

@@ -11,7 +11,7 @@ namespace LockActors.Monitoring;
 /// <param name="Context">The text that identifies the variable.</param>
 /// <param name="Replaced">The text that a wildcard replaces. It reaches to the end of the segment, unless the part
 /// begins the key, because a name such as <c>north-east</c> may have separators.</param>
-internal readonly record struct FamilyPart(Range Value, Range Context, Range Replaced)
+internal readonly record struct KeyFamilyPart(Range Value, Range Context, Range Replaced)
 {
     /// <summary>The size of the buffer for the parts of a family. Further parts stay as they are.</summary>
     public const int MaxCount = 16;
@@ -24,7 +24,7 @@ internal readonly record struct FamilyPart(Range Value, Range Context, Range Rep
     private static readonly SearchValues<char> Separators = SearchValues.Create(" !\"#$%&'()+,-./:;<=>?@[\\]^_`{|}~");
 
     /// <summary>Finds the parts of a family, in the order in which they are best replaced.</summary>
-    public static ReadOnlySpan<FamilyPart> FindIn(ReadOnlySpan<char> family, Span<FamilyPart> buffer)
+    public static ReadOnlySpan<KeyFamilyPart> FindIn(ReadOnlySpan<char> family, Span<KeyFamilyPart> buffer)
     {
         var first = family.IndexOfAnyExcept(Separators);
         if (first < 0 || family.Length > LongestFamily)
@@ -72,7 +72,7 @@ internal readonly record struct FamilyPart(Range Value, Range Context, Range Rep
     /// <summary>Finds a known family in which one of a family's parts is a variable already.</summary>
     public static bool TryFindGeneral<T>(
         ReadOnlySpan<char> family,
-        ReadOnlySpan<FamilyPart> parts,
+        ReadOnlySpan<KeyFamilyPart> parts,
         Dictionary<string, T> known,
         [NotNullWhen(true)] out string? general)
     {

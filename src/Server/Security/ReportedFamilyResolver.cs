@@ -6,7 +6,7 @@ namespace LockActors.Server.Security;
 /// <summary>Decides under which name a client's report of several keys is counted. The name is derived from the key
 /// in the path. It begins with a prefix of the caller, or is under no prefix if the keys may be of several tenants.
 /// </summary>
-internal static class ReportedFamily
+internal static class ReportedFamilyResolver
 {
     /// <summary>The name of totals that are counted for the key itself.</summary>
     private const string OfKey = "";

@@ -4,7 +4,7 @@ namespace LockActors.Redis.Redlock;
 /// majority of all masters remains.</summary>
 /// <param name="voters">Masters that may vote, without the restarted one.</param>
 /// <param name="majority">A majority of all masters, including the restarted one.</param>
-internal sealed class CopySources(IEnumerable<ICatchUpMaster> voters, int majority)
+internal sealed class CatchUpSources(IEnumerable<ICatchUpMaster> voters, int majority)
 {
     private readonly List<ICatchUpMaster> _remaining = [.. voters];
 

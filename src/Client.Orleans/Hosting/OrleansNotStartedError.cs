@@ -5,7 +5,7 @@ namespace LockActors.Client.Orleans;
 
 /// <summary>Recognizes a call that failed because the application's silo or Orleans client has not started. Orleans
 /// reports that as if no silo had the grain's class.</summary>
-internal sealed class OrleansStartup(IServiceProvider application)
+internal sealed class OrleansNotStartedError(IServiceProvider application)
 {
     public const string Cause =
         "Orleans has not started in this process; hosted services start in the order of their registration, so add "

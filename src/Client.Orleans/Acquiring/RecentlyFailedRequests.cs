@@ -2,7 +2,7 @@ namespace LockActors.Client.Orleans;
 
 /// <summary>The latest requests that were counted as failed. A caller that polls by itself may repeat its request
 /// several times just before its timeout, and must be counted once. Thread-safe.</summary>
-internal sealed class RecentFailures
+internal sealed class RecentlyFailedRequests
 {
     private const int Capacity = 4096;
 

@@ -2,9 +2,9 @@ using System.Buffers;
 
 namespace LockActors.Monitoring;
 
-/// <summary>Recognizes the ids that give themselves away by their spelling: numbers, hashes, random text such as
-/// base58, and e-mail addresses.</summary>
-internal static class IdSpelling
+/// <summary>Recognizes the parts of a key that look like ids: numbers, hashes, random text such as base58, and e-mail
+/// addresses.</summary>
+internal static class IdRecognizer
 {
     private const int DigitsOfALongNumber = 4;
     private const int ShortestHash = 8;

@@ -1,7 +1,7 @@
 namespace LockActors.Client.Orleans;
 
 /// <summary>Starts calls that belong to no caller: they have no request context, async-local value or trace.</summary>
-internal static class EmptyContext
+internal static class EmptyCallContext
 {
     private static readonly ExecutionContext Flow = CaptureOnNewThread();
 

@@ -8,7 +8,7 @@ namespace LockActors.Actors.Monitoring;
 /// <remarks>A tag cannot be taken back, and a name is known to be an id only after many others. So a family that has
 /// several similar ones is on probation: it shares their pattern until it has recurred while they remained few.
 /// </remarks>
-internal sealed class FamilyTags
+internal sealed class KeyFamilyTags
 {
     private const int Capacity = 100;
     private const string Other = "(other)";
@@ -28,7 +28,7 @@ internal sealed class FamilyTags
 
     private readonly Lock _gate = new();
     private readonly Dictionary<string, string> _tags = new(StringComparer.Ordinal);
-    private readonly PartVariety _variety = new();
+    private readonly KeyPartValueCounter _variety = new();
 
     /// <summary>The events of each family on probation, by the hash code of its pattern.</summary>
     private readonly Dictionary<int, int> _events = [];
@@ -50,10 +50,10 @@ internal sealed class FamilyTags
             return tag;
         }
 
-        var parts = FamilyPart.FindIn(family, stackalloc FamilyPart[FamilyPart.MaxCount]);
+        var parts = KeyFamilyPart.FindIn(family, stackalloc KeyFamilyPart[KeyFamilyPart.MaxCount]);
         _variety.Add(family, parts);
         var (part, values) = _variety.MostVaried(family, parts);
-        if (values <= PartVariety.MaxConstants && PassesProbation_NeedsLock(family))
+        if (values <= KeyPartValueCounter.MaxConstants && PassesProbation_NeedsLock(family))
         {
             return Add_NeedsLock(family);
         }
@@ -63,7 +63,7 @@ internal sealed class FamilyTags
             return Of_NeedsLock(part.Generalize(family, stackalloc char[family.Length]));
         }
 
-        if (FamilyPart.TryFindGeneral(family, parts, _tags, out var general))
+        if (KeyFamilyPart.TryFindGeneral(family, parts, _tags, out var general))
         {
             return general;
         }

@@ -6,7 +6,7 @@ namespace LockActors.EntityFrameworkCore;
 
 /// <summary>Owned collections in JSON columns. Their elements are tracked as entities, but cannot be queried by key, so
 /// an array is read and replaced as a whole.</summary>
-internal static class JsonArrays
+internal static class OwnedJsonCollections
 {
     public static IEnumerable<INavigation> Of(IEntityType type) =>
         type.Owned().Where(static one => one.IsCollection && one.TargetEntityType.IsMappedToJson());

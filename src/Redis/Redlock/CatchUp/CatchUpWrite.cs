@@ -5,4 +5,4 @@ namespace LockActors.Redis.Redlock;
 /// <param name="Name">The name of the lock's key.</param>
 /// <param name="Seen">What the master had before the other masters were read.</param>
 /// <param name="Wanted">What it must have: a lease, a placeholder or nothing.</param>
-internal sealed record LockWrite(string Name, LockReading Seen, LockReading Wanted);
+internal sealed record CatchUpWrite(string Name, LockReading Seen, LockReading Wanted);

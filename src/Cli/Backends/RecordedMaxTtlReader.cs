@@ -3,7 +3,7 @@ using LockActors.Redis;
 namespace LockActors.Cli.Backends;
 
 /// <summary>Reads the <c>MaxTtl</c> that the processes of a quorum have recorded on its masters.</summary>
-internal static class RecordedMaxTtl
+internal static class RecordedMaxTtlReader
 {
     /// <summary>Returns the longest value; null if no master that answers has one.</summary>
     public static async Task<TimeSpan?> ReadAsync(RedisLeaseOptions options, TimeProvider time) =>

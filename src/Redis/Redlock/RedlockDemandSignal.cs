@@ -2,7 +2,7 @@ namespace LockActors.Redis.Redlock;
 
 /// <summary>Lets a process that keeps a lock busy learn whether another one wants it. A refused process leaves a note
 /// on the masters, in <c>{NAME}:wanted</c>. The note is only a hint, and exclusion does not depend on it.</summary>
-internal sealed class RedlockDemand(RedisMaster[] masters, RedisCommands commands, RedisLeaseOptions options)
+internal sealed class RedlockDemandSignal(RedisMaster[] masters, RedisCommands commands, RedisLeaseOptions options)
 {
     /// <summary>Longer than a turn, and than the interval between the polls of a waiting process.</summary>
     private static readonly TimeSpan NoteTtl = TimeSpan.FromSeconds(4);

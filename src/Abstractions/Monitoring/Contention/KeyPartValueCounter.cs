@@ -1,9 +1,9 @@
 namespace LockActors.Monitoring;
 
-/// <summary>Counts how many values each <see cref="FamilyPart"/> has. A part with many values is a variable, however
+/// <summary>Counts how many values each <see cref="KeyFamilyPart"/> has. A part with many values is a variable, however
 /// it is spelled.</summary>
 /// <remarks>Not thread-safe. It keeps hash codes only, so it allocates nothing for a name.</remarks>
-internal sealed class PartVariety
+internal sealed class KeyPartValueCounter
 {
     /// <summary>A part with more values than this is a variable, such as a user name.</summary>
     public const int MaxConstants = 32;
@@ -14,7 +14,7 @@ internal sealed class PartVariety
     private readonly Dictionary<int, int> _counts = [];
     private readonly HashSet<(int Context, int Value)> _seen = [];
 
-    public void Add(ReadOnlySpan<char> family, ReadOnlySpan<FamilyPart> parts)
+    public void Add(ReadOnlySpan<char> family, ReadOnlySpan<KeyFamilyPart> parts)
     {
         if (_seen.Count >= Capacity)
         {
@@ -34,9 +34,9 @@ internal sealed class PartVariety
     }
 
     /// <summary>Returns the first part with the most values. Counting stops above <see cref="MaxConstants"/>.</summary>
-    public (FamilyPart Part, int Values) MostVaried(ReadOnlySpan<char> family, ReadOnlySpan<FamilyPart> parts)
+    public (KeyFamilyPart Part, int Values) MostVaried(ReadOnlySpan<char> family, ReadOnlySpan<KeyFamilyPart> parts)
     {
-        (FamilyPart Part, int Values) most = default;
+        (KeyFamilyPart Part, int Values) most = default;
         foreach (var part in parts)
         {
             var values = _counts.GetValueOrDefault(ContextOf(family, part));
@@ -49,10 +49,10 @@ internal sealed class PartVariety
     /// <summary>Counts the parts of a family, and returns its pattern with a wildcard for each variable.</summary>
     public ReadOnlySpan<char> Learn(ReadOnlySpan<char> family, Span<char> buffer)
     {
-        Span<FamilyPart> room = stackalloc FamilyPart[FamilyPart.MaxCount];
+        Span<KeyFamilyPart> room = stackalloc KeyFamilyPart[KeyFamilyPart.MaxCount];
         while (true)
         {
-            var parts = FamilyPart.FindIn(family, room);
+            var parts = KeyFamilyPart.FindIn(family, room);
             if (MostVaried(family, parts) is not (var part, > MaxConstants))
             {
                 // The value that exceeds the limit keeps its name, so that a report finds the same variable.
@@ -64,6 +64,6 @@ internal sealed class PartVariety
         }
     }
 
-    private static int ContextOf(ReadOnlySpan<char> family, FamilyPart part) =>
+    private static int ContextOf(ReadOnlySpan<char> family, KeyFamilyPart part) =>
         string.GetHashCode(family[part.Context]) + (part.Context.Start.Value == 0 ? 0 : 1);
 }
