@@ -21,11 +21,14 @@ internal static class HistoryBench
         }
 
         Measure("unrelated keys and names", pairs, _ => (Text(16), Text(16)));
-        Measure("the same, of the greatest length", pairs, _ => (Text(LockKey.MaxLength), Text(HolderName.MaxLength)));
+        Measure("the same, of the greatest length", pairs, _ => (LongestKey(), Text(HolderName.MaxLength)));
         Measure("30 families, unrelated names", pairs, at => ($"{new string('k', 1 + (at % 30))}/{at}", Text(64)));
         return Task.CompletedTask;
 
         string Text(int length) => random.GetString(Letters, length);
+
+        // A longer first segment would be a wildcard, and all keys would share one family.
+        string LongestKey() => $"{Text(KeyFamily.MaxLength - 2)}/{Text(LockKey.MaxLength - KeyFamily.MaxLength + 1)}";
     }
 
     /// <summary>Holds take from 1 ms to a minute, and every eleventh is an incident.</summary>
