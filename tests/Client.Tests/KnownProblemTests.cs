@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 namespace LockActors.Client.Tests;
 
 /// <summary>Known problems of other lock libraries, where no other test shows it already: the table in
-/// docs/CONTRIBUTING.md names one for each.</summary>
+/// tests/README.md names one for each.</summary>
 public sealed class KnownProblemTests : HandleTestBase
 {
     [Fact]

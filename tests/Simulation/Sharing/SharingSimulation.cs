@@ -4,6 +4,7 @@ namespace LockActors.Simulation.Sharing;
 /// through a fourth service. Faults come often enough that several fall within one TTL.</summary>
 internal sealed class SharingSimulation
 {
+    /// <summary>From this seed on, several processes share one store, each with its own lock service.</summary>
     public const int FirstSeed = 30_000_001;
 
     /// <summary>From this seed on, processes have more workers, which ask at the same moments.</summary>
