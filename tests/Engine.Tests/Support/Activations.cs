@@ -6,7 +6,7 @@ namespace LockActors.Engine.Tests;
 /// </summary>
 internal sealed class Activations
 {
-    public SimLeaseStore Store { get; } = new();
+    public SimLeaseStore Store { get; private set; } = new();
 
     public TimeSpan Now { get; set; } = TimeSpan.FromSeconds(1000);
 
@@ -15,6 +15,17 @@ internal sealed class Activations
     {
         Now += TimeSpan.FromMilliseconds(1);
         return new(limits, manualStore: true, durable: true, recordsHolders: recordsHolders) { Now = Now };
+    }
+
+    /// <summary>Promotes a replica, and starts an activation that loads its lease.</summary>
+    /// <param name="replica">An earlier copy of <see cref="Store"/>.</param>
+    /// <param name="storedPermits">The permits that the replica has for the lease; 0 if it does not count them.</param>
+    public Rig StartAfterFailover(SimLeaseStore replica, int storedPermits = 0)
+    {
+        Store = replica;
+        var next = Start();
+        next.Load(Store.Load(Now).Lease! with { MayHaveEnded = true, Permits = storedPermits }, Store.Fence);
+        return next;
     }
 
     /// <summary>Runs a command, and the store calls that follow from it.</summary>

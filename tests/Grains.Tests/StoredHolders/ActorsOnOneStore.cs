@@ -16,6 +16,7 @@ internal sealed class ActorsOnOneStore(StoreKind kind) : IAsyncDisposable
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("lockactors-holders-");
     private readonly RowStorage _rows = new();
     private readonly List<ActorTable> _tables = [];
+    private int _crashed;
 
     public List<RedisServer> Masters { get; } = [];
 
@@ -58,12 +59,24 @@ internal sealed class ActorsOnOneStore(StoreKind kind) : IAsyncDisposable
         return _tables[^1].Get("k");
     }
 
+    /// <summary>Ends all activations and closes their stores, so that none restores its lease.</summary>
+    public async Task CrashAsync()
+    {
+        foreach (var table in _tables.Skip(_crashed))
+        {
+            table.Dispose();
+            await ((table.Store as IAsyncDisposable)?.DisposeAsync() ?? default);
+        }
+
+        _crashed = _tables.Count;
+    }
+
     public async ValueTask DisposeAsync()
     {
-        _tables.ForEach(static table => table.Dispose());
-        foreach (var each in _tables.Select(static table => table.Store).OfType<IAsyncDisposable>().Concat(Masters))
+        await CrashAsync();
+        foreach (var master in Masters)
         {
-            await each.DisposeAsync();
+            await master.DisposeAsync();
         }
 
         _folder.Delete(recursive: true);

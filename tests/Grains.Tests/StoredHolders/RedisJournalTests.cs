@@ -83,5 +83,87 @@ public sealed class RedisJournalTests
         Assert.EndsWith("0", await key.Masters[0].AskAsync($"EXISTS {KeyOf(one)}"), StringComparison.Ordinal);
     }
 
+    [RedisTheory]
+    [InlineData(LockMode.Semaphore)]
+    [InlineData(LockMode.Shared)]
+    public async Task Holder_ThatASnapshotMissed_KeepsItsShare(LockMode mode)
+    {
+        await using var key = await StartAsync(StoreKind.Redis);
+        var first = key.Activate();
+        var listed = await TakeAsync(first, RequestFor(mode));
+        await key.Masters[0].AskAsync("SAVE");
+        var missed = await TakeAsync(first, RequestFor(mode));
+        await key.CrashAsync();
+
+        await key.Masters[0].RestartWithItsFolderAsync();
+
+        var next = key.Activate();
+        Assert.Equal(RenewOutcome.Renewed, await RenewAsync(next, listed));
+        if (mode == LockMode.Shared)
+        {
+            await next.ReleaseAsync(listed);
+        }
+
+        var rival = RequestFor(mode == LockMode.Shared ? LockMode.Exclusive : mode);
+        Assert.Equal(LockOutcome.Busy, (await next.AcquireAsync(rival)).Outcome);
+        Assert.Equal(RenewOutcome.Renewed, await RenewAsync(next, missed));
+    }
+
+    [RedisTheory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task Journal_ThatIsOneWriteBehindOnOneMaster_IsReadFromAnother(int master)
+    {
+        await using var key = await StartAsync(StoreKind.Redlock);
+        var first = key.Activate();
+        var one = await TakeAsync(first, Permit(2));
+
+        var missed = await MissAsync([key.Masters[master]], one, () => TakeAsync(first, Permit(2)));
+
+        var next = key.Activate();
+        Assert.Equal(2, (await next.DescribeAsync())!.HolderCount);
+        Assert.Equal(LockOutcome.Busy, (await next.AcquireAsync(Permit(2))).Outcome);
+        Assert.Equal(RenewOutcome.Renewed, await RenewAsync(next, missed));
+    }
+
+    [RedisTheory]
+    [InlineData(StoreKind.Redis)]
+    [InlineData(StoreKind.Redlock)]
+    public async Task Journal_ThatIsOneWriteBehindItsWriter_IsNotContinuedWithAGap(StoreKind store)
+    {
+        await using var key = await StartAsync(store);
+        var first = key.Activate();
+        var one = await TakeAsync(first, Permit(4));
+        var missed = await MissAsync(key.Masters, one, () => TakeAsync(first, Permit(4)));
+
+        await TakeAsync(first, Permit(4));
+
+        var next = key.Activate();
+        Assert.Equal(3, (await next.DescribeAsync())!.HolderCount);
+        await TakeAsync(next, Permit(4));
+        Assert.Equal(LockOutcome.Busy, (await next.AcquireAsync(Permit(4))).Outcome);
+        Assert.Equal(RenewOutcome.Renewed, await RenewAsync(next, missed));
+    }
+
+    private static LockRequest RequestFor(LockMode mode) =>
+        mode == LockMode.Semaphore ? Permit(2) : new() { Id = RequestId.New(), Mode = mode, Ttl = Ttl };
+
+    /// <summary>Grants a lease, and then resets the journal on some masters to what it was before.</summary>
+    private static async Task<LeaseId> MissAsync(List<RedisServer> masters, LeaseId holder, Func<Task<LeaseId>> grant)
+    {
+        // A grant needs only a majority, so a master may get its write later.
+        await Task.WhenAll(masters.Select(master => Poll.UntilAsync(
+            async () => await master.AskAsync($"COPY {KeyOf(holder)} earlier") == "1", "the journal", Ttl / 5)));
+        var granted = await grant();
+        foreach (var master in masters)
+        {
+            await master.AskAsync($"PEXPIRE earlier {2 * Ttl.TotalMilliseconds}");
+            await master.AskAsync($"RENAME earlier {KeyOf(holder)}");
+        }
+
+        return granted;
+    }
+
     private static string KeyOf(LeaseId holder) => $"{{lock:k}}:holders:{holder.Reveal()[..16]}";
 }

@@ -110,6 +110,22 @@ public sealed class QuorumTests
         Assert.Equal(12, state.Fence.Value);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Judge_WhereOnlyOneMasterHasTheLastWrite_TakesItsCounterAndItsReentry(int master)
+    {
+        var earlier = LeaseWrites.Of(1);
+        var latest = earlier with { TokenBlock = 5, IsReentered = true };
+        var states = Enumerable.Range(0, 3).Select(at => new MasterState(
+            earlier.Lease.Reveal(), earlier.Ttl, FenceRecord.Of(at == master ? latest : earlier).ToString()));
+
+        var state = RedlockReader.Judge([.. states], masterCount: 3);
+
+        Assert.Equal((earlier.Token.Value + 4, true), (state.Fence.Value, state.Lease!.IsReentered));
+    }
+
     [Fact]
     public void Judge_OfALeaseOnAMinority_IsNoLeaseButItsTokenCounts()
     {

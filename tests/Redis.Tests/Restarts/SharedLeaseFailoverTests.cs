@@ -56,6 +56,25 @@ public sealed class SharedLeaseFailoverTests : FailoverTestBase
         await later.RenewSoonAsync(grant);
     }
 
+    [RedisTheory]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public async Task Token_AfterTheReplicaMissedTheLastGrant_IsAboveThatOfTheGrant(LockMode mode)
+    {
+        var first = Service();
+        await first.ReleaseAsync((await TryAsync(first, mode)).Grant!);
+        await UntilEndedAsync();
+        await Pair.UntilCaughtUpAsync();
+        Pair.Path.Cut();
+        var missed = (await TryAsync(first, mode)).Grant!;
+        await first.ReleaseAsync(missed);
+
+        await FailOverAsync();
+
+        Assert.True((await Service().AcquireAsync(Key, LockRequests.In(mode))).Grant!.Token > missed.Token);
+    }
+
     private static ValueTask<AcquireReply> TryAsync(LocalLockService service, LockMode mode) =>
         service.AcquireAsync(Key, LockRequests.In(mode) with { Wait = TimeSpan.Zero });
 
@@ -66,9 +85,11 @@ public sealed class SharedLeaseFailoverTests : FailoverTestBase
         await Pair.UntilCaughtUpAsync();
         Pair.Path.Cut();
         await Task.WhenAll(services.Zip(grants, static (service, reply) => service.ReleaseAsync(reply.Grant!)));
-        await Poll.UntilAsync(
-            async () => await Pair.Master.AskAsync($"EXISTS lock:{Key}") == "0", "the end", LockRequests.Patience);
+        await UntilEndedAsync();
     }
+
+    private Task UntilEndedAsync() => Poll.UntilAsync(
+        async () => await Pair.Master.AskAsync($"EXISTS lock:{Key}") == "0", "the end", LockRequests.Patience);
 
     private async Task FailOverAsync()
     {
