@@ -43,6 +43,8 @@ public sealed class ScanCacheTests
 
     [Theory]
     [InlineData("a", null, "b")]
+    [InlineData("a/", null, "A/")]
+    [InlineData("a/", null, "a")]
     [InlineData("a", null, "")]
     [InlineData("a", "too many keys", "a/b")]
     public async Task Scan_ThatDoesNotCoverAPrefix_IsNotReused(string scanned, string? problem, string asked)

@@ -43,6 +43,29 @@ public abstract class StoreListingSuite : IAsyncLifetime
         Assert.Equal(1, here.ActorCount);
     }
 
+    /// <summary>The listing of an API key's prefix relies on this, for its own locks and for those in the store.
+    /// </summary>
+    [SkippableTheory]
+    [InlineData("a_/")]
+    [InlineData("a%/")]
+    [InlineData("a*/")]
+    [InlineData("a?/")]
+    [InlineData("[a]b/")]
+    public async Task List_WithAPrefix_LeavesOutItsNearMisses(string prefix)
+    {
+        var there = Start();
+        foreach (var key in new[] { prefix, prefix.ToUpperInvariant(), prefix[..^1], $"x{prefix}", "ab/", "a/" })
+        {
+            await TakeAsync(there, $"{key}k");
+        }
+
+        foreach (var service in new[] { there, Start() })
+        {
+            var page = await service.ListAsync(All with { Prefix = prefix, Count = true });
+            Assert.Equal(($"{prefix}k", 1), (Assert.Single(KeysOf(page)), page.Total));
+        }
+    }
+
     [SkippableFact]
     public async Task List_AfterALookAndAReleaseElsewhere_NoLongerShowsTheLock()
     {
