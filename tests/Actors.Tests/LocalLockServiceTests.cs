@@ -173,6 +173,30 @@ public sealed class LocalLockServiceTests : IDisposable
             (waiter.Position, waiter.WaitedFor, waiter.WaitLeft, waiter.Connected));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Dispose_SynchronousOrNot_EndsWaitsAndLeavesHeldLeasesInTheStore(bool isSynchronous)
+    {
+        var store = new SharedLeaseStore(_clock);
+        using var service = new LocalLockService(new() { Store = store }, _clock);
+        var held = (await service.AcquireAsync(Some.Key, Some.LockRequest(1))).Grant!;
+        var waiting = service.AcquireAsync(Some.Key, Some.LockRequest(2, wait: 10)).AsTask();
+
+        if (isSynchronous)
+        {
+            service.Dispose();
+        }
+        else
+        {
+            await service.DisposeAsync();
+        }
+
+        Assert.Equal(LockOutcome.Unavailable, (await waiting.Soon()).Outcome);
+        Assert.Equal(LockOutcome.Unavailable, (await service.AcquireAsync("free", Some.LockRequest(3))).Outcome);
+        Assert.Equal(held.LeaseId, store[Some.Key].LeaseAt(_clock.Monotonic()));
+    }
+
     private Task<AcquireReply> AcquireAsync(int number, double wait = 0, double ttl = 30) =>
         _service.AcquireAsync(Some.Key, Some.LockRequest(number, wait, ttl: ttl)).AsTask();
 

@@ -79,18 +79,22 @@ public abstract partial class FencingSuite
         Assert.Matches($"{table.Name} does not exist.*CreateAsync", (string?)error.Data["LockActors.Advice"]);
     }
 
-    [SkippableFact]
-    public async Task Transaction_OfTheApplication_IsFencedFromItsBeginning()
+    [SkippableTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Transaction_OfTheApplication_IsFencedFromItsBeginning(bool synchronous)
     {
         await using var shop = new Shop(await OptionsAsync());
         var (first, second) = (await _lock.NextAsync(_key), await _lock.NextAsync(_key));
         await shop.FenceAsync(first);
         await FenceAsync(second, commit: true);
 
-        await Assert.ThrowsAsync<LockLostException>(() => InTransactionAsync(shop, () => Task.CompletedTask));
+        await Assert.ThrowsAsync<LockLostException>(
+            () => shop.InTransactionAsync(synchronous, () => Task.CompletedTask));
 
         await using var other = new Shop(await OptionsAsync());
-        await Assert.ThrowsAsync<LockLostException>(() => InTransactionAsync(other, () => other.FenceAsync(first)));
+        await Assert.ThrowsAsync<LockLostException>(
+            () => other.InTransactionAsync(synchronous, () => other.FenceAsync(first)));
     }
 
     [SkippableFact]
@@ -133,14 +137,6 @@ public abstract partial class FencingSuite
         order.Token = handle.Token.Value;
         return order;
     }
-
-    private static Task InTransactionAsync(Shop shop, Func<Task> work) =>
-        shop.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
-        {
-            await using var transaction = await shop.Database.BeginTransactionAsync();
-            await work();
-            await transaction.CommitAsync();
-        });
 
     /// <summary>The options of a context, whose order is in the database.</summary>
     private async Task<DbContextOptions<Shop>> OptionsAsync()

@@ -93,8 +93,10 @@ public abstract partial class FencingSuite
             (await Assert.ThrowsAsync<InvalidOperationException>(() => shop.FenceAsync(handle))).Message);
     }
 
-    [SkippableFact]
-    public async Task SaveChanges_SetToDoWithoutTransactions_HasOneUnderALock()
+    [SkippableTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task SaveChanges_SetToDoWithoutTransactions_HasOneUnderALock(bool synchronous)
     {
         await using var late = new Shop(await OptionsAsync());
         var (first, second) = (await _lock.NextAsync(_key), await _lock.NextAsync(_key));
@@ -102,7 +104,8 @@ public abstract partial class FencingSuite
         await FenceAsync(second, commit: true);
         late.Database.AutoTransactionBehavior = AutoTransactionBehavior.Never;
 
-        await Assert.ThrowsAsync<LockLostException>(() => late.SaveChangesAsync());
+        await Assert.ThrowsAsync<LockLostException>(async () =>
+            _ = synchronous ? late.SaveChanges() : await late.SaveChangesAsync());
     }
 
     [SkippableFact]

@@ -50,19 +50,22 @@ public abstract partial class FencingSuite(Database database, ITestOutputHelper 
         Assert.Equal(0, refused);
     }
 
-    [SkippableFact]
-    public async Task Fence_RaisedAgainByTheSameHold_IsTaken()
+    [SkippableTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Fence_RaisedAgainByTheSameHold_IsTaken(bool synchronous)
     {
         var handle = await _lock.NextAsync(_key);
 
-        await FenceAsync(handle, commit: true);
-        await FenceAsync(handle, commit: true);
+        await FenceAsync(handle, commit: true, synchronous);
+        await FenceAsync(handle, commit: true, synchronous);
 
         var later = await _lock.NextAsync(_key);
-        await FenceAsync(later, commit: false);
-        await FenceAsync(handle, commit: true);
-        await FenceAsync(later, commit: true);
-        var error = await Assert.ThrowsAsync<LockLostException>(() => FenceAsync(handle, commit: true));
+        await FenceAsync(later, commit: false, synchronous);
+        await FenceAsync(handle, commit: true, synchronous);
+        await FenceAsync(later, commit: true, synchronous);
+        var error = await Assert.ThrowsAsync<LockLostException>(
+            () => FenceAsync(handle, commit: true, synchronous));
         Assert.Equal($"Lock '{_key}' is no longer held.", error.Message);
     }
 
@@ -129,11 +132,19 @@ public abstract partial class FencingSuite(Database database, ITestOutputHelper 
 
     private static LockKey NewKey() => $"order-{Interlocked.Increment(ref _keys)}";
 
-    private async Task FenceAsync(ILockHandle handle, bool commit)
+    private async Task FenceAsync(ILockHandle handle, bool commit, bool synchronous = false)
     {
         await using var connection = await database.OpenAsync();
         await using var transaction = await connection.BeginTransactionAsync();
-        await handle.FenceAsync(transaction);
+        if (synchronous)
+        {
+            FenceTable.Default.Raise(transaction, handle.Key, handle.Token);
+        }
+        else
+        {
+            await handle.FenceAsync(transaction);
+        }
+
         if (commit)
         {
             await transaction.CommitAsync();

@@ -26,6 +26,9 @@ public abstract class ReusedContextSuite : IAsyncLifetime
         _locks = new LockClient(_service, time: _clock);
     }
 
+    /// <summary>Whether the tests call the synchronous methods to save, and to begin and commit transactions.</summary>
+    protected virtual bool IsSynchronous => false;
+
     public async Task InitializeAsync()
     {
         Skip.If(_database.WhyMissing is not null, _database.WhyMissing);
@@ -52,7 +55,7 @@ public abstract class ReusedContextSuite : IAsyncLifetime
         await using var handle = isLocked ? await FenceAsync(shop, "2") : null;
         (await ReadAsync(shop, "2")).Late++;
 
-        Assert.Equal(1, await shop.SaveChangesAsync());
+        Assert.Equal(1, await SaveAsync(shop));
     }
 
     [SkippableFact]
@@ -116,9 +119,8 @@ public abstract class ReusedContextSuite : IAsyncLifetime
 
         await using (next is null ? null : await FenceAsync(shop, next))
         {
-            Assert.Throws<LockLostException>(() => shop.SaveChanges());
             await Assert.ThrowsAsync<LockLostException>(() =>
-                inTransaction ? InTransactionAsync(shop, () => shop.SaveChangesAsync()) : shop.SaveChangesAsync());
+                inTransaction ? InTransactionAsync(shop, () => SaveAsync(shop)) : SaveAsync(shop));
         }
 
         await shop.Entry(order).ReloadAsync();
@@ -140,8 +142,10 @@ public abstract class ReusedContextSuite : IAsyncLifetime
         Assert.Equal(2, await SumAsync());
     }
 
-    [SkippableFact]
-    public async Task OutdatedEntity_ChangedUnderAnotherLock_IsRefused()
+    [SkippableTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task OutdatedEntity_ChangedUnderAnotherLock_IsRefused(bool inTransaction)
     {
         await using var shop = new Shop(Options());
         await IncrementAsync(shop, "1");
@@ -150,11 +154,14 @@ public abstract class ReusedContextSuite : IAsyncLifetime
 
         (await ReadAsync(shop, "1")).Late++;
 
-        await Assert.ThrowsAsync<LockLostException>(() => shop.SaveChangesAsync());
+        await Assert.ThrowsAsync<LockLostException>(() =>
+            inTransaction ? InTransactionAsync(shop, () => SaveAsync(shop)) : SaveAsync(shop));
     }
 
-    [SkippableFact]
-    public async Task Orders_ListedUnderOneLock_AreSavedUnderTheirOwn()
+    [SkippableTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Orders_ListedUnderOneLock_AreSavedUnderTheirOwn(bool inTransaction)
     {
         await using var shop = new Shop(Options());
         await using (await FenceAsync(shop, "1"))
@@ -163,7 +170,7 @@ public abstract class ReusedContextSuite : IAsyncLifetime
         }
 
         await IncrementElsewhereAsync("1");
-        await IncrementAsync(shop, "2");
+        await (inTransaction ? InTransactionAsync(shop, () => IncrementAsync(shop, "2")) : IncrementAsync(shop, "2"));
 
         Assert.Equal(2, await SumAsync());
     }
@@ -179,7 +186,7 @@ public abstract class ReusedContextSuite : IAsyncLifetime
 
         (await ReadAsync(shop, "2")).Late++;
 
-        await Assert.ThrowsAsync<LockLostException>(() => shop.SaveChangesAsync());
+        await Assert.ThrowsAsync<LockLostException>(() => SaveAsync(shop));
     }
 
     [SkippableFact]
@@ -207,13 +214,15 @@ public abstract class ReusedContextSuite : IAsyncLifetime
         await IncrementAsync(shop, "1");
         await IncrementElsewhereAsync("1");
         shop.ChangeTracker.Clear();
-        await shop.SaveChangesAsync();
+        await SaveAsync(shop);
 
         // The statement is refused, and so is the commit.
         await Assert.ThrowsAsync<LockLostException>(() => InTransactionAsync(
             shop, () => Assert.ThrowsAsync<LockLostException>(() => shop.Orders.ExecuteDeleteAsync())));
+        await Assert.ThrowsAsync<LockLostException>(() => InTransactionAsync(
+            shop, () => Task.FromResult(Assert.Throws<LockLostException>(() => shop.Orders.ExecuteDelete()))));
         shop.Update(new Order { Id = "1" });
-        await Assert.ThrowsAsync<LockLostException>(() => shop.SaveChangesAsync());
+        await Assert.ThrowsAsync<LockLostException>(() => SaveAsync(shop));
     }
 
     /// <summary>Each step starts or resumes a worker. Half of the workers keep their context, and half return it to a
@@ -244,7 +253,7 @@ public abstract class ReusedContextSuite : IAsyncLifetime
 
             try
             {
-                saved += await shop.SaveChangesAsync();
+                saved += await SaveAsync(shop);
             }
             catch (LockLostException error) when (error.Key == handle.Key && !handle.IsHeld)
             {
@@ -269,13 +278,9 @@ public abstract class ReusedContextSuite : IAsyncLifetime
 
     private static Task<Order> ReadAsync(Shop shop, string id) => shop.Orders.SingleAsync(order => order.Id == id);
 
-    private static Task InTransactionAsync(Shop shop, Func<Task> work) =>
-        shop.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
-        {
-            await using var transaction = await shop.Database.BeginTransactionAsync();
-            await work();
-            await transaction.CommitAsync();
-        });
+    private async Task<int> SaveAsync(Shop shop) => IsSynchronous ? shop.SaveChanges() : await shop.SaveChangesAsync();
+
+    private Task InTransactionAsync(Shop shop, Func<Task> work) => shop.InTransactionAsync(IsSynchronous, work);
 
     private async Task<ILockHandle> FenceAsync(Shop shop, string id)
     {
@@ -288,7 +293,7 @@ public abstract class ReusedContextSuite : IAsyncLifetime
     {
         await using var handle = await FenceAsync(shop, id);
         (await ReadAsync(shop, id)).Late++;
-        await shop.SaveChangesAsync();
+        await SaveAsync(shop);
     }
 
     private async Task IncrementElsewhereAsync(string id)

@@ -59,8 +59,10 @@ public sealed class FusionCacheTests : IDisposable
     }
 
     /// <summary>FusionCache renews nothing, so a computation would outlast its lock.</summary>
-    [Fact]
-    public async Task Lock_OfAClientThatRenewsByHand_IsRenewed()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Lock_OfAClientThatRenewsByHand_IsRenewed(bool isSynchronous)
     {
         var clock = new SimClock();
         using var locks = new LocalLockService(time: clock);
@@ -68,14 +70,24 @@ public sealed class FusionCacheTests : IDisposable
             locks, new() { Acquire = new() { Renewal = Renewal.Manual } }, clock);
         var locker = new FusionCacheLocker(client);
 
-        var held = await locker.AcquireLockAsync("", "", "", "", "answer", Patience, null, default);
+        var held = isSynchronous
+            ? locker.AcquireLock("", "", "", "", "answer", Patience, null, default)
+            : await locker.AcquireLockAsync("", "", "", "", "answer", Patience, null, default);
         for (var i = 0; i < 12; i++)
         {
             clock.Advance(TimeSpan.FromSeconds(5));
         }
 
         Assert.True(((ILockHandle)held!).IsHeld);
-        await locker.ReleaseLockAsync("", "", "", "", "answer", held, null, default);
+        if (isSynchronous)
+        {
+            locker.ReleaseLock("", "", "", "", "answer", held, null, default);
+        }
+        else
+        {
+            await locker.ReleaseLockAsync("", "", "", "", "answer", held, null, default);
+        }
+
         Assert.Equal(LockState.Free, (await locks.GetAsync("answer")).State);
     }
 

@@ -246,6 +246,14 @@ public class CachedLeaseTests : HandleTestBase
         Assert.Single(Service.Releases);
     }
 
+    [Fact]
+    public async Task Dispose_ThatIsSynchronous_GivesBackWhatIsIdle()
+    {
+        await Take(Keeping).ReleaseAsync();
+        Client.Dispose();
+        await Poll.UntilAsync(() => Service.Releases.Count == 1, "the release", TimeSpan.FromMinutes(1));
+    }
+
     /// <summary>The connections of an application may end before its container disposes of the client.</summary>
     [Fact]
     public async Task Application_ThatStops_GivesBackWhatIsIdle_AndKeepsNothingMore()

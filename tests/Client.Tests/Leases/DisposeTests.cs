@@ -8,19 +8,19 @@ public class DisposeTests : HandleTestBase
     [Fact]
     public async Task Acquire_AfterDispose_IsRefused()
     {
-        Client.Dispose();
+        await DisposeOfAsync(Client);
         await Assert.ThrowsAsync<ObjectDisposedException>(() => Client.AcquireAsync(Some.Key).Soon());
         await Assert.ThrowsAsync<ObjectDisposedException>(async () => await Client.TryAcquireAsync(Some.Key));
         Assert.Empty(Service.Acquires);
     }
 
     [Fact]
-    public void LostToken_OfALockHeldAfterDispose_IsCancelledAtTheLocalDeadline()
+    public async Task LostToken_OfALockHeldAfterDispose_IsCancelledAtTheLocalDeadline()
     {
         var handle = Take();
         var token = handle.LostToken;
         Clock.Advance(15);
-        Client.Dispose();
+        await DisposeOfAsync(Client);
         Clock.Advance(Validity - TimeSpan.FromSeconds(5) - TimeSpan.FromTicks(1));
         Assert.Equal([10], SecondsOf(Service.Renewals));
         Assert.False(token.IsCancellationRequested);
@@ -33,7 +33,7 @@ public class DisposeTests : HandleTestBase
     public async Task Handle_HeldAfterDispose_CanBeReleased()
     {
         var handle = Take();
-        Client.Dispose();
+        await DisposeOfAsync(Client);
         Assert.True(await handle.ReleaseAsync());
         Assert.Single(Service.Releases);
     }
@@ -45,7 +45,7 @@ public class DisposeTests : HandleTestBase
         Service.OnAcquire = (_, _) => new(gate.Task);
         var first = Client.AcquireAsync(Some.Key).AsTask();
         var behind = Client.AcquireAsync(Some.Key).AsTask();
-        Client.Dispose();
+        await DisposeOfAsync(Client);
         await Assert.ThrowsAsync<ObjectDisposedException>(() => first.Soon());
         await Assert.ThrowsAsync<ObjectDisposedException>(() => behind.Soon());
         Assert.Equal(Assert.Single(Service.Acquires).Id, Assert.Single(Service.Cancels));
@@ -56,7 +56,7 @@ public class DisposeTests : HandleTestBase
     {
         var handle = Take();
         var waiting = Client.AcquireAsync(Some.Key).AsTask();
-        Client.Dispose();
+        await DisposeOfAsync(Client);
         await Assert.ThrowsAsync<ObjectDisposedException>(() => waiting.Soon());
         Assert.True(handle.IsHeld);
         Assert.True(await handle.ReleaseAsync());
@@ -68,9 +68,36 @@ public class DisposeTests : HandleTestBase
     {
         Service.OnAcquire = (_, _) => new(new AcquireReply(LockOutcome.Unavailable));
         var acquire = Client.AcquireAsync(Some.Key).AsTask();
-        Client.Dispose();
+        await DisposeOfAsync(Client);
         Clock.Advance(0.1);
         await Assert.ThrowsAsync<ObjectDisposedException>(() => acquire.Soon());
         Assert.Single(Service.Acquires);
+    }
+
+    [Fact]
+    public async Task Dispose_DisposesOfWhatTheClientOwns()
+    {
+        var store = new Owned();
+
+        await DisposeOfAsync(new LockClient(Service, time: Clock) { Owned = [store] });
+
+        await store.Disposed.Task.Soon();
+    }
+
+    protected virtual Task DisposeOfAsync(LockClient client)
+    {
+        client.Dispose();
+        return Task.CompletedTask;
+    }
+
+    private sealed class Owned : IAsyncDisposable
+    {
+        public TaskCompletionSource Disposed { get; } = new();
+
+        public ValueTask DisposeAsync()
+        {
+            Disposed.SetResult();
+            return default;
+        }
     }
 }
