@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using LockActors.Client.Orleans;
 using LockActors.Contracts;
 using LockActors.TestKit;
@@ -110,6 +111,36 @@ public sealed class RenewalGrainTests
         _clock.Advance(1);
 
         Assert.Equal([RenewOutcome.Renewed, RenewOutcome.Unavailable], (await replies).Select(reply => reply.Outcome));
+    }
+
+    /// <summary>Release 0.6 sends a batch in the request context of its first holder that has one.</summary>
+    [Fact]
+    public async Task RenewMany_OfRelease06_GivesEachLockOnlyItsHoldersEntriesAndThoseOfFilters()
+    {
+        var seen = new ConcurrentDictionary<string, string>();
+        foreach (var key in new[] { "plain", "ann", "bob" })
+        {
+            var grain = Substitute.For<ILockGrain>();
+            grain.ReturnsForAll(_ =>
+            {
+                seen[key] = string.Join(' ', RequestContext.Entries.Select(static entry => $"{entry.Value}").Order());
+                return new ValueTask<RenewResult>(Renewed);
+            });
+            _runtime.GrainFactory.GetGrain<ILockGrain>(key).Returns(grain);
+        }
+
+        Dictionary<string, object> sender = new() { ["tenant"] = "ann", ["role"] = "admin" };
+        ContextEntries.Add(sender);
+        RequestContext.Set("added", "filter");
+
+        await _grain.RenewManyAsync(
+        [
+            Call("plain", 60),
+            Call("ann", 60) with { Context = sender },
+            Call("bob", 60) with { Context = new() { ["tenant"] = "bob" } },
+        ]);
+
+        Assert.Equal(("filter", "admin ann filter", "bob filter"), (seen["plain"], seen["ann"], seen["bob"]));
     }
 
     private LockGrain CreateHere()

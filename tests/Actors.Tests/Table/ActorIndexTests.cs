@@ -25,6 +25,28 @@ public sealed class ActorIndexTests
         Assert.Empty(Keys("d", ""));
     }
 
+    /// <summary>Only programs of earlier releases call it.</summary>
+    [Fact]
+    public async Task Reclaim_AfterTheStoreLostItsData_RestoresEveryLease()
+    {
+        var clock = new SimClock();
+        var store = new SharedLeaseStore(clock);
+        using var service = new LocalLockService(new() { Store = store }, clock);
+        var grants = new List<LockGrant>();
+        foreach (var key in new[] { "a", "b" })
+        {
+            grants.Add((await service.AcquireAsync(key, Some.LockRequest(1))).Grant!);
+            store[key].LoseData(withFence: true);
+        }
+
+        service.Table.Index.Reclaim();
+
+        await Poll.UntilAsync(
+            () => grants.TrueForAll(grant => store[grant.Key].LastRestored == grant.LeaseId),
+            "the leases",
+            TimeSpan.FromMinutes(1));
+    }
+
     [Fact]
     public void From_ManyKeys_ReadsEachOnceWhileOthersComeAndGo()
     {

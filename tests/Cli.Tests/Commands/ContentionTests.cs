@@ -46,6 +46,7 @@ public sealed class ContentionTests
 
     [Theory]
     [InlineData("", "")]
+    [InlineData(""" "unreachable":["S0"], """, "S0 did not answer or runs an earlier release")]
     [InlineData(""" "outdated":["S1"],"lost":["S2"], """, "S1 runs release 0.7.*\\n.*S2 has crashed")]
     public async Task Contention_WithFamiliesOfRelease07_ShowsNoFailureCounts(string members, string warnings)
     {
@@ -62,6 +63,18 @@ public sealed class ContentionTests
         Assert.Equal(ExitCodes.Ok, code);
         Assert.Matches(@"\na/\* +0ms +3 .* 0 +0 +- +- +-\n", output);
         Assert.Matches(warnings.Length == 0 ? "^$" : warnings, error);
+    }
+
+    [Fact]
+    public async Task Contention_AtAServerOfRelease06_NamesTheReleaseThatItNeeds()
+    {
+        await using var server = new FakeServer(static context => Results.NotFound().ExecuteAsync(context));
+        await server.StartAsync();
+
+        var (code, _, error) = await Called.LockCtlAsync(server.Address, "contention");
+
+        Assert.NotEqual(ExitCodes.Ok, code);
+        Assert.Contains("needs a server of release 0.7 or later", error, StringComparison.Ordinal);
     }
 
     [Fact]

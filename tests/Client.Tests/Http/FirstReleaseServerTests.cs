@@ -30,6 +30,22 @@ public sealed class FirstReleaseServerTests
         Assert.Equal(2, older.Refused);
     }
 
+    [Theory]
+    [InlineData(HttpStatusCode.NotFound)]
+    [InlineData(HttpStatusCode.Forbidden)]
+    public async Task Queries_AtAServerOrProxyWithoutTheirRoutes_FindNothing(HttpStatusCode status)
+    {
+        using var trip = new Trip { On = (_, _, _) => Task.FromResult(new HttpResponseMessage(status)) };
+        using var service = new HttpLockService(
+            new Uri("http://127.0.0.1:1"), new() { CreateHandler = () => trip }, new SimClock());
+        HeldLock[] held = [new("a", Some.Lease(1))];
+        var query = new DeadlockQuery { Request = Some.Request(1), AskedAt = default, Held = held };
+
+        Assert.Empty(await service.FindDeadlockAsync("b", query));
+        Assert.Equal(TimeSpan.Zero, await ((ILeaseDurabilityInfo)service).ReadStoreAgeAsync(default));
+        Assert.Null(await ((IHasStoreFindings)service).ReadFindingsAsync(default));
+    }
+
     private sealed class Older() : DelegatingHandler(new SocketsHttpHandler())
     {
         public int Refused { get; private set; }

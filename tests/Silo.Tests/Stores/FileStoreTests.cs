@@ -33,10 +33,27 @@ public sealed class FileStoreTests
         Assert.Equal(LockOutcome.Busy, (await after.AcquireAsync(Some.Key, Some.LockRequest(2))).Outcome);
         Assert.Equal(RenewOutcome.Renewed, (await after.RenewAsync(Some.Key, grant.LeaseId, grant.Ttl)).Outcome);
 
-        string[] Arguments(int[] ports) =>
-        [
-            "--port", $"{ports[0]}", "--silo-port", $"{ports[1]}", "--gateway-port", $"{ports[2]}",
-            "--Store:Path", folder.PathOf("locks.db"), "--Store:CommandTimeout", "30s",
-        ];
+        string[] Arguments(int[] ports) => ArgumentsOf(folder, ports);
     }
+
+    /// <summary>Such a server claims only the file beside the lease file.</summary>
+    [Fact]
+    public async Task Server_BesideOneOfAnEarlierRelease_DoesNotStart()
+    {
+        await using var folder = new TempFolder();
+        await using var claim = File.Open(
+            folder.PathOf("locks.db-server"), FileMode.Create, FileAccess.Write, FileShare.None);
+
+        using var server = new ChildProcess(
+            Executables.OfThisBuild("LockActors.Silo", ArgumentsOf(folder, FreePorts.Find(3))));
+
+        await server.Process.WaitForExitAsync().Soon();
+        Assert.Contains(server.Lines, static line => line.Contains("another server uses this file"));
+    }
+
+    private static string[] ArgumentsOf(TempFolder folder, int[] ports) =>
+    [
+        "--port", $"{ports[0]}", "--silo-port", $"{ports[1]}", "--gateway-port", $"{ports[2]}",
+        "--Store:Path", folder.PathOf("locks.db"), "--Store:CommandTimeout", "30s",
+    ];
 }
