@@ -20,7 +20,9 @@ public sealed class CatchUpTests : IDisposable
     [InlineData(false, "")]
     [InlineData(true, "")]
     [InlineData(false, $",defaultDatabase=3,{AccessRuleTests.User}")]
-    public async Task Restart_OfEachMasterAsSoonAsItIsSafe_KeepsLocksOfEveryMode(bool keepsData, string words)
+    [InlineData(false, $",{OtherSettings.Words}", OtherSettings.KeyPrefix)]
+    public async Task Restart_OfEachMasterAsSoonAsItIsSafe_KeepsLocksOfEveryMode(
+        bool keepsData, string words, string prefix = "lock:")
     {
         await using var rig = await RedisRig.StartAsync(3, new()
         {
@@ -37,6 +39,12 @@ public sealed class CatchUpTests : IDisposable
             var reply = await service.Table.Get($"{mode}").AcquireAsync(LockRequests.In(mode, Ttl), service, default);
             grants.Add(reply.Grant!);
         }
+
+        // Only a copy brings the fencing counter of a free lock to a restarted master.
+        var ahead = TimeProvider.System.UnixMicroseconds() + 3_600_000_000;
+        var write = LeaseWrites.Of(1) with { Token = new(ahead) };
+        Assert.Equal(StoreOutcome.Done, (await store.PlaceAsync("free", write)).Outcome);
+        await store.RemoveAsync("free", write with { Verb = Engine.StoreVerb.Remove });
 
         foreach (var server in rig.Servers)
         {
@@ -58,10 +66,14 @@ public sealed class CatchUpTests : IDisposable
             Assert.Equal(RenewOutcome.Renewed, (await service.RenewAsync(grant.Key, grant.LeaseId, Ttl)).Outcome);
         }
 
-        await service.TakeAsync("another");
+        Assert.True((await service.TakeAsync("free", wait: LockRequests.Patience)).Token.Value > ahead);
 
         ILeaseStore Open() => rig.Store(
-            options => QuorumRig.CatchingUp(options) with { Masters = [.. options.Masters.Select(one => one + words)] },
+            options => QuorumRig.CatchingUp(options) with
+            {
+                Masters = [.. options.Masters.Select(one => one + words)],
+                KeyPrefix = prefix,
+            },
             log: _log);
     }
 

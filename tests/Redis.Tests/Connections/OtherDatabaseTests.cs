@@ -31,16 +31,11 @@ public sealed class OtherDatabaseTests : StoreListingSuite
         Assert.True((await Rig.Service(OpenStore()).AcquireAsync("k", LockRequests.In(mode))).IsGranted);
 
         var server = (await Rig.PlainAsync()).Multiplexer.GetServers()[0];
-        var keys = await server.KeysAsync(5).ToListAsync();
+        var keys = await server.KeysAsync(OtherSettings.Database).ToListAsync();
         Assert.Equal(0, await server.DatabaseSizeAsync(0));
         Assert.NotEmpty(keys);
-        Assert.All(keys, static key => Assert.Contains("Shop[1]/", $"{key}", StringComparison.Ordinal));
+        Assert.All(keys, static key => Assert.Contains(OtherSettings.KeyPrefix, $"{key}", StringComparison.Ordinal));
     }
 
-    protected override ILeaseStore OpenStore() => Rig.Store(
-        static options => options with
-        {
-            Masters = [$"{options.Masters[0]},defaultDatabase=5"],
-            KeyPrefix = "Shop[1]/",
-        });
+    protected override ILeaseStore OpenStore() => Rig.Store(OtherSettings.Apply);
 }

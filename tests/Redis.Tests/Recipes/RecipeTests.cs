@@ -1,5 +1,6 @@
 using LockActors.Redis.Recipes;
 using LockActors.TestKit;
+using StackExchange.Redis.KeyspaceIsolation;
 
 namespace LockActors.Redis.Tests;
 
@@ -26,6 +27,31 @@ public sealed class RecipeTests
         Assert.Equal(new OrderedWriteResult(false, successor.Token.Value), late);
         Assert.True((await fenced.WriteAsync("fenced", "successor again", successor.Token)).IsWritten);
         Assert.Equal("successor again", await fenced.ReadAsync("fenced"));
+    }
+
+    [RedisFact]
+    public async Task Recipes_OnAnotherDatabaseWithAKeyPrefix_ReadAndWriteOnlyThere()
+    {
+        await using var rig = await RedisRig.StartAsync();
+        var server = (await rig.PlainAsync()).Multiplexer.GetServers()[0];
+        await rig.Server.AskAsync("FLUSHALL");
+        var database = (await rig.OtherDatabaseAsync()).WithKeyPrefix(OtherSettings.KeyPrefix);
+        var (fenced, timestamped) = (new FencedWrite(database), new TimestampedWrite(database));
+        var cache = new SharedCache(rig.Service(OtherSettings.Apply), database);
+        var queue = new WriteQueue(database, "q");
+
+        await fenced.WriteAsync("fenced", "a", new FencingToken(1));
+        await timestamped.WriteAsync("timestamped", "b", 1);
+        await cache.GetOrCreateAsync("cached", static _ => Task.FromResult("c"), Minute);
+        await queue.EnqueueAsync("d");
+
+        Assert.Equal(("a", "b"), (await fenced.ReadAsync("fenced"), await timestamped.ReadAsync("timestamped")));
+        Assert.Equal("c", await new FirstWrite(database).ReadAsync("cache:cached"));
+        Assert.Equal(1, await queue.DrainAsync(new FencingToken(1), static (_, _, _) => Task.CompletedTask));
+        Assert.Equal(0, await server.DatabaseSizeAsync(0));
+        Assert.All(
+            await server.KeysAsync(OtherSettings.Database).ToListAsync(),
+            static key => Assert.Contains(OtherSettings.KeyPrefix, $"{key}", StringComparison.Ordinal));
     }
 
     [RedisFact]

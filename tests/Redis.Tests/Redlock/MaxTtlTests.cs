@@ -94,6 +94,21 @@ public sealed class MaxTtlTests
         Assert.All(warnings, line => Assert.Contains(warning!, line, StringComparison.Ordinal));
     }
 
+    [RedisFact]
+    public async Task Instance_WithOtherSettings_ComparesOnlyWithThoseThatShareThem()
+    {
+        await using var rig = await RedisRig.StartAsync(masters: 3);
+        var log = new LogLines(LogLevel.Warning);
+        var own = OtherSettings.Apply(OptionsOf(rig));
+        await ConnectAsync(rig.Store(_ => own with { MaxTtl = TimeSpan.FromMinutes(7) }));
+        await ConnectAsync(rig.Store(_ => own with { KeyPrefix = "lock:" }));
+        await ConnectAsync(rig.Store(_ => OptionsOf(rig) with { KeyPrefix = own.KeyPrefix }));
+
+        await ConnectAsync(rig.Store(_ => own, log: log));
+
+        Assert.Single(log.All, static line => line.Contains("MaxTtl is", StringComparison.Ordinal));
+    }
+
     /// <summary>Each master's refusal says that it has just restarted, once that master has been asked.</summary>
     private static Task ConnectAsync(ILeaseStore store) => Poll.UntilAsync(
         async () => (await store.PlaceAsync(Key, LeaseWrites.Of(1))).Cause is { } cause

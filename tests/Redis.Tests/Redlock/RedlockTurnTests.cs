@@ -42,6 +42,21 @@ public sealed class RedlockTurnTests
     }
 
     [RedisFact]
+    public async Task Lock_WithOtherSettings_IsLeftToAWaitingProcessToo()
+    {
+        await using var rig = await RedisRig.StartAsync(masters: 3);
+        var store = rig.Store(static options => OtherSettings.Apply(options) with { TakeTurns = true });
+        using var busy = new LocalLockService(new LocalLockOptions { Store = store }, _clock);
+        var waiting = rig.Service(OtherSettings.Apply);
+
+        var next = await QueueAfterThreeSecondsAsync(
+            busy, () => AskInVainAsync(rig, waiting, OtherSettings.Database, OtherSettings.KeyPrefix));
+
+        await waiting.TakeAsync(Key, wait: LockRequests.Patience);
+        Assert.False(next.IsCompleted);
+    }
+
+    [RedisFact]
     public async Task Lock_WithoutTakeTurns_GoesToTheNextLocalWaiter()
     {
         await using var rig = await RedisRig.StartAsync(masters: 3);
@@ -101,15 +116,21 @@ public sealed class RedlockTurnTests
     }
 
     /// <summary>Lets another process be refused, and keeps its note from expiring on a slow machine.</summary>
-    private static Task AskInVainAsync(RedisRig rig, LocalLockService other) => Poll.UntilAsync(
-        async () =>
-        {
-            Assert.Equal(LockOutcome.Busy, (await other.TryAsync(Key)).Outcome);
-            var kept = rig.Servers.Select(static master => master.AskAsync("PEXPIRE {lock:busy}:wanted 600000"));
-            return (await Task.WhenAll(kept)).All(static reply => reply.EndsWith('1'));
-        },
-        "the note of the refused acquire",
-        LockRequests.Patience);
+    private static async Task AskInVainAsync(
+        RedisRig rig, LocalLockService other, int database = 0, string prefix = "lock:")
+    {
+        var masters = await Task.WhenAll(Enumerable.Range(0, 3).Select(rig.PlainAsync));
+        await Poll.UntilAsync(
+            async () =>
+            {
+                Assert.Equal(LockOutcome.Busy, (await other.TryAsync(Key)).Outcome);
+                var kept = masters.Select(master => master.Multiplexer.GetDatabase(database)
+                    .KeyExpireAsync($"{{{prefix}busy}}:wanted", TimeSpan.FromMinutes(10)));
+                return !(await Task.WhenAll(kept)).Contains(false);
+            },
+            "the note of the refused acquire",
+            LockRequests.Patience);
+    }
 
     /// <summary>Takes the lock twice in a row, which begins a turn.</summary>
     private static async Task<LockGrant> TakeAgainAsync(LocalLockService busy)

@@ -42,6 +42,20 @@ public sealed class ReplicaTests : IAsyncLifetime
         }
     }
 
+    /// <summary>These writes have a connection of their own.</summary>
+    [RedisFact]
+    public async Task Grant_WithOtherSettings_IsInTheirDatabaseOnTheReplica()
+    {
+        var service = _rig.Service(static options => OtherSettings.Apply(options) with { Replicas = 1 }, masters: 1);
+        var replica = await _rig.OtherDatabaseAsync(1);
+
+        var grant = await service.TakeAsync(Key);
+
+        Assert.Equal(
+            grant.LeaseId.Reveal(),
+            await replica.StringGetAsync($"{OtherSettings.KeyPrefix}{Key}", CommandFlags.DemandReplica));
+    }
+
     [RedisFact]
     public async Task Replica_ThatDoesNotAnswer_StopsGrantsAndRenewals()
     {

@@ -67,6 +67,23 @@ public sealed class LeaseCachingTests
         Assert.Equal(LockOutcome.Granted, (await WhileTimePassesAsync(trying, otherClock)).Outcome);
     }
 
+    [RedisTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Recall_InAnotherDatabaseAndWithOtherPrefixes_IsHeard(bool revokes)
+    {
+        await using var rig = await RedisRig.StartAsync();
+        using var service = Service(await ListeningAsync(rig, OtherSettings.Apply), _clock);
+        await using var client = new LockClient(service, time: _clock);
+        await UseAsync(client, times: 4, Keeping);
+        Assert.True(Holder(service)!.Kept);
+        var other = rig.Service(OtherSettings.Apply);
+
+        await (revokes ? other.RevokeAsync(Key).AsTask() : (Task)other.TryAsync(Key));
+
+        await Poll.UntilAsync(() => Holder(service) is null, "the recall", LockRequests.Patience / 2);
+    }
+
     [RedisFact]
     public async Task Revoke_ThroughAnotherProcess_RecallsACachedLease()
     {
@@ -148,9 +165,10 @@ public sealed class LeaseCachingTests
 
     private static HolderSnapshot? Holder(LocalLockService service) => service.Table.Get(Key).Snapshot(false).Holder;
 
-    private static async Task<ILeaseStore> ListeningAsync(RedisRig rig)
+    private static async Task<ILeaseStore> ListeningAsync(
+        RedisRig rig, Func<RedisLeaseOptions, RedisLeaseOptions>? change = null)
     {
-        var store = rig.Store();
+        var store = rig.Store(change);
         await store.WarmAsync();
         await Poll.UntilAsync(((ILeaseRecallChannel)store).Listen, "the subscription", LockRequests.Patience);
         return store;
