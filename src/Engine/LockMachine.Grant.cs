@@ -224,32 +224,18 @@ public sealed partial class LockMachine
         if (!_holders.Limits.Accept(waiter.Request))
         {
             Refuse(waiter, OtherLimit(_holders.Limits.Fixed, waiter.Request));
+            return;
         }
-        else if (RecordsHolders)
-        {
-            JoinRecorded(waiter, Admit(waiter, Now));
-        }
-        else
-        {
-            ExtendValidity(waiter, Admit(waiter, Now));
-        }
-    }
 
-    /// <summary>Answers a new holder once the store has it, or at once if it is a reader of a hot lock.</summary>
-    private void JoinRecorded(Waiter waiter, Holder holder)
-    {
-        var recorder = Recorder!;
+        var holder = Admit(waiter, Now);
         var asked = new RenewalRequest(waiter.Call, waiter.Request.Ttl, holder.Lease, waiter.Id, waiter.Caller);
         if (waiter.Request.Mode == LockMode.Shared)
         {
-            recorder.OnReaderJoined(Now);
+            Recorder?.OnReaderJoined(Now);
         }
 
-        if (recorder.Defers(holder.Lease) && !MustPoll && TryExtendValidity(asked))
+        if (TryAnswerWithoutWrite(asked, holder))
         {
-            holder.RecordedUntil = Now + holder.ValidFor;
-            holder.IsUnrecorded = true;
-            recorder.OnChanged(holder);
             Discard(waiter);
         }
         else
@@ -259,7 +245,27 @@ public sealed partial class LockMachine
         }
     }
 
-    /// <summary>Turns the holders that could not be recorded back into waiters, at their queue positions.</summary>
+    /// <summary>Answers a new holder from the remaining time of the lease. If the store records holders, that is
+    /// allowed only for a reader of a hot lock.</summary>
+    private bool TryAnswerWithoutWrite(in RenewalRequest asked, Holder holder)
+    {
+        if (Recorder?.Defers(holder.Lease) == false || MustPoll || !TryExtendValidity(asked))
+        {
+            return false;
+        }
+
+        if (Recorder is { } recorder)
+        {
+            holder.RecordedUntil = Now + holder.ValidFor;
+            holder.IsUnrecorded = true;
+            recorder.OnChanged(holder);
+        }
+
+        return true;
+    }
+
+    /// <summary>Turns the new holders that still wait for their write back into waiters, at their queue positions.
+    /// </summary>
     /// <param name="isFailure">Whether the store has failed, so that a try-acquire ends.</param>
     private void UndoJoins(bool isFailure)
     {
@@ -272,7 +278,7 @@ public sealed partial class LockMachine
             }
 
             var holder = _holders.Find(call.Holder)!;
-            Recorder!.OnEnded(holder, EndReason.Dropped);
+            Recorder?.OnEnded(holder, EndReason.Dropped);
             _holders.Remove(holder);
             if (isFailure)
             {

@@ -12,8 +12,7 @@ internal readonly record struct RenewalRequest(
     /// it must start again.</summary>
     public (LockRequest Request, LeaseId NewLease)? Reentry { get; init; }
 
-    /// <summary>For a new holder that has yet to be recorded: its waiter, which returns to the queue if that fails.
-    /// </summary>
+    /// <summary>For a new holder that waits for its write: its waiter, which can return to the queue.</summary>
     public Waiter? Joining { get; init; }
 
     /// <summary>For the resume of a saved lock: the holder's new name, and the limit of its semaphore.</summary>

@@ -31,13 +31,13 @@ internal struct PendingRenewals
 
     public RenewalRequest[] TakeAll() => _calls.Take(all: true);
 
-    /// <summary>Removes and returns the calls of the holders that have yet to be recorded.</summary>
+    /// <summary>Removes and returns the calls of the new holders that have not been answered yet.</summary>
     public List<RenewalRequest> TakeJoins(in Holders holders)
     {
         var joining = new HashSet<LeaseId>();
         foreach (ref readonly var call in _calls.All)
         {
-            if (call.Joining is not null && holders.Find(call.Holder) is not null)
+            if (call.Joining is not null && holders.Find(call.Holder) is { HasValidity: false })
             {
                 joining.Add(call.Holder);
             }
