@@ -1,6 +1,6 @@
 using LockActors.TestKit;
 
-namespace LockActors.Engine.Tests;
+namespace LockActors.Engine.Tests.Histories;
 
 /// <summary>A seeded history of a key with three activations at once. Clients call any of them, also with leases that
 /// have ended. Activations crash, and store calls fail and arrive late.</summary>
