@@ -92,7 +92,12 @@ run_project() { # PROJECT COUNT FILTER
   printf '[%2d/%d] %-20s %s in %d s%s\n' "$(wc -l <"$results/ended")" "$2" "$1" "$(summary "$results/$1.trx")" \
     "$SECONDS" "$(cd "$results/running" && printf '%s' "$(ls -m)" | sed 's/^./; still running: &/')"
   ((code == 0)) || tell_failures "$log"
-  [[ -f $results/$1.trx ]] || ((code == 0)) || echo "$1 ended with exit code $code" >>"$results/broken"
+  ((code == 0)) || has_failed_test "$results/$1.trx" || echo "$1 ended with exit code $code" >>"$results/broken"
+}
+
+# The results of a run that has hung or crashed list only the tests that had ended.
+has_failed_test() { # TRX
+  [[ -f $1 && $(attribute "$1" executed) != "$(attribute "$1" passed)" ]]
 }
 
 test_project() { # PROJECT FILTER [OPTION...]
@@ -155,7 +160,7 @@ count_tests() {
   describe_results NotExecuted | cut -f 2 | sort | uniq -c | sed -E 's/^ *([0-9]+) /Skipped \1: /'
   if [[ -f $results/broken ]]; then
     while read -r project; do
-      fail "$project without a result"
+      fail "$project without a complete result"
     done <"$results/broken"
   fi
 }
