@@ -27,6 +27,9 @@ internal sealed record StoreAddress(string Source, IReadOnlyList<string> Address
     /// <summary>When a recently restarted Redlock master votes again; null for the default.</summary>
     public YoungMasters? YoungMasters { get; init; }
 
+    /// <inheritdoc cref="StoreWarningLogger.OmitsMaxTtlWarning"/>
+    public bool OmitsMaxTtlWarning { get; init; }
+
     /// <summary>What is named instead of a Redlock quorum; null for a quorum, or an address that is invalid.</summary>
     public string? WhyNoQuorum => Addresses switch
     {
@@ -147,7 +150,10 @@ internal sealed record StoreAddress(string Source, IReadOnlyList<string> Address
         var options = RedisOptions(use);
         try
         {
-            var log = new StoreWarningLogger(session, takesLocks: use == StoreAccessKind.Lock);
+            var log = new StoreWarningLogger(session, takesLocks: use == StoreAccessKind.Lock)
+            {
+                OmitsMaxTtlWarning = OmitsMaxTtlWarning,
+            };
             var store = RedisLeaseStores.Create(options, session.Time, log);
             session.Store = store.ToString();
             return new DirectStoreBackend(

@@ -11,6 +11,9 @@ internal sealed class StoreWarningLogger(Session session, bool takesLocks = fals
     /// <summary>A variable, so that one line of a crontab serves all its jobs.</summary>
     private const string AllowEvictionVariable = "LOCKCTL_ALLOW_EVICTION";
 
+    /// <summary>Whether to omit the warning that a quorum's processes have another <c>MaxTtl</c>.</summary>
+    public bool OmitsMaxTtlWarning { get; init; }
+
     public ILogger CreateLogger(string categoryName) => this;
 
     public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
@@ -50,6 +53,7 @@ internal sealed class StoreWarningLogger(Session session, bool takesLocks = fals
 
         // lockctl status lists these findings.
         "MemoryLow" or "CannotServe" or "AccessLimited" => false,
+        "MaxTtlDiffers" => !OmitsMaxTtlWarning,
         "MayEvict" => takesLocks && session.Variable(AllowEvictionVariable)?.Trim() is not ("1" or "true"),
         "KeysEvicted" or "BehindShardingProxy" => takesLocks,
         _ => true,

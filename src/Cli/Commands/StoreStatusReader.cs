@@ -7,14 +7,22 @@ namespace LockActors.Cli.Commands;
 internal static class StoreStatusReader
 {
     private const string Check = "store";
+    private const int MaxTtlDiffersEvent = 2020;
 
     public static async Task<ServerStatus> ReadAsync(Session session, StoreAddress store)
     {
         try
         {
-            var backend = store.Open(session, StoreAccessKind.Check);
+            var backend = (store with { OmitsMaxTtlWarning = store.MaxTtl is null })
+                .Open(session, StoreAccessKind.Check);
             await using var disposal = backend.ConfigureAwait(false);
-            return await ReadAsync(backend, session.Time).ConfigureAwait(false);
+            var status = await ReadAsync(backend, session.Time).ConfigureAwait(false);
+
+            // This command grants no lock, so its default MaxTtl endangers none. The difference matters only as a
+            // reason why masters seem to have no vote.
+            return store.MaxTtl is null && status is { IsReady: true, Findings: { } findings }
+                ? status with { Findings = [.. findings.Where(static one => one.EventId != MaxTtlDiffersEvent)] }
+                : status;
         }
         catch (LockUnavailableException error)
         {

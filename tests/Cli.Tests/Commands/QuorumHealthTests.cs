@@ -46,6 +46,32 @@ public sealed class QuorumHealthTests
         Assert.Equal(ExitCodes.NoServer, strict.Code);
     }
 
+    /// <summary>With release 0.7, a script that polled such a quorum passed from its second call on.</summary>
+    [RedisFact]
+    public async Task Strict_WithoutMaxTtl_AcceptsThatOfTheApplications()
+    {
+        await using var quorum = await Quorum.StartAsync();
+        await quorum.InitAsync();
+        await quorum.RecordMaxTtlAsync();
+
+        var unset = await quorum.LockCtlAsync("status", "--strict");
+        var different = await quorum.LockCtlAsync("status", "--strict", "--max-ttl", "10m");
+
+        Assert.Equal((ExitCodes.Ok, ""), (unset.Code, unset.Error));
+        Assert.Equal(ExitCodes.UnfitStore, different.Code);
+    }
+
+    [RedisFact]
+    public async Task Status_WithoutMaxTtl_NamesThatOfTheApplications_WhileMastersSeemToHaveNoVote()
+    {
+        await using var quorum = await Quorum.StartAsync();
+        await quorum.RecordMaxTtlAsync();
+
+        var status = await quorum.LockCtlAsync("status");
+
+        Assert.Contains("MaxTtl is 10m here", status.Output, StringComparison.Ordinal);
+    }
+
     [RedisFact]
     public async Task Client_OnNewMasters_IsDegradedUntilTheyVote()
     {
