@@ -41,18 +41,20 @@ public sealed class OutageTests
     {
         await using var server = await Server.StartAsync();
         using var run = Started.LockCtl(
-            server.Address, "run", "k", "--ttl", "2s", "--", "sh", "-c", "echo up; exec sleep 100");
+            server.Address, "run", "k", "--ttl", "2s", "--", "sh", "-c", "echo up >&2; echo up; exec sleep 100");
         Assert.Equal("up", await run.ReadLineAsync());
 
         await server.KillAsync();
 
         Assert.Equal(ExitCodes.Lost, await run.ExitCodeAsync());
-        var lines = (await run.Error).TrimEnd('\n').Split('\n');
+
+        // A server that has just started can be so slow that the acquire reports a retry.
+        string[] lines = [.. (await run.Error).TrimEnd('\n').Split('\n').SkipWhile(line => line != "up").Skip(1)];
         Assert.Contains("lockctl: lock 'k' is lost: stopping the command", lines);
 
         // A machine that stands still after the kill leaves no time to try a renewal.
         Assert.InRange(lines.Count(line => line.Contains("cannot be renewed", StringComparison.Ordinal)), 0, 1);
-        Assert.InRange(lines.Length, 2, 3);
+        Assert.True(lines.Length is 2 or 3, await run.Error);
     }
 
     [Fact]
