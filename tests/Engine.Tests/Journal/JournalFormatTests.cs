@@ -27,6 +27,25 @@ public class JournalFormatTests
             Ending + Holder + Commit, JournalFormat.Write([holder], [LeaseId.FromBits(Guid.Parse(Ended))], commit));
     }
 
+    [Fact]
+    public void Text_WithMixedLimits_IsReadAndWrittenUnchanged()
+    {
+        const string Text = $"H {Ended} 55555555555555555555555555555555  4710 0 30000 30000 0 \nM {Ended}\n" + Commit;
+
+        var holder = Assert.Single(JournalFormat.ReadHolders(Text)!);
+
+        Assert.True(holder.MixesLimits);
+        Assert.Equal(Text, JournalFormat.Write([holder], [], JournalFormat.ReadLastCommit(Text)!.Value));
+    }
+
+    [Fact]
+    public void Journal_WithoutHolders_MayLackUpgradeableReadersToo()
+    {
+        var ofAHotLock = JournalFormat.ReadLastCommit(Commit)!.Value with { LacksOnlyReaders = true };
+
+        Assert.False(StoredJournal.WithoutHolders(ofAHotLock, TimeSpan.FromSeconds(5)).Commit.LacksOnlyReaders);
+    }
+
     [Theory]
     [InlineData("")]
     [InlineData(Earlier + Holder)]

@@ -67,6 +67,19 @@ public class HotReadLockTests
         Assert.Equal(AnswerKind.Granted, _key.Ask(next, rig => rig.Acquire(4)));
     }
 
+    /// <summary>The stored journal still says that it is complete, so a crash would lose an unrecorded reader.
+    /// </summary>
+    [Fact]
+    public void Reader_OfALockThatBecameHotDuringAWrite_WaitsForTheStore()
+    {
+        _key.Now += TimeSpan.FromSeconds(0.2);
+        _key.Run(_first, rig => rig.Expire());
+        Assert.All(Enumerable.Range(200, 100), request => Assert.Empty(_first.Read(request)));
+        _first.AnswerFrom(_key.Store);
+
+        Assert.Empty(_first.Read(2));
+    }
+
     [Fact]
     public void Reader_DuringTheWriteThatCompletesTheRecord_WaitsForTheStore()
     {
