@@ -21,7 +21,7 @@ public sealed record LocalLockOptions
     public TimeSpan LongWaitThreshold { get; init; } = LongWaitLog.DefaultThreshold;
 
     /// <summary>Whether the metrics of grants, waits, holds and failed requests have the tag <c>lock.family</c>, with
-    /// up to 100 values such as <c>orders/*</c>. Default: false.</summary>
+    /// up to 150 values such as <c>orders/*</c>. Default: false.</summary>
     public bool TagMetricsWithKeyFamily { get; init; }
 
     /// <summary>The store for leases. Default: the <see cref="ILeaseStore"/> that the application registered (for

@@ -32,7 +32,7 @@ public sealed class LockGrainOptions
     public TimeSpan LongWaitThreshold { get; set; } = LongWaitLog.DefaultThreshold;
 
     /// <summary>Whether the metrics of grants, waits, holds and failed requests have the tag <c>lock.family</c>, with
-    /// up to 100 values such as <c>orders/*</c>. Default: false.</summary>
+    /// up to 150 values such as <c>orders/*</c>. Default: false.</summary>
     public bool TagMetricsWithKeyFamily { get; set; }
 
     /// <summary>The store for leases. Default: the registered <see cref="ILeaseStore"/> (see <c>StoreIn</c> and

@@ -46,6 +46,21 @@ public sealed class FamilyTagTests : IDisposable
         Assert.Equal(KeyShapes.Spelled.Select(static each => each.Family).Distinct().Order(), _tags.Order());
     }
 
+    /// <summary>An alert may name the tag of a lock that is taken once a night.</summary>
+    [Theory]
+    [InlineData("shop:{name}:7", 32)]
+    [InlineData("nightly-{name}", 32)]
+    [InlineData("{name}/7/lock", 32)]
+    [InlineData("{name}/7", 100)]
+    public async Task Families_ThatAreFew_HaveTheTagsOfRelease07AtOnce(string shape, int count)
+    {
+        string[] keys = [.. Enumerable.Range(0, count).Select(_ => KeyShapes.KeyOf(shape, _random))];
+
+        await UseAsync(keys, times: 1);
+
+        Assert.Equal(keys.Select(static key => key.Replace('7', '*')).Order(), _tags.Order());
+    }
+
     [Fact]
     public async Task Names_OfAllShapes_ShareOneTagEachAndLeaveRoom()
     {
@@ -60,17 +75,18 @@ public sealed class FamilyTagTests : IDisposable
     }
 
     [Fact]
-    public async Task Names_ThatRecurAmongMany_GetNoTag()
+    public async Task Names_ThatRecurAfterManyOthers_GetNoTag()
     {
         await UseAsync([.. Enumerable.Range(0, 40).Select(_ => KeyShapes.KeyOf("import_{name}", _random))], times: 60);
 
-        Assert.Equal(("import_*", 4), (_last, _tags.Count));
+        Assert.Equal(("import_*", 33), (_last, _tags.Count));
     }
 
     [Fact]
-    public async Task Families_ThatRecurAmongFew_GetTheirOwnTags()
+    public async Task Families_ThatRecurAmongFewAfterTheFirstHundred_GetTheirOwnTags()
     {
         string[] kinds = ["orders", "carts", "stock", "users", "mails", "reports"];
+        await UseAsync(["{name}"], times: 100);
         await UseAsync(kinds.Select(static kind => $"shop:{kind}:7"), times: 60);
 
         foreach (var kind in kinds)
@@ -87,11 +103,11 @@ public sealed class FamilyTagTests : IDisposable
     }
 
     [Fact]
-    public async Task Families_BeyondTheFirstHundred_AreOther()
+    public async Task Families_BeyondTheCapacity_AreOther()
     {
-        await UseAsync(["{name}/{name}/7"], times: 150);
+        await UseAsync(["{name}/{name}/7"], times: 200);
 
-        Assert.Equal(("(other)", 101), (_last, _tags.Count));
+        Assert.Equal(("(other)", 151), (_last, _tags.Count));
     }
 
     /// <returns>The tag of the last grant.</returns>

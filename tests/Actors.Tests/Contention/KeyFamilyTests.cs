@@ -26,6 +26,10 @@ public sealed class KeyFamilyTests
     [InlineData("users/ann@example.com*/cart", "users/*/cart")]
     [InlineData("wallet/dkRtWqPzHmAxYbNcFeGu/nonce", "wallet/*/nonce")]
     [InlineData("SQLServerBackup/GetUserById/7", "SQLServerBackup/GetUserById/*")]
+    [InlineData("SyncCRMToERP", "SyncCRMToERP")]
+    [InlineData("ExportPDFToAWS/7", "ExportPDFToAWS/*")]
+    [InlineData("EC2ToS3/7", "EC2ToS3/*")]
+    [InlineData("jobs/ExportPDFReportToAWSBucket/7", "jobs/ExportPDFReportToAWSBucket/*")]
     [InlineData("S3UploadCoordinator/7", "S3UploadCoordinator/*")]
     [InlineData("job:7:https://example.com/a", "job:*:https://*")]
     public void Key_IsInItsFamily(string key, string family) => Assert.Equal(family, KeyFamily.Of(key));

@@ -10,10 +10,14 @@ internal static class IdRecognizer
     private const int ShortestHash = 8;
     private const int LeastDisorder = 6;
 
+    /// <summary>A shorter word may be a name with acronyms, such as <c>EC2ToS3</c>.</summary>
+    private const int ShortestRandomWord = 16;
+
     /// <summary>The most disorder of a word that has one number, such as <c>run12b</c>.</summary>
     private const int DisorderOfANumber = 4;
 
     private static readonly SearchValues<char> HexDigits = SearchValues.Create("0123456789abcdefABCDEF");
+    private static readonly SearchValues<char> Vowels = SearchValues.Create("aeiouyAEIOUY");
 
     /// <summary>Whether text has no digit and no other sign of an id.</summary>
     public static bool IsAbsent(ReadOnlySpan<char> text) => Count(text) is (0, var capitals, var marks)
@@ -97,13 +101,31 @@ internal static class IdRecognizer
             }
 
             disorder += hasSmall ? capitalPairs : 0;
-            if (disorder > tolerated || (disorder >= LeastDisorder && disorder * 3 >= end - start))
+            var word = text[start..end];
+            if (disorder > tolerated
+                || (word.Length >= ShortestRandomWord && disorder * 3 >= word.Length && !IsPronounceable(word)))
             {
                 return start;
             }
         }
 
         return -1;
+    }
+
+    /// <summary>Whether a word consists of acronyms and of parts with a vowel, as <c>ExportPDFToAWS</c> does.</summary>
+    private static bool IsPronounceable(ReadOnlySpan<char> word)
+    {
+        for (int start = 0, end; start < word.Length; start = end)
+        {
+            var small = word[(start + 1)..].IndexOfAnyExceptInRange('a', 'z');
+            end = small < 0 ? word.Length : start + 1 + small;
+            if (char.IsAsciiDigit(word[start]) || (end - start > 1 && !word[start..end].ContainsAny(Vowels)))
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     /// <summary>Counts the characters that may belong to an id. This one pass decides most segments.</summary>

@@ -4,20 +4,23 @@ using LockActors.Monitoring;
 namespace LockActors.Actors.Monitoring;
 
 /// <summary>The values of the metric tag <c>lock.family</c>. Each value adds time series, so a process has at most
-/// 100. Thread-safe.</summary>
-/// <remarks>A tag cannot be taken back, and a name is known to be an id only after many others. So a family that has
-/// several similar ones is on probation: it shares their pattern until it has recurred while they remained few.
-/// </remarks>
+/// 150. Thread-safe.</summary>
+/// <remarks>A tag cannot be taken back, and a name is known to be an id only after many others. So once tags are
+/// scarce, a family that has several similar ones is on probation: it shares their pattern until it has recurred while
+/// they remained few.</remarks>
 internal sealed class KeyFamilyTags
 {
-    private const int Capacity = 100;
+    private const int Capacity = 150;
     private const string Other = "(other)";
 
-    /// <summary>How many values of a part get a tag at once.</summary>
+    /// <summary>How many families get a tag without a probation, as in release 0.7. Alerts may name them.</summary>
+    private const int TrustedFamilies = 100;
+
+    /// <summary>After those, how many values of a part get a tag at once.</summary>
     private const int TrustedValues = 3;
 
-    /// <summary>How many families of a single word, such as <c>orders/*</c>, get a tag at once.</summary>
-    private const int TrustedWords = 50;
+    /// <summary>After those, how many families of one word, such as <c>orders/*</c>, get a tag at once.</summary>
+    private const int TrustedWords = 20;
 
     private const int EventsOfProbation = 100;
 
@@ -53,7 +56,8 @@ internal sealed class KeyFamilyTags
         var parts = KeyFamilyPart.FindIn(family, stackalloc KeyFamilyPart[KeyFamilyPart.MaxCount]);
         _variety.Add(family, parts);
         var (part, values) = _variety.MostVaried(family, parts);
-        if (values <= KeyPartValueCounter.MaxConstants && PassesProbation_NeedsLock(family))
+        if (values <= KeyPartValueCounter.MaxConstants
+            && (_tags.Count < TrustedFamilies || PassesProbation_NeedsLock(family)))
         {
             return Add_NeedsLock(family);
         }
