@@ -24,6 +24,22 @@ internal static class HistoryHandOver
             }
         }
 
+        return StartAsync(silo, grains);
+    }
+
+    /// <summary>Hands over what the silo has counted while its grains were migrating.</summary>
+    /// <param name="begun">The result of <see cref="BeginAsync"/>. If that fails, no further call is made.</param>
+    public static async Task FinishAsync(Task begun, LockGrainServices silo, IGrainFactory grains)
+    {
+        await begun.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (begun.IsCompletedSuccessfully)
+        {
+            await StartAsync(silo, grains).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private static Task StartAsync(LockGrainServices silo, IGrainFactory grains)
+    {
         var running = BackgroundWork.Detach(() => Task.Run(() => RunAsync(silo, grains)));
         BackgroundWork.Watch(running, silo.Log.HistoryNotHandedOver);
         return running;

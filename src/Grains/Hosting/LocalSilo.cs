@@ -11,7 +11,7 @@ internal sealed class LocalSilo(IServiceProvider services, ISiloStatusOracle sta
 
     private readonly Lock _gate = new();
     private readonly List<Task> _releases = [];
-    private Task _handOver = Task.CompletedTask;
+    private Task? _handOver;
 
     public bool LeasesOutliveProcess => Silo.Table.Store.IsDurable;
 
@@ -35,7 +35,7 @@ internal sealed class LocalSilo(IServiceProvider services, ISiloStatusOracle sta
             nameof(LocalSilo),
             ServiceLifecycleStage.ApplicationServices,
             static _ => Task.CompletedTask,
-            cancellationToken => WaitBrieflyAsync(_handOver, cancellationToken));
+            FinishHandOverAsync);
         lifecycle.Subscribe(nameof(LocalSilo), ServiceLifecycleStage.Active, ResolveAsync, BeginLeavingAsync);
     }
 
@@ -70,6 +70,12 @@ internal sealed class LocalSilo(IServiceProvider services, ISiloStatusOracle sta
 
         return Task.CompletedTask;
     }
+
+    private Task FinishHandOverAsync(CancellationToken cancellationToken) => _handOver is null
+        ? Task.CompletedTask
+        : WaitBrieflyAsync(
+            HistoryHandOver.FinishAsync(_handOver, Silo, services.GetRequiredService<IGrainFactory>()),
+            cancellationToken);
 
     /// <summary>Waits up to 2 s for the releases of the grains that were deactivated.</summary>
     private Task FinishReleasesAsync(CancellationToken cancellationToken)
