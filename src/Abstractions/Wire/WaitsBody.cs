@@ -32,10 +32,14 @@ public sealed class WaitsBody
     /// Default: 0.</summary>
     public long? Overloaded { get; init; }
 
+    /// <summary>The number of acquires that failed because no server answered, from 0 to 10,000,000. Default: 0.
+    /// </summary>
+    public long? Unanswered { get; init; }
+
     /// <summary>The waits that ended with a hand-off inside the client; at most 64 items.</summary>
     public IReadOnlyList<WaitCountItem>? HandOffs { get; init; }
 
-    /// <summary>The waits that timed out, were cancelled or failed from overload; at most 64 items.</summary>
+    /// <summary>The waits that timed out, were cancelled or failed; at most 64 items.</summary>
     public IReadOnlyList<WaitCountItem>? FailedWaits { get; init; }
 
     /// <summary>The holders in the client for which its callers waited; at most 16 items.</summary>
@@ -51,6 +55,7 @@ public sealed class WaitsBody
             WaitedMs = Math.Min(WireDurations.Ceiling(totals.TimeWaited), MaxWaitedMs),
             Timeouts = Math.Min(totals.Timeouts, MaxCount),
             Overloaded = Math.Min(totals.Failures?.Overloaded ?? 0, MaxCount),
+            Unanswered = Math.Min(totals.Failures?.SiloUnavailable ?? 0, MaxCount),
             HandOffs = WaitCountItem.Of(totals.Wait),
             FailedWaits = WaitCountItem.Of(totals.FailedWait),
             Holders = WaitCauseItem.Of(totals.Holders),
@@ -63,6 +68,7 @@ public sealed class WaitsBody
         : WireLimits.Check("waitedMs", WaitedMs, MaxWaitedMs)
             ?? WireLimits.Check("timeouts", Timeouts ?? 0, MaxCount)
             ?? WireLimits.Check("overloaded", Overloaded ?? 0, MaxCount)
+            ?? WireLimits.Check("unanswered", Unanswered ?? 0, MaxCount)
             ?? WaitCountItem.Check("handOffs", HandOffs)
             ?? WaitCountItem.Check("failedWaits", FailedWaits)
             ?? WaitCauseItem.Check("holders", Holders);
@@ -72,7 +78,8 @@ public sealed class WaitsBody
     internal CallerSummary Read(string name)
     {
         var (waited, handOffs) = (WireDurations.Read(WaitedMs), WaitCountItem.Read(HandOffs));
-        var (timeouts, overloaded) = (Timeouts ?? 0, Overloaded ?? 0);
+        var timeouts = Timeouts ?? 0;
+        var failures = new RequestFailures { Overloaded = Overloaded ?? 0, SiloUnavailable = Unanswered ?? 0 };
         var sum = new ContentionPoint { TimeWaited = waited, Grants = handOffs.Count };
         return new(new()
         {
@@ -82,9 +89,9 @@ public sealed class WaitsBody
             Timeouts = timeouts,
             Wait = handOffs,
             FailedWait = WaitCountItem.Read(FailedWaits),
-            Failures = new() { Overloaded = overloaded },
+            Failures = failures,
             Holders = [.. (Holders ?? []).Select(static holder => holder.Read())],
-            Points = [sum with { Timeouts = timeouts, Unavailable = overloaded }],
+            Points = [sum with { Timeouts = timeouts, Unavailable = failures.Unavailable }],
         });
     }
 }

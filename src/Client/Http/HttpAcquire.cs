@@ -27,8 +27,8 @@ internal sealed class HttpAcquire(
     private bool _isShed;
     private bool _reported;
 
-    /// <summary>How long the request had waited when the gate turned it away.</summary>
-    private TimeSpan _shedAfter;
+    /// <summary>When the request's wait began, on the monotonic clock.</summary>
+    private TimeSpan? _waitingSince;
 
     protected override TimeSpan MaxAttemptTime => options.HoldFor;
 
@@ -45,6 +45,7 @@ internal sealed class HttpAcquire(
     protected override async ValueTask<AcquireReply> AttemptAsync(
         AcquireAttemptTiming times, CancellationToken cancellationToken)
     {
+        _waitingSince ??= Time.Monotonic() - times.WaitedFor;
         var slot = _wasQueued ? null : _gate.TryEnter();
         if (slot is null && !_wasQueued)
         {
@@ -54,7 +55,6 @@ internal sealed class HttpAcquire(
             _isShed = slot is null;
             if (_isShed)
             {
-                _shedAfter = times.WaitedFor + (Time.Monotonic() - start);
                 return AcquireGate.Overloaded;
             }
 
@@ -129,17 +129,18 @@ internal sealed class HttpAcquire(
         _reported = true;
     }
 
-    /// <summary>Counts a request that this client has shed. The server counts the failures that it answers with.
-    /// </summary>
+    /// <summary>Counts a request that this client has shed, or that no server has answered. The server counts the
+    /// failures that it answers with.</summary>
     protected override void OnFailed(string? cause)
     {
-        var isRepeated = Request.OutlivesCall && _shedAfter < Request.Wait;
-        if (_isShed && !isRepeated)
+        var waited = Time.Monotonic() - _waitingSince.GetValueOrDefault();
+        var isRepeated = Request.OutlivesCall && waited < Request.Wait;
+        if ((_isShed || _last.IsUnanswered) && !isRepeated)
         {
             ((ILocalWaitRecorder)Service).Record(
-                new(Key, Request.Holder, Request.Mode, LockEventKind.Unknown, Request.WaitedLocally + _shedAfter)
+                new(Key, Request.Holder, Request.Mode, LockEventKind.Unknown, Request.WaitedLocally + waited)
                 {
-                    Failure = FailureKind.Overloaded,
+                    Failure = _isShed ? FailureKind.Overloaded : FailureKind.SiloUnavailable,
                 });
         }
     }

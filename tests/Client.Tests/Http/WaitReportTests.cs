@@ -121,6 +121,23 @@ public sealed class WaitReportTests : IAsyncLifetime, IDisposable
         Assert.Equal(33, _trip.Count(Waits));
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(502)]
+    [InlineData(504)]
+    public async Task Acquire_ThatNoServerAnswers_IsCountedAfterwards(int status)
+    {
+        _trip.On = (verb, _, next) => verb != "acquire" ? next()
+            : status == 0 ? throw new HttpRequestException("The server is down.")
+            : Task.FromResult(new HttpResponseMessage((HttpStatusCode)status));
+        await _service.AcquireAsync("stock/lamp", Some.LockRequest(1)).AsTask().Soon();
+
+        _clock.Advance(Interval);
+
+        var stock = await FamilyAsync(static family => family.Problems.Count > 0);
+        Assert.Equal(new() { SiloUnavailable = 1 }, stock.Failures);
+    }
+
     [Fact]
     public async Task Waits_OfEveryLengthBehindManyHolders_FitIntoOneReport()
     {

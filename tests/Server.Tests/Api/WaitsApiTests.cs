@@ -29,6 +29,7 @@ public sealed class WaitsApiTests : IAsyncLifetime, IDisposable
         { "\"waitedMs\":1e30", "waitedMs", "whole number" },
         { "\"timeouts\":-1", "timeouts", "from 0 to 10000000" },
         { "\"timeouts\":\"many\"", "timeouts", "from 0 to 10000000" },
+        { "\"unanswered\":10000001", "unanswered", "from 0 to 10000000" },
         { "\"overloaded\":10000001", "overloaded", "from 0 to 10000000" },
         { "\"scope\":\"b/*\"", "scope", "key, family or all" },
         { "\"family\":\"b/*\"", "family", "not a field" },
