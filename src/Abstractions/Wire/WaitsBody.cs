@@ -12,6 +12,7 @@ public sealed class WaitsBody
 {
     internal const long MaxCount = 10_000_000;
     internal const long MaxWaitedMs = 10_000_000_000;
+    internal const long MaxReportId = CallerSummary.MaxId;
 
     internal const string OfKey = "key";
     internal const string OfFamily = "family";
@@ -36,6 +37,10 @@ public sealed class WaitsBody
     /// </summary>
     public long? Unanswered { get; init; }
 
+    /// <summary>A random number from 1 to 9,007,199,254,740,991. A report that is sent again with the same key and
+    /// number counts once. Default: 0, with which every copy counts.</summary>
+    public long? ReportId { get; init; }
+
     /// <summary>The waits that ended with a hand-off inside the client; at most 64 items.</summary>
     public IReadOnlyList<WaitCountItem>? HandOffs { get; init; }
 
@@ -56,6 +61,7 @@ public sealed class WaitsBody
             Timeouts = Math.Min(totals.Timeouts, MaxCount),
             Overloaded = Math.Min(totals.Failures?.Overloaded ?? 0, MaxCount),
             Unanswered = Math.Min(totals.Failures?.SiloUnavailable ?? 0, MaxCount),
+            ReportId = summary.Id,
             HandOffs = WaitCountItem.Of(totals.Wait),
             FailedWaits = WaitCountItem.Of(totals.FailedWait),
             Holders = WaitCauseItem.Of(totals.Holders),
@@ -69,6 +75,7 @@ public sealed class WaitsBody
             ?? WireLimits.Check("timeouts", Timeouts ?? 0, MaxCount)
             ?? WireLimits.Check("overloaded", Overloaded ?? 0, MaxCount)
             ?? WireLimits.Check("unanswered", Unanswered ?? 0, MaxCount)
+            ?? WireLimits.Check("reportId", ReportId ?? 0, MaxReportId)
             ?? WaitCountItem.Check("handOffs", HandOffs)
             ?? WaitCountItem.Check("failedWaits", FailedWaits)
             ?? WaitCauseItem.Check("holders", Holders);
@@ -81,7 +88,7 @@ public sealed class WaitsBody
         var timeouts = Timeouts ?? 0;
         var failures = new RequestFailures { Overloaded = Overloaded ?? 0, SiloUnavailable = Unanswered ?? 0 };
         var sum = new ContentionPoint { TimeWaited = waited, Grants = handOffs.Count };
-        return new(new()
+        var totals = new FamilyContention
         {
             Name = name,
             Grants = handOffs.Count,
@@ -92,6 +99,7 @@ public sealed class WaitsBody
             Failures = failures,
             Holders = [.. (Holders ?? []).Select(static holder => holder.Read())],
             Points = [sum with { Timeouts = timeouts, Unavailable = failures.Unavailable }],
-        });
+        };
+        return new(totals, ReportId ?? 0);
     }
 }

@@ -1,4 +1,5 @@
 using LockActors.Contracts;
+using LockActors.Monitoring;
 
 namespace LockActors.Client.Orleans;
 
@@ -40,7 +41,9 @@ internal sealed class OrleansTransport : IDisposable
 
     public RecentlyContendedKeys Hints { get; } = new();
 
-    public RecentlyFailedRequests Failures { get; } = new();
+    /// <summary>The requests that were counted as failed. A caller that polls by itself may repeat its request several
+    /// times just before its timeout.</summary>
+    public RecentlyCountedIds<RequestId> Failures { get; } = new();
 
     public GrantObserver Grants { get; } = new();
 

@@ -17,8 +17,7 @@ internal sealed class OrleansSummarySender(OrleansTransport transport) : ICaller
         }
         catch (Exception error)
         {
-            // In an outage, the lock's silo has probably crashed, and any copy that it got is gone with it. A call
-            // filter would only reject the summary again.
+            // A call filter would only reject the summary again.
             return !GrainCallErrors.IsOutage(error);
         }
     }

@@ -38,6 +38,7 @@ internal static class JsonErrorMessages
         ["renewals"] = "a list of objects with key, leaseId and ttlMs",
         ["scope"] = "a string: key, family or all",
         ["timeouts"] = $"a whole number from 0 to {WaitsBody.MaxCount}",
+        ["reportId"] = $"a whole number from 0 to {WaitsBody.MaxReportId}",
         ["unanswered"] = $"a whole number from 0 to {WaitsBody.MaxCount}",
         ["overloaded"] = $"a whole number from 0 to {WaitsBody.MaxCount}",
         ["count"] = $"a whole number from 0 to {WaitsBody.MaxCount}",

@@ -214,6 +214,36 @@ public sealed class WaitReportTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task Report_WhoseFirstCopyArrivesLate_IsCountedOnce()
+    {
+        using var http = new HttpClient { BaseAddress = _server.Address };
+        foreach (var (key, reportId) in new[] { (1, 7), (1, 7), (2, 7), (1, 8), (1, 0), (1, 0) })
+        {
+            using var answer = await http.PostAsJsonAsync(
+                $"v1/locks/stock:{key}/waits", new { waitedMs = 1, timeouts = 1, reportId });
+        }
+
+        Assert.Equal(5, (await FamilyAsync(static family => family.Timeouts > 0)).Timeouts);
+    }
+
+    [Fact]
+    public void Report_ThatIsSentAgain_IsUnchangedAndFollowedByLaterWaits()
+    {
+        var sender = new SenderThatFailsOnce();
+        using var reporter = new CallerReporter(sender, _clock);
+
+        for (var round = 0; round < 3; round++)
+        {
+            reporter.Record(new("stock/lamp", default, default, LockEventKind.TimedOut, TimeSpan.FromSeconds(1)));
+            _clock.Advance(Interval);
+        }
+
+        Assert.Equal(
+            [(1, true), (1, true), (2, false)],
+            sender.Sent.Select(each => (each.Totals.Timeouts, each.Id == sender.Sent[0].Id)));
+    }
+
+    [Fact]
     public async Task FirstReport_ThatHangs_HoldsBackOtherReportsButNoCallOrDisposal()
     {
         var never = new TaskCompletionSource<HttpResponseMessage>();
@@ -245,5 +275,16 @@ public sealed class WaitReportTests : IAsyncLifetime, IDisposable
             "the report",
             TimeSpan.FromSeconds(30));
         return Assert.Single((await _local.ContentionAsync()).Families);
+    }
+
+    private sealed class SenderThatFailsOnce : ICallerSummaryRecorder
+    {
+        public List<CallerSummary> Sent { get; } = [];
+
+        public ValueTask<bool> RecordAsync(LockKey key, CallerSummary summary)
+        {
+            Sent.Add(summary);
+            return new(Sent.Count > 1);
+        }
     }
 }

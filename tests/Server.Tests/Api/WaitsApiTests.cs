@@ -30,6 +30,7 @@ public sealed class WaitsApiTests : IAsyncLifetime, IDisposable
         { "\"timeouts\":-1", "timeouts", "from 0 to 10000000" },
         { "\"timeouts\":\"many\"", "timeouts", "from 0 to 10000000" },
         { "\"unanswered\":10000001", "unanswered", "from 0 to 10000000" },
+        { "\"reportId\":-1", "reportId", "from 0 to 9007199254740991" },
         { "\"overloaded\":10000001", "overloaded", "from 0 to 10000000" },
         { "\"scope\":\"b/*\"", "scope", "key, family or all" },
         { "\"family\":\"b/*\"", "family", "not a field" },

@@ -3,8 +3,12 @@ namespace LockActors.Monitoring;
 /// <summary>What the callers of one key have experienced in another process, unseen by the lock's actor.</summary>
 /// <param name="Totals">Their totals, with one point. Its name is empty for the key itself. Otherwise the totals are of
 /// several keys, and the name is their family, or <see cref="AnyFamily"/>.</param>
-internal sealed record CallerSummary(FamilyContention Totals)
+/// <param name="Id">A random number that all copies of the summary share, or 0.</param>
+internal sealed record CallerSummary(FamilyContention Totals, long Id = 0)
 {
+    /// <summary>The highest id, which every JSON library can represent.</summary>
+    public const long MaxId = (1L << 53) - 1;
+
     /// <summary>The name of totals whose keys belong to different families.</summary>
     public const string AnyFamily = "*";
 }

@@ -28,6 +28,10 @@ internal sealed class ContentionHistory
 
     public TenantPrefixes Tenants { get; } = new();
 
+    /// <summary>The summaries that were counted. After a pause, a silo receives every copy that a client has sent.
+    /// </summary>
+    public RecentlyCountedIds<(int KeyHash, long Id)> Summaries { get; } = new();
+
     private DateTimeOffset CurrentStart => DateTimeOffset.UnixEpoch.AddMinutes(_minute);
 
     /// <summary>Locks the history, for a change to the current totals of a key's family.</summary>

@@ -36,7 +36,8 @@ internal readonly struct OutcomeRecorder(ActorTable table)
     /// <summary>Counts what the callers of a key have experienced in another process.</summary>
     public void Record(LockKey key, CallerSummary summary)
     {
-        if (!table.IsHeldForLong(key))
+        if (!table.IsHeldForLong(key)
+            && (summary.Id == 0 || table.Monitor.Contention.Summaries.TryAdd((key.GetHashCode(), summary.Id))))
         {
             var name = summary.Totals.Name;
             var place = name.Length == 0 ? key

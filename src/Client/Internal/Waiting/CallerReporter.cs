@@ -65,18 +65,18 @@ internal sealed class CallerReporter(
     /// <summary>Starts sending each entry that has totals, unless its last summary is still in flight.</summary>
     private void Flush()
     {
-        List<(Entry Entry, KeyFamilyTotals Totals)> due = [];
+        List<(Entry Entry, CallerSummary Summary)> due = [];
         lock (_gate)
         {
             _isDue = false;
             foreach (var entry in _entries.Values.Where(static entry => !entry.IsSending))
             {
-                due.Add((entry, entry.Totals!));
-                (entry.Totals, entry.IsSending) = (null, true);
+                due.Add((entry, entry.Unsent ?? entry.TakeSummary()));
+                entry.IsSending = true;
             }
         }
 
-        due.ForEach(each => BackgroundWork.Run(() => SendAsync(each.Entry, each.Totals), static _ => { }));
+        due.ForEach(each => BackgroundWork.Run(() => SendAsync(each.Entry, each.Summary), static _ => { }));
     }
 
     private Entry EntryOf_NeedsLock(LockKey key)
@@ -108,12 +108,11 @@ internal sealed class CallerReporter(
         }
     }
 
-    private async Task SendAsync(Entry entry, KeyFamilyTotals totals)
+    private async Task SendAsync(Entry entry, CallerSummary summary)
     {
         var isToRetry = false;
         try
         {
-            var summary = new CallerSummary(totals.Export(entry.Id.IsFamily ? entry.Id.Name : ""));
             var isDone = await entry.Context.Call(
                 static it => it.sender.RecordAsync(it.Key, it.summary), (sender, entry.Key, summary))
                 .ConfigureAwait(false);
@@ -121,26 +120,23 @@ internal sealed class CallerReporter(
         }
         finally
         {
-            OnSent(entry, isToRetry ? totals : null);
+            OnSent(entry, isToRetry ? summary : null);
         }
     }
 
-    /// <param name="unsent">The totals to send again, or null.</param>
-    private void OnSent(Entry entry, KeyFamilyTotals? unsent)
+    /// <param name="unsent">The summary to send again, or null.</param>
+    private void OnSent(Entry entry, CallerSummary? unsent)
     {
         lock (_gate)
         {
             entry.IsSending = false;
+            entry.Unsent = unsent;
             if (unsent is null)
             {
                 entry.GivesUpAt = time.Monotonic() + Patience;
             }
-            else
-            {
-                (entry.Totals ??= new()).Add(unsent);
-            }
 
-            if (entry.Totals is null)
+            if (entry is { Totals: null, Unsent: null })
             {
                 _entries.Remove(entry.Id);
             }
@@ -159,8 +155,18 @@ internal sealed class CallerReporter(
         /// <summary>Null if nothing has happened since the summary in flight was taken.</summary>
         public KeyFamilyTotals? Totals { get; set; }
 
+        /// <summary>The summary to send again. It stays unchanged, because an earlier copy may have arrived.</summary>
+        public CallerSummary? Unsent { get; set; }
+
         public bool IsSending { get; set; }
 
         public TimeSpan GivesUpAt { get; set; }
+
+        public CallerSummary TakeSummary()
+        {
+            var totals = Totals!.Export(Id.IsFamily ? Id.Name : "");
+            Totals = null;
+            return new(totals, Random.Shared.NextInt64(1, CallerSummary.MaxId));
+        }
     }
 }
