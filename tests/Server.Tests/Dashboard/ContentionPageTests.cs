@@ -68,6 +68,26 @@ public sealed class ContentionPageTests(Browser browser) : IAsyncLifetime
     }
 
     [ChromiumFact]
+    public async Task LatestFailure_AfterManyWorseOnes_StillStandsOut()
+    {
+        var clock = new SimClock();
+        var service = new LocalLockService(time: clock);
+        string[] worse = ["carts/1", "files/1", "stock/1", "users/1", "mails/1"];
+        foreach (var key in worse.Concat(worse).Append("orders/1"))
+        {
+            clock.Advance(60);
+            await service.AcquireAsync(key, Some.LockRequest(1, ttl: 0.001));
+        }
+
+        await using var server =
+            await RunningServer.StartAsync(service, services: all => all.AddSingleton<TimeProvider>(clock));
+        await using var open = await OpenPage.OpenAsync(browser, server.Address);
+
+        await open.Expect(".highlights .sentence").ToHaveCountAsync(5);
+        await open.Expect(".highlights li:last-child").ToContainTextAsync("1 request for orders/*");
+    }
+
+    [ChromiumFact]
     public async Task Choices_OnAPhone_FitAndSurviveAReload()
     {
         await using var open = await OpenPage.OpenAsync(browser, _server.Address, "#/contention", width: 390);

@@ -54,9 +54,13 @@ function row({ family, from, to, label, tone, words }, stepMs) {
     h("span", { class: "sentence" }, words)));
 }
 
-export const highlightRows = report => report.families.flatMap(family => [...highlightsOf(report, family)])
-  .sort((a, b) => b.lostMs - a.lostMs).slice(0, MOST).sort((a, b) => a.from - b.from)
-  .map(highlight => row(highlight, report.stepMs));
+// The latest highlight is always shown, so that worse ones of the past do not hide a current outage.
+export function highlightRows(report) {
+  const all = report.families.flatMap(family => [...highlightsOf(report, family)]).sort((a, b) => b.lostMs - a.lostMs);
+  const [latest] = [...all].sort((a, b) => b.to - a.to);
+  return all.filter((highlight, rank) => rank < MOST || highlight === latest).sort((a, b) => a.from - b.from)
+    .map(highlight => row(highlight, report.stepMs));
+}
 
 export function recentContentionCard(signal) {
   const note = (...words) => h("li", { class: "sentence note" }, ...words);
