@@ -129,13 +129,13 @@ internal sealed class HttpAcquire(
         _reported = true;
     }
 
-    /// <summary>Counts a request that this client has shed, or that no server has answered. The server counts the
-    /// failures that it answers with.</summary>
+    /// <summary>Counts a request that this client has shed, or whose connection failed. The server counts the
+    /// failures that it answers with, even if the answer is too late.</summary>
     protected override void OnFailed(string? cause)
     {
         var waited = Time.Monotonic() - _waitingSince.GetValueOrDefault();
         var isRepeated = Request.OutlivesCall && waited < Request.Wait;
-        if ((_isShed || _last.IsUnanswered) && !isRepeated)
+        if ((_isShed || _last.IsConnectionFailure) && !isRepeated)
         {
             ((ILocalWaitRecorder)Service).Record(
                 new(Key, Request.Holder, Request.Mode, LockEventKind.Unknown, Request.WaitedLocally + waited)

@@ -18,7 +18,6 @@ internal readonly record struct HttpResult(TimeSpan Sent, int Status, byte[] Bod
     private const int TooManyRequests = 429;
     private const int InternalServerError = 500;
     private const int BadGateway = 502;
-    private const int GatewayTimeout = 504;
 
     /// <summary>The already parsed reply, if it was part of a batch.</summary>
     public BatchReply? Part { get; init; }
@@ -29,8 +28,11 @@ internal readonly record struct HttpResult(TimeSpan Sent, int Status, byte[] Bod
     /// <summary>Whether the failure is transient, so that a retry may succeed.</summary>
     public bool IsTransient => Status is 0 or TooManyRequests or >= InternalServerError;
 
-    /// <summary>Whether no response arrived, here or at a proxy.</summary>
-    public bool IsUnanswered => Status is 0 or BadGateway or GatewayTimeout;
+    /// <summary>Whether the request timed out, so that a server may still be working on it.</summary>
+    public bool IsLate { get; init; }
+
+    /// <summary>Whether the connection to the server failed, here or at a proxy.</summary>
+    public bool IsConnectionFailure => Status is 0 or BadGateway && !IsLate;
 
     /// <summary>Whether a server or a proxy may have refused the request only because of its route.</summary>
     public bool LacksRoute => Status is Unauthorized or Forbidden or NotFound or MethodNotAllowed;

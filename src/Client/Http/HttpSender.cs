@@ -161,7 +161,10 @@ internal sealed class HttpSender : IDisposable
             // An application's handler may throw any exception; in every case no response arrived.
             cancellationToken.ThrowIfCancellationRequested();
             var isLate = end.IsCancellationRequested && !_closed.IsCancellationRequested;
-            var none = new HttpResult(sent, 0, [], isLate ? NothingWithin(limit) : HttpFailure.Explain(error));
+            var none = new HttpResult(sent, 0, [], isLate ? NothingWithin(limit) : HttpFailure.Explain(error))
+            {
+                IsLate = isLate,
+            };
             return isNoted ? Note(none) : none;
         }
     }

@@ -124,7 +124,6 @@ public sealed class WaitReportTests : IAsyncLifetime, IDisposable
     [Theory]
     [InlineData(0)]
     [InlineData(502)]
-    [InlineData(504)]
     public async Task Acquire_ThatNoServerAnswers_IsCountedAfterwards(int status)
     {
         _trip.On = (verb, _, next) => verb != "acquire" ? next()
