@@ -10,6 +10,8 @@ namespace LockActors.Chaos;
 /// Redis by themselves.</summary>
 internal sealed class Fleet : IDisposable
 {
+    public const string Drain = "drain a silo";
+
     private readonly string _clusterId = $"chaos-{Guid.NewGuid():N}";
 
     public Fleet(Store store, RedisServer membership, Random random, bool isHealthy)
@@ -58,7 +60,7 @@ internal sealed class Fleet : IDisposable
             "freeze a client", Clients,
             static one => one.Current.Process.FreezeAsync(), static one => one.Current.Process.ThawAsync()),
         Harm.Of("kill a silo", Silos, static silo => silo.KillAsync(), static silo => silo.StartAsync()),
-        Harm.Of("drain a silo", Silos, static silo => SignalAsync(silo.DrainAsync), static silo => silo.StartAsync()),
+        Harm.Of(Drain, Silos, static silo => SignalAsync(silo.DrainAsync), static silo => silo.StartAsync()),
         Harm.Of(
             "freeze a silo", Silos,
             static silo => SignalAsync(silo.FreezeAsync), static silo => SignalAsync(silo.ThawAsync)),

@@ -20,7 +20,7 @@ internal static class HealthyRun
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     /// <summary>Just below the shortest time limit that is left: 5 s for a release, and for a grain call.</summary>
-    private static readonly TimeSpan Stall = TimeSpan.FromSeconds(4);
+    public static readonly TimeSpan Stall = TimeSpan.FromSeconds(4);
 
     public static LockLimits Limits { get; } =
         new() { MaxTtl = 2 * Patience, ConfirmWindow = Patience, LivenessWindow = Patience };

@@ -13,6 +13,8 @@ namespace LockActors.Chaos;
 /// </summary>
 internal sealed class Load(string name, ILockService service, LockClient client, LockMode[] modes, bool isHealthy)
 {
+    public const string ClusterInstance = "cluster";
+
     /// <summary>Also the longest one, and the usual grace period: so exclusion needs no fast machine.</summary>
     public static readonly TimeSpan Ttl = new RedisLeaseOptions().GracePeriod;
 
@@ -41,7 +43,7 @@ internal sealed class Load(string name, ILockService service, LockClient client,
     private TimeSpan LeaseTtl => isHealthy ? HealthyRun.Limits.MaxTtl : Ttl;
 
     /// <summary>The clients of the cluster share one lock service.</summary>
-    private string Instance => service is LocalLockService ? name : "cluster";
+    private string Instance => service is LocalLockService ? name : ClusterInstance;
 
     public static async Task RunAsync(string name, int seed, string[] way)
     {

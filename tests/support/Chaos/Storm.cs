@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Text.Json;
 using LockActors.Chaos.Stores;
 using LockActors.Cluster;
+using LockActors.Monitoring;
 using LockActors.TestKit;
 using LockActors.TestKit.Histories;
 
@@ -32,6 +33,7 @@ internal sealed class Storm(Setup setup, int seed, TimeSpan latency)
         await using var membership = await RedisServer.StartAsync();
         await using var store = await Store.StartAsync(setup, latency);
         using var fleet = new Fleet(store, membership, random, isHealthy);
+        LockContention? contention = null;
         try
         {
             await fleet.StartAsync();
@@ -42,6 +44,7 @@ internal sealed class Storm(Setup setup, int seed, TimeSpan latency)
                     HarmAsync(store.Harms, new Random(random.Next()), until),
                     HarmAsync(fleet.Harms, new Random(random.Next()), until)));
             await Task.WhenAll(fleet.Clients.Select(static client => client.EndAsync()));
+            contention = await ContentionCheck.ReadAsync(fleet);
 
             // The check comes last, because restarts and failovers change the addresses that a store announces.
             Console.WriteLine($"  {await store.CheckLatencyAsync()}");
@@ -70,6 +73,7 @@ internal sealed class Storm(Setup setup, int seed, TimeSpan latency)
             fleet.Clients.SelectMany(static client => client.JobLines),
             [.. _faults.Where(static fault => fault.LosesLeases).Select(AsInjected)]);
         _problems.AddRange(jobs.Problems);
+        CheckContention(contention, calls, isHealthy && stalls.Count == 0);
         var queued = calls.Count(static call => call is { IsGrant: true, Queued: not null });
         var judged = $"{promised.Count(static call => call.Verb == Verb.Resume)} resumes checked; {refusals}";
         Report(calls, fleet, isHealthy
@@ -121,6 +125,14 @@ internal sealed class Storm(Setup setup, int seed, TimeSpan latency)
         && _faults.Any(one => one.LosesLeases && one.From - LongestLag < call.Answered && call.Asked < one.Until)
         ? call with { Answer = Answer.Unknown }
         : call;
+
+    private void CheckContention(LockContention? report, List<Call> calls, bool isHealthy)
+    {
+        var check = report is null ? null : new ContentionCheck(report, calls);
+        var hasDrained = _faults.Any(static fault => fault.What == Fleet.Drain);
+        _problems.AddRange(check?.FindProblems(hasDrained, isHealthy) ?? []);
+        Console.WriteLine($"  contention report: {check?.ToString() ?? "not read, so not checked"}");
+    }
 
     private void Report(List<Call> calls, Fleet fleet, string refusals)
     {
