@@ -1,3 +1,4 @@
+using System.Net;
 using LockActors.Client;
 using LockActors.Contracts;
 using Microsoft.Extensions.DependencyInjection;
@@ -27,13 +28,14 @@ internal sealed class ClusterClient : IAsyncDisposable
 
     public LockClient Locks { get; }
 
-    public static async Task<ClusterClient> ConnectAsync(string membership, string clusterId)
+    public static async Task<ClusterClient> ConnectAsync(
+        string membership, string clusterId, IPEndPoint? gateway = null)
     {
         var host = new HostBuilder()
             .ConfigureLogging(static logging => logging.SetMinimumLevel(LogLevel.Critical))
             .UseOrleansClient(client =>
             {
-                client.UseRedisClustering(membership);
+                _ = gateway is null ? client.UseRedisClustering(membership) : client.UseStaticClustering(gateway);
                 client.Configure<ClusterOptions>(
                     options => (options.ClusterId, options.ServiceId) = (clusterId, "lockactors"));
                 client.Configure<ClientMessagingOptions>(

@@ -1,4 +1,4 @@
-using LockActors.Client;
+using LockActors.CallerSilo;
 using LockActors.Client.Http;
 using LockActors.Client.Orleans;
 using LockActors.Monitoring;
@@ -7,64 +7,79 @@ using Xunit.Abstractions;
 
 namespace LockActors.Cluster;
 
-/// <summary>After each kind of fault, the contention report of two real servers is compared with what callers over
-/// Orleans and over HTTP have counted.</summary>
+/// <summary>After each kind of fault, the contention report of two real servers is compared with what grains, callers
+/// in an Orleans client and callers over HTTP have counted. The grains and the HTTP client use the first silo, and the
+/// second one has the faults.</summary>
 [Trait(TestLength.Name, TestLength.Long)]
-public sealed class ContentionComparisonTests(ITestOutputHelper output) : IAsyncLifetime, IDisposable
+public sealed class ContentionComparisonTests(ContentionCluster shared, ITestOutputHelper output)
+    : IClassFixture<ContentionCluster>, IAsyncLifetime, IDisposable
 {
-    private static readonly AcquireOptions Brief = new() { Wait = TimeSpan.FromSeconds(2) };
+    private const int Keys = 20;
 
-    private LocalCluster _cluster = null!;
-    private ClusterClient _client = null!;
-    private HttpLockService? _http;
-    private CallerTally[] _callers = [];
+    private static readonly TimeSpan Brief = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Long = TimeSpan.FromSeconds(8);
+
+    private readonly List<HttpLockService> _services = [];
+    private readonly List<CallerTally> _callers = [];
+    private readonly LocalCluster _cluster = shared.Cluster;
+    private readonly ClusterClient _witness = shared.Witness;
+    private readonly char _letter = shared.NextLetter();
+
+    private SupervisedSilo Victim => _cluster.Silos[1];
 
     public async Task InitializeAsync()
     {
-        if (RedisServer.WhyMissing is null)
+        if (RedisServer.WhyMissing is not null)
         {
-            _cluster = await LocalCluster.StartAsync(silos: 2);
-            _client = await _cluster.ConnectAsync();
-            await _cluster.UntilWholeAsync(_client);
-            _http = new(_cluster.Silos[0].Http1);
-            _callers = [new("orleans", _client.Locks), new("http", new(_http))];
-
-            // The callers' own times would include the compilation of cold code.
-            await using var warm = await _client.Locks.AcquireAsync("warm/up");
-            await Task.WhenAll(new LockClient[] { _client.Locks, new(_http) }.Select(static client =>
-                new CallerTally("warm", client).CallAsync("up", Brief)));
+            return;
         }
+
+        await _cluster.RestoreAsync();
+        await _cluster.UntilWholeAsync(_witness);
+        _services.AddRange(_cluster.Silos.Select(static silo => new HttpLockService(silo.Http1)));
+        _callers.Add(await CallerTally.InGrainsAsync($"{_letter}/grains", _witness.Cluster));
+        _callers.Add(CallerTally.InClient($"{_letter}/orleans", (await _cluster.ConnectAsync()).Locks));
+        _callers.Add(CallerTally.InClient($"{_letter}/http", new(_services[0])));
+
+        // The callers' own times would include the compilation of cold code, or the grace period of Redis.
+        await Task.WhenAll(_callers.SelectMany(static callers => Enumerable.Range(0, 12).Select(
+            n => callers.CallUncountedAsync(new($"warm/{n % 4}", TimeSpan.FromMinutes(1))))));
     }
 
-    public async Task DisposeAsync() => await (_cluster?.DisposeAsync() ?? default);
+    public Task DisposeAsync() => Task.CompletedTask;
 
-    public void Dispose() => _http?.Dispose();
+    public void Dispose() => _services.ForEach(static service => service.Dispose());
+
+    [RedisFact]
+    public async Task Report_OfAHealthyBusyCluster_HasTheGrantsAndRefusalsAndNoProblem()
+    {
+        for (var round = 0; round < 20; round++)
+        {
+            await EachAsync(9, static n => new($"{n % 2}", TimeSpan.FromMinutes(n % 3), HoldMs: 5, Limit: n % 2 * 3));
+        }
+
+        await CompareAsync(static (callers, family) => (family.Problems is [] || callers.Unavailable > 0)
+            && IsNear(family.Grants, callers.Grants) && IsNear(family.Failures?.Refused, callers.Refused));
+    }
 
     [RedisFact]
     public async Task Report_OfSaturatedLocks_HasTheTimeoutsOfTheCallers()
     {
-        var permit = Brief with { Mode = LockMode.Semaphore, Limit = 3 };
-        var hold = TimeSpan.FromMilliseconds(100);
+        await EachAsync(300, static n => new($"{n % 2}", 2 * Brief, HoldMs: 150, Limit: n % 2 * 3));
 
-        await EachAsync(300, (callers, n) => n % 2 == 0
-            ? callers.CallAsync("pool", permit, hold)
-            : callers.CallAsync("hot", Brief, hold));
-
-        await CompareAsync("saturated");
+        await CompareAsync(static (callers, family) => IsNear(family.Timeouts, callers.Timeouts)
+            && family.Problems.Any(static problem => problem.Kind == "saturated"));
     }
 
     [RedisFact]
     public async Task Report_OfWaitsInsideClients_HasTheirTime()
     {
-        await using var first = await _client.Locks.AcquireAsync("orleans/lamp");
-        await using var second = await _client.Locks.AcquireAsync("http/lamp");
+        await HoldOnVictimAsync();
 
-        await EachAsync(58, static (callers, _) => callers.CallAsync("lamp", new() { Wait = TimeSpan.FromSeconds(6) }));
+        await EachAsync(58, static _ => new("0", Long));
 
-        foreach (var (callers, family) in await CompareAsync(kind: null))
-        {
-            Assert.InRange(family.TimeWaited, 0.9 * callers.Waited, 1.1 * callers.Waited);
-        }
+        await CompareAsync(static (callers, family) =>
+            callers.IsCountedIn(family) && family.TimeWaited / callers.Waited is > 0.9 and < 1.1);
     }
 
     [RedisFact]
@@ -72,9 +87,20 @@ public sealed class ContentionComparisonTests(ITestOutputHelper output) : IAsync
     {
         await _cluster.Leases!.FreezeAsync();
 
-        await EachAsync(36, static (callers, n) => callers.CallAsync(
-            $"{n}", new() { Wait = TimeSpan.FromSeconds(n % 2 == 0 ? 0 : 8) }));
+        await EachAsync(36, static n => new($"{n}", n % 2 * Long));
         await _cluster.Leases.ThawAsync();
+
+        await CompareAsync("store");
+    }
+
+    [RedisFact]
+    public async Task Report_AfterRedisHasRestarted_NamesTheStore()
+    {
+        await _cluster.Leases!.KillAsync();
+
+        await EachAsync(36, static n => new($"{n}", n % 2 * Long));
+        await _cluster.Leases.RestartAsync(keepData: false);
+        await EachAsync(36, static n => new($"{n}", n % 2 * Brief));
 
         await CompareAsync("store");
     }
@@ -82,59 +108,92 @@ public sealed class ContentionComparisonTests(ITestOutputHelper output) : IAsync
     [RedisFact]
     public async Task Report_AfterASiloHasCrashed_NamesIt()
     {
-        var held = await Task.WhenAll(_callers.SelectMany(callers => Enumerable.Range(0, 50).Select(
-            n => _client.Locks.AcquireAsync(callers.Family.Replace("*", $"{n}", StringComparison.Ordinal)).AsTask())));
-        await Task.WhenAll(held.Select(static handle => handle.ReleaseAsync().AsTask()));
-        await _cluster.Silos[1].KillAsync();
+        _callers.Add(CallerTally.InClient("stranded", new(_services[1])));
+        await HoldOnVictimAsync();
+        await Victim.KillAsync();
 
-        await EachAsync(50, static (callers, n) => callers.CallAsync($"{n}", Brief));
+        await EachAsync(Keys, static n => new($"{n}", Brief));
+        await Victim.StartAsync();
 
-        await CompareAsync("silo");
-        await Poll.UntilAsync(
-            async () => (await ReadAsync()).Lost is [var lost] && lost.Contains($":{_cluster.Silos[1].SiloPort}:"),
-            "the lost silo",
-            SupervisedSilo.Patience);
+        var report = await CompareAsync("silo");
+        Assert.Contains($":{Victim.SiloPort}:", Assert.Single(report.Lost!), StringComparison.Ordinal);
     }
 
-    private Task EachAsync(int count, Func<CallerTally, int, Task> call) =>
-        Task.WhenAll(_callers.SelectMany(callers => Enumerable.Range(0, count).Select(n => call(callers, n))));
-
-    private async Task<LockContention> ReadAsync() => await new OrleansLockMonitor(_client.Cluster).ContentionAsync();
-
-    /// <param name="kind">The kind of each family's main problem; null for plain timeouts.</param>
-    private async Task<List<(CallerTally Callers, FamilyContention Family)>> CompareAsync(string? kind)
+    [RedisFact]
+    public async Task Report_AfterASiloHasPaused_HasEachFailureOnce()
     {
-        List<(CallerTally Callers, FamilyContention Family)> pairs = [];
-        await Poll.UntilAsync(IsCompleteAsync, Describe, TimeSpan.FromMinutes(1));
-        output.WriteLine(Describe());
-        Assert.All(pairs, pair =>
-        {
-            Assert.NotEqual(0, pair.Callers.Failed);
-            Assert.Equal(kind, pair.Family.Problems.FirstOrDefault(static one => one.Kind != "timeouts")?.Kind);
-        });
-        return pairs;
+        await HoldOnVictimAsync();
+        await Victim.FreezeAsync();
 
-        async Task<bool> IsCompleteAsync()
+        // The pause outlasts the calls that carry the summaries of the first round.
+        for (var round = 0; round < 3; round++)
         {
-            if (await Record.ExceptionAsync(PairAsync) is { } error)
+            await EachAsync(Keys, static n => new($"{n}", Brief));
+        }
+
+        await Victim.ThawAsync();
+
+        await CompareAsync(static (callers, family) => callers.HasTimeoutsIn(family)
+            && callers.Unavailable > 0 && CallerTally.UnavailableOf(family) == callers.Unavailable);
+    }
+
+    [RedisFact]
+    public async Task Report_AfterASiloHasShutDown_HasTheTimeoutsBeforeAndDuringIt()
+    {
+        await HoldOnVictimAsync();
+        await EachAsync(Keys, static n => new($"{n}", Brief));
+
+        await Task.WhenAll(
+            EachAsync(4 * Keys, static n => new($"{n % Keys}", TimeSpan.FromSeconds(1 + (n * 0.1)))),
+            Victim.DrainAsync());
+
+        await CompareAsync(static (callers, family) => callers.HasTimeoutsIn(family));
+    }
+
+    /// <summary>A busy machine makes clients repeat some requests, and those may count twice.</summary>
+    private static bool IsNear(long? reported, long counted) => reported >= counted && reported <= 1.1 * counted;
+
+    private Task EachAsync(int count, Func<int, LockCall> call) =>
+        Task.WhenAll(Enumerable.Range(0, count).SelectMany(n => _callers.Select(each => each.CallAsync(call(n)))));
+
+    /// <summary>Holds the first keys of each family. A server activates a lock's grain on its own silo.</summary>
+    private async Task HoldOnVictimAsync()
+    {
+        foreach (var key in _callers.SelectMany(each => Enumerable.Range(0, Keys).Select(n => each.KeyOf($"{n}"))))
+        {
+            var request = new LockRequest { Id = RequestId.New(), Ttl = SupervisedSilo.Patience, Wait = 4 * Long };
+            Assert.True((await _services[1].AcquireAsync(key, request)).IsGranted);
+        }
+    }
+
+    /// <param name="kind">The kind of a problem that each family must have.</param>
+    private Task<LockContention> CompareAsync(string kind) => CompareAsync(
+        (callers, family) => callers.IsCountedIn(family) && family.Problems.Any(problem => problem.Kind == kind));
+
+    /// <summary>Waits until the report has agreed with all callers for longer than a client keeps a summary. A count
+    /// that is too high may otherwise pass while it is rising.</summary>
+    private async Task<LockContention> CompareAsync(Func<CallerTally, FamilyContention, bool> agrees)
+    {
+        var monitor = new OrleansLockMonitor(_witness.Cluster);
+        var report = new LockContention();
+        var differedAt = LivedTime.Now;
+        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(500));
+        await Poll.UntilAsync(HasSettledAsync, Describe, TimeSpan.FromSeconds(45));
+        output.WriteLine(Describe());
+        return report;
+
+        async Task<bool> HasSettledAsync()
+        {
+            await pace.WaitForNextTickAsync();
+            if (await Record.ExceptionAsync(async () => report = await monitor.ContentionAsync()) is { } error)
             {
                 Assert.IsType<LockUnavailableException>(error);
             }
 
-            return pairs.Count == _callers.Length
-                && pairs.TrueForAll(static pair => pair.Callers.IsCountedIn(pair.Family));
+            differedAt = _callers.TrueForAll(each => agrees(each, each.FamilyIn(report))) ? differedAt : LivedTime.Now;
+            return LivedTime.Since(differedAt) > 1.5 * Brief;
         }
 
-        async Task PairAsync() => pairs =
-        [
-            .. _callers.Join(
-                (await ReadAsync()).Families, static each => each.Family, static each => each.Name, ValueTuple.Create),
-        ];
-
-        string Describe() => string.Join('\n', _callers.Select(callers =>
-            pairs.Find(pair => pair.Callers == callers).Family is { } family
-                ? $"{callers}; reported: {family.Timeouts}, {CallerTally.UnavailableOf(family)}, "
-                    + $"{family.TimeWaited.TotalSeconds:0.0} s"
-                : $"{callers}; not reported"));
+        string Describe() => string.Concat(_callers.Select(each => $"\n{each.Describe(each.FamilyIn(report))}"));
     }
 }

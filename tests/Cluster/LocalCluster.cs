@@ -40,11 +40,13 @@ internal sealed class LocalCluster : IAsyncDisposable
     /// <param name="home">Where leases are kept. Default: in Redis.</param>
     /// <param name="maxTtl">The longest TTL. Default: a minute.</param>
     /// <param name="settings">More settings of the silos, by the names of their environment variables.</param>
+    /// <param name="program">The project that the silos run. Default: the usual one for the leases' home.</param>
     public static async Task<LocalCluster> StartAsync(
         int silos,
         LeaseHome home = LeaseHome.Redis,
         TimeSpan? maxTtl = null,
-        IReadOnlyDictionary<string, string>? settings = null)
+        IReadOnlyDictionary<string, string>? settings = null,
+        string? program = null)
     {
         var masters = home switch
         {
@@ -65,7 +67,7 @@ internal sealed class LocalCluster : IAsyncDisposable
         {
             for (var number = 0; number < silos; number++)
             {
-                cluster.Silos.Add(new SupervisedSilo(number, cluster.Program, cluster.Args(), all));
+                cluster.Silos.Add(new SupervisedSilo(number, program ?? cluster.Program, cluster.Args(), all));
             }
 
             // The first one makes the membership table.
@@ -80,9 +82,10 @@ internal sealed class LocalCluster : IAsyncDisposable
         }
     }
 
-    public async Task<ClusterClient> ConnectAsync()
+    /// <param name="gateway">The only silo that the client connects to. Default: all.</param>
+    public async Task<ClusterClient> ConnectAsync(SupervisedSilo? gateway = null)
     {
-        var client = await ClusterClient.ConnectAsync(Membership.EndPoint, ClusterId);
+        var client = await ClusterClient.ConnectAsync(Membership.EndPoint, ClusterId, gateway?.Gateway);
         _clients.Add(client);
         return client;
     }

@@ -41,6 +41,7 @@ internal sealed class SupervisedSilo : IDisposable
         Number = number;
         var ports = FreePorts.Find(3);
         (_httpPort, SiloPort) = (ports[0], ports[1]);
+        Gateway = new(IPAddress.Loopback, ports[2]);
         _args =
         [
             "--port", $"{_httpPort}", "--silo-port", $"{SiloPort}", "--gateway-port", $"{ports[2]}", .. args,
@@ -51,6 +52,8 @@ internal sealed class SupervisedSilo : IDisposable
 
     /// <summary>The port that its address in the cluster has; a restart changes only the generation.</summary>
     public int SiloPort { get; }
+
+    public IPEndPoint Gateway { get; }
 
     public Uri Http1 => new($"http://{IPAddress.Loopback}:{_httpPort}");
 
