@@ -121,7 +121,9 @@ internal sealed class LockRow
         }
         else if (lease.IsOfSemaphore)
         {
-            Fence = Math.Max(Fence, effect.Token.Value - 1) + effect.CountServedBy(permits);
+            var first = Math.Max(Fence + 1, effect.Token.Value);
+            Fence = first - 1 + effect.CountServedBy(permits);
+            effect = effect with { Journal = WithTokensRaised(effect.Journal, first - effect.Token.Value) };
         }
 
         NewJournal = JournalFor(effect, permits);
@@ -199,6 +201,20 @@ internal sealed class LockRow
     public void Leave(Guid process) => IsChanged |= Line.RemoveAll(each => each.Process == process) > 0;
 
     public StoredLease? Find(LeaseId lease) => Leases.Find(each => each.Lease == lease);
+
+    /// <summary>Corrects the journal of a new lease that gets higher tokens than it proposed. After a crash, its holder
+    /// would otherwise get a token of another lock service.</summary>
+    private static HolderJournal? WithTokensRaised(HolderJournal? journal, long by)
+    {
+        if (journal is null || by == 0)
+        {
+            return journal;
+        }
+
+        var holders = JournalFormat.ReadHolders(journal.Latest)!
+            .Select(holder => holder with { Token = new(holder.Token.Value + by) });
+        return new(null, JournalFormat.Write([.. holders], [], journal.Commit), journal.Commit);
+    }
 
     /// <summary>Finds a lease, unless another activation has extended or claimed it.</summary>
     private StoredLease? FindAsLeft(LeaseId lease, in StoreEffect effect, TimeSpan now) =>

@@ -75,8 +75,10 @@ function journal_verbs()
       return {HELD_BY_OTHER, 0, 0}
     end
     if is_whole == '0' and not (id == lease and tonumber(stored) == version - 1) then return {JOURNAL_BEHIND, 0, 0} end
-    local reply, has_served_batch = verb(lock, ...)
+    local reply, has_served_batch, token = verb(lock, ...)
     if has_succeeded(reply) then
+      -- The proposed token may be another service's, and the holder would get it after a crash.
+      if token then text = string.gsub(text, '^(H %x+ %x+ %x*) %d+', string.format('%%1 %.0f', token)) end
       if has_served_batch then text = text .. batch end
       -- Redis formats a Lua number slowly.
       local left = string.format('%d', math.max(1, redis.call('PTTL', lock)))

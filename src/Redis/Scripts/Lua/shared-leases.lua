@@ -152,6 +152,7 @@ function shared_verbs()
   -- longer, so that writers do not starve. An exclusive lease replaces this service's shared lease only if there is no
   -- other.
   -- A second result of true says that the lease has its last quota, and the very tokens from first to last.
+  -- A third is the first token of a semaphore lease that has joined others.
   function verbs.queue(
       lock, fence, wait_queue, limit, quotas, ticket, waited, channel, lease, ttl, first, last, text, retention, old,
       old_left, old_epoch, ...)
@@ -191,7 +192,7 @@ function shared_verbs()
         counter = lease_verbs().raise(fence, counter, tokens, proposed, record or text, retention)
         notify_next(lock, wait_queue, now, ticket, channel)
         return {JOINED, quota, first_token(record) or counter - tokens + 1, counter},
-          serves_all and counter == tonumber(last)
+          serves_all and counter == tonumber(last), limit > 0 and counter - tokens + 1
       end
     end
     local reply, has_no_queue = queue(

@@ -63,6 +63,40 @@ public abstract class GrantBatchSuite
         }
     }
 
+    /// <summary>If the service crashes now, its successor answers the repeated request from the journal.</summary>
+    [SkippableTheory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task Journal_OfALeaseWhoseProposedTokenIsTaken_HasTheTokenThatTheStoreGave(int waiters)
+    {
+        const long Proposed = 1L << 52;
+        var (store, key, ttl) = (await OpenAsync(), $"tokens/{waiters}", TimeSpan.FromMinutes(5));
+
+        foreach (var service in new uint[] { 1, 2 })
+        {
+            var lease = LeaseId.New().NewGroup(service, hasPermits: true);
+            var holder = new HolderRecord { Lease = lease, Request = RequestId.New(), Token = new(Proposed) };
+            var commit = new JournalCommit(TimeSpan.Zero, ttl, 12, TimeSpan.Zero, lease, 1);
+            await store.PlaceAsync(key, new()
+            {
+                Verb = StoreVerb.Place,
+                Lease = lease,
+                Request = holder.Request,
+                Token = holder.Token,
+                TokenBlock = waiters,
+                Ttl = ttl,
+                Limit = commit.Limit,
+                Permits = 1,
+                Batch = waiters > 1 ? new() { Quotas = [.. Enumerable.Range(1, waiters)] } : null,
+                Journal = new(null, JournalFormat.Write([holder], [], commit), commit),
+            });
+        }
+
+        var holders = (await store.LoadAsync(key)).Leases
+            .SelectMany(static lease => JournalFormat.ReadHolders(lease.Journal!.Text)!);
+        Assert.Equal([Proposed, Proposed + waiters], holders.Select(static holder => holder.Token.Value).Order());
+    }
+
     /// <summary>Opens the one store for a further process.</summary>
     protected abstract Task<ILeaseStore> OpenAsync();
 }
