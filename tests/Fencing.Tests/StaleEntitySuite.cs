@@ -128,6 +128,19 @@ public abstract class StaleEntitySuite(Database database) : IAsyncLifetime
     }
 
     [SkippableTheory]
+    [Trait(TestLength.Name, TestLength.Medium)]
+    [InlineData(610)]
+    [InlineData(958)]
+    public async Task RandomProgram_ThatRemovesAChildOfADeletedEntity_IsRefused(int seed)
+    {
+        var program = new RandomProgram(_system, seed);
+
+        await program.RunAsync();
+
+        Assert.NotEqual(0, program.Refused);
+    }
+
+    [SkippableTheory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Entity_ThatAnotherHolderDeleted_CanBeAddedAgain(bool isSameObject)

@@ -39,8 +39,7 @@ internal sealed class DeletedEntityGuard(DbContext context)
     public void ThrowIfChanged()
     {
         ForgetIfCleared();
-        var changed = _snapshots.Where(static one => one.Value.HasChanged).Select(static one => one.Value.Entry)
-            .ToList();
+        var changed = _snapshots.Where(one => IsChanged(one.Value)).Select(static one => one.Value.Entry).ToList();
         if (changed.Count > 0)
         {
             changed.ForEach(Watch);
@@ -50,6 +49,10 @@ internal sealed class DeletedEntityGuard(DbContext context)
                 changed.ConvertAll(EntityGraph.AsUpdateEntry));
         }
     }
+
+    /// <summary>The context itself may unlink an entity that it still tracks, so only a deleted one counts.</summary>
+    private bool IsChanged(Snapshot snapshot) =>
+        snapshot.HasChanged || snapshot.Unlinked.Any(entity => _snapshots.TryGetValue(entity, out _));
 
     private void Watch(EntityEntry entry) => _snapshots.AddOrUpdate(entry.Entity, new(entry));
 
@@ -79,6 +82,9 @@ internal sealed class DeletedEntityGuard(DbContext context)
 
         public bool HasChanged => !_related.IsSupersetOf(RelatedTo(entry))
             || !Matches([.. ValuesOf(entry.Metadata, entry.Entity)]);
+
+        /// <summary>The entities that have left its navigations.</summary>
+        public IEnumerable<object> Unlinked => _related.Except(RelatedTo(entry), _related.Comparer);
 
         private static IEnumerable<object> RelatedTo(EntityEntry entry) =>
             entry.Metadata.AllNavigations().SelectMany(navigation => navigation.TargetsOf(entry.Entity));
