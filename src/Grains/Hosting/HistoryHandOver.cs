@@ -1,4 +1,5 @@
 using LockActors.Contracts;
+using LockActors.Monitoring;
 using Orleans.Runtime.Placement;
 
 namespace LockActors.Grains;
@@ -7,8 +8,8 @@ namespace LockActors.Grains;
 /// first and ask why afterwards. It runs while the silo's grains migrate.</summary>
 internal static class HistoryHandOver
 {
-    /// <summary>Keeps a message below about a megabyte.</summary>
-    private const int IntervalsAtOnce = 4;
+    /// <summary>The families, holders and incidents in one message, which then has about a megabyte.</summary>
+    private const int RowsAtOnce = 2000;
 
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
 
@@ -45,12 +46,36 @@ internal static class HistoryHandOver
         return running;
     }
 
+    /// <summary>Fills each message, because a busy silo has time for few round trips.</summary>
+    private static IEnumerable<HistoryInterval[]> InMessages(IEnumerable<HistoryInterval> intervals)
+    {
+        List<HistoryInterval> message = [];
+        var rows = 0;
+        foreach (var interval in intervals)
+        {
+            message.Add(interval);
+            rows += interval.Families.Concat(interval.Tenants.Values.SelectMany(static families => families))
+                .Sum(static family => 1 + family.Holders.Count + family.Incidents.Count);
+            if (rows >= RowsAtOnce)
+            {
+                yield return [.. message];
+                message.Clear();
+                rows = 0;
+            }
+        }
+
+        if (message.Count > 0)
+        {
+            yield return [.. message];
+        }
+    }
+
     /// <summary>The newest intervals go first, in case the process ends before the rest.</summary>
     private static async Task RunAsync(LockGrainServices silo, IGrainFactory grains)
     {
         // The newest silo is the last to stop in a rolling deployment, and has the newest release.
         var others = new Queue<SiloAddress>(silo.OtherSilos().OrderByDescending(static other => other.Generation));
-        foreach (var intervals in silo.Table.Monitor.Contention.TakeAll().Chunk(IntervalsAtOnce))
+        foreach (var intervals in InMessages(silo.Table.Monitor.Contention.TakeAll()))
         {
             while (others.TryPeek(out var other))
             {

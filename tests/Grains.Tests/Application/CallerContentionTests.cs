@@ -127,6 +127,28 @@ public sealed class CallerContentionTests : IAsyncLifetime
         Assert.Null((await ReadAsync()).Lost);
     }
 
+    /// <summary>A busy silo may have time for only one round trip before it stops.</summary>
+    [Fact]
+    public async Task History_OfManySmallIntervals_IsHandedOverInOneMessage()
+    {
+        _cluster = await ApplicationCluster.StartAsync([true, true], silo => silo.AddIncomingGrainCallFilter(call =>
+        {
+            Interlocked.Add(ref _reports, RequestContext.Get("lockactors.history") is null ? 0 : 1);
+            return call.Invoke();
+        }));
+        var table = _cluster.Silos[0].ServiceProvider.GetRequiredService<LockGrainServices>().Table;
+        var minute = new KeyFamilyTable();
+        minute.Of("stock/*").AddFailedWait(TimeSpan.FromSeconds(1), isTimeout: true);
+        var now = ContentionWindow.Floor(TimeProvider.System.GetUtcNow(), ContentionWindow.FineStep);
+        table.Monitor.Contention.Add(
+            Enumerable.Range(1, 40).Select(age => HistoryInterval.Of(now.AddMinutes(-age), minute)));
+
+        await _cluster.StopAsync(_cluster.Silos[0]);
+
+        await UntilAsync(static family => family.Timeouts == 40);
+        Assert.Equal(1, _reports);
+    }
+
     [Fact]
     public async Task Incident_ThatIsOngoingWhenItsSiloShutsDown_Remains()
     {
