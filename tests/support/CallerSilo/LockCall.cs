@@ -14,7 +14,8 @@ public sealed record LockCall(string Key, TimeSpan Wait, int HoldMs = 1, int Lim
         {
             await using var held = await acquire(new() { Wait = Wait, Limit = Limit });
             var result = ResultOf(LockOutcome.Granted);
-            await Task.Delay(TimeSpan.FromMilliseconds(HoldMs), TimeProvider.System);
+            using var hold = new PeriodicTimer(TimeSpan.FromMilliseconds(HoldMs));
+            await hold.WaitForNextTickAsync();
             return result;
         }
         catch (LockTimeoutException)
