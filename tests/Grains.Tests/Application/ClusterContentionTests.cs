@@ -166,8 +166,8 @@ public sealed class ClusterContentionTests : IAsyncLifetime
             await using var held = await _cluster.Client.GetGrain<ILockGrain>($"shop{shop}/7").AcquireAsync(Patient);
         }
 
-        Assert.Equal(
-            isAsked ? ["shop0/*", "shop1/*", "shop2/*", "shop*/*"] : [], families.OfType<string>().Distinct());
+        var expected = Enumerable.Range(0, 32).Select(static shop => $"shop{shop}/*").Append("shop*/*");
+        Assert.Equal(isAsked ? expected : [], families.OfType<string>().Distinct());
     }
 
     [Fact]
