@@ -111,7 +111,8 @@ public sealed partial class LockActor
         _watch.OnStoreReply(reply);
         return reply.Outcome switch
         {
-            StoreOutcome.Done => _machine.StoreDone(now, reply.Joined, reply.OthersWait, reply.Permits, reply.Fence),
+            StoreOutcome.Done => _machine.StoreDone(
+                now, reply.Joined, reply.OthersWait, reply.Permits, reply.Fence, reply.AdmitsNoHolder),
             StoreOutcome.Refused => _machine.StoreRefused(reply.Refusal, now),
             _ => _machine.StoreFailed(now),
         };

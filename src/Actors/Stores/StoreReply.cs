@@ -30,6 +30,10 @@ public readonly record struct StoreReply(StoreOutcome Outcome, StoreRefusal Refu
     /// <summary>How many permits of a semaphore this service now has. Default: 0, as many as it requested.</summary>
     public int Permits { get; init; }
 
+    /// <summary>Whether an extension serves only the lease's current holders, because the store cannot show that the
+    /// lease has not ended in between.</summary>
+    internal bool AdmitsNoHolder { get; init; }
+
     /// <summary>A reply that the change was made.</summary>
     public static StoreReply Done => new(StoreOutcome.Done);
 

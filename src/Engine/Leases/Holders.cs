@@ -26,7 +26,8 @@ internal struct Holders()
     /// <summary>Whether every holder of permits and the upgradeable reader are known.</summary>
     public readonly bool KnowsLimitedShares => Unknown is null || LacksOnlyReaders;
 
-    /// <summary>Whether new holders are kept from joining, because another lock service has waiters.</summary>
+    /// <summary>Whether new holders are kept from joining, because another lock service has waiters, or the store
+    /// renews only the current holders.</summary>
     public bool IsClosed { get; set; }
 
     public readonly bool AreSeveral => _byLease is not null;
