@@ -14,6 +14,8 @@ public sealed record RedisLeaseOptions
 
     private const int DefaultPort = 6379;
 
+    internal static readonly TimeSpan DefaultNodeTimeout = TimeSpan.FromMilliseconds(50);
+
     /// <summary>One StackExchange.Redis connection string for each master:
     /// <c>host[:port][,user=...,password=...,ssl=true]</c>. The port defaults to 6379, or 6380 with TLS. Several
     /// independent masters, preferably 3 or 5, form a Redlock quorum. Default: none, in which case
@@ -39,8 +41,9 @@ public sealed record RedisLeaseOptions
     public TimeSpan CommandTimeout { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>The timeout of each master's vote in a Redlock quorum. It is capped at 5% of the lease's TTL, but is at
-    /// least 5 ms. Default: 50 ms; range: 5 ms to 5 s.</summary>
-    public TimeSpan NodeTimeout { get; set; } = TimeSpan.FromMilliseconds(50);
+    /// least 5 ms. Default: 50 ms, to which three recent round trips of the master are added; any other value is
+    /// fixed. Range: 5 ms to 5 s.</summary>
+    public TimeSpan NodeTimeout { get; set; } = DefaultNodeTimeout;
 
     /// <summary>How long a lock's fencing counter stays in Redis after its last grant or renewal. After that, tokens
     /// keep increasing only because they follow the wall clock. Default: 1 hour; range: <see cref="MaxTtl"/> to 30
@@ -163,6 +166,10 @@ public sealed record RedisLeaseOptions
     internal string? ReplacedQuorumOption { get; private set; }
 
     internal bool IsQuorum => Masters.Count + Connections.Count > 1;
+
+    /// <summary>Whether the votes of a quorum have a fixed timeout. The value decides, because configuration binders
+    /// and serializers also assign the default.</summary>
+    internal bool HasFixedNodeTimeout => IsQuorum && NodeTimeout != DefaultNodeTimeout;
 
     /// <summary>The limits of a lock service that is configured only by these options.</summary>
     internal LockLimits Limits => Masters.Count + Connections.Count == 1 && MaxTtl < LockLimits.Default.MaxTtl

@@ -9,7 +9,7 @@ namespace LockActors.Redis;
 public static class RedisLeaseStores
 {
     /// <summary>Creates a lease store on one Redis, or on a Redlock quorum if the options name several masters. It
-    /// connects on first use.</summary>
+    /// connects on first use, or with <see cref="YoungMasters.CatchUp"/> at once.</summary>
     /// <param name="options">The masters and other options.</param>
     /// <param name="time">The time provider. Default: <see cref="TimeProvider.System"/>.</param>
     /// <param name="log">The logger factory. Default: none.</param>

@@ -24,8 +24,15 @@ internal static class WaitCommand
                 .ConfigureAwait(false);
             await using var disposal = backend.ConfigureAwait(false);
             await backend.CheckOptionsAsync().ConfigureAwait(false);
-            var waiter = new RestartWaiter(backend.Quorum.WhyNoRestartAsync, session.Say, session.Time);
+            SortedSet<string> skipped = new(StringComparer.Ordinal);
+            var waiter = new RestartWaiter(
+                () => backend.Quorum.WhyNoRestartAsync(cause => skipped.Add(cause)), session.Say, session.Time);
             var reasons = await waiter.WaitAsync(parsed.GetValue(timeout)).ConfigureAwait(false);
+            foreach (var cause in skipped)
+            {
+                session.Say($"not all held locks could be checked: {cause}");
+            }
+
             return Report(session, parsed.GetValue(common.Json), reasons, parsed.GetValue(timeout));
         });
         return command;

@@ -48,7 +48,7 @@ internal static partial class RedisLog
 
     [LoggerMessage(2011, LogLevel.Warning,
         "Redis {Master} held lock {Key} for another {Left}, although a majority granted it. This service sets at most "
-        + "{Longest}: the clock of that Redis went back, or another program set the key. The key is deleted "
+        + "{Longest}: the clock of that Redis went back, or a process has a larger MaxTtl. The lease is deleted "
         + "there.",
         EventName = nameof(MasterOverlong))]
     public static partial void MasterOverlong(
@@ -138,4 +138,9 @@ internal static partial class RedisLog
         "Redis {Master} votes, because it has caught up or its quorum was declared new.",
         EventName = nameof(MasterAdmitted))]
     public static partial void MasterAdmitted(this ILogger log, string master);
+
+    [LoggerMessage(2054, LogLevel.Information,
+        "Redis {Master} has replaced another master. It counts as restarted, although its uptime is {Uptime}.",
+        EventName = nameof(MasterReplaced))]
+    public static partial void MasterReplaced(this ILogger log, string master, TimeSpan uptime);
 }

@@ -25,9 +25,9 @@ internal sealed class OverlongKeyRemover(
         return isAbsent ? StoreReply.Refused(StoreRefusalKind.Absent) : StoreReply.Failed;
     }
 
-    /// <summary>Removes an overlong key from a minority master, which would otherwise withhold its vote unnoticed until
+    /// <summary>Removes an overlong lease from a minority master, which would otherwise withhold its vote until
     /// another master fails. That is safe once a majority has granted this lease, because no other value can have a
-    /// holder.</summary>
+    /// holder. Another program's key stays.</summary>
     public void Heal(RedlockRound round, int master, MasterReply reply)
     {
         var longest = round.Command.Longest;
@@ -46,7 +46,7 @@ internal sealed class OverlongKeyRemover(
         var won = await round.IsWonAsync().ConfigureAwait(false);
         if (won
             && await master.LoadAsync(commands.Load(key), options.CommandTimeout).ConfigureAwait(false) is { } state
-            && state.Left > longest)
+            && state.Left > longest && (state.IsLease || state.Held == LockReading.Placeholder))
         {
             log.MasterOverlong(master.Name, key, state.Left, longest);
             await master.RunAsync(commands.RemoveOverlong(key, longest, state.Held), options.CommandTimeout)

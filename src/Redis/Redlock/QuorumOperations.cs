@@ -9,7 +9,8 @@ internal sealed class QuorumOperations(IReadOnlyList<QuorumGuard> masters, Redis
     private const int MaxProbes = 4;
 
     private readonly RedisCommands _commands = new(options);
-    private readonly KeyScanner _scanner = new(options.KeyPrefix, options.CommandTimeout, time);
+    private readonly KeyScanner _scanner =
+        new(options.KeyPrefix, options.CommandTimeout, time) { KeysPerCommand = 2500 };
 
     /// <summary>Whether so many masters have started recently that the rest are no majority.</summary>
     public static bool IsTooYoung(IReadOnlyList<QuorumGuard> masters)
@@ -24,11 +25,15 @@ internal sealed class QuorumOperations(IReadOnlyList<QuorumGuard> masters, Redis
         return rest < RedlockQuorum.MajorityOf(masters.Count);
     }
 
-    /// <summary>The last sentence of an error if the quorum may be new, with the full stop before it; otherwise empty.
+    /// <summary>The last sentence of an error if the quorum looks new, with the full stop before it; otherwise empty.
     /// </summary>
-    public static string AdviceFor(IReadOnlyList<QuorumGuard> masters) => IsTooYoung(masters)
-        ? $". If this quorum has never granted a lock, let its masters vote with {masters[0].Record.InitCommand}"
-        : "";
+    public static string AdviceFor(IReadOnlyList<QuorumGuard> masters) => IsTooYoung(masters) switch
+    {
+        true when InitAdvice.MayBeNew(masters) =>
+            $". If this quorum has never granted a lock, let its masters vote with {masters[0].Record.InitCommand}",
+        true => $". {InitAdvice.Against}",
+        false => "",
+    };
 
     /// <summary>Lets all masters vote, unless one of them shows that locks have been granted.</summary>
     public async Task<QuorumInitResult> InitializeAsync()
@@ -58,8 +63,29 @@ internal sealed class QuorumOperations(IReadOnlyList<QuorumGuard> masters, Redis
 
     /// <summary>Lists the reasons why restarting a master now might cost a lock or a grant. Their texts stay the same
     /// while they apply.</summary>
-    public async Task<IReadOnlyList<string>> WhyNoRestartAsync() =>
-        [.. (await Task.WhenAll(masters.Select(WhyNoRestartAsync)).ConfigureAwait(false)).OfType<string>()];
+    /// <param name="onUnchecked">Gets the cause if the locks can never be listed, so that only the masters count.
+    /// </param>
+    public async Task<IReadOnlyList<string>> WhyNoRestartAsync(Action<string>? onUnchecked = null)
+    {
+        var ofMasters = await Task.WhenAll(masters.Select(WhyNoRestartAsync)).ConfigureAwait(false);
+        if (ofMasters.OfType<string>().ToList() is [_, ..] reasons)
+        {
+            return reasons;
+        }
+
+        RedisMaster[] all = [.. masters.Select(static guard => guard.Master)];
+        var scans = await Task.WhenAll(all.Select(_scanner.FindLocksAsync)).ConfigureAwait(false);
+        var problems = scans.Select(static scan => scan.Problem).OfType<ScanProblem>().ToList();
+        if (problems.Find(static problem => !problem.IsPermanent) is { } passing)
+        {
+            return [passing.Cause];
+        }
+
+        // A held lock is on a majority, so the masters that can be scanned may still name it.
+        problems.ForEach(problem => onUnchecked?.Invoke(problem.Cause));
+        return await new HeldLockCheck(all, options, time)
+            .FindReasonsAsync(scans.SelectMany(static scan => scan.Keys).Distinct()).ConfigureAwait(false);
+    }
 
     private TimeSpan TimeoutOf(QuorumGuard guard) => guard.Master.TimeFor(options.CommandTimeout);
 
@@ -148,6 +174,8 @@ internal sealed class QuorumOperations(IReadOnlyList<QuorumGuard> masters, Redis
     private async Task<string?> WhyIncompleteAsync(QuorumGuard guard, StoreMaster state)
     {
         var name = guard.Master.Name;
+        var run = guard.RunIf(guard.Status);
+        var asSpare = run?.UptimeAsSpare ?? TimeSpan.Zero;
 
         // An earlier release writes to the master only after MaxTtl, and renews every lease within another MaxTtl.
         if (state.RunTime < 2 * options.MaxTtl
@@ -159,11 +187,11 @@ internal sealed class QuorumOperations(IReadOnlyList<QuorumGuard> masters, Redis
 
         if (!state.Votes)
         {
-            return $"{name} has no vote until it has caught up, or has an uptime of "
-                + OptionRanges.Show(options.MaxTtl);
+            var age = asSpare > TimeSpan.Zero ? "has been a master for" : "has an uptime of";
+            return $"{name} has no vote until it has caught up, or {age} {OptionRanges.Show(options.MaxTtl)}";
         }
 
-        return state.RunTime < options.MaxTtl
+        return state.RunTime - asSpare < options.MaxTtl
             && await CallAsync(guard, guard.Record.HasPlaceholdersAsync).ConfigureAwait(false)
                 ? $"{name} blocks locks on which the other masters disagreed, until those leases have expired"
                 : null;

@@ -22,6 +22,8 @@ internal sealed class RedlockLeaseStore
     private readonly RedisMaster[] _masters;
     private readonly QuorumGuard[] _voters;
     private readonly YoungMasterWatcher[] _watchers;
+    private readonly MasterRepairer[] _repairers;
+    private readonly LineupRecorder _lineups;
     private readonly RedlockCleanup _cleanup;
     private readonly RedlockContention _contention;
     private readonly RedlockDemandSignal _demand;
@@ -43,11 +45,15 @@ internal sealed class RedlockLeaseStore
         _probe = new WriteProbe(time);
         _cleanup = new RedlockCleanup(_commands, time, log);
         _findings = new ReportedFindings(log);
+        _lineups = new LineupRecorder(options, time);
         var members = new QuorumMembers(
             options.YoungMasters == YoungMasters.Allow ? TimeSpan.Zero : options.MaxTtl,
-            new MaxTtlRecord(options, _findings));
+            new MaxTtlRecord(options, _findings),
+            _lineups);
         _masters = [.. options.Sources(time).Select(source => new RedisMaster(source, options, time, log, members))];
         _voters = [.. _masters.Select(static master => (QuorumGuard)master.Guard!)];
+        _lineups.Masters = _masters;
+        _repairers = [.. _voters.Select(RepairerOf)];
         _watchers = options.YoungMasters == YoungMasters.Allow ? [] : [.. _voters.Select(Watch)];
         _contention = new RedlockContention(_commands, _masters.Length, time);
         _demand = new RedlockDemandSignal(_masters, _commands, options);
@@ -62,6 +68,15 @@ internal sealed class RedlockLeaseStore
                 StoreFindingLevel.Warning,
                 logger => logger.EvenMasters(_masters.Length, _masters.Length - 1));
         }
+
+        if (options.YoungMasters == YoungMasters.CatchUp)
+        {
+            // A master may restart before this process uses its first lock.
+            BackgroundWork.Watch(BackgroundWork.Detach(() => Task.Run(ConnectAsync)), static _ => { });
+        }
+
+        MasterRepairer RepairerOf(QuorumGuard voter) => new(
+            voter, new(voter, [.. _voters.Except([voter])], _commands, options.CommandTimeout), options.MaxTtl, time);
 
         YoungMasterWatcher Watch(QuorumGuard voter) => new(
             voter,
@@ -134,6 +149,8 @@ internal sealed class RedlockLeaseStore
     public async ValueTask DisposeAsync()
     {
         Array.ForEach(_watchers, static watcher => watcher.Dispose());
+        Array.ForEach(_repairers, static repairer => repairer.Dispose());
+        _lineups.Dispose();
         await _cleanup.DrainAsync(LongestDrain).ConfigureAwait(false);
         await Task.WhenAll(_masters.Select(static master => master.DisposeAsync().AsTask())).ConfigureAwait(false);
     }
@@ -170,7 +187,7 @@ internal sealed class RedlockLeaseStore
         }
 
         var started = _time.Monotonic();
-        var round = RedlockRound.Start(_masters, _commands.Place(key, effect), timeout, _heal);
+        var round = RedlockRound.Start(_masters, _commands.Place(key, effect), timeout, _heal, repairers: _repairers);
         var won = await round.IsWonAsync().ConfigureAwait(false);
         _hasVoted = true;
         var duration = _time.Monotonic() - started;
@@ -234,12 +251,20 @@ internal sealed class RedlockLeaseStore
         var timeout = await TimeForVoteAsync(TimeoutFor(effect.Ttl), effect.Ttl).ConfigureAwait(false);
         var started = _time.Monotonic();
         var round = RedlockRound.Start(
-            _masters, _commands.Extend(key, effect, MissingLeasePolicy.Place), timeout);
+            _masters, _commands.Extend(key, effect, MissingLeasePolicy.Place), timeout, repairers: _repairers);
         var won = await round.IsWonAsync().ConfigureAwait(false);
         _hasVoted = true;
+        if (won && effect.Lease.IsOfGroup && !round.IsWonByFullVotes)
+        {
+            await round.AllRepliesAsync().ConfigureAwait(false);
+        }
+
         if (won && RedlockQuorum.Validity(effect.Ttl, _time.Monotonic() - started) > TimeSpan.Zero)
         {
-            return StoreReply.Done;
+            // A restarted master may have the lease from a snapshot that lacks its end, and the grant to a writer.
+            return effect.Lease.IsOfGroup && !round.IsWonByFullVotes
+                ? StoreReply.Done with { AdmitsNoHolder = true, Cause = WhyNoMajority() }
+                : StoreReply.Done;
         }
 
         // A master without a vote can decide the round before the voters have shown whether the lease is lost.
@@ -297,7 +322,8 @@ internal sealed class RedlockLeaseStore
         };
 
         // A refusal counts as success, because the lease is gone from that master either way.
-        var round = RedlockRound.Start(_masters, removal, _options.NodeTimeout, refusalIsDone: true);
+        var round = RedlockRound.Start(
+            _masters, removal, _options.NodeTimeout, refusalIsDone: true, repairers: _repairers);
         var isWanted = effect.EndsTurn && await _demand.IsWantedAsync(key).ConfigureAwait(false);
         if (!await round.IsWonAsync().ConfigureAwait(false))
         {

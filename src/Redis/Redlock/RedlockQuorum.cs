@@ -98,6 +98,12 @@ internal sealed class RedlockQuorum
     /// <summary>Whether a master definitely did not accept the lease, so that it needs no cleanup.</summary>
     public bool HasRefused(int master) => _replies[master] is { IsRefusal: true };
 
+    /// <summary>Whether a master may lack the change although it has a vote.</summary>
+    public bool HasMissed(int master) => _replies[master]?.Answer
+        is MasterResultCode.Unknown or MasterResultCode.HeldByOther or MasterResultCode.FenceTooLow;
+
+    public bool WasSentTo(int master) => _replies[master] is not { IsUnsent: true };
+
     /// <summary>Whether a master lacked the lease, and has written it again.</summary>
     public bool HasPlacedAgain(int master) => _replies[master] is { Answer: MasterResultCode.PlacedAgain };
 

@@ -42,7 +42,8 @@ internal sealed class RedlockReader(
         var asked = masters.Select(master => master.LoadAsync(load, master.TimeFor(options.CommandTimeout)).AsTask())
             .ToList();
         var all = Task.WhenAll(asked);
-        await Task.WhenAny(all, Task.Delay(options.NodeTimeout, time)).ConfigureAwait(false);
+        var patience = masters.Max(master => master.WithRoundTrips(options.NodeTimeout));
+        await Task.WhenAny(all, Task.Delay(patience, time)).ConfigureAwait(false);
         while (!all.IsCompleted && Answers().Length < Majority)
         {
             // Every task may be complete a moment before their combined task is.

@@ -14,7 +14,11 @@ internal sealed class RedlockRound
     private readonly TimeSpan _timeout;
     private readonly Action<RedlockRound, int, MasterReply>? _onReply;
     private readonly bool _refusalIsDone;
+    private readonly MasterRepairer[] _repairers;
     private TaskCompletionSource? _allReplied;
+
+    /// <summary>The votes in favour of masters that have not restarted recently.</summary>
+    private int _fullVotes;
 
     /// <summary>Why the votes of a slow round did not count.</summary>
     private string[] _unconfirmed = [];
@@ -24,7 +28,8 @@ internal sealed class RedlockRound
         LeaseCommand command,
         TimeSpan timeout,
         Action<RedlockRound, int, MasterReply>? onReply,
-        bool refusalIsDone)
+        bool refusalIsDone,
+        MasterRepairer[] repairers)
     {
         Command = command;
         _masters = masters;
@@ -33,6 +38,7 @@ internal sealed class RedlockRound
         _quorum = new RedlockQuorum(masters.Count);
         _onReply = onReply;
         _refusalIsDone = refusalIsDone;
+        _repairers = repairers;
     }
 
     /// <summary>The command that the masters received.</summary>
@@ -41,22 +47,30 @@ internal sealed class RedlockRound
     /// <summary>Whether any master has replied that another lease holds the lock.</summary>
     public bool HasMetOtherLease { get; private set; }
 
+    /// <summary>Whether the round has a majority even without the votes that restarted masters give for the leases
+    /// that they have kept.</summary>
+    public bool IsWonByFullVotes => Volatile.Read(ref _fullVotes) >= _quorum.Majority;
+
     /// <summary>Why masters did not vote or answer, or why their votes did not count.</summary>
     public IReadOnlyList<string> Causes => [.. Read(static quorum => quorum.Causes), .. _unconfirmed];
+
+    private bool IsSlow => _masters[0].Now - _started > RedlockQuorum.LongestUncheckedRound;
 
     /// <summary>Sends a command to all masters.</summary>
     /// <param name="timeout">The timeout of each master.</param>
     /// <param name="onReply">Called for each reply, even after the round is decided. It must not throw.</param>
     /// <param name="refusalIsDone">Whether a refusal counts as a vote in favour, because that master has nothing left
     /// to do.</param>
+    /// <param name="repairers">One for each master, which gets the command if the round is won without it.</param>
     public static RedlockRound Start(
         IReadOnlyList<RedisMaster> masters,
         LeaseCommand command,
         TimeSpan timeout,
         Action<RedlockRound, int, MasterReply>? onReply = null,
-        bool refusalIsDone = false)
+        bool refusalIsDone = false,
+        MasterRepairer[]? repairers = null)
     {
-        var round = new RedlockRound(masters, command, timeout, onReply, refusalIsDone);
+        var round = new RedlockRound(masters, command, timeout, onReply, refusalIsDone, repairers ?? []);
         for (var i = 0; i < masters.Count; i++)
         {
             masters[i].Begin(new Vote(round, i, masters[i], timeout));
@@ -89,7 +103,7 @@ internal sealed class RedlockRound
         }
     }
 
-    private void OnReply(int master, in MasterReply reply)
+    private void OnReply(int master, in MasterReply reply, bool isFullVote)
     {
         RedisMaster[]? toCheck = null;
         lock (_gate)
@@ -97,7 +111,12 @@ internal sealed class RedlockRound
             var wasDecided = _quorum.IsDecided;
             HasMetOtherLease |= reply.Answer == MasterResultCode.HeldByOther;
             _quorum.Add(master, _refusalIsDone && reply.IsRefusal ? new MasterReply(MasterResultCode.Done) : reply);
-            if (!wasDecided && _quorum.IsWon && _masters[0].Now - _started > RedlockQuorum.LongestUncheckedRound)
+            if (isFullVote && !IsWonByFullVotes && !(wasDecided && IsSlow))
+            {
+                _fullVotes++;
+            }
+
+            if (!wasDecided && _quorum.IsWon && IsSlow)
             {
                 toCheck = [.. _masters.Where((_, at) => _quorum.HasAccepted(at))];
             }
@@ -109,6 +128,7 @@ internal sealed class RedlockRound
             if (_quorum.HasAllReplies)
             {
                 _allReplied?.SetResult();
+                RequestRepairs();
             }
         }
 
@@ -118,6 +138,17 @@ internal sealed class RedlockRound
         }
 
         _onReply?.Invoke(this, master, reply);
+    }
+
+    private void RequestRepairs()
+    {
+        for (var at = 0; at < _repairers.Length; at++)
+        {
+            if (_quorum.IsWon && _quorum.HasMissed(at))
+            {
+                _repairers[at].Add(Command, _quorum.WasSentTo(at));
+            }
+        }
     }
 
     /// <summary>Decides a slow round. One master may have voted, restarted and caught up before the change reached
@@ -154,7 +185,8 @@ internal sealed class RedlockRound
         {
             if (!Interlocked.Exchange(ref _hasReplied, true))
             {
-                round.OnReply(number, reply);
+                var isFullVote = reply.Answer == MasterResultCode.Done && Command.Original is null;
+                round.OnReply(number, reply with { IsUnsent = Connection is null }, isFullVote);
             }
         }
     }

@@ -79,6 +79,10 @@ internal static class LeaseVerbs
     public static readonly LeaseVerb Demand = new(
         nameof(Demand), 'D', IsVote: false, MasterResultCode.Done, MasterResultCode.OthersWait);
 
+    /// <summary>Copies a lease to a master of a quorum that has missed or refused it.</summary>
+    public static readonly LeaseVerb Repair = new(
+        nameof(Repair), 'C', IsVote: true, MasterResultCode.Done, MasterResultCode.HeldByOther);
+
     /// <summary>Asks the process that caches a lease to return it.</summary>
     public static readonly LeaseVerb Recall = new(nameof(Recall), 'W', IsVote: false, MasterResultCode.Done);
 }

@@ -19,6 +19,9 @@ internal static class ServerScripts
     /// <summary>Writes a value to a key, and returns the previous one with its remaining time.</summary>
     public static readonly RedisScript Exchange = new(LuaFiles.Read("exchange.lua"));
 
+    /// <summary>Reads or records which Redis processes were the masters of a quorum.</summary>
+    public static readonly RedisScript Lineups = new(LuaFiles.Read("lineups.lua"));
+
     /// <summary>Returns the section of <c>INFO</c> that its argument names.</summary>
     public static readonly RedisScript Info = new("return redis.call('INFO', ARGV[1])");
 }

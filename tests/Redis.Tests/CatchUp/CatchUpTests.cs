@@ -113,6 +113,18 @@ public sealed class CatchUpTests : IDisposable
         Assert.True(await excluding.AskAsync(0) is { Votes: true, CatchingUp: false, VotesIn: null });
     }
 
+    /// <summary>A silo creates its store when it starts.</summary>
+    [RedisFact]
+    public async Task Restart_BesideAStoreThatWasNeverUsed_IsFollowedByACopy()
+    {
+        await using var rig = await QuorumRig.StartAsync();
+        rig.Store(QuorumRig.CatchingUp);
+
+        await rig.Servers[0].RestartAsync(keepData: false);
+
+        await UntilAdmittedAsync(rig.Servers[0]);
+    }
+
     [RedisFact]
     public async Task Restart_OfAMajority_IsLoggedAndAdmitsNoMaster()
     {

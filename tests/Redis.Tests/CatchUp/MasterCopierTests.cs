@@ -96,7 +96,7 @@ public sealed class MasterCopierTests : IAsyncLifetime
     public async Task Copy_OntoAnotherKeptLease_ReplacesIt()
     {
         await StartAsync();
-        await SetAsync(0, $"{Key} {Y} {Long}");
+        await KeepAsync(Y, Long);
         await SetAsync(1, $"{Key} {X} {Short}");
         await SetAsync(2, $"{Key} {X} {Short}");
 
@@ -110,7 +110,7 @@ public sealed class MasterCopierTests : IAsyncLifetime
     public async Task Copy_OfALeaseOnOneSourceOntoAnotherKeptLease_BlocksTheLock()
     {
         await StartAsync();
-        await SetAsync(0, $"{Key} {Y} {Short}");
+        await KeepAsync(Y, Short);
         await SetAsync(1, $"{Key} {X} {Long}");
         await SetAsync(2, $"{Key} {Y} {Short}");
 
@@ -136,7 +136,7 @@ public sealed class MasterCopierTests : IAsyncLifetime
     public async Task Copy_OntoAKeptLeaseThatWasReleasedMeanwhile_RemovesItAfterItsRoundHasEnded()
     {
         await StartAsync();
-        await SetAsync(0, $"{Key} {X} {Long}");
+        await KeepAsync(X, Long);
         var (start, removal) = (_clock.Monotonic(), TimeSpan.Zero);
         _masters[0].Before(nameof(ICatchUpMaster.WriteLocksAsync), () => Task.FromResult(removal = _clock.Monotonic()));
 
@@ -152,7 +152,7 @@ public sealed class MasterCopierTests : IAsyncLifetime
     public async Task Copy_OntoAKeptLeaseWhoseRenewalCountedTheTarget_LeavesIt()
     {
         await StartAsync();
-        await SetAsync(0, $"{Key} {X} {Long}", $"{Fence} 1000 {Long}");
+        await KeepAsync(X, Long);
         _masters[0].Before(nameof(ICatchUpMaster.WriteLocksAsync), async () =>
         {
             await SetAsync(1, $"{Key} {X} {Long}");
@@ -192,9 +192,9 @@ public sealed class MasterCopierTests : IAsyncLifetime
     /// <summary>A third-party client counts the vote of a restarted master, and its other votes may be on their way.
     /// </summary>
     [RedisTheory]
-    [InlineData(false, "theirs")]
-    [InlineData(true, LockReading.Placeholder)]
-    public async Task Copy_BesideANewVoteOnTheTarget_NeverFreesIt(bool sourcesHaveLease, string expected)
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Copy_BesideANewVoteOnTheTarget_NeverReplacesIt(bool sourcesHaveLease)
     {
         await StartAsync();
         foreach (var source in sourcesHaveLease ? new[] { 1, 2 } : [])
@@ -204,9 +204,11 @@ public sealed class MasterCopierTests : IAsyncLifetime
 
         _masters[1].Before(nameof(ICatchUpMaster.ScanLocksAsync), () => SetAsync(0, $"{Key} theirs {Long}"));
 
-        await CopyAsync();
+        var error = await Record.ExceptionAsync(() => CopyAsync());
 
-        Assert.Equal(expected, await Target.GetAsync(Key));
+        Assert.Equal(sourcesHaveLease ? typeof(CatchUpException) : null, error?.GetType());
+        Assert.Equal(!sourcesHaveLease, await Target.IsAdmittedAsync());
+        Assert.Equal("theirs", await Target.GetAsync(Key));
         Assert.InRange(await Target.LeftAsync(Key), AboveShort, TimeSpan.MaxValue);
     }
 
@@ -330,6 +332,32 @@ public sealed class MasterCopierTests : IAsyncLifetime
     }
 
     [RedisFact]
+    public async Task Copy_OfKeysThatOutlastMaxTtl_BlocksForMaxTtlAtMostAndKeepsAThirdPartyLock()
+    {
+        await StartAsync();
+        await SetAsync(1, $"{Key} {X} EX 86400", $"{Fence} 7|7|{X}|{X}||holder {Long}", "lock:long theirs EX 86400");
+        await SetAsync(2, "lock:long theirs EX 86400");
+
+        Assert.Equal((1, 1), await CopyAsync());
+
+        Assert.InRange(await Target.LeftAsync(Key), AboveShort, LockLimits.Default.MaxTtl);
+        Assert.Equal("theirs", await Target.GetAsync("lock:long"));
+    }
+
+    [RedisFact]
+    public async Task Copy_OfCounters_LeavesKeysThatAreOnlyNamedLikeOne()
+    {
+        await StartAsync();
+        await SetAsync(0, "{lock:scores}:top 5", "{lock:garden}:fence wood");
+        await SetAsync(1, "{lock:scores}:top 9", "{lock:garden}:fence 9");
+
+        await CopyAsync();
+
+        Assert.Equal("5", await Target.GetAsync("{lock:scores}:top"));
+        Assert.Equal("wood", await Target.GetAsync("{lock:garden}:fence"));
+    }
+
+    [RedisFact]
     public async Task Copy_OfManyLocksWithBinaryNamesAndValues_MissesNone()
     {
         await StartAsync();
@@ -386,7 +414,7 @@ public sealed class MasterCopierTests : IAsyncLifetime
     public async Task Copy_ThatAnotherProcessHasTakenOver_WritesNothingMore(bool hasFinished)
     {
         await StartAsync();
-        await SetAsync(0, $"{Key} {X} {Long}");
+        await KeepAsync(X, Long);
         _masters[0].Before(
             nameof(ICatchUpMaster.WriteLocksAsync),
             () => hasFinished ? Target.AdmitAsync() : SetAsync(0, $"{{lock:}}:copier other {Long}"));
@@ -423,6 +451,14 @@ public sealed class MasterCopierTests : IAsyncLifetime
         {
             await _rig.Servers[master].AskAsync($"SET {each}");
         }
+    }
+
+    /// <summary>Gives the target a lease that the quorum has granted before the restart.</summary>
+    private async Task KeepAsync(string lease, string expiry)
+    {
+        var record = $"{Fence} 1000|1000|{lease}|{lease}||holder {Long}";
+        await SetAsync(0, $"{Key} {lease} {expiry}", record);
+        await SetAsync(1, record);
     }
 
     /// <summary>Grants a lease as if that had happened before the target's restart.</summary>

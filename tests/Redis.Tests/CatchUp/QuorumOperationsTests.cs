@@ -23,6 +23,22 @@ public sealed class QuorumOperationsTests
         Assert.Equal(new(QuorumInitOutcome.AlreadyVoting), await InitializeAsync(rig));
     }
 
+    [RedisFact]
+    public async Task Advice_OfAProcessThatHasGrantedLocks_IsAgainstInitializing()
+    {
+        await using var rig = await QuorumRig.StartAsync();
+        var store = rig.Store(QuorumRig.Excluding);
+        await rig.Service(store).TakeAsync("held", QuorumRig.LongTtl);
+
+        await Task.WhenAll(rig.Servers.Select(static server => server.RestartAsync(keepData: false)));
+        await store.UntilStatusAsync(Young, Young, Young);
+
+        var findings = await ((IHasMasterChecks)store).CheckMastersAsync(LockRequests.Patience);
+        Assert.All(
+            [await store.CheckAsync("health"), findings[0].Message],
+            static text => Assert.Contains("Do not run lockctl init", text, StringComparison.Ordinal));
+    }
+
     [RedisTheory]
     [InlineData(0, "lock:held", "has the key lock:held")]
     [InlineData(1, "{lock:released}:fence", "has the key {lock:released}:fence")]

@@ -8,6 +8,9 @@ namespace LockActors.Redis.Tests;
 /// <summary>Starts, restarts and reads the masters of a quorum whose uptime is far below <c>MaxTtl</c>.</summary>
 internal static class QuorumRig
 {
+    /// <summary>A TTL that outlasts every test, so that no lease needs a renewal or expires.</summary>
+    public static readonly TimeSpan LongTtl = TimeSpan.FromMinutes(8);
+
     /// <summary>Starts masters, and declares them new.</summary>
     public static async Task<RedisRig> StartAsync(int masters = 3, RedisServerOptions? options = null)
     {
@@ -39,6 +42,19 @@ internal static class QuorumRig
             async () => (await Task.WhenAll(guards.Select(static guard =>
                 guard.GetStatusAsync(LockRequests.Patience).AsTask()))).SequenceEqual(expected),
             () => $"the masters to be {string.Join(", ", expected)}",
+            LockRequests.Patience);
+    }
+
+    public static Task UntilSafeToRestartAsync(this ILeaseStore store) =>
+        store.UntilReasonsAsync(static reasons => reasons.Count == 0);
+
+    /// <summary>Waits for reasons against a restart. On a busy machine, a master can count as down at first.</summary>
+    public static Task UntilReasonsAsync(this ILeaseStore store, Func<IReadOnlyList<string>, bool> areExpected)
+    {
+        IReadOnlyList<string> reasons = [];
+        return Poll.UntilAsync(
+            async () => areExpected(reasons = await store.Operations().WhyNoRestartAsync()),
+            () => $"other reasons than [{string.Join("; ", reasons)}]",
             LockRequests.Patience);
     }
 

@@ -42,7 +42,9 @@ public sealed class ClusterQuorumTests(ClusterQuorumTests.ThreeClusters clusters
         var cluster = clusters.All[1];
         using var log = new LogLines(LogLevel.Error);
         var options = On(new RedisLeaseOptions(), [cluster.Servers[0]]);
-        var members = new QuorumMembers(options.MaxTtl, new MaxTtlRecord(options, new ReportedFindings(log)));
+        var members = new QuorumMembers(
+            options.MaxTtl, new MaxTtlRecord(options, new ReportedFindings(log)),
+            new LineupRecorder(options, TimeProvider.System));
         await using var master = new RedisMaster(options.Sources(clock)[0], options, clock, log, members);
         await UntilAsync(VoterStatus.Young);
         clock.Advance(options.MaxTtl);

@@ -118,12 +118,34 @@ public sealed class ClockTests
     {
         await using var rig = await RedisRig.StartAsync(masters: 3);
         var plain = await rig.PlainAsync(2);
-        await plain.StringSetAsync(Name, LeaseId.New().Reveal(), AnHour);
+        var ended = LeaseId.New().Reveal();
+        await plain.StringSetAsync(Name, ended, AnHour);
+        await plain.StringSetAsync($"{{{Name}}}:fence", $"7|7|{ended}|{ended}||holder", AnHour);
 
         await Service(rig).TakeAsync(Key, Minute);
 
         await Poll.UntilAsync(
-            async () => !await plain.KeyExistsAsync(Name), "the third master to be free", LockRequests.Patience);
+            async () => await plain.StringGetAsync(Name) != ended, "the removal of the lease", LockRequests.Patience);
+    }
+
+    [RedisFact]
+    public async Task Grant_BesideLongLivedDataOnAMinority_LeavesIt()
+    {
+        await using var rig = await RedisRig.StartAsync(masters: 3);
+        var plain = await rig.PlainAsync(2);
+        var ended = LeaseId.New().Reveal();
+        await plain.StringSetAsync("lock:data", ended, AnHour);
+        await plain.StringSetAsync(Name, ended, AnHour);
+        await plain.StringSetAsync($"{{{Name}}}:fence", $"7|7|{ended}|{ended}||holder", AnHour);
+        var service = Service(rig);
+
+        await service.TakeAsync("data", Minute);
+
+        // The removal of a real lease shows that the earlier grant has had its turn.
+        await service.TakeAsync(Key, Minute);
+        await Poll.UntilAsync(
+            async () => await plain.StringGetAsync(Name) != ended, "the removal of the lease", LockRequests.Patience);
+        Assert.Equal(ended, await plain.StringGetAsync("lock:data"));
     }
 
     /// <summary>The lease is gone early. The holder learns it at its next renewal; until its lease would have ended no

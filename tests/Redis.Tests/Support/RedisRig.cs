@@ -1,4 +1,5 @@
 using LockActors.Actors;
+using LockActors.Actors.Monitoring;
 using LockActors.TestKit;
 using StackExchange.Redis;
 
@@ -41,6 +42,19 @@ internal sealed class RedisRig : IAsyncDisposable
         var service = new LocalLockService(new LocalLockOptions { Store = store });
         _others.Add(service);
         return service;
+    }
+
+    /// <summary>The actor of a key on a new silo of one cluster, which records and takes over holders.</summary>
+    public LockActor Activate(ILeaseStore store, LockKey key)
+    {
+        var time = LivedTimeProvider.Instance;
+        var table = new ActorTable(new(), store, LockRequests.Patience, time, new ProcessMonitor(time))
+        {
+            Service = 1,
+            RecordsHolders = true,
+        };
+        _others.Add(table);
+        return table.Get(key);
     }
 
     /// <summary>A lease store of its own, which has not connected yet.</summary>

@@ -14,7 +14,10 @@ internal abstract class LeaseCall(RedisMaster master, LeaseCommand command, Time
     /// <summary>The command. It is replaced with a variant for a recently restarted master.</summary>
     public LeaseCommand Command { get; set; } = command;
 
-    public TimeSpan Timeout => timeout;
+    public TimeSpan Timeout => master.WithRoundTrips(timeout);
+
+    /// <summary>When the call was last admitted and sent.</summary>
+    public TimeSpan SentAt { get; set; }
 
     /// <summary>When its timeout passed for the first time, or null. See <see cref="TimeoutAllowance"/>.</summary>
     public TimeSpan? FirstDue { get; set; }

@@ -46,6 +46,12 @@ internal static partial class CheckLog
         + "Redis or to a Redis Cluster directly.", EventName = nameof(BehindShardingProxy))]
     public static partial void BehindShardingProxy(this ILogger log, string master);
 
+    [LoggerMessage(2055, LogLevel.Warning,
+        "A round trip to Redis {Master} takes longer than the NodeTimeout of {Timeout}, so its votes come too late. "
+        + "Raise NodeTimeout, or remove the setting so that it follows the round trips.",
+        EventName = nameof(NodeTimeoutTooShort))]
+    public static partial void NodeTimeoutTooShort(this ILogger log, string master, string timeout);
+
     [LoggerMessage(2080, LogLevel.Warning,
         "RequireNoEviction could not check Redis {Master}, because {Cause}. Locks are granted anyway, so make sure "
         + "that its maxmemory-policy is noeviction.",

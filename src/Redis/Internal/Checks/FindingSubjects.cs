@@ -12,4 +12,5 @@ internal static class FindingSubjects
     public const string Proxy = "proxy";
     public const string Failover = "failover";
     public const string Quorum = "quorum";
+    public const string Latency = "latency";
 }

@@ -124,6 +124,12 @@ internal sealed class MasterCheck : IDisposable
         {
             await _proxy.RunAsync(connection).ConfigureAwait(false);
         }
+
+        if (_options.HasFixedNodeTimeout && _shards[0].Failure is null)
+        {
+            await NodeTimeoutCheck.RunAsync(_master, connection.GetDatabase(), _options.NodeTimeout)
+                .ConfigureAwait(false);
+        }
     }
 
     /// <summary>Checks every shard. Concurrent callers share one check.</summary>

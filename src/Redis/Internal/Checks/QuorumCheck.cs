@@ -22,9 +22,14 @@ internal static class QuorumCheck
             return findings;
         }
 
-        var remedy = Array.TrueForAll(masters, static master => GuardOf(master).Status == VoterStatus.Young)
-            ? $"If the quorum is new, run {GuardOf(masters[0]).Record.InitCommand}, and otherwise wait"
-            : "Repair those masters, or wait until they vote";
+        var guards = Array.ConvertAll(masters, GuardOf);
+        var remedy = Array.TrueForAll(guards, static guard => guard.Status == VoterStatus.Young) switch
+        {
+            true when InitAdvice.MayBeNew(guards) =>
+                $"If the quorum is new, run {guards[0].Record.InitCommand}, and otherwise wait",
+            true => $"Wait until they vote. {InitAdvice.Against}",
+            false => "Repair those masters, or wait until they vote",
+        };
 
         // Each master logs its own cause.
         var finding = new FindingFactory("quorum", FindingSubjects.Quorum).CannotServe(

@@ -12,6 +12,9 @@ namespace LockActors.Redis;
 /// that is not a scope belongs to a name that contains a bar.</remarks>
 internal static class FenceRecord
 {
+    /// <summary>How many digits of a lease id stay when a shared lease is renamed or upgraded.</summary>
+    public const int IdentityDigits = 16;
+
     private const int Parts = 6;
     private const int PartsWithoutScope = 5;
     private const char Reentered = '+';
@@ -44,6 +47,24 @@ internal static class FenceRecord
             ? new FencingToken(token)
             : default;
     }
+
+    /// <summary>Reads the first token of the lease in a record.</summary>
+    public static FencingToken FirstTokenOf(string text) =>
+        TokenOf(text[(text.IndexOf('|', StringComparison.Ordinal) + 1)..]);
+
+    /// <summary>Whether a record describes a lease, which shows that its master has had that lease.</summary>
+    public static bool IsFullRecord(string text) => text.AsSpan().Count('|') >= PartsWithoutScope - 1;
+
+    /// <summary>Whether a record is only a number, as after a revoke.</summary>
+    public static bool IsBareCounter(string text) => !text.Contains('|', StringComparison.Ordinal);
+
+    /// <summary>Whether a record describes the value of a lock, under its current id or an earlier one.</summary>
+    public static bool Describes(string text, string held) => IsFullRecord(text) && LeaseId.TryParse(held, out _)
+        && text.Split('|', 3)[2].StartsWith(held[..IdentityDigits], StringComparison.Ordinal);
+
+    /// <summary>Cuts a record to <c>LAST|FIRST|</c>, for a master that has never had its lease.</summary>
+    public static string TokensOf(string text) =>
+        text.Split('|', 3) is [var last, var first, _] ? $"{last}|{first}|" : text;
 
     /// <summary>Parses the unexpired leases from the value of a shared lock. The result is empty for any other
     /// value.</summary>

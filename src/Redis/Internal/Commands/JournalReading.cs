@@ -1,4 +1,4 @@
-namespace LockActors.Redis.Redlock;
+namespace LockActors.Redis;
 
 /// <summary>The holder journal of a shared lease on one master.</summary>
 /// <param name="Early">By how much it expires before its lease. A copy keeps that, because it shows that an earlier

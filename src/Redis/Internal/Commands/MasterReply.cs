@@ -20,6 +20,9 @@ internal readonly record struct MasterReply(
     /// <summary>The cache tag of the lease that caused a refusal.</summary>
     public CacheTag Tag => Answer == MasterResultCode.HeldByOther ? new((uint)Detail) : default;
 
+    /// <summary>Whether the call failed before it was sent, so that the master cannot have run it.</summary>
+    public bool IsUnsent { get; init; }
+
     private long Detail { get; init; }
 
     public static MasterReply Unknown => default;

@@ -17,6 +17,14 @@ internal readonly record struct MasterState(string Held, TimeSpan Left, string F
     /// <summary>The text and the remaining time of each holder journal, or null if there are none.</summary>
     private (string? Text, TimeSpan Left)[]? Journals { get; init; }
 
+    public FencingToken Counter => FenceRecord.TokenOf(Fence);
+
+    /// <summary>Whether the key exists and is a string.</summary>
+    public bool IsString => Held is not ("" or "?");
+
+    /// <summary>Whether the value is a single lease of LockActors.</summary>
+    public bool IsLease => FenceRecord.Describes(Fence, Held);
+
     /// <summary>How much longer a third-party client holds the key, or null if none does.</summary>
     public TimeSpan? ThirdPartyLeft =>
         Held.Length == 0 || FenceRecord.LeaseOf(Fence, Held, Left) is not null ? null : LeftOrForever;
@@ -60,6 +68,16 @@ internal readonly record struct MasterState(string Held, TimeSpan Left, string F
 
         return null;
     }
+
+    /// <summary>Whether the master has a lease, also if it has been renamed or upgraded.</summary>
+    public bool HasUnderAnyId(LeaseId lease) =>
+        Held.StartsWith(lease.Reveal()[..FenceRecord.IdentityDigits], StringComparison.Ordinal);
+
+    /// <summary>The holder journal of a quorum's lease as it is stored; null if there is none.</summary>
+    public JournalReading? CopyJournalOf(LeaseId lease) =>
+        Journals is [({ } text, var left)] && StoredJournal.Of(text, lease) is { } journal
+            ? new(text, journal.Commit.Version, Left > left ? Left - left : TimeSpan.Zero)
+            : null;
 
     /// <summary>Parses <c>{value, milliseconds, fence[, may have ended, journals]}</c>, or returns null for any other
     /// reply.</summary>

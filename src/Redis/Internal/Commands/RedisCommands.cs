@@ -35,6 +35,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         new(LeaseVerbs.Remove, key, _keys.Of(key), [ValueOf(lease), LeftAtMost(leftAtMost), lastToken, epoch])
         {
             Lease = lease,
+            Superseded = leftAtMost == TimeSpan.MaxValue && lastToken == AnyToken && epoch == 0 ? lease : default,
         };
 
     /// <summary>Writes a lease like <see cref="Place"/> if no other process has waited longer, and otherwise enters the
@@ -80,6 +81,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         [ValueOf(effect.Lease), effect.UnsharedEpoch, queue?.Channel ?? RedisValue.EmptyString])
     {
         Lease = effect.Lease,
+        Superseded = effect.Lease,
     };
 
     /// <summary>Revokes a lease, and all that share its lock.</summary>
@@ -90,7 +92,22 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         [ValueOf(effect.Lease), effect.Token.Value, Retention(effect), queue?.Channel ?? RedisValue.EmptyString])
     {
         Lease = effect.Lease,
+        Superseded = effect.Lease,
     };
+
+    /// <summary>Copies a lease to a master of a quorum, unless the lock has changed there.</summary>
+    /// <param name="seen">What the master had before the other masters were read.</param>
+    /// <param name="wanted">What a majority has.</param>
+    public LeaseCommand Repair(
+        LockKey key, LeaseId lease, MasterState seen, MasterState wanted, JournalReading? journal) => new(
+        LeaseVerbs.Repair,
+        key,
+        _keys.Of(key),
+        [
+            ValueOf(lease), Milliseconds(wanted.Left), wanted.Fence, Milliseconds(options.FenceRetention + wanted.Left),
+            seen.Held, seen.Fence,
+            journal?.Text ?? "", journal?.Version ?? 0, (long)(journal?.Early.TotalMilliseconds ?? 0),
+        ]);
 
     /// <summary>Extends a shared lease, or checks that it exists.</summary>
     /// <param name="isReclaim">Whether it restores the lease in a grace period.</param>
@@ -151,6 +168,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         ])
     {
         Lease = ifMissing == MissingLeasePolicy.Refuse ? default : effect.Lease,
+        Superseded = effect.Old,
     };
 
     private static LeaseCommand Placing(
@@ -158,6 +176,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         new LeaseCommand(verb, key, keys, values)
         {
             Lease = effect.Lease,
+            Superseded = effect.Old == effect.Lease ? default : effect.Old,
             Token = effect.LastToken,
             Longest = effect.Longest,
         }.WithJournalOf(effect);

@@ -28,4 +28,8 @@ internal static partial class RedisErrorParser
 
     [GeneratedRegex("^(READONLY|UNBLOCKED|ERR WAIT cannot be used with)")]
     private static partial Regex OfReplica();
+
+    /// <summary>Whether the user's ACL forbids a command or one of its keys.</summary>
+    public static bool IsForbidden(Exception error) =>
+        error is RedisServerException && error.Message.StartsWith("NOPERM", StringComparison.Ordinal);
 }

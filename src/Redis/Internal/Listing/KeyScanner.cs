@@ -8,17 +8,45 @@ namespace LockActors.Redis;
 /// and third-party clients.</remarks>
 internal sealed class KeyScanner(string keyPrefix, TimeSpan timeout, TimeProvider time)
 {
-    /// <summary>How many keys one command examines. Locks wait while it runs, for about 0.2 ms.</summary>
-    private const int KeysPerCommand = 200;
+    /// <summary>Bounds the memory of <see cref="FindLocksAsync"/>.</summary>
+    private const int MaxLocks = 1_000_000;
 
     /// <summary>A scan of one server is costly if it needs more commands than this, so beyond about 10,000 keys.
     /// </summary>
     private const int CheapCommands = 50;
 
+    /// <summary>How many keys one command examines. Locks wait while it runs, for about 1 ms for each thousand.
+    /// </summary>
+    public int KeysPerCommand { get; init; } = 200;
+
     /// <summary>Adds the keys of one master, or of every shard of its cluster.</summary>
     /// <returns>Why keys are missing; null if none is.</returns>
-    public Task<string?> ScanAsync(RedisMaster master, string prefix, KeyScan scan) =>
-        ScanAsync(master, keyPrefix + RedisKeys.Escape(prefix), (names, pages) => Add(scan, names, pages));
+    public async Task<string?> ScanAsync(RedisMaster master, string prefix, KeyScan scan) =>
+        (await ScanAsync(master, keyPrefix + RedisKeys.Escape(prefix), (names, pages) => Add(scan, names, pages))
+            .ConfigureAwait(false))?.Cause;
+
+    /// <summary>Finds all keys of one master that are named like a lock.</summary>
+    public async Task<(List<LockKey> Keys, ScanProblem? Problem)> FindLocksAsync(RedisMaster master)
+    {
+        List<LockKey> keys = [];
+        var problem = await ScanAsync(master, keyPrefix, AddPage).ConfigureAwait(false);
+        return keys.Count > MaxLocks
+            ? ([], new($"{master.Name} has more than {MaxLocks} keys with the key prefix", IsPermanent: true))
+            : (keys, problem);
+
+        bool AddPage(string[] names, int pages)
+        {
+            foreach (var name in names)
+            {
+                if (RedisKeys.KeyOf(name, keyPrefix) is { } text && LockKey.TryParse(text, out var key, out _))
+                {
+                    keys.Add(key);
+                }
+            }
+
+            return keys.Count <= MaxLocks;
+        }
+    }
 
     /// <summary>Finds a lock or a fencing counter on one master.</summary>
     /// <returns>The name of its key, or null; and why keys may have been missed, or null.</returns>
@@ -30,7 +58,7 @@ internal sealed class KeyScanner(string keyPrefix, TimeSpan timeout, TimeProvide
         problem ??= await ScanAsync(
                 master, $"{{{keyPrefix}", (names, _) => (found ??= names.FirstOrDefault(RedisKeys.IsCounter)) is null)
             .ConfigureAwait(false);
-        return (found, problem);
+        return (found, problem?.Cause);
     }
 
     /// <summary>The master among the servers of a connection that is not to a cluster.</summary>
@@ -42,16 +70,19 @@ internal sealed class KeyScanner(string keyPrefix, TimeSpan timeout, TimeProvide
 
     /// <param name="onPage">Gets the names of a page and the number of the server's pages so far. It returns whether
     /// that server's scan goes on.</param>
-    private async Task<string?> ScanAsync(RedisMaster master, string beginning, Func<string[], int, bool> onPage)
+    private async Task<ScanProblem?> ScanAsync(RedisMaster master, string beginning, Func<string[], int, bool> onPage)
     {
         var problems = new List<string>();
+        var isPermanent = false;
         try
         {
             // Connecting has a time limit of its own, which it uses up if a node of a cluster is down.
             var connection = await master.Link.ConnectAsync().ConfigureAwait(false);
             if (MasterOf(connection).ServerType is ServerType.Twemproxy or ServerType.Envoyproxy)
             {
-                return $"{master.Name}: a proxy does not forward SCAN; list each Redis behind it by its own address";
+                return new(
+                    $"{master.Name}: a proxy does not forward SCAN; list each Redis behind it by its own address",
+                    IsPermanent: true);
             }
 
             var database = connection.GetDatabase().Database;
@@ -80,16 +111,22 @@ internal sealed class KeyScanner(string keyPrefix, TimeSpan timeout, TimeProvide
                 catch (Exception error) when (RedisMaster.IsFailure(error))
                 {
                     problems.Add($"the shard {shard.EndPoint}: {CauseOf(master, error)}");
+                    isPermanent |= IsUnsupported(error);
                 }
             }
         }
         catch (Exception error) when (RedisMaster.IsFailure(error))
         {
             problems.Add($"{master.Name}: {CauseOf(master, error)}");
+            isPermanent |= IsUnsupported(error);
         }
 
-        return problems.Count == 0 ? null : string.Join("; ", problems);
+        return problems.Count == 0 ? null : new(string.Join("; ", problems), isPermanent);
     }
+
+    /// <summary>Whether a command is forbidden, unknown to the server, or disabled in the connection string.</summary>
+    private static bool IsUnsupported(Exception error) => RedisErrorParser.IsForbidden(error)
+        || error is RedisCommandException or RedisServerException { Kind: RedisErrorKind.UnknownCommand };
 
     /// <summary>The masters that have hash slots; null if this is no cluster.</summary>
     private async Task<ClusterNode[]?> ShardsOfAsync(IConnectionMultiplexer connection, TimeSpan limit)

@@ -30,8 +30,11 @@ internal sealed class RedisMaster : IAsyncDisposable
     /// <summary>Creates a master of a Redlock quorum.</summary>
     public RedisMaster(
         ConnectionSource source, RedisLeaseOptions options, TimeProvider time, ILogger log, QuorumMembers members)
-        : this(source, options, toleratedTimeouts: options.CommandTimeout, time, log) =>
+        : this(source, options, toleratedTimeouts: options.CommandTimeout, time, log)
+    {
         Guard = new QuorumGuard(this, members, options, time, log);
+        RoundTrip = options.HasFixedNodeTimeout ? null : new();
+    }
 
     /// <summary>Creates a single Redis.</summary>
     public RedisMaster(RedisLeaseOptions options, TimeProvider time, ILogger log)
@@ -80,6 +83,9 @@ internal sealed class RedisMaster : IAsyncDisposable
     /// <summary>Null for a single Redis that is configured never to lose data.</summary>
     public IRestartGuard? Guard { get; }
 
+    /// <summary>Null unless the timeouts of this master follow its round trips.</summary>
+    public RoundTripEstimate? RoundTrip { get; }
+
     /// <summary>The calls in flight, including any that the guard is holding back.</summary>
     public InFlightCounter Changes { get; } = new();
 
@@ -94,6 +100,9 @@ internal sealed class RedisMaster : IAsyncDisposable
     /// <param name="usual">The timeout of later calls.</param>
     public TimeSpan TimeFor(TimeSpan usual) =>
         _hasEndedCall || usual > Link.Source.ConnectTimeout ? usual : Link.Source.ConnectTimeout;
+
+    /// <inheritdoc cref="RoundTripEstimate.Extend"/>
+    public TimeSpan WithRoundTrips(TimeSpan timeout) => RoundTrip?.Extend(timeout) ?? timeout;
 
     /// <summary>Runs a command on the master, and returns its reply.</summary>
     public ValueTask<MasterReply> RunAsync(LeaseCommand command, TimeSpan timeout) =>
@@ -183,7 +192,8 @@ internal sealed class RedisMaster : IAsyncDisposable
     /// <summary>Sends a call that has been admitted, and starts its timeout.</summary>
     internal void Send(LeaseCall call)
     {
-        SetTimeout(call, call.Timeout);
+        call.SentAt = Now;
+        _deadlines.Set(call, call.SentAt + call.Timeout);
         if (Check.MayRefuse && call.Command.Places)
         {
             Follow(call, SendUnlessRefusedAsync(call));
@@ -258,6 +268,8 @@ internal sealed class RedisMaster : IAsyncDisposable
             return;
         }
 
+        // A late reply counts too, or a master that has become slower would never be given more time.
+        RoundTrip?.Add(Now - call.SentAt);
         if (!call.IsOver)
         {
             if (Guard is QuorumGuard)
@@ -274,7 +286,8 @@ internal sealed class RedisMaster : IAsyncDisposable
             }
 
             Outages.OnAnswer(hasWritten: !reply.IsRefusal && !call.Command.Lease.IsNone);
-            if (call.Command.Original is not null && ((QuorumGuard)Guard!).YoungCalls.TryWriteLater(call, reply))
+            if (reply.IsRefusal && Guard is QuorumGuard { YoungCalls: var marking }
+                && (marking.TryWriteLater(call, reply) || marking.TryRepeatWithMark(call)))
             {
                 return;
             }

@@ -10,11 +10,22 @@ internal sealed record MasterRun(string Id, bool IsCluster, TimeSpan FirstSeen, 
     /// <summary>Whether the master is one server that can be asked whether this run continues.</summary>
     public bool IsVerifiable => Id.Length > 0 && !IsCluster;
 
+    /// <summary>The uptime that the run certainly had when it took another one's place; zero after a restart.</summary>
+    public TimeSpan UptimeAsSpare { get; private init; }
+
     /// <summary>The run that a report describes, which may be the last known one.</summary>
-    public static MasterRun Of(VoterReport report, MasterRun? last, TimeSpan now)
+    /// <param name="age">For how long the run has been a master of the quorum.</param>
+    public static MasterRun Of(VoterReport report, MasterRun? last, TimeSpan age, TimeSpan now)
     {
         string[] ids = [.. report.Servers.Select(static server => server.Info.RunId).Order(StringComparer.Ordinal)];
         var id = ids.Contains("") ? "" : string.Join(' ', ids);
-        return id == last?.Id ? last : new(id, report.Servers[0].Info.IsClusterNode, now, last is not null);
+        var info = report.Servers[0].Info;
+
+        // Other processes may date the replacement a little earlier.
+        var asSpare = info.Uptime - age - (2 * LineupRecorder.Tolerance);
+        return id == last?.Id ? last : new(id, info.IsClusterNode, now, last is not null)
+        {
+            UptimeAsSpare = asSpare > TimeSpan.Zero ? asSpare : TimeSpan.Zero,
+        };
     }
 }

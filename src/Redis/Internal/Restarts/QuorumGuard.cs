@@ -6,11 +6,13 @@ using StackExchange.Redis;
 namespace LockActors.Redis;
 
 /// <summary>Decides whether one master of a Redlock quorum may vote. It has no vote while it may have lost valid
-/// leases in a restart, or if it is another master under a second name.</summary>
+/// leases in a restart or a replacement, or if it is another master under a second name.</summary>
 internal sealed class QuorumGuard(
     RedisMaster master, QuorumMembers members, RedisLeaseOptions options, TimeProvider time, ILogger log)
     : IRestartGuard
 {
+    private const string NoUptime = "has not reported its uptime";
+
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
     /// <summary>A probe serves all waiting calls, so it may take longer than one with a short TTL.</summary>
@@ -34,8 +36,8 @@ internal sealed class QuorumGuard(
     private bool _isDuplicate;
     private bool _hasLoggedUnknownAge;
 
-    /// <summary>The <see cref="HandshakeAdvice"/> for the last probe, if it failed.</summary>
-    private volatile string _advice = "";
+    /// <summary>Why the status is unknown, after the master's name.</summary>
+    private volatile string _whyUnknown = NoUptime;
 
     /// <summary>Whether the master has been connected since the last invalidation.</summary>
     private volatile bool _wasUp;
@@ -47,7 +49,14 @@ internal sealed class QuorumGuard(
 
     public QuorumRecord Record { get; } = new(options.KeyPrefix);
 
-    public YoungMasterCalls YoungCalls => field ??= new(master, members.MinimumAge, WhyNoVote);
+    public YoungMasterCalls YoungCalls => field ??= new(master, options.MaxTtl, WhyNoVote);
+
+    /// <summary>Whether this process has ever known the master as one that votes.</summary>
+    public bool HasBeenVoter
+    {
+        get => field || Status == VoterStatus.Voter;
+        private set;
+    }
 
     /// <summary>For a recently restarted master, the time until its uptime lets it vote.</summary>
     public TimeSpan VotesIn => _votesFrom - time.Monotonic();
@@ -90,7 +99,7 @@ internal sealed class QuorumGuard(
     {
         VoterStatus.Young => StoreMaster.DescribeYoung(master.Name, VotesIn),
         VoterStatus.Duplicate => $"{master.Name} is the same Redis as another master",
-        VoterStatus.Unknown => $"{master.Name} has not reported its uptime{_advice}",
+        VoterStatus.Unknown => $"{master.Name} {_whyUnknown}",
         _ => null,
     };
 
@@ -139,8 +148,9 @@ internal sealed class QuorumGuard(
         var hasLease = !call.Command.Lease.IsNone;
         if (!call.Command.Verb.IsVote)
         {
-            // A master whose status is unknown may have restarted too.
-            if (hasLease && members.MinimumAge > TimeSpan.Zero && Status != VoterStatus.Voter)
+            // A master whose status is unknown may have restarted too. A revoke must also stop the holder's repair.
+            var mayBeYoung = members.MinimumAge > TimeSpan.Zero && Status != VoterStatus.Voter;
+            if (hasLease && (mayBeYoung || ReferenceEquals(call.Command.Verb, LeaseVerbs.Revoke)))
             {
                 call.Command = YoungCalls.WithMark(call.Command);
             }
@@ -271,6 +281,7 @@ internal sealed class QuorumGuard(
                 }
             }
 
+            HasBeenVoter |= Status == VoterStatus.Voter;
             _wasUp = master.Link.IsConnected;
             _generation++;
             _votesFrom = TimeSpan.MaxValue;
@@ -319,15 +330,26 @@ internal sealed class QuorumGuard(
             // The marker names a run, so it does not matter which run answers this read.
             var admitted = members.MinimumAge > TimeSpan.Zero ? Record.ReadAdmittedAsync(connection).Observed() : null;
 
+            var sentAt = time.Monotonic();
             var info = await master.Link.InfoAsync(connection, "server").Observed()
                 .WaitAsync(timeout, time).ConfigureAwait(false);
+            master.RoundTrip?.Add(time.Monotonic() - sentAt);
             await loading.WaitAsync(timeout, time).ConfigureAwait(false);
             await comparing.WaitAsync(timeout, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             var reading = VoterReport.ReadAsync(master.Link, connection, info);
             var report = await reading.Observed().WaitAsync(timeout, time).ConfigureAwait(false);
             await (admitted ?? Task.CompletedTask).WaitAsync(timeout, time)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            Apply(generation, report, admitted is { IsCompletedSuccessfully: true } ? admitted.Result : null);
+            var admittedRun = admitted is { IsCompletedSuccessfully: true } ? admitted.Result : null;
+            var sinceReplacement = await FindReplacementAsync(info, admittedRun, timeout).ConfigureAwait(false);
+            if (sinceReplacement is not null)
+            {
+                // A master that has returned has just lost its admission.
+                admittedRun = await Record.ReadAdmittedAsync(connection).Observed().WaitAsync(timeout, time)
+                    .ConfigureAwait(false);
+            }
+
+            Apply(generation, report, admittedRun, sinceReplacement);
         }
         catch (RedisServerException error) when (members.MinimumAge == TimeSpan.Zero)
         {
@@ -346,24 +368,36 @@ internal sealed class QuorumGuard(
             }
 
             master.Link.Search.BeginIfLost();
-            _advice = master.Link.AdviceOn(error);
+            var advice = master.Link.AdviceOn(error);
+            _whyUnknown = error is LineupUnknownException ? $"has no vote, because {error.Message}" : NoUptime + advice;
             if (!Interlocked.Exchange(ref _hasLoggedUnknownAge, true) && !master.Link.IsDisposed)
             {
                 var cause = error is TimeoutException ? "no answer in time" : error.Message;
-                log.AgeUnknown(master.Name, cause + _advice);
+                log.AgeUnknown(master.Name, cause + advice);
             }
         }
+    }
+
+    /// <summary>Compares a run that this process sees for the first time with the recorded lineups.</summary>
+    private Task<TimeSpan?> FindReplacementAsync(ServerInfo info, string? admitted, TimeSpan timeout)
+    {
+        var isNewRun = info is { IsClusterNode: false, RunId.Length: > 0 } && Volatile.Read(ref _run)?.Id != info.RunId;
+        return members.MinimumAge > TimeSpan.Zero && isNewRun
+            ? members.Lineups.FindReplacementAsync(
+                master, info.Uptime, needsProof: info.Uptime >= members.MinimumAge && info.RunId != admitted, timeout)
+            : Task.FromResult<TimeSpan?>(null);
     }
 
     private UptimeTracker UptimeOf(string server) =>
         _uptimes.TryGetValue(server, out var uptime) ? uptime : _uptimes[server] = new();
 
     /// <param name="admitted">The id of the run that may vote whatever its uptime, or null.</param>
-    private void Apply(long generation, VoterReport report, string? admitted)
+    /// <param name="sinceReplacement">The time that counts instead of the uptime, or null.</param>
+    private void Apply(long generation, VoterReport report, string? admitted, TimeSpan? sinceReplacement)
     {
         // This throws if a server reports no uptime, so it comes before any change.
         var runs = report.Servers.Select(static run => (run.Name, run.Info.RunId, run.Info.Uptime)).ToList();
-        _advice = "";
+        _whyUnknown = NoUptime;
         Volatile.Write(ref _hasLoggedUnknownAge, false);
         RedisMaster first;
         TimeSpan age;
@@ -381,9 +415,9 @@ internal sealed class QuorumGuard(
             var now = time.Monotonic();
 
             // A cluster is as young as its youngest shard.
-            var started = runs.Max(run => UptimeOf(run.Name).Record(run.RunId, run.Uptime, now));
+            var started = runs.Max(run => UptimeOf(run.Name).Record(run.RunId, sinceReplacement ?? run.Uptime, now));
             age = now - started;
-            _run = MasterRun.Of(report, _run, now);
+            _run = MasterRun.Of(report, _run, age, now);
             isYoung = age < members.MinimumAge && (_run.Id.Length == 0 || _run.Id != admitted);
             _votesFrom = isYoung ? started + members.MinimumAge : now;
         }
@@ -400,6 +434,11 @@ internal sealed class QuorumGuard(
         }
         else if (isYoung)
         {
+            if (sinceReplacement is not null)
+            {
+                log.MasterReplaced(master.Name, runs[0].Uptime);
+            }
+
             LogYoung(age);
             FoundYoung?.Invoke();
         }

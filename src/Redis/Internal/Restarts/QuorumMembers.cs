@@ -6,7 +6,7 @@ namespace LockActors.Redis;
 /// vote, because with two it could form a majority that does not overlap another.</summary>
 /// <param name="minimumAge">The uptime that a master needs before it votes; zero if all vote at once.</param>
 /// <param name="maxTtl">Compares <c>MaxTtl</c> with that of other instances.</param>
-internal sealed class QuorumMembers(TimeSpan minimumAge, MaxTtlRecord maxTtl)
+internal sealed class QuorumMembers(TimeSpan minimumAge, MaxTtlRecord maxTtl, LineupRecorder lineups)
 {
     private readonly Lock _gate = new();
     private readonly ConcurrentDictionary<string, RedisMaster> _byRunId = new();
@@ -14,6 +14,8 @@ internal sealed class QuorumMembers(TimeSpan minimumAge, MaxTtlRecord maxTtl)
     public TimeSpan MinimumAge => minimumAge;
 
     public MaxTtlRecord MaxTtl => maxTtl;
+
+    public LineupRecorder Lineups => lineups;
 
     /// <summary>Registers a master under its <see cref="VoterReport.Ids"/>.</summary>
     /// <returns>The master that registered any of them first.</returns>

@@ -25,6 +25,8 @@ internal sealed class QuorumRecord(string keyPrefix)
     /// <summary>The command that declares the quorum new for this key prefix.</summary>
     public string InitCommand => $"lockctl init --key-prefix '{keyPrefix}'";
 
+    public RedisKey AdmittedKey => _admitted;
+
     /// <summary>The keys in the order of <c>catch-up.lua</c>.</summary>
     public RedisKey[] Keys => [_admitted, _copier, _blocked, _earlier, _maxTtl];
 
@@ -60,7 +62,7 @@ internal sealed class QuorumRecord(string keyPrefix)
         {
             return await connection.GetDatabase().StringGetAsync(key, CommandFlags.DemandMaster).ConfigureAwait(false);
         }
-        catch (RedisServerException error) when (error.Message.StartsWith("NOPERM", StringComparison.Ordinal))
+        catch (RedisServerException error) when (RedisErrorParser.IsForbidden(error))
         {
             return null;
         }

@@ -6,7 +6,7 @@ namespace LockActors.Redis;
 internal sealed class UptimeTracker
 {
     /// <summary>Redis reports its uptime in whole seconds.</summary>
-    private static readonly TimeSpan Rounding = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan Rounding = TimeSpan.FromSeconds(1);
 
     private string _id = "";
     private TimeSpan _start;

@@ -26,6 +26,20 @@ internal sealed class YoungMasterCalls(RedisMaster master, TimeSpan marksTtl, Fu
     /// <summary>Makes a removal leave a mark, so that a copy in progress does not bring its lease back.</summary>
     public LeaseCommand WithMark(LeaseCommand removal) => removal.OnYoungMaster(removal, "remove", marksTtl);
 
+    /// <summary>Repeats a removal that has not found its lease, because a repair may be about to write it.</summary>
+    /// <returns>False if the call is no such removal, or has left its mark.</returns>
+    public bool TryRepeatWithMark(LeaseCall refused)
+    {
+        if (refused.Command is not { Original: null, Verb.IsVote: false, Superseded.IsNone: false })
+        {
+            return false;
+        }
+
+        refused.Command = WithMark(refused.Command);
+        master.Send(refused);
+        return true;
+    }
+
     /// <summary>Takes over an extension that has not found its lease on the master.</summary>
     /// <returns>False if the call ends with this reply.</returns>
     public bool TryWriteLater(LeaseCall call, in MasterReply reply)

@@ -5,17 +5,22 @@ namespace LockActors.Redis.Redlock;
 /// <remarks>A lease that still relies on the target's lost vote stays on at least one source until it ends. So only
 /// values that every read has found are <em>suspects</em>, and a busy lock soon has none. A suspect that a majority of
 /// the masters has is copied. Any other may be valid, but may also have been released on the target and on the sources
-/// that lack it. A copy would revive it, so the lock gets a placeholder instead.</remarks>
+/// that lack it. A copy would revive it, so the lock gets a placeholder instead. A key that cannot be shown to be the
+/// quorum's own is never removed or replaced.</remarks>
 /// <param name="name">The name of the lock's key.</param>
 /// <param name="majority">A majority of all masters, including the target.</param>
-/// <param name="kept">The value that the target had before all rounds in flight began; null if it had none.</param>
-internal sealed class LockCopyPlanner(string name, int majority, string? kept)
+/// <param name="kept">The lease or placeholder that the target had before all rounds in flight began, or null.
+/// </param>
+internal sealed class LockCopyPlanner(string name, int majority, LockReading? kept)
 {
     /// <summary>Null before the first read.</summary>
     private HashSet<string>? _suspects;
 
     private TimeSpan _longest;
     private string? _copied;
+
+    /// <summary>The last reading of the target if its value is the quorum's own, and otherwise a free one.</summary>
+    private LockReading _own = LockReading.Free;
 
     public string Name => name;
 
@@ -29,7 +34,7 @@ internal sealed class LockCopyPlanner(string name, int majority, string? kept)
     /// </summary>
     public CatchUpWrite? Block => HasCopy || _suspects is not { Count: > 0 }
         ? null
-        : new(name, LockReading.Free, LockReading.Free with { Value = LockReading.Placeholder, Left = _longest });
+        : new(name, _own, LockReading.Free with { Value = LockReading.Placeholder, Left = _longest });
 
     /// <summary>Takes in one read of the lock.</summary>
     /// <param name="target">What the target had.</param>
@@ -38,16 +43,19 @@ internal sealed class LockCopyPlanner(string name, int majority, string? kept)
     public CatchUpWrite? Plan(LockReading target, IReadOnlyList<LockReading> sources)
     {
         Invariant.Require(sources.Count >= majority);
-        var held = sources.Where(static source => !source.IsFree).ToList();
+        var held = sources.Where(source => MustBeHonoured(source, target, sources)).ToList();
         var identities = held.Select(static source => source.Identity).ToHashSet();
         (_suspects ??= identities).IntersectWith(identities);
         held.RemoveAll(source => !_suspects.Contains(source.Identity));
         _longest = held.Select(static source => source.Left).DefaultIfEmpty().Max();
         HasCopy = false;
 
-        // Any other value may be the vote of a round in flight, by a client that does not know of the restart.
         var isCopy = target.IsMarked || target.Value == _copied;
-        var mayReplace = isCopy || target.Value == kept;
+        var isOwn = isCopy || target.Value == LockReading.Placeholder || IsLeaseOfQuorum(target, sources);
+        _own = isOwn ? target : LockReading.Free;
+
+        // Any other value may be the vote of a round in flight, by a client that does not know of the restart.
+        var mayReplace = isCopy || (isOwn && target.Value == kept?.Value);
         if (held.Count == 0)
         {
             IsSettled = target.IsFree || !mayReplace || identities.Contains(target.Identity);
@@ -77,6 +85,29 @@ internal sealed class LockCopyPlanner(string name, int majority, string? kept)
 
         // A new copy is read again, because its release may have reached the target before it did.
         IsSettled = isDone && (write.Wanted.IsFree || write.Seen.Value == write.Wanted.Value);
+    }
+
+    /// <summary>Whether a source's value must keep other clients out. Another program's key that outlasts <c>MaxTtl</c>
+    /// is usually data. It blocks nothing, and is copied only if it looks like a held Redlock lock.</summary>
+    private bool MustBeHonoured(LockReading source, LockReading target, IReadOnlyList<LockReading> sources)
+    {
+        if (!source.IsOverlong || source.IsLease)
+        {
+            return source is { IsFree: false, IsData: false };
+        }
+
+        return source.Value != LockReading.Placeholder && (target.IsFree || target.Value == _copied)
+            && sources.Count(other => other.Value == source.Value) >= majority;
+    }
+
+    /// <summary>Whether the target has a lease of a lock that the quorum has granted. An application that locks on the
+    /// target alone leaves neither a full fence record nor a later token on a source.</summary>
+    private bool IsLeaseOfQuorum(LockReading target, IReadOnlyList<LockReading> sources)
+    {
+        // Raising the counters may have replaced the record of a kept lease.
+        var lease = target.Value == kept?.Value ? kept : target;
+        return lease.IsLease && sources.Any(source => FenceRecord.IsFullRecord(source.Fence)
+            || FenceRecord.TokenOf(source.Fence) > FenceRecord.TokenOf(lease.Fence));
     }
 
     /// <summary>Each source may have missed writes, so the copy gets the latest of everything.</summary>

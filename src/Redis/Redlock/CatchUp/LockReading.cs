@@ -12,14 +12,21 @@ internal sealed record LockReading(string Value, TimeSpan Left, string Fence, Ti
     /// <inheritdoc cref="LeaseScripts.Placeholder"/>
     public const string Placeholder = LeaseScripts.Placeholder;
 
-    private const int IdentityDigits = 16;
-
     public static LockReading Free { get; } = new("", TimeSpan.Zero, "", TimeSpan.Zero);
 
     public bool IsFree => Value.Length == 0;
 
+    /// <summary>Whether the key cannot be a lock, because it is not a string or has no expiry.</summary>
+    public bool IsData { get; init; }
+
+    /// <summary>Whether the key lasts for longer than <c>MaxTtl</c>.</summary>
+    public bool IsOverlong { get; init; }
+
+    /// <summary>Whether LockActors wrote the value, for this quorum or for another application.</summary>
+    public bool IsLease => FenceRecord.Describes(Fence, Value);
+
     /// <summary>The part of the value that stays when a shared lease is renamed or upgraded.</summary>
-    public string Identity => LeaseId.TryParse(Value, out _) ? Value[..IdentityDigits] : Value;
+    public string Identity => LeaseId.TryParse(Value, out _) ? Value[..FenceRecord.IdentityDigits] : Value;
 
     /// <summary>Whether the lease was written while the master had no vote.</summary>
     public bool IsMarked { get; init; }

@@ -76,7 +76,14 @@ internal sealed class MasterCopier(
         CatchUpWrite[] blocks = [.. locks.Select(static each => each.Block).OfType<CatchUpWrite>()];
         foreach (var batch in blocks.Chunk(BatchSize))
         {
-            await target.WriteLocksAsync(batch).ConfigureAwait(false);
+            var results = await target.WriteLocksAsync(batch).ConfigureAwait(false);
+            if (Array.IndexOf(results, false) is >= 0 and var refused)
+            {
+                throw new CatchUpException(
+                    $"its key {batch[refused].Name} belongs to another program, but other masters may hold a lock "
+                    + "of that name; keep other data out of the key prefix");
+            }
+
             await RestAsync().ConfigureAwait(false);
         }
 
@@ -104,11 +111,11 @@ internal sealed class MasterCopier(
         }
     }
 
-    /// <summary>Reads the values that the target had from its snapshot or its append-only file, or from clients that
+    /// <summary>Reads the leases that the target had from its snapshot or its append-only file, or from clients that
     /// do not know of the restart.</summary>
-    private async Task<Dictionary<string, string>> ReadKeptAsync()
+    private async Task<Dictionary<string, LockReading>> ReadKeptAsync()
     {
-        Dictionary<string, string> kept = [];
+        Dictionary<string, LockReading> kept = [];
         await foreach (var page in target.ScanLocksAsync().ConfigureAwait(false))
         {
             foreach (var names in page.Chunk(BatchSize))
@@ -116,9 +123,9 @@ internal sealed class MasterCopier(
                 var readings = await target.ReadLocksAsync(names).ConfigureAwait(false);
                 foreach (var (name, reading) in names.Zip(readings))
                 {
-                    if (reading is { IsFree: false, IsMarked: false })
+                    if (reading is { IsMarked: false, IsLease: true } or { Value: LockReading.Placeholder })
                     {
-                        kept[name] = reading.Value;
+                        kept[name] = reading with { Journal = null };
                     }
                 }
             }
@@ -134,7 +141,9 @@ internal sealed class MasterCopier(
     {
         if (counters.Length > 0)
         {
-            await target.RaiseCountersAsync(counters).ConfigureAwait(false);
+            // A full record would make the lock of another application look like one that the quorum has granted.
+            var tokens = Array.ConvertAll(counters, static one => one with { Text = FenceRecord.TokensOf(one.Text) });
+            await target.RaiseCountersAsync(tokens).ConfigureAwait(false);
         }
 
         await RestAsync().ConfigureAwait(false);

@@ -22,7 +22,7 @@ internal sealed class RedisCatchUpMaster(
 
     public IAsyncEnumerable<string[]> ScanLocksAsync() => ScanAsync(options.KeyPrefix, static _ => true);
 
-    public IAsyncEnumerable<string[]> ScanCountersAsync() => ScanAsync($"{{{options.KeyPrefix}", RedisKeys.IsCounter);
+    public IAsyncEnumerable<string[]> ScanCountersAsync() => ScanAsync($"{{{options.KeyPrefix}", IsCounter);
 
     public async Task<LockReading[]> ReadLocksAsync(IReadOnlyList<string> names)
     {
@@ -37,7 +37,7 @@ internal sealed class RedisCatchUpMaster(
         [
             .. names.Zip((RedisResult[])counters!, static (name, counter) => new CounterReading(
                     name, TextOf(counter[0]), (long)counter[1] < 0 ? null : TimeOf(counter[1])))
-                .Where(static counter => counter.Text.Length > 0),
+                .Where(static counter => FenceRecord.TokenOf(counter.Text).Value > 0),
         ];
     }
 
@@ -76,9 +76,16 @@ internal sealed class RedisCatchUpMaster(
 
     private static long Milliseconds(TimeSpan span) => Math.Max(1, (long)span.TotalMilliseconds);
 
-    private static LockReading ReadLock(RedisResult fields) =>
+    /// <summary>The tag of a high-water mark is the key prefix and a number.</summary>
+    private bool IsCounter(string name) => RedisKeys.IsCounter(name) && (
+        name.EndsWith(":fence", StringComparison.Ordinal)
+        || name[(1 + Encoding.UTF8.GetByteCount(options.KeyPrefix))..name.LastIndexOf('}')].All(char.IsAsciiDigit));
+
+    private LockReading ReadLock(RedisResult fields) =>
         new(TextOf(fields[0]), TimeOf(fields[1]), TextOf(fields[2]), TimeOf(fields[3]))
         {
+            IsData = (long)fields[1] == 0 && TextOf(fields[0]).Length > 0,
+            IsOverlong = TimeOf(fields[1]) > options.MaxTtl + Drift.Of(options.MaxTtl),
             IsMarked = (bool)fields[4],
             Journal = fields.Length > 5 ? new(TextOf(fields[5]), (long)fields[6], TimeOf(fields[7])) : null,
         };
@@ -118,7 +125,7 @@ internal sealed class RedisCatchUpMaster(
         RedisValue[] values =
         [
             verb, run.Id, process, Milliseconds(MasterCopier.ClaimTtl), Milliseconds(options.MaxTtl),
-            .. arguments ?? [], RedisValue.Null,
+            Milliseconds(run.UptimeAsSpare + options.MaxTtl), .. arguments ?? [], RedisValue.Null,
         ];
         var reply = await CallAsync(async () => await master.Link.EvaluateAsync(
                 await master.Link.ConnectAsync().ConfigureAwait(false), LeaseScripts.CatchUp, values, keys)

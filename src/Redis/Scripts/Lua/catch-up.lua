@@ -1,11 +1,11 @@
 -- Reads the locks of a quorum's masters, and writes them to a restarted one (see MasterCopier.cs).
 --
 -- ARGV: the verb; the run id that the master must have; the id of the copying process; the TTL of its claim; MaxTtl;
--- the arguments of the verb.
+-- the uptime at which the master may vote without a copy; the arguments of the verb.
 -- KEYS: for the verbs that write, those of QuorumRecord.Keys; then those of the verb.
 -- Returns true or a list, or a word that says why nothing was done.
 
-local verb, run, process, claim_ttl, max_ttl = unpack(ARGV, 1, 5)
+local verb, run, process, claim_ttl, max_ttl, voting_uptime = unpack(ARGV, 1, 6)
 local info = redis.call('INFO', 'server')
 if not string.find(info, 'run_id:' .. run, 1, true) then return 'restarted' end
 
@@ -15,11 +15,13 @@ local function read(key)
   return type(value) == 'string' and value or '', redis.call('PTTL', key)
 end
 
--- Returns the value and the remaining time of a lock. A key without an expiry is not a lease, and counts as free.
+-- Returns the value and the remaining time of a lock. A key of another type or without an expiry is no lock, and has
+-- the value '?' and no time.
 local function read_lock(lock)
   local value, left = read(lock)
-  if left < 0 then return '', 0 end
-  return value == '' and '?' or value, left
+  if left == -2 then return '', 0 end
+  if left == -1 or value == '' then return '?', 0 end
+  return value, math.max(1, left)
 end
 
 -- The key of the holder journal of a shared lease, or false for any other value (see journals.lua).
@@ -72,7 +74,7 @@ if redis.call('GET', admitted) == run then return 'admitted' end
 if (redis.call('GET', copier) or process) ~= process then return 'claimed' end
 if verb == 'resign' then return redis.call('DEL', copier) >= 0 end
 if redis.call('GET', earlier) or redis.call('PTTL', last_max_ttl) == -1 then return 'earlier release' end
-if (string.match(info, 'uptime_in_seconds:(%d+)') + 1) * 1000 >= tonumber(max_ttl) then return 'old enough' end
+if (string.match(info, 'uptime_in_seconds:(%d+)') + 1) * 1000 >= tonumber(voting_uptime) then return 'old enough' end
 redis.call('SET', copier, process, 'PX', claim_ttl)
 if verb == 'claim' then return true end
 
@@ -85,36 +87,44 @@ end
 -- Redis would format a large Lua number with an exponent.
 local function at_least(ttl, key) return string.format('%.0f', math.max(1, tonumber(ttl), redis.call('PTTL', key))) end
 
--- Replaces a fence record or a high-water mark with a higher one. A ttl of -1 means no expiry.
+-- Replaces a fence record or a high-water mark with a higher one, or a copied counter with its full record. A key that
+-- is neither stays. A ttl of -1 means no expiry.
 local function raise(key, text, ttl)
   local function counter_of(record)
     local counter = tonumber(string.match(record, '^%d+')) or 0
     return counter > 9007199254740991 and 0 or counter
   end
-  if counter_of(text) <= counter_of((read(key))) then return end
+  local own, left = read(key)
+  if left ~= -2 and not (string.find(own, '^%d+$') or string.find(own, '^%d+|%d+|')) then return end
+  local completes_own = string.find(own, '^%d+|%d+|$') and #text > #own and string.sub(text, 1, #own) == own
+  if counter_of(text) <= counter_of(own) and not completes_own then return end
   if ttl == '-1' then redis.call('SET', key, text) else redis.call('SET', key, text, 'PX', at_least(ttl, key)) end
 end
 
 -- KEYS: fencing counters and high-water marks. ARGV: the value and the TTL of each.
 if verb == 'raise counters' then
-  for i = 1, #KEYS - 5 do raise(KEYS[5 + i], ARGV[4 + 2 * i], ARGV[5 + 2 * i]) end
+  for i = 1, #KEYS - 5 do raise(KEYS[5 + i], ARGV[5 + 2 * i], ARGV[6 + 2 * i]) end
   return true
 end
 
--- Makes a lock hold a value, or with an empty one frees it. Guarantees: a value is never shortened; only a placeholder
--- replaces a value that the caller has not seen, or for whose renewal the master has voted; and a lease whose removal
--- has reached the master is not written.
--- seen, seen_fence: the lock's value and its fence record before the other masters were read.
+-- Makes a lock hold a value, or with an empty one frees it. Guarantees: it replaces only the value that the caller
+-- has shown to be the quorum's own, or with a placeholder any that the quorum has written since the restart. Only a
+-- placeholder replaces a lease for whose renewal the master has voted, and it lasts for MaxTtl at most. No other value
+-- is shortened, and a lease whose removal has reached the master is not written.
+-- seen, seen_fence: that value or empty, and the fence record, both from before the other masters were read.
 -- journal, version, early: the lease's journal or empty, its version, and by how much it expires before the lease.
 -- Returns whether the lock has the value.
 local function write_lock(lock, fence, marks, seen, seen_fence, value, ttl, record, record_ttl, journal, version, early)
-  if redis.call('PTTL', lock) == -1 then return true end
-  local held, counted = read_lock(lock), '{' .. lock .. '}:counted'
+  local held, left = read_lock(lock)
+  local is_known = held == '' or held == seen or held == value or held == PLACEHOLDER or is_marked(marks, held)
+  if not is_known or (held ~= '' and left == 0) then return false end
+  local counted = '{' .. lock .. '}:counted'
   local is_counted = held ~= '' and redis.call('GET', counted) == identity_of(held)
   if held == value or value == PLACEHOLDER then
     if value == '' then return true end
     if is_counted then redis.call('SET', counted, identity_of(value), 'PX', max_ttl) end
     ttl = at_least(ttl, lock)
+    if value == PLACEHOLDER and tonumber(ttl) > tonumber(max_ttl) then ttl = max_ttl end
   elseif is_counted or held ~= seen or read(fence) ~= seen_fence then
     return false
   elseif value == '' then
@@ -139,7 +149,7 @@ end
 -- KEYS: as for 'read locks'. ARGV: nine arguments of write_lock for each lock.
 local results = {}
 for i = 0, (#KEYS - 5) / 3 - 1 do
-  local key, at = 6 + 3 * i, 6 + 9 * i
+  local key, at = 6 + 3 * i, 7 + 9 * i
   results[i + 1] = write_lock(KEYS[key], KEYS[key + 1], KEYS[key + 2], unpack(ARGV, at, at + 8)) and 1 or 0
 end
 return results

@@ -46,6 +46,7 @@ return function(letter, key, first)
   elseif letter == 'X' then verb, keys, values = queue_verbs().leave, 2, 2
   elseif letter == 'Z' then verb, keys, values = revoke, 3, 4
   elseif letter == 'D' then verb, keys, values = demand, 2, 2
+  elseif letter == 'C' then verb, keys, values = repair, 2, 9
   end
   local last = first + values - 1
   if has_journal then verb, values = with_journal(verb, last + 1), values + 8 end

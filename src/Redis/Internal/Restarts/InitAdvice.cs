@@ -1,0 +1,13 @@
+namespace LockActors.Redis;
+
+/// <summary>Advises for or against <c>lockctl init</c> when too many masters of a quorum have started recently.
+/// </summary>
+internal static class InitAdvice
+{
+    public const string Against =
+        "Do not run lockctl init: this quorum has been in use, so locks that are still held could be granted again";
+
+    /// <summary>Whether this process has never known a majority that could grant a lock.</summary>
+    public static bool MayBeNew(IReadOnlyList<QuorumGuard> masters) =>
+        2 * masters.Count(static master => master.HasBeenVoter) <= masters.Count;
+}

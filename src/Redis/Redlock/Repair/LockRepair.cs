@@ -1,0 +1,107 @@
+namespace LockActors.Redis.Redlock;
+
+/// <summary>Gives one master (the target) the state of a lock that a majority has. It removes only leases that this
+/// process has ended, and writes only a lease that this process has granted or renewed.</summary>
+/// <param name="others">The other masters of the quorum.</param>
+internal sealed class LockRepair(QuorumGuard target, QuorumGuard[] others, RedisCommands commands, TimeSpan timeout)
+{
+    private int Majority => RedlockQuorum.MajorityOf(others.Length + 1);
+
+    public async Task<RepairOutcome> RunAsync(MissedChanges missed)
+    {
+        // A restarted master gets its leases from renewals, or by catching up.
+        var needsLease = !missed.Lease.IsNone && target.Status is VoterStatus.Voter or VoterStatus.Unknown;
+        if (!needsLease && missed.Superseded.Count == 0)
+        {
+            return RepairOutcome.Complete;
+        }
+
+        // The target is read first. A write then fails if a grant has reached it since the majority was read.
+        var load = commands.Load(missed.Key);
+        if (await target.Master.LoadAsync(load, timeout).ConfigureAwait(false) is not { } seen)
+        {
+            return RepairOutcome.Unreachable;
+        }
+
+        var superseded = missed.Superseded.FirstOrDefault(lease => lease.Reveal() == seen.Held);
+        if (!needsLease && superseded.IsNone)
+        {
+            return RepairOutcome.Complete;
+        }
+
+        var started = target.Master.Now;
+        var readings = await Task.WhenAll(others.Select(other => ReadVoterAsync(other, load))).ConfigureAwait(false);
+        if (target.Master.Now - started > RedlockQuorum.LongestUncheckedRound)
+        {
+            // A master may have restarted and caught up since it was read.
+            return RepairOutcome.Incomplete;
+        }
+
+        MasterState[] states = [.. readings.OfType<MasterState>()];
+        if (!superseded.IsNone && IsMissingOnMajority(superseded, states))
+        {
+            // The removal fails if the lease has been extended or written again since it was read.
+            var removal = commands.Remove(missed.Key, superseded, seen.Left, seen.Counter.Value);
+            await target.Master.RunAsync(removal, timeout).ConfigureAwait(false);
+            return RepairOutcome.Incomplete;
+        }
+
+        var wanted = needsLease ? missed.Lease : superseded;
+        var votes = Array.FindAll(states, state => state.Held == wanted.Reveal() && state.IsLease);
+        if (votes.Length < Majority)
+        {
+            return IsMissingOnMajority(wanted, states) ? RepairOutcome.Complete : RepairOutcome.Incomplete;
+        }
+
+        return needsLease
+            ? await CopyAsync(missed, seen, isSuperseded: !superseded.IsNone, votes).ConfigureAwait(false)
+            : RepairOutcome.Complete;
+    }
+
+    /// <returns>Null if the master does not answer, or may have lost leases in a restart.</returns>
+    private async Task<MasterState?> ReadVoterAsync(QuorumGuard other, LeaseCommand load)
+    {
+        if (await other.GetStatusAsync(timeout).ConfigureAwait(false) != VoterStatus.Voter)
+        {
+            return null;
+        }
+
+        var state = await other.Master.LoadAsync(load, timeout).ConfigureAwait(false);
+        return other.Status == VoterStatus.Voter ? state : null;
+    }
+
+    /// <summary>A placeholder may stand for the lease.</summary>
+    private bool IsMissingOnMajority(LeaseId lease, MasterState[] states) =>
+        states.Count(state => !state.HasUnderAnyId(lease) && state.Held != LockReading.Placeholder) >= Majority;
+
+    private async Task<RepairOutcome> CopyAsync(
+        MissedChanges missed, MasterState seen, bool isSuperseded, MasterState[] votes)
+    {
+        var lease = missed.Lease;
+        var latest = votes.MaxBy(static vote => vote.Counter);
+        var mayWrite = seen.Held.Length == 0 || seen.Held == latest.Held || isSuperseded;
+        if (!mayWrite || !MayReplaceFence(seen, latest))
+        {
+            return RepairOutcome.Incomplete;
+        }
+
+        var left = votes.Select(static vote => vote.Left).OrderDescending().ElementAt(Majority - 1);
+        var journal = votes.Select(vote => vote.CopyJournalOf(lease)).MaxBy(static one => one?.Version ?? 0);
+        var copy = commands.Repair(missed.Key, lease, seen, latest with { Left = left }, journal);
+        var reply = await target.Master.RunAsync(copy, timeout).ConfigureAwait(false);
+        return reply.Answer == MasterResultCode.Done ? RepairOutcome.Complete : RepairOutcome.Incomplete;
+    }
+
+    /// <summary>Whether the target's fence record may be replaced with the majority's.</summary>
+    private static bool MayReplaceFence(MasterState seen, MasterState majority) => seen switch
+    {
+        { Held.Length: > 0 } => seen.Counter <= majority.Counter,
+
+        // A revoke of the lease has reached the target first if the counter is above its first token.
+        _ when FenceRecord.IsBareCounter(seen.Fence) => seen.Counter < FenceRecord.FirstTokenOf(majority.Fence),
+
+        // A release leaves the lease's own record. Any other higher token is that of a rival's withdrawn vote,
+        // because the majority still has the earlier lease.
+        _ => FenceRecord.FirstTokenOf(seen.Fence) != FenceRecord.FirstTokenOf(majority.Fence),
+    };
+}

@@ -1,0 +1,65 @@
+namespace LockActors.Redis.Redlock;
+
+/// <summary>The changes of one lock that a majority has made without one master.</summary>
+internal sealed class MissedChanges(LockKey key)
+{
+    /// <summary>A master that has stopped answering has one of the earliest leases, so those are kept.</summary>
+    private const int MaxSuperseded = 64;
+
+    private readonly List<LeaseId> _superseded = [];
+
+    /// <summary>Whether the master cannot have <see cref="Lease"/>, because its grant was never sent.</summary>
+    private bool _isLeaseUnsent;
+
+    public LockKey Key => key;
+
+    /// <summary>The lease that was granted or renewed last; none if it has ended.</summary>
+    public LeaseId Lease { get; private set; }
+
+    /// <summary>The leases that were removed, replaced or renamed, and that the master may still have.</summary>
+    public IReadOnlyList<LeaseId> Superseded => _superseded;
+
+    /// <summary>When all of these leases have expired, on the monotonic clock.</summary>
+    public TimeSpan Deadline { get; set; }
+
+    /// <summary>How many repairs have failed although the master answered.</summary>
+    public int FailedRepairs { get; set; }
+
+    public bool IsEmpty => Lease.IsNone && _superseded.Count == 0;
+
+    public void Add(LeaseCommand missed, bool wasSent)
+    {
+        if (!(_isLeaseUnsent && missed.Superseded == Lease))
+        {
+            AddSuperseded(missed.Superseded);
+        }
+
+        if (missed.Verb.IsVote)
+        {
+            Lease = missed.Lease;
+            _isLeaseUnsent = missed.Places && !wasSent;
+        }
+        else if (missed.Superseded == Lease)
+        {
+            Lease = default;
+        }
+    }
+
+    /// <summary>Adds the changes that were missed while these were being repaired.</summary>
+    public void Add(MissedChanges later)
+    {
+        later._superseded.ForEach(AddSuperseded);
+        Lease = later.Lease.IsNone ? Lease : later.Lease;
+        _isLeaseUnsent = false;
+        Deadline = later.Deadline;
+        FailedRepairs = 0;
+    }
+
+    private void AddSuperseded(LeaseId lease)
+    {
+        if (!lease.IsNone && _superseded.Count < MaxSuperseded && !_superseded.Contains(lease))
+        {
+            _superseded.Add(lease);
+        }
+    }
+}

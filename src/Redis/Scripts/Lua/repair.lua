@@ -1,0 +1,26 @@
+-- Copies a lease that a majority of a quorum has to a master that missed or refused it (see LockRepair.cs).
+
+-- Guarantees: it changes nothing unless the lock and its fence are as they were before the other masters were read. It
+-- never shortens a lease or replaces a later journal, and never writes a lease whose removal has left a mark.
+-- seen, seen_fence: the lock's value, or empty if it was free, and its fence record.
+-- journal, version, early: the lease's journal or empty, its version, and by how much it expires before the lease.
+local function repair(lock, fence, lease, ttl, record, retention, seen, seen_fence, journal, version, early)
+  local function read(name)
+    local text = redis.pcall('GET', '{' .. lock .. '}:' .. name)
+    return type(text) == 'string' and text or ''
+  end
+  local identity, held = string.sub(lease, 1, 16), redis.pcall('GET', lock)
+  local has_changed = is_third_party(held) or (held or '') ~= seen or (redis.call('GET', fence) or '') ~= seen_fence
+  if has_changed or (not held and string.find(read('young'), identity, 1, true)) then return {HELD_BY_OTHER, 0, 0} end
+
+  ttl = math.max(tonumber(ttl), redis.call('PTTL', lock))
+  redis.call('SET', lock, lease, 'PX', ttl)
+  redis.call('SET', fence, record, 'PX', fence_ttl(fence, retention))
+  local name = 'holders:' .. identity
+  local key = '{' .. lock .. '}:' .. name
+  if journal ~= '' and not may_be_elsewhere(lock, key) then
+    local stored = tonumber(string.match(string.sub(read(name), -64), ' (%d+)\n$') or 0)
+    if stored <= tonumber(version) then redis.pcall('SET', key, journal, 'PX', math.max(1, ttl - early)) end
+  end
+  return true
+end

@@ -1,0 +1,191 @@
+using LockActors.Actors;
+using LockActors.Engine;
+using LockActors.Redis.Redlock;
+using LockActors.TestKit;
+using static LockActors.Redis.VoterStatus;
+
+namespace LockActors.Redis.Tests;
+
+/// <summary>A master that has missed or refused a change of the majority gets it later.</summary>
+public sealed class RepairTests
+{
+    private const string Key = "lock:k";
+    private const string Fence = "{lock:k}:fence";
+
+    private static readonly StoreEffect Lease = LeaseWrites.Of(1) with { Ttl = QuorumRig.LongTtl };
+    private static readonly string Rival = Some.Lease(9).Reveal();
+    private static readonly RedisCommands Commands = new(new());
+
+    /// <summary>A rival has withdrawn its vote, and left its higher token.</summary>
+    [RedisTheory]
+    [InlineData(0, false)]
+    [InlineData(1, true)]
+    [InlineData(2, true)]
+    public async Task Lease_AfterASplitVote_ReachesTheThirdMasterAndOutlastsARestart(int third, bool isRenewal)
+    {
+        await using var rig = await QuorumRig.StartAsync();
+        var store = await OpenAsync(rig);
+        var (refusing, restarting) = (rig.Servers[third], rig.Servers[(third + 1) % 3]);
+        if (isRenewal)
+        {
+            await PlaceEverywhereAsync(rig, store);
+            await refusing.AskAsync($"DEL {Key}");
+        }
+
+        await refusing.AskAsync($"SET {Fence} 5000|5000|{Rival}|{Rival}||rival PX 480000");
+
+        await (isRenewal ? store.ExtendAsync("k", Lease) : store.PlaceAsync("k", Lease));
+
+        await refusing.UntilValueAsync(Key, Lease.Lease.Reveal());
+        Assert.Equal(await restarting.GetAsync(Fence), await refusing.GetAsync(Fence));
+        await restarting.RestartAsync(keepData: false);
+        Assert.Equal(StoreOutcome.Done, (await store.ExtendAsync("k", Lease)).Outcome);
+    }
+
+    [RedisTheory]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Upgradeable)]
+    [InlineData(LockMode.Semaphore)]
+    public async Task Master_ThatWasUnreachable_GetsTheGrantsAndReleasesThatItMissed(LockMode mode)
+    {
+        await using var rig = await QuorumRig.StartAsync();
+        var store = await OpenAsync(rig);
+        var released = rig.Activate(store, "released");
+        var grant = (await released.AcquireAsync(LockRequests.In(mode, QuorumRig.LongTtl))).Grant!;
+        await store.UntilSafeToRestartAsync();
+
+        await WithoutFirstMasterAsync(rig, store, async () =>
+        {
+            await released.ReleaseAsync(grant.LeaseId, null, default);
+            await rig.Activate(store, "k").AcquireAsync(LockRequests.In(mode, QuorumRig.LongTtl));
+        });
+
+        var lease = (await rig.Servers[1].GetAsync(Key))!;
+        await rig.Server.UntilValueAsync("lock:released", null);
+        await rig.Server.UntilValueAsync(Key, lease);
+        var journal = $"{{{Key}}}:holders:{lease[..16]}";
+        Assert.Equal(await rig.Servers[1].GetAsync(journal), await rig.Server.GetAsync(journal));
+        await store.UntilSafeToRestartAsync();
+    }
+
+    [RedisFact]
+    public async Task Master_ThatMissedHandOffs_GetsTheLastLease()
+    {
+        await using var rig = await QuorumRig.StartAsync();
+        var store = await OpenAsync(rig);
+        await PlaceEverywhereAsync(rig, store);
+        var last = Lease;
+
+        await WithoutFirstMasterAsync(rig, store, async () =>
+        {
+            for (var i = 2; i < 5; i++)
+            {
+                last = LeaseWrites.Of(i) with { Old = last.Lease, Ttl = last.Ttl };
+                await store.ReplaceAsync("k", last);
+            }
+        });
+
+        await rig.Server.UntilValueAsync(Key, last.Lease.Reveal());
+    }
+
+    [RedisFact]
+    public async Task Master_ThatMissedAnUpgrade_GetsTheWriteLock()
+    {
+        await using var rig = await QuorumRig.StartAsync();
+        var store = await OpenAsync(rig);
+        var actor = rig.Activate(store, "k");
+        var reader = (await actor.AcquireAsync(LockRequests.In(LockMode.Upgradeable, QuorumRig.LongTtl))).Grant!;
+        await store.UntilSafeToRestartAsync();
+
+        await WithoutFirstMasterAsync(
+            rig, store, () => actor.AcquireAsync(LockRequests.New() with { Raises = reader.LeaseId }).AsTask());
+
+        await rig.Server.UntilValueAsync(Key, reader.LeaseId.Reveal());
+    }
+
+    [RedisFact]
+    public async Task Master_ThatMissedARenewal_GetsItsTime()
+    {
+        await using var rig = await QuorumRig.StartAsync();
+        var store = await OpenAsync(rig);
+        await PlaceEverywhereAsync(rig, store);
+        await rig.Server.AskAsync($"EXPIRE {Key} 240");
+
+        await WithoutFirstMasterAsync(rig, store, () => store.ExtendAsync("k", Lease).AsTask());
+
+        await Poll.UntilAsync(
+            async () => await rig.Server.LeftAsync(Key) > Lease.Ttl / 2, "the renewal", LockRequests.Patience);
+    }
+
+    /// <summary>The removal has reached only the first master so far.</summary>
+    [RedisTheory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public async Task Repair_AfterARemovalHasReachedTheMaster_DoesNotReviveTheLease(bool isRevoke, bool hadLease)
+    {
+        await using var rig = await QuorumRig.StartAsync();
+        var store = await OpenAsync(rig);
+        await PlaceEverywhereAsync(rig, store);
+        await rig.Server.AskAsync(hadLease ? "PING" : $"DEL {Key}");
+        await rig.Server.AskAsync(hadLease ? "PING" : $"SET {Fence} 5000|5000|{Rival}|{Rival}||rival");
+        var removal = isRevoke ? Commands.Revoke("k", Lease) : Commands.Remove("k", Lease.Lease, TimeSpan.MaxValue);
+        await GuardsOf(store)[0].Master.RunAsync(removal, LockRequests.Patience);
+
+        await RepairAsync(store, Commands.Place("k", Lease));
+
+        Assert.Null(await rig.Server.GetAsync(Key));
+    }
+
+    [RedisTheory]
+    [InlineData(0, "SET lock:k theirs PX 480000", "theirs")]
+    [InlineData(1, "DEL lock:k", null)]
+    [InlineData(2, $"DEL {QuorumMarker.Key}", null)]
+    public async Task Repair_OfATakenKeyOrWithoutAMajorityOfVoters_WritesNothing(int at, string change, string? value)
+    {
+        await using var rig = await QuorumRig.StartAsync();
+        await PlaceEverywhereAsync(rig, await OpenAsync(rig));
+        await rig.Server.AskAsync($"DEL {Key} {Fence}");
+        await rig.Servers[at].AskAsync(change);
+        var store = rig.Store(QuorumRig.Excluding);
+        await store.UntilStatusAsync(Voter, Voter, at == 2 ? Young : Voter);
+
+        await RepairAsync(store, Commands.Place("k", Lease));
+
+        Assert.Equal(value, await rig.Server.GetAsync(Key));
+    }
+
+    private static IReadOnlyList<QuorumGuard> GuardsOf(ILeaseStore store) => ((RedlockLeaseStore)store).Voters;
+
+    private static Task<RepairOutcome> RepairAsync(ILeaseStore store, LeaseCommand missed)
+    {
+        var changes = new MissedChanges(missed.Key);
+        changes.Add(missed, wasSent: true);
+        var guards = GuardsOf(store);
+        return new LockRepair(guards[0], [.. guards.Skip(1)], Commands, LockRequests.Patience).RunAsync(changes);
+    }
+
+    private static async Task<ILeaseStore> OpenAsync(RedisRig rig)
+    {
+        var store = rig.Store(QuorumRig.Excluding);
+        await store.UntilStatusAsync(Voter, Voter, Voter);
+        return store;
+    }
+
+    private static async Task PlaceEverywhereAsync(RedisRig rig, ILeaseStore store)
+    {
+        await store.PlaceAsync("k", Lease);
+        await Task.WhenAll(rig.Servers.Select(static server => server.UntilValueAsync(Key, Lease.Lease.Reveal())));
+    }
+
+    private static async Task WithoutFirstMasterAsync(RedisRig rig, ILeaseStore store, Func<Task> change)
+    {
+        await rig.Server.AskAsync("ACL SETUSER default -evalsha -eval");
+        await change();
+        var calls = GuardsOf(store)[0].Master.Changes;
+        await Poll.UntilAsync(() => calls.Count == 0, "the failure of its calls", LockRequests.Patience);
+        await rig.Server.AskAsync("ACL SETUSER default +@all");
+    }
+}
