@@ -16,12 +16,13 @@ public sealed class RepairTests
     private static readonly string Rival = Some.Lease(9).Reveal();
     private static readonly RedisCommands Commands = new(new());
 
-    /// <summary>A rival has withdrawn its vote, and left its higher token.</summary>
+    /// <summary>A rival has withdrawn its vote, and left an equal or a higher token.</summary>
     [RedisTheory]
-    [InlineData(0, false)]
-    [InlineData(1, true)]
-    [InlineData(2, true)]
-    public async Task Lease_AfterASplitVote_ReachesTheThirdMasterAndOutlastsARestart(int third, bool isRenewal)
+    [InlineData(0, false, 1001)]
+    [InlineData(1, true, 5000)]
+    [InlineData(2, false, 5000)]
+    public async Task Lease_AfterASplitVote_ReachesTheThirdMasterAndOutlastsARestart(
+        int third, bool isRenewal, int token)
     {
         await using var rig = await QuorumRig.StartAsync();
         var store = await OpenAsync(rig);
@@ -32,7 +33,7 @@ public sealed class RepairTests
             await refusing.AskAsync($"DEL {Key}");
         }
 
-        await refusing.AskAsync($"SET {Fence} 5000|5000|{Rival}|{Rival}||rival PX 480000");
+        await refusing.AskAsync($"SET {Fence} {token}|{token}|{Rival}|{Rival}||rival PX 480000");
 
         await (isRenewal ? store.ExtendAsync("k", Lease) : store.PlaceAsync("k", Lease));
 

@@ -105,7 +105,7 @@ internal sealed class LockCopyPlanner(string name, int majority, LockReading? ke
     private bool IsLeaseOfQuorum(LockReading target, IReadOnlyList<LockReading> sources)
     {
         // Raising the counters may have replaced the record of a kept lease.
-        var lease = target.Value == kept?.Value ? kept : target;
+        var lease = target.Identity == kept?.Identity ? kept : target;
         return lease.IsLease && sources.Any(source => FenceRecord.IsFullRecord(source.Fence)
             || FenceRecord.TokenOf(source.Fence) > FenceRecord.TokenOf(lease.Fence));
     }

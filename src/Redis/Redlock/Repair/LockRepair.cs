@@ -102,6 +102,7 @@ internal sealed class LockRepair(QuorumGuard target, QuorumGuard[] others, Redis
 
         // A release leaves the lease's own record. Any other higher token is that of a rival's withdrawn vote,
         // because the majority still has the earlier lease.
+        _ when FenceRecord.IsFullRecord(seen.Fence) => !FenceRecord.Describes(seen.Fence, majority.Held),
         _ => FenceRecord.FirstTokenOf(seen.Fence) != FenceRecord.FirstTokenOf(majority.Fence),
     };
 }
