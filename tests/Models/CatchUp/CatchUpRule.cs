@@ -83,4 +83,64 @@ public enum CatchUpRule
 
     /// <summary>Writes: they are refused after the target has been up for <c>MaxTtl</c>.</summary>
     NoWriteAfterMaxTtl,
+
+    /// <summary>Votes: those of a young master do not count for an extension that admits a new holder.</summary>
+    YoungMasterAdmitsNoHolder,
+
+    /// <summary>Replacement: a spare is young, whatever its uptime.</summary>
+    SpareIsYoung,
+
+    /// <summary>Replacement: its wait for <c>MaxTtl</c> begins no earlier than the last vote of the replaced run.</summary>
+    SpareAgesFromReplacement,
+
+    /// <summary>Ownership: a copier neither deletes nor replaces a foreign value.</summary>
+    CopySparesForeignValue,
+
+    /// <summary>Ownership: nor does a write-behind.</summary>
+    WriteBehindSparesForeignValue,
+
+    /// <summary>Ownership: the copy fails if a foreign value is in the way of a placeholder.</summary>
+    MissingPlaceholderFailsCopy,
+
+    /// <summary>Repair: it writes only a lease that a majority has without the target.</summary>
+    RepairNeedsMajority,
+
+    /// <summary>Repair: each master of that majority may vote.</summary>
+    RepairReadsVoters,
+
+    /// <summary>Repair: it writes the highest fencing counter of that majority.</summary>
+    RepairTakesHighestCounter,
+
+    /// <summary>Repair: the target's value and fence record are as they were before the sources were read.</summary>
+    RepairComparesAndSets,
+
+    /// <summary>Repair: it is refused after the target has restarted.</summary>
+    RepairKeepsToOneRun,
+
+    /// <summary>Repair: it does not outlast the wait of a copier.</summary>
+    WaitForRepairs,
+
+    /// <summary>Repair: it replaces no other lease and no foreign value.</summary>
+    RepairSparesOtherValues,
+
+    /// <summary>Repair: it does not undo a rename.</summary>
+    RepairKeepsNewerName,
+
+    /// <summary>Repair: a target that has the lease keeps a longer time and a later journal.</summary>
+    RepairShortensNothing,
+
+    /// <summary>Repair: such a target also keeps a higher fencing counter.</summary>
+    RepairLowersOnlyFreeKey,
+
+    /// <summary>Repair: a free key refuses it if the fence record is that of the lease or of its revoke.</summary>
+    RepairChecksFence,
+
+    /// <summary>Repair: a tombstone refuses it.</summary>
+    RepairChecksTombstone,
+
+    /// <summary>Repair: a revoke leaves a tombstone on a voter too.</summary>
+    RevokeLeavesTombstone,
+
+    /// <summary>Repair: so does a release that does not find its lease.</summary>
+    ReleaseLeavesTombstone,
 }

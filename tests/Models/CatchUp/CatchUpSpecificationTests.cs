@@ -5,12 +5,15 @@ namespace LockActors.Models.CatchUp;
 
 public sealed class CatchUpSpecificationTests(ITestOutputHelper output)
 {
+    private const Features RepairOnly = Repair | NoRestart;
+    private const Features SplitVote = HigherRival | Withdrawal;
+
     /// <summary>For each rule, a small search that needs it, and the promise that breaks first.</summary>
     private static readonly Dictionary<CatchUpRule, (Features Features, string Promise)> Needs = new()
     {
         [CatchUpRule.YoungMasterGrantsNothing] = (HigherRival, Promises.Exclusion),
         [CatchUpRule.OnlyKeptLeaseRenews] = (Revoke, Promises.NoRevival),
-        [CatchUpRule.WaitForGrants] = (None, Promises.Exclusion),
+        [CatchUpRule.WaitForGrants] = (None, Promises.RisingTokens),
         [CatchUpRule.WaitForRemovals] = (Release, Promises.NoRevival),
         [CatchUpRule.WriteBehindComparesCounter] = (Release, Promises.NoRevival),
         [CatchUpRule.WriteBehindChecksTombstone] = (Release, Promises.NoRevival),
@@ -31,9 +34,29 @@ public sealed class CatchUpSpecificationTests(ITestOutputHelper output)
         [CatchUpRule.PlaceholderOutlastsTarget] = (Clock | Persistence, Promises.Exclusion),
         [CatchUpRule.PlaceholderInheritsPin] = (Rename | Persistence | SecondCopier, Promises.Exclusion),
         [CatchUpRule.CompareAndSet] = (Release, Promises.NoRevival),
-        [CatchUpRule.SameRun] = (SecondRestart, Promises.Exclusion),
+        [CatchUpRule.SameRun] = (SecondRestart, Promises.RisingTokens),
         [CatchUpRule.NoWriteAfterAdmission] = (SecondCopier, Promises.Exclusion),
         [CatchUpRule.NoWriteAfterMaxTtl] = (Clock | MaxTtl, Promises.Exclusion),
+        [CatchUpRule.YoungMasterAdmitsNoHolder] = (Join | Release | HigherRival | Persistence, Promises.Exclusion),
+        [CatchUpRule.SpareIsYoung] = (Replacement, Promises.Exclusion),
+        [CatchUpRule.SpareAgesFromReplacement] = (Replacement | Clock | MaxTtl, Promises.Exclusion),
+        [CatchUpRule.CopySparesForeignValue] = (ForeignValue, Promises.Ownership),
+        [CatchUpRule.WriteBehindSparesForeignValue] = (ForeignValue, Promises.Ownership),
+        [CatchUpRule.MissingPlaceholderFailsCopy] = (ForeignValue, Promises.Exclusion),
+        [CatchUpRule.RepairNeedsMajority] = (RepairOnly | HandOff | Withdrawal, Promises.NoRevival),
+        [CatchUpRule.RepairReadsVoters] = (Repair | HandOff | Withdrawal | Persistence, Promises.RisingTokens),
+        [CatchUpRule.RepairTakesHighestCounter] = (Repair | HandOff | Withdrawal | Persistence, Promises.RisingTokens),
+        [CatchUpRule.RepairComparesAndSets] = (RepairOnly | HandOff | Withdrawal, Promises.NoRevival),
+        [CatchUpRule.RepairKeepsToOneRun] = (Repair | Release, Promises.NoRevival),
+        [CatchUpRule.WaitForRepairs] = (Repair | Release, Promises.NoRevival),
+        [CatchUpRule.RepairSparesOtherValues] = (RepairOnly | HandOff, Promises.NoRevival),
+        [CatchUpRule.RepairKeepsNewerName] = (RepairOnly | Rename, Promises.Exclusion),
+        [CatchUpRule.RepairShortensNothing] = (RepairOnly | Clock, Promises.Exclusion),
+        [CatchUpRule.RepairLowersOnlyFreeKey] = (RepairOnly | Journal | MoreTokens, Promises.RisingTokens),
+        [CatchUpRule.RepairChecksFence] = (RepairOnly | Release, Promises.NoRevival),
+        [CatchUpRule.RepairChecksTombstone] = (RepairOnly | Release, Promises.NoRevival),
+        [CatchUpRule.RevokeLeavesTombstone] = (RepairOnly | Revoke | SplitVote, Promises.NoRevival),
+        [CatchUpRule.ReleaseLeavesTombstone] = (RepairOnly | Release, Promises.NoRevival),
     };
 
     public static TheoryData<CatchUpRule> Rules => [.. Enum.GetValues<CatchUpRule>()];
@@ -51,6 +74,13 @@ public sealed class CatchUpSpecificationTests(ITestOutputHelper output)
     [InlineData(HandOff | Persistence | SecondRestart)]
     [InlineData(Rename | Journal | Persistence)]
     [InlineData(Rename | Persistence | SecondCopier)]
+    [InlineData(Journal | MoreTokens | Persistence)]
+    [InlineData(Join | Release | HigherRival | Persistence)]
+    [InlineData(Replacement | Clock | MaxTtl)]
+    [InlineData(ForeignValue | Release | Persistence)]
+    [InlineData(ForeignValue | Clock | Persistence)]
+    [InlineData(Repair | Release | Persistence)]
+    [InlineData(Repair | Revoke | Persistence)]
     public void CatchUp_WithAFewFeatures_KeepsItsPromises(Features features) => Exhaust(features);
 
     [Theory]
@@ -63,8 +93,27 @@ public sealed class CatchUpSpecificationTests(ITestOutputHelper output)
     [InlineData(Revoke | Persistence | SecondRestart)]
     [InlineData(Release | Persistence | SecondRestart | SecondCopier)]
     [InlineData(Rename | Journal | Persistence | SecondRestart)]
+    [InlineData(Join | Clock | Persistence)]
+    [InlineData(Join | Release | Persistence | SecondRestart)]
+    [InlineData(Repair | Clock)]
+    [InlineData(Repair | Rename | Persistence)]
     [Trait("Length", "Long")]
     public void CatchUp_WithMoreFeatures_KeepsItsPromises(Features features) => Exhaust(features);
+
+    [Theory]
+    [InlineData(RepairOnly | SplitVote | Clock)]
+    [InlineData(RepairOnly | SplitVote | Revoke)]
+    [InlineData(RepairOnly | SplitVote | Rename | Journal | MoreTokens)]
+    [InlineData(RepairOnly | HandOff | Withdrawal | Clock)]
+    [InlineData(Repair | SplitVote | Persistence)]
+    [InlineData(Repair | HandOff | Withdrawal | Persistence)]
+    public void Repair_AfterWithdrawnVotes_KeepsThePromises(Features features)
+    {
+        var search = Explore(new Configuration(features));
+
+        Assert.True(search.Finding is null, search.Finding);
+        Assert.Contains(RepairSteps.Lowers, search.Steps);
+    }
 
     [Theory]
     [MemberData(nameof(Rules))]

@@ -18,19 +18,17 @@ internal sealed class CopierSteps(Configuration configuration)
         _ => [($"copier {c} admits {now.Copiers[c].Target}", Admit(now, c))],
     };
 
-    private static int SourceOf(int target, int index) => (target + 1 + index) % Masters.Count;
-
     private bool MayRead(Master source) => !source.IsYoung || !configuration.Has(CatchUpRule.SourcesAreVoters);
 
-    /// <summary>Ends the wait, and raises the counter in the same step. Counters only rise, so the earliest read is the
-    /// worst case.</summary>
+    /// <summary>Ends the wait, and raises the counter in the same step. The counters of grants only rise, so the
+    /// earliest read is the worst case.</summary>
     private IEnumerable<(string, QuorumState)> Begin(QuorumState now, int c)
     {
         for (byte target = 0; target < Masters.Count; target++)
         {
             if (now.Masters[target].IsYoung
-                && MayRead(now.Masters[SourceOf(target, 0)])
-                && MayRead(now.Masters[SourceOf(target, 1)]))
+                && MayRead(now.Masters[Masters.Other(target, 0)])
+                && MayRead(now.Masters[Masters.Other(target, 1)]))
             {
                 var next = Wait(now, target).With(c, new Copier { Target = target }.NextRound(Identities.All));
                 yield return (
@@ -48,11 +46,13 @@ internal sealed class CopierSteps(Configuration configuration)
         Ending = configuration.Has(CatchUpRule.WaitForRemovals)
             ? now.Ending with { Votes = now.Ending.Votes.WithoutEarlierRunOf(target) }
             : now.Ending,
+        Repairer = configuration.Has(CatchUpRule.WaitForRepairs) ? default : now.Repairer,
     };
 
     private QuorumState RaiseCounter(QuorumState now, int target)
     {
-        var highest = Math.Max(now.Masters[SourceOf(target, 0)].Counter, now.Masters[SourceOf(target, 1)].Counter);
+        var highest = Math.Max(
+            now.Masters[Masters.Other(target, 0)].Counter, now.Masters[Masters.Other(target, 1)].Counter);
         return configuration.Has(CatchUpRule.CountersAreCopied)
             ? now.With(target, now.Masters[target].RaisedTo(highest))
             : now;
@@ -62,7 +62,7 @@ internal sealed class CopierSteps(Configuration configuration)
     {
         var copier = now.Copiers[c];
         var index = copier.Phase == CopierPhase.ReadsFirst ? 0 : 1;
-        var at = SourceOf(copier.Target, index);
+        var at = Masters.Other(copier.Target, index);
         if (!MayRead(now.Masters[at]))
         {
             return [($"copier {c} gives up", now.With(c, default(Copier)))];
@@ -87,7 +87,12 @@ internal sealed class CopierSteps(Configuration configuration)
         var suspects = copier.Suspects & copier.OnSources;
         var (action, written) = _decision.Decide(copier with { Suspects = suspects }, now.Masters[copier.Target]);
         var next = now.With(copier.Target, written);
-        yield return ($"copier {c} {action}", next.With(c, copier.Finished()));
+        yield return ($"copier {c} {action}", next.With(c, action == CopyDecision.Fails ? default : copier.Finished()));
+        if (action == CopyDecision.Deletes && configuration.Allows(Features.ForeignValue))
+        {
+            yield return ($"copier {c} cannot show that it owns the value", now.With(c, copier.Finished()));
+        }
+
         if (action == CopyDecision.Copies)
         {
             yield return ($"copier {c} {action} and checks again", next.With(c, copier.NextRound(suspects)));
@@ -103,7 +108,8 @@ internal sealed class CopierSteps(Configuration configuration)
     {
         var target = now.Copiers[c].Target;
         var next = configuration.Has(CatchUpRule.CountersFirst) ? now : RaiseCounter(now, target);
-        next = next.With(target, next.Masters[target].AsVoter()).With(c, default(Copier));
+        var voter = next.Masters[target].AsVoter(keepsMarks: configuration.Allows(Features.Repair));
+        next = next.With(target, voter).With(c, default(Copier));
         return configuration.Has(CatchUpRule.NoWriteAfterAdmission) ? next.WithoutCopiersOf(target) : next;
     }
 }

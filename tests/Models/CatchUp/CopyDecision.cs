@@ -10,12 +10,14 @@ internal sealed class CopyDecision(Configuration configuration)
     public const string Deletes = "deletes the target's value";
     public const string Blocks = "writes a placeholder";
     public const string Leaves = "leaves the key";
+    public const string Fails = "fails";
 
     /// <returns>What the copier does, and the target afterwards.</returns>
     public (string Action, Master Target) Decide(Copier copier, Master target)
     {
         var seen = configuration.Has(CatchUpRule.CompareAndSet) ? target : copier.StaleTarget;
-        var isRemovable = !seen.IsPinned || !configuration.Has(CatchUpRule.PinnedValueStays);
+        var isForeign = seen.Value == Value.Foreign && configuration.Has(CatchUpRule.CopySparesForeignValue);
+        var isRemovable = !isForeign && (!seen.IsPinned || !configuration.Has(CatchUpRule.PinnedValueStays));
         if (copier.Suspects == Identities.None)
         {
             return !seen.Entry.IsEmpty && isRemovable && !copier.OnSources.Contains(seen.Value)
@@ -44,6 +46,11 @@ internal sealed class CopyDecision(Configuration configuration)
             {
                 return (Leaves, target);
             }
+        }
+
+        if (isForeign)
+        {
+            return (configuration.Has(CatchUpRule.MissingPlaceholderFailsCopy) ? Fails : Leaves, target);
         }
 
         return configuration.Has(CatchUpRule.Placeholder) ? (Blocks, Block(target, merged.Left)) : (Leaves, target);

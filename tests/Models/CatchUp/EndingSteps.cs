@@ -6,7 +6,7 @@ internal sealed class EndingSteps(Configuration configuration)
     public IEnumerable<(string, QuorumState)> From(QuorumState now) => now.Ending switch
     {
         { Kind: EndingKind.None } => now.X.WasGranted ? Beginnings(now) : [],
-        { Kind: EndingKind.HandOff } => [],
+        { Kind: EndingKind.HandOff } when !(now.Ending.IsComplete && configuration.Allows(Features.Repair)) => [],
         _ => Enumerable.Range(0, Masters.Count).Select(at => Remove(now, at)),
     };
 
@@ -38,11 +38,17 @@ internal sealed class EndingSteps(Configuration configuration)
     private static QuorumState Begin(QuorumState now, EndingKind kind) =>
         now with { Ending = new Ending { Kind = kind } };
 
-    private static (string, QuorumState) Remove(QuorumState now, int at)
+    private bool LeavesTombstone(Master voter, EndingKind kind) => configuration.Allows(Features.Repair)
+        && (kind == EndingKind.Revoke
+            ? configuration.Has(CatchUpRule.RevokeLeavesTombstone)
+            : voter.Value != Value.X && configuration.Has(CatchUpRule.ReleaseLeavesTombstone));
+
+    private (string, QuorumState) Remove(QuorumState now, int at)
     {
         var (master, ending) = (now.Masters[at].Marking(Value.X), now.Ending);
+        master = LeavesTombstone(master, ending.Kind) ? master.WithMark(Value.X) : master;
         master = master.Value == Value.X ? master.Storing(default) : master;
-        master = ending.Kind == EndingKind.Revoke ? master.RaisedTo(HolderSteps.TokenOfX + 1) : master;
+        master = ending.Kind == EndingKind.Revoke ? master.RaisedTo(Tokens.AfterRevoke) : master;
         var next = now.With(at, master);
         if (ending.IsComplete || !ending.EndsLease)
         {

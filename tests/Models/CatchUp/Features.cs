@@ -38,4 +38,26 @@ public enum Features
     SecondRestart = 1 << 10,
 
     SecondCopier = 1 << 11,
+
+    /// <summary>No master restarts, which leaves room for more of the other features.</summary>
+    NoRestart = 1 << 12,
+
+    /// <summary>X is a shared lease. After its holders have left, another lock service finds it, and admits a new
+    /// holder by extending it under a new name.</summary>
+    Join = 1 << 13,
+
+    /// <summary>The extension that writes a new journal also adds a token to X. It needs the journal.</summary>
+    MoreTokens = 1 << 14,
+
+    /// <summary>The client of Y withdraws its votes or releases Y, which leaves its fencing counters behind.</summary>
+    Withdrawal = 1 << 15,
+
+    /// <summary>A process writes X to a voter that has missed or refused it.</summary>
+    Repair = 1 << 16,
+
+    /// <summary>A master may be replaced by an empty spare that has been up for <c>MaxTtl</c>.</summary>
+    Replacement = 1 << 17,
+
+    /// <summary>Another application writes and deletes a value of its own under the key, on master 0.</summary>
+    ForeignValue = 1 << 18,
 }

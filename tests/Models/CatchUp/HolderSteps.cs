@@ -5,23 +5,40 @@ namespace LockActors.Models.CatchUp;
 /// without limit, so a renewal is never given up as lost while the lease is valid.</remarks>
 internal sealed class HolderSteps(Configuration configuration)
 {
-    public const byte TokenOfX = 2;
-
-    /// <summary>The higher token leaves room for a revoke of X, which raises the counter by one.</summary>
-    public byte TokenOfY => (byte)(configuration.Allows(Features.LowerRival) ? TokenOfX - 1 : TokenOfX + 2);
+    public byte TokenOfY => configuration.Allows(Features.LowerRival) ? Tokens.OfLowerY : Tokens.OfHigherY;
 
     public IEnumerable<(string, QuorumState)> From(QuorumState now)
     {
         var yAsks = configuration.Allows(Features.LowerRival | Features.HigherRival)
             || now.Ending.Kind == EndingKind.HandOff;
-        var steps = Of(now, 0, Value.X, TokenOfX).Concat(ChangesOfSharedLease(now));
-        return yAsks ? steps.Concat(Of(now, 1, Value.Y, TokenOfY)) : steps;
+        var steps = Of(now, 0, Value.X, Tokens.OfX).Concat(ChangesOfSharedLease(now));
+        return yAsks ? steps.Concat(Of(now, 1, Value.Y, TokenOfY)).Concat(Withdrawals(now)) : steps;
     }
+
+    private IEnumerable<(string, QuorumState)> Withdrawals(QuorumState now)
+    {
+        for (var at = 0; at < Masters.Count && configuration.Allows(Features.Withdrawal); at++)
+        {
+            if (now.Masters[at] is { Value: Value.Y } master)
+            {
+                var next = now.With(at, master.Marking(Value.Y).Storing(default));
+                yield return ($"{at} removes Y", next.With(1, now.Y.Stopped()));
+            }
+        }
+    }
+
+    /// <summary>Whether the extensions of X are for a new holder, which has no validity yet.</summary>
+    private bool IsJoining(Holder x) =>
+        x is { Valid: 0, Sent.Value: Value.RenamedX } && configuration.Allows(Features.Join);
+
+    private byte LastTokenOf(Entry x) =>
+        x.Version > 0 && configuration.Allows(Features.MoreTokens) ? Tokens.AddedToX : Tokens.OfX;
 
     private IEnumerable<(string, QuorumState)> ChangesOfSharedLease(QuorumState now)
     {
         var x = now.X.WithoutRound();
-        if (x.Valid > 0 && x.Sent.Value == Value.X && configuration.Allows(Features.Rename))
+        if (x.WasGranted && x.Sent.Value == Value.X
+            && configuration.Allows(x.Valid > 0 ? Features.Rename : Features.Join))
         {
             yield return ("X gets a new name", now.With(0, x with { Sent = x.Sent with { Value = Value.RenamedX } }));
         }
@@ -41,7 +58,7 @@ internal sealed class HolderSteps(Configuration configuration)
             Sent = holder.WasGranted ? holder.Sent : original,
             RoundValid = Entry.Ttl,
         };
-        var mayBegin = !holder.WasGranted || (lease == Value.X && holder.Valid > 0);
+        var mayBegin = !holder.WasGranted || (lease == Value.X && holder.Valid > 0) || IsJoining(holder);
         for (var at = 0; at < Masters.Count; at++)
         {
             if (mayBegin && Send(now.With(client, newRound), client, at, token) is { } first)
@@ -96,10 +113,10 @@ internal sealed class HolderSteps(Configuration configuration)
 
     private (string, QuorumState)? Renew(QuorumState now, int at)
     {
-        var (master, sent) = (now.Masters[at], now.X.Sent);
-        if (master is { Entry.IsEmpty: true, IsYoung: false, Counter: <= TokenOfX })
+        var (master, sent, token) = (now.Masters[at], now.X.Sent, LastTokenOf(now.X.Sent));
+        if (master is { Entry.IsEmpty: true, IsYoung: false, Counter: <= Tokens.AddedToX })
         {
-            return ($"a renewal writes X again on {at}", now.With(at, master.Storing(sent).RaisedTo(TokenOfX)));
+            return ($"a renewal writes X again on {at}", now.With(at, master.Storing(sent).RaisedTo(token)));
         }
 
         if (!master.Entry.HasIdentityOf(Value.X))
@@ -107,14 +124,17 @@ internal sealed class HolderSteps(Configuration configuration)
             return null;
         }
 
-        var extended = master.Storing(sent).RaisedTo(TokenOfX);
-        if (master.IsYoung && !master.HasKeptValue)
+        var extended = master.Storing(sent).RaisedTo(token);
+        var needsVoter = IsJoining(now.X) && configuration.Has(CatchUpRule.YoungMasterAdmitsNoHolder);
+        if (master.IsYoung && (needsVoter || !master.HasKeptValue))
         {
             return ($"{at} extends X without a vote", now.With(at, extended));
         }
 
         var next = Count(now.With(at, extended with { IsPinned = master.IsYoung }), 0, at);
-        return (next.X.RoundValid == 0 ? $"{at} votes and X is renewed" : $"{at} votes to renew X", next);
+        return next.X.RoundValid == 0
+            ? ($"{at} votes and X is renewed", next with { LastToken = Math.Max(now.LastToken, token) })
+            : ($"{at} votes to renew X", next);
     }
 
     private static QuorumState Count(QuorumState now, int client, int at)
@@ -132,6 +152,7 @@ internal sealed class HolderSteps(Configuration configuration)
     private Master? WriteBehind(Master master, Entry won, byte token)
     {
         if ((!master.IsYoung && configuration.Has(CatchUpRule.WriteBehindOnlyWhileYoung))
+            || (master.Value == Value.Foreign && configuration.Has(CatchUpRule.WriteBehindSparesForeignValue))
             || (master.HasTombstone(won.Value) && configuration.Has(CatchUpRule.WriteBehindChecksTombstone)))
         {
             return null;

@@ -2,7 +2,7 @@ namespace LockActors.Models.CatchUp;
 
 /// <summary>A set of lease identities. A lease keeps its identity when it is renamed or upgraded.</summary>
 [Flags]
-internal enum Identities : byte { None = 0, X = 1, Y = 2, Placeholder = 4, All = X | Y | Placeholder }
+internal enum Identities : byte { None = 0, X = 1, Y = 2, Placeholder = 4, Foreign = 8, All = X | Y | Placeholder | Foreign }
 
 internal static class ValueExtensions
 {
@@ -11,6 +11,7 @@ internal static class ValueExtensions
         Value.X or Value.RenamedX => Identities.X,
         Value.Y => Identities.Y,
         Value.Placeholder => Identities.Placeholder,
+        Value.Foreign => Identities.Foreign,
         _ => Identities.None,
     };
 

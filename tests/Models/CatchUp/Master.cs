@@ -4,7 +4,8 @@ namespace LockActors.Models.CatchUp;
 /// <param name="Counter">The fencing counter.</param>
 /// <param name="IsYoung">Whether it has restarted, and has neither been admitted nor waited for <c>MaxTtl</c>.</param>
 /// <param name="Uptime">The ticks since a young master restarted, up to <c>MaxTtl</c>.</param>
-/// <param name="Marks">The leases that were written behind, copied or removed while it was young.</param>
+/// <param name="Marks">The leases that were written behind, copied or removed while it was young, and the tombstones
+/// that it got as a voter.</param>
 /// <param name="IsPinned">Whether its value has voted for a renewal while it was young.</param>
 internal readonly record struct Master(
     Entry Entry, byte Counter, bool IsYoung, byte Uptime, Identities Marks, bool IsPinned)
@@ -22,8 +23,12 @@ internal readonly record struct Master(
 
     public Master RaisedTo(byte counter) => this with { Counter = Math.Max(Counter, counter) };
 
-    public Master Marking(Value lease) => IsYoung ? this with { Marks = Marks | lease.Identity() } : this;
+    public Master Marking(Value lease) => IsYoung ? WithMark(lease) : this;
 
-    /// <summary>The master once it may vote, when its marks and its pin no longer matter.</summary>
-    public Master AsVoter() => new() { Entry = Entry, Counter = Counter };
+    public Master WithMark(Value lease) => this with { Marks = Marks | lease.Identity() };
+
+    /// <summary>The master once it may vote, when its pin no longer matters.</summary>
+    /// <param name="keepsMarks">Whether the search has repairs. Nothing else reads the marks of a voter.</param>
+    public Master AsVoter(bool keepsMarks) =>
+        new() { Entry = Entry, Counter = Counter, Marks = keepsMarks ? Marks : default };
 }

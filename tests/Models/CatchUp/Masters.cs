@@ -8,6 +8,9 @@ internal readonly record struct Masters(Master First, Master Second, Master Thir
 
     public Master this[int at] => at switch { 0 => First, 1 => Second, _ => Third };
 
+    /// <summary>The first (0) or the second (1) of the masters besides the given one.</summary>
+    public static int Other(int master, int index) => (master + 1 + index) % Count;
+
     public Masters With(int at, Master master) =>
         new(at == 0 ? master : First, at == 1 ? master : Second, at == 2 ? master : Third);
 

@@ -7,4 +7,5 @@ internal static class Promises
     public const string RisingTokens = "a token did not rise";
     public const string NoRevival = "an ended lease is back on a majority";
     public const string CurrentJournal = "a majority has an outdated journal";
+    public const string Ownership = "a foreign value is lost";
 }

@@ -1,4 +1,4 @@
 namespace LockActors.Models.CatchUp;
 
 /// <summary>The value of the lock key on one master.</summary>
-internal enum Value : byte { None, X, RenamedX, Y, Placeholder }
+internal enum Value : byte { None, X, RenamedX, Y, Placeholder, Foreign }

@@ -1,6 +1,7 @@
 namespace LockActors.Models.CatchUp;
 
-/// <summary>The steps that no process chooses: time passes, and masters restart.</summary>
+/// <summary>The steps that LockActors does not choose: time passes, masters restart or are replaced, and another
+/// application uses the key.</summary>
 internal sealed class WorldSteps(Configuration configuration, byte tokenOfY)
 {
     public IEnumerable<(string, QuorumState)> From(QuorumState now)
@@ -8,10 +9,19 @@ internal sealed class WorldSteps(Configuration configuration, byte tokenOfY)
         if (configuration.Allows(Features.Clock))
         {
             var holders = now.Holders.Map(static holder => holder.Tick());
-            yield return ("tick", now with { Masters = now.Masters.Map(Tick), Holders = holders });
+            yield return ("tick", NoteForeignValue(now with { Masters = now.Masters.Map(Tick), Holders = holders }));
         }
 
-        var mayRestart = now.Restarts < (configuration.Allows(Features.SecondRestart) ? 2 : 1);
+        if (configuration.Allows(Features.ForeignValue) && (now.HasForeignValue || now.Masters.First.Entry.IsEmpty))
+        {
+            var entry = now.HasForeignValue ? default : new Entry(Value.Foreign, Entry.Ttl, Version: 0);
+            yield return (
+                $"another application {(entry.IsEmpty ? "deletes" : "writes")} its value on 0",
+                NoteForeignValue(now.With(0, now.Masters.First.Storing(entry))));
+        }
+
+        var mayRestart = !configuration.Allows(Features.NoRestart)
+            && now.Restarts < (configuration.Allows(Features.SecondRestart) ? 2 : 1);
         var restarted = now with { Restarts = (byte)(now.Restarts + 1) };
         for (var at = 0; at < Masters.Count; at++)
         {
@@ -27,6 +37,10 @@ internal sealed class WorldSteps(Configuration configuration, byte tokenOfY)
         }
     }
 
+    /// <summary>Only the steps of this class may end a foreign value.</summary>
+    private static QuorumState NoteForeignValue(QuorumState now) =>
+        now with { HasForeignValue = now.Masters.First.Value == Value.Foreign };
+
     private Master Tick(Master master)
     {
         var ages = master is { IsYoung: true, Uptime: < Entry.Ttl } && configuration.Allows(Features.MaxTtl);
@@ -38,7 +52,8 @@ internal sealed class WorldSteps(Configuration configuration, byte tokenOfY)
     private QuorumState EndWait(QuorumState now, int at)
     {
         var clock = Enumerable.Range(0, Masters.Count).Max(each => now.Masters[each].Counter);
-        var next = now.With(at, now.Masters[at].AsVoter().RaisedTo(Math.Max(clock, now.LastToken))) with
+        var voter = now.Masters[at].AsVoter(keepsMarks: configuration.Allows(Features.Repair));
+        var next = now.With(at, voter.RaisedTo(Math.Max(clock, now.LastToken))) with
         {
             Ending = now.Ending with { IsUndone = now.Ending.EndsLease },
         };
@@ -48,6 +63,11 @@ internal sealed class WorldSteps(Configuration configuration, byte tokenOfY)
     private IEnumerable<(string, QuorumState)> Restarts(QuorumState now, int at)
     {
         yield return ($"{at} restarts empty", Restart(now, at, default));
+        if (configuration.Allows(Features.Replacement))
+        {
+            yield return ($"a spare replaces {at}", Restart(now, at, default).With(at, Spare()));
+        }
+
         if (!configuration.Allows(Features.Persistence))
         {
             yield break;
@@ -59,7 +79,7 @@ internal sealed class WorldSteps(Configuration configuration, byte tokenOfY)
         if (!now.X.Sent.IsEmpty)
         {
             var undone = now with { Ending = now.Ending with { IsUndone = now.Ending.EndsLease } };
-            yield return ($"{at} restarts with an old X", Restart(undone, at, Snapshot(Value.X, HolderSteps.TokenOfX)));
+            yield return ($"{at} restarts with an old X", Restart(undone, at, Snapshot(Value.X, Tokens.OfX)));
         }
 
         if (!now.Y.Sent.IsEmpty)
@@ -68,13 +88,23 @@ internal sealed class WorldSteps(Configuration configuration, byte tokenOfY)
         }
     }
 
+    /// <summary>A spare as the lineups of the other masters show it. The replaced run may have voted for a tick after
+    /// the last of them was recorded.</summary>
+    private Master Spare() => new()
+    {
+        IsYoung = configuration.Has(CatchUpRule.SpareIsYoung),
+        Uptime = (byte)(configuration.Has(CatchUpRule.SpareAgesFromReplacement) ? 0 : 1),
+    };
+
     private static Master Snapshot(Value lease, byte token) =>
         new() { Entry = new Entry(lease, Left: 1, Version: 0), Counter = token };
 
     private QuorumState Restart(QuorumState now, int at, Master data)
     {
-        var next = now.With(at, data with { IsYoung = true, Uptime = 0 }) with
+        var endsRepair = now.Repairer.Target == at && configuration.Has(CatchUpRule.RepairKeepsToOneRun);
+        var next = NoteForeignValue(now.With(at, data with { IsYoung = true, Uptime = 0 })) with
         {
+            Repairer = endsRepair ? default : now.Repairer,
             Holders = now.Holders.Map(holder => holder with { Votes = holder.Votes.AfterRestartOf(at) }),
             Ending = now.Ending with { Votes = now.Ending.Votes.AfterRestartOf(at) },
         };
