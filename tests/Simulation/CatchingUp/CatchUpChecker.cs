@@ -120,6 +120,26 @@ internal sealed class CatchUpChecker(CatchUpSimulation run)
         }
     }
 
+    public void OnCopied(string key, LockKeys before, LockKeys after)
+    {
+        var hasChanged = (before.Value, before.Left) != (after.Value, after.Left);
+        if (hasChanged && (before is { IsForeign: true, IsFree: false } || ForeignKeys.IsData(key)))
+        {
+            Report("Ownership", key, $"a copy has changed {before} to {after}");
+        }
+    }
+
+    /// <summary>A lease that is on every master again must survive a restart like any other.</summary>
+    public void OnRepaired(Command won)
+    {
+        run.Tally.Repairs++;
+        if (_grants[won.Key].LastOrDefault() is { } grant
+            && run.Masters.All(master => master[won.Key].Value == grant.Won.Lease))
+        {
+            grant.WonSplitVote = false;
+        }
+    }
+
     public void OnVotesWithoutCopy()
     {
         foreach (var grant in All.Where(static grant => grant.IsEnding))

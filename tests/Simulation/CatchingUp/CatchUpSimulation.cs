@@ -33,6 +33,7 @@ internal sealed class CatchUpSimulation
         Network = new(Simulator, HasFaults);
         Checker = new(this);
         Masters = [.. Enumerable.Range(0, seed % 2 == 1 ? 3 : 5).Select(number => new Master(this, number))];
+        ForeignKeys.Write(this);
         _copiers = [new(this), new(this)];
         foreach (var work in Workload.All.Concat(Workload.All))
         {

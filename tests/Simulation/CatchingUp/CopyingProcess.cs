@@ -40,9 +40,10 @@ internal sealed class CopyingProcess
             _run.Tally.Copied += copied;
             _run.Tally.Blocked += blocked;
         }
-        catch (CatchUpException)
+        catch (CatchUpException error)
         {
             // The next probe that finds the master young tries again.
+            _run.Trail?.Add($"{Node} gives up: {error.Message}");
         }
         finally
         {

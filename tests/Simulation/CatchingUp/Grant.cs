@@ -24,7 +24,8 @@ internal sealed class Grant(Command won)
     /// <summary>Whether a master may have forgotten its end in a way that no copy repairs.</summary>
     public bool MayReturn { get; set; }
 
-    /// <summary>Whether a rival's vote has kept it off a master. One restart can then cost its majority.</summary>
+    /// <summary>Whether a rival's vote has kept it off a master, and no repair has followed yet. One restart can then
+    /// cost its majority.</summary>
     public bool WonSplitVote { get; set; }
 
     public override string ToString() => $"{LeaseNames.Short(Won.Lease)} of {Won.Key}";

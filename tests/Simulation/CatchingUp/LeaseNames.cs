@@ -12,7 +12,7 @@ internal static class LeaseNames
 
     public static string Renamed(string lease) => $"{IdentityOf(lease)}0002000000000000";
 
-    public static string IdentityOf(string value) => value.Length == Digits ? value[..IdentityDigits] : value;
+    public static string IdentityOf(string value) => value[..Math.Min(value.Length, IdentityDigits)];
 
     /// <summary>Abbreviates a value for the trail.</summary>
     public static string Short(string value) =>

@@ -13,6 +13,7 @@ internal static class LeaseScript
         var counter = keys.Counter;
         var answer = command.Kind switch
         {
+            _ when IsRefusedByJournal(keys, command) => MasterResultCode.HeldByOther,
             CommandKind.Place => Place(keys, command),
             CommandKind.Extend => Extend(keys, command, mayPlaceAgain),
             CommandKind.Remove => Remove(keys, command),
@@ -21,7 +22,11 @@ internal static class LeaseScript
         return new(answer, Fence: new FencingToken(counter));
     }
 
-    private static string RecordOf(Command command, long counter) => $"{counter}|{command.Token}|{command.Lease}|";
+    private static string RecordOf(Command command, long counter) =>
+        $"{counter}|{command.Token}|{command.Lease}|{Guid.Empty:N}||";
+
+    private static bool IsRefusedByJournal(LockKeys keys, Command command) =>
+        !command.IsRemoval && keys.Has(command.Lease) && keys.Version > command.Version;
 
     private static MasterResultCode Place(LockKeys keys, Command command)
     {
@@ -42,17 +47,29 @@ internal static class LeaseScript
 
     private static MasterResultCode Extend(LockKeys keys, Command command, bool mayPlaceAgain)
     {
+        if (keys.Value == command.Replaces)
+        {
+            if (keys.Counter > command.Token)
+            {
+                return MasterResultCode.FenceTooLow;
+            }
+
+            keys.Fence = RecordOf(command, command.Token);
+        }
+
         if (keys.Value == command.Lease || keys.Value == command.Replaces)
         {
             keys.Set(command.Lease, TimeMath.Later(keys.Left, command.Ttl), command.Version);
-            keys.Raise(RecordOf(command, command.Token));
+            keys.Fence = keys.Fence.Length == 0
+                ? RecordOf(command, command.Token)
+                : Math.Max(keys.Counter, command.Token) + keys.Fence[$"{keys.Counter}".Length..];
             return MasterResultCode.Done;
         }
 
         var answer = keys.Value == LockReading.Placeholder ? MasterResultCode.NoVote
             : !keys.IsFree ? MasterResultCode.HeldByOther
             : !mayPlaceAgain ? MasterResultCode.Absent
-            : keys.Counter > command.Token && !keys.Describes(command.Lease) ? MasterResultCode.FenceTooLow
+            : keys.Counter > command.Token && !keys.HasFirstToken(command.Token) ? MasterResultCode.FenceTooLow
             : MasterResultCode.PlacedAgain;
         if (answer == MasterResultCode.PlacedAgain)
         {
@@ -77,7 +94,7 @@ internal static class LeaseScript
     private static MasterResultCode Revoke(LockKeys keys, Command command)
     {
         var answer = Remove(keys, command);
-        if (answer == MasterResultCode.Done || keys.Describes(command.Lease)
+        if (answer == MasterResultCode.Done || keys.HasFirstToken(command.Token)
             || (keys.IsFree && keys.Counter <= command.Token))
         {
             keys.Fence = $"{Math.Max(keys.Counter, command.Token) + 1}";

@@ -3,8 +3,11 @@ using LockActors.Redis;
 namespace LockActors.Simulation.CatchingUp;
 
 /// <summary>The Redis keys of one lock on one master. Only the lock's own key expires.</summary>
-internal sealed record LockKeys(Simulator Simulator)
+internal sealed record LockKeys(Simulator Simulator, TimeSpan MaxTtl)
 {
+    /// <summary>Stands for the value of a key that is no string.</summary>
+    public const string Data = "?";
+
     private string _value = "";
 
     /// <summary>The value of the lock's key; empty if the lock is free.</summary>
@@ -34,30 +37,37 @@ internal sealed record LockKeys(Simulator Simulator)
     /// <summary>The identity for whose renewal the master has voted while it was young, or null.</summary>
     public string? Counted { get; set; }
 
-    /// <summary>Whether a copy or a write-behind has stored the value. Only the checker reads it.</summary>
+    /// <summary>Whether a copy, a repair or a write-behind has stored the value. Only the checker reads it.</summary>
     public bool IsFromCatchUp { get; set; }
+
+    /// <summary>Whether another application has stored the value. Only the checker reads it.</summary>
+    public bool IsForeign { get; set; }
 
     public bool Has(string lease) => LeaseNames.IdentityOf(Value) == LeaseNames.IdentityOf(lease);
 
     public bool IsMarked(string lease) => Marks.Contains(LeaseNames.IdentityOf(lease));
 
-    public bool Describes(string lease) => Fence.Contains(LeaseNames.IdentityOf(lease), StringComparison.Ordinal);
+    public bool HasFirstToken(long token) => Fence.Split('|') is [_, var first, ..] && first == $"{token}";
 
-    /// <summary>Adds a mark. The oldest one goes, unless it is that of the lock's value.</summary>
-    public void Mark(string lease) => Marks = IsMarked(lease)
+    /// <summary>The marks with that of a lease, which may push out the oldest.</summary>
+    /// <param name="keepsHeld">Whether the mark of the lock's value is repeated, so that it stays.</param>
+    public string[] MarksWith(string lease, bool keepsHeld = true) => IsMarked(lease)
         ? Marks
-        : [LeaseNames.IdentityOf(lease), .. Marks.OrderByDescending(Has).Take(3)];
+        : [LeaseNames.IdentityOf(lease), .. Marks.Where(Has).Take(keepsHeld ? 1 : 0).Concat(Marks).Take(3)];
 
     public void Set(string value, TimeSpan ttl, long version)
     {
         IsFromCatchUp &= Has(value);
+        IsForeign &= Has(value);
         (_value, ExpiresAt, Version) = (value, Simulator.Now + ttl, version);
     }
 
     public void Delete() => Set("", TimeSpan.Zero, version: 0);
 
-    /// <summary>Replaces the fence record with one that has a higher counter.</summary>
-    public void Raise(string fence) => Fence = FenceRecord.TokenOf(fence).Value > Counter ? fence : Fence;
+    /// <summary>Replaces the fence record with one that has a higher counter, or that completes a copied counter.
+    /// </summary>
+    public void Raise(string fence) =>
+        Fence = FenceRecord.TokenOf(fence).Value > Counter || FenceRecord.TokensOf(fence) == Fence ? fence : Fence;
 
     public override string ToString() =>
         $"{(IsFree ? "free" : $"{LeaseNames.Short(Value)} for {Left.TotalSeconds:0.000} s")}, counter {Counter}";

@@ -22,7 +22,7 @@ internal sealed class Master(CatchUpSimulation run, int number)
     public bool HasPlaceholders => _locks.Values.Any(static keys => keys.Value == LockReading.Placeholder);
 
     public LockKeys this[string key] =>
-        _locks.TryGetValue(key, out var keys) ? keys : _locks[key] = new(run.Simulator);
+        _locks.TryGetValue(key, out var keys) ? keys : _locks[key] = new(run.Simulator, CatchUpSimulation.MaxTtl);
 
     public Dictionary<string, LockKeys> Snapshot() =>
         _locks.ToDictionary(static each => each.Key, static each => each.Value with { });

@@ -51,14 +51,16 @@ internal sealed class SimulatedCatchUpMaster(CatchUpSimulation run, MasterLink l
     private bool WriteLock(CatchUpWrite write)
     {
         var keys = _master[write.Name];
+        var before = keys with { };
         var isDone = CopyScript.Write(keys, write);
+        run.Checker.OnCopied(write.Name, before, keys);
         run.TrailOf(write.Name)?.Add($"{link.Process} writes {write.Name} on {_master}: {isDone}; {keys}");
         return isDone;
     }
 
     private async IAsyncEnumerable<string[]> ScanAsync(Func<LockKeys, bool> exists)
     {
-        foreach (var page in CatchUpSimulation.Keys.Chunk(KeysPerPage))
+        foreach (var page in CatchUpSimulation.Keys.Concat(ForeignKeys.Names).Chunk(KeysPerPage))
         {
             yield return await CallAsync(() => Array.FindAll(page, name => exists(_master[name])));
         }

@@ -25,7 +25,7 @@ internal sealed class VoteRound
         _started = links[0].Process.Monotonic();
         run.Network.OnRound(links);
         _calls = [.. links.Select((_, at) => command.IsRemoval ? RemoveAsync(at, previous) : VoteAsync(at))];
-        run.Tasks.AddRange(_calls);
+        run.Tasks.AddRange([.. _calls, RepairAsync()]);
     }
 
     public RedlockQuorum Quorum { get; }
@@ -37,9 +37,21 @@ internal sealed class VoteRound
     private async Task RemoveAsync(int at, VoteRound? previous)
     {
         await (previous?._calls[at] ?? Task.CompletedTask);
-        var isVoter = _links[at].Status == VoterStatus.Voter;
-        var reply = await SendAsync(at, isVoter ? OnVoter : YoungMasterScript.Remove);
+        var leavesMark = _links[at].Status != VoterStatus.Voter || _command.Kind == CommandKind.Revoke;
+        var reply = await SendAsync(at, leavesMark ? YoungMasterScript.Remove : OnVoter);
+        if (reply.IsRefusal && !leavesMark)
+        {
+            reply = await SendAsync(at, YoungMasterScript.Remove);
+        }
+
         Add(at, reply.IsRefusal ? new(MasterResultCode.Done) : reply);
+    }
+
+    private async Task RepairAsync()
+    {
+        await AllRepliesAsync();
+        var missed = _links.Where((_, at) => Quorum.IsWon && !_command.IsRemoval && Quorum.HasMissed(at));
+        await Task.WhenAll(missed.Select(link => new LeaseRepair(_run, _links, link, _command).RunAsync()));
     }
 
     private async Task VoteAsync(int at)

@@ -24,13 +24,14 @@ internal static class YoungMasterScript
 
     public static MasterReply Write(LockKeys keys, Command command)
     {
-        var hadIt = keys.Has(command.Lease);
+        var (hadIt, marks) = (keys.Has(command.Lease), keys.MarksWith(command.Lease));
         if (!hadIt && keys.IsMarked(command.Lease))
         {
             return new(MasterResultCode.NoVote);
         }
 
-        var isOurs = !keys.IsFree && (keys.Describes(keys.Value) || keys.IsMarked(keys.Value));
+        var isOurs = !keys.IsFree
+            && (keys.Fence.Contains(keys.Value, StringComparison.Ordinal) || keys.IsMarked(keys.Value));
         if (isOurs && !hadIt && keys.Counter < command.Token)
         {
             keys.Delete();
@@ -39,7 +40,7 @@ internal static class YoungMasterScript
         var reply = LeaseScript.Run(keys, command);
         if (keys.Has(command.Lease))
         {
-            keys.Mark(command.Lease);
+            keys.Marks = marks;
             keys.IsFromCatchUp |= !hadIt;
         }
 
@@ -48,10 +49,11 @@ internal static class YoungMasterScript
 
     public static MasterReply Remove(LockKeys keys, Command removal)
     {
+        var marks = keys.MarksWith(removal.Lease);
         var reply = LeaseScript.Run(keys, removal);
         if (!keys.Has(removal.Lease))
         {
-            keys.Mark(removal.Lease);
+            keys.Marks = marks;
         }
 
         return reply;
