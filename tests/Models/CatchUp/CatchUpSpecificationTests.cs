@@ -115,6 +115,22 @@ public sealed class CatchUpSpecificationTests(ITestOutputHelper output)
         Assert.Contains(RepairSteps.Lowers, search.Steps);
     }
 
+    /// <summary>A known limit. A release that finds its lease leaves no tombstone, which would cost every release a
+    /// write. Its only trace is the fence record, which a rival's vote replaces.</summary>
+    [Fact]
+    public void Repair_BesideAnUnfinishedReleaseAndAWithdrawnVote_CanReviveTheLease()
+    {
+        var search = Explore(new Configuration(RepairOnly | SplitVote | Release));
+
+        Assert.StartsWith(Promises.NoRevival, search.Finding, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(RepairOnly | SplitVote | Release | Clock | Revival)]
+    [InlineData(Repair | SplitVote | Release | Revival)]
+    public void Repair_ThatRevivesALease_KeepsTheOtherPromises(Features features) =>
+        Assert.Null(Explore(new Configuration(features)).Finding);
+
     [Theory]
     [MemberData(nameof(Rules))]
     public void CatchUp_WithoutARule_BreaksAPromise(CatchUpRule rule)

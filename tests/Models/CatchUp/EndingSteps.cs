@@ -35,8 +35,8 @@ internal sealed class EndingSteps(Configuration configuration)
         }
     }
 
-    private static QuorumState Begin(QuorumState now, EndingKind kind) =>
-        now with { Ending = new Ending { Kind = kind } };
+    private QuorumState Begin(QuorumState now, EndingKind kind) =>
+        now with { Ending = new Ending { Kind = kind, IsUndone = configuration.Allows(Features.Revival) } };
 
     private bool LeavesTombstone(Master voter, EndingKind kind) => configuration.Allows(Features.Repair)
         && (kind == EndingKind.Revoke

@@ -60,4 +60,7 @@ public enum Features
 
     /// <summary>Another application writes and deletes a value of its own under the key, on master 0.</summary>
     ForeignValue = 1 << 18,
+
+    /// <summary>An ended lease may return, so that the search goes on to check the other promises.</summary>
+    Revival = 1 << 19,
 }

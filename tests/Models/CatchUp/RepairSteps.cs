@@ -49,10 +49,11 @@ internal sealed class RepairSteps(Configuration configuration)
         }
 
         var readsAnother = isFirst && configuration.Has(CatchUpRule.RepairNeedsMajority);
+        var left = isFirst ? source.Entry.Left : Math.Min(source.Entry.Left, repairer.Lease.Left);
         var read = repairer with
         {
             Phase = readsAnother ? RepairPhase.ReadsSecond : RepairPhase.Writes,
-            Lease = source.Entry.RaisedTo(repairer.Lease),
+            Lease = source.Entry.RaisedTo(repairer.Lease) with { Left = left },
             Counter = configuration.Has(CatchUpRule.RepairTakesHighestCounter)
                 ? Math.Max(repairer.Counter, source.Counter)
                 : source.Counter,

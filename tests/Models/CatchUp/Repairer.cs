@@ -4,7 +4,7 @@ namespace LockActors.Models.CatchUp;
 /// <param name="Target">That voter. The other two masters are the sources.</param>
 /// <param name="SeenValue">The value that it has read on the target.</param>
 /// <param name="SeenCounter">The fencing counter that it has read on the target.</param>
-/// <param name="Lease">The lease of the sources, with their longest time and their highest journal version.</param>
+/// <param name="Lease">The lease of the sources, with their shortest time and their highest journal version.</param>
 /// <param name="Counter">The highest fencing counter of the sources.</param>
 internal readonly record struct Repairer(
     RepairPhase Phase, byte Target, Value SeenValue, byte SeenCounter, Entry Lease, byte Counter);
