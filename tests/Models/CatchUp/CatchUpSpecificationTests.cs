@@ -96,6 +96,7 @@ public sealed class CatchUpSpecificationTests(ITestOutputHelper output)
     [InlineData(Join | Clock | Persistence)]
     [InlineData(Join | Release | Persistence | SecondRestart)]
     [InlineData(Repair | Clock)]
+    [InlineData(Repair | SplitVote | Release | Revival)]
     [InlineData(Repair | Rename | Persistence)]
     [Trait("Length", "Long")]
     public void CatchUp_WithMoreFeatures_KeepsItsPromises(Features features) => Exhaust(features);
@@ -127,7 +128,6 @@ public sealed class CatchUpSpecificationTests(ITestOutputHelper output)
 
     [Theory]
     [InlineData(RepairOnly | SplitVote | Release | Clock | Revival)]
-    [InlineData(Repair | SplitVote | Release | Revival)]
     public void Repair_ThatRevivesALease_KeepsTheOtherPromises(Features features) =>
         Assert.Null(Explore(new Configuration(features)).Finding);
 
