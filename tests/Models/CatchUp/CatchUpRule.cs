@@ -90,7 +90,7 @@ public enum CatchUpRule
     /// <summary>Replacement: a spare is young, whatever its uptime.</summary>
     SpareIsYoung,
 
-    /// <summary>Replacement: its wait for <c>MaxTtl</c> begins no earlier than the last vote of the replaced run.</summary>
+    /// <summary>Replacement: its wait for <c>MaxTtl</c> begins after the last vote of the replaced run.</summary>
     SpareAgesFromReplacement,
 
     /// <summary>Ownership: a copier neither deletes nor replaces a foreign value.</summary>

@@ -2,7 +2,10 @@ namespace LockActors.Models.CatchUp;
 
 /// <summary>A set of lease identities. A lease keeps its identity when it is renamed or upgraded.</summary>
 [Flags]
-internal enum Identities : byte { None = 0, X = 1, Y = 2, Placeholder = 4, Foreign = 8, All = X | Y | Placeholder | Foreign }
+internal enum Identities : byte
+{
+    None = 0, X = 1, Y = 2, Placeholder = 4, Foreign = 8, All = X | Y | Placeholder | Foreign,
+}
 
 internal static class ValueExtensions
 {

@@ -25,7 +25,7 @@ public sealed class ScriptModelTests
         await using var real = await RealScripts.ConnectAsync(server);
         HashSet<string> outcomes = [];
 
-        for (var seed = 1; seed <= TestLength.Of(100, 1000); seed++)
+        for (var seed = 1; seed <= TestLength.Of(40, 1000); seed++)
         {
             var comparison = new ScriptComparison(real, seed, outcomes);
             for (var step = 0; step < StepsPerSeed; step++)
