@@ -4,7 +4,7 @@ namespace LockActors.Redis.Redlock;
 /// block. It changes nothing.</summary>
 /// <remarks>Masters disagree for a moment in every round. So a difference counts only if several reads in a row find
 /// it for the same lease, and steady traffic passes.</remarks>
-internal sealed class HeldLockCheck(RedisMaster[] masters, RedisLeaseOptions options, TimeProvider time)
+internal sealed class HeldLockCheck(PlainLockReader[] masters, RedisLeaseOptions options, TimeProvider time)
 {
     private const int BatchSize = 256;
     private const int Reads = 5;
@@ -15,14 +15,14 @@ internal sealed class HeldLockCheck(RedisMaster[] masters, RedisLeaseOptions opt
     /// <summary>A copy that expires this much earlier than another has missed a renewal.</summary>
     private static readonly TimeSpan ExpiryTolerance = TimeSpan.FromSeconds(2);
 
-    private readonly RedisCommands _commands = new(options);
-
     private int Majority => RedlockQuorum.MajorityOf(masters.Length);
 
     /// <summary>Lists the reasons against a restart: each kind once for each master, with one lock as its example.
     /// </summary>
-    public async Task<IReadOnlyList<string>> FindReasonsAsync(IEnumerable<LockKey> keys)
+    /// <param name="scans">The keys of each master.</param>
+    public async Task<IReadOnlyList<string>> FindReasonsAsync(IReadOnlyList<List<LockKey>> scans)
     {
+        var keys = await FindLocksAsync(scans).ConfigureAwait(false);
         var differences = await ReadAsync(keys).ConfigureAwait(false);
         for (var read = 1; read < Reads && differences.Count > 0; read++)
         {
@@ -43,6 +43,29 @@ internal sealed class HeldLockCheck(RedisMaster[] masters, RedisLeaseOptions opt
         ];
     }
 
+    /// <summary>Leaves out an application's data: keys on a minority that have no fence record.</summary>
+    private async Task<HashSet<LockKey>> FindLocksAsync(IReadOnlyList<List<LockKey>> scans)
+    {
+        var locks = scans.SelectMany(static keys => keys).CountBy(static key => key)
+            .Where(count => count.Value >= Majority).Select(static count => count.Key).ToHashSet();
+        foreach (var (master, keys) in masters.Zip(scans))
+        {
+            foreach (var batch in keys.FindAll(key => !locks.Contains(key)).Chunk(BatchSize))
+            {
+                var states = await Task.WhenAll(batch.Select(master.ReadFenceAsync)).ConfigureAwait(false);
+                locks.UnionWith(batch.Where((_, at) => states[at] is not { Fence: "" }));
+                if (states.Contains(null))
+                {
+                    // The comparison tells whether the master is silent.
+                    locks.UnionWith(keys);
+                    break;
+                }
+            }
+        }
+
+        return locks;
+    }
+
     private async Task<HashSet<Difference>> ReadAsync(IEnumerable<LockKey> keys)
     {
         HashSet<Difference> differences = [];
@@ -57,9 +80,7 @@ internal sealed class HeldLockCheck(RedisMaster[] masters, RedisLeaseOptions opt
 
     private async Task<IEnumerable<Difference>> ReadAsync(LockKey key)
     {
-        var load = _commands.Load(key);
-        var states = await Task.WhenAll(
-            masters.Select(master => master.LoadAsync(load, options.CommandTimeout).AsTask())).ConfigureAwait(false);
+        var states = await Task.WhenAll(masters.Select(master => master.ReadAsync(key))).ConfigureAwait(false);
         return Array.IndexOf(states, null) is >= 0 and var silent
             ? [new(key, null, $"{masters[silent].Name} does not answer for some locks")]
             : Compare(key, [.. states.OfType<MasterState>()]);
@@ -76,11 +97,14 @@ internal sealed class HeldLockCheck(RedisMaster[] masters, RedisLeaseOptions opt
                 - ExpiryTolerance;
             var isCurrent = Array.ConvertAll(states, state => state.Held == votes.Key && state.Left >= least);
             var hasSpareVote = isCurrent.Count(static each => each) > Majority;
+            var lacking = votes.Any(static vote => vote.IsLease)
+                ? "the current leases of held locks"
+                : "keys of another program that look like held locks";
             foreach (var (at, state) in states.Index())
             {
                 if (isHeld && !hasSpareVote && !isCurrent[at])
                 {
-                    yield return new(key, votes.Key, $"{masters[at].Name} lacks the current leases of held locks");
+                    yield return new(key, votes.Key, $"{masters[at].Name} lacks {lacking}");
                 }
                 else if (!isHeld && isUsedByQuorum && state.Held == votes.Key && state.IsLease)
                 {

@@ -63,7 +63,7 @@ internal sealed class QuorumOperations(IReadOnlyList<QuorumGuard> masters, Redis
 
     /// <summary>Lists the reasons why restarting a master now might cost a lock or a grant. Their texts stay the same
     /// while they apply.</summary>
-    /// <param name="onUnchecked">Gets the cause if the locks can never be listed, so that only the masters count.
+    /// <param name="onUnchecked">Gets the cause if locks can never be listed or read, so that they do not count.
     /// </param>
     public async Task<IReadOnlyList<string>> WhyNoRestartAsync(Action<string>? onUnchecked = null)
     {
@@ -83,8 +83,15 @@ internal sealed class QuorumOperations(IReadOnlyList<QuorumGuard> masters, Redis
 
         // A held lock is on a majority, so the masters that can be scanned may still name it.
         problems.ForEach(problem => onUnchecked?.Invoke(problem.Cause));
-        return await new HeldLockCheck(all, options, time)
-            .FindReasonsAsync(scans.SelectMany(static scan => scan.Keys).Distinct()).ConfigureAwait(false);
+        var readers = Array.ConvertAll(all, master => new PlainLockReader(master, options, time));
+        var ofLocks = await new HeldLockCheck(readers, options, time)
+            .FindReasonsAsync(Array.ConvertAll(scans, static scan => scan.Keys)).ConfigureAwait(false);
+        if (Array.Find(readers, static reader => reader.Forbidden is not null) is { } limited)
+        {
+            onUnchecked?.Invoke($"{limited.Name} does not let this user read all locks, such as '{limited.Forbidden}'");
+        }
+
+        return ofLocks;
     }
 
     private TimeSpan TimeoutOf(QuorumGuard guard) => guard.Master.TimeFor(options.CommandTimeout);

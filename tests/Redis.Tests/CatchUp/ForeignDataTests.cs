@@ -58,6 +58,23 @@ public sealed class ForeignDataTests
             rig.Service(static options => options with { KeyPrefix = "lock:billing:" }, masters: 1);
     }
 
+    [RedisFact]
+    public async Task Restart_AfterRelease08HasCopiedTheRecordsOfAnotherApplication_KeepsItsLeases()
+    {
+        const string Fence = "{lock:billing:invoice}:fence";
+        await using var rig = await QuorumRig.StartAsync(options: new() { Durable = true });
+        var billing = rig.Service(static options => options with { KeyPrefix = "lock:billing:" }, masters: 1);
+        var earlier = await billing.TakeAsync("invoice");
+        await rig.Servers[1].AskAsync($"SET {Fence} \"{await rig.Server.GetAsync(Fence)}\"");
+        await billing.ReleaseAsync(earlier);
+        var held = await billing.TakeAsync("invoice", QuorumRig.LongTtl);
+        await billing.DisposeAsync();
+
+        await RestartAndCatchUpAsync(rig, 0);
+
+        Assert.Equal(held.LeaseId.Reveal(), await rig.Server.GetAsync("lock:billing:invoice"));
+    }
+
     [RedisTheory]
     [InlineData("SET lock:cart mine", "GET lock:cart")]
     [InlineData("HSET lock:cart item mine", "HGET lock:cart item")]

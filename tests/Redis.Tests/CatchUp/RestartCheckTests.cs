@@ -47,6 +47,38 @@ public sealed class RestartCheckTests
         Assert.Equal(3, causes.Count(static cause => cause.Contains("add +scan")));
     }
 
+    [RedisTheory]
+    [InlineData("ACL SETUSER default resetkeys ~lock:[^k]* ~{lock:[^k]*", true)]
+    [InlineData("HSET {lock:k}:fence item 1", false)]
+    public async Task WhyNoRestart_WithAKeyThatItCanNeverRead_DoesNotWaitForIt(string command, bool isReported)
+    {
+        await using var rig = await QuorumRig.StartAsync();
+        await Task.WhenAll(rig.Servers.Select(static server => server.AskAsync($"SET lock:k {Lease} EX 480")));
+        await Task.WhenAll(rig.Servers.Select(server => server.AskAsync(command)));
+        var operations = rig.Store(QuorumRig.Excluding).Operations();
+        List<string> causes = [];
+
+        await Poll.UntilAsync(
+            async () => await operations.WhyNoRestartAsync(causes.Add) is [], "no reason", LockRequests.Patience);
+
+        Assert.Equal(isReported, causes.Exists(static cause => cause.Contains("such as 'k'")));
+    }
+
+    [RedisFact]
+    public async Task WhyNoRestart_BesideDataOfTheApplication_DoesNotDownloadIt()
+    {
+        const int Size = 20_000_000;
+        await using var rig = await QuorumRig.StartAsync();
+        await rig.Server.AskAsync($"SETRANGE lock:picture {Size} x");
+        await rig.Server.AskAsync("EXPIRE lock:picture 480");
+
+        await rig.Store(QuorumRig.Excluding).UntilSafeToRestartAsync();
+
+        var sent = await (await rig.PlainAsync()).ScriptEvaluateAsync(
+            "return tonumber(string.match(redis.call('INFO', 'stats'), 'total_net_output_bytes:(%d+)'))");
+        Assert.InRange((long)sent, 1, Size);
+    }
+
     [RedisFact]
     public async Task WhyNoRestart_WhileProcessesCompeteForLocks_FindsNoReason()
     {

@@ -101,12 +101,13 @@ internal sealed class LockCopyPlanner(string name, int majority, LockReading? ke
     }
 
     /// <summary>Whether the target has a lease of a lock that the quorum has granted. An application that locks on the
-    /// target alone leaves neither a full fence record nor a later token on a source.</summary>
+    /// target alone leaves neither a lease, this lease's record nor a later token on a source. The record of an earlier
+    /// lease proves nothing, because release 0.8 has copied those.</summary>
     private bool IsLeaseOfQuorum(LockReading target, IReadOnlyList<LockReading> sources)
     {
         // Raising the counters may have replaced the record of a kept lease.
         var lease = target.Identity == kept?.Identity ? kept : target;
-        return lease.IsLease && sources.Any(source => FenceRecord.IsFullRecord(source.Fence)
+        return lease.IsLease && sources.Any(source => source.IsLease || FenceRecord.Describes(source.Fence, lease.Value)
             || FenceRecord.TokenOf(source.Fence) > FenceRecord.TokenOf(lease.Fence));
     }
 
