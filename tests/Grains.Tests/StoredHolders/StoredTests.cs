@@ -12,53 +12,58 @@ using StackExchange.Redis;
 
 namespace LockActors.Grains.Tests.StoredHolders;
 
-/// <summary>A silo takes over the leases and holder journals that a silo of release 0.7 wrote.</summary>
+/// <summary>A silo takes over the leases and holder journals that a silo of an earlier release wrote.</summary>
 public sealed class StoredTests
 {
-    private const string Release = "59d6daa6";
+    private const string Release07 = "59d6daa6";
+    private const string Release08 = "f5b215f2";
     private const string StorageName = "leases";
 
-    private static readonly string[] Keys = ["permits", "readers", "writer"];
     private static readonly AcquireOptions Patient = new() { Wait = ApplicationCluster.Patience };
 
-    [RedisFact]
-    public async Task Holders_InRedis_AreTakenOver()
+    [RedisTheory]
+    [InlineData(Release07)]
+    [InlineData(Release08)]
+    public async Task Holders_InRedis_AreTakenOver(string release)
     {
         await using var redis = await RedisServer.StartAsync();
         await using var plain = await ConnectionMultiplexer.ConnectAsync($"{redis.EndPoint},{PatientRedis.Words}");
-        await StoredKeys.LoadAsync(plain.GetDatabase(), Release, "leases.redis");
+        await StoredKeys.LoadAsync(plain.GetDatabase(), release, "leases.redis");
 
         // The id of the Redis that wrote the keys would look like a failover, after which a journal may be incomplete.
         await plain.GetDatabase().ScriptEvaluateAsync(
             """
             local id = string.match(redis.call('INFO', 'replication'), 'master_replid:(%x+)')
-            for _, key in ipairs(KEYS) do redis.call('SETRANGE', key, 0, id) end
-            """,
-            ["{lock:permits}:master", "{lock:readers}:master"]);
+            for _, key in ipairs(redis.call('KEYS', '*:master')) do redis.call('SETRANGE', key, 0, id) end
+            """);
         await using var store = (IAsyncDisposable)RedisLeaseStores.Create(ReplaceableLockSilo.OptionsFor([redis]));
         await using var cluster = await StartAsync((ILeaseStore)store);
 
-        await AssertTakenOverAsync(cluster, "saved-locks.json");
+        await AssertTakenOverAsync(cluster, release, "saved-locks.json");
     }
 
-    [Fact]
-    public async Task Holders_InALeaseFile_AreTakenOver()
+    [Theory]
+    [InlineData(Release07)]
+    [InlineData(Release08)]
+    public async Task Holders_InALeaseFile_AreTakenOver(string release)
     {
         await using var folder = new TempFolder();
         var path = folder.PathOf("locks.db");
-        File.Copy(StoredData.PathOf(Release, "locks.db"), path);
+        File.Copy(StoredData.PathOf(release, "locks.db"), path);
 
         // The file was written at the moment at which this clock begins.
         await using var store = new FileLeaseStore(path, new SimClock(), ApplicationCluster.Patience);
         await using var cluster = await StartAsync(store);
 
-        await AssertTakenOverAsync(cluster, "saved-locks-file.json");
+        await AssertTakenOverAsync(cluster, release, "saved-locks-file.json");
     }
 
     [Theory]
-    [InlineData("hex")]
-    [InlineData("state.json")]
-    public async Task Holders_InGrainStorage_AreTakenOver(string format)
+    [InlineData(Release07, "hex")]
+    [InlineData(Release07, "state.json")]
+    [InlineData(Release08, "hex")]
+    [InlineData(Release08, "state.json")]
+    public async Task Holders_InGrainStorage_AreTakenOver(string release, string format)
     {
         var rows = new RowStorage();
         await using var cluster = await StartAsync(silo =>
@@ -66,23 +71,39 @@ public sealed class StoredTests
             silo.Services.AddKeyedSingleton<IGrainStorage>(StorageName, rows);
             silo.AddLockGrains().StoreIn(StorageName);
         });
-        foreach (var key in Keys)
+        foreach (var key in KeysOf(release))
         {
-            var row = StoredValues.Read<LeaseRow>(cluster.Silos[0].ServiceProvider, Release, $"row-{key}", format);
+            var row = StoredValues.Read<LeaseRow>(cluster.Silos[0].ServiceProvider, release, $"row-{key}", format);
             await rows.WriteStateAsync(
                 "lockactors", GrainId.Create("lockactors.lease", $"lock/{key}"), new GrainState<LeaseRow>(row));
         }
 
-        await AssertTakenOverAsync(cluster, "saved-locks-rows.json");
+        await AssertTakenOverAsync(cluster, release, "saved-locks-rows.json");
     }
 
-    private static async Task AssertTakenOverAsync(InProcessTestCluster cluster, string savedLocks)
+    private static string[] KeysOf(string release) =>
+        release == Release07 ? ["permits", "readers", "writer"] : ["mixed", "fixed"];
+
+    private static async Task AssertTakenOverAsync(InProcessTestCluster cluster, string release, string savedLocks)
     {
         using var service = new OrleansLockService(cluster.Client);
         using var locks = new LockClient(service, new() { CleanupTimeout = ApplicationCluster.Patience });
-        var saved = JsonSerializer.Deserialize<SavedLock[]>(StoredData.Read(Release, savedLocks))!;
+        var saved = JsonSerializer.Deserialize<SavedLock[]>(StoredData.Read(release, savedLocks))!;
         var handles = await Task.WhenAll(saved.Select(one => locks.TryResumeAsync(one, Patient).AsTask()));
 
+        await (release == Release07
+            ? AssertHoldersAsync(service, locks, saved, handles)
+            : AssertMixedLimitsAsync(service, locks, handles));
+        await Assert.AllAsync(handles.OfType<ILockHandle>(), static async one => Assert.True(await one.ReleaseAsync()));
+
+        // Unknown holders would keep their locks for the stored TTL, which is longer than this wait.
+        await Assert.AllAsync(
+            KeysOf(release), async key => await (await locks.AcquireAsync(key, Patient)).DisposeAsync());
+    }
+
+    private static async Task AssertHoldersAsync(
+        OrleansLockService service, LockClient locks, SavedLock[] saved, ILockHandle?[] handles)
+    {
         // Only the journals tell that one permit and one reader were released after they had been saved.
         Assert.Equal([true, true, false, true, false, true, true], handles.Select(static one => one is not null));
         Assert.Equal(
@@ -96,11 +117,18 @@ public sealed class StoredTests
         {
             Assert.Equal(LockOutcome.Busy, (await service.AcquireAsync("permits", ActorsOnOneStore.Permit(4))).Outcome);
         }
+    }
 
-        await Assert.AllAsync(handles.OfType<ILockHandle>(), static async one => Assert.True(await one.ReleaseAsync()));
-
-        // Unknown holders would keep their locks for the stored TTL, which is longer than this wait.
-        await Assert.AllAsync(Keys, async key => await (await locks.AcquireAsync(key, Patient)).DisposeAsync());
+    /// <summary>Each semaphore has three permits in use. Only one holder of <c>fixed</c> insists on its limit of 2.
+    /// </summary>
+    private static async Task AssertMixedLimitsAsync(OrleansLockService service, LockClient locks, ILockHandle?[] held)
+    {
+        Assert.All(held, Assert.NotNull);
+        Assert.Equal(LockOutcome.Rejected, (await service.AcquireAsync("fixed", ActorsOnOneStore.Permit(4))).Outcome);
+        await using (await locks.AcquireAsync("mixed", Patient with { Limit = 4 }))
+        {
+            Assert.Equal(LockOutcome.Busy, (await service.AcquireAsync("mixed", ActorsOnOneStore.Permit(4))).Outcome);
+        }
     }
 
     private static Task<InProcessTestCluster> StartAsync(ILeaseStore store) =>

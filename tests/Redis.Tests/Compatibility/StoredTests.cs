@@ -12,6 +12,7 @@ public sealed class StoredTests
     private const string First = "d3c6adf";
     private const string Second = "58d0167";
     private const string Sixth = "45953fe1";
+    private const string Eighth = "f5b215f2";
     private const string Leases = "leases.redis";
 
     [RedisTheory]
@@ -35,6 +36,20 @@ public sealed class StoredTests
 
         // One token began the epoch of the service that went on with the lease, and one marked its release.
         Assert.Equal(then.LastToken.Value + 3, (await service.TakeAsync("stored/held")).Token.Value);
+    }
+
+    [RedisTheory]
+    [InlineData("mixed", LockOutcome.Granted)]
+    [InlineData("fixed", LockOutcome.Rejected)]
+    public async Task Permits_OfAnEarlierRelease_AdmitAnotherLimitOnlyIfMarkedAsMixed(string key, LockOutcome expected)
+    {
+        await using var rig = await StartAsync(Eighth, Leases);
+
+        // The id of the Redis that wrote the keys would look like a failover.
+        await rig.Server.AskAsync($"DEL {{lock:{key}}}:master");
+        var reply = await rig.Service().AcquireAsync(key, LockRequests.In(LockMode.Semaphore) with { Limit = 4 });
+
+        Assert.Equal(expected, reply.Outcome);
     }
 
     /// <summary>How often it was taken again is not stored, so one release does not free it.</summary>
