@@ -28,22 +28,28 @@ internal sealed class PostgresRetention(
         WHERE service = '' AND kind = 'retention' AND modified > now() - (version + 120) * interval '1 second'
         """;
 
+    /// <summary>The condition for the rows of LockActors. An application's grain storage also writes to the table if it
+    /// reads its statements from the same schema.</summary>
+    private const string IsOwnRow =
+        "(kind = 'lockactors' OR kind ~ '^lockactors[.][0-9a-f]{16}$' OR (service = '' AND kind = 'retention'))";
+
     private const string DeleteFree =
-        """
+        $"""
         DELETE FROM lease WHERE ctid = ANY (ARRAY(
             SELECT ctid FROM lease
             WHERE modified < now() - @retention AND position('"Lease":'::bytea IN coalesce(payload, '')) = 0
+                AND {IsOwnRow}
             LIMIT @batch FOR UPDATE SKIP LOCKED))
         """;
 
     /// <summary>The query for rows that may be due for deletion. It returns the oldest first, so that each sweep sees
     /// the same rows until they are deleted.</summary>
     private const string FindLeases =
-        """
+        $$"""
         SELECT service, kind, lock, version,
             coalesce(CAST(substring(encode(payload, 'escape') FROM '"TtlMs":([0-9]{1,12})') AS bigint), 0)
         FROM lease
-        WHERE modified < now() - @retention AND position('"Lease":'::bytea IN payload) > 0
+        WHERE modified < now() - @retention AND position('"Lease":'::bytea IN payload) > 0 AND {{IsOwnRow}}
         ORDER BY modified, service, kind, lock LIMIT @batch
         """;
 

@@ -3,10 +3,23 @@
 -- (lockactors, unless the connection string names another by "Search Path"). The server's role then needs USAGE on the
 -- schema and on lease_version, SELECT on orleansquery, and SELECT, INSERT, UPDATE and DELETE on lease.
 
+-- A schema has one set of statements for grain storage. Replacing an application's would hide the state of its grains.
+DO $$
+BEGIN
+    IF to_regclass(quote_ident(current_schema()) || '.orleansquery') IS NOT NULL
+        AND to_regclass(quote_ident(current_schema()) || '.lease_version') IS NULL THEN
+        IF EXISTS (SELECT FROM orleansquery
+            WHERE querykey = 'ReadFromStorageKey' AND querytext NOT LIKE '%lock = @GrainIdExtensionString%') THEN
+            RAISE 'the schema % has the Orleans grain storage of another application; '
+                'choose another schema with Search Path', current_schema();
+        END IF;
+    END IF;
+
+    CREATE SEQUENCE IF NOT EXISTS lease_version AS integer MINVALUE 1 CYCLE CACHE 32;
+END $$;
+
 -- One row for each lock. Versions come from one sequence: a row that is deleted and made again never has an old one.
 -- No index on modified: each renewal changes it, and would have to change that index as well.
-CREATE SEQUENCE IF NOT EXISTS lease_version AS integer MINVALUE 1 CYCLE CACHE 32;
-
 CREATE TABLE IF NOT EXISTS lease
 (
     service  text        NOT NULL,
@@ -54,4 +67,5 @@ $$),
     RETURNING version AS NewGrainStateVersion
 $$)
 ) AS statements (querykey, querytext)
-ON CONFLICT (querykey) DO UPDATE SET querytext = EXCLUDED.querytext;
+ON CONFLICT (querykey) DO UPDATE SET querytext = EXCLUDED.querytext
+WHERE orleansquery.querytext LIKE '%lock = @GrainIdExtensionString%';

@@ -209,6 +209,52 @@ public sealed class PostgresTests(PostgresFixture fixture) : IClassFixture<Postg
         Assert.Equal(1, await Postgres.CountAsync("SELECT count(*) FROM lockactors.lease WHERE lock = 'lock/0'"));
     }
 
+    /// <summary>An application's grain storage writes to the table if it reads its statements from that schema.
+    /// </summary>
+    [PostgresFact]
+    public async Task Retention_OfTheRowsOfOtherGrains_LeavesThem()
+    {
+        var connections = new PostgresConnections($"{Postgres.Connection};Search Path=lockactors");
+        await new PostgresLeaseTables(connections).CreateAsync(CancellationToken.None);
+        await Postgres.ExecuteAsync(
+            """
+            INSERT INTO lockactors.lease (service, kind, lock, payload, modified) VALUES
+            ('shop', 'cart', '7', '{}', now() - interval '1 day'),
+            ('shop', 'car', '8', '{"Lease":36}', now() - interval '1 day')
+            """);
+        var clock = new SimClock();
+        using var retention = new PostgresRetention(connections, Ttl, clock, NullLogger<PostgresRetention>.Instance);
+
+        await retention.SweepAsync(CancellationToken.None);
+        clock.Advance(Ttl);
+        await retention.SweepAsync(CancellationToken.None);
+
+        Assert.Equal(2, await Postgres.CountAsync("SELECT count(*) FROM lockactors.lease WHERE service = 'shop'"));
+    }
+
+    [PostgresTheory]
+    [InlineData("ReadFromStorageKey", true)]
+    [InlineData("MembershipReadAllKey", false)]
+    public async Task Tables_BesideAnApplicationsOrleansStatements_LeaveThem(string statement, bool isRefused)
+    {
+        await Postgres.ExecuteAsync(
+            $"""
+            CREATE TABLE OrleansQuery (QueryKey varchar(64) PRIMARY KEY, QueryText varchar(8000) NOT NULL);
+            INSERT INTO OrleansQuery VALUES ('{statement}', 'theirs')
+            """);
+        var tables = new PostgresLeaseTables(new PostgresConnections($"{Postgres.Connection};Search Path=public"));
+
+        var error = await Record.ExceptionAsync(() => tables.CreateAsync(CancellationToken.None));
+
+        Assert.Equal(1, await Postgres.CountAsync("SELECT count(*) FROM orleansquery WHERE querytext = 'theirs'"));
+        Assert.Equal(
+            isRefused
+                ? "PostgreSQL cannot store leases: P0001: the schema public has the Orleans grain storage of another "
+                    + "application; choose another schema with Search Path"
+                : null,
+            error is null ? null : SiloComposition.Explain(error, new SiloSettings())!.Message);
+    }
+
     /// <summary>A lease must be seen twice, and PostgreSQL reads a table in any order.</summary>
     [PostgresFact]
     public async Task Retention_OfMoreLeasesThanABatch_SeesTheSameOnesAgain()
@@ -218,7 +264,7 @@ public sealed class PostgresTests(PostgresFixture fixture) : IClassFixture<Postg
         await Postgres.ExecuteAsync(
             """
             INSERT INTO lockactors.lease (service, kind, lock, payload, modified)
-            SELECT 's', 'k', n, '"Lease":', now() - interval '1 day' FROM generate_series(4, 1, -1) AS n
+            SELECT 's', 'lockactors', n, '"Lease":', now() - interval '1 day' FROM generate_series(4, 1, -1) AS n
             """);
         var clock = new SimClock();
         using var retention =
@@ -240,7 +286,7 @@ public sealed class PostgresTests(PostgresFixture fixture) : IClassFixture<Postg
         await Postgres.ExecuteAsync(
             """
             INSERT INTO lockactors.lease (service, kind, lock, payload, modified)
-            VALUES ('s', 'k', 'lock/held', '"Lease":', now() - interval '1 day')
+            VALUES ('s', 'lockactors', 'lock/held', '"Lease":', now() - interval '1 day')
             """);
         var clock = new SimClock();
         using var retention = new PostgresRetention(connections, Ttl, clock, NullLogger<PostgresRetention>.Instance);
