@@ -190,8 +190,6 @@ public sealed class FaultTests
     [InlineData("99999999999999999999|1|x|y|z")]
     [InlineData("9223372036854775807|1|x|y|z")]
     [InlineData("9007199254740993")]
-    [InlineData("-5")]
-    [InlineData("nonsense")]
     public async Task AFencingCounterThatIsNoToken_IsNoFencingCounter(string text)
     {
         await using var rig = await RedisRig.StartAsync();

@@ -133,7 +133,7 @@ public sealed class SlotMoveTests(ClusterFixture cluster) : IClassFixture<Cluste
     {
         var from = await Redis.OwnerOfAsync(name);
         var to = (from + 1) % Redis.Servers.Count;
-        await Redis.Servers[from].AskAsync($"SET {{{name}}}:line expired");
+        await Redis.Servers[from].AskAsync($"SET {{{name}}}:line \"1 expired 1000000000000\"");
         await Redis.BeginMoveAsync(name, from, to);
         return (from, to);
     }

@@ -131,11 +131,11 @@ public sealed partial class UncontendedScriptTests
             setup.Add(SetAnyAsync(plain, random, name, Leases));
             setup.Add(SetAnyAsync(plain, random, $"{{{name}}}:fence", "3", "6|6|x", "5|4|x", "10|10|x", "text"));
             setup.Add(SetAnyAsync(plain, random, $"{{{name}}}:top", "5", "6", "text"));
-            setup.Add(SetAnyAsync(plain, random, $"{{{name}}}:master", "id"));
+            setup.Add(SetAnyAsync(plain, random, $"{{{name}}}:master", new string('a', 40), "text"));
             setup.Add(SetAnyAsync(plain, random, $"{{{name}}}:holders:{SharedLease[..16]}", "journal"));
             if (random.Next(3) == 0)
             {
-                setup.Add(plain.StringSetAsync($"{{{name}}}:line", "1 waiter 9999"));
+                setup.Add(plain.StringSetAsync($"{{{name}}}:line", "1 waiter 9000000000000"));
             }
         }
 

@@ -18,10 +18,16 @@ function shared_verbs()
   local verbs, queues, first_token = {}, queue_verbs(), lease_verbs().first_token
   shared_module = verbs
 
-  -- Whether an id is that of a read lease, and not of an exclusive or a semaphore lease.
-  local function is_of_readers(id)
-    return #id == 32 and string.sub(id, 21) == '000000000000' and string.sub(id, 19, 19) < '8'
+  local function is_shared_id(id) return is_hex(id, 32) and string.sub(id, 21) == '000000000000' end
+
+  -- Whether the result of a GET has one of the forms of a shared lock.
+  local function is_shared_value(held)
+    return type(held) == 'string'
+      and is_shared_id(string.match(held, '^readers:(%x+) %d') or string.match(held, '^permits%d+:(%x+) %d') or held)
   end
+
+  -- Whether an id is that of a read lease, and not of an exclusive or a semaphore lease.
+  local function is_of_readers(id) return is_shared_id(id) and string.sub(id, 19, 19) < '8' end
 
   -- The permits of all leases, except the one at an index.
   local function permits_taken(all, except)
@@ -65,7 +71,7 @@ function shared_verbs()
     for i, each in ipairs(all) do if each[1] == id then return i end end
   end
 
-  -- Stores the leases, or deletes the lock if there are none.
+  -- Stores the leases and returns the key's TTL, or deletes the lock if there are none.
   local function write(lock, all, now, limit)
     if not all[1] then redis.call('DEL', lock) return end
     local latest, parts = 0, {}
@@ -77,7 +83,9 @@ function shared_verbs()
     local text = limit > 0 and string.format('permits%.0f:', limit) .. table.concat(parts, ';')
       or all[2] and 'readers:' .. table.concat(parts, ';')
       or all[1][1]
-    redis.call('SET', lock, text, 'PX', string.format('%.0f', math.max(1, latest - now)))
+    local left = string.format('%.0f', math.max(1, latest - now))
+    redis.call('SET', lock, text, 'PX', left)
+    return left
   end
 
   -- Returns the time, the unexpired leases as {id, expiry, permits, mixes}, and the limit, which is 0 for readers. It
@@ -85,7 +93,7 @@ function shared_verbs()
   -- value, as if they had released.
   local function read_shares(lock)
     local held, now, all = redis.pcall('GET', lock), queues.now_ms(), {}
-    if not now or type(held) ~= 'string' then return now end
+    if not now or not is_shared_value(held) then return now end
     if is_of_readers(held) then return now, {{held, now + redis.call('PTTL', lock), 0}}, 0 end
     local limit = string.match(held, '^permits(%d+):') or string.match(held, '^readers:') and 0
     if not limit then return now end
@@ -99,8 +107,14 @@ function shared_verbs()
   end
 
   -- The key with the replication id of the master that last heard from a holder. If an ACL forbids this key or INFO,
-  -- shared leases are assumed to have holders.
+  -- or an application has a key of that name, shared leases are assumed to have holders.
   local function master_key(lock) return '{' .. lock .. '}:master' end
+
+  -- Returns the replication id in that key or false, and whether the key is missing.
+  local function noted_master(lock)
+    local value = redis.pcall('GET', master_key(lock))
+    return is_hex(value, 40) and value, not value
+  end
 
   local replid
   local function this_master()
@@ -114,17 +128,16 @@ function shared_verbs()
     if not this_master() then return end
     local key = master_key(lock)
     left = left or redis.call('PTTL', lock)
-    if lacks_key or not (redis.pcall('SET', key, replid, 'PX', left, 'XX') or may_be_elsewhere(lock, key)) then
-      redis.pcall('SET', key, replid, 'PX', left)
-    end
+    if lacks_key and redis.pcall('SET', key, replid, 'PX', left, 'NX') then return end
+    local noted, is_missing = noted_master(lock)
+    if noted or (is_missing and not may_be_elsewhere(lock, key)) then redis.pcall('SET', key, replid, 'PX', left) end
   end
 
   -- Whether no holder has renewed the shared leases since a failover. A promoted replica may have missed their end, and
   -- the grants that followed.
   function verbs.may_have_ended(lock)
-    if not string.find(tostring(redis.pcall('GET', lock)), '000000000000') then return false end
-    local master = redis.pcall('GET', master_key(lock))
-    return type(master) == 'string' and master ~= (this_master() or master)
+    local master = is_shared_value(redis.pcall('GET', lock)) and noted_master(lock)
+    return master and master ~= (this_master() or master)
   end
 
   -- Deletes such leases if a lease with a later token is being restored, which proves that they ended.
@@ -181,11 +194,14 @@ function shared_verbs()
       local again = find(all, lease)
       local quota, served, serves_all = 0, 0, false
       if limit > 0 then quota, served, serves_all = largest_quota(quotas, limit, all, again or #all + 1, others[1]) end
-      if (limit == 0 or served > 0) and (again or not others[1] or now - tonumber(waited) <= others[1][1]) then
-        local record, counter = read_fence(fence)
+      local is_next = again or not others[1] or now - tonumber(waited) <= others[1][1]
+      local record, counter = read_fence(fence)
+      -- A plain id, such as an empty GUID, may be an application's value unless another key shows a shared lease.
+      local is_ours = again or limit > 0 or all[2] or is_shared_id(string.match(record or '', '^%d+|%d+|(%x+)'))
+        or noted_master(lock)
+      if is_ours and is_next and (limit == 0 or served > 0) then
         all[again or #all + 1] = {lease, now + ttl, quota, mixes}
-        write(lock, all, now, mixes and stored_limit or limit)
-        note_alive(lock)
+        note_alive(lock, write(lock, all, now, mixes and stored_limit or limit))
         if known then queues.write(wait_queue, others) end
         local tokens = limit > 0 and served or record and 0 or 1
         local proposed = tokens > 0 and first + tokens - 1 or 0
@@ -262,8 +278,7 @@ function shared_verbs()
         has = math.max(has, in_use)
         local promised = (shortens or before[2] - now > tonumber(longest)) and 0 or before[2]
         all[own] = {lease, math.max(promised, now + ttl), has, mixes}
-        write(lock, all, now, stored_limit)
-        note_alive(lock)
+        note_alive(lock, write(lock, all, now, stored_limit))
         if has < before[3] then notify_next(lock, wait_queue, now, ticket, channel) end
       end
       if stored_limit > 0 then
@@ -296,13 +311,14 @@ function shared_verbs()
   -- Removes a shared lease. The lock passes to the wait queue only with the last one.
   -- most_left: as in remove(), or 'all' to remove the other leases too.
   function verbs.pass_on(lock, wait_queue, lease, most_left, channel)
-    local now, all, stored_limit
-    if redis.pcall('GET', lock) ~= lease then now, all, stored_limit = read_shares(lock) end
+    local held, now, all, stored_limit = redis.pcall('GET', lock)
+    if held ~= lease then now, all, stored_limit = read_shares(lock) end
     local own = find(all, lease)
     if not own or not all[2] or most_left == 'all' then
-      local value = own and redis.call('GET', lock) or lease
+      -- read_shares() has stored a last reader as its id.
+      local value = own and (all[2] or stored_limit > 0) and held or lease
       local reply = pass_on(lock, wait_queue, value, most_left == 'all' and '-1' or most_left, channel)
-      if reply == true or reply[1] == OTHERS_WAIT then redis.pcall('DEL', master_key(lock)) end
+      if (reply == true or reply[1] == OTHERS_WAIT) and noted_master(lock) then redis.pcall('DEL', master_key(lock)) end
       return reply
     end
     if most_left ~= '-1' and all[own][2] - now > tonumber(most_left) then

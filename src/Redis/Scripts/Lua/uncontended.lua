@@ -30,7 +30,9 @@ end
 
 -- The usual outcome of pass_on(), and with a fence that of release().
 local function try_release(lease, lock, wait_queue, fence, unshared)
-  local values = fence and try('MGET', lock, wait_queue, fence) or try('MGET', lock, wait_queue)
+  -- A shared lease also has the keys of shared-leases.lua and journals.lua.
+  local master = not fence and sub(lease, 21) == '000000000000' and '{' .. lock .. '}:master'
+  local values = (fence or master) and try('MGET', lock, wait_queue, fence or master) or try('MGET', lock, wait_queue)
   if values[1] ~= lease or values[2] then return false end
   if fence then
     -- An instance that has claimed the lease has added a token to it.
@@ -38,9 +40,9 @@ local function try_release(lease, lock, wait_queue, fence, unshared)
     if not last or (last == first and 1 or last - first + 1) - unshared ~= 0 then return false end
   end
   if try('DEL', lock) ~= 1 then return false end
-  if not fence and sub(lease, 21) == '000000000000' then
-    -- The keys of shared-leases.lua and journals.lua. An ACL may forbid either one.
-    try('DEL', '{' .. lock .. '}:master')
+  if master then
+    -- Any value but a replication id is an application's.
+    if values[3] and #values[3] == 40 and not string.find(values[3], '%X') then try('DEL', master) end
     try('DEL', '{' .. lock .. '}:holders:' .. sub(lease, 1, 16))
   end
   return true

@@ -21,10 +21,14 @@ local function queue_verbs()
     return not time.err and time[1] * 1000 + math.floor(time[2] / 1000)
   end
 
+  -- The queues whose name live_entries() has found to be an application's key. Their processes only poll.
+  local is_foreign, entry_pattern = {}, '%d+ %w+ ' .. string.rep('%d', 13) .. '+;?'
+
   -- Returns the unexpired entries of other processes as {since, ticket, expiry}, and whether the queue exists.
   local function live_entries(wait_queue, now, own_ticket)
     local all, text = {}, redis.pcall('GET', wait_queue)
-    if type(text) ~= 'string' then return all, false end
+    is_foreign[wait_queue] = text and (is_third_party(text) or string.gsub(text, entry_pattern, '') ~= '')
+    if not text or is_foreign[wait_queue] then return all, false end
     for since, ticket, expiry in string.gmatch(text, '(%d+) (%w+) (%d+)') do
       if tonumber(expiry) > now and ticket ~= own_ticket then
         all[#all + 1] = {tonumber(since), ticket, tonumber(expiry)}
@@ -35,6 +39,7 @@ local function queue_verbs()
 
   -- Stores the entries, or deletes the queue if there are none.
   local function write(wait_queue, all)
+    if is_foreign[wait_queue] then return end
     if #all == 0 then redis.call('DEL', wait_queue) return end
     local parts = {}
     for i, entry in ipairs(all) do parts[i] = string.format('%.0f %s %.0f', unpack(entry)) end
@@ -53,6 +58,7 @@ local function queue_verbs()
   -- that third-party clients get a chance.
   local function reserve_for_next(lock, wait_queue, all, now, channel)
     local first = all[1]
+    if is_foreign[wait_queue] then redis.call('DEL', lock) return end
     if not first then redis.call('DEL', lock, wait_queue) return end
     if now % 16 == 0 then
       redis.call('DEL', lock)
