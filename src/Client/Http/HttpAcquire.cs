@@ -27,9 +27,6 @@ internal sealed class HttpAcquire(
     private bool _isShed;
     private bool _reported;
 
-    /// <summary>When the request's wait began, on the monotonic clock.</summary>
-    private TimeSpan? _waitingSince;
-
     protected override TimeSpan MaxAttemptTime => options.HoldFor;
 
     protected override RetryBackoff Pauses => new(options.ShortestRetry, options.LongestRetry);
@@ -45,7 +42,6 @@ internal sealed class HttpAcquire(
     protected override async ValueTask<AcquireReply> AttemptAsync(
         AcquireAttemptTiming times, CancellationToken cancellationToken)
     {
-        _waitingSince ??= Time.Monotonic() - times.WaitedFor;
         var slot = _wasQueued ? null : _gate.TryEnter();
         if (slot is null && !_wasQueued)
         {
@@ -133,7 +129,7 @@ internal sealed class HttpAcquire(
     /// failures that it answers with, even if the answer is too late.</summary>
     protected override void OnFailed(string? cause)
     {
-        var waited = Time.Monotonic() - _waitingSince.GetValueOrDefault();
+        var waited = TotalWait;
         var isRepeated = Request.OutlivesCall && waited < Request.Wait;
         if ((_isShed || _last.IsConnectionFailure) && !isRepeated)
         {

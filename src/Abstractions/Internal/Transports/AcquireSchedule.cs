@@ -48,6 +48,9 @@ internal struct AcquireSchedule
             : new AcquireAttemptTiming(WaitedFor(_request, now - _start), _hold);
     }
 
+    /// <summary>Returns the time waited so far, which may exceed the wait timeout.</summary>
+    public readonly TimeSpan TotalWait(TimeSpan now) => _request.WaitedFor + (now - _start);
+
     /// <summary>Whether the wait timeout has elapsed.</summary>
     public readonly bool IsOver(TimeSpan now) => now >= _waitUntil;
 

@@ -21,6 +21,9 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
 
     protected TimeProvider Time => time;
 
+    /// <summary>How long the request has waited, including its earlier calls.</summary>
+    protected TimeSpan TotalWait => _schedule.TotalWait(time.Monotonic());
+
     /// <summary>When the request was first made. Default: now.</summary>
     protected virtual TimeSpan Start => time.Monotonic();
 
