@@ -1,6 +1,4 @@
 using System.Net.Http.Json;
-using System.Text.Json;
-using System.Text.Json.Serialization;
 using LockActors.Monitoring;
 using LockActors.TestKit.Histories;
 
@@ -12,9 +10,6 @@ internal sealed class ContentionCheck(LockContention report, IEnumerable<Call> c
 {
     /// <summary>Fewer failures may all be in the last summary of a client, which is not sent yet.</summary>
     private const int FewestToShow = 50;
-
-    private static readonly JsonSerializerOptions Json =
-        new(JsonSerializerOptions.Web) { Converters = { new MillisecondsReader() } };
 
     private readonly List<Call> _acquires =
     [
@@ -44,7 +39,8 @@ internal sealed class ContentionCheck(LockContention report, IEnumerable<Call> c
         {
             try
             {
-                return await http.GetFromJsonAsync<LockContention>(new Uri(silo.Http1, "/v1/contention"), Json);
+                return await http.GetFromJsonAsync(
+                    new Uri(silo.Http1, "/v1/contention"), MonitorJson.Default.LockContention);
             }
             catch (Exception error) when (error is HttpRequestException or IOException or OperationCanceledException)
             {
@@ -81,13 +77,4 @@ internal sealed class ContentionCheck(LockContention report, IEnumerable<Call> c
     public override string ToString() =>
         $"{ReportedRefused} of {Refused} refusals, {ReportedTimeouts} of {Timeouts} timeouts, "
         + $"{ReportedFailed} of {Failed} failures{(NamesAGap ? ", and a silo whose data is missing" : "")}";
-
-    private sealed class MillisecondsReader : JsonConverter<TimeSpan>
-    {
-        public override TimeSpan Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-            TimeSpan.FromMilliseconds(reader.GetDouble());
-
-        public override void Write(Utf8JsonWriter writer, TimeSpan value, JsonSerializerOptions options) =>
-            throw new NotSupportedException();
-    }
 }
