@@ -32,6 +32,9 @@ public sealed class SlotMoveTests(ClusterFixture cluster) : IClassFixture<Cluste
         await Poll.UntilAsync(
             async () => await JournalReadsAsync(movesJournalFirst ? from : to) != runs, "the script",
             LockRequests.Patience);
+
+        // A renewal that ran before this key has moved could not note the new master, which looks like a failover.
+        await MoveAsync([$"{{{name}}}:master"], from, to);
         await MoveAsync(await Redis.KeysAsync(from, $"*{name}*"), from, to);
         await Redis.EndMoveAsync(name, from, to);
 
