@@ -31,8 +31,10 @@ internal sealed class Storm(Setup setup, int seed, TimeSpan latency)
             $"{setup}, seed {seed}: {(isHealthy ? "no " : "")}faults for {length.TotalSeconds:0} s, then the check.");
         var random = new Random(seed ^ ((int)setup << 24));
         await using var membership = await RedisServer.StartAsync();
+        var besideMembership = await ForeignKeys.SeedAsync(membership);
         await using var store = await Store.StartAsync(setup, latency);
         using var fleet = new Fleet(store, membership, random, isHealthy);
+        store.LockServer = fleet.Silos[0].Http1;
         LockContention? contention = null;
         try
         {
@@ -45,6 +47,8 @@ internal sealed class Storm(Setup setup, int seed, TimeSpan latency)
                     HarmAsync(fleet.Harms, new Random(random.Next()), until)));
             await Task.WhenAll(fleet.Clients.Select(static client => client.EndAsync()));
             contention = await ContentionCheck.ReadAsync(fleet);
+            _problems.AddRange(await store.CheckForeignKeysAsync());
+            _problems.AddRange(await ForeignKeys.FindProblemsAsync(besideMembership));
 
             // The check comes last, because restarts and failovers change the addresses that a store announces.
             Console.WriteLine($"  {await store.CheckLatencyAsync()}");

@@ -26,7 +26,7 @@ internal sealed class MasterPatching(RedisServer membership, RedisServer[] maste
 
     /// <param name="other">The build of the second silo; the first is of <paramref name="today"/>. An earlier release
     /// waits for <c>MaxTtl</c>, which is then shortened.</param>
-    /// <returns>Whether no lock was lost, and no acquire failed.</returns>
+    /// <returns>Whether no lock was lost, no acquire failed, and no foreign key was touched.</returns>
     public static async Task<bool> RunAsync(
         int masterCount, Build today, Build other, string lockctl, TimeSpan latency, bool killsCopier)
     {
@@ -61,6 +61,8 @@ internal sealed class MasterPatching(RedisServer membership, RedisServer[] maste
         const int Locks = 10_000;
         var isMixed = other.Name != today.Name;
         await LockctlAsync("init");
+        var foreign = await ForeignKeys.SeedAsync([.. masters, membership]);
+        HashSet<string> touched = [];
 
         // An earlier release ignores the markers.
         await PassAsync(isMixed ? maxTtl : TimeSpan.Zero);
@@ -77,8 +79,10 @@ internal sealed class MasterPatching(RedisServer membership, RedisServer[] maste
         await ReportAsync($"After {Aftermath.TotalSeconds} s without a restart");
         foreach (var (at, master) in masters.Index())
         {
+            touched.UnionWith(await ForeignKeys.FindProblemsAsync(foreign));
             await master.RestartAsync(keepData: false);
             var restarted = Now();
+            await foreign[at].ReseedAsync();
             var killing = KillsCopier && at == 1 ? KillCopierAsync(master) : Task.CompletedTask;
             var voting = isMixed ? Task.FromResult("") : TimeAdmissionAsync(master, restarted);
             await LockctlAsync("wait");
@@ -91,7 +95,9 @@ internal sealed class MasterPatching(RedisServer membership, RedisServer[] maste
         var (lost, failed) = await ReportAsync(
             $"{Aftermath.TotalSeconds} s later, and after a renewal of every lock", question: "renew");
         await File.WriteAllLinesAsync("patch.log", [.. _silos.SelectMany(static silo => silo.Lines), .. _client.Lines]);
-        return lost == 0 && failed == 0;
+        touched.UnionWith(await ForeignKeys.FindProblemsAsync(foreign));
+        Console.WriteLine(string.Join('\n', touched.Prepend($"{touched.Count} foreign keys were changed or copied.")));
+        return lost == 0 && failed == 0 && touched.Count == 0;
     }
 
     private static async Task PassAsync(TimeSpan span)

@@ -5,6 +5,8 @@ namespace LockActors.Chaos.Stores;
 /// <summary>A master, and a replica that lags.</summary>
 internal sealed class Replicas(ReplicatedRedis redis) : Store(redis)
 {
+    private ForeignKeys _foreign = null!;
+
     public override Harm[] Harms =>
     [
         .. HarmsOf(redis.Master, redis.Replica),
@@ -15,6 +17,14 @@ internal sealed class Replicas(ReplicatedRedis redis) : Store(redis)
     ];
 
     public override string[] Open() => [string.Join(',', PathsTo(redis.Master, redis.Replica))];
+
+    public override Task<IEnumerable<string>> CheckForeignKeysAsync() => _foreign.FindChangesAsync(redis.Master);
+
+    protected override async Task SeedForeignKeysAsync()
+    {
+        _foreign = await ForeignKeys.SeedAsync(redis.Master);
+        await redis.UntilCaughtUpAsync();
+    }
 
     private async Task FailOverAsync(int ahead)
     {

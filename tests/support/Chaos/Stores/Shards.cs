@@ -21,6 +21,8 @@ internal sealed class Shards(RedisCluster redis) : Store(redis)
         ],
     };
 
+    private ForeignKeys[] _foreign = [];
+
     public override Harm[] Harms =>
     [
         KillConnectionsOf(redis.Servers),
@@ -56,6 +58,25 @@ internal sealed class Shards(RedisCluster redis) : Store(redis)
     /// <summary>A cluster tells all clients the same addresses, so no process can have a path of its own.</summary>
     public override string[] Open() =>
         [string.Join(',', redis.Servers.Select(static server => server.AnnouncedEndPoint))];
+
+    public override async Task<IEnumerable<string>> CheckForeignKeysAsync()
+    {
+        var shards = await redis.UntilSettledAsync();
+        List<string> problems = [];
+        foreach (var keys in _foreign)
+        {
+            // Their slot may have moved.
+            var found = await Task.WhenAll(shards.Select(shard => redis.KeysAsync(shard.Master, keys.Names[0])));
+            var owner = Array.FindIndex(found, static names => names.Length > 0);
+            problems.AddRange(owner < 0
+                ? [$"The foreign key {keys.Names[0]} is gone."]
+                : await keys.FindChangesAsync(redis.Servers[shards[owner].Master]));
+        }
+
+        return problems;
+    }
+
+    protected override async Task SeedForeignKeysAsync() => _foreign = await redis.SeedForeignKeysAsync();
 
     protected override async Task<IEnumerable<string>> AddressesAsync() =>
         (await redis.Servers[0].AskAsync("CLUSTER NODES")).Split('\n', StringSplitOptions.RemoveEmptyEntries)

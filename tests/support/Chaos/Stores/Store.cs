@@ -18,6 +18,9 @@ internal abstract class Store(params IAsyncDisposable[] servers) : IAsyncDisposa
     /// <summary>The delay of each reply to a silo or a client process.</summary>
     public TimeSpan Latency { get; private set; }
 
+    /// <summary>The address of a silo, for faults that take locks of their own.</summary>
+    public Uri? LockServer { get; set; }
+
     /// <summary>A request that the store answers at once.</summary>
     protected virtual ReadOnlyMemory<byte> Ping => LatencyCheck.RedisPing;
 
@@ -26,6 +29,10 @@ internal abstract class Store(params IAsyncDisposable[] servers) : IAsyncDisposa
 
     /// <summary>To its clients the store is frozen.</summary>
     protected Harm CutAll => CutOf("cut all off", [[.. _paths.SelectMany(static paths => paths)]]);
+
+    /// <summary>Each process is cut off from one master of a quorum, so rivals reach different majorities.</summary>
+    protected Harm SplitVotes =>
+        CutOf("split the votes", [[.. _paths.Select(static (paths, process) => paths[process % paths.Length])]]);
 
     public static async Task<Store> StartAsync(Setup setup, TimeSpan latency)
     {
@@ -39,10 +46,10 @@ internal abstract class Store(params IAsyncDisposable[] servers) : IAsyncDisposa
             Setup.Cluster => await Shards.StartAsync(latency),
             Setup.CatchUp => await CatchingUpMasters.StartAsync(),
             Setup.Postgres => new Postgres(await PostgresServer.StartAsync()),
-            _ => new Masters(await Task.WhenAll(
-                Enumerable.Repeat(options, setup == Setup.Quorum ? 3 : 1).Select(RedisServer.StartAsync))),
+            _ => new Masters(await MasterSet.StartAsync(setup == Setup.Quorum ? 3 : 1, options)),
         };
         store.Latency = latency;
+        await store.SeedForeignKeysAsync();
         return store;
     }
 
@@ -58,6 +65,9 @@ internal abstract class Store(params IAsyncDisposable[] servers) : IAsyncDisposa
 
     /// <inheritdoc cref="LatencyCheck.RunAsync"/>
     public async Task<string> CheckLatencyAsync() => await LatencyCheck.RunAsync(await AddressesAsync(), Ping, Latency);
+
+    /// <summary>Describes each of the <see cref="ForeignKeys"/> that was changed or copied.</summary>
+    public virtual Task<IEnumerable<string>> CheckForeignKeysAsync() => Task.FromResult<IEnumerable<string>>([]);
 
     public async ValueTask DisposeAsync()
     {
@@ -83,6 +93,12 @@ internal abstract class Store(params IAsyncDisposable[] servers) : IAsyncDisposa
                 await RealTime.PassAsync(random.Next(100));
             }
         });
+
+    /// <summary>Writes <see cref="ForeignKeys"/> before the first process starts.</summary>
+    protected virtual Task SeedForeignKeysAsync() => Task.CompletedTask;
+
+    /// <summary>The path of each process to one master.</summary>
+    protected IEnumerable<ReplicationPath> PathsOf(int master) => _paths.Select(paths => paths[master]);
 
     /// <summary>The addresses to which silos and client processes now send their commands.</summary>
     protected virtual Task<IEnumerable<string>> AddressesAsync() =>

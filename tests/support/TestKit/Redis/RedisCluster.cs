@@ -93,6 +93,19 @@ public sealed partial class RedisCluster : IAsyncDisposable
         return Enumerable.Range(0, _masters).Last(master => FirstSlotOf(master) <= slot);
     }
 
+    /// <summary>Writes foreign keys to a slot of each master, before any failover or move.</summary>
+    public Task<ForeignKeys[]> SeedForeignKeysAsync() => Task.WhenAll(Enumerable.Range(0, _masters).Select(
+        async master =>
+        {
+            var tag = 0;
+            while (await OwnerOfAsync($"{tag}") != master)
+            {
+                tag++;
+            }
+
+            return await ForeignKeys.SeedAsync(_servers[master], hashTag: $"{tag}");
+        }));
+
     /// <summary>Begins to move the slot of a key: from now on it is on both masters.</summary>
     public async Task BeginMoveAsync(string key, int from, int to)
     {
