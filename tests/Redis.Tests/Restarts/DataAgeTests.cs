@@ -14,7 +14,7 @@ public sealed class DataAgeTests
     [InlineData(false)]
     public async Task Age_ReachesBeforeTheStartOfRedis_OnlyWithAnAppendOnlyFile(bool isDurable)
     {
-        await using var rig = await RedisRig.StartAsync(options: new() { Durable = isDurable });
+        await using var rig = await RedisRig.StartWithForeignKeysAsync(options: new() { Durable = isDurable });
         await BackdateAsync(rig);
 
         Assert.Equal(isDurable, await ReadAgeAsync(rig) >= Day);
@@ -23,9 +23,9 @@ public sealed class DataAgeTests
     [RedisFact]
     public async Task Age_AfterAFlush_BeginsAnew()
     {
-        await using var rig = await RedisRig.StartAsync(options: new() { Durable = true });
+        await using var rig = await RedisRig.StartWithForeignKeysAsync(options: new() { Durable = true });
         await BackdateAsync(rig);
-        await rig.Server.AskAsync("FLUSHALL");
+        await rig.FlushAsync();
         var flushed = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
 
         Assert.True(await ReadAgeAsync(rig) < Day);
@@ -36,7 +36,7 @@ public sealed class DataAgeTests
     [RedisFact]
     public async Task Age_OfARedisThatHidesItsUptime_IsZero()
     {
-        await using var rig = await RedisRig.StartAsync();
+        await using var rig = await RedisRig.StartWithForeignKeysAsync();
         await BackdateAsync(rig);
         await rig.Server.AskAsync("ACL SETUSER default -info");
 
@@ -46,11 +46,11 @@ public sealed class DataAgeTests
     [RedisFact]
     public async Task Age_OfAQuorum_IsThatOfItsYoungestMaster()
     {
-        await using var rig = await RedisRig.StartAsync(3, new() { Durable = true });
+        await using var rig = await RedisRig.StartWithForeignKeysAsync(3, new() { Durable = true });
         var store = rig.Store(time: new SimClock());
         await rig.UntilEveryMasterVotesAsync(store);
 
-        await AssertEachServerCountsAsync(store, rig.Servers);
+        await AssertEachServerCountsAsync(rig, store, rig.Servers);
     }
 
     [RedisTheory]
@@ -61,14 +61,16 @@ public sealed class DataAgeTests
     {
         await using var cluster = await RedisCluster.StartAsync(2, new() { Durable = true });
         await using var rig = new RedisRig { Servers = [] };
+        rig.Foreign.AddRange(await cluster.SeedForeignKeysAsync());
         var store = rig.Store(
             _ => new() { Masters = [$"{cluster.ConnectionString},{PatientRedis.Words}"], YoungMasters = young },
             time: new SimClock());
 
-        await AssertEachServerCountsAsync(store, cluster.Servers);
+        await AssertEachServerCountsAsync(rig, store, cluster.Servers);
     }
 
-    private static async Task AssertEachServerCountsAsync(ILeaseStore store, IReadOnlyList<RedisServer> servers)
+    private static async Task AssertEachServerCountsAsync(
+        RedisRig rig, ILeaseStore store, IReadOnlyList<RedisServer> servers)
     {
         var data = (IMayLoseData)store;
         var yesterday = (TimeProvider.System.GetUtcNow() - Day).ToUnixTimeMilliseconds();
@@ -84,7 +86,7 @@ public sealed class DataAgeTests
             }
 
             Assert.True(await data.ReadAgeAsync() >= Day);
-            await flushed.AskAsync("FLUSHALL");
+            await rig.FlushAsync(flushed);
             Assert.True(await data.ReadAgeAsync() < Day);
         }
     }

@@ -121,7 +121,7 @@ public sealed class DataLossTests : OneRedisTestBase
         var service = Service();
         var grant = await service.TakeAsync(Key);
 
-        await Plain.ExecuteAsync("FLUSHALL");
+        await Rig.FlushAsync();
         var other = Service();
         await other.ReleaseAsync(await other.TakeAsync(Key));
 
@@ -295,9 +295,11 @@ public sealed class DataLossTests : OneRedisTestBase
     }
 
     /// <summary>The plain connection would take its time after that.</summary>
+    private protected override Task<RedisRig> StartRigAsync() => RedisRig.StartWithForeignKeysAsync();
+
     private async Task RestartAsync()
     {
-        await Rig.Server.RestartAsync(keepData: false);
+        await Rig.WipeAsync(() => Rig.Server.RestartAsync(keepData: false));
         Plain = await Rig.PlainAsync();
     }
 

@@ -110,7 +110,7 @@ public sealed class FailoverTests : FailoverTestBase
     [RedisFact]
     public async Task Master_OfAQuorum_ThatIsAReplicaNow_IsLeft()
     {
-        await using var other = await RedisRig.StartAsync();
+        await using var other = await RedisRig.StartWithForeignKeysAsync();
         var service = other.Service(
             options => options with { Masters = [.. options.Masters, .. Over(options, replicas: 0).Masters] });
         await service.TakeSoonAsync("before");

@@ -13,7 +13,7 @@ public sealed class GraceExtensionTests : IAsyncLifetime
     private RedisRig _rig = null!;
 
     public async Task InitializeAsync() =>
-        _rig = RedisServer.WhyMissing is null ? await RedisRig.StartAsync() : new() { Servers = [] };
+        _rig = RedisServer.WhyMissing is null ? await RedisRig.StartWithForeignKeysAsync() : new() { Servers = [] };
 
     public Task DisposeAsync() => _rig.DisposeAsync().AsTask();
 
@@ -23,7 +23,7 @@ public sealed class GraceExtensionTests : IAsyncLifetime
     {
         var service = _rig.Service(Store(_clock));
         await service.ReleaseAsync(await service.TakeAsync("before"));
-        await _rig.Server.AskAsync("FLUSHALL");
+        await _rig.FlushAsync();
         Assert.Equal(LockOutcome.Unavailable, (await service.TryAsync("early")).Outcome);
 
         await _rig.Server.AskAsync($"SET {Restoring} 1 EX 3600");
@@ -39,9 +39,9 @@ public sealed class GraceExtensionTests : IAsyncLifetime
     public async Task Restore_ThatFails_ExtendsTheGracePeriodAndIsRepeated()
     {
         await _rig.Service(Store()).TakeAsync("held", LongGrace);
-        await _rig.Server.AskAsync("ACL SETUSER default resetkeys ~{lock:}*");
+        await _rig.Server.AskAsync("ACL SETUSER default resetkeys ~{lock:}* ~*:app-*");
 
-        await _rig.Server.AskAsync("FLUSHALL");
+        await _rig.FlushAsync();
 
         await UntilExistsAsync(Restoring);
         await _rig.Server.AskAsync("ACL SETUSER default allkeys");

@@ -21,7 +21,7 @@ public sealed class OtherSettingsRestartTests : OneRedisTestBase
         var service = Service(_clock);
         await service.ReleaseAsync(await service.TakeAsync("before"));
 
-        await database.ExecuteAsync("FLUSHDB");
+        await Rig.WipeAsync(() => database.ExecuteAsync("FLUSHDB"));
 
         Assert.Contains("(GracePeriod)", (await service.TryAsync("early")).Cause, StringComparison.Ordinal);
         await database.StringSetAsync($"{Tag}:restoring", 1, TimeSpan.FromHours(1));
@@ -38,7 +38,7 @@ public sealed class OtherSettingsRestartTests : OneRedisTestBase
         var database = await ServeAtOnceAsync();
         await Service().TakeAsync("held", LongGrace);
 
-        await database.ExecuteAsync("FLUSHDB");
+        await Rig.WipeAsync(() => database.ExecuteAsync("FLUSHDB"));
 
         await Poll.UntilAsync(
             () => database.KeyExistsAsync($"{OtherSettings.KeyPrefix}held"), "the lease", LockRequests.Patience);
@@ -59,15 +59,24 @@ public sealed class OtherSettingsRestartTests : OneRedisTestBase
     [RedisFact]
     public async Task Age_IsThatOfItsOwnDatabaseAndPrefix()
     {
-        await using var rig = await RedisRig.StartAsync(options: new() { Durable = true });
+        await using var rig = await StartRigAsync(new() { Durable = true });
         var (database, day) = (await rig.OtherDatabaseAsync(), TimeSpan.FromDays(1));
         var data = (IMayLoseData)rig.Store(OtherSettings.Apply, time: _clock);
         await database.StringSetAsync($"{Tag}:since", (TimeProvider.System.GetUtcNow() - day).ToUnixTimeMilliseconds());
         Assert.True(await data.ReadAgeAsync() >= day);
 
-        await database.ExecuteAsync("FLUSHDB");
+        await rig.WipeAsync(() => database.ExecuteAsync("FLUSHDB"));
 
         Assert.True(await data.ReadAgeAsync() < day);
+    }
+
+    private protected override Task<RedisRig> StartRigAsync() => StartRigAsync(new());
+
+    private static async Task<RedisRig> StartRigAsync(RedisServerOptions options)
+    {
+        var rig = await RedisRig.StartAsync(options: options);
+        rig.Foreign.Add(await ForeignKeys.SeedAsync(rig.Server, OtherSettings.KeyPrefix, OtherSettings.Database));
+        return rig;
     }
 
     /// <summary>Copies the marker that says that the server has served locks for long.</summary>

@@ -22,6 +22,7 @@ public sealed class ReplicaTests : IAsyncLifetime
             // Redis would wait 5 s for further replicas before it sends the first one its data.
             _rig = await RedisRig.StartAsync(
                 3, new RedisServerOptions { ExtraArguments = ["--repl-diskless-sync-delay", "0"] });
+            _rig.Foreign.Add(await ForeignKeys.SeedAsync(_rig.Server));
             await FollowAsync(1);
         }
     }

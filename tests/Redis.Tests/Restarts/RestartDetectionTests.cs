@@ -20,7 +20,7 @@ public sealed class RestartDetectionTests : IAsyncLifetime
     public static TheoryData<string> Rules => ["+@all", "-info", "-info -time"];
 
     public async Task InitializeAsync() =>
-        _rig = RedisServer.WhyMissing is null ? await RedisRig.StartAsync() : new() { Servers = [] };
+        _rig = RedisServer.WhyMissing is null ? await RedisRig.StartWithForeignKeysAsync() : new() { Servers = [] };
 
     public Task DisposeAsync() => _rig.DisposeAsync().AsTask();
 
@@ -29,6 +29,7 @@ public sealed class RestartDetectionTests : IAsyncLifetime
     public async Task GracePeriod_OfAServerThatIsReachedLate_BeginsWhenAClientOfTheOldOneReachesIt()
     {
         await using var late = await StartOlderThanGraceAsync();
+        var foreign = await ForeignKeys.SeedAsync(late);
         await using var address = RedisPath.To(_rig.Server);
         var service = Service(address.EndPoint);
         await service.ReleaseAsync(await service.TakeAsync("before"));
@@ -38,6 +39,7 @@ public sealed class RestartDetectionTests : IAsyncLifetime
 
         await UntilGracePeriodAsync(service);
         Assert.Equal("0", await late.AskAsync($"EXISTS {Lock}"));
+        await ForeignKeys.AssertUntouchedAsync(foreign);
     }
 
     /// <summary>The new process could not know of the old server, and found the grace period over.</summary>
@@ -45,6 +47,7 @@ public sealed class RestartDetectionTests : IAsyncLifetime
     public async Task GracePeriod_ThatAClientOfTheOldServerBegins_StopsANewProcessAtItsNextGrant()
     {
         await using var late = await StartOlderThanGraceAsync();
+        var foreign = await ForeignKeys.SeedAsync(late);
         await using var address = RedisPath.To(_rig.Server);
         var grant = await Service(address.EndPoint).TakeAsync("held");
         var fresh = Service(late.EndPoint, new SimClock());
@@ -55,6 +58,7 @@ public sealed class RestartDetectionTests : IAsyncLifetime
         await UntilRestoredAsync(late, grant);
 
         Assert.Contains("(GracePeriod)", (await fresh.TryAsync(Key)).Cause, StringComparison.Ordinal);
+        await ForeignKeys.AssertUntouchedAsync(foreign);
     }
 
     [RedisTheory]
@@ -63,6 +67,7 @@ public sealed class RestartDetectionTests : IAsyncLifetime
     {
         await _rig.Server.AskAsync($"ACL SETUSER default {rules}");
         await using var next = await RedisServer.StartAsync(new() { MayHaveForgotten = true });
+        var foreign = await ForeignKeys.SeedAsync(next);
         await next.AskAsync($"ACL SETUSER default {rules}");
         await using var address = RedisPath.To(_rig.Server);
         await _rig.Server.AskAsync(rules == "+@all" ? "PING" : "DEL {lock:}:server");
@@ -76,6 +81,7 @@ public sealed class RestartDetectionTests : IAsyncLifetime
         await UntilRestoredAsync(next, grant);
         await UntilGracePeriodAsync(other);
         Assert.Equal("0", await next.AskAsync($"EXISTS {Lock}"));
+        await ForeignKeys.AssertUntouchedAsync(foreign);
     }
 
     /// <summary>A proxy keeps its clients' connections open while the server behind it restarts.</summary>
@@ -85,7 +91,7 @@ public sealed class RestartDetectionTests : IAsyncLifetime
         var service = Service(time: new SimClock());
         await service.ReleaseAsync(await service.TakeAsync("before"));
 
-        await _rig.Server.AskAsync("FLUSHALL");
+        await _rig.FlushAsync();
 
         Assert.Contains("(GracePeriod)", (await service.TryAsync(Key)).Cause, StringComparison.Ordinal);
     }
@@ -95,7 +101,7 @@ public sealed class RestartDetectionTests : IAsyncLifetime
     {
         var grant = await Service().TakeAsync("held", 2 * LockRequests.Patience);
 
-        await _rig.Server.AskAsync("FLUSHALL");
+        await _rig.FlushAsync();
 
         await UntilRestoredAsync(_rig.Server, grant);
     }
@@ -114,7 +120,7 @@ public sealed class RestartDetectionTests : IAsyncLifetime
 
     [RedisTheory]
     [InlineData("-info", "A failover is not detected")]
-    [InlineData("resetkeys ~lock:* ~{lock:restart}*", "Neither a restart nor a failover is detected")]
+    [InlineData("resetkeys ~lock:* ~{lock:restart}* ~other:*", "Neither a restart nor a failover is detected")]
     public async Task Server_WhoseChangesCannotBeDetected_GrantsWithOneWarning(string rules, string warning)
     {
         await _rig.Server.AskAsync($"ACL SETUSER default {rules}");

@@ -15,10 +15,12 @@ public abstract class OneRedisTestBase : IAsyncLifetime
     {
         if (RedisServer.WhyMissing is null)
         {
-            Rig = await RedisRig.StartAsync();
+            Rig = await StartRigAsync();
             Plain = await Rig.PlainAsync();
         }
     }
 
     public Task DisposeAsync() => Rig?.DisposeAsync().AsTask() ?? Task.CompletedTask;
+
+    private protected virtual Task<RedisRig> StartRigAsync() => RedisRig.StartAsync();
 }

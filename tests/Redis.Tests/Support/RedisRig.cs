@@ -17,12 +17,23 @@ internal sealed class RedisRig : IAsyncDisposable
     /// <summary>The network path to each server, where the stores go by one; otherwise none.</summary>
     public IReadOnlyList<RedisPath> Paths { get; private set; } = [];
 
+    /// <summary>An application's keys, which must be untouched on each running server when the test ends.</summary>
+    public List<ForeignKeys> Foreign { get; } = [];
+
     public RedisServer Server => Servers[0];
 
     public static async Task<RedisRig> StartAsync(int masters = 1, RedisServerOptions? options = null) => new()
     {
         Servers = await Task.WhenAll(Enumerable.Range(0, masters).Select(_ => RedisServer.StartAsync(options))),
     };
+
+    /// <summary>The same with <see cref="Foreign"/> keys on each server.</summary>
+    public static async Task<RedisRig> StartWithForeignKeysAsync(int masters = 1, RedisServerOptions? options = null)
+    {
+        var rig = await StartAsync(masters, options);
+        rig.Foreign.AddRange(await ForeignKeys.SeedAsync(rig.Servers));
+        return rig;
+    }
 
     /// <summary>The same with a path to each server that the test can tamper with.</summary>
     public static async Task<RedisRig> StartBehindPathsAsync(int masters = 1)
@@ -146,7 +157,30 @@ internal sealed class RedisRig : IAsyncDisposable
             LockRequests.Patience);
     }
 
+    /// <summary>Checks the <see cref="Foreign"/> keys before a loss of data, and writes them again after it.</summary>
+    public async Task WipeAsync(Func<Task> wipe)
+    {
+        await ForeignKeys.AssertUntouchedAsync(Foreign);
+        await wipe();
+        await Task.WhenAll(Foreign.Select(static keys => keys.ReseedAsync()));
+    }
+
+    /// <summary>Wipes a server, by default the first, with <c>FLUSHALL</c>.</summary>
+    public Task FlushAsync(RedisServer? server = null) => WipeAsync(() => (server ?? Server).AskAsync("FLUSHALL"));
+
     public async ValueTask DisposeAsync()
+    {
+        try
+        {
+            await ForeignKeys.AssertUntouchedAsync(Foreign.FindAll(static keys => keys.Server.IsRunning));
+        }
+        finally
+        {
+            await StopAsync();
+        }
+    }
+
+    private async Task StopAsync()
     {
         _others.ForEach(other => other.Dispose());
         foreach (var store in _stores)
