@@ -34,6 +34,10 @@ internal sealed class SplitLocks(ILockService service, RedisServer outvoted)
                 await outvoted.AskAsync($"SET {{lock:{key}}}:fence {token}|{token}|{rival}|{rival}||rival EX 3600");
                 _grants.Add(grant);
             }
+            else
+            {
+                Console.WriteLine($"  {key} was not granted in time, so its split vote is not checked.");
+            }
 
             await outvoted.AskAsync($"DEL lock:{key}");
         }
