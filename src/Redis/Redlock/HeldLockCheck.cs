@@ -1,6 +1,6 @@
 namespace LockActors.Redis.Redlock;
 
-/// <summary>Compares the locks on all masters of a quorum, to find those that the restart of one master would lose or
+/// <summary>Compares the locks on all masters of a quorum, to find any that the restart of one master would lose or
 /// block. It changes nothing.</summary>
 /// <remarks>Masters disagree for a moment in every round. So a difference counts only if several reads in a row find
 /// it for the same lease, and steady traffic passes.</remarks>

@@ -142,6 +142,7 @@ public sealed class RepairTests
 
     [RedisTheory]
     [InlineData(0, "SET lock:k theirs PX 480000", "theirs")]
+    [InlineData(0, $"SET {Fence} theirs", null)]
     [InlineData(1, "DEL lock:k", null)]
     [InlineData(2, $"DEL {QuorumMarker.Key}", null)]
     public async Task Repair_OfATakenKeyOrWithoutAMajorityOfVoters_WritesNothing(int at, string change, string? value)

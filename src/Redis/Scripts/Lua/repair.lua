@@ -10,7 +10,7 @@ local function repair(lock, fence, lease, ttl, record, retention, seen, seen_fen
     return type(text) == 'string' and text or ''
   end
   local identity, held = string.sub(lease, 1, 16), redis.pcall('GET', lock)
-  local has_changed = is_third_party(held) or (held or '') ~= seen or (redis.call('GET', fence) or '') ~= seen_fence
+  local has_changed = is_third_party(held) or (held or '') ~= seen or (read_fence(fence) or '') ~= seen_fence
   if has_changed or (not held and string.find(read('young'), identity, 1, true)) then return {HELD_BY_OTHER, 0, 0} end
 
   ttl = math.max(tonumber(ttl), redis.call('PTTL', lock))
