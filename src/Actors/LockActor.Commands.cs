@@ -322,6 +322,13 @@ public sealed partial class LockActor
         FencingToken? token, RevokeNote note, CancellationToken cancellationToken = default) =>
         RevokeCoreAsync(token, note, cancellationToken);
 
+    /// <inheritdoc cref="LockMachine.RepeatRevoke"/>
+    internal ValueTask<RevokeOutcome> RepeatRevokeAsync(FencingToken token, RevokeNote note) => RunAsync(
+        (token, note),
+        static (machine, call, it, now) => machine.RepeatRevoke(call, it.token, now, it.note),
+        static (in answer, _) => Replies.ToRevoke(answer),
+        CancellationToken.None);
+
     private ValueTask<RevokeOutcome> RevokeCoreAsync(
         FencingToken? token, RevokeNote? note, CancellationToken cancellationToken) =>
         RunAsync(

@@ -93,11 +93,17 @@ public sealed partial class LockActor
         _table.ScheduleEviction(this, due > soonest ? due : soonest);
     }
 
-    /// <summary>Restores the migration state of the key's previous actor. It must precede every other call.</summary>
+    /// <summary>Restores the migration state of the key's previous actor. If the call of a standby has come first, the
+    /// state is dropped, as if it had been lost on its way.</summary>
     internal void TakeOver(LeftKey left)
     {
         lock (_turn)
         {
+            if (_hasServed || (left.Lease is not null && !_machine.AwaitsRestore))
+            {
+                return;
+            }
+
             _hasServed = true;
             Run_NeedsTurn(static (machine, left, now) => machine.TakeOver(left, now), left);
             foreach (var request in left.Waiting)

@@ -28,6 +28,7 @@ public sealed partial class LockActor : IDeadlineOwner
     /// <summary>The actor's position in its index, which owns this field.</summary>
     internal ActorIndexEntry IndexEntry;
 
+    private IActorActivation? _activation;
     private PendingCalls _open;
     private OutsideHolderWatch _watch;
     private KeyRecorder _recorder;
@@ -62,7 +63,11 @@ public sealed partial class LockActor : IDeadlineOwner
     int IDeadlineOwner.DeadlinePlace { get; set; }
 
     /// <summary>The grain activation that hosts the actor, or null in a local lock service.</summary>
-    internal IActorActivation? Activation { get; set; }
+    internal IActorActivation? Activation
+    {
+        get => _activation;
+        set => _activation = value;
+    }
 
     /// <summary>Whether the key was requested again soon after its previous actor was evicted.</summary>
     internal bool IsRecurring { get; private set; }
@@ -96,6 +101,10 @@ public sealed partial class LockActor : IDeadlineOwner
             return _machine.Snapshot(Key, _table.Time.Monotonic(), withWaiters);
         }
     }
+
+    /// <summary>Sets the <see cref="Activation"/> unless the actor has one.</summary>
+    internal void AttachIfUnattached(IActorActivation activation) =>
+        Interlocked.CompareExchange(ref _activation, activation, null);
 
     private Moment Now() => _table.Now();
 
@@ -156,7 +165,9 @@ public sealed partial class LockActor : IDeadlineOwner
             }
 
             var now = Now();
-            _machine.MayHaveSuccessor = _table.IsLeaving;
+            _machine.MayBeStale = _machine.WasLeaseWrittenBefore(_table.SilentUntil);
+            _machine.MayHaveSuccessor = _table.IsLeaving || _machine.MayBeStale;
+            _machine.IsStandby = _activation is { IsStandby: true };
             _recorder.ChargeWaits(_table, Key, _machine, now);
             CarryOut_NeedsTurn(command(_machine, state, now));
         }

@@ -15,16 +15,18 @@ public sealed partial class OrleansLockService : IWaitGraph
     {
         try
         {
-            await OrleansCallerContext.CallAsync(SendAsync, _transport.WaitsGrainOf(held.Key)).ConfigureAwait(false);
+            await OrleansCallerContext.CallAsync(key => _transport.SendAsync(key, SendAsync), held.Key)
+                .ConfigureAwait(false);
         }
         catch (Exception) when (!cancellationToken.IsCancellationRequested)
         {
             // The next deadlock query records the wait again.
         }
 
-        async ValueTask<bool> SendAsync(ILockWaitsGrain grain)
+        async ValueTask<bool> SendAsync(ILockGrain grain)
         {
-            await grain.NoteAsync(held.Lease.ToBits(), AwaitedView.Of(awaited), memory).ConfigureAwait(false);
+            await _transport.WaitsOf(grain, held.Key).NoteAsync(held.Lease.ToBits(), AwaitedView.Of(awaited), memory)
+                .ConfigureAwait(false);
             return true;
         }
     }
@@ -34,7 +36,9 @@ public sealed partial class OrleansLockService : IWaitGraph
     {
         try
         {
-            var found = await _transport.WaitsGrainOf(awaited.Key).BlockersOfAsync(request.Value, awaited.Request)
+            var found = await _transport.SendAsync(
+                    awaited.Key,
+                    grain => _transport.WaitsOf(grain, awaited.Key).BlockersOfAsync(request.Value, awaited.Request))
                 .AsTask().Observed().WaitAsync(cancellationToken).ConfigureAwait(false);
             return [.. found.Select(static blocker => blocker.ToBlocker())];
         }

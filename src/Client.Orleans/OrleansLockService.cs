@@ -76,7 +76,7 @@ public sealed partial class OrleansLockService
     {
         var sent = _time.Monotonic();
         var (result, cause) = await _transport.CallAsync(
-            static (grain, lease) => grain.ConfirmAsync(lease), lease.ToBits(), key, cancellationToken);
+            LockCall.Of(static (grain, lease) => grain.ConfirmAsync(lease), lease.ToBits()), key, cancellationToken);
         return result is null ? new(RenewOutcome.Unavailable, Cause: cause) : OrleansRenewer.Read(result, sent);
     }
 
@@ -110,9 +110,11 @@ public sealed partial class OrleansLockService
             return await direct.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
 
+        // Without its hold, a second release would end another hold of a re-entered lock.
+        var call = LockCall.Of(
+            static (grain, it) => grain.ReleaseAsync(it.Lease, it.Hold), (Lease: lease.ToBits(), Hold: hold?.Value));
         var (result, _) = await _transport.CallAsync(
-            static (grain, it) => grain.ReleaseAsync(it.Lease, it.Hold),
-            (Lease: lease.ToBits(), Hold: hold?.Value), key, cancellationToken);
+            call with { MayRunTwice = hold is not null }, key, cancellationToken);
         return result is null
             ? new(ReleaseOutcome.Unavailable)
             : new(result.Outcome, result.Reason, result.HoldsLeft)
@@ -126,9 +128,10 @@ public sealed partial class OrleansLockService
     public async ValueTask<LetExpireOutcome> LetExpireAsync(
         LockKey key, LeaseId lease, RequestId? hold = null, CancellationToken cancellationToken = default)
     {
+        var call = LockCall.Of(
+            static (grain, it) => LetExpireEncoding.SendAsync(grain, it.lease, it.hold), (lease, hold));
         var (result, _) = await _transport.CallAsync(
-            static (grain, it) => LetExpireEncoding.SendAsync(grain, it.Lease, it.Hold),
-            (Lease: lease, Hold: hold), key, cancellationToken);
+            call with { MayRunTwice = hold is not null }, key, cancellationToken);
         return LetExpireEncoding.OutcomeOf(result);
     }
 
@@ -145,9 +148,10 @@ public sealed partial class OrleansLockService
     {
         try
         {
-            var grain = _transport.GrainOf(key);
             var answer = OrleansCallerContext.CallAsync(
-                id => isTimeout ? TimedOutCancelEncoding.SendAsync(grain, id) : grain.CancelAsync(id), request.Value);
+                id => _transport.SendAsync(
+                    key, grain => isTimeout ? TimedOutCancelEncoding.SendAsync(grain, id) : grain.CancelAsync(id)),
+                request.Value);
             return await answer.AsTask().Observed().WaitAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (Exception error) when (
@@ -169,8 +173,10 @@ public sealed partial class OrleansLockService
         ArgumentNullException.ThrowIfNull(note);
         try
         {
-            return await _transport.GrainOf(key).RevokeAsync(token?.Value, note.By, note.Reason).AsTask()
-                .Observed().WaitAsync(cancellationToken).ConfigureAwait(false);
+            // Without a token, a second revoke would end the next holder's lease.
+            var answer = _transport.SendAsync(
+                key, grain => grain.RevokeAsync(token?.Value, note.By, note.Reason), mayRunTwice: token is not null);
+            return await answer.AsTask().Observed().WaitAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (Exception error) when (GrainCallErrors.IsTransient(error, cancellationToken))
         {
@@ -181,7 +187,8 @@ public sealed partial class OrleansLockService
     /// <inheritdoc/>
     public async ValueTask<LockSnapshot> GetAsync(LockKey key, CancellationToken cancellationToken = default)
     {
-        var (view, cause) = await _transport.CallAsync(static (grain, _) => Describe(grain), 0, key, cancellationToken);
+        var (view, cause) = await _transport.CallAsync(
+            LockCall.Of(static (grain, _) => Describe(grain), 0), key, cancellationToken);
         return view?.ToSnapshot() ?? throw new LockUnavailableException(key, cause);
     }
 

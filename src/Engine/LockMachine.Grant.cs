@@ -309,7 +309,7 @@ public sealed partial class LockMachine
     /// <summary>Grants the lock to the waiters that share the new holder's re-entrancy scope.</summary>
     private void AdmitSameScope()
     {
-        if (_holders.Only is not { Scope.IsNone: false } holder)
+        if (_holders.Only is not { Scope.IsNone: false } holder || AreHoldsCountedElsewhere)
         {
             return;
         }
@@ -337,7 +337,7 @@ public sealed partial class LockMachine
     /// Otherwise, after a restart, the first release would free the lock under the second hold.</summary>
     private void GrantHeld(in RenewalRequest asked, Holder holder)
     {
-        if (holder.Count > 1 && !_lease.IsReentered)
+        if (MayBeStale || (holder.Count > 1 && !_lease.IsReentered))
         {
             _renewals.Add(asked);
         }

@@ -1,14 +1,14 @@
-using System.Text.Json;
 using LockActors.Actors;
 using LockActors.Contracts;
-using LockActors.Monitoring;
+using LockActors.Engine;
 using Orleans.Concurrency;
 using Orleans.Placement;
+using Orleans.Runtime.Placement;
 
 namespace LockActors.Grains;
 
 /// <summary>The grain of one lock key. Its activation owns the lease, the fencing tokens, the wait queue and the
-/// timers, in a <see cref="LockActor"/>. This class converts grain calls to the actor's commands.</summary>
+/// timers, in a <see cref="LockActor"/>.</summary>
 /// <remarks>The grain is reentrant, because the actor serializes its own turns. A call that waits for the lease store
 /// does not block other calls.</remarks>
 [HostedGrainType(LockGrainTypes.Lock)]
@@ -16,174 +16,171 @@ namespace LockActors.Grains;
 [Immovable]
 [PreferLocalByDefault]
 [SecondRows]
-internal sealed partial class LockGrain : IGrainBase, ILockGrain, ILockWaitsGrain, IGrainMigrationParticipant
+internal sealed class LockGrain(IGrainContext context, LockGrainServices services)
+    : LockGrainBase(context, services), IGrainBase, IGrainMigrationParticipant, IActorActivation
 {
-    private static readonly RenewResult Lost = new() { Outcome = RenewOutcome.Lost, Reason = EndReason.Lost };
+    private const string LeftEntry = "lockactors.left";
+    private const string WaitingEntry = "lockactors.waiting";
+    private const string WaitedEntry = "lockactors.waited";
+    private const string KeeperEntry = "lockactors.keeper";
 
-    private static readonly AcquireResult Superseded =
-        new() { Outcome = LockOutcome.Unavailable, Message = MembershipWatch.SupersededCause };
+    /// <summary>How long the activation is kept from idle collection. Batched renewals reach the actor without a grain
+    /// call, so Orleans would consider the grain idle. The grain deactivates itself when its actor is
+    /// evicted.</summary>
+    private static readonly TimeSpan Forever = TimeSpan.FromDays(365);
 
-    private readonly LockGrainServices _silo;
-    private readonly LockKey _key;
-    private readonly string? _keyError;
+    /// <summary>The migration state: the one that was received until activation, and the one to send after
+    /// deactivation.</summary>
+    private LeftKey? _left;
+
     private LockActor? _actor;
-
-    public LockGrain(IGrainContext context, LockGrainServices silo)
-    {
-        GrainContext = context;
-        _silo = silo;
-        LockKey.TryParse(context.GrainId.Key.ToString(), out _key, out _keyError);
-    }
-
-    public IGrainContext GrainContext { get; }
 
     /// <summary>The actor of the key. If it was evicted while the grain is still active, a new one is
     /// created.</summary>
-    private LockActor Actor => _actor is { IsRetired: false } here ? here : AttachActor();
+    protected override LockActor Actor => _actor is { IsRetired: false } here ? here : AttachActor();
 
-    public ValueTask<AcquireResult> AcquireAsync(AcquireCall call)
-    {
-        if (_keyError is not null)
-        {
-            this.DeactivateOnIdle();
-            return new(GrainMessageMapper.Reject(new LimitViolation("key", _keyError)));
-        }
+    // Call filters may select these methods by the class that declares them.
+    public override ValueTask<AcquireResult> AcquireAsync(AcquireCall call) => base.AcquireAsync(call);
 
-        if (IsSuperseded())
-        {
-            return new(Superseded);
-        }
+    public override ValueTask<RenewResult> ConfirmAsync(Guid leaseId) => base.ConfirmAsync(leaseId);
 
-        if (!GrainMessageMapper.TryRead(call, out var request, out var violation)
-            || (violation = _silo.Table.Limits.Check(_key, request)) is not null)
-        {
-            _silo.Table.Outcomes.RecordRejection(_key, call.Ttl, violation);
-            Actor.ReportIdle();
-            return new(GrainMessageMapper.Reject(violation));
-        }
-
-        // The first call, which has no observer, may arrive late. The grant must still be pushed.
-        if ((call.Observer ?? (Actor.CallerOf(request.Id) as AcquireCall)?.Observer) is { } observer)
-        {
-            request = request with { Caller = call with { Observer = observer } };
-        }
-
-        return ActorAcquire.RunAsync(Actor, request, _silo.Time);
-    }
-
-    public async ValueTask<RenewResult> ConfirmAsync(Guid leaseId) =>
-        IsSuperseded() ? Lost : GrainMessageMapper.Of(await Actor.ConfirmAsync(LeaseId.FromBits(leaseId)), _silo.Time);
-
-    public async ValueTask<RenewResult> RenewAsync(Guid leaseId, TimeSpan ttl)
-    {
-        if (IsSuperseded())
-        {
-            return Lost;
-        }
-
-        var lease = LeaseId.FromBits(leaseId);
-        if (LetExpireEncoding.TryRead(ttl, out var hold))
-        {
-            return LetExpireEncoding.ResultOf(await Actor.LetExpireAsync(lease, hold));
-        }
-
-        var resume = ResumeEncoding.Read(lease, ttl);
-        if ((resume?.Check(_silo.Table.Limits) ?? _silo.Table.Limits.CheckRenewal(ttl)) is { } violation)
-        {
-            Actor.ReportIdle();
-            return GrainMessageMapper.RejectRenewal(violation);
-        }
-
-        var reply = resume is null ? await Actor.RenewAsync(lease, ttl) : await Actor.ResumeAsync(resume);
-        return GrainMessageMapper.Of(reply, _silo.Time);
-    }
+    public override ValueTask<RenewResult> RenewAsync(Guid leaseId, TimeSpan ttl) => base.RenewAsync(leaseId, ttl);
 
     [Obsolete("Use RenewAsync.")]
-    public ValueTask<RenewResult> ReclaimAsync(ClaimCall claim) => RenewAsync(claim.LeaseId, claim.Ttl);
+    public override ValueTask<RenewResult> ReclaimAsync(ClaimCall claim) => base.ReclaimAsync(claim);
 
-    public ValueTask<ReleaseResult> ReleaseAsync(Guid leaseId, Guid? requestId) => Actor.ReleaseAsync(
-        LeaseId.FromBits(leaseId),
-        requestId is { } id ? new RequestId(id) : null,
-        static (in answer, _) => GrainMessageMapper.Of(Replies.ToRelease(answer)));
+    public override ValueTask<ReleaseResult> ReleaseAsync(Guid leaseId, Guid? requestId) =>
+        base.ReleaseAsync(leaseId, requestId);
 
-    public ValueTask<CancelOutcome> CancelAsync(Guid requestId)
+    public override ValueTask<CancelOutcome> CancelAsync(Guid requestId) => base.CancelAsync(requestId);
+
+    public override ValueTask DetachAsync(Guid requestId, long ask) => base.DetachAsync(requestId, ask);
+
+    public override ValueTask<RevokeOutcome> RevokeAsync(long? token, string? by, string? reason) =>
+        base.RevokeAsync(token, by, reason);
+
+    public override ValueTask<byte[]> ActivityAsync() => base.ActivityAsync();
+
+    public override ValueTask NoteAsync(Guid leaseId, AwaitedView awaited, TimeSpan memory) =>
+        base.NoteAsync(leaseId, awaited, memory);
+
+    public override ValueTask<BlockerView[]> BlockersOfAsync(Guid requestId, string request) =>
+        base.BlockersOfAsync(requestId, request);
+
+    public override ValueTask<LockView?> DescribeAsync() => base.DescribeAsync();
+
+    public async Task OnActivateAsync(CancellationToken cancellationToken)
     {
-        var request = new RequestId(requestId);
-        if (request.IsNone)
+        if (_left is not null)
         {
-            if (_keyError is null && CallerSummaryEncoding.Current is { } summary)
+            if (Silo.Table.Find(Key) is { } stale)
             {
-                _silo.Table.Outcomes.Record(_key, summary);
+                // This actor is stale, because another silo has served the key since.
+                await Silo.Table.LeaveAsync(stale, cancellationToken);
             }
 
-            Actor.ReportIdle();
-            return new(CancelOutcome.Unknown);
+            Silo.Table.Get(Key, this).TakeOver(_left);
+            _left = null;
         }
-
-        return TimedOutCancelEncoding.IsTimeoutOf(requestId) ? Actor.TimeOutAsync(request) : Actor.CancelAsync(request);
-    }
-
-    public ValueTask DetachAsync(Guid requestId, long ask)
-    {
-        // Ignored if the client has made another call since.
-        var request = new RequestId(requestId);
-        if (ask != 0 && Actor.CallerOf(request) is AcquireCall last && last.Ask == ask)
+        else if (Silo.Table.Store is { IsDurable: true, PlacesUnseen: false })
         {
-            Actor.Detach(request);
+            // If the store does not answer now, the first call loads again. Until a load succeeds, calls are answered
+            // with Unavailable.
+            await Silo.Table.Get(Key, this).LoadAsync();
         }
 
-        Actor.ReportIdle();
-        return ValueTask.CompletedTask;
-    }
-
-    public ValueTask<RevokeOutcome> RevokeAsync(long? token, string? by, string? reason) =>
-        Actor.RevokeAsync(token is { } value ? new FencingToken(value) : null, new RevokeNote(by, reason));
-
-    public ValueTask<byte[]> ActivityAsync()
-    {
-        Actor.ReportIdle();
-        return new(JsonSerializer.SerializeToUtf8Bytes(
-            _silo.Table.Monitor.Activity(_key, Actor), MonitorJson.Default.LockActivity));
-    }
-
-    public ValueTask NoteAsync(Guid leaseId, AwaitedView awaited, TimeSpan memory)
-    {
-        Actor.NoteAwaited(LeaseId.FromBits(leaseId), awaited.ToLock(), memory);
-        Actor.ReportIdle();
-        return ValueTask.CompletedTask;
-    }
-
-    public ValueTask<BlockerView[]> BlockersOfAsync(Guid requestId, string request)
-    {
-        var blockers = Actor.BlockersOf(new RequestId(requestId), request);
-        Actor.ReportIdle();
-        return new([.. blockers.Select(BlockerView.Of)]);
-    }
-
-    public async ValueTask<LockView?> DescribeAsync()
-    {
-        if (IsSuperseded())
+        if (cancellationToken.IsCancellationRequested)
         {
-            throw new OrleansException(MembershipWatch.SupersededCause);
-        }
+            // Orleans does not deactivate an activation that it has abandoned, so the actor is removed here.
+            if (Silo.Table.Store.IsDurable && Find() is { } unused)
+            {
+                await Silo.Table.LeaveAsync(unused, cancellationToken);
+            }
 
-        var found = await Actor.DescribeAsync();
-        Actor.ReportIdle();
-        return found is null
-            ? null
-            : LockView.Of(found with { Member = GrainContext.Address.SiloAddress?.ToString() });
+            cancellationToken.ThrowIfCancellationRequested();
+        }
     }
 
-    /// <summary>Whether a call must be refused, because another silo may be granting the same locks. Holders can still
-    /// release, and waiters leave.</summary>
-    private bool IsSuperseded()
+    /// <summary>Migrates the grain to another silo at once, so that waiters see a pause of only milliseconds. If no
+    /// other silo can take the key, the actor stays in this process for the next activation.</summary>
+    public async Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
     {
-        if (!_silo.IsSuperseded)
+        // The actor of a free key has been evicted already.
+        if (Find() is not { } actor)
         {
-            return false;
+            return;
         }
 
-        Actor.ReportIdle();
-        return true;
+        var others = Silo.OtherSilos();
+        var isStopping = reason.ReasonCode == DeactivationReasonCode.ShuttingDown;
+        if (others.Count == 0 && !(isStopping && Silo.Table.Store.IsDurable))
+        {
+            return;
+        }
+
+        _left = await Silo.Table.LeaveAsync(actor, cancellationToken);
+        if (_left is not null && others.Count > 0 && (!isStopping || Silo.Migrations.Admits(_left)))
+        {
+            MoveTo(others[Random.Shared.Next(others.Count)]);
+        }
     }
+
+    public void OnDehydrate(IDehydrationContext dehydrationContext)
+    {
+        if (_left is null)
+        {
+            return;
+        }
+
+        dehydrationContext.AddBytes(LeftEntry, LeftKeyJson.ToBytes(_left));
+        var calls = _left.Waiting.Select(static request => (AcquireCall)request.Caller!).ToArray();
+        var waited = _left.Waiting.Select(static request => request.WaitedFor).ToArray();
+        if (!dehydrationContext.TryAddValue(WaitingEntry, calls)
+            || !dehydrationContext.TryAddValue(WaitedEntry, waited))
+        {
+            throw new InvariantViolationException("waiting calls can be written");
+        }
+
+        if (_left.Keeper is AcquireCall keeper)
+        {
+            dehydrationContext.TryAddValue(KeeperEntry, keeper);
+        }
+    }
+
+    public void OnRehydrate(IRehydrationContext rehydrationContext)
+    {
+        if (!rehydrationContext.TryGetBytes(LeftEntry, out var bytes))
+        {
+            _left = LegacyMigrationStateReader.Read(rehydrationContext);
+            return;
+        }
+
+        rehydrationContext.TryGetValue<AcquireCall[]>(WaitingEntry, out var calls);
+        rehydrationContext.TryGetValue<TimeSpan[]>(WaitedEntry, out var waited);
+        rehydrationContext.TryGetValue<AcquireCall>(KeeperEntry, out var keeper);
+        _left = LeftKeyJson.FromBytes(bytes) with
+        {
+            Waiting = [.. GrainMessageMapper.Read(calls ?? [], waited ?? [])],
+            Keeper = keeper,
+        };
+    }
+
+    public void Push(in Answer answer) => ObserverNotifier.Push(answer, Key, Silo.Time);
+
+    /// <summary>Deactivates the grain. Calls in flight are still answered, and later ones reach a new
+    /// activation.</summary>
+    public void OnRetired() => BackgroundWork.Guard(() => this.DeactivateOnIdle(), Silo.Log.GrainWorkFailed);
+
+    private LockActor AttachActor()
+    {
+        Silo.Runtime.DelayDeactivation(GrainContext, Forever);
+        return _actor = Silo.Table.Get(Key, this);
+    }
+
+    /// <summary>The actor of the key, unless there is none or it belongs to a later activation.</summary>
+    private LockActor? Find() =>
+        Silo.Table.Find(Key) is { } actor && actor.Activation == this ? actor : null;
+
+    private void MoveTo(SiloAddress silo) =>
+        GrainContext.Migrate(new Dictionary<string, object> { [IPlacementDirector.PlacementHintKey] = silo });
 }

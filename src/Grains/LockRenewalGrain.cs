@@ -32,6 +32,9 @@ internal sealed class LockRenewalGrain(IGrainContext context, LockGrainServices 
 
     public IGrainContext GrainContext { get; } = context;
 
+    /// <summary>Set if the batch is for this silo's standby service, so that no renewal goes to a lock grain.</summary>
+    public StandbyActors? Standby { get; init; }
+
     public async ValueTask<RenewResult[]> RenewManyAsync(RenewCall[] calls)
     {
         if (calls.Length == 0)
@@ -58,14 +61,16 @@ internal sealed class LockRenewalGrain(IGrainContext context, LockGrainServices 
         {
             // An actor on this silo is called directly, unless the call filters have a context to judge.
             if (call.Context is null && !services.IsSuperseded && LockKey.TryParse(call.Key, out var key, out _)
-                && services.Table.Find(key) is { } actor && services.Table.Limits.CheckRenewal(call.Ttl) is null)
+                && services.Table.Limits.CheckRenewal(call.Ttl) is null
+                && (Standby?.Get(key) ?? services.Table.Find(key)) is { } actor)
             {
                 return GrainMessageMapper.Of(
                     await actor.RenewAsync(LeaseId.FromBits(call.LeaseId), call.Ttl), services.Time);
             }
 
             ContextEntries.Add(call.Context);
-            return await services.Locks.Of(call.Key).RenewAsync(call.LeaseId, call.Ttl);
+            var grain = Standby?.GrainOf(call.Key) ?? services.Locks.Of(call.Key);
+            return await grain.RenewAsync(call.LeaseId, call.Ttl);
         }
         catch (Exception error)
         {

@@ -99,6 +99,9 @@ internal sealed class ActorTable : IDisposable
         set => Volatile.Write(ref field, value);
     }
 
+    /// <summary>Until when standbys may have renewed or released the leases of this silo.</summary>
+    public TimeSpan SilentUntil { get; private set; } = TimeSpan.MinValue;
+
     /// <summary>Whether the actors leave gaps for other processes.</summary>
     public bool TakesTurns { get; init; }
 
@@ -142,7 +145,11 @@ internal sealed class ActorTable : IDisposable
         {
             if (_actors.TryGetValue(key, out var there))
             {
-                there.Activation = activation ?? there.Activation;
+                if (activation is not null)
+                {
+                    there.Activation = activation;
+                }
+
                 return there;
             }
 
@@ -158,6 +165,9 @@ internal sealed class ActorTable : IDisposable
 
     /// <summary>Counts the outcomes of requests that are not events of an actor.</summary>
     public OutcomeRecorder Outcomes => new(this);
+
+    /// <summary>Reports that this silo has been found silent. Its callers return within two seconds.</summary>
+    public void OnSilenceEnded() => SilentUntil = Time.Monotonic() + TimeSpan.FromSeconds(2);
 
     public Moment Now() => new(Time.Monotonic(), Time.UnixMicroseconds());
 

@@ -6,6 +6,9 @@ namespace LockActors.Actors;
 /// nor call the actor.</summary>
 internal interface IActorActivation
 {
+    /// <summary>Whether the actor stands in for a grain that may resume, and still have its own actor.</summary>
+    bool IsStandby => false;
+
     /// <summary>Notifies a waiter without an open call of its grant, or a client of the recall of its cached lease. A
     /// client that misses the notification finds out when it polls or renews.</summary>
     /// <param name="answer">The grant or the recall, with the caller to notify.</param>

@@ -5,8 +5,9 @@ using LockActors.Monitoring;
 namespace LockActors.Client.Orleans;
 
 /// <summary>An acquire over Orleans. No grain call stays open while the request is queued: each attempt makes one call,
-/// then waits for a pushed grant until the next poll is due. Only a silo that is shutting down long-polls.</summary>
-/// <remarks>Other silos no longer route to the observers of a stopping silo.</remarks>
+/// then waits for a pushed grant until the next poll is due.</summary>
+/// <remarks>It long-polls instead while pushes may be lost: on a silo that is shutting down, and beside a silent silo
+/// or gateway.</remarks>
 internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
 {
     /// <summary>A call to a crashed silo is never answered, and Orleans only times it out after 30 s. A waiting request
@@ -43,6 +44,11 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     private string? _storeFailure;
 
     private CancellationTokenRegistration _cancelled;
+    private RepeatedCalls? _repeated;
+    private bool _isOver;
+
+    /// <summary>The lease of the last reply that had a grant.</summary>
+    private Guid _answeredLease;
 
     public OrleansAcquire(
         OrleansLockService service, OrleansTransport transport, LockKey key, LockRequest request, TimeProvider time)
@@ -160,7 +166,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
 
     /// <summary>The request keeps its position, but must not delay waiters that are still connected.</summary>
     protected override void Detach() => BackgroundWork.Run(
-        () => _transport.GrainOf(Key).DetachAsync(_call.RequestId, _call.Ask).AsTask(), static _ => { });
+        () => _transport.SendAsync(Key, DetachAsync).AsTask(), static _ => { });
 
     protected override void OnFailed(string? cause)
     {
@@ -180,10 +186,34 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
 
     protected override void End()
     {
+        // A caller that polls by itself may make the request again, unless it has its grant.
+        Interlocked.Exchange(ref _isOver, !Request.OutlivesCall || Notice is not null || _answeredLease != default);
+        UndoRepeatedCallsIfOver();
         if (_listens)
         {
             _transport.Grants.Remove(this);
             _cancelled.Dispose();
+        }
+    }
+
+    private async ValueTask<bool> DetachAsync(ILockGrain grain)
+    {
+        await grain.DetachAsync(_call.RequestId, _call.Ask).ConfigureAwait(false);
+        return true;
+    }
+
+    private void OnRepeated(Task<AcquireResult> late)
+    {
+        LazyInitializer.EnsureInitialized(ref _repeated, () => new(_transport, Key)).Add(_call, late);
+        UndoRepeatedCallsIfOver();
+    }
+
+    /// <summary>An upgrade keeps the lease id of its reader, which must stay in any case.</summary>
+    private void UndoRepeatedCallsIfOver()
+    {
+        if (Volatile.Read(ref _isOver))
+        {
+            _repeated?.OnRequestEnded(_answeredLease, Notice?.LeaseId ?? default, _call.Raises);
         }
     }
 
@@ -256,7 +286,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     {
         if (await asking.ConfigureAwait(false) is { Grant: { } second } && second.LeaseId.ToBits() != pushed)
         {
-            await _transport.GrainOf(Key).ReleaseAsync(second.LeaseId.ToBits(), _call.RequestId)
+            await _transport.SendAsync(Key, grain => grain.ReleaseAsync(second.LeaseId.ToBits(), _call.RequestId))
                 .ConfigureAwait(false);
         }
     }
@@ -300,9 +330,9 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         string? cause;
         try
         {
+            var asking = LockCall.Of(static (grain, it) => grain.AcquireAsync(it.call), (call, owner: this));
             (result, cause) = await _transport.CallAsync(
-                static (grain, call) => grain.AcquireAsync(call),
-                call,
+                asking with { OnRepeated = static (it, late) => it.owner.OnRepeated(late) },
                 Key,
                 cancellationToken,
                 call.Wait > TimeSpan.Zero ? LongestCall : LongestTry);
@@ -324,6 +354,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
             return new AcquireReply(LockOutcome.Unavailable, Cause: cause);
         }
 
+        _answeredLease = result.Grant?.LeaseId ?? _answeredLease;
         _storeFailure = result.Field is null ? result.Message : null;
         if (result.Outcome == LockOutcome.Queued)
         {

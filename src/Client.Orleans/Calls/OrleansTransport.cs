@@ -11,6 +11,7 @@ internal sealed class OrleansTransport : IDisposable
     private readonly TimeProvider _time;
     private readonly LockGrains _locks;
     private readonly ObserverReference _observer;
+    private LockRouter? _router;
     private bool _isClosed;
 
     public OrleansTransport(IGrainFactory grains, OrleansLockOptions options, TimeProvider time)
@@ -51,7 +52,7 @@ internal sealed class OrleansTransport : IDisposable
     public DeadlineTimer<OrleansAcquire> Polls { get; }
 
     /// <summary>Whether pushed grants may no longer arrive, so that a waiter needs an open call.</summary>
-    public bool MayMissPushes => _observer.MayBeUnreachable;
+    public bool MayMissPushes => _observer.MayBeUnreachable || _router?.View is not null;
 
     public ValueTask<ILockObserver> GetObserverAsync() => _observer.GetAsync();
 
@@ -63,6 +64,7 @@ internal sealed class OrleansTransport : IDisposable
             return;
         }
 
+        _router?.Switched -= Grants.SignalAll;
         Grants.SignalAll();
         NewAcquires.Dispose();
         QueuedAcquires.Dispose();
@@ -81,8 +83,35 @@ internal sealed class OrleansTransport : IDisposable
         return _locks.Of(key.Value);
     }
 
-    /// <summary>Returns the deadlock detection interface of a lock's grain.</summary>
-    public ILockWaitsGrain WaitsGrainOf(LockKey key) => _grains.GetGrain<ILockWaitsGrain>(key.Value);
+    /// <summary>Returns the deadlock detection interface of a lock's grain or standby.</summary>
+    public ILockWaitsGrain WaitsOf(ILockGrain grain, LockKey key) =>
+        grain is GrainReference { GrainId: var id } && id.Type == LockGrainTypes.StandbyType
+            ? _grains.GetGrain<ILockWaitsGrain>(id)
+            : _grains.GetGrain<ILockWaitsGrain>(key.Value);
+
+    /// <summary>Returns the router of this process; null if the cluster has no standbys.</summary>
+    public LockRouter? RouterOf(IAddressable anyGrain)
+    {
+        if (_router is null && LockRouter.Of(anyGrain) is { } found
+            && Interlocked.CompareExchange(ref _router, found, null) is null)
+        {
+            found.Switched += Grants.SignalAll;
+        }
+
+        return _router is { HasStandbys: true } ? _router : null;
+    }
+
+    /// <summary>Sends a call to a lock's grain or standby. Use it in an async method, like <see cref="GrainOf"/>.
+    /// </summary>
+    public ValueTask<T> SendAsync<TState, T>(LockKey key, LockCall<TState, T> call)
+    {
+        var grain = GrainOf(key);
+        return RouterOf(grain) is { } router ? router.CallAsync(grain, key, call) : call.Send(grain, call.State);
+    }
+
+    /// <inheritdoc cref="SendAsync{TState, T}"/>
+    public ValueTask<T> SendAsync<T>(LockKey key, Func<ILockGrain, ValueTask<T>> send, bool mayRunTwice = true) =>
+        SendAsync(key, LockCall.Of(static (grain, send) => send(grain), send) with { MayRunTwice = mayRunTwice });
 
     /// <summary>The grain that renews many leases at once.</summary>
     public ILockRenewalGrain RenewalGrain(int number) => _grains.GetGrain<ILockRenewalGrain>(number);
@@ -90,17 +119,13 @@ internal sealed class OrleansTransport : IDisposable
     /// <summary>Calls a lock grain. Use it in an async method, because it changes the request context.</summary>
     /// <param name="limit">The timeout. Default: null, Orleans' response timeout.</param>
     public GrainCall<T> CallAsync<TState, T>(
-        Func<ILockGrain, TState, ValueTask<T>> call,
-        TState state,
-        LockKey key,
-        CancellationToken cancellationToken,
-        TimeSpan? limit = null)
+        LockCall<TState, T> call, LockKey key, CancellationToken cancellationToken, TimeSpan? limit = null)
         where T : class
     {
         try
         {
             var answer = OrleansCallerContext.CallAsync(
-                static it => it.call(it.grain, it.state), (call, grain: GrainOf(key), state));
+                static it => it.transport.SendAsync(it.key, it.call), (transport: this, key, call));
             if (!cancellationToken.CanBeCanceled && limit is null)
             {
                 return new(answer, null, Startup, cancellationToken);

@@ -22,12 +22,17 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
     private IClusterManifestProvider? Manifests => field ??=
         GrainReferenceServices.Of(grains.GetGrain<IManagementGrain>(0))?.GetService<IClusterManifestProvider>();
 
+    private LockRouter? Router => field ??= LockRouter.Of(grains.GetGrain<IManagementGrain>(0));
+
     /// <exception cref="LockUnavailableException">The cluster does not answer, or no silo hosts lock grains.
     /// </exception>
     public async ValueTask<IReadOnlyList<SiloAddress>> ActiveAsync(CancellationToken cancellationToken)
     {
         var hosts = await CallManagementAsync(
-            static management => management.GetHosts(onlyActive: true), cancellationToken).ConfigureAwait(false);
+            static management => management.GetHosts(onlyActive: true),
+            static members => members.Where(static member => member.Status == SiloStatus.Active)
+                .ToDictionary(static member => member.SiloAddress, static member => member.Status),
+            cancellationToken).ConfigureAwait(false);
         List<SiloAddress> silos = [.. hosts.Keys.Where(silo => IsLockHost(silo) != false).Order()];
         return silos.Count > 0 ? silos : throw new LockUnavailableException(default, GrainCallErrors.NoLockGrains);
     }
@@ -36,8 +41,7 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
     /// shut down gracefully, and so declared itself dead, is omitted.</summary>
     public async ValueTask<IReadOnlyList<MembershipEntry>> AllAsync(CancellationToken cancellationToken)
     {
-        var hosts = await CallManagementAsync(static management => management.GetDetailedHosts(), cancellationToken)
-            .ConfigureAwait(false);
+        var hosts = await ReadMembersAsync(cancellationToken).ConfigureAwait(false);
         return
         [
             .. hosts.GroupBy(host => host.SiloAddress.Endpoint)
@@ -52,8 +56,7 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
     public async ValueTask<(SiloAddress Silo, DateTimeOffset At, bool IsLost)[]> DeparturesAsync(
         CancellationToken cancellationToken)
     {
-        var hosts = await CallManagementAsync(static management => management.GetDetailedHosts(), cancellationToken)
-            .ConfigureAwait(false);
+        var hosts = await ReadMembersAsync(cancellationToken).ConfigureAwait(false);
         return
         [
             .. hosts.Where(static host => host.Status.IsTerminating()).Select(static host => (
@@ -84,7 +87,9 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
         {
             // The placement hint flows only with the calls of this method.
             RequestContext.Set(IPlacementDirector.PlacementHintKey, silo);
-            var answer = await ask(grains.GetGrain<TGrain>(silo.ToParsableString())).AsTask()
+            var key = silo.ToParsableString();
+            var answer = await RouteAsync(
+                    view => view?.CallSiloAsync(silo, key, ask) ?? ask(grains.GetGrain<TGrain>(key)).AsTask())
                 .Observed().WaitAsync(SiloTimeout, time, cancellationToken).ConfigureAwait(false);
 
             // Without an answer, Orleans has placed the grain elsewhere. Unless its silo is known to host locks, that
@@ -102,8 +107,15 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
 
     private bool? IsLockHost(SiloAddress silo) => Manifests?.Current.IsLockHost(silo);
 
+    private Task<T> RouteAsync<T>(Func<StandbyView?, Task<T>> send) =>
+        Router?.CallAsync(static (view, send) => send(view), send).AsTask() ?? send(null);
+
+    private Task<MembershipEntry[]> ReadMembersAsync(CancellationToken cancellationToken) => CallManagementAsync(
+        static management => management.GetDetailedHosts(), static members => members, cancellationToken);
+
+    /// <param name="ofMembers">Computes the same answer from the membership table, which a standby reads.</param>
     private async Task<T> CallManagementAsync<T>(
-        Func<IManagementGrain, Task<T>> ask, CancellationToken cancellationToken)
+        Func<IManagementGrain, Task<T>> ask, Func<MembershipEntry[], T> ofMembers, CancellationToken cancellationToken)
     {
         var first = Volatile.Read(ref _answeredLast);
         var cause = "";
@@ -112,7 +124,8 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
             var key = (first + i) % Keys;
             try
             {
-                var answer = await ask(grains.GetGrain<IManagementGrain>(key))
+                var answer = await RouteAsync(
+                        view => view is null ? ask(grains.GetGrain<IManagementGrain>(key)) : AskStandbyAsync(view))
                     .Observed().WaitAsync(ManagementTimeout, time, cancellationToken).ConfigureAwait(false);
                 Volatile.Write(ref _answeredLast, key);
                 return answer;
@@ -125,5 +138,8 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
         }
 
         throw new LockUnavailableException(default, $"the cluster did not list its silos: {cause}");
+
+        async Task<T> AskStandbyAsync(StandbyView view) =>
+            ofMembers((MembershipEntry[])await view.Route.Entry.ReadMembersAsync().ConfigureAwait(false));
     }
 }

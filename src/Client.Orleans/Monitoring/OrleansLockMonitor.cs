@@ -67,8 +67,10 @@ public sealed partial class OrleansLockMonitor(IGrainFactory grains, TimeProvide
     {
         try
         {
-            var bytes = await grains.GetGrain<ILockGrain>(key.Value).ActivityAsync().AsTask()
-                .Observed().WaitAsync(cancellationToken).ConfigureAwait(false);
+            var grain = grains.GetGrain<ILockGrain>(key.Value);
+            var call = LockCall.Of(static (grain, _) => grain.ActivityAsync(), 0);
+            var answer = LockRouter.Of(grain)?.CallAsync(grain, key, call).AsTask() ?? grain.ActivityAsync().AsTask();
+            var bytes = await answer.Observed().WaitAsync(cancellationToken).ConfigureAwait(false);
             return JsonSerializer.Deserialize(bytes, MonitorJson.Default.LockActivity)!;
         }
         catch (Exception error) when (GrainCallErrors.IsTransient(error, cancellationToken))

@@ -11,7 +11,8 @@ internal sealed class OrleansSummarySender(OrleansTransport transport) : ICaller
         try
         {
             await OrleansCallerContext.CallAsync(
-                static it => CallerSummaryEncoding.SendAsync(it.transport.GrainOf(it.key), it.summary),
+                static it => it.transport.SendAsync(
+                    it.key, grain => CallerSummaryEncoding.SendAsync(grain, it.summary), mayRunTwice: false),
                 (transport, key, summary)).ConfigureAwait(false);
             return true;
         }

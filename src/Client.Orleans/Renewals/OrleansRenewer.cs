@@ -36,7 +36,8 @@ internal sealed class OrleansRenewer(OrleansTransport transport, TimeProvider ti
     public async ValueTask<RenewReply> RenewAsync(LeaseRenewal renewal, CancellationToken cancellationToken)
     {
         var sent = time.Monotonic();
-        var (result, cause) = await transport.CallAsync(_routes.SendAsync, renewal, renewal.Key, cancellationToken);
+        var (result, cause) = await transport.CallAsync(
+            LockCall.Of(_routes.SendAsync, renewal), renewal.Key, cancellationToken);
         return result is null ? new(RenewOutcome.Unavailable, Cause: cause) : Read(result, sent);
     }
 

@@ -59,7 +59,9 @@ internal sealed class RenewalRoutes(OrleansTransport transport, TimeProvider tim
         try
         {
             grain = transport.RenewalGrain(number);
-            return await grain.RenewManyAsync(calls).ConfigureAwait(false);
+            return transport.RouterOf(grain) is { } router
+                ? await SendRoutedAsync(router, grain, calls).ConfigureAwait(false)
+                : await grain.RenewManyAsync(calls).ConfigureAwait(false);
         }
         catch (ArgumentException) when (grain is null)
         {
@@ -85,6 +87,21 @@ internal sealed class RenewalRoutes(OrleansTransport transport, TimeProvider tim
         Context = entries,
         ValidFor = renewal.ValidUntil - now,
     };
+
+    private static async Task<RenewResult[]> SendRoutedAsync(
+        LockRouter router, ILockRenewalGrain grain, RenewCall[] calls)
+    {
+        var results = await router.CallAsync(
+                (view, calls) => view?.RenewManyAsync(calls) ?? grain.RenewManyAsync(calls).AsTask(), calls)
+            .ConfigureAwait(false);
+        if (Array.Exists(results, static result => result is { Outcome: RenewOutcome.Unavailable, WasFiltered: false }))
+        {
+            // A batch is answered in time even if the silo of a lock is silent.
+            _ = router.SurveyAsync();
+        }
+
+        return results;
+    }
 
     /// <summary>Chooses at random, so that a retry probably misses a gateway that hangs.</summary>
     private int Choose()

@@ -39,6 +39,9 @@ internal static class GrainCallErrors
         ? error.Message.StartsWith("Response did not arrive on time", StringComparison.Ordinal)
         : TransportExceptions.Contains(error.GetType().FullName);
 
+    /// <summary>Whether a call may have failed because a silo is down. One that sheds load has answered.</summary>
+    public static bool IsSilence(Exception error) => IsOutage(error) && error is not GatewayTooBusyException;
+
     /// <summary>Whether no silo hosts lock grains. Orleans reports that only in the text of its exceptions, which
     /// depends on whether any silo references the package, and on the silos' release.</summary>
     public static bool LacksGrains(Exception error) => error.GetBaseException().Message is var message

@@ -11,11 +11,21 @@ internal static class LockGrainTypes
     public const string Monitor = "lockmonitor";
     public const string Renewal = "lockrenewal";
     public const string Settings = "silosettings";
+    public const string Standby = "lockactors.standby";
+    public const string SiloStandby = "lockactors.silo-standby";
 
     private static readonly GrainType[] All =
-        Array.ConvertAll([Lock, Index, Monitor, Renewal, Settings], GrainType.Create);
+        Array.ConvertAll([Lock, Index, Monitor, Renewal, Settings, Standby, SiloStandby], GrainType.Create);
 
     public static GrainType LockType { get; } = GrainType.Create(Lock);
+
+    public static GrainType StandbyType { get; } = GrainType.Create(Standby);
+
+    public static GrainType SiloStandbyType { get; } = GrainType.Create(SiloStandby);
+
+    /// <summary>Whether a silo is known to have the standby grains.</summary>
+    public static bool IsStandby(this ClusterManifest cluster, SiloAddress silo) =>
+        cluster.Silos.TryGetValue(silo, out var manifest) && manifest.Grains.ContainsKey(StandbyType);
 
     public static bool Contains(GrainType type) => All.Contains(type);
 

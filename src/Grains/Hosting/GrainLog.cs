@@ -28,8 +28,8 @@ internal static partial class GrainLog
     public static partial void StorageIsMemory(this ILogger log, string name);
 
     [LoggerMessage(1014, LogLevel.Warning,
-        "A silo that crashes is noticed after {Seconds} s or more, and its locks are unavailable until then: "
-        + "ClusterMembershipOptions.ProbeTimeout is {ProbeTimeout}. Held leases with the default TTL can expire in "
+        "A silo that crashes is noticed after {Seconds} s or more: ClusterMembershipOptions.ProbeTimeout is "
+        + "{ProbeTimeout}. Where no standby can serve its locks, held leases with the default TTL can expire in "
         + "that time. 1 s and 3 missed probes suit locks.",
         EventName = nameof(CrashesSeenLate))]
     public static partial void CrashesSeenLate(this ILogger log, double seconds, TimeSpan probeTimeout);
@@ -42,16 +42,16 @@ internal static partial class GrainLog
         this ILogger log, string setting, string own, string other, IPEndPoint silo);
 
     [LoggerMessage(1016, LogLevel.Information,
-        "A silo that crashes is noticed after about {Seconds} s, and its locks are unavailable until then: "
-        + "ClusterMembershipOptions.ProbeTimeout is {ProbeTimeout}. In a cluster of several silos, 1 s suits locks.",
+        "A silo that crashes is noticed after about {Seconds} s: ClusterMembershipOptions.ProbeTimeout is "
+        + "{ProbeTimeout}. Where no standby can serve its locks, they are unavailable until then, and 1 s suits locks.",
         EventName = nameof(CrashDetectionTime))]
     public static partial void CrashDetectionTime(this ILogger log, double seconds, TimeSpan probeTimeout);
 
     [LoggerMessage(1017, LogLevel.Warning,
         "After a silo crashes, the distributed grain directory blocks its locks for up to {Duration} "
-        + "(GrainDirectoryOptions.RangeLeaseDuration), so held leases with the default TTL can expire. Use a TTL of "
-        + "twice that time, or the default directory. A shorter duration also weakens the guard against duplicate "
-        + "activations of all other grains.",
+        + "(GrainDirectoryOptions.RangeLeaseDuration). Where no standby can serve them, held leases with the default "
+        + "TTL can expire. Use a TTL of twice that time, or the default directory. A shorter duration also weakens the "
+        + "guard against duplicate activations of all other grains.",
         EventName = nameof(DirectoryBlocksLocks))]
     public static partial void DirectoryBlocksLocks(this ILogger log, TimeSpan duration);
 

@@ -53,6 +53,16 @@ public sealed class LockGrainsBuilder : ISiloBuilder
         return this;
     }
 
+    /// <summary>Lets other silos serve a key from the lease store while its grain cannot be reached, without waiting
+    /// for Orleans to declare a silo dead. It applies once every silo of the cluster calls it.</summary>
+    /// <remarks>Call filters see another grain type at a standby, so they must select lock calls by their interface.
+    /// </remarks>
+    public LockGrainsBuilder UseStandbys()
+    {
+        StandbyGrainClasses.AddTo(Services);
+        return this;
+    }
+
     private static GrainStorageLeaseStore Create(IServiceProvider services, string name, GrainStorageOptions options)
     {
         var storage = services.GetKeyedService<IGrainStorage>(name) ?? throw new OrleansConfigurationException(

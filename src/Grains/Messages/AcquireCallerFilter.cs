@@ -20,7 +20,7 @@ internal sealed class AcquireCallerFilter : IIncomingGrainCallFilter
 
     public Task Invoke(IIncomingGrainCallContext context)
     {
-        if (context is { Grain: LockGrain, MethodName: nameof(ILockGrain.AcquireAsync) }
+        if (context is { Grain: LockGrainBase, MethodName: nameof(ILockGrain.AcquireAsync) }
             && context.Request.GetArgument(0) is AcquireCall call)
         {
             var entries = ContextEntries.Capture();

@@ -50,6 +50,11 @@ internal static class SiloComposition
                 PostgresStoreSetup.Use(grains, settings);
             }
 
+            if (cluster.Standby)
+            {
+                grains.UseStandbys();
+            }
+
             silo.AddDashboard().AddOutgoingGrainCallFilter<DashboardPollingShutdown>();
             if (!cluster.IsAlone)
             {

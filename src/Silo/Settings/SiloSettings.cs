@@ -49,6 +49,9 @@ internal sealed record SiloSettings : IValidatableObject
     [Range(0, 1_000_000)]
     public int MaxRecurringKeys { get; init; } = new LockGrainOptions().MaxRecurringKeys;
 
+    /// <summary>Whether other silos serve the locks of a silent silo.</summary>
+    public bool Standby { get; init; }
+
     [Range(typeof(TimeSpan), "00:00:00.200", "00:01:00")]
     public TimeSpan ProbeTimeout { get; init; } = TimeSpan.FromSeconds(1);
 

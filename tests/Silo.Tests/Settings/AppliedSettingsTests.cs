@@ -85,6 +85,17 @@ public sealed class AppliedSettingsTests
         Assert.Equal((11, true), (grains.LongWaitThreshold.TotalSeconds, grains.TagMetricsWithKeyFamily));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Standby_DecidesWhetherTheSiloHasStandbyGrains(bool isOn)
+    {
+        await using var app = Build($"--Silo:Standby {isOn}");
+
+        var classes = OptionsOf<GrainTypeOptions>(app).Classes;
+        Assert.Equal(isOn, classes.Any(static type => type.DeclaringType?.Name == "StandbyGrainClasses"));
+    }
+
     [Fact]
     public async Task Settings_OfTheCluster_ReachOrleans()
     {

@@ -1,0 +1,32 @@
+using LockActors.Contracts;
+
+namespace LockActors.Client.Orleans;
+
+/// <summary>Undoes what a paused silo does when it resumes, and runs the calls of an acquire that a standby has served.
+/// </summary>
+internal sealed class RepeatedCalls(OrleansTransport transport, LockKey key)
+{
+    private readonly TaskCompletionSource<Guid[]> _used = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public void Add(AcquireCall call, Task<AcquireResult> answer) => _ = UndoAsync(call, answer).Observed();
+
+    /// <summary>Reports that the request will not be made again. Until then, a poll may still get any late grant.
+    /// </summary>
+    /// <param name="used">The leases that its caller may have.</param>
+    public void OnRequestEnded(params Guid[] used) => _used.TrySetResult(used);
+
+    private async Task UndoAsync(AcquireCall call, Task<AcquireResult> answer)
+    {
+        var late = await answer.ConfigureAwait(false);
+        var used = await _used.Task.ConfigureAwait(false);
+        if (late.IsGranted && !used.Contains(late.Grant.LeaseId))
+        {
+            await transport.GrainOf(key).ReleaseAsync(late.Grant.LeaseId, call.RequestId).ConfigureAwait(false);
+        }
+        else if (late.Outcome == LockOutcome.Queued)
+        {
+            // A cancellation would also release the standby's grant, if the grain has loaded that.
+            await transport.GrainOf(key).DetachAsync(call.RequestId, call.Ask).ConfigureAwait(false);
+        }
+    }
+}

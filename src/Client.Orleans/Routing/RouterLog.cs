@@ -1,0 +1,15 @@
+using Microsoft.Extensions.Logging;
+
+namespace LockActors.Client.Orleans;
+
+internal static partial class RouterLog
+{
+    [LoggerMessage(7001, LogLevel.Warning,
+        "There is no answer from {Silent}. Other silos serve the locks of this process as standbys.",
+        EventName = nameof(StandbysInUse))]
+    public static partial void StandbysInUse(this ILogger log, string silent);
+
+    [LoggerMessage(7002, LogLevel.Information, "The calls of this process go to their lock grains again.",
+        EventName = nameof(StandbysLeft))]
+    public static partial void StandbysLeft(this ILogger log);
+}

@@ -1,0 +1,124 @@
+using LockActors.Contracts;
+
+namespace LockActors.Client.Orleans;
+
+/// <summary>Finds a gateway that answers, and asks its silo which silos are silent. One survey runs at a time.
+/// </summary>
+/// <param name="buckets">See <see cref="GatewayRoute"/>.</param>
+internal sealed class SilenceSurvey(IGrainFactory grains, int buckets, TimeProvider time)
+{
+    /// <summary>How many random routes are tried. With two of three gateways silent, all fail once in 650 surveys.
+    /// </summary>
+    private const int Routes = 16;
+
+    /// <summary>A survey that takes longer changes nothing, because its gateway may have fallen silent.</summary>
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
+
+    /// <summary>Applies after a timeout, so that an overloaded cluster completes a survey too.</summary>
+    private static readonly TimeSpan LongTimeout = TimeSpan.FromSeconds(8);
+
+    /// <summary>How long the current route may take to answer before other routes are tried.</summary>
+    private static readonly TimeSpan RouteTimeout = TimeSpan.FromMilliseconds(400);
+
+    private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan LongestBackoff = TimeSpan.FromSeconds(16);
+
+    private List<SilenceProbe> _silentRoutes = [];
+    private TimeSpan _timeout = Timeout;
+    private TimeSpan _backoff = FirstBackoff;
+    private TimeSpan _backsOffUntil = TimeSpan.MinValue;
+
+    /// <summary>Whether a recent survey has found no gateway, or no standbys. Calls then do without them.</summary>
+    public bool BacksOff => time.Monotonic() < _backsOffUntil;
+
+    /// <returns>The current view if it still applies, a new one, or null if calls can go to their grains.</returns>
+    public async Task<StandbyView?> RunAsync(StandbyView? current)
+    {
+        try
+        {
+            (var view, _silentRoutes) = await AskAsync(current).Observed().WaitAsync(_timeout, time)
+                .ConfigureAwait(false);
+            (_timeout, _backoff, _backsOffUntil) = (Timeout, FirstBackoff, TimeSpan.MinValue);
+            return view;
+        }
+        catch (TimeoutException)
+        {
+            _timeout = LongTimeout;
+            return current;
+        }
+        catch (Exception)
+        {
+            // A call filter may also reject the survey. The calls of locks report their own errors.
+            _backsOffUntil = time.Monotonic() + _backoff;
+            _backoff = _backoff < LongestBackoff ? 2 * _backoff : _backoff;
+            return null;
+        }
+    }
+
+    private async Task<(StandbyView? View, List<SilenceProbe> SilentRoutes)> AskAsync(StandbyView? current)
+    {
+        var (route, probes) = current is not null && await AnswersAsync(current.Route).ConfigureAwait(false)
+            ? (current.Route, _silentRoutes)
+            : await FindRouteAsync(current?.Route).ConfigureAwait(false);
+        var asking = route.Entry.FindSilentSilosAsync();
+        var choosing = KeepUnlessSilentAsync(current?.Route, route);
+        await Task.WhenAll([asking, choosing, .. probes.Select(probe => probe.CheckAsync(() => PingAsync(route)))])
+            .ConfigureAwait(false);
+        var chosen = await choosing.ConfigureAwait(false);
+        var silentRoutes = probes.FindAll(static probe => probe.IsSilent);
+        var view = await asking.ConfigureAwait(false) switch
+        {
+            null => throw new NotSupportedException("The cluster has no standbys now."),
+            [] when silentRoutes is [] => null,
+            var silos when current?.Route == chosen && current.Silent.SequenceEqual(silos) => current,
+            var silos => new StandbyView(chosen, silos),
+        };
+        return (view, silentRoutes);
+    }
+
+    private static Task PingAsync(GatewayRoute route) => route.Entry.PingAsync(wasSilent: false).Observed();
+
+    /// <summary>A route that is merely slow stays, because a switch repeats every unanswered call.</summary>
+    private async Task<GatewayRoute> KeepUnlessSilentAsync(GatewayRoute? current, GatewayRoute answering)
+    {
+        if (current is null || current == answering)
+        {
+            return answering;
+        }
+
+        var probe = new SilenceProbe(_ => PingAsync(current), time);
+        await probe.CheckAsync(() => PingAsync(answering)).ConfigureAwait(false);
+        return probe.IsSilent ? answering : current;
+    }
+
+    private async Task<bool> AnswersAsync(GatewayRoute route)
+    {
+        var ping = PingAsync(route);
+        await ping.WaitAsync(RouteTimeout, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return ping.IsCompletedSuccessfully;
+    }
+
+    /// <returns>The route that answers first, and a probe for each that has not answered yet.</returns>
+    private async Task<(GatewayRoute Route, List<SilenceProbe> Probes)> FindRouteAsync(GatewayRoute? current)
+    {
+        if (buckets == 1)
+        {
+            return (current ?? new(grains, bucket: 0, buckets), []);
+        }
+
+        var pings = Enumerable.Range(0, Routes)
+            .Select(_ => new GatewayRoute(grains, Random.Shared.Next(buckets), buckets))
+            .Select(static route => (Route: route, Answer: PingAsync(route))).ToList();
+        await foreach (var answer in Task.WhenEach(pings.Select(static ping => ping.Answer)).ConfigureAwait(false))
+        {
+            if (answer.IsCompletedSuccessfully)
+            {
+                var probes = pings.FindAll(static ping => !ping.Answer.IsCompletedSuccessfully)
+                    .ConvertAll(ping => new SilenceProbe(_ => PingAsync(ping.Route), time));
+                return (pings.Find(ping => ping.Answer == answer).Route, probes);
+            }
+        }
+
+        throw new IOException("No gateway answers.");
+    }
+}

@@ -1,0 +1,37 @@
+namespace LockActors.Contracts;
+
+/// <summary>The entry to one silo's standby service. It is reached without the grain directory: on the silo of a
+/// placement hint, or else on the silo that receives the call.</summary>
+[Alias("LockActors.ISiloStandbyGrain")]
+internal interface ISiloStandbyGrain : IGrainWithStringKey
+{
+    /// <summary>Answers at once.</summary>
+    /// <param name="wasSilent">Whether the caller has found this silo silent, so that standbys may have served its
+    /// keys.</param>
+    /// <returns>Whether this silo may serve as a standby.</returns>
+    [Alias("Ping")]
+    [ResponseTimeout("00:00:05")]
+    Task<bool> PingAsync(bool wasSilent);
+
+    /// <summary>Pings the other silos.</summary>
+    /// <returns>The silent ones; null if a responsive silo may not serve as a standby.</returns>
+    [Alias("FindSilentSilos")]
+    Task<SiloAddress[]?> FindSilentSilosAsync();
+
+    /// <summary>Chooses a responsive silo to serve each key.</summary>
+    [Alias("Locate")]
+    Task<SiloAddress[]> LocateAsync(string[] keys);
+
+    /// <summary>Rates this silo's actor of each key. The highest rank serves the key, and 0 means no actor.</summary>
+    [Alias("RankActors")]
+    Task<byte[]> RankActorsAsync(string[] keys);
+
+    /// <summary>Gives the releases and revokes of a standby to the actors that this silo still has.</summary>
+    [Alias("ApplyEndings")]
+    Task ApplyEndingsAsync(LeaseEnding[] endings);
+
+    /// <summary>Reads the membership table, as an array of <c>MembershipEntry</c>, which this package cannot name.
+    /// </summary>
+    [Alias("ReadMembers")]
+    Task<object> ReadMembersAsync();
+}

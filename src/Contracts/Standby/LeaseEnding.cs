@@ -1,0 +1,23 @@
+namespace LockActors.Contracts;
+
+/// <summary>The arguments of a release or a revoke that a standby has served.</summary>
+[GenerateSerializer, Immutable]
+[Alias("LockActors.LeaseEnding")]
+internal sealed record LeaseEnding([property: Id(0)] string Key)
+{
+    [Id(1)]
+    public Guid LeaseId { get; init; }
+
+    [Id(2)]
+    public Guid? RequestId { get; init; }
+
+    /// <summary>The fencing token of the revoked lease; null for a release.</summary>
+    [Id(3)]
+    public long? RevokedToken { get; init; }
+
+    [Id(4)]
+    public string? By { get; init; }
+
+    [Id(5)]
+    public string? Reason { get; init; }
+}

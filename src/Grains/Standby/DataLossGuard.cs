@@ -1,0 +1,78 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+
+namespace LockActors.Grains;
+
+/// <summary>Keeps this silo from being a standby after the store may have lost data, until every other silo has had the
+/// chance to restore its leases. A silent silo may have the only record of a held lock.</summary>
+internal sealed class DataLossGuard(IServiceProvider services) : ILifecycleParticipant<ISiloLifecycle>, IDisposable
+{
+    /// <summary>A silo that answers before and after this time has run for a default grace period.</summary>
+    private static readonly TimeSpan RestoreTime = TimeSpan.FromSeconds(3);
+
+    private static readonly TimeProvider Time = TimeProvider.System;
+
+    private readonly CancellationTokenSource _stopping = new();
+    private LockGrainOptions? _options;
+    private int _losses;
+    private int _settledLosses;
+
+    public bool MayLackLeases => Volatile.Read(ref _settledLosses) != Volatile.Read(ref _losses);
+
+    public void Participate(ISiloLifecycle lifecycle) =>
+        lifecycle.Subscribe(nameof(DataLossGuard), ServiceLifecycleStage.ApplicationServices, StartAsync);
+
+    public void Dispose()
+    {
+        _options?.Store.MayHaveForgotten -= OnDataLoss;
+        _stopping.Cancel();
+    }
+
+    private Task StartAsync(CancellationToken cancellationToken)
+    {
+        _options = services.GetRequiredService<IOptions<LockGrainOptions>>().Value;
+        _options.Store.MayHaveForgotten += OnDataLoss;
+        return Task.CompletedTask;
+    }
+
+    private void OnDataLoss()
+    {
+        var loss = Interlocked.Increment(ref _losses);
+        _ = BackgroundWork.Detach(() => Task.Run(() => SettleAsync(loss))).Observed();
+    }
+
+    private async Task SettleAsync(int loss)
+    {
+        // No lost lease outlasts MaxTtl.
+        var until = Drift.GrantorDeadline(Time.Monotonic(), _options!.Limits.MaxTtl);
+        for (var haveAnswered = false; Time.Monotonic() < until && loss == Volatile.Read(ref _losses);)
+        {
+            var answerNow = await AllAnswerAsync().ConfigureAwait(false);
+            if (haveAnswered && answerNow)
+            {
+                break;
+            }
+
+            haveAnswered = answerNow;
+            await Task.Delay(RestoreTime, Time, _stopping.Token).ConfigureAwait(false);
+        }
+
+        if (loss == Volatile.Read(ref _losses))
+        {
+            Volatile.Write(ref _settledLosses, loss);
+        }
+    }
+
+    private async Task<bool> AllAnswerAsync()
+    {
+        var peers = services.GetRequiredService<PeerSilos>();
+        if (!peers.CanAllBePinged)
+        {
+            return false;
+        }
+
+        var pings = Task.WhenAll(peers.Active.Select(other => peers.PingAsync(other)));
+        await pings.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return pings.IsCompletedSuccessfully;
+    }
+}

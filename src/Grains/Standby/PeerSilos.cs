@@ -1,0 +1,98 @@
+using System.Collections.Concurrent;
+using LockActors.Contracts;
+using Orleans.Runtime.Placement;
+
+namespace LockActors.Grains;
+
+/// <summary>The other silos of the cluster, and which of them are silent. It pings them only on request.</summary>
+internal sealed class PeerSilos(
+    IClusterMembershipService membership,
+    IClusterManifestProvider manifests,
+    ILocalSiloDetails silo,
+    IGrainFactory grains,
+    SiloComparer comparer,
+    IServiceProvider services)
+{
+    /// <summary>The pause between two checks, however many callers ask.</summary>
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
+
+    private static readonly TimeProvider Time = TimeProvider.System;
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<SiloAddress, SilenceProbe> _probes = [];
+
+    /// <summary>Until when each silo counts as silent if it is declared dead. The directory may block its keys for that
+    /// long.</summary>
+    private readonly Dictionary<SiloAddress, TimeSpan> _blockedUntil = [];
+
+    private readonly ConcurrentDictionary<SiloAddress, bool> _mayServe = new();
+    private Task<SiloAddress[]>? _check;
+    private TimeSpan _checkedAt;
+    private volatile SiloAddress[] _silent = [];
+
+    public SiloAddress Self => silo.SiloAddress;
+
+    public IEnumerable<SiloAddress> Active => membership.CurrentSnapshot.Members.Values
+        .Where(member => member.Status == SiloStatus.Active && !member.SiloAddress.Equals(Self))
+        .Select(static member => member.SiloAddress);
+
+    /// <summary>Whether every silo has the standby grains, and the call filters admit calls without a caller. Orleans
+    /// ignores the placement hint for a silo whose manifest has not arrived.</summary>
+    public bool CanAllBePinged => !comparer.WasRejected && Active.All(manifests.Current.IsStandby);
+
+    /// <summary>This silo, and the active ones that the last check did not find silent.</summary>
+    public SiloAddress[] Responsive => [Self, .. Active.Except(_silent)];
+
+    /// <summary>Whether each other responsive silo has answered its last ping as a standby. One that refuses would
+    /// also refuse the keys of its own grains.</summary>
+    public bool MayAllServe => Active.Except(_silent).All(other => _mayServe.GetValueOrDefault(other, true));
+
+    public Task<SiloAddress[]> FindSilentAsync()
+    {
+        lock (_gate)
+        {
+            if (_check is null || (_check.IsCompleted && Time.Monotonic() > _checkedAt + Interval))
+            {
+                _check = BackgroundWork.Detach(() => Task.Run(CheckAsync)).Observed();
+            }
+
+            return _check;
+        }
+    }
+
+    public async Task PingAsync(SiloAddress other, bool wasSilent = false) =>
+        _mayServe[other] = await CallAsync(other, grain => grain.PingAsync(wasSilent)).ConfigureAwait(false);
+
+    public async Task<T> CallAsync<T>(SiloAddress other, Func<ISiloStandbyGrain, Task<T>> call) =>
+        await call(GrainOn(other)).ConfigureAwait(false);
+
+    public async Task CallAsync(SiloAddress other, Func<ISiloStandbyGrain, Task> call) =>
+        await call(GrainOn(other)).ConfigureAwait(false);
+
+    private ISiloStandbyGrain GrainOn(SiloAddress other)
+    {
+        RequestContext.Set(IPlacementDirector.PlacementHintKey, other);
+        return grains.GetGrain<ISiloStandbyGrain>(
+            GrainId.Create(LockGrainTypes.SiloStandbyType, other.ToParsableString()));
+    }
+
+    private async Task<SiloAddress[]> CheckAsync()
+    {
+        var active = Active.Where(manifests.Current.IsStandby).ToList();
+        _probes.Keys.Except(active).ToList().ForEach(left => _probes.Remove(left));
+        _mayServe.Keys.Except(active).ToList().ForEach(left => _mayServe.TryRemove(left, out _));
+        active.ForEach(other => _probes.TryAdd(other, new(wasSilent => PingAsync(other, wasSilent), Time)));
+        await Task.WhenAll(_probes.Values.Select(probe => probe.CheckAsync(() => PingAsync(Self))))
+            .ConfigureAwait(false);
+
+        var now = _checkedAt = Time.Monotonic();
+        var blockedFor = new CrashRecoveryTime(services).RangeLease + TimeSpan.FromSeconds(1);
+        foreach (var (other, probe) in _probes)
+        {
+            _blockedUntil[other] = probe.IsSilent ? now + blockedFor : now;
+        }
+
+        _blockedUntil.Where(one => one.Value <= now).ToList().ForEach(one => _blockedUntil.Remove(one.Key));
+        return _silent = [.. _blockedUntil.Keys.Order()];
+    }
+}

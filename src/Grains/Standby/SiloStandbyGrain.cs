@@ -1,0 +1,93 @@
+using LockActors.Contracts;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace LockActors.Grains;
+
+/// <summary>The standby service of a silo. It also stands in for the silo's renewal, index and monitor grains, which
+/// cannot be found while a part of the grain directory is silent.</summary>
+internal abstract class SiloStandbyGrain(
+    IGrainContext context, LockGrainServices silo, StandbyActors actors, PeerSilos peers)
+    : IGrainBase, ISiloStandbyGrain, ILockRenewalGrain, ILockIndexGrain, ILockMonitorGrain, IIncomingGrainCallFilter
+{
+    public IGrainContext GrainContext => context;
+
+    private ILocalSiloDetails Details => context.ActivationServices.GetRequiredService<ILocalSiloDetails>();
+
+    private IdleDeactivator Deactivator => field ??= new(this);
+
+    private LockRenewalGrain Renewals => field ??= new(context, silo) { Standby = actors };
+
+    private LockIndexGrain Index => field ??= new(context, Details, silo);
+
+    private LockMonitorGrain Monitor => field ??= new(context, Details, silo);
+
+    public Task Invoke(IIncomingGrainCallContext call)
+    {
+        if (call.Grain == this)
+        {
+            Deactivator.OnCall();
+        }
+
+        return call.Invoke();
+    }
+
+    public Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken) =>
+        Monitor.OnDeactivateAsync(reason, cancellationToken);
+
+    public Task<bool> PingAsync(bool wasSilent)
+    {
+        if (wasSilent)
+        {
+            silo.Table.OnSilenceEnded();
+        }
+
+        return Task.FromResult(actors.MayServe);
+    }
+
+    public async Task<SiloAddress[]?> FindSilentSilosAsync() =>
+        actors.MayServe && await peers.FindSilentAsync() is var silent && peers.MayAllServe ? silent : null;
+
+    public async Task<SiloAddress[]> LocateAsync(string[] keys)
+    {
+        var silos = peers.Responsive;
+        var ranks = await Task.WhenAll(silos.Select(other => other.Equals(peers.Self)
+            ? RankActorsAsync(keys)
+            : peers.CallAsync(other, grain => grain.RankActorsAsync(keys))));
+
+        // Rendezvous hashing breaks ties, so that every silo chooses the same standby.
+        return
+        [
+            .. keys.Select((key, at) => silos.Zip(ranks)
+                .MaxBy(one => (one.Second[at], StableHash.ComputeHash($"{key} {one.First}"))).First),
+        ];
+    }
+
+    public Task<byte[]> RankActorsAsync(string[] keys) => Task.FromResult(Array.ConvertAll(keys, actors.RankOf));
+
+    public Task ApplyEndingsAsync(LeaseEnding[] endings) => Task.WhenAll(endings.Select(actors.ApplyAsync));
+
+    public async Task<object> ReadMembersAsync()
+    {
+        var table = await context.ActivationServices.GetRequiredService<IMembershipTable>().ReadAllAsync();
+        return table.Members.Select(static row => row.Item1).ToArray();
+    }
+
+    public async ValueTask<RenewResult[]> RenewManyAsync(RenewCall[] calls)
+    {
+        actors.RequireServing();
+        var results = await Renewals.RenewManyAsync(calls);
+        actors.RequireServing();
+        return results;
+    }
+
+    public ValueTask<LockPageView?> ListAsync(string prefix, string after, int limit) =>
+        Index.ListAsync(prefix, after, limit);
+
+    public ValueTask<LockPageView?> QueryAsync(LockQueryView query) => Index.QueryAsync(query);
+
+    public ValueTask<byte[]?> OverviewAsync() => Monitor.OverviewAsync();
+
+    public ValueTask<byte[]?> DescribeAsync(bool withMasters) => Monitor.DescribeAsync(withMasters);
+
+    public ValueTask<SiloEvents?> EventsAsync(long? after) => Monitor.EventsAsync(after);
+}

@@ -1,0 +1,202 @@
+using System.Collections.Concurrent;
+using LockActors.Actors;
+using LockActors.Contracts;
+using LockActors.Engine;
+using LockActors.Monitoring;
+using Orleans.Runtime.Placement;
+
+namespace LockActors.Grains;
+
+/// <summary>The actors that this silo runs without their grains. It returns their keys once no silo is silent.
+/// </summary>
+internal sealed class StandbyActors(
+    LockGrainServices silo, PeerSilos peers, DataLossGuard dataLoss, StoreMismatches mismatches) : IDisposable
+{
+    /// <summary>How many keys return at a time, so that renewals are not delayed.</summary>
+    private const int ReturnsAtOnce = 32;
+
+    /// <summary>Bounds the memory of a long silence. The leases of the silent silo are among the first to end.
+    /// </summary>
+    private const int MaxEndings = 100_000;
+
+    private const int EndingsPerMessage = 500;
+
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
+
+    private readonly ConcurrentDictionary<LockKey, bool> _keys = new();
+    private readonly ConcurrentQueue<LeaseEnding> _endings = new();
+    private readonly CancellationTokenSource _stopping = new();
+    private bool _isWatching;
+
+    /// <summary>Whether the store excludes the holders of all silos, and has all of their leases.</summary>
+    public bool MayServe =>
+        silo.Table.Store.IsDurable && mismatches.Findings.Count == 0 && !dataLoss.MayLackLeases && peers.CanAllBePinged;
+
+    /// <exception cref="SiloUnavailableException">This silo must not serve as a standby.</exception>
+    public void RequireServing()
+    {
+        if (!MayServe)
+        {
+            throw new SiloUnavailableException("The silo cannot serve as a standby now.");
+        }
+    }
+
+    /// <summary>Gets this silo's actor of a key, which may be that of its grain.</summary>
+    public LockActor Get(LockKey key)
+    {
+        var actor = silo.Table.Get(key);
+        actor.AttachIfUnattached(new Activation(key, this));
+        if (actor.Activation is Activation)
+        {
+            _keys[key] = true;
+            if (!Interlocked.Exchange(ref _isWatching, true))
+            {
+                _ = BackgroundWork.Detach(() => Task.Run(WatchAsync)).Observed();
+            }
+        }
+
+        return actor;
+    }
+
+    /// <summary>Keeps an ending for a silo that resumes, whose actor would count the lock as held until it expires.
+    /// </summary>
+    public void OnEnded(LeaseEnding ending)
+    {
+        if (_endings.Count < MaxEndings)
+        {
+            _endings.Enqueue(ending);
+        }
+    }
+
+    /// <summary>Tells this silo's actor of a release or a revoke at a standby.</summary>
+    public Task ApplyAsync(LeaseEnding ending) => silo.Table.Find(ending.Key) switch
+    {
+        null => Task.CompletedTask,
+        var actor when ending.RevokedToken is { } token =>
+            actor.RepeatRevokeAsync(new FencingToken(token), new RevokeNote(ending.By, ending.Reason)).AsTask(),
+        var actor => actor.ReleaseAsync(
+            LeaseId.FromBits(ending.LeaseId), ending.RequestId is { } id ? new RequestId(id) : null).AsTask(),
+    };
+
+    /// <summary>The standby grain of a key on this silo.</summary>
+    public ILockGrain GrainOf(string key) =>
+        silo.Runtime.GrainFactory.GetGrain<ILockGrain>(GrainId.Create(LockGrainTypes.StandbyType, key));
+
+    /// <inheritdoc cref="ISiloStandbyGrain.RankActorsAsync"/>
+    public byte RankOf(string text) =>
+        (LockKey.TryParse(text, out var key, out _) ? silo.Table.Find(key) : null) switch
+        {
+            null => 0,
+            { Activation: Activation } => 1,
+            _ => 2,
+        };
+
+    public void Dispose() => _stopping.Cancel();
+
+    /// <summary>A holder whose confirmation changes nothing for it; none if there is no such holder.</summary>
+    private static LeaseId ConfirmedHolderOf(LeftKey? left) => left switch
+    {
+        { Lease.Lease.IsOfGroup: false, ConfirmWithin: null } => left.Lease.Lease,
+        _ => left?.Readers.FirstOrDefault(static one => one is { ConfirmWithin: null, IsDone: false })?.Lease
+            ?? default,
+    };
+
+    private async Task WatchAsync()
+    {
+        using var timer = new PeriodicTimer(Interval, TimeProvider.System);
+        while (await timer.WaitForNextTickAsync(_stopping.Token).ConfigureAwait(false))
+        {
+            // A failure leaves the keys to the next attempt.
+            await ReturnKeysAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task ReturnKeysAsync()
+    {
+        if ((_keys.IsEmpty && _endings.IsEmpty) || await peers.FindSilentAsync().ConfigureAwait(false) is not [])
+        {
+            return;
+        }
+
+        // Each is sent once, because a release without its hold must not be repeated.
+        foreach (var endings in TakeEndings().Chunk(EndingsPerMessage))
+        {
+            var calls = peers.Active.Select(silo => peers.CallAsync(silo, grain => grain.ApplyEndingsAsync(endings)));
+            await Task.WhenAll(calls).ConfigureAwait(false);
+        }
+
+        var parallelism = new ParallelOptions { MaxDegreeOfParallelism = ReturnsAtOnce };
+        await Parallel.ForEachAsync(_keys.Keys, parallelism, ReturnAsync).ConfigureAwait(false);
+    }
+
+    private IEnumerable<LeaseEnding> TakeEndings()
+    {
+        for (var count = _endings.Count; count > 0 && _endings.TryDequeue(out var ending); count--)
+        {
+            yield return ending;
+        }
+    }
+
+    /// <summary>Lets a key's grain take over. If it has no activation, it gets one here, with the actor and its queue.
+    /// Otherwise the actor ends, and the grain claims the lease, so that it would restore it after a data loss.
+    /// </summary>
+    private async ValueTask ReturnAsync(LockKey key, CancellationToken cancellationToken)
+    {
+        RequestContext.Set(IPlacementDirector.PlacementHintKey, peers.Self);
+        if (Find(key)?.IsInUse() == true)
+        {
+            await CallGrainAsync(key, static grain => grain.DescribeAsync().AsTask()).ConfigureAwait(false);
+        }
+
+        _keys.TryRemove(key, out _);
+        if (Find(key) is not { } actor)
+        {
+            return;
+        }
+
+        var left = await silo.Table.LeaveAsync(actor, cancellationToken).ConfigureAwait(false);
+        if (actor.Activation is not Activation)
+        {
+            // The grain has attached to the actor just now, and its next activation needs a new one.
+            actor.Activation?.OnRetired();
+        }
+
+        if (ConfirmedHolderOf(left) is { IsNone: false } holder)
+        {
+            await CallGrainAsync(key, grain => grain.ConfirmAsync(holder.ToBits()).AsTask()).ConfigureAwait(false);
+        }
+    }
+
+    private async Task CallGrainAsync(LockKey key, Func<ILockGrain, Task> call)
+    {
+        try
+        {
+            await call(silo.Locks.Of(key.Value)).ConfigureAwait(false);
+        }
+        catch (Exception error) when (!GrainCallErrors.IsOutage(error))
+        {
+            // A call filter needs a caller's context. The grain then loads the lease at its holder's next call.
+        }
+    }
+
+    private LockActor? Find(LockKey key) => silo.Table.Find(key) is { Activation: Activation } actor ? actor : null;
+
+    private void Push(in Answer answer, LockKey key) => ObserverNotifier.Push(answer, key, silo.Time);
+
+    private sealed class Activation(LockKey key, StandbyActors owner) : IActorActivation
+    {
+        public bool IsStandby => true;
+
+        public void Push(in Answer answer) => owner.Push(answer, key);
+
+        public void OnRetired()
+        {
+            // A call may have created the key's next actor already.
+            owner._keys.TryRemove(key, out _);
+            if (owner.Find(key) is not null)
+            {
+                owner._keys[key] = true;
+            }
+        }
+    }
+}

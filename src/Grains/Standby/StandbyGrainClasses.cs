@@ -1,0 +1,77 @@
+using System.Diagnostics.CodeAnalysis;
+using LockActors.Contracts;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Orleans.Concurrency;
+using Orleans.Configuration;
+using Orleans.GrainDirectory;
+using Orleans.Metadata;
+using Orleans.Placement;
+using Orleans.Runtime.GrainDirectory;
+
+namespace LockActors.Grains;
+
+/// <summary>Adds the standby grains to a silo, without a grain directory.</summary>
+/// <remarks>They implement the interfaces of other grains, but <c>GetGrain</c> must never choose them. So their classes
+/// are private, which hides them from Orleans' discovery, and the manifest does not list their interfaces.</remarks>
+internal sealed class StandbyGrainClasses : IGrainPropertiesProvider, IGrainDirectoryResolver
+{
+    public static void AddTo(IServiceCollection services)
+    {
+        services.TryAddSingleton<PeerSilos>();
+        services.TryAddSingleton<DataLossGuard>();
+        services.TryAddSingleton<StandbyActors>();
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<ILifecycleParticipant<ISiloLifecycle>, DataLossGuard>(
+            static provider => provider.GetRequiredService<DataLossGuard>()));
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IGrainPropertiesProvider, StandbyGrainClasses>());
+        services.Insert(0, ServiceDescriptor.Singleton<IGrainDirectoryResolver, StandbyGrainClasses>());
+        services.Configure<GrainTypeOptions>(static types => types.Classes.UnionWith([typeof(OfLock), typeof(OfSilo)]));
+    }
+
+    public void Populate(Type grainClass, GrainType grainType, Dictionary<string, string> properties)
+    {
+        if (IsStandby(grainType))
+        {
+            var interfaces = properties.Keys.Where(static name =>
+                name.StartsWith(WellKnownGrainTypeProperties.ImplementedInterfacePrefix, StringComparison.Ordinal));
+            interfaces.ToList().ForEach(name => properties.Remove(name));
+        }
+    }
+
+    public bool TryResolveGrainDirectory(
+        GrainType grainType, GrainProperties? properties, [NotNullWhen(true)] out IGrainDirectory? grainDirectory)
+    {
+        grainDirectory = IsStandby(grainType) ? new EmptyDirectory() : null;
+        return grainDirectory is not null;
+    }
+
+    private static bool IsStandby(GrainType type) =>
+        type == LockGrainTypes.StandbyType || type == LockGrainTypes.SiloStandbyType;
+
+    [GrainType(LockGrainTypes.Standby)]
+    [Reentrant]
+    [Immovable]
+    [PreferLocalPlacement]
+    private sealed class OfLock(IGrainContext context, LockGrainServices silo, StandbyActors actors)
+        : LockStandbyGrain(context, silo, actors);
+
+    [GrainType(LockGrainTypes.SiloStandby)]
+    [Reentrant]
+    [Immovable]
+    [PreferLocalPlacement]
+    private sealed class OfSilo(IGrainContext context, LockGrainServices silo, StandbyActors actors, PeerSilos peers)
+        : SiloStandbyGrain(context, silo, actors, peers);
+
+    /// <summary>A stateless worker would not do: Orleans looks it up in the directory too, a part of which is on the
+    /// silent silo.</summary>
+    private sealed class EmptyDirectory : IGrainDirectory
+    {
+        public Task<GrainAddress?> Register(GrainAddress address) => Task.FromResult<GrainAddress?>(address);
+
+        public Task<GrainAddress?> Lookup(GrainId grainId) => Task.FromResult<GrainAddress?>(null);
+
+        public Task Unregister(GrainAddress address) => Task.CompletedTask;
+
+        public Task UnregisterSilos(List<SiloAddress> siloAddresses) => Task.CompletedTask;
+    }
+}

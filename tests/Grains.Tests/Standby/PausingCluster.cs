@@ -1,0 +1,187 @@
+using System.Collections.Concurrent;
+using System.Reflection;
+using LockActors.Actors;
+using LockActors.Client.Orleans;
+using LockActors.Contracts;
+using LockActors.Grains.Tests.StoredHolders;
+using LockActors.Redis;
+using LockActors.TestKit;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Orleans.Configuration;
+using Orleans.Storage;
+using Orleans.TestingHost;
+
+namespace LockActors.Grains.Tests;
+
+/// <summary>Three silos with Orleans' own grain directory, of which a test pauses the first. It stays a member.
+/// </summary>
+internal sealed class PausingCluster : IAsyncDisposable
+{
+    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan Ttl = TimeSpan.FromMinutes(8);
+
+    private readonly ConnectionGate _gateway = new();
+    private readonly ConnectionGate _peers = new();
+    private readonly RowStorage _rows = new();
+    private InProcessTestCluster? _cluster;
+
+    public int SilosWithStandbys { get; set; } = 3;
+
+    public List<RedisServer> Masters { get; } = [];
+
+    public LogLines Log { get; } = new(LogLevel.Information);
+
+    /// <summary>The calls of <see cref="ILockGrain"/> that have reached a silo's filters.</summary>
+    public ConcurrentQueue<(GrainId Target, string Method, GrainId? Source)> Calls { get; } = new();
+
+    public IClusterClient Client => _cluster!.Client;
+
+    public IReadOnlyList<InProcessSiloHandle> Silos => _cluster!.Silos;
+
+    public OrleansLockService Service { get; private set; } = null!;
+
+    public LockRouter Router => LockRouter.Of(Client.GetGrain<ILockGrain>("any"))!;
+
+    public static LockRequest Request(LockMode mode = LockMode.Exclusive) => new()
+    {
+        Id = RequestId.New(),
+        Mode = mode,
+        Limit = mode == LockMode.Semaphore ? 2 : 0,
+        Ttl = Ttl,
+        Wait = Patience,
+    };
+
+    public async Task StartAsync(StoreKind store = StoreKind.Redis, Action<ISiloBuilder>? configure = null)
+    {
+        while (Masters.Count < store switch { StoreKind.Redis => 1, StoreKind.Redlock => 3, _ => 0 })
+        {
+            Masters.Add(await RedisServer.StartAsync());
+        }
+
+        var builder = PatientCluster.InProcessBuilder(silos: 0);
+        builder.Options.AssumeHomogenousSilosForTesting = false;
+        builder.Options.InitializeClientOnDeploy = false;
+        builder.Options.ConfigureFileLogging = false;
+        builder.ConfigureHost(host => host.Logging.AddProvider(Log).AddFilter<LogLines>(
+            static (category, _) => category?.StartsWith("LockActors", StringComparison.Ordinal) == true));
+        builder.ConfigureSilo((_, silo) =>
+        {
+            Configure(silo);
+            configure?.Invoke(silo);
+        });
+
+        // The directory of a test cluster is one dictionary, which no pause affects. Its option is internal.
+        typeof(InProcessTestClusterOptions)
+            .GetProperty("UseTestClusterGrainDirectory", BindingFlags.Instance | BindingFlags.NonPublic)!
+            .SetValue(builder.Options, false);
+        _cluster = builder.Build();
+        while (Silos.Count < 3)
+        {
+            await _cluster.StartAdditionalSiloAsync();
+        }
+
+        await Poll.UntilAsync(
+            () => Silos.All(static silo =>
+                silo.ServiceProvider.GetRequiredService<IClusterManifestProvider>().Current.Silos.Count == 3),
+            "the grain manifests",
+            Patience);
+        await _cluster.InitializeClientAsync();
+        Service = new(Client);
+    }
+
+    public ActorTable TableOf(int silo) => Silos[silo].ServiceProvider.GetRequiredService<LockGrainServices>().Table;
+
+    /// <summary>Takes a lock whose grain is on a chosen silo.</summary>
+    public async Task<LeaseId> TakeOnAsync(int silo, LockKey key, LockRequest? request = null)
+    {
+        var grains = Silos[silo].ServiceProvider.GetRequiredService<IGrainFactory>();
+        using var local = new OrleansLockService(grains);
+        var reply = await ApplicationCluster.PlacedOnAsync(
+            Silos[silo], () => local.AcquireAsync(key, request ?? Request()));
+        Assert.NotNull(TableOf(silo).Find(key));
+        return reply.Grant!.LeaseId;
+    }
+
+    public void PauseGateway() => _gateway.Close();
+
+    public void Pause()
+    {
+        _gateway.Close();
+        _peers.Close();
+    }
+
+    /// <summary>Waits until the client has noticed the pause, for calls that are never repeated.</summary>
+    public Task UntilSwitchedAsync() => Poll.UntilAsync(
+        async () =>
+        {
+            await Router.SurveyAsync();
+            return Router.View is not null;
+        },
+        "the switch to standbys",
+        Patience);
+
+    public Task ResumeAsync()
+    {
+        _gateway.Open();
+        _peers.Open();
+        return Poll.UntilAsync(
+            () => Router.View is null && Enumerable.Range(0, 3)
+                .All(silo => TableOf(silo).Index.All().All(static actor => actor.Activation?.IsStandby != true)),
+            "the return to the grains",
+            Patience);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _gateway.Open();
+        _peers.Open();
+        Service?.Dispose();
+        await (_cluster?.DisposeAsync() ?? default);
+        await Task.WhenAll(Masters.Select(static master => master.DisposeAsync().AsTask()));
+        Log.Dispose();
+    }
+
+    private void Configure(ISiloBuilder silo)
+    {
+        var grains = silo.AddLockGrains(static options =>
+            options.Limits = new() { ConfirmWindow = Patience / 2, LivenessWindow = 2 * Patience });
+        if (Silos.Count < SilosWithStandbys)
+        {
+            grains.UseStandbys();
+        }
+
+        if (Masters.Count == 0)
+        {
+            silo.Services.AddKeyedSingleton<IGrainStorage>("leases", _rows);
+            grains.StoreIn("leases");
+        }
+        else
+        {
+            var young = Masters.Count == 1 ? YoungMasters.Exclude : YoungMasters.Allow;
+            silo.Services.AddRedisLeaseStore(ReplaceableLockSilo.OptionsFor(Masters) with { YoungMasters = young });
+        }
+
+        silo.Services.PostConfigure<ClusterMembershipOptions>(static options => options.LivenessEnabled = false);
+        silo.AddIncomingGrainCallFilter(call =>
+        {
+            if (call.InterfaceMethod?.DeclaringType == typeof(ILockGrain))
+            {
+                Calls.Enqueue((call.TargetId, call.MethodName, call.SourceId));
+            }
+
+            return call.Invoke();
+        });
+        if (Silos.Count == 0)
+        {
+            silo.Configure<SiloConnectionOptions>(options =>
+            {
+                options.ConfigureGatewayInboundConnection(_gateway.AddTo);
+                options.ConfigureSiloInboundConnection(_peers.AddTo);
+                options.ConfigureSiloOutboundConnection(_peers.AddTo);
+            });
+        }
+
+        silo.Services.AddHostedService<GrainDirectoryCleanup>();
+    }
+}

@@ -1,0 +1,354 @@
+using LockActors.Client.Orleans;
+using LockActors.Contracts;
+using LockActors.Grains.Tests.StoredHolders;
+using LockActors.TestKit;
+using Microsoft.Extensions.DependencyInjection;
+using static LockActors.Grains.Tests.PausingCluster;
+
+namespace LockActors.Grains.Tests;
+
+/// <summary>Other silos serve the keys of one that is silent, but still a member of the cluster.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
+public sealed class StandbyTests : IAsyncLifetime
+{
+    private const string Key = "k";
+
+    private PausingCluster Cluster { get; } = new();
+
+    private OrleansLockService Service => Cluster.Service;
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => Cluster.DisposeAsync().AsTask();
+
+    [RedisTheory]
+    [InlineData(StoreKind.Redis, false)]
+    [InlineData(StoreKind.Redis, true)]
+    [InlineData(StoreKind.Redlock, false)]
+    [InlineData(StoreKind.GrainStorage, false)]
+    public async Task Locks_OfASilentSilo_AreServedInEveryModeAndReturn(StoreKind store, bool isCallerInSilo)
+    {
+        await Cluster.StartAsync(store);
+        var grains = isCallerInSilo
+            ? Cluster.Silos[1].ServiceProvider.GetRequiredService<IGrainFactory>()
+            : Cluster.Client;
+        using var service = new OrleansLockService(grains);
+        var held = await Task.WhenAll(Enum.GetValues<LockMode>().Select(async mode =>
+            new LeaseRenewal($"{mode}", await Cluster.TakeOnAsync(0, $"{mode}", Request(mode)), Ttl)));
+
+        Cluster.Pause();
+
+        var handles = await Task.WhenAll(Enumerable.Range(0, 20).Select(number =>
+            grains.GetGrain<ILockGrain>($"new/{number}").AcquireAsync(Patience).AsTask()));
+        await AssertHeldAsync();
+        await Cluster.ResumeAsync();
+        await AssertHeldAsync();
+        await Task.WhenAll(handles.Select(static handle => handle.DisposeAsync().AsTask()));
+        foreach (var (key, lease, _) in held)
+        {
+            Assert.Equal(ReleaseOutcome.Released, (await service.ReleaseAsync(key, lease)).Outcome);
+            Assert.Equal(LockOutcome.Granted, (await service.AcquireAsync(key, Request())).Outcome);
+        }
+
+        async Task AssertHeldAsync()
+        {
+            await Poll.UntilAsync(
+                async () => (await service.RenewManyAsync(held)).All(static one => one.Outcome == RenewOutcome.Renewed),
+                "the renewals",
+                Patience);
+            foreach (var (key, _, _) in held)
+            {
+                var reply = await service.AcquireAsync(key, Request() with { Wait = TimeSpan.Zero });
+                Assert.Equal(LockOutcome.Busy, reply.Outcome);
+            }
+        }
+    }
+
+    [RedisFact]
+    public async Task Calls_BesideASilentGateway_ReachTheActorsOfTheirGrains()
+    {
+        await Cluster.StartAsync();
+        var keys = Enumerable.Range(0, 30).Select(static number => (LockKey)$"k{number}").ToList();
+        var leases = await Task.WhenAll(keys.Select(key => Cluster.TakeOnAsync(0, key)));
+        await Task.WhenAll(keys.Select(key => Service.GetAsync(key).AsTask()));
+
+        Cluster.PauseGateway();
+        await Cluster.UntilSwitchedAsync();
+
+        var replies = await Task.WhenAll(keys.Zip(leases, (key, id) => Service.RenewAsync(key, id, Ttl).AsTask()));
+        Assert.All(replies, static reply => Assert.Equal(RenewOutcome.Renewed, reply.Outcome));
+        Assert.Equal(0, Cluster.TableOf(1).Index.Count + Cluster.TableOf(2).Index.Count);
+    }
+
+    [RedisFact]
+    public async Task Acquire_AfterADataLossThatOnlyTheSilentSiloCanRestore_IsNotGranted()
+    {
+        await Cluster.StartAsync();
+        await Task.WhenAll(Enumerable.Range(0, 3).Select(silo => Cluster.TakeOnAsync(silo, $"k{silo}")));
+        Cluster.Pause();
+        await Cluster.UntilSwitchedAsync();
+        var view = Cluster.Router.View!;
+
+        // A paused process restores nothing.
+        Cluster.TableOf(0).Dispose();
+        await Cluster.Masters[0].AskAsync("FLUSHALL");
+
+        await Assert.ThrowsAsync<SiloUnavailableException>(
+            () => view.CallAsync("k0", static (grain, call) => grain.AcquireAsync(call), new AcquireCall()));
+        await Poll.UntilAsync(() => Cluster.Router.View is null, "the end of the standbys", Patience);
+    }
+
+    [RedisTheory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public async Task Standbys_ThatASiloLacks_AreNotUsed(int silosWithStandbys)
+    {
+        Cluster.SilosWithStandbys = silosWithStandbys;
+
+        await Cluster.StartAsync();
+
+        var grains = Cluster.Silos[0].ServiceProvider.GetRequiredService<IGrainFactory>();
+        Assert.False(LockRouter.Of(grains.GetGrain<ILockGrain>(Key))!.HasStandbys);
+    }
+
+    [RedisTheory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task Standbys_WhereASiloHasFoundAnotherStore_AreNotUsed(int finder)
+    {
+        await Cluster.StartAsync();
+        var service = Cluster.Silos[1].ServiceProvider.GetRequiredService<IGrainFactory>()
+            .GetGrain<ISiloStandbyGrain>(GrainId.Create(LockGrainTypes.SiloStandbyType, "0"));
+        await Poll.UntilAsync(async () => await service.FindSilentSilosAsync() is not null, "standbys", Patience);
+
+        Cluster.Silos[finder].ServiceProvider.GetRequiredService<StoreMismatches>()
+            .Add(SiloAddress.Zero, "another prefix");
+
+        await Poll.UntilAsync(async () => await service.FindSilentSilosAsync() is null, "the refusal", Patience);
+    }
+
+    [Theory]
+    [InlineData(typeof(ILockGrain))]
+    [InlineData(typeof(ILockWaitsGrain))]
+    public void LockGrain_DeclaresTheMethodsThatFiltersSee(Type contract) => Assert.All(
+        typeof(LockGrain).GetInterfaceMap(contract).TargetMethods,
+        static method => Assert.Equal(typeof(LockGrain), method.DeclaringType));
+
+    [RedisFact]
+    public async Task Acquire_ThatThePausedSiloRunsLate_LeavesNoSecondGrant()
+    {
+        await Cluster.StartAsync();
+        await Service.ReleaseAsync(Key, await Cluster.TakeOnAsync(0, Key));
+        var before = Cluster.TableOf(0).Find(Key)!.Fence;
+        Cluster.Pause();
+        await Service.ReleaseAsync(Key, (await Service.AcquireAsync(Key, Request())).Grant!.LeaseId);
+
+        await Cluster.ResumeAsync();
+
+        await Poll.UntilAsync(() => Cluster.TableOf(0).Get(Key).Fence > before, "the late grant", Patience);
+        Assert.Equal(LockOutcome.Granted, (await Service.AcquireAsync(Key, Request())).Outcome);
+    }
+
+    [RedisTheory]
+    [InlineData(StoreKind.Redis)]
+    [InlineData(StoreKind.Redlock)]
+    [InlineData(StoreKind.GrainStorage)]
+    public async Task Release_AtAStandby_AlsoFreesTheLockAtTheSiloThatResumes(StoreKind store)
+    {
+        await Cluster.StartAsync(store);
+        var scoped = Request() with { ReentrancyScope = ReentrancyScope.New() };
+        (string Key, LockRequest Request)[] holds =
+        [
+            .. Enum.GetValues<LockMode>().Select(static mode => ($"{mode}", Request(mode))),
+            ("reentered", scoped),
+            ("reentered", scoped with { Id = RequestId.New() }),
+        ];
+        var leases = await Task.WhenAll(holds.Select(hold => Cluster.TakeOnAsync(0, hold.Key, hold.Request)));
+        Cluster.Pause();
+        await Cluster.UntilSwitchedAsync();
+        foreach (var ((key, request), lease) in holds.Zip(leases))
+        {
+            Assert.Equal(ReleaseOutcome.Released, (await Service.ReleaseAsync(key, lease, request.Id)).Outcome);
+        }
+
+        await Cluster.ResumeAsync();
+
+        foreach (var key in holds.Select(static hold => hold.Key).Distinct())
+        {
+            Assert.Equal((key, LockOutcome.Granted), (key, (await Service.AcquireAsync(key, Request())).Outcome));
+        }
+    }
+
+    [RedisFact]
+    public async Task Release_WithoutItsHold_EndsOneHoldOfAReenteredLock()
+    {
+        await Cluster.StartAsync();
+        var scope = ReentrancyScope.New();
+        var lease = await Cluster.TakeOnAsync(0, Key, Request() with { ReentrancyScope = scope });
+        await Cluster.TakeOnAsync(0, Key, Request() with { ReentrancyScope = scope });
+        Cluster.Pause();
+
+        var releasing = Service.ReleaseAsync(Key, lease).AsTask();
+        await Cluster.UntilSwitchedAsync();
+        await Service.GetAsync(Key);
+        await Cluster.ResumeAsync();
+
+        Assert.Equal(1, (await releasing).HoldsLeft);
+        Assert.Single(Cluster.Calls, static call => call.Method == nameof(ILockGrain.ReleaseAsync));
+    }
+
+    /// <summary>The paused silo would not count that hold, and would free the lock under it.</summary>
+    [RedisFact]
+    public async Task Reentry_OfALockThatThePausedSiloHasGranted_IsUnavailable()
+    {
+        await Cluster.StartAsync();
+        var first = Request() with { ReentrancyScope = ReentrancyScope.New() };
+        var lease = await Cluster.TakeOnAsync(0, Key, first);
+        Cluster.Pause();
+        await Cluster.UntilSwitchedAsync();
+        await Service.RenewAsync(Key, lease, Ttl);
+
+        var reply = await Service.AcquireAsync(Key, first with { Id = RequestId.New(), Wait = TimeSpan.Zero });
+
+        Assert.Equal(LockOutcome.Unavailable, reply.Outcome);
+    }
+
+    [RedisFact]
+    public async Task Revoke_AtAStandby_IsNotUndoneByALateRenewal()
+    {
+        await Cluster.StartAsync();
+        var lease = await Cluster.TakeOnAsync(0, Key);
+        Cluster.Pause();
+        var late = Cluster.Client.GetGrain<ILockGrain>(Key).RenewAsync(lease.ToBits(), Ttl).AsTask();
+        await Cluster.UntilSwitchedAsync();
+
+        Assert.Equal(RevokeOutcome.Revoked, await Service.RevokeAsync(Key));
+        await Cluster.ResumeAsync();
+
+        Assert.Equal(RenewOutcome.Lost, (await late).Outcome);
+        Assert.Equal(LockOutcome.Granted, (await Service.AcquireAsync(Key, Request())).Outcome);
+    }
+
+    [RedisTheory]
+    [InlineData(StoreKind.Redis)]
+    [InlineData(StoreKind.Redlock)]
+    [InlineData(StoreKind.GrainStorage)]
+    public async Task Revoke_AtAStandby_EndsTheLeaseAtTheSiloThatResumes(StoreKind store)
+    {
+        await Cluster.StartAsync(store);
+        var scoped = Request() with { ReentrancyScope = ReentrancyScope.New() };
+        var confirmed = await Cluster.TakeOnAsync(0, "confirmed");
+        await Cluster.TakeOnAsync(0, "reentered", scoped);
+        await Cluster.TakeOnAsync(0, "reentered", scoped with { Id = RequestId.New() });
+        await Cluster.TakeOnAsync(0, "free");
+        Cluster.Pause();
+        await Cluster.UntilSwitchedAsync();
+        await Service.RevokeAsync("free");
+        foreach (var key in new[] { "confirmed", "reentered" })
+        {
+            await Service.RevokeAsync(key);
+            Assert.Equal(LockOutcome.Granted, (await Service.AcquireAsync(key, Request())).Outcome);
+        }
+
+        await Cluster.ResumeAsync();
+
+        var again = scoped with { Id = RequestId.New(), Wait = TimeSpan.Zero };
+        Assert.Null((await Service.AcquireAsync("reentered", again)).Grant);
+        Assert.Equal(RenewOutcome.Lost, (await Service.ConfirmAsync("confirmed", confirmed)).Outcome);
+        Assert.Equal(LockOutcome.Granted, (await Service.AcquireAsync("free", Request())).Outcome);
+    }
+
+    [RedisFact]
+    public async Task Filters_JudgeAStandbysCallByItsKeyContextAndCaller()
+    {
+        await Cluster.StartAsync(configure: static silo => silo.AddIncomingGrainCallFilter(static call =>
+            call.InterfaceMethod?.DeclaringType != typeof(ILockGrain)
+            || Equals(RequestContext.Get("tenant"), call.TargetContext.GrainId.Key.ToString())
+                ? call.Invoke()
+                : throw new UnauthorizedAccessException()));
+        Cluster.Pause();
+        await Cluster.UntilSwitchedAsync();
+        RequestContext.Set("tenant", Key);
+
+        Assert.Equal(LockOutcome.Granted, (await Service.AcquireAsync(Key, Request())).Outcome);
+        await Assert.ThrowsAsync<UnauthorizedAccessException>(() => Service.AcquireAsync("other", Request()).AsTask());
+
+        Assert.All(Cluster.Calls, static call => Assert.True(call.Source?.IsClient()));
+    }
+
+    [RedisFact]
+    public async Task Acquire_OnASlowStore_IsNotSentToAStandby()
+    {
+        await Cluster.StartAsync();
+        await Cluster.Masters[0].FreezeAsync();
+
+        var acquiring = Service.AcquireAsync(Key, Request()).AsTask();
+        for (var surveys = 0; surveys < 4; surveys++)
+        {
+            await Cluster.Router.SurveyAsync();
+        }
+
+        await Cluster.Masters[0].ThawAsync();
+        Assert.Equal(LockOutcome.Granted, (await acquiring).Outcome);
+        Assert.All(Cluster.Calls, static call => Assert.Equal(LockGrainTypes.LockType, call.Target.Type));
+    }
+
+    [RedisFact]
+    public async Task Waiters_OfSeveralProcesses_MeetAtOneStandbyInTheirOrder()
+    {
+        await Cluster.StartAsync();
+        using var first = new OrleansLockService(Cluster.Silos[1].ServiceProvider.GetRequiredService<IGrainFactory>());
+        using var last = new OrleansLockService(Cluster.Silos[2].ServiceProvider.GetRequiredService<IGrainFactory>());
+        var lease = await Cluster.TakeOnAsync(0, Key);
+        var waiters = new[] { first, Service, last }.Select((service, at) => service.AcquireAsync(
+            Key, Request() with { Wait = 2 * Patience, WaitedFor = (2 - at) * Patience / 4 }).AsTask()).ToList();
+        await UntilAllWaitAsync();
+
+        Cluster.Pause();
+        Cluster.TableOf(0).Dispose();
+        await Cluster.UntilSwitchedAsync();
+        await UntilAllWaitAsync();
+
+        foreach (var waiter in waiters)
+        {
+            await Service.ReleaseAsync(Key, lease);
+            lease = (await waiter.WaitAsync(Patience)).Grant!.LeaseId;
+        }
+
+        Task UntilAllWaitAsync() => Poll.UntilAsync(
+            async () => (await Service.GetAsync(Key)).Waiters.Count == 3, "three waiters", Patience);
+    }
+
+    [RedisFact]
+    public async Task Dashboard_NamesTheSilentSiloAndListsTheLocksOfStandbys()
+    {
+        await Cluster.StartAsync();
+        await Service.ReleaseAsync(Key, await Cluster.TakeOnAsync(0, Key));
+        Cluster.Pause();
+        await Service.AcquireAsync(Key, Request());
+        var monitor = new OrleansLockMonitor(Cluster.Client, new SimClock());
+        using var listing = new OrleansLockService(Cluster.Client, time: new SimClock());
+        var silent = Cluster.Silos[0].SiloAddress.ToString();
+
+        var members = (await monitor.ClusterAsync()).Members;
+        var page = await listing.ListAsync(new());
+
+        Assert.Equal(silent, Assert.Single(members, static member => !member.Answered).Address);
+        Assert.Equal(Key, Assert.Single(page.Locks).Key.Value);
+        Assert.NotEmpty((await monitor.ActivityAsync(Key)).Events);
+        await Cluster.ResumeAsync();
+        await Poll.UntilAsync(
+            () => Cluster.Log.All.Any(static line => line.Contains("lock grains again")), "the return", Patience);
+        Assert.Single(Cluster.Log.All, line => line.Contains($"no answer from silo {silent}"));
+    }
+
+    [RedisFact]
+    public async Task GetGrain_ByTheNamespaceOfItsClass_FindsOnlyTheLockGrain()
+    {
+        await Cluster.StartAsync();
+
+        var grain = Cluster.Client.GetGrain<ILockGrain>(Key, "LockActors.Grains");
+
+        Assert.Equal(LockGrainTypes.LockType, grain.GetGrainId().Type);
+    }
+}
