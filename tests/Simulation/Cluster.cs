@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using LockActors.Client.Orleans;
 using LockActors.Contracts;
+using LockActors.Simulation.Standby;
 
 namespace LockActors.Simulation;
 
@@ -14,6 +15,7 @@ internal sealed class Cluster : IClusterMembershipService
     private readonly Silo[] _silos;
     private int _lastNumber;
     private Silo? _cutOff;
+    private Silence? _silence;
     private TimeSpan _shedsUntil;
 
     /// <summary>The silo that last shut down as if it were the only one.</summary>
@@ -54,13 +56,14 @@ internal sealed class Cluster : IClusterMembershipService
     {
         var mayBeCutOff = _run.Simulator.Chance(0.5);
         var renewsAmongMany = _run.Simulator.Chance(0.5);
-        var grain = Refer(client, () => mayBeCutOff && _cutOff is not null ? _cutOff : Home, renewsAmongMany);
+        var grain = Refer(
+            client, () => mayBeCutOff && _cutOff is not null ? _cutOff : Home, renewsAmongMany, hasRouter: true);
         return new OrleansLockService(GrainFactory.For(grain, observer => ReferenceTo(observer, client)), null, client);
     }
 
     /// <summary>What a silo makes references with.</summary>
     public IGrainFactory NewFactory(Node silo) => GrainFactory.For(
-        Refer(silo, () => Home, renewsAmongMany: false), static observer => observer);
+        Refer(silo, () => Home, renewsAmongMany: false, hasRouter: false), static observer => observer);
 
     /// <summary>The runtime ends the grain's activation; a key in use moves.</summary>
     public void Deactivate() => Home.Deactivate(DeactivationReasonCode.ActivationIdle);
@@ -69,6 +72,15 @@ internal sealed class Cluster : IClusterMembershipService
     {
         Calls.NotePause(span);
         Home.Node.Freeze(span);
+    }
+
+    /// <summary>Starts a <see cref="Silence"/> of the lock's silo, unless one is under way.</summary>
+    public void FallSilent(TimeSpan span)
+    {
+        if (_silence is not { IsOver: false })
+        {
+            _silence = new(_run, this, Another(), _run.Log.NoteFault(span));
+        }
     }
 
     /// <summary>The gateway rejects every call for a while.</summary>
@@ -158,10 +170,25 @@ internal sealed class Cluster : IClusterMembershipService
         return others[_run.Simulator.Random.Next(others.Length)];
     }
 
-    private ILockGrain Refer(Node from, Func<Silo> find, bool renewsAmongMany) => Reference.To<ILockGrain>(call =>
-    {
-        var silo = find();
-        var answer = _run.Network.CallAsync(from, silo.Node, async () =>
+    private ILockGrain Refer(Node from, Func<Silo> find, bool renewsAmongMany, bool hasRouter) =>
+        Reference.To<ILockGrain>(call =>
+        {
+            var answer = hasRouter && _silence is not null
+                ? _silence.CallAsync(from, call, CallGrainAsync, CallStandbyAsync)
+                : CallGrainAsync();
+            return call.IsOneWay ? Task.FromResult<object?>(null) : answer;
+
+            Task<object?> CallGrainAsync() => SendAsync(from, find(), call, silo =>
+                renewsAmongMany && call.Method.Name == nameof(ILockGrain.RenewAsync)
+                    ? silo.RenewAmongManyAsync((Guid)call.Arguments[0]!, (TimeSpan)call.Arguments[1]!)
+                    : silo.CallAsync(call));
+
+            Task<object?> CallStandbyAsync(Silo standby) =>
+                SendAsync(from, standby, call, silo => call.OnAsync(new StandbyGrain(silo)));
+        });
+
+    private Task<object?> SendAsync(Node from, Silo silo, Reference.Call call, Func<Silo, Task<object?>> serve) =>
+        _run.Network.CallAsync(from, silo.Node, async () =>
         {
             if (_run.Simulator.Now < _shedsUntil)
             {
@@ -170,14 +197,10 @@ internal sealed class Cluster : IClusterMembershipService
 
             _run.Trail?.Add($"{from} asks {silo.Node} {call}");
             Calls.NoteCall(from, call);
-            var result = renewsAmongMany && call.Method.Name == nameof(ILockGrain.RenewAsync)
-                ? await silo.RenewAmongManyAsync((Guid)call.Arguments[0]!, (TimeSpan)call.Arguments[1]!)
-                : await silo.CallAsync(call);
+            var result = await serve(silo);
             Calls.NoteAnswer(call, result);
             return result;
         });
-        return call.IsOneWay ? Task.FromResult<object?>(null) : answer;
-    });
 
     private ILockObserver ReferenceTo(ILockObserver observer, Node client) => Reference.To<ILockObserver>(call =>
     {

@@ -14,9 +14,10 @@ internal static class Program
     {
         QuietPool.Narrow();
         var seeds = Seeds.Parse(args[^1]);
+        var first = seeds.First % SimulationRun.WithStandbys;
         return Task.Run(() => args is ["jobs", _] ? RunJobsAsync(seeds)
-            : seeds.First >= CatchUpSimulation.FirstSeed ? RunCatchUpAsync(seeds)
-            : seeds.First >= SharingSimulation.FirstSeed ? RunSharingAsync(seeds)
+            : first >= CatchUpSimulation.FirstSeed ? RunCatchUpAsync(seeds)
+            : first >= SharingSimulation.FirstSeed ? RunSharingAsync(seeds)
             : RunAsync(seeds, mostFailures: args is ["all", _] ? seeds.Count : 5));
     }
 
@@ -115,7 +116,7 @@ internal static class Program
         Console.WriteLine(
             $"{seeds.Count} runs, {failures} failed, {steps:N0} events, {grants:N0} grants, {resumes:N0} resumes, "
             + $"{refusals}");
-        var didEnough = seeds.First > SimulationRun.FirstWithSequences
+        var didEnough = seeds.First % SimulationRun.WithStandbys > SimulationRun.FirstWithSequences
             ? grants == 2 * seeds.Count
             : grants > 10 * seeds.Count && refusals.Checked > seeds.Count;
         return failures == 0 && (didEnough || seeds.Count == 1) ? 0 : 1;

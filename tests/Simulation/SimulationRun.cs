@@ -42,6 +42,10 @@ internal sealed class SimulationRun
     /// <summary>Later ones run a <see cref="SequenceScenario"/>.</summary>
     public const int FirstWithSequences = 29_000_000;
 
+    /// <summary>Added to a seed with faults: the lock's silo often falls silent, and a standby serves the key. That
+    /// excludes the seeds with data loss, after which there is no standby.</summary>
+    public const int WithStandbys = 100_000_000;
+
     private static readonly TimeSpan Storm = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(20);
 
@@ -56,6 +60,7 @@ internal sealed class SimulationRun
     private readonly LockMode _mode;
     private readonly double _moves;
     private readonly double _twins;
+    private readonly bool _hasStandbys;
     private Exception? _failure;
     private int _lastClient;
 
@@ -63,6 +68,8 @@ internal sealed class SimulationRun
     /// <param name="isTold">Whether to keep a <see cref="Trail"/>.</param>
     public SimulationRun(int seed, bool isTold)
     {
+        _hasStandbys = seed > WithStandbys;
+        seed %= WithStandbys;
         var isHealthy = seed > FirstHealthy;
         var hasShortWaits = seed > FirstWithShortWaits;
         var handsOff = seed > FirstWithHandoffs;
@@ -122,7 +129,7 @@ internal sealed class SimulationRun
         Holders = new Holders(this);
         Network = new Network(this);
         Store = new Store(this);
-        var needsCluster = Shares > 0 || Keeps || isHealthy || losesData || saves;
+        var needsCluster = Shares > 0 || Keeps || isHealthy || losesData || saves || _hasStandbys;
         _cluster = !Loops && (Simulator.Chance(0.8) || needsCluster) ? new Cluster(this) : null;
         if (isHealthy)
         {
@@ -317,6 +324,11 @@ internal sealed class SimulationRun
         if (Simulator.Chance(_twins))
         {
             cluster.CutOff(Log.NoteFault(Simulator.Between(0.1, 15)));
+        }
+
+        if (_hasStandbys && Simulator.Chance(0.3))
+        {
+            cluster.FallSilent(Simulator.Between(0.5, 10));
         }
     }
 

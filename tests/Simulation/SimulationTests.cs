@@ -30,6 +30,8 @@ public class SimulationTests(ITestOutputHelper output)
     [InlineData("61000001-61000080")]
     [InlineData("61000213")]
     [InlineData("61000521")]
+    [InlineData("100000001-100000050")]
+    [InlineData("101000210")]
     public async Task Simulation_OfEverySeed_KeepsEveryRule(string usual) =>
         output.WriteLine(await RunAsync(Seeds.AskedForOr(usual)));
 
@@ -58,6 +60,11 @@ public class SimulationTests(ITestOutputHelper output)
     [InlineData("30003178")]
     [InlineData("60000031-60000200")]
     [InlineData("61000081-61000400")]
+    [InlineData("101000001-101000030")]
+    [InlineData("102000001-102000030")]
+    [InlineData("103000001-103000030")]
+    [InlineData("104000001-104000030")]
+    [InlineData("107000001-107000030")]
     [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Simulation_OfFurtherSeeds_KeepsEveryRule(string usual) =>
         output.WriteLine(await RunAsync(Seeds.AskedForOr(usual)));

@@ -12,16 +12,21 @@ internal sealed class Fleet : IDisposable
 {
     public const string Drain = "drain a silo";
 
+    private static readonly string[] OrleansDefaults =
+        ["--Silo:ProbeTimeout", "5s", "--Silo:TableRefresh", "1m", "--Silo:Directory", "local", "--Silo:Standby", "true"];
+
     private readonly string _clusterId = $"chaos-{Guid.NewGuid():N}";
 
-    public Fleet(Store store, RedisServer membership, Random random, bool isHealthy)
+    public Fleet(Store store, RedisServer membership, Random random, Setup setup)
     {
+        var isHealthy = setup == Setup.Healthy;
         AppDomain.CurrentDomain.ProcessExit += EndAll;
         var maxTtl = store.CatchesUp ? CatchingUpMasters.LongTtl : Load.Ttl;
         string[] args =
         [
             "--cluster-id", _clusterId, "--clustering", "redis", "--cluster-redis", membership.EndPoint,
             .. isHealthy ? HealthyRun.SiloArguments : ["--Limits:MaxTtl", $"{maxTtl}"],
+            .. setup == Setup.Defaults ? OrleansDefaults : [],
         ];
         string[] flags = isHealthy ? [HealthyRun.Flag] : [];
         for (var i = 0; i < 2; i++)
@@ -52,6 +57,9 @@ internal sealed class Fleet : IDisposable
     public IEnumerable<string> Warnings => Silos.SelectMany(static silo => silo.Lines)
         .Where(static line => ServerLog.IsWarning(line) && line.Contains(": LockActors.", StringComparison.Ordinal))
         .Concat(Clients.SelectMany(static client => client.Warnings));
+
+    public int SwitchesToStandbys =>
+        Silos.Sum(static silo => silo.Lines.Count(static line => line.Contains("[7001]", StringComparison.Ordinal)));
 
     public Harm[] Harms =>
     [

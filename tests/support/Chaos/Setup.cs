@@ -18,4 +18,7 @@ internal enum Setup
 
     /// <summary>A quorum whose restarted masters catch up.</summary>
     CatchUp,
+
+    /// <summary>One Redis, and silos with Orleans' default membership and directory, which rely on standbys.</summary>
+    Defaults,
 }

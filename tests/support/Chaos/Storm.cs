@@ -33,7 +33,7 @@ internal sealed class Storm(Setup setup, int seed, TimeSpan latency)
         await using var membership = await RedisServer.StartAsync();
         var besideMembership = await ForeignKeys.SeedAsync(membership);
         await using var store = await Store.StartAsync(setup, latency);
-        using var fleet = new Fleet(store, membership, random, isHealthy);
+        using var fleet = new Fleet(store, membership, random, setup);
         store.LockServer = fleet.Silos[0].Http1;
         LockContention? contention = null;
         try
@@ -125,7 +125,8 @@ internal sealed class Storm(Setup setup, int seed, TimeSpan latency)
             && (call.Presented?.Grant ?? call).Asked < one.Until + Load.Ttl);
 
     /// <summary>A takeover may undo a revoke of the last moment.</summary>
-    private Call AsPromised(Call call) => call.Verb == Verb.Revoke && setup is not (Setup.Redis or Setup.Quorum)
+    private Call AsPromised(Call call) => call.Verb == Verb.Revoke
+        && setup is not (Setup.Redis or Setup.Quorum or Setup.Defaults)
         && _faults.Any(one => one.LosesLeases && one.From - LongestLag < call.Answered && call.Asked < one.Until)
         ? call with { Answer = Answer.Unknown }
         : call;
@@ -150,6 +151,7 @@ internal sealed class Storm(Setup setup, int seed, TimeSpan latency)
         Console.WriteLine($"  calls: {Count(done.Select(static call => call.MayPass ? "Upgrade" : $"{call.Verb}"))}");
         Console.WriteLine($"  grants: {Count(grants.Select(static grant => grant.Client.Split('.')[0]))}");
         Console.WriteLine($"  {refusals}");
+        Console.WriteLine($"  switches of silos to standbys: {fleet.SwitchesToStandbys}");
         var tokens = grants.Where(static grant => grant.Verb == Verb.Exclusive)
             .Select(static grant => (grant.Client, grant.Token)).ToHashSet();
         var again = tokens.Where(one => tokens.Contains((one.Client, one.Token - 1)));
