@@ -20,6 +20,10 @@ build_against() { # COMMIT
     -p:RunAnalyzers=false
 }
 
+if [[ ${1:-} == silo-faults ]]; then
+  exec "$root/eng/upgrade.sh" --faults "${@:2}"
+fi
+
 previous=
 for argument in "$@"; do
   if [[ $previous == --release ]]; then

@@ -1,10 +1,12 @@
 #!/usr/bin/env bash
 # Replaces the silos of a cluster one by one, from the release of a commit to today's build, under the load of clients
 # of both, and says which promises were kept.
-# Usage: eng/upgrade.sh [--delay-ms N] [--held|--patch|--patch-kill] FROM [COUNT]
+# Usage: eng/upgrade.sh [--delay-ms N] [--held|--faults|--patch|--patch-kill] FROM [COUNT]
 # COUNT is the number of rounds. Each reply of Redis is delayed by N ms, by default 2; 0 turns that off.
 # With --held, it only replaces an application's two silos while a client holds COUNT locks, by default 20,000. All
 # processes then share one core. FROM must be 0.6 or later, or "today" for a deployment within today's build.
+# With --faults, it stops, pauses and kills an application's silos of FROM and then of today's build, and runs for COUNT
+# seconds after each fault, by default 120. LOCKACTORS_FAULTS chooses faults, and LOCKACTORS_MASTERS=3 chooses Redlock.
 # With --patch, it restarts the COUNT masters of a quorum instead, by default 3, under 10,000 held locks. One silo is of
 # FROM, which may be "today", and one of today's build. --patch-kill also kills the silo that copies the leases.
 # Without one of these flags, it first runs eng/extensions.sh FROM.
@@ -37,12 +39,15 @@ if [[ ${1:-} == --held ]]; then
   kind=held count=20000 pin=(taskset -c 0)
   command -v taskset >/dev/null || give_up "taskset is not on PATH."
   shift
+elif [[ ${1:-} == --faults ]]; then
+  kind=faults count=120
+  shift
 elif [[ ${1:-} == --patch || ${1:-} == --patch-kill ]]; then
   kind=${1#--} count=3
   shift
 fi
 if (($# < 1 || $# > 2)) || [[ $1 == -* || ! $delay =~ ^[0-9]{1,4}$ ]]; then
-  echo "Usage: eng/upgrade.sh [--delay-ms N] [--held|--patch|--patch-kill] FROM [COUNT]," \
+  echo "Usage: eng/upgrade.sh [--delay-ms N] [--held|--faults|--patch|--patch-kill] FROM [COUNT]," \
     "where FROM is the commit or tag of a release" >&2
   exit 64
 fi

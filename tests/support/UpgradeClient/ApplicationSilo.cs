@@ -14,8 +14,9 @@ internal static class ApplicationSilo
 {
     /// <summary>Prints "ready", its warnings and the events of its store, and runs until SIGTERM.</summary>
     /// <param name="redis">The Redis of the membership table.</param>
+    /// <param name="role">The first argument of the program.</param>
     public static async Task RunAsync(
-        string redis, RedisLeaseOptions store, string clusterId, int port, int gatewayPort)
+        string redis, RedisLeaseOptions store, string clusterId, int port, int gatewayPort, string role)
     {
         using var host = new HostBuilder()
             .UseConsoleLifetime()
@@ -35,10 +36,25 @@ internal static class ApplicationSilo
                 .Configure<ClusterOptions>(
                     options => (options.ClusterId, options.ServiceId) = (clusterId, "lockactors"))
                 .ConfigureEndpoints(IPAddress.Loopback, port, gatewayPort)
-                .AddLockGrains(options => options.Limits = new LockLimits { MaxTtl = store.MaxTtl }))
+                .AddLockGrains(options => options.Limits = new LockLimits { MaxTtl = store.MaxTtl })
+                .UseStandbysIf(role != "silo"))
             .Build();
         await host.StartAsync();
+        if (role == "steady-silo")
+        {
+            await new SteadyLoad(host.Services.GetRequiredService<IGrainFactory>()).RunAsync();
+        }
+
         Console.WriteLine("ready");
         await host.WaitForShutdownAsync();
+    }
+
+    /// <summary>Releases before 0.9 lack the method.</summary>
+    private static void UseStandbysIf(this ISiloBuilder grains, bool isWanted)
+    {
+        if (isWanted)
+        {
+            grains.GetType().GetMethod("UseStandbys")?.Invoke(grains, null);
+        }
     }
 }

@@ -1,6 +1,7 @@
 using System.Reflection;
 using LockActors.Client.Http;
 using LockActors.Client.Orleans;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Orleans.Configuration;
@@ -13,9 +14,11 @@ internal sealed class Connection(ILockService service, IHost? host = null) : IAs
 {
     public ILockService Service => service;
 
+    public IGrainFactory Grains => (IGrainFactory)host!.Services.GetService(typeof(IClusterClient))!;
+
     public static Connection OverHttp(Uri server) => new(new HttpLockService(server));
 
-    public static async Task<Connection> OverOrleansAsync(string membership, string clusterId)
+    public static async Task<Connection> OverOrleansAsync(string membership, string clusterId, bool hasDefaults = false)
     {
         var host = new HostBuilder()
             .ConfigureLogging(static logging => logging.SetMinimumLevel(LogLevel.Error))
@@ -26,6 +29,13 @@ internal sealed class Connection(ILockService service, IHost? host = null) : IAs
                     static serializer => serializer.AddAssembly(Assembly.Load("LockActors.Contracts")));
                 client.Configure<ClusterOptions>(
                     options => (options.ClusterId, options.ServiceId) = (clusterId, "lockactors"));
+                if (hasDefaults)
+                {
+                    client.Services.AddLogging(static logging => logging.AddFilter("LockActors", LogLevel.Information)
+                        .AddSimpleConsole(static log => (log.SingleLine, log.TimestampFormat) = (true, "mm:ss.f ")));
+                    return;
+                }
+
                 client.Configure<GatewayOptions>(
                     static options => options.GatewayListRefreshPeriod = TimeSpan.FromSeconds(2));
                 client.Configure<ClientMessagingOptions>(static options => options.CancelRequestOnTimeout = true);

@@ -8,9 +8,11 @@ using LockActors.UpgradeClient;
 // replaced, from the first line that it reads to the line "end". After "go saving" it also saves locks, and each line
 // in between makes it resume released ones. It is compiled against releases too, so it uses only what they have.
 // silo REDIS CLUSTER-ID PORT GATEWAY-PORT [MASTERS YOUNG-MASTERS MAX-TTL]: an application's silo.
+// standby-silo, with the same arguments: one that uses standbys if its release has them, as steady-silo does.
 // hold REDIS CLUSTER-ID LOCKS | busy REDIS CLUSTER-ID LOCKS LONG-TTL: a client of it.
+// steady REDIS CLUSTER-ID | steady-silo, with the arguments of silo: a plain client or a silo with a steady load.
 #if SAVED_LOCKS
-if (args[0] == "silo")
+if (args[0] is "silo" or "standby-silo" or "steady-silo")
 {
     var store = args is [_, _, _, _, _, var masters, var young, var maxTtl]
         ? new RedisLeaseOptions
@@ -20,7 +22,14 @@ if (args[0] == "silo")
             MaxTtl = Duration(maxTtl),
         }
         : new RedisLeaseOptions { Masters = [args[1]] };
-    await ApplicationSilo.RunAsync(args[1], store, args[2], Number(args[3]), Number(args[4]));
+    await ApplicationSilo.RunAsync(args[1], store, args[2], Number(args[3]), Number(args[4]), role: args[0]);
+    return;
+}
+
+if (args[0] == "steady")
+{
+    await using var cluster = await Connection.OverOrleansAsync(args[1], args[2], hasDefaults: true);
+    await new SteadyLoad(cluster.Grains).RunAsync();
     return;
 }
 
