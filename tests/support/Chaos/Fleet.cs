@@ -13,7 +13,7 @@ internal sealed class Fleet : IDisposable
     public const string Drain = "drain a silo";
 
     private static readonly string[] OrleansDefaults =
-        ["--Silo:ProbeTimeout", "5s", "--Silo:TableRefresh", "1m", "--Silo:Directory", "local", "--Silo:Standby", "true"];
+        ["--Silo:ProbeTimeout", "5s", "--Silo:TableRefresh", "1m", "--Silo:Directory", "local"];
 
     private readonly string _clusterId = $"chaos-{Guid.NewGuid():N}";
 
@@ -27,6 +27,7 @@ internal sealed class Fleet : IDisposable
             "--cluster-id", _clusterId, "--clustering", "redis", "--cluster-redis", membership.EndPoint,
             .. isHealthy ? HealthyRun.SiloArguments : ["--Limits:MaxTtl", $"{maxTtl}"],
             .. setup == Setup.Defaults ? OrleansDefaults : [],
+            "--Silo:Standby", $"{setup == Setup.Defaults}",
         ];
         string[] flags = isHealthy ? [HealthyRun.Flag] : [];
         for (var i = 0; i < 2; i++)
