@@ -93,8 +93,9 @@ public sealed partial class LockActor
         _table.ScheduleEviction(this, due > soonest ? due : soonest);
     }
 
-    /// <summary>Restores the migration state of the key's previous actor. If the call of a standby has come first, the
-    /// state is dropped, as if it had been lost on its way.</summary>
+    /// <summary>Restores the migration state of the key's previous actor. A standby's call or a batched renewal does
+    /// not wait for the grain's activation. If one has come first, the state is dropped, as if it had been lost.
+    /// </summary>
     internal void TakeOver(LeftKey left)
     {
         lock (_turn)

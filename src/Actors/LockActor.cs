@@ -165,7 +165,8 @@ public sealed partial class LockActor : IDeadlineOwner
             }
 
             var now = Now();
-            _machine.MayBeStale = _machine.WasLeaseWrittenBefore(_table.SilentUntil);
+            _machine.MayBeStale = _machine.WasLeaseWrittenBefore(
+                _table.IsResuming?.Invoke(now.Monotonic) == true ? TimeSpan.MaxValue : _table.SilentUntil);
             _machine.MayHaveSuccessor = _table.IsLeaving || _machine.MayBeStale;
             _machine.IsStandby = _activation is { IsStandby: true };
             _recorder.ChargeWaits(_table, Key, _machine, now);

@@ -87,7 +87,7 @@ internal abstract class LockGrainBase : IGrainBase, ILockGrain, ILockWaitsGrain
         }
 
         var reply = resume is null ? await Actor.RenewAsync(lease, ttl) : await Actor.ResumeAsync(resume);
-        return GrainMessageMapper.Of(reply, _silo.Time);
+        return GrainMessageMapper.Of(reply, _silo.Time, _silo.RenewalAddress);
     }
 
     [Obsolete("Use RenewAsync.")]

@@ -32,7 +32,7 @@ internal sealed class LockRenewalGrain(IGrainContext context, LockGrainServices 
 
     public IGrainContext GrainContext { get; } = context;
 
-    /// <summary>Set if the batch is for this silo's standby service, so that no renewal goes to a lock grain.</summary>
+    /// <summary>Null unless this is a part of the <see cref="SiloStandbyGrain"/>.</summary>
     public StandbyActors? Standby { get; init; }
 
     public async ValueTask<RenewResult[]> RenewManyAsync(RenewCall[] calls)
@@ -57,19 +57,24 @@ internal sealed class LockRenewalGrain(IGrainContext context, LockGrainServices 
     /// <summary>Renews one lease. A failure affects only its own result.</summary>
     private async Task<RenewResult> RenewAsync(RenewCall call)
     {
+        var standby = call.IsForStandby ? Standby : null;
         try
         {
             // An actor on this silo is called directly, unless the call filters have a context to judge.
             if (call.Context is null && !services.IsSuperseded && LockKey.TryParse(call.Key, out var key, out _)
                 && services.Table.Limits.CheckRenewal(call.Ttl) is null
-                && (Standby?.Get(key) ?? services.Table.Find(key)) is { } actor)
+                && (standby?.Get(key) ?? services.Table.Find(key)) is { } actor)
             {
-                return GrainMessageMapper.Of(
-                    await actor.RenewAsync(LeaseId.FromBits(call.LeaseId), call.Ttl), services.Time);
+                var reply = await actor.RenewAsync(LeaseId.FromBits(call.LeaseId), call.Ttl);
+                var hasMigrated = reply.Outcome == RenewOutcome.Unavailable && actor.IsOver;
+                if (!hasMigrated)
+                {
+                    return GrainMessageMapper.Of(reply, services.Time, services.RenewalAddress);
+                }
             }
 
             ContextEntries.Add(call.Context);
-            var grain = Standby?.GrainOf(call.Key) ?? services.Locks.Of(call.Key);
+            var grain = standby?.GrainOf(call.Key) ?? services.Locks.Of(call.Key);
             return await grain.RenewAsync(call.LeaseId, call.Ttl);
         }
         catch (Exception error)

@@ -102,6 +102,10 @@ internal sealed class ActorTable : IDisposable
     /// <summary>Until when standbys may have renewed or released the leases of this silo.</summary>
     public TimeSpan SilentUntil { get; private set; } = TimeSpan.MinValue;
 
+    /// <summary>Whether the silo has just been paused at a given time, and may have been silent. Default: null, never.
+    /// </summary>
+    public Func<TimeSpan, bool>? IsResuming { get; init; }
+
     /// <summary>Whether the actors leave gaps for other processes.</summary>
     public bool TakesTurns { get; init; }
 

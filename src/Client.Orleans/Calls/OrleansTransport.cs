@@ -86,7 +86,7 @@ internal sealed class OrleansTransport : IDisposable
     /// <summary>Returns the deadlock detection interface of a lock's grain or standby.</summary>
     public ILockWaitsGrain WaitsOf(ILockGrain grain, LockKey key) =>
         grain is GrainReference { GrainId: var id } && id.Type == LockGrainTypes.StandbyType
-            ? _grains.GetGrain<ILockWaitsGrain>(id)
+            ? _router!.References.Get<ILockWaitsGrain>(id)
             : _grains.GetGrain<ILockWaitsGrain>(key.Value);
 
     /// <summary>Returns the router of this process; null if the cluster has no standbys.</summary>

@@ -31,6 +31,11 @@ internal sealed class OrleansCallerContext(ExecutionContext flow) : ICallerConte
     /// <summary>Until when the lease stays out of batches, because the filters need more than its entries.</summary>
     public TimeSpan RenewsAloneUntil { get; set; } = TimeSpan.MinValue;
 
+    public string? Silo { get; set; }
+
+    /// <summary>The context of the lock whose call is being made; null outside <see cref="Run"/>.</summary>
+    public static OrleansCallerContext? Current => Running.Value;
+
     /// <summary>The application's entries in the caller's request context; null if there are none.</summary>
     public Dictionary<string, object>? Entries { get; } = ContextEntries.Capture();
 

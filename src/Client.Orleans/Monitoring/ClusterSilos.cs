@@ -107,8 +107,9 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
 
     private bool? IsLockHost(SiloAddress silo) => Manifests?.Current.IsLockHost(silo);
 
-    private Task<T> RouteAsync<T>(Func<StandbyView?, Task<T>> send) =>
-        Router?.CallAsync(static (view, send) => send(view), send).AsTask() ?? send(null);
+    private Task<T> RouteAsync<T>(Func<StandbyView?, Task<T>> send) => Router is { HasStandbys: true } router
+        ? router.CallAsync(static (view, send) => send(view), send).AsTask()
+        : send(null);
 
     private Task<MembershipEntry[]> ReadMembersAsync(CancellationToken cancellationToken) => CallManagementAsync(
         static management => management.GetDetailedHosts(), static members => members, cancellationToken);

@@ -69,7 +69,9 @@ public sealed partial class OrleansLockMonitor(IGrainFactory grains, TimeProvide
         {
             var grain = grains.GetGrain<ILockGrain>(key.Value);
             var call = LockCall.Of(static (grain, _) => grain.ActivityAsync(), 0);
-            var answer = LockRouter.Of(grain)?.CallAsync(grain, key, call).AsTask() ?? grain.ActivityAsync().AsTask();
+            var answer = LockRouter.Of(grain) is { HasStandbys: true } router
+                ? router.CallAsync(grain, key, call).AsTask()
+                : grain.ActivityAsync().AsTask();
             var bytes = await answer.Observed().WaitAsync(cancellationToken).ConfigureAwait(false);
             return JsonSerializer.Deserialize(bytes, MonitorJson.Default.LockActivity)!;
         }

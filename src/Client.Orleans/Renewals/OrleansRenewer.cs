@@ -38,6 +38,7 @@ internal sealed class OrleansRenewer(OrleansTransport transport, TimeProvider ti
         var sent = time.Monotonic();
         var (result, cause) = await transport.CallAsync(
             LockCall.Of(_routes.SendAsync, renewal), renewal.Key, cancellationToken);
+        OrleansCallerContext.Current?.Silo = result?.Silo;
         return result is null ? new(RenewOutcome.Unavailable, Cause: cause) : Read(result, sent);
     }
 
@@ -61,7 +62,7 @@ internal sealed class OrleansRenewer(OrleansTransport transport, TimeProvider ti
         {
             results = calls.Length == 0
                 ? []
-                : await (isShared ? EmptyCallContext.Run(_routes.SendBatchAsync, calls) : _routes.SendBatchAsync(calls))
+                : await (isShared ? SendSharedAsync(calls, renewals[0].Context?.Silo) : _routes.SendBatchAsync(calls))
                     .Observed().WaitAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
@@ -90,6 +91,9 @@ internal sealed class OrleansRenewer(OrleansTransport transport, TimeProvider ti
     private static RenewReply Unavailable(Exception error) =>
         new(RenewOutcome.Unavailable, Cause: GrainCallErrors.CauseOf(error));
 
+    private Task<RenewResult[]?> SendSharedAsync(RenewCall[] calls, string? silo) =>
+        EmptyCallContext.Run(batch => _routes.SendBatchAsync(batch, silo), calls);
+
     /// <summary>Reads a lease's result, or renews it alone. A failure affects only its own reply.</summary>
     /// <param name="result">Null if the lease was not in the batch, or the whole batch was rejected.</param>
     private async Task<RenewReply> FinishAsync(LeaseRenewal renewal, RenewResult? result, TimeSpan sent)
@@ -97,6 +101,7 @@ internal sealed class OrleansRenewer(OrleansTransport transport, TimeProvider ti
         var context = ContextOf(renewal);
         if (result is { WasFiltered: false })
         {
+            context?.Silo = result.Silo ?? context.Silo;
             context?.NoteAttempt(hasFailed: result.Outcome == RenewOutcome.Unavailable);
             return Read(result, sent);
         }
@@ -136,9 +141,7 @@ internal sealed class OrleansRenewer(OrleansTransport transport, TimeProvider ti
     /// holder's entry has failed the batch, which must not multiply the messages of all holders.</summary>
     private async Task CheckBatchesAsync()
     {
-        if (MaxRenewals > 1
-            && await EmptyCallContext.Run(_routes.SendBatchAsync, Array.Empty<RenewCall>())
-                .ConfigureAwait(false) is null)
+        if (MaxRenewals > 1 && await SendSharedAsync([], silo: null).ConfigureAwait(false) is null)
         {
             _batches.IsMissing();
         }

@@ -5,6 +5,7 @@ namespace LockActors.Client.Orleans;
 
 /// <summary>Steers renewals around a gateway that hangs or sheds load. Orleans sends all messages for one grain through
 /// the same gateway, so the only way to another gateway is another grain: one of several renewal grains.</summary>
+/// <remarks>The <see cref="LockRouter"/> avoids only a silent gateway, and only in a cluster with standbys.</remarks>
 internal sealed class RenewalRoutes(OrleansTransport transport, TimeProvider time)
 {
     private const int RenewalGrains = 16;
@@ -51,8 +52,9 @@ internal sealed class RenewalRoutes(OrleansTransport transport, TimeProvider tim
     }
 
     /// <summary>Calls a renewal grain in the current context. Only an outage is thrown.</summary>
+    /// <param name="silo">The silo that probably serves the locks.</param>
     /// <returns>Null if the cluster has no such grain, or if a call filter may have rejected the call.</returns>
-    public async Task<RenewResult[]?> SendBatchAsync(RenewCall[] calls)
+    public async Task<RenewResult[]?> SendBatchAsync(RenewCall[] calls, string? silo = null)
     {
         var number = Choose();
         ILockRenewalGrain? grain = null;
@@ -60,7 +62,7 @@ internal sealed class RenewalRoutes(OrleansTransport transport, TimeProvider tim
         {
             grain = transport.RenewalGrain(number);
             return transport.RouterOf(grain) is { } router
-                ? await SendRoutedAsync(router, grain, calls).ConfigureAwait(false)
+                ? await router.RenewManyAsync(grain, calls, silo).ConfigureAwait(false)
                 : await grain.RenewManyAsync(calls).ConfigureAwait(false);
         }
         catch (ArgumentException) when (grain is null)
@@ -87,21 +89,6 @@ internal sealed class RenewalRoutes(OrleansTransport transport, TimeProvider tim
         Context = entries,
         ValidFor = renewal.ValidUntil - now,
     };
-
-    private static async Task<RenewResult[]> SendRoutedAsync(
-        LockRouter router, ILockRenewalGrain grain, RenewCall[] calls)
-    {
-        var results = await router.CallAsync(
-                (view, calls) => view?.RenewManyAsync(calls) ?? grain.RenewManyAsync(calls).AsTask(), calls)
-            .ConfigureAwait(false);
-        if (Array.Exists(results, static result => result is { Outcome: RenewOutcome.Unavailable, WasFiltered: false }))
-        {
-            // A batch is answered in time even if the silo of a lock is silent.
-            _ = router.SurveyAsync();
-        }
-
-        return results;
-    }
 
     /// <summary>Chooses at random, so that a retry probably misses a gateway that hangs.</summary>
     private int Choose()

@@ -1,5 +1,4 @@
 using LockActors.Contracts;
-using Orleans.Runtime.Placement;
 
 namespace LockActors.Client.Orleans;
 
@@ -7,21 +6,16 @@ namespace LockActors.Client.Orleans;
 /// <remarks>An Orleans client chooses a call's gateway by its <em>bucket</em>, the hash code of the grain id modulo
 /// <c>ClientSenderBuckets</c>. A standby must keep the lock's key for the call filters, so its id gets another hash
 /// code instead. That code also depends on the target, because silos cache where they have placed each id.</remarks>
-/// <param name="buckets">The number of buckets; 1 on a silo, which needs no gateway.</param>
-internal sealed class GatewayRoute(IGrainFactory grains, int bucket, int buckets)
+/// <param name="buckets">The number of buckets; 1 on a silo with its own standby service.</param>
+internal sealed class GatewayRoute(StandbyReferences grains, int bucket, int buckets)
 {
-    /// <summary>The standby service of the gateway's own silo. Its key is also valid for a renewal grain.</summary>
+    /// <summary>The standby service of the gateway's own silo.</summary>
     public ISiloStandbyGrain Entry =>
-        field ??= grains.GetGrain<ISiloStandbyGrain>(IdOf(LockGrainTypes.SiloStandbyType, "0", silo: null));
+        field ??= grains.Get<ISiloStandbyGrain>(IdOf(LockGrainTypes.SiloStandbyType, "0", silo: null));
 
-    /// <summary>Returns a standby grain on a silo. Use it in an async method, because it sets the placement hint.
-    /// </summary>
+    /// <inheritdoc cref="StandbyReferences.GetOn"/>
     public T GrainOn<T>(SiloAddress silo, GrainType type, string key)
-        where T : IAddressable
-    {
-        RequestContext.Set(IPlacementDirector.PlacementHintKey, silo);
-        return grains.GetGrain<T>(IdOf(type, key, silo));
-    }
+        where T : IAddressable => grains.GetOn<T>(silo, IdOf(type, key, silo));
 
     private GrainId IdOf(GrainType type, string key, SiloAddress? silo)
     {

@@ -4,7 +4,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
-using Orleans.Metadata;
 
 namespace LockActors.Client.Orleans;
 
@@ -27,24 +26,28 @@ internal sealed class LockRouter
     private static readonly TimeProvider Time = TimeProvider.System;
 
     private readonly Lock _gate = new();
-    private readonly IClusterManifestProvider? _manifests;
-    private readonly bool _isSilo;
+    private readonly StandbySupport _support;
+    private readonly IGrainContextAccessor? _contexts;
+    private readonly SiloRenewals _renewals;
     private readonly SilenceSurvey _survey;
     private readonly ILogger? _log;
     private volatile StandbyView? _view;
-    private Support? _support;
     private TaskCompletionSource? _nextSurvey;
     private bool _isSurveying;
 
     private LockRouter(IServiceProvider services)
     {
-        _manifests = services.GetService<IClusterManifestProvider>();
-        _isSilo = services.GetService<ILocalSiloDetails>() is not null;
+        References = new(services);
+        _support = new(services);
+        _contexts = services.GetService<IGrainContextAccessor>();
         _log = services.GetService<ILoggerFactory>()?.CreateLogger("LockActors.Client.Orleans");
-        var buckets = _isSilo
+
+        // Other silos vary their routes as clients do, because the service that they reach may be on the silent silo.
+        var buckets = services.GetService<ILocalSilo>() is not null
             ? 1
             : services.GetRequiredService<IOptions<ClientMessagingOptions>>().Value.ClientSenderBuckets;
-        _survey = new(services.GetRequiredService<IGrainFactory>(), buckets, Time);
+        _survey = new(References, buckets, Time);
+        _renewals = new(References, Time);
     }
 
     /// <summary>Raised when calls take another way, so that waiters can queue there at once.</summary>
@@ -53,22 +56,9 @@ internal sealed class LockRouter
     /// <summary>Null while calls go to their grains.</summary>
     public StandbyView? View => _view;
 
-    /// <summary>Whether every silo can be a standby. A client learns of further silos up to a minute late, so it does
-    /// not count them.</summary>
-    public bool HasStandbys
-    {
-        get
-        {
-            if (_manifests?.Current is { } manifest && _support?.Manifest != manifest)
-            {
-                // A client's manifest also lists the client itself.
-                var silos = manifest.Silos.Keys.Where(static silo => !silo.IsClient).ToList();
-                _support = new(manifest, silos.Count > (_isSilo ? 1 : 0) && silos.TrueForAll(manifest.IsStandby));
-            }
+    public StandbyReferences References { get; }
 
-            return (_support?.HasStandbys == true && !_survey.BacksOff) || _view is not null;
-        }
-    }
+    public bool HasStandbys => (_support.IsClusterWide && References.IsSupported && !_survey.BacksOff) || _view != null;
 
     /// <summary>The router of the Orleans client or silo that has created a reference; null for a test's own.</summary>
     public static LockRouter? Of(IAddressable grain) => GrainReferenceServices.Of(grain) is { } services
@@ -77,11 +67,28 @@ internal sealed class LockRouter
 
     /// <summary>Calls a lock's grain or its standby.</summary>
     public ValueTask<T> CallAsync<TState, T>(ILockGrain grain, LockKey key, LockCall<TState, T> call) => CallAsync(
-        static (view, it) => view?.CallAsync(it.key, it.call.Send, it.call.State)
+        static (view, it) => view?.CallAsync(it.key, it.call, it.caller)
             ?? it.call.Send(it.grain, it.call.State).AsTask(),
-        (grain, key, call),
+        (grain, key, call, caller: new CallingGrain(_contexts?.GrainContext)),
         call.MayRunTwice,
         static (it, late) => it.call.OnRepeated?.Invoke(it.call.State, late));
+
+    /// <summary>Sends a batch of renewals to the silo of its locks, or to their standbys.</summary>
+    /// <param name="grain">The renewal grain that forwards them otherwise.</param>
+    /// <param name="silo">The silo that has last renewed them; null if it is unknown.</param>
+    public async Task<RenewResult[]> RenewManyAsync(ILockRenewalGrain grain, RenewCall[] calls, string? silo)
+    {
+        var results = await CallAsync(
+                (view, calls) => view?.RenewManyAsync(calls, silo) ?? _renewals.SendAsync(grain, calls, silo), calls)
+            .ConfigureAwait(false);
+        if (Array.Exists(results, static result => result is { Outcome: RenewOutcome.Unavailable, WasFiltered: false }))
+        {
+            // A batch is answered in time even if the silo of a lock is silent.
+            _ = SurveyAsync();
+        }
+
+        return results;
+    }
 
     /// <summary>Makes a call, and repeats it if the way changes while it is unanswered.</summary>
     /// <param name="send">Sends the call through a view, or without one to its grain.</param>
@@ -192,6 +199,4 @@ internal sealed class LockRouter
                 view.Silent is [] ? "a gateway" : string.Join(", ", view.Silent.Select(static one => $"silo {one}")));
         }
     }
-
-    private sealed record Support(ClusterManifest Manifest, bool HasStandbys);
 }

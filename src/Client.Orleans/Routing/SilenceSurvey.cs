@@ -5,7 +5,7 @@ namespace LockActors.Client.Orleans;
 /// <summary>Finds a gateway that answers, and asks its silo which silos are silent. One survey runs at a time.
 /// </summary>
 /// <param name="buckets">See <see cref="GatewayRoute"/>.</param>
-internal sealed class SilenceSurvey(IGrainFactory grains, int buckets, TimeProvider time)
+internal sealed class SilenceSurvey(StandbyReferences grains, int buckets, TimeProvider time)
 {
     /// <summary>How many random routes are tried. With two of three gateways silent, all fail once in 650 surveys.
     /// </summary>
@@ -23,6 +23,7 @@ internal sealed class SilenceSurvey(IGrainFactory grains, int buckets, TimeProvi
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan LongestBackoff = TimeSpan.FromSeconds(16);
 
+    private readonly SlowAnswers _slowAnswers = new(time);
     private List<SilenceProbe> _silentRoutes = [];
     private TimeSpan _timeout = Timeout;
     private TimeSpan _backoff = FirstBackoff;
@@ -65,7 +66,7 @@ internal sealed class SilenceSurvey(IGrainFactory grains, int buckets, TimeProvi
         await Task.WhenAll([asking, choosing, .. probes.Select(probe => probe.CheckAsync(() => PingAsync(route)))])
             .ConfigureAwait(false);
         var chosen = await choosing.ConfigureAwait(false);
-        var silentRoutes = probes.FindAll(static probe => probe.IsSilent);
+        var silentRoutes = probes.FindAll(static probe => probe is { IsSilent: true, HasAnswered: false });
         var view = await asking.ConfigureAwait(false) switch
         {
             null => throw new NotSupportedException("The cluster has no standbys now."),
@@ -73,6 +74,12 @@ internal sealed class SilenceSurvey(IGrainFactory grains, int buckets, TimeProvi
             var silos when current?.Route == chosen && current.Silent.SequenceEqual(silos) => current,
             var silos => new StandbyView(chosen, silos),
         };
+        if (current is null && view is not null)
+        {
+            // Call filters do not see the probes, but may reject this call, which every key needs.
+            await chosen.Entry.LocateAsync([]).ConfigureAwait(false);
+        }
+
         return (view, silentRoutes);
     }
 
@@ -86,7 +93,7 @@ internal sealed class SilenceSurvey(IGrainFactory grains, int buckets, TimeProvi
             return answering;
         }
 
-        var probe = new SilenceProbe(_ => PingAsync(current), time);
+        var probe = new SilenceProbe(_ => PingAsync(current), time, _slowAnswers);
         await probe.CheckAsync(() => PingAsync(answering)).ConfigureAwait(false);
         return probe.IsSilent ? answering : current;
     }
@@ -114,7 +121,7 @@ internal sealed class SilenceSurvey(IGrainFactory grains, int buckets, TimeProvi
             if (answer.IsCompletedSuccessfully)
             {
                 var probes = pings.FindAll(static ping => !ping.Answer.IsCompletedSuccessfully)
-                    .ConvertAll(ping => new SilenceProbe(_ => PingAsync(ping.Route), time));
+                    .ConvertAll(ping => new SilenceProbe(_ => PingAsync(ping.Route), time, _slowAnswers));
                 return (pings.Find(ping => ping.Answer == answer).Route, probes);
             }
         }

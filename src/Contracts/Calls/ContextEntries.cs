@@ -4,10 +4,13 @@ namespace LockActors.Contracts;
 /// </summary>
 internal static class ContextEntries
 {
+    /// <summary>The value of <c>IPlacementDirector.PlacementHintKey</c>, which this package cannot name.</summary>
+    public const string PlacementHint = "PlacementHintKey";
+
     /// <summary>The entries that describe a single call instead of its caller: the trace, Orleans' placement hint, its
     /// id for call chain reentrancy, and a resume.</summary>
     private static readonly string[] OfOneCall =
-        ["traceparent", "tracestate", "PlacementHintKey", "#CCR", ResumeEncoding.Entry];
+        ["traceparent", "tracestate", PlacementHint, "#CCR", ResumeEncoding.Entry];
 
     /// <summary>Returns the application's entries in the current request context; null if there are none.</summary>
     public static Dictionary<string, object>? Capture()

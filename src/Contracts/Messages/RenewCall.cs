@@ -26,4 +26,8 @@ public readonly record struct RenewCall
     /// null for a first attempt, and from clients before 0.8.</summary>
     [Id(4)]
     internal TimeSpan? ValidFor { get; init; }
+
+    /// <summary>Whether the receiving silo serves the lock itself, as a standby if it lacks the grain.</summary>
+    [Id(5)]
+    internal bool IsForStandby { get; init; }
 }

@@ -35,4 +35,9 @@ public sealed record RenewResult
     /// </summary>
     [Id(6)]
     internal bool WasFiltered { get; init; }
+
+    /// <summary>The address of the silo that serves the lock, to which further batches can go directly. It is null from
+    /// a single silo, one without standbys, and one before 0.9.</summary>
+    [Id(7)]
+    internal string? Silo { get; init; }
 }

@@ -4,25 +4,24 @@ namespace LockActors.Contracts;
 /// <remarks>A ping waits for no store. It is overdue only after several pings of another target have been answered, so
 /// a pause or an overload of this process makes no target silent.</remarks>
 /// <param name="ping">Gets whether the target counts as silent.</param>
-internal sealed class SilenceProbe(Func<bool, Task> ping, TimeProvider time)
+/// <param name="slowAnswers">Shared by short-lived probes. Default: the probe's own.</param>
+internal sealed class SilenceProbe(Func<bool, Task> ping, TimeProvider time, SlowAnswers? slowAnswers = null)
 {
     public const int Steps = 6;
 
     public static readonly TimeSpan Step = TimeSpan.FromMilliseconds(100);
 
+    private readonly SlowAnswers _slowAnswers = slowAnswers ?? new(time);
     private Task<bool>? _ping;
-    private TimeSpan _lastDuration;
 
     /// <summary>Whether the last ping tells the target of its silence. It must know of that before callers return.
     /// </summary>
     private bool _reportsSilence;
 
-    /// <summary>The shorter of the last two pings' durations. After a pause, only one of them is long.</summary>
-    private TimeSpan _slowness;
-
     public bool IsSilent { get; private set; }
 
-    private bool HasAnswered => _ping is { IsCompletedSuccessfully: true, Result: true };
+    /// <summary>Whether the last ping has been answered, also if that was too late.</summary>
+    public bool HasAnswered => _ping is { IsCompletedSuccessfully: true, Result: true };
 
     /// <summary>Updates <see cref="IsSilent"/>. It does not wait for a target that is silent already.</summary>
     /// <param name="pingOther">Pings a target that is known to answer.</param>
@@ -36,7 +35,7 @@ internal sealed class SilenceProbe(Func<bool, Task> ping, TimeProvider time)
             return;
         }
 
-        var steps = Steps + (int)(2 * _slowness / Step);
+        var steps = Steps + (int)(2 * _slowAnswers.Delay / Step);
         do
         {
             PingUnlessPending();
@@ -68,9 +67,7 @@ internal sealed class SilenceProbe(Func<bool, Task> ping, TimeProvider time)
             return !GrainCallErrors.IsSilence(error);
         }
 
-        var duration = time.Monotonic() - sent;
-        _slowness = duration < _lastDuration ? duration : _lastDuration;
-        _lastDuration = duration;
+        _slowAnswers.Add(sent);
         return true;
     }
 }

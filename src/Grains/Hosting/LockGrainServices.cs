@@ -50,9 +50,14 @@ internal sealed class LockGrainServices : IDisposable
                 : TimeSpan.Zero,
         };
         monitor.Contention.Tenants.Add(services.GetService<TenantPrefixes>()?.All ?? []);
+        var pauses = options.Value.Store.IsDurable && StandbyOptions.AreEnabled(services)
+            ? services.GetService<PauseWatch>()
+            : null;
+        RenewalAddress = pauses is null ? null : silo.SiloAddress.ToParsableString();
         Table = new ActorTable(options.Value.Limits, options.Value.Store, options.Value.IdleAfter, time, monitor)
         {
             GrantGuard = options.Value.Store.IsDurable ? services.GetService<SiloPauseGuard>() : _watch,
+            IsResuming = pauses is null ? null : now => pauses.IsResuming(now) && OtherSilos().Count > 0,
             LongHeld = options.Value.LongHeld,
             MaxRecurringKeys = options.Value.MaxRecurringKeys,
             RecordsHolders = options.Value.Store.CanRecordHolders(),
@@ -66,6 +71,9 @@ internal sealed class LockGrainServices : IDisposable
 
     /// <summary>The lock actors of this silo.</summary>
     public ActorTable Table { get; }
+
+    /// <inheritdoc cref="RenewResult.Silo"/>
+    public string? RenewalAddress => field is not null && _membership.CurrentSnapshot.Members.Count > 1 ? field : null;
 
     public TimeProvider Time => Table.Time;
 

@@ -33,6 +33,7 @@ public static class LockGrainSiloBuilderExtensions
         UnusedStoreWarning.AddTo(builder.Services);
         MembershipWatch.AddTo(builder.Services);
         SiloSettingsMismatchCheck.AddTo(builder.Services);
+        StandbyGrainClasses.AddTo(builder.Services);
         builder.Services.TryAddSingleton<LockGrainServices>();
         builder.Services.TryAddSingleton<SiloPauseGuard>();
         builder.Services.TryAddSingleton<LocalSilo>();

@@ -53,13 +53,12 @@ public sealed class LockGrainsBuilder : ISiloBuilder
         return this;
     }
 
-    /// <summary>Lets other silos serve a key from the lease store while its grain cannot be reached, without waiting
-    /// for Orleans to declare a silo dead. It applies once every silo of the cluster calls it.</summary>
-    /// <remarks>Call filters see another grain type at a standby, so they must select lock calls by their interface.
-    /// </remarks>
-    public LockGrainsBuilder UseStandbys()
+    /// <summary>Turns off standbys, which serve a key from the lease store while its grain cannot be reached. The locks
+    /// of a silo that hangs or crashes are then unavailable until Orleans has declared it dead. One silo that calls it
+    /// turns them off for the cluster.</summary>
+    public LockGrainsBuilder DisableStandbys()
     {
-        StandbyGrainClasses.AddTo(Services);
+        Services.Configure<StandbyOptions>(static options => options.IsEnabled = false);
         return this;
     }
 

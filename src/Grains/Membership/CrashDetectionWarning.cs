@@ -3,8 +3,8 @@ using Microsoft.Extensions.Options;
 
 namespace LockActors.Grains;
 
-/// <summary>Logs at startup if the cluster is slow to recover from a crashed silo, whose locks are unavailable until
-/// then. It is a warning only if leases with the default TTL can expire in that time.</summary>
+/// <summary>Logs at startup if a cluster without standbys is slow to recover from a crashed silo, whose locks are
+/// unavailable until then. It is a warning only if leases with the default TTL can expire in that time.</summary>
 internal sealed class CrashDetectionWarning(
     IOptions<LockGrainOptions> options, IServiceProvider services, ILoggerFactory logs) : IConfigurationValidator
 {
@@ -15,7 +15,7 @@ internal sealed class CrashDetectionWarning(
 
     public void ValidateConfiguration()
     {
-        if (options.Value.Store is not { IsDurable: true })
+        if (options.Value.Store is not { IsDurable: true } || StandbyOptions.AreEnabled(services))
         {
             return;
         }

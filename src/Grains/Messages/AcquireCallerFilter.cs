@@ -33,6 +33,8 @@ internal sealed class AcquireCallerFilter : IIncomingGrainCallFilter
             }
         }
 
-        return context.Invoke();
+        return context.Grain is IStandIn standIn
+            ? context.TargetContext.ActivationServices.GetRequiredService<StandInFilter>().InvokeAsync(context, standIn)
+            : context.Invoke();
     }
 }

@@ -78,8 +78,9 @@ internal static class GrainMessageMapper
         Message = reply.Violation?.Message ?? reply.Cause,
     };
 
-    public static RenewResult Of(in RenewReply reply, TimeProvider time) => new()
+    public static RenewResult Of(in RenewReply reply, TimeProvider time, string? silo = null) => new()
     {
+        Silo = silo,
         Outcome = reply.Outcome,
         ValidFor = reply.Outcome == RenewOutcome.Renewed ? Left(reply.CountedFrom, reply.ValidFor, time) : default,
         MayKeep = reply.MayKeep,

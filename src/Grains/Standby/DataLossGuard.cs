@@ -30,8 +30,12 @@ internal sealed class DataLossGuard(IServiceProvider services) : ILifecycleParti
 
     private Task StartAsync(CancellationToken cancellationToken)
     {
-        _options = services.GetRequiredService<IOptions<LockGrainOptions>>().Value;
-        _options.Store.MayHaveForgotten += OnDataLoss;
+        if (StandbyOptions.AreEnabled(services))
+        {
+            _options = services.GetRequiredService<IOptions<LockGrainOptions>>().Value;
+            _options.Store.MayHaveForgotten += OnDataLoss;
+        }
+
         return Task.CompletedTask;
     }
 

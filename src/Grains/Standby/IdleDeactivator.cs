@@ -1,21 +1,21 @@
 namespace LockActors.Grains;
 
 /// <summary>Deactivates a grain soon after its last call. Orleans' own collection takes at least a minute.</summary>
-internal sealed class IdleDeactivator(IGrainBase grain)
+/// <remarks>It uses no grain timer, whose ticks would pass the application's call filters.</remarks>
+internal sealed class IdleDeactivator(IGrainContext grain) : IDisposable
 {
-    private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(10);
+    /// <summary>Longer than the interval of renewals with the default TTL.</summary>
+    private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(15);
 
-    private IGrainTimer? _timer;
+    private static readonly DeactivationReason Idle = new(DeactivationReasonCode.ActivationIdle, "It has no calls.");
 
-    public void OnCall()
-    {
-        _timer ??= grain.RegisterGrainTimer(DeactivateAsync, new(IdleTime, Timeout.InfiniteTimeSpan));
-        _timer.Change(IdleTime, Timeout.InfiniteTimeSpan);
-    }
+    private readonly ITimer _timer = BackgroundWork.Detach(() => TimeProvider.System.CreateTimer(
+        _ => BackgroundWork.Guard(() => grain.Deactivate(Idle), static _ => { }),
+        null,
+        IdleTime,
+        Timeout.InfiniteTimeSpan));
 
-    private Task DeactivateAsync()
-    {
-        grain.DeactivateOnIdle();
-        return Task.CompletedTask;
-    }
+    public void OnCall() => _timer.Change(IdleTime, Timeout.InfiniteTimeSpan);
+
+    public void Dispose() => _timer.Dispose();
 }

@@ -3,12 +3,12 @@ using LockActors.Contracts;
 
 namespace LockActors.Grains;
 
-/// <summary>Serves the calls of a lock grain from this silo's actor of the key, which it creates if there is none. Call
-/// filters see the same interface, method, key and context as at the lock grain.</summary>
+/// <summary>Serves the calls of a lock grain from this silo's actor of the key, which it creates if there is none.
+/// </summary>
 internal abstract class LockStandbyGrain(IGrainContext context, LockGrainServices silo, StandbyActors actors)
-    : LockGrainBase(context, silo), IIncomingGrainCallFilter
+    : LockGrainBase(context, silo), IStandIn, IDisposable
 {
-    private IdleDeactivator Deactivator => field ??= new(this);
+    private readonly IdleDeactivator _deactivator = new(context);
 
     protected override LockActor Actor => actors.Get(Key);
 
@@ -38,19 +38,17 @@ internal abstract class LockStandbyGrain(IGrainContext context, LockGrainService
         return outcome;
     }
 
-    public async Task Invoke(IIncomingGrainCallContext context)
-    {
-        if (context.Grain != this)
-        {
-            await context.Invoke();
-            return;
-        }
+    public object CreateOriginal(IGrainContext original) => new LockGrain(original, Silo);
 
-        Deactivator.OnCall();
+    public async Task ServeAsync(Func<Task> invoke)
+    {
+        _deactivator.OnCall();
         actors.RequireServing();
-        await context.Invoke();
+        await invoke();
 
         // The store may have lost data during the call.
         actors.RequireServing();
     }
+
+    public void Dispose() => _deactivator.Dispose();
 }

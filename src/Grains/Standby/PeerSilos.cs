@@ -1,17 +1,16 @@
 using System.Collections.Concurrent;
 using LockActors.Contracts;
-using Orleans.Runtime.Placement;
 
 namespace LockActors.Grains;
 
-/// <summary>The other silos of the cluster, and which of them are silent. It pings them only on request.</summary>
+/// <summary>The other silos with lock grains, and which of them are silent. It pings them only on request.</summary>
 internal sealed class PeerSilos(
     IClusterMembershipService membership,
     IClusterManifestProvider manifests,
     ILocalSiloDetails silo,
-    IGrainFactory grains,
+    StandbyReferences references,
     SiloComparer comparer,
-    IServiceProvider services)
+    CrashedSilos crashed)
 {
     /// <summary>The pause between two checks, however many callers ask.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
@@ -20,11 +19,6 @@ internal sealed class PeerSilos(
 
     private readonly Lock _gate = new();
     private readonly Dictionary<SiloAddress, SilenceProbe> _probes = [];
-
-    /// <summary>Until when each silo counts as silent if it is declared dead. The directory may block its keys for that
-    /// long.</summary>
-    private readonly Dictionary<SiloAddress, TimeSpan> _blockedUntil = [];
-
     private readonly ConcurrentDictionary<SiloAddress, bool> _mayServe = new();
     private Task<SiloAddress[]>? _check;
     private TimeSpan _checkedAt;
@@ -34,11 +28,15 @@ internal sealed class PeerSilos(
 
     public IEnumerable<SiloAddress> Active => membership.CurrentSnapshot.Members.Values
         .Where(member => member.Status == SiloStatus.Active && !member.SiloAddress.Equals(Self))
-        .Select(static member => member.SiloAddress);
+        .Select(static member => member.SiloAddress)
+        .Where(other => manifests.Current.IsLockHost(other) != false);
+
+    public bool IsAnySilent => _silent.Length > 0;
 
     /// <summary>Whether every silo has the standby grains, and the call filters admit calls without a caller. Orleans
     /// ignores the placement hint for a silo whose manifest has not arrived.</summary>
-    public bool CanAllBePinged => !comparer.WasRejected && Active.All(manifests.Current.IsStandby);
+    public bool CanAllBePinged =>
+        !comparer.WasRejected && references.IsSupported && Active.All(manifests.Current.IsStandby);
 
     /// <summary>This silo, and the active ones that the last check did not find silent.</summary>
     public SiloAddress[] Responsive => [Self, .. Active.Except(_silent)];
@@ -69,12 +67,8 @@ internal sealed class PeerSilos(
     public async Task CallAsync(SiloAddress other, Func<ISiloStandbyGrain, Task> call) =>
         await call(GrainOn(other)).ConfigureAwait(false);
 
-    private ISiloStandbyGrain GrainOn(SiloAddress other)
-    {
-        RequestContext.Set(IPlacementDirector.PlacementHintKey, other);
-        return grains.GetGrain<ISiloStandbyGrain>(
-            GrainId.Create(LockGrainTypes.SiloStandbyType, other.ToParsableString()));
-    }
+    private ISiloStandbyGrain GrainOn(SiloAddress other) => references.GetOn<ISiloStandbyGrain>(
+        other, GrainId.Create(LockGrainTypes.SiloStandbyType, other.ToParsableString()));
 
     private async Task<SiloAddress[]> CheckAsync()
     {
@@ -85,14 +79,7 @@ internal sealed class PeerSilos(
         await Task.WhenAll(_probes.Values.Select(probe => probe.CheckAsync(() => PingAsync(Self))))
             .ConfigureAwait(false);
 
-        var now = _checkedAt = Time.Monotonic();
-        var blockedFor = new CrashRecoveryTime(services).RangeLease + TimeSpan.FromSeconds(1);
-        foreach (var (other, probe) in _probes)
-        {
-            _blockedUntil[other] = probe.IsSilent ? now + blockedFor : now;
-        }
-
-        _blockedUntil.Where(one => one.Value <= now).ToList().ForEach(one => _blockedUntil.Remove(one.Key));
-        return _silent = [.. _blockedUntil.Keys.Order()];
+        _checkedAt = Time.Monotonic();
+        return _silent = [.. active.Where(other => _probes[other].IsSilent).Union(crashed.Blocked).Order()];
     }
 }

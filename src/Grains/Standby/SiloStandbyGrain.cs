@@ -4,16 +4,17 @@ using Microsoft.Extensions.DependencyInjection;
 namespace LockActors.Grains;
 
 /// <summary>The standby service of a silo. It also stands in for the silo's renewal, index and monitor grains, which
-/// cannot be found while a part of the grain directory is silent.</summary>
+/// cannot be found while a part of the grain directory is silent. Unlike a renewal grain, it can be called on a chosen
+/// silo, so it also takes the renewals of that silo's locks.</summary>
 internal abstract class SiloStandbyGrain(
     IGrainContext context, LockGrainServices silo, StandbyActors actors, PeerSilos peers)
-    : IGrainBase, ISiloStandbyGrain, ILockRenewalGrain, ILockIndexGrain, ILockMonitorGrain, IIncomingGrainCallFilter
+    : IGrainBase, ISiloStandbyGrain, ILockRenewalGrain, ILockIndexGrain, ILockMonitorGrain, IStandIn, IDisposable
 {
+    private readonly IdleDeactivator _deactivator = new(context);
+
     public IGrainContext GrainContext => context;
 
     private ILocalSiloDetails Details => context.ActivationServices.GetRequiredService<ILocalSiloDetails>();
-
-    private IdleDeactivator Deactivator => field ??= new(this);
 
     private LockRenewalGrain Renewals => field ??= new(context, silo) { Standby = actors };
 
@@ -21,15 +22,21 @@ internal abstract class SiloStandbyGrain(
 
     private LockMonitorGrain Monitor => field ??= new(context, Details, silo);
 
-    public Task Invoke(IIncomingGrainCallContext call)
+    public object CreateOriginal(IGrainContext original) => original.GrainId.Type.ToString() switch
     {
-        if (call.Grain == this)
-        {
-            Deactivator.OnCall();
-        }
+        LockGrainTypes.Renewal => new LockRenewalGrain(original, silo),
+        LockGrainTypes.Index => new LockIndexGrain(original, Details, silo),
+        LockGrainTypes.Monitor => new LockMonitorGrain(original, Details, silo),
+        _ => this,
+    };
 
-        return call.Invoke();
+    public Task ServeAsync(Func<Task> invoke)
+    {
+        _deactivator.OnCall();
+        return invoke();
     }
+
+    public void Dispose() => _deactivator.Dispose();
 
     public Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken) =>
         Monitor.OnDeactivateAsync(reason, cancellationToken);
@@ -47,20 +54,7 @@ internal abstract class SiloStandbyGrain(
     public async Task<SiloAddress[]?> FindSilentSilosAsync() =>
         actors.MayServe && await peers.FindSilentAsync() is var silent && peers.MayAllServe ? silent : null;
 
-    public async Task<SiloAddress[]> LocateAsync(string[] keys)
-    {
-        var silos = peers.Responsive;
-        var ranks = await Task.WhenAll(silos.Select(other => other.Equals(peers.Self)
-            ? RankActorsAsync(keys)
-            : peers.CallAsync(other, grain => grain.RankActorsAsync(keys))));
-
-        // Rendezvous hashing breaks ties, so that every silo chooses the same standby.
-        return
-        [
-            .. keys.Select((key, at) => silos.Zip(ranks)
-                .MaxBy(one => (one.Second[at], StableHash.ComputeHash($"{key} {one.First}"))).First),
-        ];
-    }
+    public Task<SiloAddress[]> LocateAsync(string[] keys) => new KeyLocator(silo, peers, actors).LocateAsync(keys);
 
     public Task<byte[]> RankActorsAsync(string[] keys) => Task.FromResult(Array.ConvertAll(keys, actors.RankOf));
 
@@ -74,6 +68,11 @@ internal abstract class SiloStandbyGrain(
 
     public async ValueTask<RenewResult[]> RenewManyAsync(RenewCall[] calls)
     {
+        if (!Array.Exists(calls, static call => call.IsForStandby))
+        {
+            return await Renewals.RenewManyAsync(calls);
+        }
+
         actors.RequireServing();
         var results = await Renewals.RenewManyAsync(calls);
         actors.RequireServing();

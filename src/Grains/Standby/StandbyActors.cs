@@ -10,27 +10,28 @@ namespace LockActors.Grains;
 /// <summary>The actors that this silo runs without their grains. It returns their keys once no silo is silent.
 /// </summary>
 internal sealed class StandbyActors(
-    LockGrainServices silo, PeerSilos peers, DataLossGuard dataLoss, StoreMismatches mismatches) : IDisposable
+    LockGrainServices silo,
+    PeerSilos peers,
+    DataLossGuard dataLoss,
+    StoreMismatches mismatches,
+    StandInFilter filter,
+    StandbyReferences references) : IDisposable
 {
     /// <summary>How many keys return at a time, so that renewals are not delayed.</summary>
     private const int ReturnsAtOnce = 32;
 
-    /// <summary>Bounds the memory of a long silence. The leases of the silent silo are among the first to end.
-    /// </summary>
-    private const int MaxEndings = 100_000;
-
-    private const int EndingsPerMessage = 500;
-
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
     private readonly ConcurrentDictionary<LockKey, bool> _keys = new();
-    private readonly ConcurrentQueue<LeaseEnding> _endings = new();
+    private readonly LeaseEndingRelay _endings = new(peers);
     private readonly CancellationTokenSource _stopping = new();
     private bool _isWatching;
 
+    public bool MayServe => HasSafeStore && peers.CanAllBePinged && filter.IsFirst;
+
     /// <summary>Whether the store excludes the holders of all silos, and has all of their leases.</summary>
-    public bool MayServe =>
-        silo.Table.Store.IsDurable && mismatches.Findings.Count == 0 && !dataLoss.MayLackLeases && peers.CanAllBePinged;
+    private bool HasSafeStore =>
+        silo.Table.Store.IsDurable && mismatches.Findings.Count == 0 && !dataLoss.MayLackLeases;
 
     /// <exception cref="SiloUnavailableException">This silo must not serve as a standby.</exception>
     public void RequireServing()
@@ -58,15 +59,7 @@ internal sealed class StandbyActors(
         return actor;
     }
 
-    /// <summary>Keeps an ending for a silo that resumes, whose actor would count the lock as held until it expires.
-    /// </summary>
-    public void OnEnded(LeaseEnding ending)
-    {
-        if (_endings.Count < MaxEndings)
-        {
-            _endings.Enqueue(ending);
-        }
-    }
+    public void OnEnded(LeaseEnding ending) => _endings.Add(ending);
 
     /// <summary>Tells this silo's actor of a release or a revoke at a standby.</summary>
     public Task ApplyAsync(LeaseEnding ending) => silo.Table.Find(ending.Key) switch
@@ -79,8 +72,7 @@ internal sealed class StandbyActors(
     };
 
     /// <summary>The standby grain of a key on this silo.</summary>
-    public ILockGrain GrainOf(string key) =>
-        silo.Runtime.GrainFactory.GetGrain<ILockGrain>(GrainId.Create(LockGrainTypes.StandbyType, key));
+    public ILockGrain GrainOf(string key) => references.Get<ILockGrain>(GrainId.Create(LockGrainTypes.StandbyType, key));
 
     /// <inheritdoc cref="ISiloStandbyGrain.RankActorsAsync"/>
     public byte RankOf(string text) =>
@@ -113,27 +105,18 @@ internal sealed class StandbyActors(
 
     private async Task ReturnKeysAsync()
     {
-        if ((_keys.IsEmpty && _endings.IsEmpty) || await peers.FindSilentAsync().ConfigureAwait(false) is not [])
+        if (_keys.IsEmpty && _endings.IsEmpty)
         {
             return;
         }
 
-        // Each is sent once, because a release without its hold must not be repeated.
-        foreach (var endings in TakeEndings().Chunk(EndingsPerMessage))
+        var silent = await peers.FindSilentAsync().ConfigureAwait(false);
+        var relaying = _endings.SendAsync();
+        if (silent is [])
         {
-            var calls = peers.Active.Select(silo => peers.CallAsync(silo, grain => grain.ApplyEndingsAsync(endings)));
-            await Task.WhenAll(calls).ConfigureAwait(false);
-        }
-
-        var parallelism = new ParallelOptions { MaxDegreeOfParallelism = ReturnsAtOnce };
-        await Parallel.ForEachAsync(_keys.Keys, parallelism, ReturnAsync).ConfigureAwait(false);
-    }
-
-    private IEnumerable<LeaseEnding> TakeEndings()
-    {
-        for (var count = _endings.Count; count > 0 && _endings.TryDequeue(out var ending); count--)
-        {
-            yield return ending;
+            await relaying.ConfigureAwait(false);
+            var parallelism = new ParallelOptions { MaxDegreeOfParallelism = ReturnsAtOnce };
+            await Parallel.ForEachAsync(_keys.Keys, parallelism, ReturnAsync).ConfigureAwait(false);
         }
     }
 

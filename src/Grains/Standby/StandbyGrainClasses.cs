@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using LockActors.Contracts;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.DependencyInjection.Extensions;
 using Orleans.Concurrency;
 using Orleans.Configuration;
 using Orleans.GrainDirectory;
@@ -18,14 +17,23 @@ internal sealed class StandbyGrainClasses : IGrainPropertiesProvider, IGrainDire
 {
     public static void AddTo(IServiceCollection services)
     {
-        services.TryAddSingleton<PeerSilos>();
-        services.TryAddSingleton<DataLossGuard>();
-        services.TryAddSingleton<StandbyActors>();
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<ILifecycleParticipant<ISiloLifecycle>, DataLossGuard>(
-            static provider => provider.GetRequiredService<DataLossGuard>()));
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IGrainPropertiesProvider, StandbyGrainClasses>());
+        if (services.Any(static service => service.ServiceType == typeof(StandbyActors)))
+        {
+            return;
+        }
+
+        services.AddSingleton<StandbyActors>();
+        services.AddSingleton<PeerSilos>();
+        services.AddSingleton<StandbyReferences>();
+        services.AddSingleton<StandInFilter>();
+        services.AddSingleton(static provider => new PauseWatch(
+            provider.GetRequiredKeyedService<TimeProvider>(TimeProviderNames.Grains), TimeProvider.System));
+        AddParticipant<DataLossGuard>(services);
+        AddParticipant<CrashedSilos>(services);
+        services.AddSingleton<IGrainPropertiesProvider, StandbyGrainClasses>();
         services.Insert(0, ServiceDescriptor.Singleton<IGrainDirectoryResolver, StandbyGrainClasses>());
-        services.Configure<GrainTypeOptions>(static types => types.Classes.UnionWith([typeof(OfLock), typeof(OfSilo)]));
+        services.AddOptions<GrainTypeOptions>().Configure<IServiceProvider>(static (types, provider) =>
+            types.Classes.UnionWith(StandbyOptions.AreEnabled(provider) ? [typeof(OfLock), typeof(OfSilo)] : []));
     }
 
     public void Populate(Type grainClass, GrainType grainType, Dictionary<string, string> properties)
@@ -44,6 +52,10 @@ internal sealed class StandbyGrainClasses : IGrainPropertiesProvider, IGrainDire
         grainDirectory = IsStandby(grainType) ? new EmptyDirectory() : null;
         return grainDirectory is not null;
     }
+
+    private static void AddParticipant<T>(IServiceCollection services)
+        where T : class, ILifecycleParticipant<ISiloLifecycle> => services.AddSingleton<T>()
+        .AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(static provider => provider.GetRequiredService<T>());
 
     private static bool IsStandby(GrainType type) =>
         type == LockGrainTypes.StandbyType || type == LockGrainTypes.SiloStandbyType;

@@ -50,9 +50,9 @@ internal static class SiloComposition
                 PostgresStoreSetup.Use(grains, settings);
             }
 
-            if (cluster.Standby)
+            if (!cluster.Standby)
             {
-                grains.UseStandbys();
+                grains.DisableStandbys();
             }
 
             silo.AddDashboard().AddOutgoingGrainCallFilter<DashboardPollingShutdown>();

@@ -50,7 +50,7 @@ internal sealed record SiloSettings : IValidatableObject
     public int MaxRecurringKeys { get; init; } = new LockGrainOptions().MaxRecurringKeys;
 
     /// <summary>Whether other silos serve the locks of a silent silo.</summary>
-    public bool Standby { get; init; }
+    public bool Standby { get; init; } = true;
 
     [Range(typeof(TimeSpan), "00:00:00.200", "00:01:00")]
     public TimeSpan ProbeTimeout { get; init; } = TimeSpan.FromSeconds(1);

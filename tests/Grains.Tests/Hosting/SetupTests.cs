@@ -103,7 +103,7 @@ public sealed class SetupTests : IDisposable
         var warnings = new LogLines(LogLevel.Warning);
         var store = Substitute.For<ILeaseStore>();
         store.IsDurable.Returns(hasStore);
-        _silo.AddLockGrains(options => options.Store = store);
+        _silo.AddLockGrains(options => options.Store = store).DisableStandbys();
         _services.AddLogging(logging => logging.AddProvider(lines).AddProvider(warnings));
         _services.Configure<ClusterMembershipOptions>(membership =>
         {

@@ -24,7 +24,7 @@ public sealed class SiloPauseGuardTests : IDisposable
         details.SiloAddress.Returns(Address);
         var builder = Substitute.For<ISiloBuilder>();
         builder.Services.Returns(new ServiceCollection());
-        _provider = builder.AddLockGrains().Services.AddSingleton(table).AddSingleton(details)
+        _provider = builder.AddLockGrains().DisableStandbys().Services.AddSingleton(table).AddSingleton(details)
             .AddLogging().AddSingleton(Substitute.For<ISiloStatusOracle>())
             .AddKeyedSingleton<TimeProvider>(TimeProviderNames.Membership, _clock).BuildServiceProvider();
         _store = new SharedLeaseStore(_clock);

@@ -28,12 +28,16 @@ internal sealed class PausingCluster : IAsyncDisposable
 
     public int SilosWithStandbys { get; set; } = 3;
 
+    public int SilosWithLockGrains { get; set; } = 3;
+
+    public OutgoingGrainCallFilterDelegate? ClientFilter { get; set; }
+
     public List<RedisServer> Masters { get; } = [];
 
     public LogLines Log { get; } = new(LogLevel.Information);
 
     /// <summary>The calls of <see cref="ILockGrain"/> that have reached a silo's filters.</summary>
-    public ConcurrentQueue<(GrainId Target, string Method, GrainId? Source)> Calls { get; } = new();
+    public ConcurrentQueue<(bool IsAtStandby, string Method, GrainId? Source)> Calls { get; } = new();
 
     public IClusterClient Client => _cluster!.Client;
 
@@ -71,6 +75,11 @@ internal sealed class PausingCluster : IAsyncDisposable
             configure?.Invoke(silo);
         });
 
+        if (ClientFilter is { } filter)
+        {
+            builder.ConfigureClient(client => client.AddOutgoingGrainCallFilter(filter));
+        }
+
         // The directory of a test cluster is one dictionary, which no pause affects. Its option is internal.
         typeof(InProcessTestClusterOptions)
             .GetProperty("UseTestClusterGrainDirectory", BindingFlags.Instance | BindingFlags.NonPublic)!
@@ -90,13 +99,14 @@ internal sealed class PausingCluster : IAsyncDisposable
         Service = new(Client);
     }
 
+    public IGrainFactory GrainsOf(int silo) => Silos[silo].ServiceProvider.GetRequiredService<IGrainFactory>();
+
     public ActorTable TableOf(int silo) => Silos[silo].ServiceProvider.GetRequiredService<LockGrainServices>().Table;
 
     /// <summary>Takes a lock whose grain is on a chosen silo.</summary>
     public async Task<LeaseId> TakeOnAsync(int silo, LockKey key, LockRequest? request = null)
     {
-        var grains = Silos[silo].ServiceProvider.GetRequiredService<IGrainFactory>();
-        using var local = new OrleansLockService(grains);
+        using var local = new OrleansLockService(GrainsOf(silo));
         var reply = await ApplicationCluster.PlacedOnAsync(
             Silos[silo], () => local.AcquireAsync(key, request ?? Request()));
         Assert.NotNull(TableOf(silo).Find(key));
@@ -126,7 +136,7 @@ internal sealed class PausingCluster : IAsyncDisposable
         _gateway.Open();
         _peers.Open();
         return Poll.UntilAsync(
-            () => Router.View is null && Enumerable.Range(0, 3)
+            () => Router.View is null && Enumerable.Range(0, SilosWithLockGrains)
                 .All(silo => TableOf(silo).Index.All().All(static actor => actor.Activation?.IsStandby != true)),
             "the return to the grains",
             Patience);
@@ -142,13 +152,13 @@ internal sealed class PausingCluster : IAsyncDisposable
         Log.Dispose();
     }
 
-    private void Configure(ISiloBuilder silo)
+    private void AddLockGrains(ISiloBuilder silo)
     {
         var grains = silo.AddLockGrains(static options =>
             options.Limits = new() { ConfirmWindow = Patience / 2, LivenessWindow = 2 * Patience });
-        if (Silos.Count < SilosWithStandbys)
+        if (Silos.Count >= SilosWithStandbys)
         {
-            grains.UseStandbys();
+            grains.DisableStandbys();
         }
 
         if (Masters.Count == 0)
@@ -161,13 +171,21 @@ internal sealed class PausingCluster : IAsyncDisposable
             var young = Masters.Count == 1 ? YoungMasters.Exclude : YoungMasters.Allow;
             silo.Services.AddRedisLeaseStore(ReplaceableLockSilo.OptionsFor(Masters) with { YoungMasters = young });
         }
+    }
+
+    private void Configure(ISiloBuilder silo)
+    {
+        if (Silos.Count < SilosWithLockGrains)
+        {
+            AddLockGrains(silo);
+        }
 
         silo.Services.PostConfigure<ClusterMembershipOptions>(static options => options.LivenessEnabled = false);
         silo.AddIncomingGrainCallFilter(call =>
         {
             if (call.InterfaceMethod?.DeclaringType == typeof(ILockGrain))
             {
-                Calls.Enqueue((call.TargetId, call.MethodName, call.SourceId));
+                Calls.Enqueue((call is StandInCall, call.MethodName, call.SourceId));
             }
 
             return call.Invoke();

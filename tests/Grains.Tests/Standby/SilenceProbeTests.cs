@@ -35,6 +35,31 @@ public sealed class SilenceProbeTests
     }
 
     [Theory]
+    [InlineData(1, 0, 0)]
+    [InlineData(2, 0, 4)]
+    [InlineData(2, 20, 0)]
+    public async Task Check_AfterRepeatedRecentDelays_WaitsLonger(int delays, int secondsAgo, int moreSteps)
+    {
+        var clock = new SimClock();
+        var slow = new SlowAnswers(clock);
+        for (var delay = 0; delay < delays; delay++)
+        {
+            var sent = clock.Monotonic();
+            clock.Advance(2 * SilenceProbe.Step);
+            slow.Add(sent);
+            slow.Add(sent);
+            slow.Add(clock.Monotonic());
+        }
+
+        clock.Advance(TimeSpan.FromSeconds(secondsAgo));
+
+        await new SilenceProbe(_ => _answer.Task, LivedTimeProvider.Instance, slow)
+            .CheckAsync(() => Task.FromResult(++_otherPings));
+
+        Assert.Equal(SilenceProbe.Steps + moreSteps, _otherPings);
+    }
+
+    [Theory]
     [InlineData(typeof(UnauthorizedAccessException), false)]
     [InlineData(typeof(GatewayTooBusyException), false)]
     [InlineData(typeof(SiloUnavailableException), true)]

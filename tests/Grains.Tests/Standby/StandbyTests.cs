@@ -30,7 +30,7 @@ public sealed class StandbyTests : IAsyncLifetime
     {
         await Cluster.StartAsync(store);
         var grains = isCallerInSilo
-            ? Cluster.Silos[1].ServiceProvider.GetRequiredService<IGrainFactory>()
+            ? Cluster.GrainsOf(1)
             : Cluster.Client;
         using var service = new OrleansLockService(grains);
         var held = await Task.WhenAll(Enum.GetValues<LockMode>().Select(async mode =>
@@ -81,6 +81,41 @@ public sealed class StandbyTests : IAsyncLifetime
     }
 
     [RedisFact]
+    public async Task Acquire_OfANewKeyBesideASilentGateway_FirstActivatesItsGrain()
+    {
+        await Cluster.StartAsync();
+        Cluster.PauseGateway();
+        await Cluster.UntilSwitchedAsync();
+
+        await Poll.UntilAsync(
+            async () =>
+            {
+                Cluster.Calls.Clear();
+                await Service.AcquireAsync($"{Guid.NewGuid()}", Request());
+                return Cluster.Calls.First() is { IsAtStandby: false, Method: nameof(ILockGrain.DescribeAsync) };
+            },
+            "the activation",
+            Patience);
+    }
+
+    [RedisTheory]
+    [InlineData(SiloStatus.Active, true)]
+    [InlineData(SiloStatus.ShuttingDown, false)]
+    public async Task Silo_ThatDiedUnnoticed_IsSilentWhileTheDirectoryBlocksItsKeys(SiloStatus last, bool isSilent)
+    {
+        await Cluster.StartAsync(configure: static silo => silo.AddDistributedGrainDirectory());
+        var services = Cluster.Silos[1].ServiceProvider;
+        var dead = SiloAddress.FromParsableString("127.0.0.1:1@1");
+
+        foreach (var status in new[] { SiloStatus.Active, last, SiloStatus.Dead })
+        {
+            services.GetRequiredService<CrashedSilos>().SiloStatusChangeNotification(dead, status);
+        }
+
+        Assert.Equal(isSilent, (await services.GetRequiredService<PeerSilos>().FindSilentAsync()).Contains(dead));
+    }
+
+    [RedisFact]
     public async Task Acquire_AfterADataLossThatOnlyTheSilentSiloCanRestore_IsNotGranted()
     {
         await Cluster.StartAsync();
@@ -93,8 +128,9 @@ public sealed class StandbyTests : IAsyncLifetime
         Cluster.TableOf(0).Dispose();
         await Cluster.Masters[0].AskAsync("FLUSHALL");
 
+        var acquire = LockCall.Of(static (grain, call) => grain.AcquireAsync(call), new AcquireCall());
         await Assert.ThrowsAsync<SiloUnavailableException>(
-            () => view.CallAsync("k0", static (grain, call) => grain.AcquireAsync(call), new AcquireCall()));
+            () => view.CallAsync("k0", acquire, caller: default));
         await Poll.UntilAsync(() => Cluster.Router.View is null, "the end of the standbys", Patience);
     }
 
@@ -107,7 +143,7 @@ public sealed class StandbyTests : IAsyncLifetime
 
         await Cluster.StartAsync();
 
-        var grains = Cluster.Silos[0].ServiceProvider.GetRequiredService<IGrainFactory>();
+        var grains = Cluster.GrainsOf(0);
         Assert.False(LockRouter.Of(grains.GetGrain<ILockGrain>(Key))!.HasStandbys);
     }
 
@@ -117,7 +153,7 @@ public sealed class StandbyTests : IAsyncLifetime
     public async Task Standbys_WhereASiloHasFoundAnotherStore_AreNotUsed(int finder)
     {
         await Cluster.StartAsync();
-        var service = Cluster.Silos[1].ServiceProvider.GetRequiredService<IGrainFactory>()
+        var service = Cluster.GrainsOf(1)
             .GetGrain<ISiloStandbyGrain>(GrainId.Create(LockGrainTypes.SiloStandbyType, "0"));
         await Poll.UntilAsync(async () => await service.FindSilentSilosAsync() is not null, "standbys", Patience);
 
@@ -258,22 +294,55 @@ public sealed class StandbyTests : IAsyncLifetime
         Assert.Equal(LockOutcome.Granted, (await Service.AcquireAsync("free", Request())).Outcome);
     }
 
-    [RedisFact]
-    public async Task Filters_JudgeAStandbysCallByItsKeyContextAndCaller()
+    [RedisTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Locks_BesideASiloWithoutLockGrains_AreServed(bool isCallerInThatSilo)
     {
-        await Cluster.StartAsync(configure: static silo => silo.AddIncomingGrainCallFilter(static call =>
-            call.InterfaceMethod?.DeclaringType != typeof(ILockGrain)
-            || Equals(RequestContext.Get("tenant"), call.TargetContext.GrainId.Key.ToString())
-                ? call.Invoke()
-                : throw new UnauthorizedAccessException()));
+        Cluster.SilosWithLockGrains = 2;
+        await Cluster.StartAsync();
+        using var service = new OrleansLockService(isCallerInThatSilo ? Cluster.GrainsOf(2) : Cluster.Client);
+        await service.ReleaseAsync(Key, await Cluster.TakeOnAsync(0, Key));
+
         Cluster.Pause();
-        await Cluster.UntilSwitchedAsync();
-        RequestContext.Set("tenant", Key);
 
-        Assert.Equal(LockOutcome.Granted, (await Service.AcquireAsync(Key, Request())).Outcome);
-        await Assert.ThrowsAsync<UnauthorizedAccessException>(() => Service.AcquireAsync("other", Request()).AsTask());
+        Assert.Equal(LockOutcome.Granted, (await service.AcquireAsync(Key, Request())).Outcome);
+    }
 
-        Assert.All(Cluster.Calls, static call => Assert.True(call.Source?.IsClient()));
+    [RedisFact]
+    public async Task Renewals_WhoseSiloIsKnown_NeedNoMessageForEachLease()
+    {
+        await Cluster.StartAsync();
+        var held = await Task.WhenAll(Enumerable.Range(0, 9).Select(async number =>
+            new LeaseRenewal($"k{number}", await Cluster.TakeOnAsync(number % 3, $"k{number}"), Ttl)
+            {
+                Context = OrleansCallerContext.Capture(),
+            }));
+        await Service.RenewManyAsync(held);
+        Cluster.Calls.Clear();
+
+        var batches = await Task.WhenAll(held.GroupBy(static renewal => renewal.Context!.Silo)
+            .Select(batch => Service.RenewManyAsync([.. batch]).AsTask()));
+
+        Assert.Equal([3, 3, 3], batches.Select(static batch => batch.Count(it => it.Outcome == RenewOutcome.Renewed)));
+        Assert.Empty(Cluster.Calls);
+    }
+
+    [RedisFact]
+    public async Task Renewals_ForASiloThatHasStopped_ReachTheirGrains()
+    {
+        await Cluster.StartAsync();
+        LeaseRenewal[] held =
+            [new(Key, await Cluster.TakeOnAsync(2, Key), Ttl) { Context = OrleansCallerContext.Capture() }];
+        await Service.RenewManyAsync(held);
+        await Service.RenewManyAsync(held);
+
+        await Cluster.Silos[2].StopSiloAsync(stopGracefully: true);
+
+        await Poll.UntilAsync(
+            async () => await Service.RenewManyAsync(held) is [{ Outcome: RenewOutcome.Renewed }], "a reply", Patience);
+        Assert.Contains(
+            held[0].Context!.Silo, Cluster.Silos.Take(2).Select(static silo => silo.SiloAddress.ToParsableString()));
     }
 
     [RedisFact]
@@ -290,15 +359,15 @@ public sealed class StandbyTests : IAsyncLifetime
 
         await Cluster.Masters[0].ThawAsync();
         Assert.Equal(LockOutcome.Granted, (await acquiring).Outcome);
-        Assert.All(Cluster.Calls, static call => Assert.Equal(LockGrainTypes.LockType, call.Target.Type));
+        Assert.All(Cluster.Calls, static call => Assert.False(call.IsAtStandby));
     }
 
     [RedisFact]
     public async Task Waiters_OfSeveralProcesses_MeetAtOneStandbyInTheirOrder()
     {
         await Cluster.StartAsync();
-        using var first = new OrleansLockService(Cluster.Silos[1].ServiceProvider.GetRequiredService<IGrainFactory>());
-        using var last = new OrleansLockService(Cluster.Silos[2].ServiceProvider.GetRequiredService<IGrainFactory>());
+        using var first = new OrleansLockService(Cluster.GrainsOf(1));
+        using var last = new OrleansLockService(Cluster.GrainsOf(2));
         var lease = await Cluster.TakeOnAsync(0, Key);
         var waiters = new[] { first, Service, last }.Select((service, at) => service.AcquireAsync(
             Key, Request() with { Wait = 2 * Patience, WaitedFor = (2 - at) * Patience / 4 }).AsTask()).ToList();

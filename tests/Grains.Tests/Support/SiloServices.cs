@@ -14,13 +14,18 @@ internal static class SiloServices
     /// <param name="store">Where leases are kept. Default: in memory.</param>
     /// <param name="services">The optional services of the silo. Default: none.</param>
     public static LockGrainServices Create(
-        IGrainRuntime runtime, TimeProvider time, ILeaseStore? store = null, IServiceProvider? services = null)
+        IGrainRuntime runtime,
+        TimeProvider time,
+        ILeaseStore? store = null,
+        IServiceProvider? services = null,
+        bool hasPeer = false)
     {
         var options = new LockGrainOptions { Limits = LockLimits.Default with { MaxTtl = TimeSpan.FromDays(1) } };
         options.Store = store ?? options.Store;
         var membership = Substitute.For<IClusterMembershipService>();
+        ClusterMember[] peers = hasPeer ? [new(SiloAddress.Zero, SiloStatus.Active, "peer")] : [];
         membership.CurrentSnapshot.Returns(
-            new ClusterMembershipSnapshot(ImmutableDictionary<SiloAddress, ClusterMember>.Empty, new(1)));
+            new ClusterMembershipSnapshot(peers.ToImmutableDictionary(static peer => peer.SiloAddress), new(1)));
         var silo = Substitute.For<ILocalSiloDetails>();
         silo.SiloAddress.Returns(SiloAddress.FromParsableString("127.0.0.1:1@1"));
         return new LockGrainServices(

@@ -5,6 +5,10 @@ namespace LockActors;
 /// filter rejects such a call, the transport repeats it without a context.</summary>
 internal interface ICallerContext
 {
+    /// <summary>The silo that has last renewed the lock; null if it is unknown. Each silo gets its own batches.
+    /// </summary>
+    string? Silo { get; }
+
     /// <summary>Starts a call in this context. The call belongs to the current trace, not to that of the acquire.
     /// </summary>
     T Run<TState, T>(Func<TState, T> call, TState state);

@@ -1,7 +1,7 @@
 namespace LockActors.Client;
 
-/// <summary>Sends all automatic renewals. Renewals that are due at the same time form a batch, up to the service's
-/// maximum batch size, and a single renewal is a batch of one.</summary>
+/// <summary>Sends all automatic renewals. Renewals that are due at the same time on one silo form a batch, up to the
+/// service's maximum batch size, and a single renewal is a batch of one.</summary>
 internal sealed class RenewalBatch(ClientRuntime runtime)
 {
     /// <summary>How long the service counts as overloaded after it has turned a renewal away.</summary>
@@ -36,7 +36,8 @@ internal sealed class RenewalBatch(ClientRuntime runtime)
             _due = [];
         }
 
-        foreach (var leases in due.Chunk(Math.Max(1, runtime.Service.MaxRenewals)))
+        var size = Math.Max(1, runtime.Service.MaxRenewals);
+        foreach (var leases in due.GroupBy(static lease => lease.Context?.Silo).SelectMany(silo => silo.Chunk(size)))
         {
             BackgroundWork.Watch(SendAsync(leases), runtime.Log.BackgroundWorkFailed);
         }

@@ -1,0 +1,33 @@
+using LockActors.Contracts;
+
+namespace LockActors.Client.Orleans;
+
+/// <summary>Sends a batch of renewals to the silo that serves its locks, which saves a message for each lease. That
+/// silo forwards the renewals of grains that have migrated.</summary>
+internal sealed class SiloRenewals(StandbyReferences references, TimeProvider time)
+{
+    /// <summary>Missing for a minute after a gateway has shed such a batch, or a call filter has rejected it.</summary>
+    private readonly PeerFeatureSupport _direct = new(time);
+
+    /// <inheritdoc cref="LockRouter.RenewManyAsync"/>
+    public async Task<RenewResult[]> SendAsync(ILockRenewalGrain grain, RenewCall[] calls, string? silo)
+    {
+        if (silo is null || !_direct.MayBeThere)
+        {
+            return await grain.RenewManyAsync(calls).ConfigureAwait(false);
+        }
+
+        try
+        {
+            // The renewal grain's number spreads the batches over gateways and activations.
+            var id = GrainId.Create(LockGrainTypes.SiloStandbyType, $"{silo}/{grain.GetGrainId().Key}");
+            return await references.GetOn<ILockRenewalGrain>(SiloAddress.FromParsableString(silo), id)
+                .RenewManyAsync(calls).ConfigureAwait(false);
+        }
+        catch (Exception error) when (!GrainCallErrors.IsSilence(error))
+        {
+            _direct.IsMissing();
+            throw;
+        }
+    }
+}

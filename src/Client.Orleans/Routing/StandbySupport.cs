@@ -1,0 +1,41 @@
+using LockActors.Contracts;
+using Microsoft.Extensions.DependencyInjection;
+using Orleans.Metadata;
+
+namespace LockActors.Client.Orleans;
+
+/// <summary>Reads from the cluster's manifest whether its silos have standbys.</summary>
+internal sealed class StandbySupport(IServiceProvider services)
+{
+    private readonly IClusterManifestProvider? _manifests = services.GetService<IClusterManifestProvider>();
+    private readonly GrainInterfaceTypeResolver _interfaces = services.GetRequiredService<GrainInterfaceTypeResolver>();
+    private readonly SiloAddress? _self = services.GetService<ILocalSiloDetails>()?.SiloAddress;
+    private Finding? _finding;
+
+    /// <summary>Whether another process can be a standby, and no silo is in the way. A client learns of further silos
+    /// up to a minute late, so one is enough.</summary>
+    public bool IsClusterWide
+    {
+        get
+        {
+            if (_manifests?.Current is { } cluster && _finding?.Manifest != cluster)
+            {
+                var silos = cluster.Silos.Keys.Where(static silo => !silo.IsClient).ToList();
+                var hasOther = silos.Exists(silo => cluster.IsStandby(silo) && !silo.Equals(_self));
+                _finding = new(cluster, hasOther && silos.TrueForAll(silo => Cooperates(cluster, silo)));
+            }
+
+            return _finding?.IsClusterWide == true;
+        }
+    }
+
+    /// <summary>A silo without lock grains that forwards the calls of locks must also read those of standbys.</summary>
+    private bool Cooperates(ClusterManifest cluster, SiloAddress silo) => cluster.IsLockHost(silo) == true
+        ? cluster.IsStandby(silo)
+        : Knows<ISiloStandbyGrain>(cluster.Silos[silo]) || !Knows<ILockGrain>(cluster.Silos[silo]);
+
+    private bool Knows<T>(GrainManifest silo) =>
+        silo.Interfaces.ContainsKey(_interfaces.GetGrainInterfaceType(typeof(T)));
+
+    private sealed record Finding(ClusterManifest Manifest, bool IsClusterWide);
+}

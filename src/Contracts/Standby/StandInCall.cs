@@ -1,0 +1,49 @@
+using System.Reflection;
+using Orleans.Serialization.Invocation;
+
+namespace LockActors.Contracts;
+
+/// <summary>A call to a standby grain, as call filters see it: addressed to the grain for which it stands in. A filter
+/// that selects calls by their grain type must not miss it.</summary>
+internal abstract class StandInCall(IGrainCallContext call) : IGrainCallContext
+{
+    public GrainId TargetId { get; } = OriginalOf(call);
+
+    public abstract object Grain { get; }
+
+    public IInvokable Request => call.Request;
+
+    public GrainId? SourceId => call.SourceId;
+
+    public GrainInterfaceType InterfaceType => call.InterfaceType;
+
+    public string InterfaceName => call.InterfaceName;
+
+    public string MethodName => call.MethodName;
+
+    public MethodInfo InterfaceMethod => call.InterfaceMethod;
+
+    public object? Result { get => call.Result; set => call.Result = value; }
+
+    public Response? Response { get => call.Response; set => call.Response = value; }
+
+    /// <summary>Whether a call only asks who answers. Filters do not see it, because a slow filter must not make its
+    /// silo silent. It neither reads nor changes a lock.</summary>
+    public static bool IsProbe(IGrainCallContext call) =>
+        call.Request.GetInterfaceType() == typeof(ISiloStandbyGrain)
+        && call.MethodName is nameof(ISiloStandbyGrain.PingAsync) or nameof(ISiloStandbyGrain.FindSilentSilosAsync);
+
+    public virtual Task Invoke() => call.Invoke();
+
+    private static GrainId OriginalOf(IGrainCallContext call) => call.Request.GetInterfaceType().Name switch
+    {
+        _ when call.TargetId.Type == LockGrainTypes.StandbyType => new(LockGrainTypes.LockType, KeyOf(call)),
+        nameof(ILockIndexGrain) => new(GrainType.Create(LockGrainTypes.Index), KeyOf(call)),
+        nameof(ILockMonitorGrain) => new(GrainType.Create(LockGrainTypes.Monitor), KeyOf(call)),
+        nameof(ILockRenewalGrain) => GrainId.Create(LockGrainTypes.Renewal, "0"),
+        _ => call.TargetId,
+    };
+
+    /// <summary>The key with its usual hash code. That of a standby is chosen for its gateway.</summary>
+    private static IdSpan KeyOf(IGrainCallContext call) => new(call.TargetId.Key.AsSpan().ToArray());
+}

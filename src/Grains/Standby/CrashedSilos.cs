@@ -1,0 +1,49 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace LockActors.Grains;
+
+/// <summary>The silos that have left the cluster without shutting down, for as long as the grain directory may still
+/// block their keys.</summary>
+internal sealed class CrashedSilos(IServiceProvider services)
+    : ILifecycleParticipant<ISiloLifecycle>, ISiloStatusListener
+{
+    private static readonly TimeSpan DirectoryRecovery = TimeSpan.FromSeconds(1);
+    private static readonly TimeProvider Time = TimeProvider.System;
+
+    private readonly ConcurrentDictionary<SiloAddress, bool> _active = new();
+    private readonly ConcurrentDictionary<SiloAddress, TimeSpan> _blockedUntil = new();
+    private TimeSpan _blockedFor;
+
+    public IEnumerable<SiloAddress> Blocked =>
+        _blockedUntil.Where(static one => Time.Monotonic() < one.Value).Select(static one => one.Key);
+
+    public void Participate(ISiloLifecycle lifecycle) =>
+        lifecycle.Subscribe(nameof(CrashedSilos), ServiceLifecycleStage.ApplicationServices, StartAsync);
+
+    public void SiloStatusChangeNotification(SiloAddress updatedSilo, SiloStatus status)
+    {
+        if (status == SiloStatus.Active)
+        {
+            _active[updatedSilo] = true;
+        }
+        else if (_active.TryRemove(updatedSilo, out _) && status == SiloStatus.Dead)
+        {
+            _blockedUntil.Keys.Except(Blocked).ToList().ForEach(past => _blockedUntil.TryRemove(past, out _));
+            _blockedUntil[updatedSilo] = Time.Monotonic() + _blockedFor;
+        }
+    }
+
+    private Task StartAsync(CancellationToken cancellationToken)
+    {
+        _blockedFor = new CrashRecoveryTime(services).RangeLease + DirectoryRecovery;
+        var oracle = services.GetRequiredService<ISiloStatusOracle>();
+        oracle.SubscribeToSiloStatusEvents(this);
+        foreach (var silo in oracle.GetActiveSilos())
+        {
+            _active[silo] = true;
+        }
+
+        return Task.CompletedTask;
+    }
+}

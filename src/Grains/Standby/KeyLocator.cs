@@ -1,0 +1,42 @@
+namespace LockActors.Grains;
+
+/// <summary>Chooses the responsive silo that serves a key: one that has its actor, or else its standby.</summary>
+internal sealed class KeyLocator(LockGrainServices silo, PeerSilos peers, StandbyActors actors)
+{
+    /// <summary>A silo without lock grains is not pinged, but its part of the grain directory may hang.</summary>
+    private static readonly TimeSpan ActivationTimeout = TimeSpan.FromMilliseconds(400);
+
+    public async Task<SiloAddress[]> LocateAsync(string[] keys)
+    {
+        var places = await RankAsync(keys).ConfigureAwait(false);
+        if (!peers.IsAnySilent && places.Where(static place => place.Rank == 0).ToList() is [_, ..] inactive)
+        {
+            // Only the caller's gateway is silent. A standby would split the queue of a grain that is migrating.
+            await Task.WhenAll(inactive.Select(place => ActivateAsync(place.Key))).Observed()
+                .WaitAsync(ActivationTimeout, TimeProvider.System)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            places = await RankAsync(keys).ConfigureAwait(false);
+        }
+
+        return Array.ConvertAll(places, static place => place.Silo);
+    }
+
+    private async Task ActivateAsync(string key) => await silo.Locks.Of(key).DescribeAsync().ConfigureAwait(false);
+
+    private async Task<Place[]> RankAsync(string[] keys)
+    {
+        var silos = peers.Responsive;
+        var ranks = await Task.WhenAll(silos.Select(other => other.Equals(peers.Self)
+            ? Task.FromResult(Array.ConvertAll(keys, actors.RankOf))
+            : peers.CallAsync(other, grain => grain.RankActorsAsync(keys)))).ConfigureAwait(false);
+
+        // Rendezvous hashing breaks ties, so that every silo chooses the same standby.
+        return
+        [
+            .. keys.Select((key, at) => silos.Zip(ranks, (other, ranked) => new Place(key, other, ranked[at]))
+                .MaxBy(static place => (place.Rank, StableHash.ComputeHash($"{place.Key} {place.Silo}")))),
+        ];
+    }
+
+    private readonly record struct Place(string Key, SiloAddress Silo, byte Rank);
+}
