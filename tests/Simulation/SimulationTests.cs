@@ -30,6 +30,7 @@ public class SimulationTests(ITestOutputHelper output)
     [InlineData("61000001-61000080")]
     [InlineData("61000213")]
     [InlineData("61000521")]
+    [InlineData("61002810")]
     [InlineData("100000001-100000050")]
     [InlineData("101000210")]
     public async Task Simulation_OfEverySeed_KeepsEveryRule(string usual) =>

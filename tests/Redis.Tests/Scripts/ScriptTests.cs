@@ -241,6 +241,33 @@ public sealed partial class ScriptTests : IAsyncLifetime
         Assert.Equal(First.Lease.Reveal(), await _plain.StringGetAsync("lock:script"));
     }
 
+    [RedisTheory]
+    [InlineData(null)]
+    [InlineData(LockReading.Placeholder)]
+    [InlineData("third party")]
+    public async Task Revoke_WhereAnEarlierLeaseOrAnotherValueIs_KeepsTheRevokedLeaseOut(string? value)
+    {
+        await (value is null ? PlaceAsync(First) : (Task)_plain.StringSetAsync("lock:script", value));
+
+        await RunAsync(_commands.Revoke(Key, Second));
+
+        var state = (await _master.LoadAsync(_commands.Load(Key), Timeout))!.Value;
+        Assert.Equal((value ?? First.Lease.Reveal(), value is null), (state.Held, state.IsLease));
+        await _plain.KeyDeleteAsync("lock:script");
+        Assert.Equal(MasterResultCode.Absent, (await ExtendAsync(Second, MissingLeasePolicy.PutBack)).Answer);
+        Assert.Equal(MasterResultCode.FenceTooLow, (await ExtendAsync(Second, MissingLeasePolicy.Place)).Answer);
+    }
+
+    [RedisFact]
+    public async Task Revoke_WhereALaterLeaseIs_LeavesItsRecordAlone()
+    {
+        await PlaceAsync(Second);
+
+        await RunAsync(_commands.Revoke(Key, First));
+
+        Assert.Equal(FenceRecord.Of(Second), await _plain.StringGetAsync("{lock:script}:fence"));
+    }
+
     [RedisFact]
     public async Task Load_AnswersWhatIsThere()
     {

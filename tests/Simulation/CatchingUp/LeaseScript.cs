@@ -30,7 +30,7 @@ internal static class LeaseScript
 
     private static MasterResultCode Place(LockKeys keys, Command command)
     {
-        if (!keys.IsFree && keys.Value != command.Lease && keys.Value != command.Replaces)
+        if (keys.Value == command.Lease ? keys.IsClaimed : !keys.IsFree && keys.Value != command.Replaces)
         {
             return MasterResultCode.HeldByOther;
         }
@@ -98,6 +98,10 @@ internal static class LeaseScript
             || (keys.IsFree && keys.Counter <= command.Token))
         {
             keys.Fence = $"{Math.Max(keys.Counter, command.Token) + 1}";
+        }
+        else if (keys.Counter <= command.Token)
+        {
+            keys.Fence = $"{command.Token + 1}{string.Concat(keys.Fence.SkipWhile(char.IsAsciiDigit))}";
         }
 
         return answer;

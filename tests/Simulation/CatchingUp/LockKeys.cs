@@ -43,6 +43,10 @@ internal sealed record LockKeys(Simulator Simulator, TimeSpan MaxTtl)
     /// <summary>Whether another application has stored the value. Only the checker reads it.</summary>
     public bool IsForeign { get; set; }
 
+    /// <summary>Whether the record has more than the one token of a simulated lease, which reads as another process's
+    /// claim.</summary>
+    public bool IsClaimed => !FenceRecord.IsBareCounter(Fence) && !HasFirstToken(Counter);
+
     public bool Has(string lease) => LeaseNames.IdentityOf(Value) == LeaseNames.IdentityOf(lease);
 
     public bool IsMarked(string lease) => Marks.Contains(LeaseNames.IdentityOf(lease));

@@ -1,7 +1,7 @@
 -- Revokes a lease on an operator's request.
 
 -- Removes a lease and all that share its lock. Guarantees: it leaves a fencing counter that is above the lease's first
--- token and describes no lease, so its holder cannot restore it. It may be repeated on a server that has lost the
+-- token and does not describe it, so its holder cannot restore it. It may be repeated on a server that has lost the
 -- revoke, and leaves later leases alone.
 -- first: the lease's first token, which all leases that share the lock have.
 -- channel: empty if there is no wait queue.
@@ -22,6 +22,10 @@ local function revoke(lock, fence, wait_queue, lease, first, retention, channel)
   if reply == true or reply[1] == OTHERS_WAIT or is_described or (not held and counter <= tonumber(first)) then
     counter = math.max(counter, tonumber(first)) + 1
     redis.call('SET', fence, string.format('%.0f', counter), 'PX', fence_ttl(fence, retention))
+  elseif counter <= tonumber(first) then
+    -- A renewal could write the revoked lease once the lock's present value has expired. The record still describes an
+    -- earlier lease, which would otherwise look like a third-party lock that no catch-up may replace.
+    lease_verbs().raise(fence, counter, 0, first + 1, known or '', retention)
   end
   return reply
 end
