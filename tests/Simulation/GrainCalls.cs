@@ -41,6 +41,12 @@ internal sealed class GrainCalls(Simulator simulator)
             {
                 MayPass = acquire.Raises != Guid.Empty,
             });
+
+            // A new activation moves a waiter forward if a later call shows that it has waited longer.
+            if (_acquires[request] is { Answered: null } waiting && asked < waiting.Asked)
+            {
+                _acquires[request] = waiting with { Asked = asked };
+            }
         }
         else if (call.Method.Name is nameof(ILockGrain.RenewAsync) or nameof(ILockGrain.ConfirmAsync))
         {
@@ -101,8 +107,8 @@ internal sealed class GrainCalls(Simulator simulator)
         Assert.True(_overextended.Count == 0, string.Join('\n', _overextended.Take(5)));
         var undisturbed = _acquires.Values
             .Where(call => call.IsGrant && !log.MayReorder(call.Asked, call.Answered!.Value));
-        var passed = HistoryChecker.Check(undisturbed).Where(static finding => finding.Rule == Rule.Order).ToList();
-        Assert.True(passed.Count == 0, string.Join('\n', passed.Take(5)));
+        var passed = HistoryChecker.Check(undisturbed).Where(static finding => finding.Rule == Rule.Order);
+        log.FailOn(passed);
     }
 
     private static TimeSpan Max(TimeSpan first, TimeSpan second) => first > second ? first : second;

@@ -55,11 +55,16 @@ internal sealed class RunLog(Simulator simulator, Trail? trail) : ILoggerFactory
             history, new() { Faults = [.. _faults, .. _excuses], LongestHandoff = LongestHandoff });
         var first = _faults.Concat(_siloChanges).Select(static fault => fault.From).Append(TimeSpan.MaxValue).Min();
         var health = new HealthPromise(_warnings, Until: first);
-        var findings = HistoryChecker.Check(history, new() { Health = health }).Concat(Refusals.Findings)
-            .OrderBy(static finding => finding.At).ToList();
+        FailOn(HistoryChecker.Check(history, new() { Health = health }).Concat(Refusals.Findings));
+        Assert.True(_errors.Count == 0, string.Join('\n', _errors));
+    }
+
+    /// <summary>Fails the run if there is a finding, and ends the trail at the earliest.</summary>
+    public void FailOn(IEnumerable<Finding> found)
+    {
+        var findings = found.OrderBy(static finding => finding.At).ToList();
         trail?.End = findings.Count > 0 ? findings[0].At : TimeSpan.MaxValue;
         Assert.True(findings.Count == 0, $"{findings.Count} findings:\n{string.Join('\n', findings.Take(5))}");
-        Assert.True(_errors.Count == 0, string.Join('\n', _errors));
     }
 
     public ILogger CreateLogger(string categoryName) => this;

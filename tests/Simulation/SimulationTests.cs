@@ -33,6 +33,7 @@ public class SimulationTests(ITestOutputHelper output)
     [InlineData("61002810")]
     [InlineData("100000001-100000050")]
     [InlineData("101000210")]
+    [InlineData("104000292")]
     public async Task Simulation_OfEverySeed_KeepsEveryRule(string usual) =>
         output.WriteLine(await RunAsync(Seeds.AskedForOr(usual)));
 
