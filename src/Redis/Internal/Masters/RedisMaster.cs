@@ -269,7 +269,7 @@ internal sealed class RedisMaster : IAsyncDisposable
         }
 
         // A late reply counts too, or a master that has become slower would never be given more time.
-        RoundTrip?.Add(Now - call.SentAt);
+        RoundTrip?.Add(call.SentAt, Now);
         if (!call.IsOver)
         {
             if (Guard is QuorumGuard)
@@ -318,7 +318,13 @@ internal sealed class RedisMaster : IAsyncDisposable
         if (!call.IsOver)
         {
             call.Trace?.SetStatus(ActivityStatusCode.Error, error.GetType().Name);
-            End(call, MasterReply.Unanswered(Outages.OnFailure(error, call)));
+            var cause = Outages.OnFailure(error, call);
+            if (error is TimeoutException && call.Connection is not null)
+            {
+                RoundTrip?.OnTimeout(call.SentAt);
+            }
+
+            End(call, MasterReply.Unanswered(cause));
         }
     }
 

@@ -333,7 +333,7 @@ internal sealed class QuorumGuard(
             var sentAt = time.Monotonic();
             var info = await master.Link.InfoAsync(connection, "server").Observed()
                 .WaitAsync(timeout, time).ConfigureAwait(false);
-            master.RoundTrip?.Add(time.Monotonic() - sentAt);
+            master.RoundTrip?.Add(sentAt, time.Monotonic());
             await loading.WaitAsync(timeout, time).ConfigureAwait(false);
             await comparing.WaitAsync(timeout, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             var reading = VoterReport.ReadAsync(master.Link, connection, info);
