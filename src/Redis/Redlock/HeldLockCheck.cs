@@ -116,7 +116,7 @@ internal sealed class HeldLockCheck(PlainLockReader[] masters, RedisLeaseOptions
 
     /// <summary>A third-party client's lock is a string that expires within <c>MaxTtl</c>.</summary>
     private bool MayBeLock(MasterState state) =>
-        state.IsLease || (state.IsString && state.LeftOrForever <= options.MaxTtl);
+        state.IsLease || (state.Held.Length > 0 && state.LeftOrForever <= options.MaxTtl);
 
     /// <param name="Value">The value on which the masters disagree; null if one did not answer.</param>
     private readonly record struct Difference(LockKey Key, string? Value, string Reason);

@@ -10,7 +10,7 @@ internal sealed class QuorumOperations(IReadOnlyList<QuorumGuard> masters, Redis
 
     private readonly RedisCommands _commands = new(options);
     private readonly KeyScanner _scanner =
-        new(options.KeyPrefix, options.CommandTimeout, time) { KeysPerCommand = 2500 };
+        new(options.KeyPrefix, options.CommandTimeout, time) { KeysPerCommand = ScanCursor.LargePageSize };
 
     /// <summary>Whether so many masters have started recently that the rest are no majority.</summary>
     public static bool IsTooYoung(IReadOnlyList<QuorumGuard> masters)

@@ -19,9 +19,6 @@ internal readonly record struct MasterState(string Held, TimeSpan Left, string F
 
     public FencingToken Counter => FenceRecord.TokenOf(Fence);
 
-    /// <summary>Whether the key exists and is a string.</summary>
-    public bool IsString => Held is not ("" or "?");
-
     /// <summary>Whether the value is a single lease of LockActors.</summary>
     public bool IsLease => FenceRecord.Describes(Fence, Held);
 

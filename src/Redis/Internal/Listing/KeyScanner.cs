@@ -36,14 +36,7 @@ internal sealed class KeyScanner(string keyPrefix, TimeSpan timeout, TimeProvide
 
         bool AddPage(string[] names, int pages)
         {
-            foreach (var name in names)
-            {
-                if (RedisKeys.KeyOf(name, keyPrefix) is { } text && LockKey.TryParse(text, out var key, out _))
-                {
-                    keys.Add(key);
-                }
-            }
-
+            keys.AddRange(names.Select(ParseLockKey).OfType<LockKey>());
             return keys.Count <= MaxLocks;
         }
     }
@@ -177,9 +170,9 @@ internal sealed class KeyScanner(string keyPrefix, TimeSpan timeout, TimeProvide
             scan.IsCostly |= commands > CheapCommands;
             foreach (var name in names)
             {
-                if (RedisKeys.KeyOf(name, keyPrefix) is { } key && LockKey.TryParse(key, out _, out _))
+                if (ParseLockKey(name) is { } key)
                 {
-                    scan.Add(key);
+                    scan.Add(key.Value);
                 }
                 else if (name.StartsWith(keyPrefix, StringComparison.Ordinal))
                 {
@@ -190,6 +183,12 @@ internal sealed class KeyScanner(string keyPrefix, TimeSpan timeout, TimeProvide
             return !scan.IsFull;
         }
     }
+
+    /// <returns>Null if no lock has a Redis key with this name.</returns>
+    private LockKey? ParseLockKey(string name) =>
+        RedisKeys.KeyOf(name, keyPrefix) is { } text && LockKey.TryParse(text, out var key, out _)
+            ? key
+            : default(LockKey?);
 
     private string CauseOf(RedisMaster master, Exception error) =>
         ScanCursor.CauseOf(master, error, master.TimeFor(timeout));

@@ -11,6 +11,10 @@ namespace LockActors.Redis;
 /// <param name="keysPerPage">How many keys one command examines.</param>
 internal sealed class ScanCursor(IServer server, int database, string beginning, int keysPerPage)
 {
+    /// <summary>How many keys one command examines when a whole master must be read quickly. Locks wait while it runs,
+    /// for a few milliseconds.</summary>
+    public const int LargePageSize = 2500;
+
     private readonly string _pattern = PatternOf(beginning);
     private string? _position = "0";
 

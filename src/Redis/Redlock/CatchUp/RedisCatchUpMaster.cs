@@ -10,9 +10,6 @@ namespace LockActors.Redis.Redlock;
 internal sealed class RedisCatchUpMaster(
     RedisMaster master, MasterRun run, string process, RedisLeaseOptions options, TimeProvider time) : ICatchUpMaster
 {
-    /// <summary>How many keys one <c>SCAN</c> examines. Locks wait while it runs, for a few milliseconds.</summary>
-    private const int KeysPerScan = 2500;
-
     /// <summary>A failed call ends the whole copy, so it gets more time than a lease command.</summary>
     private static readonly TimeSpan MinTimeout = TimeSpan.FromSeconds(5);
 
@@ -110,7 +107,7 @@ internal sealed class RedisCatchUpMaster(
     {
         var connection = await CallAsync(master.Link.ConnectAsync).ConfigureAwait(false);
         var scan = new ScanCursor(
-            KeyScanner.MasterOf(connection), connection.GetDatabase().Database, beginning, KeysPerScan);
+            KeyScanner.MasterOf(connection), connection.GetDatabase().Database, beginning, ScanCursor.LargePageSize);
         while (!scan.IsAtEnd)
         {
             var page = await CallAsync(scan.NextAsync).ConfigureAwait(false);
