@@ -22,6 +22,8 @@ build_against() { # COMMIT
 
 if [[ ${1:-} == silo-faults ]]; then
   exec "$root/eng/upgrade.sh" --faults "${@:2}"
+elif [[ ${1:-} == held-cost ]]; then
+  exec "$root/eng/upgrade.sh" --held-cost "${@:2}"
 fi
 
 previous=

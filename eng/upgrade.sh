@@ -1,19 +1,19 @@
 #!/usr/bin/env bash
 # Replaces the silos of a cluster one by one, from the release of a commit to today's build, under the load of clients
 # of both, and says which promises were kept.
-# Usage: eng/upgrade.sh [--delay-ms N] [--held|--faults|--patch|--patch-kill] FROM [COUNT]
+# Usage: eng/upgrade.sh [--delay-ms N] [--held|--held-cost|--faults|--patch|--patch-kill] FROM [COUNT]
 # COUNT is the number of rounds. Each reply of Redis is delayed by N ms, by default 2; 0 turns that off.
 # With --held, it only replaces an application's two silos while a client holds COUNT locks, by default 20,000. All
 # processes then share one core. FROM must be 0.6 or later, or "today" for a deployment within today's build.
-# With --faults, it stops, pauses and kills an application's silos of FROM and then of today's build, and runs for COUNT
-# seconds after each fault, by default 120. LOCKACTORS_FAULTS chooses faults, and LOCKACTORS_MASTERS=3 chooses Redlock.
+# --faults and --held-cost are the measurements silo-faults and held-cost of bench/README.md. COUNT is their seconds.
 # With --patch, it restarts the COUNT masters of a quorum instead, by default 3, under 10,000 held locks. One silo is of
 # FROM, which may be "today", and one of today's build. --patch-kill also kills the silo that copies the leases.
 # Without one of these flags, it first runs eng/extensions.sh FROM.
 # A release with saved locks also gets semaphores and read locks, and is first upgraded and rolled back.
 # From the second round on, silos of today's build take the place of silos of today's build.
 # What is built of FROM stays in artifacts/upgrade/FROM; LOCKACTORS_RELEASE_BIN names the bin folder of a build
-# elsewhere. Logs and histories of the run are in artifacts/upgrade/FROM/run. Exit codes: 0 all kept, 1 not, 69 no run.
+# elsewhere. Logs and histories of the run are in artifacts/upgrade/FROM/run, or in LOCKACTORS_RUN_FOLDER.
+# Exit codes: 0 all kept, 1 not, 69 no run.
 set -uo pipefail
 # shellcheck source-path=SCRIPTDIR source=build.sh
 source "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/build.sh"
@@ -23,8 +23,9 @@ source "$root/eng/releases.sh"
 quiet=(-v q)
 
 build_today() {
-  local project
-  for project in src/Silo src/Cli tests/support/Upgrade tests/support/UpgradeClient; do
+  local project projects=(tests/support/Upgrade tests/support/UpgradeClient)
+  [[ $kind == faults || $kind == held-cost ]] || projects+=(src/Silo src/Cli)
+  for project in "${projects[@]}"; do
     dotnet_build "$root/$project" "${quiet[@]}" || return 1
   done
 }
@@ -39,6 +40,9 @@ if [[ ${1:-} == --held ]]; then
   kind=held count=20000 pin=(taskset -c 0)
   command -v taskset >/dev/null || give_up "taskset is not on PATH."
   shift
+elif [[ ${1:-} == --held-cost ]]; then
+  kind=held-cost count=60
+  shift
 elif [[ ${1:-} == --faults ]]; then
   kind=faults count=120
   shift
@@ -47,7 +51,7 @@ elif [[ ${1:-} == --patch || ${1:-} == --patch-kill ]]; then
   shift
 fi
 if (($# < 1 || $# > 2)) || [[ $1 == -* || ! $delay =~ ^[0-9]{1,4}$ ]]; then
-  echo "Usage: eng/upgrade.sh [--delay-ms N] [--held|--faults|--patch|--patch-kill] FROM [COUNT]," \
+  echo "Usage: eng/upgrade.sh [--delay-ms N] [--held|--held-cost|--faults|--patch|--patch-kill] FROM [COUNT]," \
     "where FROM is the commit or tag of a release" >&2
   exit 64
 fi
@@ -57,7 +61,8 @@ silo=$artifacts/bin/LockActors.Silo/release/LockActors.Silo.dll
 client=bin/LockActors.UpgradeClient/release/LockActors.UpgradeClient.dll
 
 run() { # NAME SILO CLIENT SAVES_LOCKS
-  mkdir -p "$artifacts/upgrade/$1/run" && cd "$artifacts/upgrade/$1/run" || exit 69
+  local logs=${LOCKACTORS_RUN_FOLDER:-$artifacts/upgrade/$1/run}
+  mkdir -p "$logs" && cd "$logs" || exit 69
   "${pin[@]}" dotnet "$artifacts/bin/LockActors.Upgrade/release/LockActors.Upgrade.dll" "$kind" "$count" "$delay" "$@" \
     "$silo" "$artifacts/$client" "$artifacts/bin/LockActors.Cli/release/lockctl.dll"
 }

@@ -57,6 +57,10 @@ internal sealed record RunOptions
           drain [KEYS]         how long a silo takes to leave while keys are held
           file-kills [N]       N kills of a server and of processes that share a file, with their history checked
 
+        An application's three silos, beside the release FROM (or "today"); bench/README.md lists their settings:
+          silo-faults FROM [SECONDS]   failed acquires and lost locks when a silo fails, beside etcd
+          held-cost FROM [SECONDS]     the processor time of 20,000 held locks, beside DistributedLock.Redis
+
         Progress goes to standard error, the tables to standard output.
         """;
 

@@ -24,10 +24,9 @@ internal static class ApplicationSilo
                 .SetMinimumLevel(LogLevel.Warning)
                 .AddFilter("LockActors.Redis", LogLevel.Information)
                 .AddSimpleConsole(static console => (console.SingleLine, console.TimestampFormat) = (true, "mm:ss.f ")))
-            .ConfigureServices(services => services
-                .AddRedisLeaseStore(store)
 
-                // The build against a release has no code generator that would list its assemblies.
+            // The build against a release has no code generator that would list its assemblies.
+            .ConfigureServices(static services => services
                 .AddSerializer(static serializer => serializer
                     .AddAssembly(Assembly.Load("LockActors.Contracts"))
                     .AddAssembly(Assembly.Load("LockActors.Grains"))))
@@ -36,25 +35,37 @@ internal static class ApplicationSilo
                 .Configure<ClusterOptions>(
                     options => (options.ClusterId, options.ServiceId) = (clusterId, "lockactors"))
                 .ConfigureEndpoints(IPAddress.Loopback, port, gatewayPort)
-                .AddLockGrains(options => options.Limits = new LockLimits { MaxTtl = store.MaxTtl })
-                .UseStandbysIf(role != "silo"))
+                .AddLocks(store, inGrainStorage: role == "storage-silo")
+                .UseStandbysIfPresent())
             .Build();
         await host.StartAsync();
+        Console.WriteLine("ready");
         if (role == "steady-silo")
         {
-            await new SteadyLoad(host.Services.GetRequiredService<IGrainFactory>()).RunAsync();
+            await Input.ReadLineAsync();
+            await GrainLocks.RunSteadyLoadAsync(host.Services.GetRequiredService<IGrainFactory>());
         }
 
-        Console.WriteLine("ready");
         await host.WaitForShutdownAsync();
     }
 
-    /// <summary>Releases before 0.9 lack the method.</summary>
-    private static void UseStandbysIf(this ISiloBuilder grains, bool isWanted)
+    private static ISiloBuilder AddLocks(this ISiloBuilder silo, RedisLeaseOptions store, bool inGrainStorage)
     {
-        if (isWanted)
+        var limits = new LockLimits { MaxTtl = store.MaxTtl };
+#if GRAIN_STORAGE
+        if (inGrainStorage)
         {
-            grains.GetType().GetMethod("UseStandbys")?.Invoke(grains, null);
+            var redis = StackExchange.Redis.ConfigurationOptions.Parse(store.Masters[0]);
+            return silo.AddRedisGrainStorage("leases", storage => storage.ConfigurationOptions = redis)
+                .AddLockGrains(options => options.Limits = limits)
+                .StoreIn("leases");
         }
+#endif
+        silo.Services.AddRedisLeaseStore(store);
+        return silo.AddLockGrains(options => options.Limits = limits);
     }
+
+    /// <summary>Releases before 0.9 lack the method.</summary>
+    private static void UseStandbysIfPresent(this ISiloBuilder grains) =>
+        grains.GetType().GetMethod("UseStandbys")?.Invoke(grains, null);
 }

@@ -41,6 +41,9 @@ internal sealed class Connection(ILockService service, IHost? host = null) : IAs
                 client.Configure<ClientMessagingOptions>(static options => options.CancelRequestOnTimeout = true);
             })
             .Build();
+
+        // A client with Orleans' defaults would learn of further silos a minute late, so it is told when all are up.
+        await (hasDefaults ? Input.ReadLineAsync() : Task.CompletedTask);
         await host.StartAsync();
         var cluster = (IClusterClient)host.Services.GetService(typeof(IClusterClient))!;
         return new Connection(new OrleansLockService(cluster), host);

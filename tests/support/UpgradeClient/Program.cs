@@ -8,11 +8,12 @@ using LockActors.UpgradeClient;
 // replaced, from the first line that it reads to the line "end". After "go saving" it also saves locks, and each line
 // in between makes it resume released ones. It is compiled against releases too, so it uses only what they have.
 // silo REDIS CLUSTER-ID PORT GATEWAY-PORT [MASTERS YOUNG-MASTERS MAX-TTL]: an application's silo.
-// standby-silo, with the same arguments: one that uses standbys if its release has them, as steady-silo does.
+// storage-silo, with the same arguments: one whose leases are in Redis grain storage. Only today's build has it.
 // hold REDIS CLUSTER-ID LOCKS | busy REDIS CLUSTER-ID LOCKS LONG-TTL: a client of it.
 // steady REDIS CLUSTER-ID | steady-silo, with the arguments of silo: a plain client or a silo with a steady load.
+// renewing REDIS CLUSTER-ID LOCKS: a plain client that only holds locks. These three wait for a line before they begin.
 #if SAVED_LOCKS
-if (args[0] is "silo" or "standby-silo" or "steady-silo")
+if (args[0] is "silo" or "storage-silo" or "steady-silo")
 {
     var store = args is [_, _, _, _, _, var masters, var young, var maxTtl]
         ? new RedisLeaseOptions
@@ -26,10 +27,12 @@ if (args[0] is "silo" or "standby-silo" or "steady-silo")
     return;
 }
 
-if (args[0] == "steady")
+if (args[0] is "steady" or "renewing")
 {
     await using var cluster = await Connection.OverOrleansAsync(args[1], args[2], hasDefaults: true);
-    await new SteadyLoad(cluster.Grains).RunAsync();
+    await (args[0] == "steady"
+        ? GrainLocks.RunSteadyLoadAsync(cluster.Grains)
+        : GrainLocks.RunRenewingLoadAsync(cluster.Grains, Number(args[3])));
     return;
 }
 

@@ -1,51 +1,35 @@
 using System.Collections.Concurrent;
-using LockActors.Client;
-using LockActors.Contracts;
-using Orleans.Runtime.Placement;
 
 namespace LockActors.UpgradeClient;
 
-/// <summary>Holds 450 locks of all modes with a TTL of 10 s. It also starts 60 acquires a second with a wait of 5 s: a
+/// <summary>Holds 450 locks with a TTL of 10 s. It also starts 60 acquires a second with a wait of 5 s: a
 /// third each on new, recurring and contended keys.</summary>
-internal sealed class SteadyLoad(IGrainFactory grains)
+/// <param name="holdAsync">Acquires the held lock with a number.</param>
+/// <param name="acquireAsync">Acquires an exclusive lock.</param>
+internal sealed class SteadyLoad(Func<int, Task<AnyHandle>> holdAsync, Func<string, Task<AnyHandle>> acquireAsync)
 {
+    public static readonly TimeSpan Ttl = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan Wait = TimeSpan.FromSeconds(5);
+
     private const int HeldLocks = 450;
 
     private static readonly TimeProvider Time = TimeProvider.System;
     private static readonly TimeSpan ContendedHold = TimeSpan.FromMilliseconds(20);
 
-    private static readonly AcquireOptions Exclusive =
-        new() { Wait = TimeSpan.FromSeconds(5), Ttl = TimeSpan.FromSeconds(10) };
-
-    private static readonly AcquireOptions[] Modes =
-    [
-        Exclusive,
-        Exclusive with { Mode = LockMode.Shared },
-        Exclusive with { Mode = LockMode.Upgradeable },
-        Exclusive with { Mode = LockMode.Semaphore, Limit = 3 },
-    ];
-
-    private readonly ConcurrentDictionary<string, ILockHandle> _holders = new();
+    private readonly ConcurrentDictionary<string, AnyHandle> _holders = new();
     private readonly ConcurrentQueue<TimeSpan> _uncontendedCalls = new();
     private int _failed;
     private int _overlaps;
 
-    /// <summary>Prints "ready", and runs until it reads a line. It then prints "result:" with the numbers of acquires,
+    /// <summary>Prints "held", and runs until it reads a line. It then prints "result:" with the numbers of acquires,
     /// failed acquires, lost locks and second holders, and the longest uncontended call in milliseconds.</summary>
     public async Task RunAsync()
     {
-        // Each silo gets a third of the held locks, also if the caller is one of them.
-        SiloAddress[] silos = [.. (await grains.GetGrain<IManagementGrain>(0).GetHosts(onlyActive: true)).Keys];
-        var held = new ILockHandle[HeldLocks];
-        await Parallel.ForAsync(0, HeldLocks, async (i, cancellationToken) =>
-        {
-            RequestContext.Set(IPlacementDirector.PlacementHintKey, silos[i % silos.Length]);
-            var options = Modes[i % Modes.Length] with { Wait = TimeSpan.FromMinutes(1) };
-            held[i] = await grains.GetGrain<ILockGrain>($"held/{i}").AcquireAsync(options, cancellationToken);
-        });
-        Console.WriteLine("ready");
-        var end = Task.Factory.StartNew(
-            Console.In.ReadLine, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        var held = new AnyHandle[HeldLocks];
+        var paced = new ParallelOptions { MaxDegreeOfParallelism = 8 };
+        await Parallel.ForAsync(0, HeldLocks, paced, async (i, _) => held[i] = await holdAsync(i));
+        Console.WriteLine("held");
+        var end = Input.ReadLineAsync();
         List<Task> acquires = [];
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
         for (var i = 0; !end.IsCompleted && await timer.WaitForNextTickAsync(); i++)
@@ -66,7 +50,7 @@ internal sealed class SteadyLoad(IGrainFactory grains)
         var started = Time.GetTimestamp();
         try
         {
-            await using var handle = await grains.GetGrain<ILockGrain>(key).AcquireAsync(Exclusive);
+            await using var handle = await acquireAsync(key);
             EndCall();
             if (_holders.GetOrAdd(key, handle) is var other && other != handle && other.IsHeld)
             {

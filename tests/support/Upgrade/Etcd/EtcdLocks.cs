@@ -1,0 +1,67 @@
+using Etcdserverpb;
+using Google.Protobuf;
+using LockActors.UpgradeClient;
+
+namespace LockActors.Upgrade.Etcd;
+
+/// <summary>Exclusive locks by etcd's recipe: each caller writes a key with its lease under the lock's prefix, and the
+/// oldest key holds the lock.</summary>
+/// <remarks>The recipe runs in the client, where each step can be retried after a short timeout. With the server's
+/// blocking lock call, a client cannot distinguish a hung member from a held lock.</remarks>
+internal sealed class EtcdLocks(EtcdConnection connection)
+{
+    public const string Role = "etcd";
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
+
+    public static async Task RunSteadyLoadAsync(string[] addresses)
+    {
+        using var connection = new EtcdConnection(addresses);
+        var locks = new EtcdLocks(connection);
+        await new SteadyLoad(number => locks.AcquireAsync($"held/{number}"), locks.AcquireAsync).RunAsync();
+    }
+
+    private async Task<AnyHandle> AcquireAsync(string name)
+    {
+        var deadline = EtcdConnection.Now + SteadyLoad.Wait;
+        var lease = new EtcdLease(connection);
+        try
+        {
+            await lease.GrantAsync(deadline);
+            await QueueAsync(name, lease.Id, deadline);
+            return new(lease, () => lease.IsValid);
+        }
+        catch
+        {
+            // The clean-up does not count towards the duration of the call.
+            _ = lease.DisposeAsync().AsTask();
+            throw;
+        }
+    }
+
+    private async Task QueueAsync(string name, long lease, TimeSpan deadline)
+    {
+        var own = new PutRequest { Key = ByteString.CopyFromUtf8($"{name}/{lease:x}"), Lease = lease };
+        var oldest = new RangeRequest
+        {
+            Key = ByteString.CopyFromUtf8($"{name}/"),
+            RangeEnd = ByteString.CopyFromUtf8($"{name}{(char)('/' + 1)}"),
+            SortTarget = RangeRequest.Types.SortTarget.Create,
+            SortOrder = RangeRequest.Types.SortOrder.Ascend,
+            Limit = 1,
+        };
+        var join = new TxnRequest
+        {
+            Success = { new RequestOp { RequestPut = own }, new RequestOp { RequestRange = oldest } },
+        };
+        var joined = await connection.CallAsync(
+            (channel, call) => new KV.KVClient(channel).TxnAsync(join, call).ResponseAsync, deadline);
+        var holder = joined.Responses[1].ResponseRange;
+        while (holder.Kvs.FirstOrDefault()?.Lease != lease)
+        {
+            await Task.Delay(PollInterval, TimeProvider.System);
+            holder = await connection.CallAsync(
+                (channel, call) => new KV.KVClient(channel).RangeAsync(oldest, call).ResponseAsync, deadline);
+        }
+    }
+}
