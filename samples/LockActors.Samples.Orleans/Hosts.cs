@@ -32,9 +32,6 @@ internal sealed class Hosts(string redis, IConfiguration settings, FraudCheck fr
             .ConfigureEndpoints(IPAddress.Loopback, siloPort, gatewayPort)
             .UseRedisClustering(options => options.ConfigurationOptions = RedisOptions())
             .AddRedisGrainStorageAsDefault(options => options.ConfigurationOptions = RedisOptions())
-
-            // This setting shortens the time for which the locks of a crashed silo are unavailable.
-            .Configure<ClusterMembershipOptions>(options => options.ProbeTimeout = TimeSpan.FromSeconds(1))
             .Configure<ClusterMembershipOptions>(settings.GetSection("Membership"))
 
             // The rebalancer is eager here, so that the sample need not wait for minutes.

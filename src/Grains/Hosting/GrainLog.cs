@@ -56,8 +56,8 @@ internal static partial class GrainLog
     public static partial void DirectoryBlocksLocks(this ILogger log, TimeSpan duration);
 
     [LoggerMessage(1018, LogLevel.Information,
-        "The lock settings were not compared with those of silo {Silo}. If a call filter rejected the call, let it "
-        + "accept calls for which IsLockActorsCall is true. {Cause}",
+        "The lock settings were not compared with those of silo {Silo}, so there are no standbys. If a call filter "
+        + "rejected the call, let it accept calls for which IsLockActorsCall is true. {Cause}",
         EventName = nameof(SettingsNotCompared))]
     public static partial void SettingsNotCompared(this ILogger log, IPEndPoint silo, string cause);
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using LockActors.Contracts;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -26,10 +27,14 @@ internal sealed class SiloComparer(
     private static readonly TimeSpan FindTimeout = TimeSpan.FromSeconds(5);
 
     private readonly ILogger _log = logs.CreateLogger("LockActors.Grains");
+    private readonly ConcurrentDictionary<SiloAddress, bool> _sharing = new();
 
     /// <summary>Whether a call filter has probably rejected a comparison, and so rejects calls without a caller.
     /// </summary>
     public bool WasRejected { get; private set; }
+
+    /// <summary>Whether a silo has shown that it reaches this silo's store, or a majority of its masters.</summary>
+    public bool SharesStoreWith(SiloAddress other) => _sharing.ContainsKey(other);
 
     /// <summary>Compares until the result is certain, and keeps a mismatch reported until it is cancelled.</summary>
     /// <param name="cancellationToken">Signals that either silo has left the cluster.</param>
@@ -92,6 +97,18 @@ internal sealed class SiloComparer(
         {
             await ProbeUntilSharedAsync(other, cancellationToken).ConfigureAwait(false);
         }
+        else if (options.Value.IsInTestCluster)
+        {
+            MarkSharing(other, cancellationToken);
+        }
+    }
+
+    private void MarkSharing(SiloAddress other, CancellationToken cancellationToken)
+    {
+        if (_sharing.TryAdd(other, true))
+        {
+            cancellationToken.Register(() => _sharing.TryRemove(other, out _));
+        }
     }
 
     /// <returns>Null if the silo has no lock grains, or is of a release up to 0.4, which reports no settings.</returns>
@@ -138,8 +155,17 @@ internal sealed class SiloComparer(
             await PauseAsync(attempt, cancellationToken).ConfigureAwait(false);
         }
 
-        Task<LeaseSighting?> FindAsync(LockKey key, LeaseId lease) => TryCallAsync(() => GrainOf(other)
-            .FindLeaseAsync(key.Value, lease.ToBits()).Observed().WaitAsync(FindTimeout, time, cancellationToken));
+        async Task<LeaseSighting?> FindAsync(LockKey key, LeaseId lease)
+        {
+            var sighting = await TryCallAsync(() => GrainOf(other).FindLeaseAsync(key.Value, lease.ToBits())
+                .Observed().WaitAsync(FindTimeout, time, cancellationToken)).ConfigureAwait(false);
+            if (2 * sighting?.With > sighting?.Masters)
+            {
+                MarkSharing(other, cancellationToken);
+            }
+
+            return sighting;
+        }
     }
 
     private ISiloSettingsGrain GrainOf(SiloAddress other) =>

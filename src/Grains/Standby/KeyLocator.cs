@@ -34,6 +34,7 @@ internal sealed class KeyLocator(LockGrainServices silo, PeerSilos peers, Standb
         return
         [
             .. keys.Select((key, at) => silos.Zip(ranks, (other, ranked) => new Place(key, other, ranked[at]))
+                .Where(place => place.Rank > 0 || peers.SharesStoreWith(place.Silo))
                 .MaxBy(static place => (place.Rank, StableHash.ComputeHash($"{place.Key} {place.Silo}")))),
         ];
     }

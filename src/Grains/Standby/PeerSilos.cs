@@ -45,6 +45,11 @@ internal sealed class PeerSilos(
     /// also refuse the keys of its own grains.</summary>
     public bool MayAllServe => Active.Except(_silent).All(other => _mayServe.GetValueOrDefault(other, true));
 
+    /// <summary>Whether this silo's store has the leases of every silent silo that may resume.</summary>
+    public bool SharesStoreWithSilent => Active.Intersect(_silent).All(SharesStoreWith);
+
+    public bool SharesStoreWith(SiloAddress other) => other.Equals(Self) || comparer.SharesStoreWith(other);
+
     public Task<SiloAddress[]> FindSilentAsync()
     {
         lock (_gate)

@@ -51,10 +51,17 @@ internal abstract class SiloStandbyGrain(
         return Task.FromResult(actors.MayServe);
     }
 
-    public async Task<SiloAddress[]?> FindSilentSilosAsync() =>
-        actors.MayServe && await peers.FindSilentAsync() is var silent && peers.MayAllServe ? silent : null;
+    public async Task<SiloAddress[]?> FindSilentSilosAsync()
+    {
+        var silent = peers.CanAllBePinged ? await peers.FindSilentAsync() : null;
+        return actors.MayServe && peers.MayAllServe ? silent : null;
+    }
 
-    public Task<SiloAddress[]> LocateAsync(string[] keys) => new KeyLocator(silo, peers, actors).LocateAsync(keys);
+    public Task<SiloAddress[]> LocateAsync(string[] keys)
+    {
+        actors.RequireServing();
+        return new KeyLocator(silo, peers, actors).LocateAsync(keys);
+    }
 
     public Task<byte[]> RankActorsAsync(string[] keys) => Task.FromResult(Array.ConvertAll(keys, actors.RankOf));
 

@@ -30,8 +30,8 @@ internal sealed class StandbyActors(
     public bool MayServe => HasSafeStore && peers.CanAllBePinged && filter.IsFirst;
 
     /// <summary>Whether the store excludes the holders of all silos, and has all of their leases.</summary>
-    private bool HasSafeStore =>
-        silo.Table.Store.IsDurable && mismatches.Findings.Count == 0 && !dataLoss.MayLackLeases;
+    private bool HasSafeStore => silo.Table.Store.IsDurable
+        && mismatches.Findings.Count == 0 && peers.SharesStoreWithSilent && !dataLoss.MayLackLeases;
 
     /// <exception cref="SiloUnavailableException">This silo must not serve as a standby.</exception>
     public void RequireServing()

@@ -28,8 +28,8 @@ public sealed class WireTests
         LockView: 0 Key, 1 State, 2 Holder, 3 WaiterCount, 4 Waiters, 5 HeldOutsideFor,
           6 Member, 7 LongestWait, 8 Holders, 9 HolderCount, 10 IsHeldElsewhere, 11 WaitingOnSilos
         ReleaseResult: 0 Outcome, 1 Reason, 2 HoldsLeft, 3 StaysHeldFor, 4 IsRepeated
-        RenewCall: 0 Key, 1 LeaseId, 2 Ttl, 3 Context, 4 ValidFor
-        RenewResult: 0 Outcome, 1 ValidFor, 2 Reason, 3 Field, 4 Message, 5 MayKeep, 6 WasFiltered
+        RenewCall: 0 Key, 1 LeaseId, 2 Ttl, 3 Context, 4 ValidFor, 5 IsForStandby
+        RenewResult: 0 Outcome, 1 ValidFor, 2 Reason, 3 Field, 4 Message, 5 MayKeep, 6 WasFiltered, 7 Silo
         SiloEvents: 0 Events, 1 Last, 2 Missed, 3 HasMore
         WaiterView: 0 Position, 1 Name, 2 WaitedFor, 3 WaitLeft, 4 Connected, 5 Mode,
           6 Permits

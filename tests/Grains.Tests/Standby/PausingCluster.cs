@@ -30,6 +30,8 @@ internal sealed class PausingCluster : IAsyncDisposable
 
     public int SilosWithLockGrains { get; set; } = 3;
 
+    public bool AwaitsComparison { get; set; } = true;
+
     public OutgoingGrainCallFilterDelegate? ClientFilter { get; set; }
 
     public List<RedisServer> Masters { get; } = [];
@@ -95,6 +97,10 @@ internal sealed class PausingCluster : IAsyncDisposable
                 silo.ServiceProvider.GetRequiredService<IClusterManifestProvider>().Current.Silos.Count == 3),
             "the grain manifests",
             Patience);
+        var peers = Silos.Take(AwaitsComparison ? SilosWithLockGrains : 0)
+            .Select(static silo => silo.ServiceProvider.GetRequiredService<PeerSilos>());
+        await Poll.UntilAsync(
+            () => peers.All(static silo => silo.Active.All(silo.SharesStoreWith)), "the compared stores", Patience);
         await _cluster.InitializeClientAsync();
         Service = new(Client);
     }

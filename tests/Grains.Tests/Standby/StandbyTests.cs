@@ -163,6 +163,23 @@ public sealed class StandbyTests : IAsyncLifetime
         await Poll.UntilAsync(async () => await service.FindSilentSilosAsync() is null, "the refusal", Patience);
     }
 
+    [RedisFact]
+    public async Task Standbys_ForASiloWhoseStoreWasNeverCompared_AreNotUsed()
+    {
+        Cluster.AwaitsComparison = false;
+        await Cluster.StartAsync(configure: static silo => silo.AddIncomingGrainCallFilter(static call =>
+            call.MethodName == nameof(ISiloSettingsGrain.FindLeaseAsync)
+                ? throw new TimeoutException()
+                : call.Invoke()));
+        var service = Cluster.GrainsOf(1)
+            .GetGrain<ISiloStandbyGrain>(GrainId.Create(LockGrainTypes.SiloStandbyType, "0"));
+        await Poll.UntilAsync(async () => await service.FindSilentSilosAsync() is not null, "standbys", Patience);
+
+        Cluster.Pause();
+
+        await Poll.UntilAsync(async () => await service.FindSilentSilosAsync() is null, "the refusal", Patience);
+    }
+
     [Theory]
     [InlineData(typeof(ILockGrain))]
     [InlineData(typeof(ILockWaitsGrain))]

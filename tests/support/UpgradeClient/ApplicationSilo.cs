@@ -35,8 +35,7 @@ internal static class ApplicationSilo
                 .Configure<ClusterOptions>(
                     options => (options.ClusterId, options.ServiceId) = (clusterId, "lockactors"))
                 .ConfigureEndpoints(IPAddress.Loopback, port, gatewayPort)
-                .AddLocks(store, inGrainStorage: role == "storage-silo")
-                .UseStandbysIfPresent())
+                .AddLocks(store, inGrainStorage: role == "storage-silo"))
             .Build();
         await host.StartAsync();
         Console.WriteLine("ready");
@@ -64,8 +63,4 @@ internal static class ApplicationSilo
         silo.Services.AddRedisLeaseStore(store);
         return silo.AddLockGrains(options => options.Limits = limits);
     }
-
-    /// <summary>Releases before 0.9 lack the method.</summary>
-    private static void UseStandbysIfPresent(this ISiloBuilder grains) =>
-        grains.GetType().GetMethod("UseStandbys")?.Invoke(grains, null);
 }
