@@ -72,7 +72,8 @@ internal sealed class StandbyActors(
     };
 
     /// <summary>The standby grain of a key on this silo.</summary>
-    public ILockGrain GrainOf(string key) => references.Get<ILockGrain>(GrainId.Create(LockGrainTypes.StandbyType, key));
+    public ILockGrain GrainOf(string key) =>
+        references.Get<ILockGrain>(GrainId.Create(LockGrainTypes.StandbyType, key));
 
     /// <inheritdoc cref="ISiloStandbyGrain.RankActorsAsync"/>
     public byte RankOf(string text) =>
