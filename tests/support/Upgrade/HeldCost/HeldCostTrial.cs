@@ -6,6 +6,9 @@ internal sealed class HeldCostTrial(TrialSettings settings, TimeSpan duration, T
 {
     public static readonly TimeSpan RenewalInterval = LockRequest.DefaultTtl / 3;
 
+    /// <summary>The share of a core below which the JIT compilers of a system count as finished.</summary>
+    private const double QuietCompilers = 0.01;
+
     /// <summary>Renewals come in waves, so only whole intervals are measured.</summary>
     private readonly TimeSpan _window = RenewalInterval * Math.Max(1, Math.Ceiling(duration / RenewalInterval));
 
@@ -16,8 +19,8 @@ internal sealed class HeldCostTrial(TrialSettings settings, TimeSpan duration, T
     public async Task<bool> RunAsync(Build[] builds)
     {
         Console.WriteLine("| run | system | held locks | client | silos | Redis | total, of one core "
-            + "| times DistributedLock | locks lost |");
-        Console.WriteLine("|---|---|---|---|---|---|---|---|---|");
+            + "| of which JIT | times DistributedLock | locks lost |");
+        Console.WriteLine("|---|---|---|---|---|---|---|---|---|---|");
         List<(string Name, double Ratio)> ratios = [];
         for (var run = 1; run <= settings.Runs; run++)
         {
@@ -37,6 +40,18 @@ internal sealed class HeldCostTrial(TrialSettings settings, TimeSpan duration, T
         return !_hasLostLocks;
     }
 
+    /// <summary>Waits until the JIT compilers are quiet. In a new silo, they take more time than the renewals.
+    /// </summary>
+    private static async Task WarmUpAsync(Deployment deployment, RunningCluster cluster, TimeSpan longest)
+    {
+        for (var (left, quietIntervals) = (longest, 0); left.Ticks > 0 && quietIntervals < 2; left -= RenewalInterval)
+        {
+            var shares = await ProcessorShares.MeasureAsync(cluster, deployment.Masters, RenewalInterval);
+            deployment.Note($"Warm-up: {shares.ToCells()}");
+            quietIntervals = shares.Compiling < QuietCompilers ? quietIntervals + 1 : 0;
+        }
+    }
+
     private async Task<double> MeasureDistributedLockAsync(int run)
     {
         await using var deployment = new Deployment($"held-cost-{DistributedLockClient.Role}-{run}.log");
@@ -53,7 +68,7 @@ internal sealed class HeldCostTrial(TrialSettings settings, TimeSpan duration, T
         await deployment.StartRedisAsync(settings.Masters, latency);
         var cluster = await ApplicationCluster.StartAsync(deployment, build, ["renewing", $"{settings.HeldLocks}"]);
         await cluster.Caller.HearAsync("ready");
-        await Task.Delay(_window / 2, TimeProvider.System);
+        await WarmUpAsync(deployment, cluster, _window);
         var idle = await ProcessorShares.MeasureAsync(cluster, deployment.Masters, _window / 2);
         Console.WriteLine($"| {run} | {build.Name} | 0 | {idle.ToCells()} | {idle.Total / baseline:0.00} | |");
         return await MeasureHeldAsync($"{run} | {build.Name}", deployment, cluster, baseline);
@@ -64,9 +79,7 @@ internal sealed class HeldCostTrial(TrialSettings settings, TimeSpan duration, T
     {
         cluster.Caller.Tell("hold");
         await cluster.Caller.HearAsync("held");
-
-        // The JIT compiler needs several waves of renewals to optimize their code.
-        await Task.Delay(_window, TimeProvider.System);
+        await WarmUpAsync(deployment, cluster, 5 * _window);
         var held = await ProcessorShares.MeasureAsync(cluster, deployment.Masters, _window);
         cluster.Caller.Tell("end");
         var lost = await cluster.Caller.HearAsync("lost:");
