@@ -67,7 +67,7 @@ run_tests() { # FILTER
 # A program, because no everyday test may take a minute.
 run_chaos() {
   local flags=(--minutes 1 --setups healthy,replicas --seed 1)
-  [[ ${LOCKACTORS_LONG:-} == 1 ]] && flags=(--minutes 12)
+  [[ ${LOCKACTORS_LONG:-} == 1 ]] && flags=(--minutes 15)
   env "${short_lived[@]}" dotnet "$(executable Chaos LockActors.Chaos)" "${flags[@]}" >"$results/chaos.log" 2>&1
   echo $? >"$results/chaos.code"
 }

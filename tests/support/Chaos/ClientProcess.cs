@@ -19,8 +19,12 @@ internal sealed class ClientProcess(string name, int seed, string[] way) : IDisp
 
     /// <summary>What the processes said when they failed.</summary>
     public IEnumerable<string> Errors => _lives.SelectMany(static life => life.Lines)
-        .Where(static line => line is not (['{', ..] or "ready" or "over") && !IsWarning(line) && !IsOfJob(line))
+        .Where(static line => line is not (['{', ..] or "ready" or "over" or ApplicationClient.Switched))
+        .Where(static line => !IsWarning(line) && !IsOfJob(line))
         .Select(line => $"{name}: {line}");
+
+    public int SwitchesToStandbys =>
+        _lives.SelectMany(static life => life.Lines).Count(static line => line == ApplicationClient.Switched);
 
     public IEnumerable<string> JobLines => _lives.SelectMany(static life => life.Lines).Where(IsOfJob);
 

@@ -17,6 +17,8 @@ internal static class ClientRoute
         ["http", var server] => new HttpLockService(
             new Uri(server), isHealthy ? HealthyRun.HttpOptions : null, log: new Logger<HttpLockService>(errors)),
         ["orleans", var membership, var id] => (await ClusterClient.ConnectAsync(membership, id)).Service,
+        ["plain" or "registered", var membership, var id] =>
+            await ApplicationClient.ConnectAsync(membership, id, registers: way[0] == "registered"),
         _ => OverRedis(way[1..], errors, isHealthy),
     };
 

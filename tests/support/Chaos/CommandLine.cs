@@ -10,7 +10,8 @@ internal static class CommandLine
 {
     public const string Usage = """
         Usage: [--minutes N] [--seed N] [--delay-ms N]
-                 [--setups redis,replicas,awaited,sentinel,cluster,quorum,catchup,postgres,defaults,healthy]
+                 [--setups redis,replicas,awaited,sentinel,cluster,quorum,catchup,postgres,healthy,
+                           defaults,defaultsquorum,defaultsstorage]
                failovers [N] | kills [N [HOME]] | file-kills [N] | drain [KEYS]
         The setups share the minutes; healthy, which has no faults, gets a fifth of a share.
         --delay-ms delays each reply of the store, as a network does; 0 turns that off.

@@ -35,12 +35,12 @@ internal sealed class ContentionCheck(LockContention report, IEnumerable<Call> c
     public static async Task<LockContention?> ReadAsync(Fleet fleet)
     {
         using var http = new HttpClient { Timeout = HealthyRun.Patience };
-        foreach (var silo in fleet.Silos)
+        foreach (var server in fleet.Servers)
         {
             try
             {
                 return await http.GetFromJsonAsync(
-                    new Uri(silo.Http1, "/v1/contention"), MonitorJson.Default.LockContention);
+                    new Uri(server, "/v1/contention"), MonitorJson.Default.LockContention);
             }
             catch (Exception error) when (error is HttpRequestException or IOException or OperationCanceledException)
             {

@@ -1,87 +1,58 @@
 using System.ComponentModel;
-using LockActors.Chaos.Stores;
-using LockActors.Cluster;
 using LockActors.TestKit;
 using LockActors.TestKit.Histories;
 
 namespace LockActors.Chaos;
 
-/// <summary>All that share one store: two silos, a client over HTTP, one over Orleans, and two processes that reach
-/// Redis by themselves.</summary>
-internal sealed class Fleet : IDisposable
+/// <summary>The silos and the client processes that share one store.</summary>
+internal abstract class Fleet : IDisposable
 {
     public const string Drain = "drain a silo";
 
-    private static readonly string[] OrleansDefaults =
-        ["--Silo:ProbeTimeout", "5s", "--Silo:TableRefresh", "1m", "--Silo:Directory", "local"];
+    public const int StandbysInUse = 7001;
 
-    private readonly string _clusterId = $"chaos-{Guid.NewGuid():N}";
+    protected Fleet() => AppDomain.CurrentDomain.ProcessExit += EndAll;
 
-    public Fleet(Store store, RedisServer membership, Random random, Setup setup)
-    {
-        var isHealthy = setup == Setup.Healthy;
-        AppDomain.CurrentDomain.ProcessExit += EndAll;
-        var maxTtl = store.CatchesUp ? CatchingUpMasters.LongTtl : Load.Ttl;
-        string[] args =
-        [
-            "--cluster-id", _clusterId, "--clustering", "redis", "--cluster-redis", membership.EndPoint,
-            .. isHealthy ? HealthyRun.SiloArguments : ["--Limits:MaxTtl", $"{maxTtl}"],
-            .. setup == Setup.Defaults ? OrleansDefaults : [],
-            "--Silo:Standby", $"{setup == Setup.Defaults}",
-        ];
-        string[] flags = isHealthy ? [HealthyRun.Flag] : [];
-        for (var i = 0; i < 2; i++)
-        {
-            var shortFences = i == 1;
-            Silos.Add(new SupervisedSilo(i, "LockActors.Silo", args, store.OpenForSilo(shortFences)));
-            if (store.Open() is [_, ..] masters)
-            {
-                string[] way =
-                    [.. flags, "redis", $"{store.Awaited}", $"{shortFences}", $"{store.CatchesUp}", .. masters];
-                Clients.Add(new($"redis{i}", random.Next(), way));
-            }
-        }
+    /// <summary>The HTTP addresses of the silos that have one.</summary>
+    public abstract Uri[] Servers { get; }
 
-        Clients.Add(new("http", random.Next(), [.. flags, "http", $"{Silos[0].Http1}"]));
-        Clients.Add(new("orleans", random.Next(), [.. flags, "orleans", membership.EndPoint, _clusterId]));
-    }
+    /// <summary>The output of each silo, over all its restarts.</summary>
+    public abstract string[][] SiloLogs { get; }
 
-    public List<SupervisedSilo> Silos { get; } = [];
+    public abstract Harm[] Harms { get; }
+
+    /// <summary>Short faults that go on beside the <see cref="Harms"/>, whose restarts take long.</summary>
+    public virtual Harm[] FrequentHarms => [];
 
     public List<ClientProcess> Clients { get; } = [];
 
-    public IEnumerable<string> Errors => Silos.SelectMany(static silo => silo.Lines)
+    public IEnumerable<string> Errors => SiloLogs.SelectMany(static log => log)
         .Where(static line => line.Contains("broke an invariant", StringComparison.Ordinal))
         .Concat(Clients.SelectMany(static client => client.Errors));
 
     /// <summary>Of the product alone: Orleans warns of a busy machine.</summary>
-    public IEnumerable<string> Warnings => Silos.SelectMany(static silo => silo.Lines)
+    public IEnumerable<string> Warnings => SiloLogs.SelectMany(static log => log)
         .Where(static line => ServerLog.IsWarning(line) && line.Contains(": LockActors.", StringComparison.Ordinal))
         .Concat(Clients.SelectMany(static client => client.Warnings));
 
     public int SwitchesToStandbys =>
-        Silos.Sum(static silo => silo.Lines.Count(static line => line.Contains("[7001]", StringComparison.Ordinal)));
+        SiloLogs.Sum(static log => log.Count(
+            static line => line.Contains($"[{StandbysInUse}]", StringComparison.Ordinal)))
+        + Clients.Sum(static client => client.SwitchesToStandbys);
 
-    public Harm[] Harms =>
+    protected string ClusterId { get; } = $"chaos-{Guid.NewGuid():N}";
+
+    protected Harm[] ClientHarms =>
     [
         Harm.Of("kill a client", Clients, static one => one.Current.KillAsync(), static one => one.StartAsync()),
         Harm.Of(
             "freeze a client", Clients,
             static one => one.Current.Process.FreezeAsync(), static one => one.Current.Process.ThawAsync()),
-        Harm.Of("kill a silo", Silos, static silo => silo.KillAsync(), static silo => silo.StartAsync()),
-        Harm.Of(Drain, Silos, static silo => SignalAsync(silo.DrainAsync), static silo => silo.StartAsync()),
-        Harm.Of(
-            "freeze a silo", Silos,
-            static silo => SignalAsync(silo.FreezeAsync), static silo => SignalAsync(silo.ThawAsync)),
     ];
 
     public async Task StartAsync()
     {
-        foreach (var silo in Silos)
-        {
-            await silo.StartAsync();
-        }
-
+        await StartSilosAsync();
         await Task.WhenAll(Clients.Select(static client => client.StartAsync()));
     }
 
@@ -91,7 +62,11 @@ internal sealed class Fleet : IDisposable
         EndAll(null, EventArgs.Empty);
     }
 
-    private static async Task SignalAsync(Func<Task> signal)
+    protected abstract Task StartSilosAsync();
+
+    protected abstract void EndSilos();
+
+    protected static async Task SignalAsync(Func<Task> signal)
     {
         try
         {
@@ -106,6 +81,6 @@ internal sealed class Fleet : IDisposable
     private void EndAll(object? sender, EventArgs e)
     {
         Clients.ForEach(static client => client.Dispose());
-        Silos.ForEach(static silo => silo.Dispose());
+        EndSilos();
     }
 }

@@ -19,6 +19,12 @@ internal enum Setup
     /// <summary>A quorum whose restarted masters catch up.</summary>
     CatchUp,
 
-    /// <summary>One Redis, and silos with Orleans' default membership and directory, which rely on standbys.</summary>
+    /// <summary>One Redis, and an application's silos with Orleans' defaults, which rely on standbys.</summary>
     Defaults,
+
+    /// <summary>The silos of <see cref="Defaults"/> on a quorum.</summary>
+    DefaultsQuorum,
+
+    /// <summary>The silos of <see cref="Defaults"/> on Redis grain storage.</summary>
+    DefaultsStorage,
 }

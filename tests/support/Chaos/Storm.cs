@@ -24,6 +24,12 @@ internal sealed class Storm(Setup setup, int seed, TimeSpan latency)
     private readonly ConcurrentQueue<Fault> _faults = new();
     private readonly List<string> _problems = [];
 
+    private bool HasDefaults => setup is Setup.Defaults or Setup.DefaultsQuorum or Setup.DefaultsStorage;
+
+    /// <summary>Stretches the time between faults of the store, because a standby grants only while that works.
+    /// </summary>
+    private int StoreFaultSpacing => HasDefaults ? 3 : 1;
+
     public async Task<bool> RunAsync(TimeSpan length)
     {
         var isHealthy = setup == Setup.Healthy;
@@ -33,8 +39,10 @@ internal sealed class Storm(Setup setup, int seed, TimeSpan latency)
         await using var membership = await RedisServer.StartAsync();
         var besideMembership = await ForeignKeys.SeedAsync(membership);
         await using var store = await Store.StartAsync(setup, latency);
-        using var fleet = new Fleet(store, membership, random, setup);
-        store.LockServer = fleet.Silos[0].Http1;
+        using Fleet fleet = HasDefaults
+            ? new ApplicationFleet(store, membership, random)
+            : new ServerFleet(store, membership, random, setup);
+        store.LockServer = fleet.Servers.FirstOrDefault();
         LockContention? contention = null;
         try
         {
@@ -43,8 +51,9 @@ internal sealed class Storm(Setup setup, int seed, TimeSpan latency)
             await (isHealthy
                 ? RealTime.PassAsync((int)length.TotalMilliseconds)
                 : Task.WhenAll(
-                    HarmAsync(store.Harms, new Random(random.Next()), until),
-                    HarmAsync(fleet.Harms, new Random(random.Next()), until)));
+                    HarmAsync(store.Harms, new Random(random.Next()), until, StoreFaultSpacing),
+                    HarmAsync(fleet.Harms, new Random(random.Next()), until),
+                    HarmAsync(fleet.FrequentHarms, new Random(random.Next()), until)));
             await Task.WhenAll(fleet.Clients.Select(static client => client.EndAsync()));
             contention = await ContentionCheck.ReadAsync(fleet);
             _problems.AddRange(await store.CheckForeignKeysAsync());
@@ -61,6 +70,11 @@ internal sealed class Storm(Setup setup, int seed, TimeSpan latency)
 
         var calls = fleet.Clients.SelectMany(static client => client.Calls).OrderBy(static call => call.Asked).ToList();
         _problems.AddRange(fleet.Errors);
+        if (HasDefaults && fleet.SwitchesToStandbys == 0)
+        {
+            _problems.Add("No process switched to standbys, so the run has not tested them.");
+        }
+
         var stalls = isHealthy ? HealthyRun.StallsOf(calls) : [];
 
         // A release that stalled may not have ended its lease.
@@ -99,16 +113,16 @@ internal sealed class Storm(Setup setup, int seed, TimeSpan latency)
         : call;
 
     /// <summary>Each fault has its turn before any comes again.</summary>
-    private async Task HarmAsync(Harm[] harms, Random random, TimeSpan until)
+    private async Task HarmAsync(Harm[] harms, Random random, TimeSpan until, int spacing = 1)
     {
-        for (var turn = 0; RealTime.Now < until; turn = (turn + 1) % harms.Length)
+        for (var turn = 0; harms is not [] && RealTime.Now < until; turn = (turn + 1) % harms.Length)
         {
             if (turn == 0)
             {
                 random.Shuffle(harms);
             }
 
-            await RealTime.PassAsync(random.Next(1000, 4000));
+            await RealTime.PassAsync(spacing * random.Next(1000, 4000));
             var (harm, from) = (harms[turn], RealTime.Now);
             await harm.DoAsync(random);
             _faults.Enqueue(new Fault(harm.Name, from, RealTime.Now, harm.Forgets));
@@ -126,7 +140,7 @@ internal sealed class Storm(Setup setup, int seed, TimeSpan latency)
 
     /// <summary>A takeover may undo a revoke of the last moment.</summary>
     private Call AsPromised(Call call) => call.Verb == Verb.Revoke
-        && setup is not (Setup.Redis or Setup.Quorum or Setup.Defaults)
+        && setup is not (Setup.Redis or Setup.Quorum) && !HasDefaults
         && _faults.Any(one => one.LosesLeases && one.From - LongestLag < call.Answered && call.Asked < one.Until)
         ? call with { Answer = Answer.Unknown }
         : call;
@@ -151,7 +165,7 @@ internal sealed class Storm(Setup setup, int seed, TimeSpan latency)
         Console.WriteLine($"  calls: {Count(done.Select(static call => call.MayPass ? "Upgrade" : $"{call.Verb}"))}");
         Console.WriteLine($"  grants: {Count(grants.Select(static grant => grant.Client.Split('.')[0]))}");
         Console.WriteLine($"  {refusals}");
-        Console.WriteLine($"  switches of silos to standbys: {fleet.SwitchesToStandbys}");
+        Console.WriteLine($"  switches to standbys: {fleet.SwitchesToStandbys}");
         var tokens = grants.Where(static grant => grant.Verb == Verb.Exclusive)
             .Select(static grant => (grant.Client, grant.Token)).ToHashSet();
         var again = tokens.Where(one => tokens.Contains((one.Client, one.Token - 1)));
@@ -167,7 +181,11 @@ internal sealed class Storm(Setup setup, int seed, TimeSpan latency)
         File.WriteAllLines(
             $"{folder}/faults.txt",
             _faults.Select(static one => $"{one.From.TotalSeconds:F3} to {one.Until.TotalSeconds:F3} {one.What}"));
-        fleet.Silos.ForEach(silo => File.WriteAllLines($"{folder}/silo{silo.Number}.log", silo.Lines));
+        foreach (var (number, log) in fleet.SiloLogs.Index())
+        {
+            File.WriteAllLines($"{folder}/silo{number}.log", log);
+        }
+
         Console.WriteLine($"{string.Join('\n', _problems.Take(20))}\nThe history and the logs are in {folder}.");
     }
 }

@@ -46,7 +46,9 @@ internal abstract class Store(params IAsyncDisposable[] servers) : IAsyncDisposa
             Setup.Cluster => await Shards.StartAsync(latency),
             Setup.CatchUp => await CatchingUpMasters.StartAsync(),
             Setup.Postgres => new Postgres(await PostgresServer.StartAsync()),
-            _ => new Masters(await MasterSet.StartAsync(setup == Setup.Quorum ? 3 : 1, options)),
+            Setup.DefaultsStorage => new GrainStorage(await MasterSet.StartAsync(1, new() { Durable = true })),
+            _ => new Masters(
+                await MasterSet.StartAsync(setup is Setup.Quorum or Setup.DefaultsQuorum ? 3 : 1, options)),
         };
         store.Latency = latency;
         await store.SeedForeignKeysAsync();
