@@ -1,5 +1,4 @@
 using System.Net;
-using Etcdserverpb;
 using LockActors.TestKit;
 using LockActors.Upgrade.Faults;
 
@@ -10,12 +9,11 @@ internal sealed class EtcdCluster(Member[] members, ChildProcess caller) : Runni
 {
     public static bool IsInstalled => Executables.Find("etcd") is not null;
 
-    public static async Task<RunningCluster> StartAsync(Deployment deployment, PacketFilter? filter)
+    public static RunningCluster Start(Deployment deployment, PacketFilter? filter)
     {
         var ports = FreePorts.Find(2 * Member.PerCluster).Chunk(2).ToArray();
         var all = string.Join(',', ports.Select(static (own, number) => $"member{number}={AddressOf(own[1])}"));
         Member[] started = [.. ports.Select(StartMember)];
-        await FindLeaderAsync(started);
         string[] client = [.. Deployment.Self, EtcdLocks.Role, .. ports.Select(static own => AddressOf(own[0]))];
         return new EtcdCluster(started, deployment.Start("client", client));
 
@@ -36,28 +34,10 @@ internal sealed class EtcdCluster(Member[] members, ChildProcess caller) : Runni
     /// <summary>Returns the leader first.</summary>
     public override async Task<Member[]> ChooseVictimsAsync()
     {
-        var leader = await FindLeaderAsync(Members);
-        return [.. Members.OrderBy(member => member != leader)];
+        using var connection = new EtcdConnection();
+        await connection.ConnectAsync(Members.Select(static member => AddressOf(member.Ports[0])));
+        return [.. Members.OrderBy(member => member.Number != connection.Leader)];
     }
 
     private static string AddressOf(int port) => $"http://{IPAddress.Loopback}:{port}";
-
-    private static async Task<Member> FindLeaderAsync(Member[] candidates)
-    {
-        var leader = -1;
-        await Poll.UntilAsync(
-            async () => (leader = Array.IndexOf(await Task.WhenAll(candidates.Select(IsLeaderAsync)), true)) >= 0,
-            "the leader of etcd",
-            ChildProcess.Patience);
-        return candidates[leader];
-    }
-
-    private static async Task<bool> IsLeaderAsync(Member member)
-    {
-        using var connection = new EtcdConnection([AddressOf(member.Ports[0])]);
-        var status = await connection.CallAsync(
-            static (channel, call) => new Maintenance.MaintenanceClient(channel).StatusAsync(new(), call).ResponseAsync,
-            EtcdConnection.Now + ChildProcess.Patience);
-        return status.Leader == status.Header.MemberId;
-    }
 }

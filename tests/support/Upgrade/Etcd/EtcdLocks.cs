@@ -6,7 +6,7 @@ namespace LockActors.Upgrade.Etcd;
 
 /// <summary>Exclusive locks by etcd's recipe: each caller writes a key with its lease under the lock's prefix, and the
 /// oldest key holds the lock.</summary>
-/// <remarks>The recipe runs in the client, where each step can be retried after a short timeout. With the server's
+/// <remarks>The recipe runs in the client, where each step can be repeated on a new leader. With the server's
 /// blocking lock call, a client cannot distinguish a hung member from a held lock.</remarks>
 internal sealed class EtcdLocks(EtcdConnection connection)
 {
@@ -16,7 +16,8 @@ internal sealed class EtcdLocks(EtcdConnection connection)
 
     public static async Task RunSteadyLoadAsync(string[] addresses)
     {
-        using var connection = new EtcdConnection(addresses);
+        using var connection = new EtcdConnection();
+        await connection.ConnectAsync(addresses);
         var locks = new EtcdLocks(connection);
         await new SteadyLoad(number => locks.AcquireAsync($"held/{number}"), locks.AcquireAsync).RunAsync();
     }
@@ -42,26 +43,25 @@ internal sealed class EtcdLocks(EtcdConnection connection)
     private async Task QueueAsync(string name, long lease, TimeSpan deadline)
     {
         var own = new PutRequest { Key = ByteString.CopyFromUtf8($"{name}/{lease:x}"), Lease = lease };
-        var oldest = new RangeRequest
+        var byAge = new RangeRequest
         {
             Key = ByteString.CopyFromUtf8($"{name}/"),
             RangeEnd = ByteString.CopyFromUtf8($"{name}{(char)('/' + 1)}"),
             SortTarget = RangeRequest.Types.SortTarget.Create,
             SortOrder = RangeRequest.Types.SortOrder.Ascend,
-            Limit = 1,
         };
         var join = new TxnRequest
         {
-            Success = { new RequestOp { RequestPut = own }, new RequestOp { RequestRange = oldest } },
+            Success = { new RequestOp { RequestPut = own }, new RequestOp { RequestRange = byAge } },
         };
         var joined = await connection.CallAsync(
             (channel, call) => new KV.KVClient(channel).TxnAsync(join, call).ResponseAsync, deadline);
-        var holder = joined.Responses[1].ResponseRange;
-        while (holder.Kvs.FirstOrDefault()?.Lease != lease)
+        var queue = joined.Responses[1].ResponseRange;
+        while (queue.Kvs.ToList().FindIndex(key => key.Lease == lease) is var position and not 0)
         {
-            await Task.Delay(PollInterval, TimeProvider.System);
-            holder = await connection.CallAsync(
-                (channel, call) => new KV.KVClient(channel).RangeAsync(oldest, call).ResponseAsync, deadline);
+            await Task.Delay(Math.Max(1, position) * PollInterval, TimeProvider.System);
+            queue = await connection.CallAsync(
+                (channel, call) => new KV.KVClient(channel).RangeAsync(byAge, call).ResponseAsync, deadline);
         }
     }
 }

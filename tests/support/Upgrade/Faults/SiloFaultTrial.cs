@@ -97,7 +97,7 @@ internal sealed class SiloFaultTrial(TrialSettings settings, TimeSpan duration, 
             await deployment.StartRedisAsync(build is null ? 0 : settings.Masters, latency);
             string[] client = fault == FaultNames.HangBesideCallers ? [] : ["steady"];
             var cluster = build is null
-                ? await EtcdCluster.StartAsync(deployment, filter)
+                ? EtcdCluster.Start(deployment, filter)
                 : await ApplicationCluster.StartAsync(deployment, build, client, filter);
             return await new FaultRun(fault, deployment, filter).RunAsync(cluster, duration);
         }
