@@ -19,7 +19,6 @@ internal sealed class LockRouter
     /// <summary>An older call is not repeated, because its caller has retried or given up.</summary>
     private static readonly TimeSpan RepeatWithin = TimeSpan.FromSeconds(4);
 
-    private static readonly TimeSpan SurveyInterval = TimeSpan.FromMilliseconds(400);
     private static readonly ConditionalWeakTable<IServiceProvider, LockRouter> Routers = [];
 
     /// <summary>Silence is a matter of real time, also in a test that controls the clock of its leases.</summary>
@@ -166,7 +165,8 @@ internal sealed class LockRouter
                 _nextSurvey = null;
             }
 
-            await Task.Delay(SurveyInterval, Time).ConfigureAwait(false);
+            var interval = view is null ? _survey.Interval : SilenceSurvey.ShortestInterval;
+            await Task.Delay(interval, Time).ConfigureAwait(false);
             lock (_gate)
             {
                 _isSurveying = view is not null || _nextSurvey is not null;

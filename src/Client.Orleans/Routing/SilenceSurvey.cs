@@ -11,6 +11,8 @@ internal sealed class SilenceSurvey(StandbyReferences grains, int buckets, TimeP
     /// </summary>
     private const int Routes = 16;
 
+    public static readonly TimeSpan ShortestInterval = TimeSpan.FromMilliseconds(400);
+
     /// <summary>A survey that takes longer changes nothing, because its gateway may have fallen silent.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
@@ -20,10 +22,16 @@ internal sealed class SilenceSurvey(StandbyReferences grains, int buckets, TimeP
     /// <summary>How long the current route may take to answer before other routes are tried.</summary>
     private static readonly TimeSpan RouteTimeout = TimeSpan.FromMilliseconds(400);
 
+    /// <summary>Each new route costs an activation, which an overloaded cluster should not pay in every survey.
+    /// </summary>
+    private static readonly TimeSpan RouteLifetime = TimeSpan.FromSeconds(5);
+
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan LongestBackoff = TimeSpan.FromSeconds(16);
 
     private readonly SlowAnswers _slowAnswers = new(time);
+    private List<GatewayRoute> _routes = [];
+    private TimeSpan _routesExpireAt = TimeSpan.MinValue;
     private List<SilenceProbe> _silentRoutes = [];
     private TimeSpan _timeout = Timeout;
     private TimeSpan _backoff = FirstBackoff;
@@ -31,6 +39,10 @@ internal sealed class SilenceSurvey(StandbyReferences grains, int buckets, TimeP
 
     /// <summary>Whether a recent survey has found no gateway, or no standbys. Calls then do without them.</summary>
     public bool BacksOff => time.Monotonic() < _backsOffUntil;
+
+    /// <summary>The pause between surveys that find nothing. It grows in a busy cluster, whose load they add to.
+    /// </summary>
+    public TimeSpan Interval => ShortestInterval + (2 * _slowAnswers.Delay);
 
     /// <returns>The current view if it still applies, a new one, or null if calls can go to their grains.</returns>
     public async Task<StandbyView?> RunAsync(StandbyView? current)
@@ -44,7 +56,7 @@ internal sealed class SilenceSurvey(StandbyReferences grains, int buckets, TimeP
         }
         catch (TimeoutException)
         {
-            _timeout = LongTimeout;
+            (_timeout, _routesExpireAt) = (LongTimeout, TimeSpan.MinValue);
             return current;
         }
         catch (Exception)
@@ -85,6 +97,8 @@ internal sealed class SilenceSurvey(StandbyReferences grains, int buckets, TimeP
 
     private static Task PingAsync(GatewayRoute route) => route.Entry.PingAsync(wasSilent: false).Observed();
 
+    private GatewayRoute NewRoute() => new(grains, Random.Shared.Next(buckets), buckets);
+
     /// <summary>A route that is merely slow stays, because a switch repeats every unanswered call.</summary>
     private async Task<GatewayRoute> KeepUnlessSilentAsync(GatewayRoute? current, GatewayRoute answering)
     {
@@ -110,12 +124,16 @@ internal sealed class SilenceSurvey(StandbyReferences grains, int buckets, TimeP
     {
         if (buckets == 1)
         {
-            return (current ?? new(grains, bucket: 0, buckets), []);
+            return (current ?? NewRoute(), []);
         }
 
-        var pings = Enumerable.Range(0, Routes)
-            .Select(_ => new GatewayRoute(grains, Random.Shared.Next(buckets), buckets))
-            .Select(static route => (Route: route, Answer: PingAsync(route))).ToList();
+        if (time.Monotonic() > _routesExpireAt)
+        {
+            _routes = [.. Enumerable.Range(0, Routes).Select(_ => NewRoute())];
+            _routesExpireAt = time.Monotonic() + RouteLifetime;
+        }
+
+        var pings = _routes.ConvertAll(static route => (Route: route, Answer: PingAsync(route)));
         await foreach (var answer in Task.WhenEach(pings.Select(static ping => ping.Answer)).ConfigureAwait(false))
         {
             if (answer.IsCompletedSuccessfully)

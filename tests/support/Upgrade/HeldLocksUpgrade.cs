@@ -60,6 +60,7 @@ internal sealed class HeldLocksUpgrade(string redis) : IDisposable
         var lost = await CountLostAsync($"{Aftermath.TotalSeconds} s later");
         var lines = _silos.SelectMany(static silo => silo.Lines).ToList();
         await File.WriteAllLinesAsync("held-silos.log", lines);
+        await File.WriteAllLinesAsync("held-client.log", _client.Lines);
         var logged = lines.Count(static line => line.Contains(LeaseLost, StringComparison.Ordinal));
         Console.WriteLine($"Of {locks:N0} locks, {lost:N0} were lost, and {logged:N0} were logged as lost.");
         return lost == 0 && logged == 0;

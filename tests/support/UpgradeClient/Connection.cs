@@ -21,7 +21,8 @@ internal sealed class Connection(ILockService service, IHost? host = null) : IAs
     public static async Task<Connection> OverOrleansAsync(string membership, string clusterId, bool hasDefaults = false)
     {
         var host = new HostBuilder()
-            .ConfigureLogging(static logging => logging.SetMinimumLevel(LogLevel.Error))
+            .ConfigureLogging(static logging => logging.SetMinimumLevel(LogLevel.Error)
+                .AddSimpleConsole(static log => (log.SingleLine, log.TimestampFormat) = (true, "mm:ss.f ")))
             .UseOrleansClient(client =>
             {
                 client.UseRedisClustering(membership);
@@ -31,11 +32,12 @@ internal sealed class Connection(ILockService service, IHost? host = null) : IAs
                     options => (options.ClusterId, options.ServiceId) = (clusterId, "lockactors"));
                 if (hasDefaults)
                 {
-                    client.Services.AddLogging(static logging => logging.AddFilter("LockActors", LogLevel.Information)
-                        .AddSimpleConsole(static log => (log.SingleLine, log.TimestampFormat) = (true, "mm:ss.f ")));
+                    client.Services.AddLogging(static logging => logging.AddFilter("LockActors", LogLevel.Information));
                     return;
                 }
 
+                client.Services.AddLogging(static logging => logging.AddFilter("Orleans", LogLevel.None)
+                    .AddFilter("LockActors.Client.Orleans", LogLevel.Information));
                 client.Configure<GatewayOptions>(
                     static options => options.GatewayListRefreshPeriod = TimeSpan.FromSeconds(2));
                 client.Configure<ClientMessagingOptions>(static options => options.CancelRequestOnTimeout = true);

@@ -47,7 +47,7 @@ internal sealed class EtcdConnection : IDisposable
             catch (Exception error) when (IsTransient(error))
             {
                 failure = error.Message;
-                await (leader == _leader ? Task.Delay(Pause, TimeProvider.System) : Task.CompletedTask);
+                await (leader == _leader ? RealTime.WaitAsync(Pause) : Task.CompletedTask);
             }
         }
 
@@ -81,7 +81,7 @@ internal sealed class EtcdConnection : IDisposable
                 // The member is down or silent.
             }
 
-            await Task.Delay(Pause, TimeProvider.System);
+            await RealTime.WaitAsync(Pause);
         }
     }
 

@@ -59,7 +59,7 @@ internal sealed class EtcdLocks(EtcdConnection connection)
         var queue = joined.Responses[1].ResponseRange;
         while (queue.Kvs.ToList().FindIndex(key => key.Lease == lease) is var position and not 0)
         {
-            await Task.Delay(Math.Max(1, position) * PollInterval, TimeProvider.System);
+            await RealTime.WaitAsync(Math.Max(1, position) * PollInterval);
             queue = await connection.CallAsync(
                 (channel, call) => new KV.KVClient(channel).RangeAsync(byAge, call).ResponseAsync, deadline);
         }

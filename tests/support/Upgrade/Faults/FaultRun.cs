@@ -20,12 +20,12 @@ internal sealed class FaultRun(string fault, Deployment deployment, PacketFilter
         deployment.Note("The servers are ready.");
         await cluster.Caller.HearAsync("held");
         deployment.Note("The locks are held.");
-        await Task.Delay(WarmUp, TimeProvider.System);
+        await RealTime.WaitAsync(WarmUp);
         var victims = await cluster.ChooseVictimsAsync();
         var switchesInSetUp = deployment.CountEvents(StandbysInUse);
         deployment.Note($"Fault of server {victims[0].Number}: {fault}.");
         await InjectAsync(victims);
-        await Task.Delay(duration, TimeProvider.System);
+        await RealTime.WaitAsync(duration);
         cluster.Caller.Tell("end");
         var numbers = Array.ConvertAll(
             (await cluster.Caller.HearAsync("result:")).Split(' '),
@@ -49,7 +49,7 @@ internal sealed class FaultRun(string fault, Deployment deployment, PacketFilter
                 break;
             case FaultNames.Pause:
                 await first.Process.FreezeAsync();
-                await Task.Delay(Pause, TimeProvider.System);
+                await RealTime.WaitAsync(Pause);
                 await first.Process.ThawAsync();
                 break;
             case FaultNames.Hang or FaultNames.HangBesideCallers:

@@ -15,8 +15,8 @@ internal sealed record ProcessorShares(double Client, double Redis, double[] Sil
             [cluster.Caller.Process.Id, .. cluster.Members.Select(static silo => silo.Child.Process.Id)]);
         var before = await ReadSecondsAsync();
         var started = TimeProvider.System.GetTimestamp();
-        var end = Task.Delay(time, TimeProvider.System);
-        while (await Task.WhenAny(end, Task.Delay(CompilerTime.SampleInterval, TimeProvider.System)) != end)
+        var end = RealTime.WaitAsync(time);
+        while (await Task.WhenAny(end, RealTime.WaitAsync(CompilerTime.SampleInterval)) != end)
         {
             compilers.ReadSeconds();
         }

@@ -1,0 +1,11 @@
+namespace LockActors.Upgrade;
+
+/// <summary>Paces the measurements, whose other processes have no clock that could be advanced.</summary>
+internal static class RealTime
+{
+    public static async Task WaitAsync(TimeSpan time)
+    {
+        using var timer = new PeriodicTimer(time);
+        await timer.WaitForNextTickAsync();
+    }
+}
