@@ -6,7 +6,7 @@ namespace LockActors.Client.Orleans;
 /// <remarks>An Orleans client chooses a call's gateway by its <em>bucket</em>, the hash code of the grain id modulo
 /// <c>ClientSenderBuckets</c>. A standby must keep the lock's key for the call filters, so its id gets another hash
 /// code instead. That code also depends on the target, because silos cache where they have placed each id.</remarks>
-/// <param name="buckets">The number of buckets; 1 on a silo with its own standby service.</param>
+/// <param name="buckets">The number of buckets; 1 on a silo, which needs no gateway.</param>
 internal sealed class GatewayRoute(StandbyReferences grains, int bucket, int buckets)
 {
     /// <summary>The standby service of the gateway's own silo.</summary>

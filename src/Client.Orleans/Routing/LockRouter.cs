@@ -40,9 +40,7 @@ internal sealed class LockRouter
         _support = new(services);
         _contexts = services.GetService<IGrainContextAccessor>();
         _log = services.GetService<ILoggerFactory>()?.CreateLogger("LockActors.Client.Orleans");
-
-        // Other silos vary their routes as clients do, because the service that they reach may be on the silent silo.
-        var buckets = services.GetService<ILocalSilo>() is not null
+        var buckets = services.GetService<ILocalSiloDetails>() is not null
             ? 1
             : services.GetRequiredService<IOptions<ClientMessagingOptions>>().Value.ClientSenderBuckets;
         _survey = new(References, buckets, Time);

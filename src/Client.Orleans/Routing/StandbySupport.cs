@@ -29,13 +29,14 @@ internal sealed class StandbySupport(IServiceProvider services)
         }
     }
 
-    /// <summary>A silo without lock grains that forwards the calls of locks must also read those of standbys.</summary>
-    private bool Cooperates(ClusterManifest cluster, SiloAddress silo) => cluster.IsLockHost(silo) == true
-        ? cluster.IsStandby(silo)
-        : Knows<ISiloStandbyGrain>(cluster.Silos[silo]) || !Knows<ILockGrain>(cluster.Silos[silo]);
-
-    private bool Knows<T>(GrainManifest silo) =>
-        silo.Interfaces.ContainsKey(_interfaces.GetGrainInterfaceType(typeof(T)));
+    /// <summary>A silo without lock grains looks standbys up in the grain directory, which may hang. So it can neither
+    /// call them, nor be a client's gateway to them.</summary>
+    private bool Cooperates(ClusterManifest cluster, SiloAddress silo) => cluster.IsLockHost(silo) switch
+    {
+        true => cluster.IsStandby(silo),
+        _ when _self is not null => !silo.Equals(_self),
+        _ => !cluster.Silos[silo].Interfaces.ContainsKey(_interfaces.GetGrainInterfaceType(typeof(ILockGrain))),
+    };
 
     private sealed record Finding(ClusterManifest Manifest, bool IsClusterWide);
 }

@@ -84,6 +84,9 @@ public sealed class StandbyTests : IAsyncLifetime
     public async Task Acquire_OfANewKeyBesideASilentGateway_FirstActivatesItsGrain()
     {
         await Cluster.StartAsync();
+
+        // Orleans itself gives up a gateway that is paused before the client has connected to it.
+        await Task.WhenAll(Enumerable.Range(0, 30).Select(key => Service.AcquireAsync($"{key}", Request()).AsTask()));
         Cluster.PauseGateway();
         await Cluster.UntilSwitchedAsync();
 
@@ -311,19 +314,19 @@ public sealed class StandbyTests : IAsyncLifetime
         Assert.Equal(LockOutcome.Granted, (await Service.AcquireAsync("free", Request())).Outcome);
     }
 
-    [RedisTheory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Locks_BesideASiloWithoutLockGrains_AreServed(bool isCallerInThatSilo)
+    [RedisFact]
+    public async Task Standbys_BesideASiloWithoutLockGrains_ServeOnlyCallsThatAvoidIt()
     {
         Cluster.SilosWithLockGrains = 2;
         await Cluster.StartAsync();
-        using var service = new OrleansLockService(isCallerInThatSilo ? Cluster.GrainsOf(2) : Cluster.Client);
+        using var service = new OrleansLockService(Cluster.GrainsOf(1));
         await service.ReleaseAsync(Key, await Cluster.TakeOnAsync(0, Key));
 
         Cluster.Pause();
 
         Assert.Equal(LockOutcome.Granted, (await service.AcquireAsync(Key, Request())).Outcome);
+        Assert.False(LockRouter.Of(Cluster.GrainsOf(2).GetGrain<ILockGrain>(Key))!.HasStandbys);
+        Assert.False(Cluster.Router.HasStandbys);
     }
 
     [RedisFact]
