@@ -10,6 +10,9 @@ public sealed class TenantShopTests(TenantShopRun run, ITestOutputHelper output)
 {
     private static readonly string[] ExpectedWarnings =
     [
+        // The silos tolerate many missed probes, so that a busy machine does not get them declared dead.
+        "warning LockActors 1014",
+
         // A renewal can reach a silo that is shutting down. The client logs that, and retries.
         "warning LockActors 3002",
     ];

@@ -18,6 +18,7 @@ internal sealed class LockGrainServices : IDisposable
 {
     private readonly IClusterMembershipService _membership;
     private readonly IClusterManifestProvider? _manifests;
+    private readonly IGrainFactory? _grains;
     private readonly ILocalSiloDetails _silo;
     private readonly MembershipWatch? _watch;
     private readonly StoreMismatches? _mismatches;
@@ -34,6 +35,7 @@ internal sealed class LockGrainServices : IDisposable
         Runtime = runtime;
         _membership = membership;
         _manifests = services.GetService<IClusterManifestProvider>();
+        _grains = services.GetService<IGrainFactory>();
         _silo = silo;
         _watch = services.GetService<MembershipWatch>();
         _mismatches = services.GetService<StoreMismatches>();
@@ -81,7 +83,8 @@ internal sealed class LockGrainServices : IDisposable
 
     public ILogger Log { get; }
 
-    public LockGrains Locks => field ??= new LockGrains(Runtime.GrainFactory);
+    /// <summary>Standbys use it outside any grain, where the runtime refuses to provide its grain factory.</summary>
+    public LockGrains Locks => field ??= new LockGrains(_grains ?? Runtime.GrainFactory);
 
     /// <inheritdoc cref="MembershipWatch.IsSuperseded"/>
     public bool IsSuperseded => _watch is { IsSuperseded: true };

@@ -3,8 +3,9 @@ using Microsoft.Extensions.Options;
 
 namespace LockActors.Grains;
 
-/// <summary>Logs at startup if a cluster without standbys is slow to recover from a crashed silo, whose locks are
-/// unavailable until then. It is a warning only if leases with the default TTL can expire in that time.</summary>
+/// <summary>Logs at startup if the cluster is slow to recover from a crashed silo, whose locks are unavailable until
+/// then. It is a warning only if leases with the default TTL can expire in that time.</summary>
+/// <remarks>The warnings also apply with standbys, because not every caller can use them.</remarks>
 internal sealed class CrashDetectionWarning(
     IOptions<LockGrainOptions> options, IServiceProvider services, ILoggerFactory logs) : IConfigurationValidator
 {
@@ -15,7 +16,7 @@ internal sealed class CrashDetectionWarning(
 
     public void ValidateConfiguration()
     {
-        if (options.Value.Store is not { IsDurable: true } || StandbyOptions.AreEnabled(services))
+        if (options.Value.Store is not { IsDurable: true })
         {
             return;
         }
@@ -27,7 +28,7 @@ internal sealed class CrashDetectionWarning(
         {
             log.CrashesSeenLate(detection.TotalSeconds, recovery.ProbeTimeout);
         }
-        else if (recovery.ProbeTimeout > Slow)
+        else if (recovery.ProbeTimeout > Slow && !StandbyOptions.AreEnabled(services))
         {
             log.CrashDetectionTime(detection.TotalSeconds, recovery.ProbeTimeout);
         }

@@ -26,6 +26,10 @@ internal sealed class SiloComparer(
     /// <summary>Keeps a silo that hangs from delaying the probes of the other silos.</summary>
     private static readonly TimeSpan FindTimeout = TimeSpan.FromSeconds(5);
 
+    /// <summary>A filter may reject calls only while its silo starts, and standbys need the comparison.</summary>
+    private static readonly TimeSpan[] PausesAfterRejection =
+        [TimeSpan.FromSeconds(5), TimeSpan.FromSeconds(30), TimeSpan.FromMinutes(5)];
+
     private readonly ILogger _log = logs.CreateLogger("LockActors.Grains");
     private readonly ConcurrentDictionary<SiloAddress, bool> _sharing = new();
 
@@ -41,17 +45,36 @@ internal sealed class SiloComparer(
     public async Task CompareAsync(SiloAddress other, CancellationToken cancellationToken)
     {
         RequestContext.Set(IPlacementDirector.PlacementHintKey, other);
+        for (var attempt = 0;
+            !await TryCompareAsync(other, isRetry: attempt > 0, cancellationToken).ConfigureAwait(false)
+                && attempt < PausesAfterRejection.Length;
+            attempt++)
+        {
+            await Task.Delay(PausesAfterRejection[attempt], time, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <returns>False if a call was rejected.</returns>
+    private async Task<bool> TryCompareAsync(SiloAddress other, bool isRetry, CancellationToken cancellationToken)
+    {
         try
         {
             if (await ReadSettingsAsync(other, cancellationToken).ConfigureAwait(false) is { } theirs)
             {
                 await CompareAsync(other, theirs, cancellationToken).ConfigureAwait(false);
             }
+
+            return true;
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {
             WasRejected = true;
-            _log.SettingsNotCompared(other.Endpoint, error.Message);
+            if (!isRetry)
+            {
+                _log.SettingsNotCompared(other.Endpoint, error.Message);
+            }
+
+            return false;
         }
         finally
         {

@@ -70,7 +70,7 @@ internal sealed class DataLossGuard(IServiceProvider services) : ILifecycleParti
     private async Task<bool> AllAnswerAsync()
     {
         var peers = services.GetRequiredService<PeerSilos>();
-        if (!peers.CanAllBePinged)
+        if (!peers.CanAllBePinged || peers.Stopping.Any())
         {
             return false;
         }

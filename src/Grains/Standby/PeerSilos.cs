@@ -8,6 +8,7 @@ internal sealed class PeerSilos(
     IClusterMembershipService membership,
     IClusterManifestProvider manifests,
     ILocalSiloDetails silo,
+    IGrainFactory grains,
     StandbyReferences references,
     SiloComparer comparer,
     CrashedSilos crashed)
@@ -19,6 +20,7 @@ internal sealed class PeerSilos(
 
     private readonly Lock _gate = new();
     private readonly Dictionary<SiloAddress, SilenceProbe> _probes = [];
+    private readonly Dictionary<SiloAddress, StoppingSiloProbe> _stoppingProbes = [];
     private readonly ConcurrentDictionary<SiloAddress, bool> _mayServe = new();
     private Task<SiloAddress[]>? _check;
     private TimeSpan _checkedAt;
@@ -31,12 +33,16 @@ internal sealed class PeerSilos(
         .Select(static member => member.SiloAddress)
         .Where(other => manifests.Current.IsLockHost(other) != false);
 
+    /// <summary>The silos on this store that are shutting down, and may still have locks.</summary>
+    public IEnumerable<SiloAddress> Stopping => membership.CurrentSnapshot.Members.Values
+        .Where(static member => member.Status is SiloStatus.ShuttingDown or SiloStatus.Stopping)
+        .Select(static member => member.SiloAddress).Where(comparer.SharesStoreWith);
+
     public bool IsAnySilent => _silent.Length > 0;
 
-    /// <summary>Whether every silo has the standby grains, and the call filters admit calls without a caller. Orleans
-    /// ignores the placement hint for a silo whose manifest has not arrived.</summary>
-    public bool CanAllBePinged =>
-        !comparer.WasRejected && references.IsSupported && Active.All(manifests.Current.IsStandby);
+    /// <summary>Whether every silo has the standby grains. Orleans ignores the placement hint for a silo whose
+    /// manifest has not arrived.</summary>
+    public bool CanAllBePinged => references.IsSupported && Active.All(manifests.Current.IsStandby);
 
     /// <summary>This silo, and the active ones that the last check did not find silent.</summary>
     public SiloAddress[] Responsive => [Self, .. Active.Except(_silent)];
@@ -85,6 +91,23 @@ internal sealed class PeerSilos(
             .ConfigureAwait(false);
 
         _checkedAt = Time.Monotonic();
-        return _silent = [.. active.Where(other => _probes[other].IsSilent).Union(crashed.Blocked).Order()];
+        var silent = active.Where(other => _probes[other].IsSilent).Concat(CheckStopping());
+        return _silent = [.. silent.Union(crashed.Blocked).Order()];
+    }
+
+    private List<SiloAddress> CheckStopping()
+    {
+        var stopping = Stopping.ToList();
+        _stoppingProbes.Keys.Except(stopping).ToList().ForEach(left => _stoppingProbes.Remove(left));
+        stopping.ForEach(other => _stoppingProbes.TryAdd(other, new(() => PingStoppingAsync(other), Time)));
+        return stopping.FindAll(other => _stoppingProbes[other].Check());
+    }
+
+    /// <summary>No grain can be placed on such a silo, so a management grain on this one calls it.</summary>
+    private async Task PingStoppingAsync(SiloAddress other)
+    {
+        RequestContext.Set(ContextEntries.PlacementHint, Self);
+        await grains.GetGrain<IManagementGrain>(Self.GetConsistentHashCode()).GetRuntimeStatistics([other])
+            .ConfigureAwait(false);
     }
 }

@@ -17,6 +17,7 @@ internal sealed class StandInFilter(IServiceProvider services)
 
     public Task InvokeAsync(IIncomingGrainCallContext call, IStandIn grain)
     {
+        RequestContext.Remove(ContextEntries.PlacementHint);
         var next = Array.FindIndex(All, static filter => filter is AcquireCallerFilter) + 1;
         return new IncomingCall(call, grain, StandInCall.IsProbe(call) ? default : All.AsMemory(next)).Invoke();
     }

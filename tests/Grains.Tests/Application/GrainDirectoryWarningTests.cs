@@ -12,9 +12,7 @@ public sealed class GrainDirectoryWarningTests
     [InlineData(true, 30, 1)]
     [InlineData(true, 10, 0)]
     [InlineData(false, 30, 0)]
-    [InlineData(true, 30, 0, true)]
-    public void Validate_WarnsOnlyIfARangeLeaseCanOutlastALease(
-        bool isDistributed, int seconds, int expected, bool hasStandbys = false)
+    public void Validate_WarnsOnlyIfARangeLeaseCanOutlastALease(bool isDistributed, int seconds, int expected)
     {
         var warnings = new LogLines(LogLevel.Warning);
         var builder = Host.CreateEmptyApplicationBuilder(null);
@@ -24,11 +22,6 @@ public sealed class GrainDirectoryWarningTests
             silo.UseLocalhostClustering()
                 .Configure<GrainDirectoryOptions>(options => options.RangeLeaseDuration = TimeSpan.FromSeconds(seconds))
                 .AddLockGrains(static options => options.Store = new SharedLeaseStore(TimeProvider.System));
-            if (!hasStandbys)
-            {
-                silo.AddLockGrains().DisableStandbys();
-            }
-
             if (isDistributed)
             {
                 silo.AddDistributedGrainDirectory();

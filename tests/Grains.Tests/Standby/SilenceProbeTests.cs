@@ -35,6 +35,25 @@ public sealed class SilenceProbeTests
     }
 
     [Theory]
+    [InlineData(null, true)]
+    [InlineData(typeof(SiloUnavailableException), true)]
+    [InlineData(typeof(UnauthorizedAccessException), false)]
+    public void Check_OfAStoppingSilo_NeedsTimeAndSeveralChecksWithoutAnAnswer(Type? error, bool isSilent)
+    {
+        var clock = new SimClock();
+        var ping = error is null ? _answer.Task : Task.FromException((Exception)Activator.CreateInstance(error)!);
+        var probe = new StoppingSiloProbe(() => ping, clock);
+
+        for (var checks = 1; checks < StoppingSiloProbe.LeastChecks; checks++)
+        {
+            Assert.False(probe.Check());
+            clock.Advance(StoppingSiloProbe.Patience);
+        }
+
+        Assert.Equal(isSilent, probe.Check());
+    }
+
+    [Theory]
     [InlineData(1, 0, 0)]
     [InlineData(2, 0, 4)]
     [InlineData(2, 20, 0)]

@@ -116,6 +116,22 @@ public sealed class StandbyFilterTests : IAsyncLifetime
     }
 
     [RedisFact]
+    public async Task Filter_ThatRejectsACallAtStartup_DoesNotTurnStandbysOff()
+    {
+        var calls = 0;
+        await StartAsync(call =>
+            call.InterfaceMethod.DeclaringType == typeof(ISiloSettingsGrain) && Interlocked.Increment(ref calls) == 1
+                ? throw new UnauthorizedAccessException()
+                : call.Invoke());
+        var lease = await Cluster.TakeOnAsync(0, Key);
+
+        Cluster.Pause();
+        await Cluster.UntilSwitchedAsync();
+
+        Assert.Equal(RenewOutcome.Renewed, (await Service.RenewAsync(Key, lease, Ttl)).Outcome);
+    }
+
+    [RedisFact]
     public async Task Filter_ThatIsInsertedFirst_TurnsStandbysOff()
     {
         await Cluster.StartAsync(configure: static silo =>
