@@ -110,11 +110,10 @@ public sealed partial class OrleansLockService
             return await direct.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
 
-        // Without its hold, a second release would end another hold of a re-entered lock.
         var call = LockCall.Of(
             static (grain, it) => grain.ReleaseAsync(it.Lease, it.Hold), (Lease: lease.ToBits(), Hold: hold?.Value));
         var (result, _) = await _transport.CallAsync(
-            call with { MayRunTwice = hold is not null }, key, cancellationToken);
+            call with { MayRunTwice = IdentifiesHold(hold) }, key, cancellationToken);
         return result is null
             ? new(ReleaseOutcome.Unavailable)
             : new(result.Outcome, result.Reason, result.HoldsLeft)
@@ -131,7 +130,7 @@ public sealed partial class OrleansLockService
         var call = LockCall.Of(
             static (grain, it) => LetExpireEncoding.SendAsync(grain, it.lease, it.hold), (lease, hold));
         var (result, _) = await _transport.CallAsync(
-            call with { MayRunTwice = hold is not null }, key, cancellationToken);
+            call with { MayRunTwice = IdentifiesHold(hold) }, key, cancellationToken);
         return LetExpireEncoding.OutcomeOf(result);
     }
 
@@ -229,6 +228,10 @@ public sealed partial class OrleansLockService
             LeaseCache.CloseAll(this);
         });
     }
+
+    /// <summary>Whether a repeated call cannot end another hold of a re-entered lock. A lock client omits the request
+    /// only for a lease that has a single hold.</summary>
+    private static bool IdentifiesHold(RequestId? hold) => hold is not null || OrleansCallerContext.Current is not null;
 
     private static async ValueTask<LockView> Describe(ILockGrain grain) =>
         await grain.DescribeAsync().ConfigureAwait(false)

@@ -21,6 +21,7 @@ public sealed class TenantShopTests(TenantShopRun run, ITestOutputHelper output)
     [
         // These belong to no caller.
         "rejected ISiloSettingsGrain.GetAsync",
+        "rejected ISiloStandbyGrain.LocateAsync",
         "rejected ILockRenewalGrain.RenewManyAsync",
 
         // If one of these fails at a silo that is shutting down, the client may also try it in an empty context.

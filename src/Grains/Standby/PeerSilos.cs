@@ -54,6 +54,9 @@ internal sealed class PeerSilos(
     /// <summary>Whether this silo's store has the leases of every silent silo that may resume.</summary>
     public bool SharesStoreWithSilent => Active.Intersect(_silent).All(SharesStoreWith);
 
+    /// <summary>Whether the call filters admit calls that belong to no caller, as far as is known.</summary>
+    public bool AdmitOwnCalls => !comparer.WasRejected || Active.Any(SharesStoreWith);
+
     public bool SharesStoreWith(SiloAddress other) => other.Equals(Self) || comparer.SharesStoreWith(other);
 
     public Task<SiloAddress[]> FindSilentAsync()

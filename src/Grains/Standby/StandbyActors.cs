@@ -27,7 +27,7 @@ internal sealed class StandbyActors(
     private readonly CancellationTokenSource _stopping = new();
     private bool _isWatching;
 
-    public bool MayServe => HasSafeStore && peers.CanAllBePinged && filter.IsFirst;
+    public bool MayServe => HasSafeStore && peers.CanAllBePinged && peers.AdmitOwnCalls && filter.IsFirst;
 
     /// <summary>Whether the store excludes the holders of all silos, and has all of their leases.</summary>
     private bool HasSafeStore => silo.Table.Store.IsDurable

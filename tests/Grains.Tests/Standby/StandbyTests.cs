@@ -253,6 +253,28 @@ public sealed class StandbyTests : IAsyncLifetime
         Assert.Single(Cluster.Calls, static call => call.Method == nameof(ILockGrain.ReleaseAsync));
     }
 
+    /// <summary>A busy machine may switch too late for a call to be repeated, so the test takes several pauses.
+    /// </summary>
+    [RedisFact]
+    public async Task Release_OfAHandleThatIsInFlight_IsRepeatedAtTheStandby()
+    {
+        await Cluster.StartAsync();
+
+        await Poll.UntilAsync(
+            async () =>
+            {
+                await Cluster.ResumeAsync();
+                LockKey key = $"{Guid.NewGuid()}";
+                var lease = await Cluster.TakeOnAsync(0, key);
+                Cluster.Pause();
+                Task release = OrleansCallerContext.Capture().Call(id => Service.ReleaseAsync(key, id), lease).AsTask();
+                await release.WaitAsync(Patience / 10).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                return Cluster.Calls.Any(static call => call is (true, nameof(ILockGrain.ReleaseAsync), _));
+            },
+            "the repeated release",
+            Patience);
+    }
+
     /// <summary>The paused silo would not count that hold, and would free the lock under it.</summary>
     [RedisFact]
     public async Task Reentry_OfALockThatThePausedSiloHasGranted_IsUnavailable()
