@@ -36,6 +36,7 @@ internal static class Commands
         ["history"] = static (options, _) => HistoryBench.RunAsync(options.Keys ?? ManyKeys),
         ["overload"] = OverloadBench.RunAsync,
         ["gates"] = GatesBench.RunAsync,
+        ["bursts"] = BurstsBench.RunAsync,
         ["waiters"] = WaitersBench.RunAsync,
         ["shares"] = SharesBench.RunAsync,
     };

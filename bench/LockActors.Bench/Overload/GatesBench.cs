@@ -1,5 +1,3 @@
-using System.Diagnostics;
-using LockActors.Bench.Harness;
 using LockActors.Bench.Processes;
 using LockActors.Bench.Report;
 using LockActors.TestKit;
@@ -11,12 +9,10 @@ namespace LockActors.Bench.Overload;
 internal static class GatesBench
 {
     /// <summary>On two cores, the JIT compiler itself overloads a new silo for about this long.</summary>
-    private const double WarmUpSeconds = 15;
+    public const double WarmUpSeconds = 15;
+
     private const double BeforeSeconds = 3;
     private const double HangSeconds = 10;
-
-    /// <summary>The pause before a burst, so that it gains nothing from the limit that the last one reached.</summary>
-    private static readonly TimeSpan Rest = TimeSpan.FromSeconds(0.5);
 
     public static async Task RunAsync(RunOptions options, CancellationToken cancellationToken)
     {
@@ -35,17 +31,8 @@ internal static class GatesBench
             await HangAsync("One of two silos hangs", build, new(TrialKind.HungSilo, [redis.EndPoint]), 2_000, null);
         }
 
-        foreach (var build in builds)
-        {
-            await BurstAsync("without a silo", build, TrialKind.BurstInProcess, keys: 8_000, delayMs: 20);
-        }
-
-        foreach (var build in builds)
-        {
-            await BurstAsync("on a silo", build, TrialKind.BurstOnSilo, keys: 3_000, delayMs: 50);
-        }
-
         Console.WriteLine(table);
+        await BurstsBench.RunAsync(options, cancellationToken);
 
         async Task HangAsync(string name, Release? build, Trial trial, int perSecond, RedisServer? shard)
         {
@@ -58,39 +45,13 @@ internal static class GatesBench
             var frozen = shard is null ? Task.CompletedTask : FreezeAsync(shard);
             var during = await process.MeasureAsync(new(HangSeconds, perSecond, Hangs: true));
             await frozen;
-            Add(name, build, $"{before.MedianMs:N1}", [during]);
+            table.Add(
+                options.Release is null ? name : $"{name}: {TrialProcess.NameOf(build)}",
+                $"{during.Served:N0}",
+                $"{during.Failed:N0}",
+                $"{before.MedianMs:N1}",
+                $"{during.MedianMs:N1}");
         }
-
-        async Task BurstAsync(string where, Release? build, TrialKind kind, int keys, int delayMs)
-        {
-            await using var redis = await RedisServer.StartAsync();
-            using var proxy = new DelayingProxy(redis.EndPoint, TimeSpan.FromMilliseconds(delayMs));
-            using var process = await TrialProcess.StartAsync(build, new(kind, [proxy.EndPoint]), cancellationToken);
-            await process.MeasureAsync(new(Count: 1));
-            var first = await process.MeasureAsync(new(Count: keys));
-            for (var clock = Stopwatch.StartNew(); clock.Elapsed.TotalSeconds < WarmUpSeconds;)
-            {
-                await process.MeasureAsync(new(Count: keys));
-            }
-
-            var bursts = new List<Outcome>();
-            while (bursts.Count < options.Rounds)
-            {
-                await Task.Delay(Rest, cancellationToken);
-                bursts.Add(await process.MeasureAsync(new(Count: keys)));
-            }
-
-            var name = $"{keys:N0} keys {where}, Redis {delayMs} ms away";
-            Add($"{name}, cold process", build, "", [first]);
-            Add($"{name}, {options.Rounds} warm bursts", build, "", bursts);
-        }
-
-        void Add(string name, Release? build, string before, List<Outcome> outcomes) => table.Add(
-            options.Release is null ? name : $"{name}: {TrialProcess.NameOf(build)}",
-            $"{outcomes.Sum(static each => each.Served):N0}",
-            $"{outcomes.Sum(static each => each.Failed):N0}",
-            before,
-            $"{outcomes.Median(static each => each.MedianMs):N1}");
     }
 
     private static async Task FreezeAsync(RedisServer shard)

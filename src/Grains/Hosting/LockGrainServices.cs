@@ -22,6 +22,7 @@ internal sealed class LockGrainServices : IDisposable
     private readonly ILocalSiloDetails _silo;
     private readonly MembershipWatch? _watch;
     private readonly StoreMismatches? _mismatches;
+    private PeerCheck? _peers;
 
     public LockGrainServices(
         IOptions<LockGrainOptions> options,
@@ -59,7 +60,7 @@ internal sealed class LockGrainServices : IDisposable
         Table = new ActorTable(options.Value.Limits, options.Value.Store, options.Value.IdleAfter, time, monitor)
         {
             GrantGuard = options.Value.Store.IsDurable ? services.GetService<SiloPauseGuard>() : _watch,
-            IsResuming = pauses is null ? null : now => pauses.IsResuming(now) && OtherSilos().Count > 0,
+            IsResuming = pauses is null ? null : now => pauses.IsResuming(now) && HasOtherSilos(),
             LongHeld = options.Value.LongHeld,
             MaxRecurringKeys = options.Value.MaxRecurringKeys,
             RecordsHolders = options.Value.Store.CanRecordHolders(),
@@ -110,4 +111,18 @@ internal sealed class LockGrainServices : IDisposable
             .Where(silo => _manifests?.Current.IsLockHost(silo) != false)];
 
     public void Dispose() => Table.Dispose();
+
+    /// <summary>Every actor turn asks this after a pause, so the answer is kept until the membership changes.</summary>
+    private bool HasOtherSilos()
+    {
+        var (members, check) = (_membership.CurrentSnapshot, _peers);
+        if (check?.Members != members)
+        {
+            _peers = check = new(members, OtherSilos().Count > 0);
+        }
+
+        return check.HasOtherSilos;
+    }
+
+    private sealed record PeerCheck(ClusterMembershipSnapshot Members, bool HasOtherSilos);
 }
