@@ -37,9 +37,9 @@ internal sealed class LockRouter
     private LockRouter(IServiceProvider services)
     {
         References = new(services);
-        _support = new(services);
         _contexts = services.GetService<IGrainContextAccessor>();
         _log = services.GetService<ILoggerFactory>()?.CreateLogger("LockActors.Client.Orleans");
+        _support = new(services, _log);
         var buckets = services.GetService<ILocalSiloDetails>() is not null
             ? 1
             : services.GetRequiredService<IOptions<ClientMessagingOptions>>().Value.ClientSenderBuckets;

@@ -349,6 +349,7 @@ public sealed class StandbyTests : IAsyncLifetime
         Assert.Equal(LockOutcome.Granted, (await service.AcquireAsync(Key, Request())).Outcome);
         Assert.False(LockRouter.Of(Cluster.GrainsOf(2).GetGrain<ILockGrain>(Key))!.HasStandbys);
         Assert.False(Cluster.Router.HasStandbys);
+        Assert.Contains(Cluster.Log.All, static line => line.Contains("uses no standbys", StringComparison.Ordinal));
     }
 
     [RedisFact]
