@@ -32,6 +32,7 @@ internal sealed record RunOptions
           history              the time and memory of the contention history     (--keys, default 1,000,000)
           overload             more acquires than two silos can serve            (--keys grains, default 60,000)
           gates                free keys beside a hung shard or silo, and bursts of them with a distant Redis
+          bursts               only those bursts, with new processes in each round
           waiters              many grains that wait for one key                 (--keys grains, default 10,000)
           shares               three processes that loop on one lock
 
@@ -44,7 +45,7 @@ internal sealed record RunOptions
                                  readers-64, readers-4, semaphore-8, semaphore-100
           --redis-delay MS     network to holders: the delay of Redis' replies,  (network, clients: 2; others: 0)
                                  from 0 (loopback) to 100
-          --release COMMIT     network to holders, overload, gates: also measure this release, 0.6 or later
+          --release COMMIT     network to holders, overload, gates, bursts: also measure this release, 0.6 or later
           --server PATH        another build of the server: its folder, executable or assembly
           --set NAME=VALUE     a setting of every server, such as Silo:Placement=hash; may be repeated
           --silos A,B          cluster: the numbers of silos, over one Redis     (1,4)
