@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using LockActors.Actors.Monitoring;
+using LockActors.Monitoring;
 using Microsoft.Extensions.Logging;
 
 namespace LockActors.Actors;
@@ -23,6 +24,11 @@ public sealed record LocalLockOptions
     /// <summary>Whether the metrics of grants, waits, holds and failed requests have the tag <c>lock.family</c>, with
     /// up to 150 values such as <c>orders/*</c>. Default: false.</summary>
     public bool TagMetricsWithKeyFamily { get; init; }
+
+    /// <summary>The patterns of your keys, such as <c>shop7/*</c>, in which <c>*</c> matches any text. The first one
+    /// that matches a key is its family, both in the contention history and as the metric tag <c>lock.family</c>.
+    /// Default: none; at most 200, of up to 100 characters.</summary>
+    public IReadOnlyList<string> KeyFamilies { get; init; } = [];
 
     /// <summary>The store for leases. Default: the <see cref="ILeaseStore"/> that the application registered (for
     /// example with <c>AddRedisLeaseStore</c>), or memory if there is none.</summary>
@@ -51,5 +57,6 @@ public sealed record LocalLockOptions
         Limits.Validate();
         LongWaitLog.Validate(LongWaitThreshold, nameof(LongWaitThreshold));
         OptionRanges.Require(IdleAfter, TimeSpan.FromSeconds(1), TimeSpan.FromHours(1), nameof(IdleAfter));
+        ListedKeyFamilies.Validate(KeyFamilies);
     }
 }

@@ -35,6 +35,7 @@ public sealed class LocalLockService
         {
             Metrics = ActorMetrics.Of(options.Meters),
             LongWaits = new(options.Audit, options.LongWaitThreshold),
+            Contention = { Listed = new(options.KeyFamilies) },
             KeyFamilyTags = options.TagMetricsWithKeyFamily ? new() : null,
         };
         _table = new ActorTable(limits, options.Store, options.IdleAfter, time, monitor)
@@ -207,7 +208,7 @@ public sealed class LocalLockService
 
     TenantPrefixes IHasTenantPrefixes.TenantPrefixes => _table.Monitor.Contention.Tenants;
 
-    void ILocalWaitRecorder.Record(in LocalWait wait) => _table.Record(wait);
+    bool ILocalWaitRecorder.Record(in LocalWait wait) => _table.Record(wait);
 
     ValueTask<bool> ICallerSummaryRecorder.RecordAsync(LockKey key, CallerSummary summary)
     {

@@ -65,12 +65,16 @@ public sealed partial class LockActor
         {
             if ((successor = Successor_NeedsTurn()) is null)
             {
-                return _machine.Snapshot(Key, _table.Time.Monotonic(), load.Others);
+                var now = _table.Time.Monotonic();
+                return WithBacklogs_NeedsTurn(_machine.Snapshot(Key, now, load.Others), now, withWaiters: true);
             }
         }
 
         return successor.Describe(load);
     }
+
+    private LockSnapshot WithBacklogs_NeedsTurn(LockSnapshot found, TimeSpan now, bool withWaiters) =>
+        _recorder.BacklogsOf(_machine, now)?.AddTo(found, withWaiters) ?? found;
 
     private ValueTask<bool> InquireAsync(LoadRequest load) => RunAsync(
         load,
@@ -83,7 +87,9 @@ public sealed partial class LockActor
     {
         lock (_turn)
         {
-            return _machine.Tally(_table.Time.Monotonic());
+            var now = _table.Time.Monotonic();
+            var (isHeld, waiting) = _machine.Tally(now);
+            return (isHeld, waiting + (_recorder.BacklogsOf(_machine, now)?.Callers ?? 0));
         }
     }
 
@@ -98,7 +104,9 @@ public sealed partial class LockActor
 
         lock (_turn)
         {
-            return _machine.Ages(_table.Time.Monotonic());
+            var now = _table.Time.Monotonic();
+            var (held, waited) = _machine.Ages(now);
+            return (held, TimeMath.Later(waited, _recorder.BacklogsOf(_machine, now)?.LongestWait ?? TimeSpan.Zero));
         }
     }
 
@@ -143,6 +151,18 @@ public sealed partial class LockActor
             _recorder.ChargeWaits(_table, Key, _machine, now, hasLocalWaiter: true);
             _recorder.Record(_table, Key, [fact], now);
             return true;
+        }
+    }
+
+    /// <summary>Counts the callers that wait inside a lock client.</summary>
+    internal void Record(BacklogReport report)
+    {
+        lock (_turn)
+        {
+            if (!_retired && !_isOver && _hasRun)
+            {
+                _recorder.Record(_table, Key, _machine, report, Now());
+            }
         }
     }
 

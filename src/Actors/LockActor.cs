@@ -98,7 +98,8 @@ public sealed partial class LockActor : IDeadlineOwner
     {
         lock (_turn)
         {
-            return _machine.Snapshot(Key, _table.Time.Monotonic(), withWaiters);
+            var now = _table.Time.Monotonic();
+            return WithBacklogs_NeedsTurn(_machine.Snapshot(Key, now, withWaiters), now, withWaiters);
         }
     }
 

@@ -206,7 +206,7 @@ public sealed partial class OrleansLockService
     ValueTask<IReadOnlyList<StoreFinding>?> IHasStoreFindings.ReadFindingsAsync(CancellationToken cancellationToken) =>
         _localSilo?.ReadFindingsAsync(cancellationToken) ?? _monitor.ReadFindingsAsync(cancellationToken);
 
-    void ILocalWaitRecorder.Record(in LocalWait wait) => ((ILocalWaitRecorder?)_localSilo ?? _reporter).Record(wait);
+    bool ILocalWaitRecorder.Record(in LocalWait wait) => ((ILocalWaitRecorder?)_localSilo ?? _reporter).Record(wait);
 
     ValueTask<bool> ICallerSummaryRecorder.RecordAsync(LockKey key, CallerSummary summary) =>
         new OrleansSummarySender(_transport).RecordAsync(key, summary);

@@ -13,8 +13,8 @@ internal static class TelemetrySetup
     /// instruments, few of which need more. Any excess is counted as <c>otel_metric_overflow</c>.</summary>
     public const int MaxTagSets = 200;
 
-    /// <summary>The limit of the instruments that may have 150 key families, each with its modes and reasons.</summary>
-    private const int MaxTagSetsWithFamilies = 2_000;
+    /// <summary>The cardinality limit for metrics with a family tag: 350 families, with modes and reasons.</summary>
+    private const int MaxTagSetsWithFamilies = 4_000;
 
     private static readonly string[] WithFamilies =
         ["lockactors.grants", "lockactors.wait.duration", "lockactors.lease.duration", "lockactors.requests.failed"];

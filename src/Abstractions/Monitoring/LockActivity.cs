@@ -22,7 +22,8 @@ public sealed record LockActivity
 
     /// <summary>A suggested TTL based on the measured hold times: the 99.9th percentile plus 50% (at least 1 s),
     /// rounded up to whole seconds. The margin allows one renewal, due at a third of the TTL, to be missed. On silos
-    /// with a store, it also outlasts the detection of a crashed silo. Null if there are no samples.</summary>
+    /// with a store, it also outlasts the detection of a crashed silo. Holds that were renewed count only if there are
+    /// no others. Null if there are no samples.</summary>
     [JsonPropertyName("suggestedTtlMs")]
     public TimeSpan? SuggestedTtl { get; init; }
 }

@@ -32,9 +32,13 @@ public sealed record LockSnapshot
     /// has no wait queue.</summary>
     public int WaitingProcesses { get; init; }
 
-    /// <summary>How many grains wait on their own silos for a position in the queue, as those silos last reported.
+    /// <summary>How many callers wait inside their own silo or client, as those processes last reported.
     /// They count in <see cref="WaiterCount"/>, but are not among the <see cref="Waiters"/>.</summary>
     public int WaitingOnSilos { get; init; }
+
+    /// <summary>The clients in which callers of <see cref="WaitingOnSilos"/> wait, the longest wait first. It omits
+    /// callers behind 32 of their process's own <see cref="Waiters"/>. Empty in lists.</summary>
+    public IReadOnlyList<BacklogSnapshot> Backlogs { get => field ?? []; init; } = [];
 
     /// <summary>The <see cref="Monitoring.LockMember.Address"/> of the process that hosts the lock; null if
     /// unknown.</summary>

@@ -35,9 +35,13 @@ public sealed record LockItem
     /// Omitted without <c>includeStore</c>, and when none waits.</summary>
     public int? WaitingProcesses { get; init; }
 
-    /// <summary>How many grains wait on their own silos for a position in the queue. They count in <c>waiterCount</c>,
+    /// <summary>How many callers wait inside their own silo or client. They count in <c>waiterCount</c>,
     /// but are not among the <c>waiters</c>. Omitted when none waits.</summary>
     public int? WaitingOnSilos { get; init; }
+
+    /// <summary>The clients in which callers of <c>waitingOnSilos</c> wait. Omitted if none has reported any, and in
+    /// lists.</summary>
+    public IReadOnlyList<BacklogItem>? Backlogs { get; init; }
 
     /// <summary>The address of the process that hosts the lock, as in <c>GET /v1/cluster</c>; omitted if
     /// unknown.</summary>
@@ -70,6 +74,7 @@ public sealed record LockItem
             HeldElsewhere = snapshot.IsHeldElsewhere ? true : null,
             WaitingProcesses = snapshot.WaitingProcesses > 0 ? snapshot.WaitingProcesses : null,
             WaitingOnSilos = snapshot.WaitingOnSilos > 0 ? snapshot.WaitingOnSilos : null,
+            Backlogs = snapshot.Backlogs.Count == 0 ? null : [.. snapshot.Backlogs.Select(BacklogItem.Of)],
             Member = snapshot.Member,
             WaiterCount = snapshot.WaiterCount,
             LongestWaitMs = snapshot.LongestWait is { } wait ? WireDurations.Floor(wait) : null,
@@ -90,6 +95,7 @@ public sealed record LockItem
         IsHeldElsewhere = HeldElsewhere ?? false,
         WaitingProcesses = WaitingProcesses ?? 0,
         WaitingOnSilos = WaitingOnSilos ?? 0,
+        Backlogs = Backlogs?.Select(static backlog => backlog.ToSnapshot()).ToArray() ?? [],
         Member = Member,
         WaiterCount = WaiterCount,
         LongestWait = LongestWaitMs is { } wait ? WireDurations.Read(wait) : null,

@@ -9,8 +9,9 @@ namespace LockActors.Wire;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WaitCountItem
 {
+    internal const long MaxWaitMs = 86_400_000;
+
     private const int MaxItems = 64;
-    private const long MaxWaitMs = 86_400_000;
 
     /// <summary>The length of each wait, from 0 to 86,400,000. Required.</summary>
     public long? WaitMs { get; init; }
@@ -39,6 +40,22 @@ public sealed class WaitCountItem
         }
 
         return waits.Summarize();
+    }
+
+    /// <summary>A lower bound of the total length of valid items. A client may have rounded each length up to twice its
+    /// value, plus a millisecond.</summary>
+    /// <param name="skipped">How many of the longest waits to leave out.</param>
+    internal static long LeastTotalMs(IReadOnlyList<WaitCountItem>? items, long skipped = 0)
+    {
+        long total = 0;
+        foreach (var item in (items ?? []).OrderByDescending(static item => item.WaitMs))
+        {
+            var count = item.Count!.Value;
+            total += Math.Max(0, item.WaitMs!.Value - 1) * Math.Max(0, count - skipped);
+            skipped = Math.Max(0, skipped - count);
+        }
+
+        return total / 2;
     }
 
     private static WaitCountItem Join(DurationBucket[] buckets)

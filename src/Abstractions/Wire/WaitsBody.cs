@@ -5,7 +5,7 @@ using LockActors.Monitoring;
 namespace LockActors.Wire;
 
 /// <summary>The body of <c>POST /v1/locks/{key}/waits</c>: the waits that have ended inside a client since its last
-/// report.</summary>
+/// report, or the callers that are still waiting there.</summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WaitsBody
@@ -50,6 +50,9 @@ public sealed class WaitsBody
     /// <summary>The holders in the client for which its callers waited; at most 16 items.</summary>
     public IReadOnlyList<WaitCauseItem>? Holders { get; init; }
 
+    /// <summary>The callers that are still waiting for the key in the path. Default: unchanged.</summary>
+    public BacklogBody? Backlog { get; init; }
+
     /// <summary>Converts a summary, and cuts each number to its limit.</summary>
     internal static WaitsBody Of(CallerSummary summary)
     {
@@ -65,6 +68,7 @@ public sealed class WaitsBody
             HandOffs = WaitCountItem.Of(totals.Wait),
             FailedWaits = WaitCountItem.Of(totals.FailedWait),
             Holders = WaitCauseItem.Of(totals.Holders),
+            Backlog = summary.Backlog is { } backlog ? BacklogBody.Of(backlog) : null,
         };
     }
 
@@ -78,7 +82,9 @@ public sealed class WaitsBody
             ?? WireLimits.Check("reportId", ReportId ?? 0, MaxReportId)
             ?? WaitCountItem.Check("handOffs", HandOffs)
             ?? WaitCountItem.Check("failedWaits", FailedWaits)
-            ?? WaitCauseItem.Check("holders", Holders);
+            ?? WaitCauseItem.Check("holders", Holders)
+            ?? Backlog?.Check()
+            ?? CheckTotal();
 
     /// <summary>Converts a valid body.</summary>
     /// <param name="name">The name of the totals, as <see cref="CallerSummary"/> defines it.</param>
@@ -100,6 +106,19 @@ public sealed class WaitsBody
             Holders = [.. (Holders ?? []).Select(static holder => holder.Read())],
             Points = [sum with { Timeouts = timeouts, Unavailable = failures.Unavailable }],
         };
-        return new(totals, ReportId ?? 0);
+        return new(totals, ReportId ?? 0) { Backlog = Backlog?.Read() };
+    }
+
+    /// <summary>Checks that the valid lists fit into the total. An acquire that was overloaded or unanswered is among
+    /// the failed waits, but was not in a queue.</summary>
+    private LimitViolation? CheckTotal()
+    {
+        var waits = WaitCountItem.LeastTotalMs(HandOffs)
+            + WaitCountItem.LeastTotalMs(FailedWaits, skipped: (Overloaded ?? 0) + (Unanswered ?? 0));
+        var caused = (Holders ?? []).Sum(static holder => holder.WaitCausedMs!.Value / 2);
+        var lists = waits > WaitedMs ? "handOffs and failedWaits" : caused > WaitedMs ? "holders" : null;
+        return lists is null
+            ? null
+            : new("waitedMs", $"waitedMs is {WaitedMs}; it must include the waits in {lists}, which are far longer.");
     }
 }

@@ -121,10 +121,15 @@ internal sealed class ActorMetrics(LockMeter meter)
         }
         else if (fact.IsFailure)
         {
-            var tags = TagsOf(LockMode.Exclusive, family);
-            tags.Add(ReasonTag, NameOf(fact.Kind));
-            _failures.Add(1, tags);
+            OnFailures(fact.Kind, 1, family);
         }
+    }
+
+    public void OnFailures(LockEventKind kind, long count, string? family)
+    {
+        var tags = TagsOf(LockMode.Exclusive, family);
+        tags.Add(ReasonTag, NameOf(kind));
+        _failures.Add(count, tags);
     }
 
     /// <summary>Exclusive leases have no mode tag, so that they stay in the series that earlier releases

@@ -53,7 +53,7 @@ internal sealed class KeyHistory(HistoryBudget budget)
             Events = events,
             Hold = durations.HoldTime.Summarize(),
             Wait = durations.Wait.Summarize(),
-            SuggestedTtl = durations.HoldTime.Count == 0 ? null : Suggest(durations.HoldTime.Percentile(0.999)),
+            SuggestedTtl = durations.HoldTime.Count == 0 ? null : Suggest(durations.HoldsToCover.Percentile(0.999)),
         };
     }
 
@@ -98,6 +98,12 @@ internal sealed class KeyHistory(HistoryBudget budget)
 
     private sealed class Durations
     {
+        /// <summary>The holds without a renewal. Null while that is all of them.</summary>
+        private DurationHistogram? _unrenewed;
+
+        /// <summary>The holds that a TTL should outlast. A renewed one counts only if there is no other.</summary>
+        public DurationHistogram HoldsToCover => _unrenewed is { Count: > 0 } ? _unrenewed : HoldTime;
+
         public DurationHistogram HoldTime { get; } = new();
 
         public DurationHistogram Wait { get; } = new();
@@ -110,8 +116,23 @@ internal sealed class KeyHistory(HistoryBudget budget)
             }
             else if (fact.Kind == LockEventKind.Released)
             {
-                HoldTime.Add(fact.Lasted);
+                AddHold(fact.Lasted, fact.WasRenewed);
             }
+        }
+
+        private void AddHold(TimeSpan held, bool wasRenewed)
+        {
+            if (!wasRenewed)
+            {
+                _unrenewed?.Add(held);
+            }
+            else if (_unrenewed is null)
+            {
+                _unrenewed = new();
+                _unrenewed.Add(HoldTime);
+            }
+
+            HoldTime.Add(held);
         }
     }
 }

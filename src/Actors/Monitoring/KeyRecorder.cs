@@ -17,9 +17,26 @@ internal struct KeyRecorder
     /// </summary>
     public void ChargeWaits(ActorTable table, LockKey key, LockMachine machine, Moment now, bool hasLocalWaiter = false)
     {
-        if ((hasLocalWaiter || machine.WaitingRequests > 0) && !table.IsHeldForLong(key))
+        var isAwaited = hasLocalWaiter || machine.WaitingRequests > 0 || BacklogsOf(machine, now.Monotonic) is not null;
+        if (isAwaited && !table.IsHeldForLong(key))
         {
             (_waits ??= new(table.Monitor, key)).Charge(machine, now);
+        }
+    }
+
+    /// <inheritdoc cref="WaitTracker.BacklogsOf"/>
+    public readonly ReportedBacklogs? BacklogsOf(LockMachine machine, TimeSpan now) => _waits?.BacklogsOf(machine, now);
+
+    public void Record(ActorTable table, LockKey key, LockMachine machine, BacklogReport report, Moment now)
+    {
+        _waits ??= new(table.Monitor, key);
+        if (table.IsHeldForLong(key))
+        {
+            _waits.Show(report, now.Monotonic);
+        }
+        else
+        {
+            _waits.Charge(machine, report, now);
         }
     }
 

@@ -32,7 +32,7 @@ internal sealed class LockStatisticsStripe
         }
         else if (fact.IsFailure)
         {
-            NoteFailure(fact.Kind);
+            CountFailures(fact.Kind, 1);
         }
     }
 
@@ -68,15 +68,15 @@ internal sealed class LockStatisticsStripe
         }
     }
 
-    /// <summary>Counts a request that ended without a grant. Other kinds of event are ignored.</summary>
-    private void NoteFailure(LockEventKind kind)
+    /// <summary>Counts requests that ended without a grant. Other kinds of event are ignored.</summary>
+    public void CountFailures(LockEventKind kind, long count)
     {
         lock (_gate)
         {
-            _timedOut += kind == LockEventKind.TimedOut ? 1 : 0;
-            _cancelled += kind == LockEventKind.Cancelled ? 1 : 0;
-            _dropped += kind == LockEventKind.Dropped ? 1 : 0;
-            _rejected += kind == LockEventKind.Rejected ? 1 : 0;
+            _timedOut += kind == LockEventKind.TimedOut ? count : 0;
+            _cancelled += kind == LockEventKind.Cancelled ? count : 0;
+            _dropped += kind == LockEventKind.Dropped ? count : 0;
+            _rejected += kind == LockEventKind.Rejected ? count : 0;
         }
     }
 

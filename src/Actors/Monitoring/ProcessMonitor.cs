@@ -61,7 +61,7 @@ public sealed class ProcessMonitor
 
     internal LongWaitLog LongWaits { get; init; }
 
-    /// <summary>Null unless metrics are tagged with key families.</summary>
+    /// <summary>Null unless metrics are tagged with derived key families.</summary>
     internal KeyFamilyTags? KeyFamilyTags { get; init; }
 
     /// <summary>No shorter TTL is suggested, because its leases would not survive a crash of this process.</summary>
@@ -96,9 +96,10 @@ public sealed class ProcessMonitor
         foreach (var actor in actors)
         {
             if (actor.ChargeWaits() is { } incident && window.Overlaps(incident)
-                && window.FamilyOf(incident.Key, Contention.Tenants) is { } family)
+                && window.FamilyOf(incident.Key, Contention.Tenants, Contention.Listed) is { } family)
             {
-                ongoing.Of(family).Add(incident with { IsOngoing = true });
+                var isListed = Contention.Listed.Find(incident.Key) is not null;
+                ongoing.Of(family, isListed).Add(incident with { IsOngoing = true });
             }
         }
 
@@ -238,7 +239,7 @@ public sealed class ProcessMonitor
     internal void Record(LockKey key, in HistoryEntry entry, Moment now)
     {
         var fact = entry.Fact;
-        Metrics.On(fact, KeyFamilyTags?.Of(key));
+        Metrics.On(fact, FamilyTagOf(key));
         _stripes[Environment.CurrentManagedThreadId % Stripes].Count(fact, now.Monotonic);
         Contention.Count(key, fact, now);
         if (fact.IsLoss && _audit is not null)
@@ -249,6 +250,17 @@ public sealed class ProcessMonitor
         _events.Add(key, entry, now.Monotonic);
     }
 
+    /// <summary>Counts requests that have failed inside another process in the metrics and the overview.</summary>
+    /// <param name="key">Their key or its family; the default value for several families.</param>
+    internal void CountFailures(LockKey key, LockEventKind kind, long count)
+    {
+        if (count > 0)
+        {
+            Metrics.OnFailures(kind, count, FamilyTagOf(key));
+            _stripes[Environment.CurrentManagedThreadId % Stripes].CountFailures(kind, count);
+        }
+    }
+
     /// <summary>Counts the time of a wait inside a lock client, and its hand-off.</summary>
     internal void Record(in LocalWait wait, Moment now)
     {
@@ -257,12 +269,14 @@ public sealed class ProcessMonitor
             family.AddLocalWait(wait);
         }
 
-        // The lock's actor logs a wait for any other holder.
-        if (LongWaits.IsLong(wait.BehindHolder))
+        // The lock's actor logs a wait for any other holder, and one that was long at its client's last report.
+        if (LongWaits.IsLong(wait.BehindHolder) && !LongWaits.IsLong(wait.Waited - BacklogReport.Interval))
         {
             LongWaits.Write(wait.Key, wait.Waiter, wait.Waited, 1, new(wait.Holder, default, default, null, null), now);
         }
     }
+
+    private string? FamilyTagOf(LockKey key) => Contention.Listed.Find(key.Value) ?? KeyFamilyTags?.Of(key);
 
     private static string[] BusiestKeysOf(IEnumerable<LockActor> actors) =>
     [

@@ -176,7 +176,8 @@ internal sealed class ActorTable : IDisposable
     public Moment Now() => new(Time.Monotonic(), Time.UnixMicroseconds());
 
     /// <summary>Counts a wait inside a lock client of this process. The key's actor may be on another silo.</summary>
-    public void Record(in LocalWait wait)
+    /// <returns>Whether the key's actor has counted a failure.</returns>
+    public bool Record(in LocalWait wait)
     {
         var now = Now();
         if (wait.Failure is not null || !IsHeldForLong(wait.Key))
@@ -193,10 +194,13 @@ internal sealed class ActorTable : IDisposable
             TraceId = SampledTraceId.CurrentId,
             IsOfLongHeldKey = IsHeldForLong(wait.Key),
         };
-        if (fact.IsFailure && Find(wait.Key)?.TryRecord(fact) != true)
+        var isKnownToActor = fact.IsFailure && Find(wait.Key)?.TryRecord(fact) == true;
+        if (fact.IsFailure && !isKnownToActor)
         {
             Monitor.Record(wait.Key, new(fact, now.UnixMicroseconds), now);
         }
+
+        return isKnownToActor;
     }
 
     /// <summary>Gets the actor of a key, or null if it has none.</summary>

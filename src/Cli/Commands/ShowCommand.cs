@@ -105,9 +105,15 @@ internal static class ShowCommand
             rows.Add([$"  {waiter.Position}.", $"{name}, since {DurationText.Show(waiter.WaitedFor)}"]);
         }
 
-        if (found.WaitingOnSilos > 0)
+        foreach (var backlog in found.Backlogs)
         {
-            rows.Add(["", $"and {found.WaitingOnSilos} more on their silos"]);
+            var (process, since) = (DisplayText.Name(backlog.Process), DurationText.Show(backlog.LongestWait));
+            rows.Add(["", $"{backlog.Count} inside {process}, since {since}"]);
+        }
+
+        if (found.WaitingOnSilos - found.Backlogs.Sum(static backlog => backlog.Count) is > 0 and var unnamed)
+        {
+            rows.Add(["", $"and {unnamed} more on their silos"]);
         }
 
         if (found is { WaitingProcesses: > 0, LongestWait: { } longest })

@@ -98,7 +98,7 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
         }
         catch (Exception error) when (GrainCallErrors.IsTransient(error, cancellationToken))
         {
-            return new(silo, null, IsUnreachable: true);
+            return new(silo, null, IsUnreachable: true) { HasFailed = true };
         }
     }
 

@@ -38,13 +38,15 @@ public sealed partial class OrleansLockMonitor(IGrainFactory grains, TimeProvide
             silos, (grain, _) => ContentionEncoding.SendAsync(grain, window), cancellationToken).ConfigureAwait(false);
         if (answers.Values() is not { Count: > 0 } reports)
         {
-            throw new LockUnavailableException(default, "no silo of release 0.7 or later answers");
+            var isSlow = Array.Exists(answers, static answer => answer.HasFailed);
+            throw new LockUnavailableException(
+                default, isSlow ? "no silo has answered in time" : "no silo of release 0.7 or later answers");
         }
 
         var families = new KeyFamilyTable();
         foreach (var family in reports.SelectMany(static report => report.Families))
         {
-            families.Of(family.Name).Add(family);
+            families.Of(family.Name, family.IsListed == true).Add(family);
         }
 
         var left = await _silos.DeparturesAsync(cancellationToken).ConfigureAwait(false);

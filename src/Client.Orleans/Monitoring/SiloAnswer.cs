@@ -4,7 +4,11 @@ namespace LockActors.Client.Orleans;
 /// <param name="Value">The answer; null if the silo is unreachable, or hosts no lock grains.</param>
 /// <param name="IsUnreachable">Whether the silo did not answer in time, so that its locks are missing.</param>
 internal readonly record struct SiloAnswer<T>(SiloAddress Silo, T? Value, bool IsUnreachable)
-    where T : class;
+    where T : class
+{
+    /// <summary>Whether the call has timed out or failed, as opposed to returning nothing.</summary>
+    public bool HasFailed { get; init; }
+}
 
 /// <summary>Sorts the answers of several silos.</summary>
 internal static class SiloAnswers

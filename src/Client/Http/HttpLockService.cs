@@ -8,7 +8,8 @@ namespace LockActors.Client.Http;
 /// resumes with the same request id if the connection breaks or the server restarts.</summary>
 /// <remarks>A lease's validity is counted from before the request that returned it was sent.</remarks>
 public sealed partial class HttpLockService
-    : ILockService, ILeaseDurabilityInfo, IHasStoreFindings, ILocalWaitRecorder, IReportsTimeouts, IDisposable
+    : ILockService, ILeaseDurabilityInfo, IHasStoreFindings, ILocalWaitRecorder, ICallerSummaryRecorder,
+        IReportsTimeouts, IDisposable
 {
     private readonly HttpLockOptions _options;
     private readonly TimeProvider _time;
@@ -16,6 +17,10 @@ public sealed partial class HttpLockService
     private readonly HttpSender _calls;
     private readonly HttpBatcher _batches;
     private readonly CallerReporter _reporter;
+    private readonly HttpSummarySender _summaries;
+
+    /// <summary>A sender of their own, because a server of release 0.8 refuses backlogs and takes summaries.</summary>
+    private readonly HttpSummarySender _backlogs;
 
     /// <summary>Creates a lock service that calls a lock server.</summary>
     /// <param name="server">The server's address, for example <c>http://127.0.0.1:8080</c>.</param>
@@ -40,7 +45,9 @@ public sealed partial class HttpLockService
         _log = log ?? NullLogger<HttpLockService>.Instance;
         _calls = new HttpSender(server, _options, _time);
         _batches = new HttpBatcher(_calls, _options, _time);
-        _reporter = new CallerReporter(new HttpSummarySender(_calls, _options, _time), _time);
+        _summaries = new HttpSummarySender(_calls, _options, _time);
+        _backlogs = new HttpSummarySender(_calls, _options, _time);
+        _reporter = new CallerReporter(_summaries, _time);
         NewAcquires = new(_time, AcquireGate.TransportStallTimeout);
     }
 
@@ -62,5 +69,8 @@ public sealed partial class HttpLockService
         _reporter.Dispose();
     }
 
-    void ILocalWaitRecorder.Record(in LocalWait wait) => _reporter.Record(wait);
+    bool ILocalWaitRecorder.Record(in LocalWait wait) => _reporter.Record(wait);
+
+    ValueTask<bool> ICallerSummaryRecorder.RecordAsync(LockKey key, CallerSummary summary) =>
+        (summary.Backlog is null ? _summaries : _backlogs).RecordAsync(key, summary);
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using LockActors.Monitoring;
 using Microsoft.Extensions.Logging;
 
 namespace LockActors.Client;
@@ -23,6 +24,7 @@ internal sealed class ClientRuntime : IDisposable
         DefaultTtl = new DefaultTtl(service);
         Batch = new RenewalBatch(this);
         UnansweredReleases = new UnansweredReleases(this);
+        Backlogs = service.Find<ICallerSummaryRecorder>() is { } recorder ? new(recorder, options.Holder, time) : null;
         Expiries = new ExpiryBatch(log.BackgroundWorkFailed);
         Cache = new LeaseCache(service, Instruments, log.BackgroundWorkFailed);
         LongestIdle = service.Find<IStoreBackedLockService>() is not null
@@ -59,6 +61,9 @@ internal sealed class ClientRuntime : IDisposable
 
     public UnansweredReleases UnansweredReleases { get; }
 
+    /// <summary>Null if the service takes no reports.</summary>
+    public BacklogReporter? Backlogs { get; }
+
     public ExpiryBatch Expiries { get; }
 
     public DeadlineTimer<HeldLease> Timer { get; }
@@ -83,5 +88,9 @@ internal sealed class ClientRuntime : IDisposable
 
     /// <summary>Stops all renewals. Leases that are still held stay monitored until they expire, so that their holders
     /// are notified.</summary>
-    public void Dispose() => _ = _closing.CancelAsync();
+    public void Dispose()
+    {
+        _ = _closing.CancelAsync();
+        Backlogs?.Dispose();
+    }
 }

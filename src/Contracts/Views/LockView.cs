@@ -52,10 +52,14 @@ public sealed record LockView
     [Id(10)]
     public bool IsHeldElsewhere { get; init; }
 
-    /// <summary>How many grains wait on their own silos for a position in the queue. They count in
+    /// <summary>How many callers wait inside their own silo or client. They count in
     /// <see cref="WaiterCount"/>, but are not among the <see cref="Waiters"/>.</summary>
     [Id(11)]
     public int WaitingOnSilos { get; init; }
+
+    /// <summary>See <see cref="LockSnapshot.Backlogs"/>; null if there are none.</summary>
+    [Id(12)]
+    internal BacklogView[]? Backlogs { get; init; }
 
     /// <summary>Converts a lock snapshot to its serializable form.</summary>
     /// <param name="snapshot">The snapshot.</param>
@@ -69,6 +73,7 @@ public sealed record LockView
             Holder = snapshot.Holder is null ? null : HolderView.Of(snapshot.Holder),
             WaiterCount = snapshot.WaiterCount,
             WaitingOnSilos = snapshot.WaitingOnSilos,
+            Backlogs = snapshot.Backlogs.Count == 0 ? null : [.. snapshot.Backlogs.Select(BacklogView.Of)],
             Waiters = [.. snapshot.Waiters.Select(WaiterView.Of)],
             HeldOutsideFor = snapshot.HeldOutsideFor,
             IsHeldElsewhere = snapshot.IsHeldElsewhere,
@@ -89,6 +94,7 @@ public sealed record LockView
         Holders = Holders is { Length: > 0 } several ? [.. several.Select(holder => holder.ToSnapshot())] : null!,
         WaiterCount = WaiterCount,
         WaitingOnSilos = WaitingOnSilos,
+        Backlogs = Backlogs?.Select(static backlog => backlog.ToSnapshot()).ToArray() ?? [],
         Waiters = [.. Waiters.Select(waiter => waiter.ToSnapshot())],
         HeldOutsideFor = HeldOutsideFor,
         IsHeldElsewhere = IsHeldElsewhere,

@@ -45,6 +45,9 @@ public readonly record struct Fact
     /// <summary>Whether the lease was provisional: its caller had not yet confirmed the grant.</summary>
     internal bool IsUnconfirmed { get; init; }
 
+    /// <summary>Whether the lease was renewed in the second half of its hold, as any regular renewal is.</summary>
+    internal bool WasRenewed { get; init; }
+
     /// <summary>Whether a wait ended while the lease store was failing, so that its caller got no timeout.</summary>
     internal bool IsOfStore { get; init; }
 

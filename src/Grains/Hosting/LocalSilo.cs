@@ -25,7 +25,7 @@ internal sealed class LocalSilo(IServiceProvider services, ISiloStatusOracle sta
     public ValueTask<IReadOnlyList<StoreFinding>?> ReadFindingsAsync(CancellationToken cancellationToken) =>
         Silo.ReadFindingsAsync(cancellationToken);
 
-    public void Record(in LocalWait wait) => Silo.Table.Record(wait);
+    public bool Record(in LocalWait wait) => Silo.Table.Record(wait);
 
     public void Participate(ISiloLifecycle lifecycle)
     {

@@ -35,6 +35,11 @@ public sealed class LockGrainOptions
     /// up to 150 values such as <c>orders/*</c>. Default: false.</summary>
     public bool TagMetricsWithKeyFamily { get; set; }
 
+    /// <summary>The patterns of your keys, such as <c>shop7/*</c>, in which <c>*</c> matches any text. The first one
+    /// that matches a key is its family, both in the contention history and as the metric tag <c>lock.family</c>.
+    /// Default: none; at most 200, of up to 100 characters.</summary>
+    public IReadOnlyList<string> KeyFamilies { get; set; } = [];
+
     /// <summary>The store for leases. Default: the registered <see cref="ILeaseStore"/> (see <c>StoreIn</c> and
     /// <c>AddRedisLeaseStore</c>), or memory if there is none. Memory supports only one silo: a silo without a store
     /// refuses to join a cluster that has another.</summary>

@@ -1,4 +1,5 @@
 using LockActors.Actors.Monitoring;
+using LockActors.Monitoring;
 using Microsoft.Extensions.Options;
 
 namespace LockActors.Grains;
@@ -17,6 +18,7 @@ internal sealed class LockGrainOptionsValidator(IOptions<LockGrainOptions> optio
         try
         {
             options.Value.Limits.Validate();
+            ListedKeyFamilies.Validate(options.Value.KeyFamilies);
             LongWaitLog.Validate(options.Value.LongWaitThreshold, nameof(LockGrainOptions.LongWaitThreshold));
             OptionRanges.Require(
                 options.Value.IdleAfter,

@@ -47,6 +47,7 @@ internal sealed class LockGrainServices : IDisposable
         {
             Metrics = ActorMetrics.Of(services.GetService<IMeterFactory>()),
             LongWaits = new(audit, options.Value.LongWaitThreshold),
+            Contention = { Listed = new(options.Value.KeyFamilies) },
             KeyFamilyTags = options.Value.TagMetricsWithKeyFamily ? new() : null,
             ShortestSafeTtl = options.Value.Store.IsDurable
                 ? new[] { new CrashRecoveryTime(services).ShortestSafeTtl, options.Value.Limits.MaxTtl }.Min()

@@ -28,6 +28,8 @@ internal sealed class LockGrainsSection(IConfigurationSection section)
 
     private IConfigurationSection LongHeld => section.GetSection(nameof(LockGrainOptions.LongHeld));
 
+    private IConfigurationSection KeyFamilies => section.GetSection(nameof(LockGrainOptions.KeyFamilies));
+
     public void ApplyTo(LockGrainsBuilder grains)
     {
         // A misspelt ProviderType is reported as an unknown key, and a missing package before its unknown keys.
@@ -81,6 +83,11 @@ internal sealed class LockGrainsSection(IConfigurationSection section)
     {
         section.BindTo(options);
         options.Limits = Limits.BindTo(options.Limits with { });
+        if (KeyFamilies.Exists())
+        {
+            options.KeyFamilies = [.. KeyFamilies.Items().Select(StrictBinder.Text).OfType<string>()];
+        }
+
         if (LongHeld.Exists())
         {
             options.LongHeld = [.. LongHeld.Items().Select(StrictBinder.Text).OfType<string>()];
@@ -94,7 +101,7 @@ internal sealed class LockGrainsSection(IConfigurationSection section)
         List<string> limits = [.. StrictBinder.KeysOf(typeof(LockLimits))];
         List<string> keys =
         [
-            Provider.Key, Limits.Key, LongHeld.Key, .. RedisMasterSettings.Keys,
+            Provider.Key, Limits.Key, LongHeld.Key, KeyFamilies.Key, .. RedisMasterSettings.Keys,
             .. StrictBinder.KeysOf(typeof(LockGrainOptions)),
             .. StrictBinder.KeysOf(typeof(GrainStorageOptions)),
             .. _redis is null ? [] : StrictBinder.KeysOf(_redis.OptionsType).Except(limits),

@@ -18,15 +18,15 @@ internal sealed class ReportedWaitBudget(TimeProvider time)
     /// <summary>When the whole budget of each API key is available again.</summary>
     private readonly Dictionary<string, TimeSpan> _fullAt = new(StringComparer.Ordinal);
 
-    public bool TryTake(ApiKeyEntry caller, FamilyContention totals)
+    public bool TryTake(ApiKeyEntry caller, CallerSummary summary)
     {
-        var ticks = Math.Max(totals.TimeWaited.Ticks, totals.Holders.Sum(static holder => holder.WaitCaused.Ticks));
+        var cost = TimeSpan.FromSeconds(SecondsIn(summary) / MaxWaiters);
         var name = ApiKeyIdentityComparer.NameOf(caller);
         var now = time.Monotonic();
         lock (_gate)
         {
             var from = _fullAt.TryGetValue(name, out var known) && known > now ? known : now;
-            var fullAt = from + TimeSpan.FromTicks(ticks / MaxWaiters);
+            var fullAt = from + cost;
             if (fullAt - now > Burst)
             {
                 return false;
@@ -35,5 +35,20 @@ internal sealed class ReportedWaitBudget(TimeProvider time)
             _fullAt[name] = fullAt;
             return true;
         }
+    }
+
+    /// <summary>The most waiting that any part of a report claims.</summary>
+    private static double SecondsIn(CallerSummary summary)
+    {
+        var (totals, backlog) = (summary.Totals, summary.Backlog);
+        double[] claims =
+        [
+            totals.TimeWaited.TotalSeconds,
+            totals.Holders.Sum(static holder => holder.WaitCaused.TotalSeconds),
+            totals.Wait.Buckets.Concat(totals.FailedWait.Buckets).Sum(static it => it.From.TotalSeconds * it.Count),
+            backlog?.WaitedForOthers.TotalSeconds ?? 0,
+            (backlog?.Count + backlog?.Failed ?? 0) * BacklogReport.Interval.TotalSeconds,
+        ];
+        return claims.Max();
     }
 }

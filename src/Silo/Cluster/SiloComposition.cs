@@ -43,6 +43,7 @@ internal static class SiloComposition
                     options.LongHeld = settings.Metrics.LongHeld;
                     options.LongWaitThreshold = settings.Log.LongWaitThreshold;
                     options.TagMetricsWithKeyFamily = settings.Metrics.TagWithKeyFamily;
+                    options.KeyFamilies = settings.Metrics.KeyFamilies;
                     options.MaxRecurringKeys = cluster.MaxRecurringKeys;
                 });
             if (settings.Store.EffectiveKind == LeaseStoreKind.Postgres)

@@ -8,4 +8,7 @@ internal sealed record MetricsSettings
 
     /// <summary>Whether the metrics of locks have the tag <c>lock.family</c>. Default: false.</summary>
     public bool TagWithKeyFamily { get; init; }
+
+    /// <summary>The patterns that take precedence over derived key families. Default: none.</summary>
+    public IReadOnlyList<string> KeyFamilies { get; init; } = [];
 }

@@ -1,4 +1,5 @@
 using System.ComponentModel.DataAnnotations;
+using LockActors.Monitoring;
 using System.Net;
 
 namespace LockActors.Silo.Settings;
@@ -38,6 +39,11 @@ internal sealed record ServerSettings : IValidatableObject
 
     public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
     {
+        if (SettingChecks.Range("Metrics", () => ListedKeyFamilies.Validate(Metrics.KeyFamilies)) is { } families)
+        {
+            yield return families;
+        }
+
         if (SettingChecks.Range("Limits", Limits.Validate) is { } limits)
         {
             yield return limits;

@@ -85,6 +85,34 @@ public sealed class MonitorTests : IDisposable
         Assert.Equal(TimeSpan.FromSeconds(7), activity.SuggestedTtl);
     }
 
+    [Theory]
+    [InlineData(100, 0, 2)]
+    [InlineData(0, 100, 2)]
+    [InlineData(0, 0, 93)]
+    public async Task SuggestedTtl_BesideShortHolds_IgnoresOneThatWasRenewed(int before, int after, int seconds)
+    {
+        await HoldBrieflyAsync(before);
+        var outlier = await GrantAsync("k", "import");
+        for (var i = 0; i < 6; i++)
+        {
+            await _service.RenewAsync("k", outlier.LeaseId, outlier.Ttl);
+            _clock.Advance(10);
+        }
+
+        await _service.ReleaseAsync("k", outlier.LeaseId);
+        await HoldBrieflyAsync(after);
+
+        Assert.Equal(TimeSpan.FromSeconds(seconds), (await _service.ActivityAsync("k")).SuggestedTtl);
+
+        async Task HoldBrieflyAsync(int times)
+        {
+            for (var i = 0; i < times; i++)
+            {
+                await HoldAsync("k", TimeSpan.FromSeconds(0.6));
+            }
+        }
+    }
+
     [Fact]
     public async Task Overview_CountsLossesAndForgetsOldTimes()
     {

@@ -50,8 +50,13 @@ public sealed class WaitReportTests : IAsyncLifetime, IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Waits_InTheClient_AreInTheServersHistory(bool handsOff)
+    public async Task Waits_InTheClient_AreInTheHistoryOfAServerThatRefusesBacklogsAsRelease08(bool handsOff)
     {
+        _trip.On = (verb, number, next) => (verb, number) != (Waits, 1) ? next() : Task.FromResult(
+            new HttpResponseMessage(HttpStatusCode.BadRequest)
+            {
+                Content = JsonContent.Create(new { field = "backlog" }),
+            });
         var options = new LockClientOptions
         {
             Holder = "shop",
@@ -69,7 +74,7 @@ public sealed class WaitReportTests : IAsyncLifetime, IDisposable
         _clock.Advance(1);
         await first.DisposeAsync();
         await using var second = await next.Soon();
-        Assert.Equal(0, _trip.Count(Waits));
+        Assert.Equal(1, _trip.Count(Waits));
 
         _clock.Advance(1);
 
@@ -78,7 +83,32 @@ public sealed class WaitReportTests : IAsyncLifetime, IDisposable
         Assert.Equal(("shop", 1), (stock.Holders[0].Name, stock.Holders[0].WaitShare));
         Assert.InRange(stock.FailedWait.P50.TotalSeconds, 2, 2.25);
         Assert.InRange(stock.Wait.Max.TotalSeconds, handsOff ? 3 : 0, 3.375);
-        Assert.Equal(1, _trip.Count(Waits));
+        Assert.Equal(2, _trip.Count(Waits));
+        Assert.Equal(new(20, 0, 0, 0), (await _local.OverviewAsync()).Failures);
+    }
+
+    [Fact]
+    public async Task Waiters_InTheClient_AreShownUntilTheyLeave()
+    {
+        using var cancel = new CancellationTokenSource();
+        var options = new AcquireOptions { DetectDeadlocks = false };
+        await using var held = await _client.AcquireAsync("stock/lamp", options);
+        var waits = Task.WhenAll(
+            Enumerable.Range(0, 12).Select(_ => _client.AcquireAsync("stock/lamp", options, cancel.Token).AsTask()));
+
+        _clock.Advance(1);
+
+        await UntilAsync(static shown => shown.Backlogs is [{ Count: 12, LongestWait.TotalSeconds: 1 }]);
+        await cancel.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waits);
+        await UntilAsync(static shown => shown.WaiterCount == 0);
+        _clock.Advance(Interval);
+        var stock = await FamilyAsync(static family => family.FailedWait.Count > 0);
+        Assert.True(stock.Incidents is [{ Waiters: 12, Failed: 12 }], string.Join(", ", stock.Incidents));
+        Assert.Equal(new(0, 12, 0, 0), (await _local.OverviewAsync()).Failures);
+
+        Task UntilAsync(Func<LockSnapshot, bool> isShown) => Poll.UntilAsync(
+            async () => isShown(await _service.GetAsync("stock/lamp")), "the waiters", RunningServer.Patience);
     }
 
     [Fact]

@@ -24,7 +24,11 @@ public sealed class DurationEdgeCaseTests : LocalTestBase
         var behind = First.AcquireAsync(Some.Key, Patient with { Wait = TimeSpan.FromDays(2) }).AsTask();
         var set = Second.AcquireAllAsync([Some.Key], options).AsTask();
 
-        Clock.Advance(TimeSpan.FromHours(25));
+        for (var hour = 0; hour < 25; hour++)
+        {
+            Clock.Advance(TimeSpan.FromHours(1));
+        }
+
         Assert.False(other.IsCompleted || behind.IsCompleted || set.IsCompleted);
         await holder.DisposeAsync();
 

@@ -45,6 +45,30 @@ public sealed class CallerContentionTests : IAsyncLifetime
         Assert.Empty(_cluster.Warnings.All);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Waiters_BehindTheHolderOfTheirProcess_AreShownThroughATenantFilter(bool isOnSilo)
+    {
+        _cluster = await ApplicationCluster.StartAsync([true], silo => silo.AddIncomingGrainCallFilter(FilterAsync));
+        var grain = (isOnSilo ? GrainsOf(_cluster.Silos[0]) : _cluster.Client).GetGrain<ILockGrain>(Key);
+        var options = Patient with { DetectDeadlocks = false };
+        RequestContext.Set(Tenant, "north");
+        var held = await grain.AcquireAsync(options, default);
+
+        var waits = Enumerable.Range(0, 12)
+            .Select(async _ => await (await grain.AcquireAsync(options, default)).ReleaseAsync()).ToList();
+
+        await Poll.UntilAsync(
+            async () => (await grain.DescribeAsync())!.ToSnapshot()
+                is { WaiterCount: 12, Backlogs: [{ Count: 12 } inside] } shown && inside.Process == shown.Holder!.Name,
+            "the waiters",
+            ApplicationCluster.Patience);
+        await held.ReleaseAsync();
+        await Task.WhenAll(waits).Soon();
+        Assert.Equal(0, (await grain.DescribeAsync())!.WaiterCount);
+    }
+
     [Fact]
     public async Task Locks_WithoutContention_SendNoReport()
     {

@@ -146,9 +146,11 @@ public sealed class ClusterContentionTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Metrics_OnlyIfAsked_HaveFamilies(bool isAsked)
+    [InlineData(true, 0)]
+    [InlineData(false, 0)]
+    [InlineData(true, 100)]
+    [InlineData(false, 100)]
+    public async Task Metrics_OnlyIfAskedOrListed_HaveFamilies(bool isAsked, int listed)
     {
         var families = new ConcurrentQueue<object?>();
         using var listener = new MeterListener
@@ -157,8 +159,11 @@ public sealed class ClusterContentionTests : IAsyncLifetime
         };
         listener.SetMeasurementEventCallback<long>((_, _, tags, _) =>
             families.Enqueue(tags.ToArray().FirstOrDefault(static tag => tag.Key == "lock.family").Value));
-        _cluster = await ApplicationCluster.StartAsync(
-            [true], silo => silo.Configure<LockGrainOptions>(options => options.TagMetricsWithKeyFamily |= isAsked));
+        _cluster = await ApplicationCluster.StartAsync([true], silo => silo.Configure<LockGrainOptions>(options =>
+        {
+            options.TagMetricsWithKeyFamily |= isAsked;
+            options.KeyFamilies = [.. Shops(listed)];
+        }));
         listener.Start();
 
         for (var shop = 0; shop < 102; shop++)
@@ -166,8 +171,11 @@ public sealed class ClusterContentionTests : IAsyncLifetime
             await using var held = await _cluster.Client.GetGrain<ILockGrain>($"shop{shop}/7").AcquireAsync(Patient);
         }
 
-        var expected = Enumerable.Range(0, 32).Select(static shop => $"shop{shop}/*").Append("shop*/*");
-        Assert.Equal(isAsked ? expected : [], families.OfType<string>().Distinct());
+        var expected = !isAsked ? Shops(listed) : listed > 0 ? Shops(102) : Shops(32).Append("shop*/*");
+        Assert.Equal(expected, families.OfType<string>().Distinct());
+        Assert.Equal(listed == 0, (await Monitor.ContentionAsync()).Families.Any(static it => it.Name == "shop*/*"));
+
+        static IEnumerable<string> Shops(int count) => Enumerable.Range(0, count).Select(static n => $"shop{n}/*");
     }
 
     [Fact]

@@ -109,10 +109,11 @@ public sealed class ConfigurationSectionTests : IDisposable
     public void Section_SetsTheOptionsAndGivesTheStoreTheLongestTtl()
     {
         using var host = Build(
-            $"{Redis} Limits:MaxTtl=2h MaxRecurringKeys=7 LongHeld:0=leader/ KeyPrefix= ShortFences=true");
+            $"{Redis} Limits:MaxTtl=2h MaxRecurringKeys=7 LongHeld:0=leader/ KeyPrefix= ShortFences=true "
+            + "KeyFamilies:0=shop7/*");
 
         Assert.True(OptionsOf<LockGrainOptions>(host)
-            is { Limits.MaxTtl.TotalHours: 2, MaxRecurringKeys: 7, LongHeld: ["leader/"] });
+            is { Limits.MaxTtl.TotalHours: 2, MaxRecurringKeys: 7, LongHeld: ["leader/"], KeyFamilies: ["shop7/*"] });
         Assert.True(OptionsOf<RedisLeaseOptions>(host)
             is { MaxTtl.TotalHours: 2, FenceRetention.TotalHours: 2, KeyPrefix: "", ShortFences: true });
     }

@@ -100,6 +100,18 @@ public sealed class EarlierSiloTests
     }
 
     [Fact]
+    public async Task Contention_WhereEverySiloIsSlow_DoesNotBlameTheirRelease()
+    {
+        await using var cluster = await StartAsync(static call =>
+            RequestContext.Get("lockactors.contention") is null ? call.Invoke() : throw new TimeoutException());
+
+        var error = await Assert.ThrowsAsync<LockUnavailableException>(
+            async () => await new OrleansLockMonitor(cluster.Client, StoppedClock()).ContentionAsync());
+
+        Assert.Contains("no silo has answered in time", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Contention_OfASiloOfRelease07_ListsItAsOutdated()
     {
         await using var cluster = await StartAsync(static async call =>

@@ -16,6 +16,7 @@ public sealed class WireTests
           22 WaitedLocally, 23 CallerSilo, 24 CallingGrain, 25 TraceId, 26 AllowMixedLimits
         AcquireResult: 0 Outcome, 1 Grant, 2 Position, 3 Reason, 4 Field, 5 Message
         AwaitedView: 0 Key, 1 Request, 2 AskedAt
+        BacklogView: 0 Process, 1 Count, 2 LongestWait
         BlockerView: 0 Name, 1 Token, 2 Awaits
         ClaimCall: 0 LeaseId, 1 Token, 2 TokenBlock, 3 RequestId, 4 Owner, 5 Ttl
         GrantNotice: 0 Key, 1 RequestId, 2 LeaseId, 3 Token, 4 TokenBlock, 5 Ttl, 6 ValidFor, 7 Confirmed,
@@ -26,7 +27,7 @@ public sealed class WireTests
         LockQueryView: 0 Prefix, 1 After, 2 Limit, 3 State, 4 Holder, 5 HeldLongerThan, 6 Count,
           7 Waiter
         LockView: 0 Key, 1 State, 2 Holder, 3 WaiterCount, 4 Waiters, 5 HeldOutsideFor,
-          6 Member, 7 LongestWait, 8 Holders, 9 HolderCount, 10 IsHeldElsewhere, 11 WaitingOnSilos
+          6 Member, 7 LongestWait, 8 Holders, 9 HolderCount, 10 IsHeldElsewhere, 11 WaitingOnSilos, 12 Backlogs
         ReleaseResult: 0 Outcome, 1 Reason, 2 HoldsLeft, 3 StaysHeldFor, 4 IsRepeated
         RenewCall: 0 Key, 1 LeaseId, 2 Ttl, 3 Context, 4 ValidFor, 5 IsForStandby
         RenewResult: 0 Outcome, 1 ValidFor, 2 Reason, 3 Field, 4 Message, 5 MayKeep, 6 WasFiltered, 7 Silo

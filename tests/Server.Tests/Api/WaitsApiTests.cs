@@ -44,6 +44,14 @@ public sealed class WaitsApiTests : IAsyncLifetime, IDisposable
         { $$""" "holders":[{"name":"{{new string('a', 65)}}","waitCausedMs":1}]""", "holders", "the limit is 64" },
         { """ "holders":[{"name":"a\n","waitCausedMs":1}]""", "holders", "control characters" },
         { """ "holders":[{"name":"a","waitCausedMs":-1}]""", "holders", "from 0 to 10000000000" },
+        { """ "waitedMs":0,"handOffs":[{"waitMs":86400000,"count":10000000}]""", "waitedMs", "waits in handOffs" },
+        { """ "waitedMs":9,"unanswered":1,"failedWaits":[{"waitMs":90,"count":2}]""", "waitedMs", "failedWaits" },
+        { """ "waitedMs":9,"holders":[{"name":"a","waitCausedMs":90}]""", "waitedMs", "waits in holders" },
+        { """ "backlog":[]""", "backlog", "an object with clientId" },
+        { """ "backlog":{"process":"a","count":1}""", "backlog", "clientId is required" },
+        { """ "backlog":{"clientId":1,"process":"a\n","count":1}""", "backlog", "control characters" },
+        { """ "backlog":{"clientId":1,"process":"a","count":100001}""", "backlog", "from 0 to 100000" },
+        { """ "backlog":{"clientId":1,"process":"a","count":1,"failed":-1}""", "backlog", "failed is -1" },
     };
 
     public Task InitializeAsync() => Task.CompletedTask;
@@ -71,12 +79,13 @@ public sealed class WaitsApiTests : IAsyncLifetime, IDisposable
     public async Task Report_AtEveryLimit_IsCounted()
     {
         await StartAsync();
-        var waits = Many("""{"waitMs":86400000,"count":10000000}""", 64);
+        var waits = Many("""{"waitMs":5,"count":10000000}""", 64);
+        var longest = Many("""{"waitMs":86400000,"count":1}""", 64);
         var holders = Many($$"""{"name":"{{new string('a', 64)}}","waitCausedMs":625000000}""", 16);
 
         await ReportAsync(_keys.Locker, "a/1", $$"""
             {"waitedMs":10000000000,"timeouts":10000000,"overloaded":10000000,
-             "handOffs":{{waits}},"failedWaits":{{waits}},"holders":{{holders}}}
+             "handOffs":{{waits}},"failedWaits":{{longest}},"holders":{{holders}}}
             """);
 
         var family = Assert.Single(await ReadAsync(_keys.Reader));
@@ -164,7 +173,9 @@ public sealed class WaitsApiTests : IAsyncLifetime, IDisposable
 
     [Theory]
     [InlineData("""{"waitedMs":10000000000}""")]
-    [InlineData("""{"waitedMs":0,"holders":[{"name":"a","waitCausedMs":10000000000}]}""")]
+    [InlineData("""{"waitedMs":5000000000,"holders":[{"name":"a","waitCausedMs":10000000000}]}""")]
+    [InlineData("""{"waitedMs":0,"unanswered":115,"failedWaits":[{"waitMs":86400000,"count":115}]}""")]
+    [InlineData("""{"waitedMs":0,"backlog":{"clientId":1,"process":"a","count":0,"waitedForOthersMs":9999999999}}""")]
     public async Task Reports_ThatWouldOverflowTheSums_AreRefusedForTheirApiKey(string most)
     {
         await StartAsync();

@@ -28,7 +28,7 @@ public sealed class ContentionPageTests(Browser browser) : IAsyncLifetime
 
         await open.Expect(".highlights .sentence").ToHaveTextAsync(
         [
-            "<i>restock/lamp held stock/lamp for 1 min 0 s. 21 requests waited, and 20 failed.",
+            "<i>restock/lamp held stock/lamp for 1 min 0 s. 21 requests waited, and 20 timed out or cancelled.",
             "The mean hold of orders/* rose from 500 ms to 2.5 s. Its main holder is order.",
         ]);
         await open.Find(".highlights a").First.ClickAsync();

@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
 using LockActors.Actors;
+using LockActors.Client;
+using LockActors.Client.Http;
 using LockActors.Monitoring;
 using LockActors.TestKit;
 using Microsoft.Extensions.DependencyInjection;
@@ -46,6 +48,26 @@ public sealed class LockPageTests(Browser browser)
         open.HasNoComplaints();
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.WhenAll(waiting));
+    }
+
+    [ChromiumFact]
+    public async Task Waiters_BehindTheHolderOfTheirClient_AreShownWithTheirProcess()
+    {
+        await using var server = await RunningServer.StartAsync();
+        using var service = new HttpLockService(server.Address);
+        var options = new AcquireOptions { Ttl = Taking.LongTtl, Wait = Taking.LongTtl, DetectDeadlocks = false };
+        await using var client = new LockClient(service, new() { Holder = "<i>shop@web-1", Acquire = options });
+        var held = await client.AcquireAsync("hot");
+        var waits = Task.WhenAll(
+            Enumerable.Range(0, 12).Select(async _ => await (await client.AcquireAsync("hot")).DisposeAsync()));
+
+        await using var open = await OpenPage.OpenAsync(browser, server.Address, "#/locks/hot");
+
+        await open.Expect("#queue").ToContainTextAsync("<i>shop@web-112 requests wait inside this process");
+        await held.DisposeAsync();
+        await waits;
+        await open.Expect("#queue").ToHaveTextAsync("No waiters");
+        open.HasNoComplaints();
     }
 
     [ChromiumFact]

@@ -66,7 +66,8 @@ public sealed class AppliedSettingsTests
         await using var app = Build(
             "--Limits:MinTtl 1s --Limits:MaxTtl 2m --Limits:MaxWaiters 3 --Limits:MaxHolds 4 --Limits:MaxTokenBlock 5 "
             + "--Limits:ConfirmWindow 6s --Limits:LivenessWindow 17s --Limits:LockDelay 8s --Metrics:LongHeld leader/ "
-            + "--Silo:MaxRecurringKeys 9 --Log:LongWaitThreshold 11s --Metrics:TagWithKeyFamily true");
+            + "--Silo:MaxRecurringKeys 9 --Log:LongWaitThreshold 11s --Metrics:TagWithKeyFamily true "
+            + "--Metrics:KeyFamilies shop7/*,*/lock");
         var limits = new LockLimits
         {
             MinTtl = TimeSpan.FromSeconds(1),
@@ -83,6 +84,7 @@ public sealed class AppliedSettingsTests
         Assert.Equal((limits, limits), (grains.Limits, OptionsOf<LockServerOptions>(app).Limits));
         Assert.Equal(("leader/", 9), (Assert.Single(grains.LongHeld), grains.MaxRecurringKeys));
         Assert.Equal((11, true), (grains.LongWaitThreshold.TotalSeconds, grains.TagMetricsWithKeyFamily));
+        Assert.Equal(["shop7/*", "*/lock"], grains.KeyFamilies);
     }
 
     [Theory]

@@ -192,6 +192,7 @@ public sealed class SettingsTests : IDisposable
     [InlineData("--Drain:Delay -1s", "--Drain:Delay is '-1s'; it must be 0s to 10m.")]
     [InlineData("--Limits:MaxTtl 25h", "--Limits:MaxTtl is 25h; it must be 100ms to 1d.")]
     [InlineData("--Limits:MinTtl 20m", "--Limits:MinTtl is 20m; it must be 10ms to 10m.")]
+    [InlineData("--Metrics:KeyFamilies a/*,b\a", "Metrics:KeyFamilies item 2")]
     [InlineData("--Limits:MaxWaiters many", "--Limits:MaxWaiters is 'many'; it must be a whole number.")]
     [InlineData("--Limits:MaxWaiters 99999999999", "'99999999999'; it must be a whole number.")]
     [InlineData("--Limits:MaxTtl 99999999999999999999d", "it must be such as 500ms")]

@@ -104,6 +104,8 @@ internal static class MergedLockList
         return found with
         {
             WaitingProcesses = others,
+            WaitingOnSilos = own.WaitingOnSilos,
+            Backlogs = own.Backlogs,
             WaiterCount = own.WaiterCount + others,
             LongestWait = new[] { own.LongestWait, stored.LongestWait }.Max(),
         };

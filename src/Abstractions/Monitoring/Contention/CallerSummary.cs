@@ -11,4 +11,9 @@ internal sealed record CallerSummary(FamilyContention Totals, long Id = 0)
 
     /// <summary>The name of totals whose keys belong to different families.</summary>
     public const string AnyFamily = "*";
+
+    /// <summary>The callers of the key itself that are still waiting, or null. Release 0.8 ignores it.</summary>
+    public BacklogReport? Backlog { get; init; }
+
+    public static CallerSummary Of(BacklogReport backlog) => new(new() { Name = "" }, Id: 0) { Backlog = backlog };
 }

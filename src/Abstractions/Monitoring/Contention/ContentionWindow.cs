@@ -49,11 +49,11 @@ internal sealed record ContentionWindow(DateTimeOffset From, TimeSpan Step, int 
         !Prefixes.Any(other => other != prefix && prefix.StartsWith(other, StringComparison.Ordinal)));
 
     /// <summary>Returns the family in which the window shows a key, or null if it does not show the key.</summary>
-    public string? FamilyOf(string key, TenantPrefixes tenants)
+    public string? FamilyOf(string key, TenantPrefixes tenants, ListedKeyFamilies listed)
     {
         var prefix = tenants.Of(key);
-        var family = KeyFamily.Of(key, stackalloc char[KeyFamily.MaxLength], prefix?.Length ?? 0, out var afterPrefix)
-            .ToString();
+        var family = listed.Find(key, prefix?.Length ?? 0, out var afterPrefix)
+            ?? KeyFamily.Of(key, stackalloc char[KeyFamily.MaxLength], prefix?.Length ?? 0, out afterPrefix).ToString();
         return Covers(family) ? family : prefix + family[afterPrefix..] is var own && Covers(own) ? own : null;
     }
 

@@ -9,6 +9,9 @@ public sealed record FamilyContention
     /// that were too minor to keep apart.</summary>
     public required string Name { get; init; }
 
+    /// <summary>True if the application has listed this pattern; null if it was derived from the keys.</summary>
+    public bool? IsListed { get; init; }
+
     /// <summary>The number of grants.</summary>
     public long Grants { get; init; }
 

@@ -26,5 +26,5 @@ internal sealed record HistoryInterval(
         [.. table.Families.Select(static family => family.Value.Export(family.Key))];
 
     private static void Import(FamilyContention[] families, KeyFamilyTable table) =>
-        Array.ForEach(families, family => table.Of(family.Name).Import(family));
+        Array.ForEach(families, family => table.Of(family.Name, family.IsListed == true).Import(family));
 }

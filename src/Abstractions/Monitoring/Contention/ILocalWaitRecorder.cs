@@ -4,5 +4,6 @@ namespace LockActors.Monitoring;
 /// the history of its own process, or reports them to the process that hosts their lock.</summary>
 internal interface ILocalWaitRecorder
 {
-    void Record(in LocalWait wait);
+    /// <returns>Whether the wait has failed, and the lock's actor has counted that, being in this process.</returns>
+    bool Record(in LocalWait wait);
 }

@@ -34,11 +34,12 @@ internal sealed class KeyFamilyTable(KeyPartValueCounter? learned = null)
     /// <param name="family">The key's family.</param>
     /// <param name="prefix">The tenant's prefix, or null if the key has no tenant.</param>
     /// <param name="afterPrefix">Where the text after that prefix begins in the family.</param>
-    public KeyFamilyTotals Of(ReadOnlySpan<char> family, string? prefix, int afterPrefix)
+    /// <param name="isListed">Whether the application has listed the family.</param>
+    public KeyFamilyTotals Of(ReadOnlySpan<char> family, string? prefix, int afterPrefix, bool isListed = false)
     {
         if (prefix is null)
         {
-            return Of(family);
+            return Of(family, isListed);
         }
 
         if (_counters is { IsWorthClearing: true })
@@ -48,12 +49,20 @@ internal sealed class KeyFamilyTable(KeyPartValueCounter? learned = null)
             Tenants.Compact(BytesWithTenants);
         }
 
-        return (_counters ??= new()).Of(prefix, family, afterPrefix) ?? Of(family);
+        return (_counters ??= new()).Of(prefix, family, afterPrefix, isListed) ?? Of(family, isListed);
     }
 
     /// <summary>Gets or creates the totals of a family. They are valid until the next call.</summary>
-    public KeyFamilyTotals Of(ReadOnlySpan<char> family)
+    /// <param name="isListed">Whether the application has listed the family, which then joins no similar one.</param>
+    public KeyFamilyTotals Of(ReadOnlySpan<char> family, bool isListed = false)
     {
+        if (isListed)
+        {
+            var listed = GetOrMakeRoom(family);
+            listed.IsListed = true;
+            return listed;
+        }
+
         if (_families.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(family, out var known))
         {
             return known;
@@ -72,7 +81,7 @@ internal sealed class KeyFamilyTable(KeyPartValueCounter? learned = null)
     {
         foreach (var (name, totals) in other._families)
         {
-            Of(name).Add(totals);
+            Of(name, totals.IsListed).Add(totals);
         }
 
         other._counters?.AddTo(this, other._learned);
@@ -167,7 +176,7 @@ internal sealed class KeyFamilyTable(KeyPartValueCounter? learned = null)
     {
         Span<KeyFamilyPart> buffer = stackalloc KeyFamilyPart[KeyFamilyPart.MaxCount];
         var variety = new KeyPartValueCounter();
-        var names = _families.Keys.ToList();
+        var names = _families.Where(static each => !each.Value.IsListed).Select(static each => each.Key).ToList();
         foreach (var name in names)
         {
             variety.Add(name, KeyFamilyPart.FindIn(name, buffer));

@@ -18,6 +18,9 @@ internal sealed class KeyFamilyTotals
     /// <summary>Null until a request fails, because most families never have one.</summary>
     private FailureTotals? _failures;
 
+    /// <summary>Whether the family is one of the <see cref="ListedKeyFamilies"/>.</summary>
+    public bool IsListed { get; set; }
+
     public DurationHistogram Wait { get; } = new();
 
     public DurationHistogram Hold { get; } = new();
@@ -186,6 +189,7 @@ internal sealed class KeyFamilyTotals
     private FamilyContention Describe(string name) => new()
     {
         Name = name,
+        IsListed = IsListed ? true : null,
         Grants = Wait.Count,
         TimeWaited = _sum.TimeWaited,
         Timeouts = Timeouts,

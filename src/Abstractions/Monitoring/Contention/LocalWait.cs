@@ -14,4 +14,10 @@ internal readonly record struct LocalWait(
 
     /// <summary>For how much of the wait they held it, unknown to the service.</summary>
     public TimeSpan BehindHolder { get; init; }
+
+    /// <summary>The rest of the wait, during which a caller of that queue was asking the service.</summary>
+    public TimeSpan BehindOthers => Waited - BehindHolder;
+
+    /// <summary>Whether the caller has left its queue by a timeout or a cancellation.</summary>
+    public bool HasGivenUp => Failure is null && End is LockEventKind.TimedOut or LockEventKind.Cancelled;
 }

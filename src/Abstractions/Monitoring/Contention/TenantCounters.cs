@@ -17,7 +17,7 @@ internal sealed class TenantCounters
     public bool IsWorthClearing => _counters.Count >= Capacity && _prefixes.Count <= FewTenants;
 
     /// <summary>Gets or creates the totals of a tenant's family, or returns null if there is no room.</summary>
-    public KeyFamilyTotals? Of(string prefix, ReadOnlySpan<char> family, int afterPrefix)
+    public KeyFamilyTotals? Of(string prefix, ReadOnlySpan<char> family, int afterPrefix, bool isListed)
     {
         Span<char> id = stackalloc char[2 + family.Length + prefix.Length];
         (id[0], id[1]) = ((char)family.Length, (char)afterPrefix);
@@ -27,7 +27,7 @@ internal sealed class TenantCounters
         if (!counters.TryGetValue(id, out var counter) && _counters.Count < Capacity)
         {
             _prefixes.Add(prefix);
-            counters[id] = counter = new(prefix, family.ToString(), afterPrefix, new());
+            counters[id] = counter = new(prefix, family.ToString(), afterPrefix, new() { IsListed = isListed });
         }
 
         return counter.Totals;
@@ -36,15 +36,16 @@ internal sealed class TenantCounters
     public void AddTo(KeyFamilyTable table, KeyPartValueCounter? learned)
     {
         Span<char> buffer = stackalloc char[KeyFamily.MaxLength];
-        foreach (var counter in _counters.Values)
+        foreach (var counter in _counters.Values.Where(static counter => !counter.Totals.IsListed))
         {
             learned?.Learn(counter.Family, buffer);
         }
 
         foreach (var (prefix, family, afterPrefix, totals) in _counters.Values)
         {
-            table.Of(learned is null ? family : learned.Learn(family, buffer)).Add(totals);
-            table.Tenants.Of(prefix, family.AsSpan(afterPrefix)).Add(totals);
+            var name = learned is null || totals.IsListed ? family : learned.Learn(family, buffer);
+            table.Of(name, totals.IsListed).Add(totals);
+            table.Tenants.Of(prefix, family.AsSpan(afterPrefix), totals.IsListed).Add(totals);
         }
     }
 

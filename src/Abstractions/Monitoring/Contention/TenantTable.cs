@@ -25,7 +25,8 @@ internal sealed class TenantTable
     /// <summary>Gets or creates the totals of a tenant's family. They are valid until the next call.</summary>
     /// <param name="prefix">The tenant's prefix.</param>
     /// <param name="rest">The pattern after the prefix.</param>
-    public KeyFamilyTotals Of(string prefix, ReadOnlySpan<char> rest) => TableOf(prefix).Of(string.Concat(Root, rest));
+    public KeyFamilyTotals Of(string prefix, ReadOnlySpan<char> rest, bool isListed) =>
+        TableOf(prefix).Of(string.Concat(Root, rest), isListed);
 
     public IEnumerable<KeyValuePair<string, KeyFamilyTotals>> FamiliesUnder(string prefix) =>
         from tenant in _tenants

@@ -6,6 +6,9 @@ namespace LockActors.Actors.Monitoring;
 /// <summary>One hold, with the waiting that it has caused so far. The default value stands for no holder.</summary>
 internal struct BlockingHold(HolderName name, RequestId request, TimeSpan grantedAt, string? traceId, string? silo)
 {
+    /// <summary>Keeps the numbers that clients report from overflowing.</summary>
+    private const int MaxFailed = 100_000_000;
+
     private static readonly TimeSpan NotableHold = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan NotableWaiting = TimeSpan.FromMilliseconds(250);
 
@@ -38,7 +41,14 @@ internal struct BlockingHold(HolderName name, RequestId request, TimeSpan grante
         _caused += time * callers;
     }
 
-    public void OnWaiterFailed() => _waiters = Math.Max(_waiters, ++_failed);
+    /// <summary>Adds waiting time without counting its callers, whose number may be out of date.</summary>
+    public void AddWaiting(TimeSpan waited) => _caused += waited;
+
+    public void OnWaitersFailed(int count)
+    {
+        _failed = Math.Min(_failed + count, MaxFailed);
+        _waiters = Math.Max(_waiters, _failed);
+    }
 
     /// <returns>Null if the hold was short and harmless.</returns>
     public readonly ContentionIncident? ToIncident(LockKey key, Moment now)

@@ -26,6 +26,8 @@ internal sealed class ContentionHistory
 
     public ContentionHistory() => _current = new(_variety);
 
+    public ListedKeyFamilies Listed { get; set; } = ListedKeyFamilies.None;
+
     public TenantPrefixes Tenants { get; } = new();
 
     /// <summary>The summaries that were counted. After a pause, a silo receives every copy that a client has sent.
@@ -38,7 +40,9 @@ internal sealed class ContentionHistory
     public Lock.Scope Edit(LockKey key, Moment now, out KeyFamilyTotals totals)
     {
         var tenant = Tenants.Of(key.Value);
-        var family = KeyFamily.Of(key.Value, stackalloc char[KeyFamily.MaxLength], tenant?.Length ?? 0, out var rest);
+        var listed = Listed.Find(key.Value, tenant?.Length ?? 0, out var rest);
+        var family = listed
+            ?? KeyFamily.Of(key.Value, stackalloc char[KeyFamily.MaxLength], tenant?.Length ?? 0, out rest);
         var minute = now.UnixMicroseconds / MicrosecondsPerMinute;
         lock (_gate)
         {
@@ -48,7 +52,7 @@ internal sealed class ContentionHistory
                 Begin_NeedsLock(minute);
             }
 
-            totals = _current.Of(family, tenant, rest);
+            totals = _current.Of(family, tenant, rest, isListed: listed is not null);
             return _gate.EnterScope();
         }
     }
@@ -128,13 +132,13 @@ internal sealed class ContentionHistory
                 // An interval is in the future if the clock has stepped back, and no lock has been used since.
                 if (window.StepOf(start > now ? now : start) is { } step)
                 {
-                    report.Of(name).AddStep(totals, step, window.Steps);
+                    report.Of(name, totals.IsListed).AddStep(totals, step, window.Steps);
                 }
 
                 // An incident is in the interval of its end, which may be after the window.
                 foreach (var incident in totals.Incidents.Where(window.Overlaps))
                 {
-                    report.Of(name).Add(incident);
+                    report.Of(name, totals.IsListed).Add(incident);
                 }
             }
         }

@@ -42,7 +42,7 @@ internal sealed class KeyFamilyTags
         var family = KeyFamily.Of(key.Value, stackalloc char[KeyFamily.MaxLength]);
         lock (_gate)
         {
-            return Of_NeedsLock(family);
+            return family.IsEmpty ? Other : Of_NeedsLock(family);
         }
     }
 

@@ -36,15 +36,27 @@ internal readonly struct OutcomeRecorder(ActorTable table)
     /// <summary>Counts what the callers of a key have experienced in another process.</summary>
     public void Record(LockKey key, CallerSummary summary)
     {
-        if (!table.IsHeldForLong(key)
-            && (summary.Id == 0 || table.Monitor.Contention.Summaries.TryAdd((key.GetHashCode(), summary.Id))))
+        if (summary.Id != 0 && !table.Monitor.Contention.Summaries.TryAdd((key.GetHashCode(), summary.Id)))
         {
-            var name = summary.Totals.Name;
-            var place = name.Length == 0 ? key
-                : name != CallerSummary.AnyFamily && LockKey.TryParse(name, out var pattern, out _) ? pattern
-                : default;
+            return;
+        }
+
+        if (summary.Backlog is { } backlog)
+        {
+            table.Find(key)?.Record(backlog);
+        }
+
+        var totals = summary.Totals;
+        var place = totals.Name.Length == 0 ? key
+            : totals.Name != CallerSummary.AnyFamily && LockKey.TryParse(totals.Name, out var pattern, out _) ? pattern
+            : default;
+        var cancelled = totals.FailedWait.Count - totals.Timeouts - (totals.Failures?.Unavailable ?? 0);
+        table.Monitor.CountFailures(place, LockEventKind.TimedOut, totals.Timeouts);
+        table.Monitor.CountFailures(place, LockEventKind.Cancelled, cancelled);
+        if (!table.IsHeldForLong(key))
+        {
             using var edit = table.Monitor.Contention.Edit(place, table.Now(), out var family);
-            family.Import(summary.Totals);
+            family.Import(totals);
         }
     }
 }

@@ -15,6 +15,13 @@ internal sealed class WaitTracker(ProcessMonitor monitor, LockKey key)
     private TimeSpan _uncharged;
     private TimeSpan _loggedAt = TimeSpan.MinValue;
     private BlockingHold _blocking;
+    private RecentBlockers _blockers;
+    private ReportedBacklogs? _backlogs;
+
+    /// <summary>The callers that wait inside clients; null if there are none. A lock without a holder or a request has
+    /// none, whatever was last reported.</summary>
+    public ReportedBacklogs? BacklogsOf(LockMachine machine, TimeSpan now) =>
+        machine.HasCallers && _backlogs?.At(now).Callers > 0 ? _backlogs : null;
 
     /// <summary>Accounts for the time since the machine's last command. Call it before the next one.</summary>
     public void Charge(LockMachine machine, Moment now)
@@ -30,17 +37,50 @@ internal sealed class WaitTracker(ProcessMonitor monitor, LockKey key)
             family.AddWaiting(elapsed * machine.WaitingRequests);
             if (_uncharged >= ShortestChargePerHolder * (holders.Count - 1))
             {
-                ChargeHolders(family, holders, _uncharged * callers, now);
+                ChargeHolders(family, holders, callers, now);
                 _uncharged = default;
             }
         }
 
         _blocking.OnWaited(callers, elapsed);
-        LogIfLong(machine.FirstWaiter, callers, now);
+        var backlogs = BacklogsOf(machine, now.Monotonic);
+        _blocking.AddWaiting(elapsed * (backlogs?.BlockedCallers ?? 0));
+        if (machine.FirstWaiter is { Request: var request } first)
+        {
+            LogIfLong(request.Holder, first.Since - request.WaitedLocally, callers + (backlogs?.Callers ?? 0), now);
+        }
+    }
+
+    /// <summary>Shows the callers inside a client, without charging their time.</summary>
+    /// <inheritdoc cref="ReportedBacklogs.Replace" path="/returns"/>
+    public TimeSpan? Show(BacklogReport report, TimeSpan now) => (_backlogs ??= new()).At(now).Replace(report, now);
+
+    /// <summary>Shows the callers inside a client, and accounts for them since its previous report.</summary>
+    public void Charge(LockMachine machine, BacklogReport report, Moment now)
+    {
+        Charge(machine, now);
+        var sincePrevious = now.Monotonic - Show(report, now.Monotonic);
+        using (monitor.Contention.Edit(key, now, out var family))
+        {
+            _blockers.Charge(family.Holders, report.WaitedForOthers, now.Monotonic);
+        }
+
+        var held = now.Monotonic - _blocking.GrantedAt;
+        if (sincePrevious is null)
+        {
+            var unseen = new[] { report.LongestWait, held, BacklogReport.Interval }.Min();
+            _blocking.AddWaiting(unseen * ReportedBacklogs.BlockedIn(report));
+        }
+
+        // A younger hold may have begun after the failures.
+        _blocking.OnWaitersFailed(held >= (sincePrevious ?? BacklogReport.Interval) ? report.Failed : 0);
+        var requests = machine.WaitingRequests + machine.Backlog;
+        _blocking.OnWaited(requests + _backlogs!.BlockedCallers, TimeSpan.Zero);
+        LogIfLong(report.Process, now.Monotonic - report.LongestWait, requests + _backlogs.Callers, now);
     }
 
     /// <summary>Counts a caller that has left the queue, or its client's queue, without the lock.</summary>
-    public void OnWaiterFailed() => _blocking.OnWaiterFailed();
+    public void OnWaiterFailed() => _blocking.OnWaitersFailed(1);
 
     /// <summary>Returns what is known about a hold that has ended.</summary>
     public BlockingHold OnEnded(BlockingHold ended)
@@ -57,20 +97,20 @@ internal sealed class WaitTracker(ProcessMonitor monitor, LockKey key)
     /// <summary>The incident of the current hold, or null.</summary>
     public ContentionIncident? Ongoing(Moment now) => _blocking.ToIncident(key, now);
 
-    private void ChargeHolders(KeyFamilyTotals family, IReadOnlyCollection<Holder> holders, TimeSpan waited, Moment now)
+    private void ChargeHolders(KeyFamilyTotals family, IReadOnlyCollection<Holder> holders, int callers, Moment now)
     {
         Holder? oldest = null;
         var isStillHeld = false;
         foreach (var holder in holders)
         {
-            family.Holders.Add(HolderGroup.Of(holder.Name), waited / holders.Count, default);
+            ChargeGroup(family, HolderGroup.Of(holder.Name), _uncharged / holders.Count, callers, now);
             oldest = oldest?.GrantedAt <= holder.GrantedAt ? oldest : holder;
             isStillHeld |= _blocking.IsOf(holder.Name, holder.GrantedAt);
         }
 
-        if (oldest is null)
+        if (oldest is null && callers > 0)
         {
-            family.Holders.Add(HolderGroup.Unknown, waited, default);
+            ChargeGroup(family, HolderGroup.Unknown, _uncharged, callers, now);
         }
 
         if (!isStillHeld)
@@ -85,14 +125,22 @@ internal sealed class WaitTracker(ProcessMonitor monitor, LockKey key)
         }
     }
 
-    /// <summary>One entry stands for all callers that are waiting at that time.</summary>
-    private void LogIfLong(Waiter? first, int callers, Moment now)
+    private void ChargeGroup(KeyFamilyTotals family, ReadOnlySpan<char> group, TimeSpan time, int callers, Moment now)
     {
-        var since = first?.Since - first?.Request.WaitedLocally;
-        if (since > _loggedAt && now.Monotonic - since.Value is var waited && monitor.LongWaits.IsLong(waited))
+        family.Holders.Add(group, time * callers, default);
+        if (callers > 0)
+        {
+            _blockers.Add(group, time, now.Monotonic);
+        }
+    }
+
+    /// <summary>One entry stands for all callers that are waiting at that time.</summary>
+    private void LogIfLong(HolderName waiter, TimeSpan since, int callers, Moment now)
+    {
+        if (since > _loggedAt && now.Monotonic - since is var waited && monitor.LongWaits.IsLong(waited))
         {
             _loggedAt = now.Monotonic;
-            monitor.LongWaits.Write(key, first!.Request.Holder, waited, callers, _blocking, now);
+            monitor.LongWaits.Write(key, waiter, waited, callers, _blocking, now);
         }
     }
 }

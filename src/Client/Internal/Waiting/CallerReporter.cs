@@ -30,23 +30,24 @@ internal sealed class CallerReporter(
     private bool _isDue;
     private bool _isClosed;
 
-    public void Record(in LocalWait wait)
+    public bool Record(in LocalWait wait)
     {
         lock (_gate)
         {
             if (_isClosed)
             {
-                return;
+                return false;
             }
 
             var totals = EntryOf_NeedsLock(wait.Key).Totals ??= new();
             totals.AddLocalWait(wait);
-            if (wait is { Failure: null, End: LockEventKind.TimedOut or LockEventKind.Cancelled })
+            if (wait.HasGivenUp)
             {
                 totals.AddFailedWait(wait.Waited, isTimeout: wait.End == LockEventKind.TimedOut);
             }
 
             Schedule_NeedsLock();
+            return false;
         }
     }
 

@@ -131,18 +131,16 @@ internal sealed class LocalAdmission(ClientRuntime runtime, LockClientOptions cl
     private async ValueTask<ILockHandle?> WaitAndAcquireAsync(
         AcquireArguments call, LocalQueue queue, LocalWaiter waiter)
     {
-        LocalWaitTimer timer = default;
+        LocalWaitTimer? timer = null;
         try
         {
             for (var wait = call.Options.WaitOrMaxValue; ; wait = WaitLeft(call))
             {
-                timer = waiter.HasWaited
-                    ? new(runtime, queue, call.Key, call.Options.HolderAt(clientOptions), call.Options.Mode)
-                    : default;
+                timer = waiter.HasWaited ? new(runtime, queue, call, call.Options.HolderAt(clientOptions)) : null;
                 var mayDeadlock = call.MayDeadlock && !await EndsSoonAsync(call, waiter).ConfigureAwait(false);
                 if (mayDeadlock)
                 {
-                    timer.Stop(LockEventKind.Queued);
+                    timer?.Stop(LockEventKind.Queued);
                 }
 
                 var (handle, hasSlot) = mayDeadlock
@@ -161,7 +159,7 @@ internal sealed class LocalAdmission(ClientRuntime runtime, LockClientOptions cl
                     // The callers ahead may only have been slow, and not in conflict with this one.
                     var tries = handle is null && !queue.HasHadWriters && !call.MayDeadlock;
                     handle = tries ? await _requester.RequestAsync(call, TimeSpan.Zero).ConfigureAwait(false) : handle;
-                    timer.Stop(
+                    timer?.Stop(
                         handle is null ? LockEventKind.TimedOut : tries ? LockEventKind.Queued : LockEventKind.Granted);
                     return handle;
                 }
@@ -170,7 +168,7 @@ internal sealed class LocalAdmission(ClientRuntime runtime, LockClientOptions cl
                 {
                     var admission = new Admission(queue, waiter.IsExtra, waiter.IsFollower)
                     {
-                        Waited = timer.Stop(LockEventKind.Queued),
+                        Waited = timer?.Stop(LockEventKind.Queued) ?? TimeSpan.Zero,
                     };
                     var left = waiter.HasWaited ? WaitLeft(call) : wait;
                     return await _requester.RequestAsync(call, left, admission).ConfigureAwait(false);
@@ -184,7 +182,7 @@ internal sealed class LocalAdmission(ClientRuntime runtime, LockClientOptions cl
         finally
         {
             queue.OnAcquireEnded(waiter);
-            timer.Stop(LockEventKind.Cancelled);
+            timer?.Stop(LockEventKind.Cancelled);
         }
     }
 

@@ -67,10 +67,12 @@ export function lockPage(main, key) {
       replace(holder, empty(...noHolder(lock, cause)));
     }
 
-    const onSilos = lock.waitingOnSilos ? `, with ${plural(lock.waitingOnSilos, "grain")} waiting on silos` : "";
+    const unnamed = (lock.backlogs ?? []).reduce((left, backlog) => left - backlog.count, lock.waitingOnSilos ?? 0);
+    const onSilos = unnamed ? `, with ${plural(unnamed, "grain")} waiting on silos` : "";
     text(queueTitle, lock.waiterCount ? plural(lock.waiterCount, "request") + onSilos : "");
     replace(queue, lock.waiterCount === 0
       ? h("li", {}, h("div", { class: "empty" }, "No waiters")) : lock.waiters?.map(row),
+    lock.backlogs?.map(backlogRow),
     lock.waitingProcesses > 0 && h("li", { id: "waiting-processes" }, h("div", { class: "empty" },
       `${plural(lock.waitingProcesses, "other process waits", "other processes wait")} in the lease store`)));
     tick();
@@ -94,7 +96,7 @@ export function lockPage(main, key) {
     holds.paint(activity.hold, "");
     replace(hint, activity.suggestedTtlMs ? [
       "Suggested time to live: ", h("b", {}, span(activity.suggestedTtlMs)),
-      " (p99.9 of ", plural(activity.hold.count, "hold"),
+      " (from ", plural(activity.hold.count, "hold"),
       ", plus a margin for a missed renewal or a silo crash)",
     ] : "No time to live is suggested yet.");
   };
@@ -245,6 +247,14 @@ function row(waiter) {
     h("span", { class: "ellipsis", title: shown(waiter.name) }, shown(waiter.name), h("br"),
       h("span", { class: "small muted" }, mode && `${mode} · `, waiter.connected ? "connected" : "connection lost")),
     h("span", { class: "times" }, h("b", {}, span(waiter.waitedForMs)), waits(waiter.waitLeftMs)));
+}
+
+function backlogRow(backlog) {
+  return h("li", { class: "backlog" },
+    h("span", { class: "place", "aria-hidden": "true" }, "+"),
+    h("span", { class: "ellipsis", title: shown(backlog.process) }, shown(backlog.process), h("br"),
+      h("span", { class: "small muted" }, `${plural(backlog.count, "request waits", "requests wait")} inside this process`)),
+    h("span", { class: "times" }, h("b", {}, span(backlog.longestWaitMs)), "longest wait"));
 }
 
 function waits(leftMs) {

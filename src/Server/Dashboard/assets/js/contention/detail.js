@@ -16,7 +16,7 @@ const INCIDENT_COLUMNS = [
   ["Trace", "", ({ traceId }) => traceId ? copyTrace(traceId, `${traceId.slice(0, 8)}…`) : "–"],
   ["Held for", "num", ({ heldForMs, isOngoing }) => h("b", {}, span(heldForMs), isOngoing && " so far")],
   ["Waiters", "num", ({ waiters }) => number(waiters)],
-  ["Failed", "num", ({ failed }) => failures(failed)],
+  ["Timed out or cancelled", "num", ({ failed }) => failures(failed)],
 ];
 
 const sentence = (...words) => h("p", { class: "sentence" }, ...words);

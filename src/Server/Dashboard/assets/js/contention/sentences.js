@@ -24,7 +24,7 @@ export function slowdownOf(report, family) {
 }
 
 export function incidentOf({ holder, key, isOngoing, heldForMs, waiters, failed }) {
-  const failures = failed > 0 ? `, and ${number(failed)} failed` : "";
+  const failures = failed > 0 ? `, and ${number(failed)} timed out or cancelled` : "";
   return [code(shown(holder)), isOngoing ? " has held " : " held ", code(shown(key)), " for ",
     h("b", {}, span(heldForMs)), `. ${plural(waiters, "request")} waited${failures}.`];
 }
