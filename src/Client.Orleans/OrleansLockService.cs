@@ -10,7 +10,7 @@ namespace LockActors.Client.Orleans;
 /// <remarks>Failed calls are retried with the same request id until the wait timeout.</remarks>
 public sealed partial class OrleansLockService
     : ILockService, IDetectsCallingGrain, ILeaseDurabilityInfo, IHasStoreReader, IHasStoreFindings, ILocalWaitRecorder,
-        ICallerSummaryRecorder, IReportsTimeouts, IDisposable
+        ICallerSummaryRecorder, IReportsTimeouts, IStopsWithHost, IDisposable
 {
     private readonly OrleansTransport _transport;
     private readonly OrleansRenewer _renewer;
@@ -18,6 +18,7 @@ public sealed partial class OrleansLockService
     private readonly ClusterSilos _silos;
     private readonly OrleansLockMonitor _monitor;
     private readonly CallerReporter _reporter;
+    private readonly RunningWork _work = new();
     private bool _isAttached;
     private ILocalSilo? _localSilo;
     private IGrainContextAccessor? _contexts;
@@ -51,6 +52,12 @@ public sealed partial class OrleansLockService
     bool ILeaseDurabilityInfo.LeasesOutliveProcess => _localSilo?.LeasesOutliveProcess ?? _isAttached;
 
     IStoreReader? IHasStoreReader.StoreReader => _localSilo?.StoreReader;
+
+    RunningWork IStopsWithHost.Work => _work;
+
+    bool IStopsWithHost.IsShutDown => _transport.Lifetime is { IsShutDown: true };
+
+    bool IStopsWithHost.CanRelease => _transport.Lifetime is not { CanRelease: false };
 
     /// <inheritdoc/>
     public ValueTask<AcquireReply> AcquireAsync(
@@ -214,11 +221,12 @@ public sealed partial class OrleansLockService
     ICallerContext? IDetectsCallingGrain.CaptureContext() => OrleansCallerContext.Capture();
 
     /// <summary>Lets clients detect the calling grain, and delays the shutdown of the application and of Orleans until
-    /// idle cached leases are released.</summary>
+    /// idle cached leases are released and running work has ended.</summary>
     internal void AttachTo(IServiceProvider application)
     {
         _isAttached = true;
-        _transport.Startup = new(application);
+        _transport.Lifetime = new(application);
+        new ShutdownDrain(application, _work).Register();
         OwnSilo = application.GetService<ILocalSiloDetails>()?.SiloAddress.ToString();
         _localSilo = application.GetService<ILocalSilo>();
         _contexts = application.GetService<IGrainContextAccessor>();

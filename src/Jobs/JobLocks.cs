@@ -23,6 +23,8 @@ internal sealed class JobLocks(JobDefinition job, ILockClient client)
     /// <summary>Once the service has rejected the TTL of a run, the client chooses it.</summary>
     private volatile bool _isRunTtlRejected;
 
+    public ILockClient Client => client;
+
     /// <summary>The client's lock service; null for a custom implementation of the client.</summary>
     public ILockService? Service { get; } = client.Find<LockClient>()?.Service;
 

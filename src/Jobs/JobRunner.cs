@@ -25,6 +25,9 @@ internal sealed class JobRunner(
     /// <summary>Cancels the current run and all later ones.</summary>
     public void Dispose() => _ = _stopping.CancelAsync();
 
+    /// <summary>Until the result is disposed of, a transport that stops cancels the job and waits.</summary>
+    public IDisposable? DelayTransportStop() => RunningWork.Register(locks.Client, _ => Dispose());
+
     /// <summary>Runs the job. It never throws: the result contains the job's exception.</summary>
     public async Task<JobResult> RunAsync(JobRun run, CancellationToken cancellationToken = default)
     {
@@ -60,6 +63,7 @@ internal sealed class JobRunner(
     public async Task<bool> TryRunNowAsync(CancellationToken cancellationToken)
     {
         _stopping.Token.ThrowIfCancellationRequested();
+        using var running = DelayTransportStop();
         var now = time.GetUtcNow();
         var known = status.Problems;
         var next = new JobOccurrence(job, job.Schedule.After(now));

@@ -42,6 +42,7 @@ internal sealed class JobService(
             return;
         }
 
+        using var running = runner.DelayTransportStop();
         using var stopping = CancellationTokenSource.CreateLinkedTokenSource(
             stoppingToken, host?.ApplicationStopping ?? default);
         try

@@ -104,6 +104,8 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     /// the lease store is unavailable, it is retried only for a caller that does not poll by itself.</summary>
     protected override bool MayTryAgain => !_answered || !Request.OutlivesCall;
 
+    protected override bool IsShutDown => _transport.Lifetime is { IsShutDown: true };
+
     /// <summary>A request that was queued by its first call has yet to register the observer.</summary>
     protected override bool PollsAtOnce => !_listens;
 

@@ -8,7 +8,7 @@ namespace LockActors.Client.Orleans;
 /// <param name="answer">Ends with the call, its timeout or its cancellation.</param>
 /// <param name="abandonable">The call itself, if the wait for it may end earlier.</param>
 internal readonly struct GrainCall<T>(
-    ValueTask<T> answer, Task? abandonable, OrleansNotStartedError? startup, CancellationToken cancellationToken)
+    ValueTask<T> answer, Task? abandonable, OrleansLifetime? lifetime, CancellationToken cancellationToken)
     : ICriticalNotifyCompletion
     where T : class
 {
@@ -29,14 +29,14 @@ internal readonly struct GrainCall<T>(
         {
             return (_answer.GetResult(), null);
         }
-        catch (Exception) when (startup is { IsPending: true } && !cancellationToken.IsCancellationRequested)
+        catch (Exception) when (lifetime is { IsStarting: true } && !cancellationToken.IsCancellationRequested)
         {
-            return (null, OrleansNotStartedError.Cause);
+            return (null, OrleansLifetime.NotStarted);
         }
         catch (Exception error) when (
             GrainCallErrors.IsTransient(error, cancellationToken) || GrainCallErrors.LacksGrains(error))
         {
-            return (null, GrainCallErrors.CauseOf(error));
+            return (null, lifetime?.NoteFailure(error) ?? GrainCallErrors.CauseOf(error));
         }
         finally
         {

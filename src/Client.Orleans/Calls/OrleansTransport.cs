@@ -32,7 +32,7 @@ internal sealed class OrleansTransport : IDisposable
     public OrleansLockOptions Options { get; }
 
     /// <summary>Null if the service was created without dependency injection.</summary>
-    public OrleansNotStartedError? Startup { get; set; }
+    public OrleansLifetime? Lifetime { get; set; }
 
     /// <summary>Limits the calls for keys that are probably free.</summary>
     public AcquireGate NewAcquires { get; }
@@ -128,16 +128,16 @@ internal sealed class OrleansTransport : IDisposable
                 static it => it.transport.SendAsync(it.key, it.call), (transport: this, key, call));
             if (!cancellationToken.CanBeCanceled && limit is null)
             {
-                return new(answer, null, Startup, cancellationToken);
+                return new(answer, null, Lifetime, cancellationToken);
             }
 
             var abandonable = answer.AsTask();
             var limited = abandonable.WaitAsync(limit ?? Timeout.InfiniteTimeSpan, _time, cancellationToken);
-            return new(new(limited), abandonable, Startup, cancellationToken);
+            return new(new(limited), abandonable, Lifetime, cancellationToken);
         }
         catch (Exception error)
         {
-            return new(ValueTask.FromException<T>(error), null, Startup, cancellationToken);
+            return new(ValueTask.FromException<T>(error), null, Lifetime, cancellationToken);
         }
     }
 }

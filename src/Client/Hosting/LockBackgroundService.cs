@@ -7,13 +7,16 @@ namespace LockActors.Hosting;
 
 /// <summary>A hosted service that runs only while it holds a lock, so that one instance of an application is active at
 /// a time. If the lock is lost, its work is cancelled and it waits for the lock again.</summary>
+/// <remarks>If the host is about to stop the Orleans client or silo that the release needs, the service is stopped
+/// first.</remarks>
 /// <param name="client">The lock client.</param>
 /// <param name="key">The lock key.</param>
 /// <param name="options">The acquire options. Their wait is ignored: the service waits until the lock is granted.
 /// Default: the client's options.</param>
 /// <param name="time">The time provider for the delay between attempts. Default: the system's.</param>
 public abstract class LockBackgroundService(
-    ILockClient client, LockKey key, AcquireOptions? options = null, TimeProvider? time = null) : BackgroundService
+    ILockClient client, LockKey key, AcquireOptions? options = null, TimeProvider? time = null)
+    : BackgroundService, IHostedService
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
 
@@ -29,6 +32,21 @@ public abstract class LockBackgroundService(
         LossPolicy = LossPolicy.Cancel,
     };
 
+    /// <summary>Null unless the host's call to stop passes through this class, which must not make a second one.
+    /// </summary>
+    private EarlyStop? _earlyStop;
+
+    Task IHostedService.StartAsync(CancellationToken cancellationToken)
+    {
+        // A derived class may implement the interface again.
+        Func<CancellationToken, Task> hostsCall = ((IHostedService)this).StopAsync;
+        _earlyStop = hostsCall.Method.DeclaringType == typeof(LockBackgroundService) ? new(StopAsync) : null;
+        return StartAsync(cancellationToken);
+    }
+
+    Task IHostedService.StopAsync(CancellationToken cancellationToken) =>
+        _earlyStop?.StopForHostAsync(cancellationToken) ?? StopAsync(cancellationToken);
+
     /// <summary>Does the service's work while the lock is held. If it returns while the lock is held, the service is
     /// finished and another instance gets the lock. An exception reaches the host, as with any
     /// <see cref="BackgroundService"/>, unless the lock was lost; then the service waits for the lock again.</summary>
@@ -39,6 +57,7 @@ public abstract class LockBackgroundService(
     /// <inheritdoc/>
     protected sealed override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        using var running = RunningWork.Register(_client, _earlyStop is { } stop ? stop.Begin : null, stoppingToken);
         while (!await TryFinishAsync(stoppingToken).ConfigureAwait(false))
         {
             stoppingToken.ThrowIfCancellationRequested();

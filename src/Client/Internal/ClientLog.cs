@@ -91,6 +91,14 @@ internal static partial class ClientLog
     public static partial void SavedLockExpired(
         this ILogger log, LoggedName key, FencingToken token, TimeSpan ttl, int others);
 
+    [LoggerMessage(3017, LogLevel.Warning,
+        "Lock {Key} cannot be released, because Orleans has stopped in this process. Its lease expires within {Ttl}. "
+        + "Release it in a hosted service that is registered after UseOrleans or UseOrleansClient, or with "
+        + "ServicesStopConcurrently in IHostedLifecycleService.StoppingAsync, and stop the host before you dispose of "
+        + "it. This is logged only for the first such lock.",
+        EventName = nameof(ReleasedAfterOrleans))]
+    public static partial void ReleasedAfterOrleans(this ILogger log, LoggedName key, TimeSpan ttl);
+
     [LoggerMessage(3040, LogLevel.Error,
         "Background work of the lock client failed; the client continues.",
         EventName = nameof(BackgroundWorkFailed))]

@@ -21,6 +21,7 @@ internal sealed class ClientRuntime : IDisposable
         BestEffortRetry = new BestEffortRetry(time, options.CleanupTimeout);
         Throttle = new RenewalThrottle(options.MaxConcurrentRenewals, time);
         ActivationEnds = new ActivationEndLog(log, time);
+        Shutdown = new TransportShutdown(service.Find<IStopsWithHost>(), time, log);
         DefaultTtl = new DefaultTtl(service);
         Batch = new RenewalBatch(this);
         UnansweredReleases = new UnansweredReleases(this);
@@ -54,6 +55,8 @@ internal sealed class ClientRuntime : IDisposable
     public RenewalThrottle Throttle { get; }
 
     public ActivationEndLog ActivationEnds { get; }
+
+    public TransportShutdown Shutdown { get; }
 
     public DefaultTtl DefaultTtl { get; }
 

@@ -6,7 +6,8 @@ namespace LockActors.Client;
 /// <summary>This process's participation in a leader election. The process is the leader while it holds the
 /// lock.</summary>
 /// <remarks>Disposing resigns: it cancels the leader's work, waits for it, calls the lost callback and releases the
-/// lock. The work itself may dispose the election; in that case it is not awaited.</remarks>
+/// lock. The work itself may dispose the election; in that case it is not awaited. Outside a grain, the election
+/// also resigns when the host is about to stop the Orleans client or silo that the release needs.</remarks>
 public sealed class LeaderElection : IAsyncDisposable
 {
     /// <summary>The election whose callback is running.</summary>
@@ -72,19 +73,7 @@ public sealed class LeaderElection : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        if (Interlocked.Exchange(ref _disposed, 1) == 0)
-        {
-            try
-            {
-                await _resign.CancelAsync().ConfigureAwait(false);
-            }
-            catch (AggregateException error)
-            {
-                // Thrown by a cancellation callback that the leader's work registered.
-                await ReportAsync(error).ConfigureAwait(false);
-            }
-        }
-
+        await ResignAsync().ConfigureAwait(false);
         if (Inside.Value != this)
         {
             await _running.ConfigureAwait(false);
@@ -98,7 +87,10 @@ public sealed class LeaderElection : IAsyncDisposable
         {
             var first = await TryAsync(_acquire with { Wait = TimeSpan.Zero }, mayThrow: true).ConfigureAwait(false);
             _term = first.Handle;
-            _running = Task.Run(() => CampaignAsync(first));
+            var registration = _activation is null
+                ? RunningWork.Register(_client, timeout => _ = ResignAsync().Observed())
+                : null;
+            _running = Task.Run(() => CampaignAsync(first, registration));
         }
         catch
         {
@@ -108,8 +100,25 @@ public sealed class LeaderElection : IAsyncDisposable
         }
     }
 
-    private async Task CampaignAsync(AcquireAttempt attempt)
+    private async Task ResignAsync()
     {
+        if (Interlocked.Exchange(ref _disposed, 1) == 0)
+        {
+            try
+            {
+                await _resign.CancelAsync().ConfigureAwait(false);
+            }
+            catch (AggregateException error)
+            {
+                // Thrown by a cancellation callback that the leader's work registered.
+                await ReportAsync(error).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private async Task CampaignAsync(AcquireAttempt attempt, IDisposable? registration)
+    {
+        using var running = registration;
         try
         {
             while (true)

@@ -56,12 +56,16 @@ public static class RunExtensions
     {
         ArgumentNullException.ThrowIfNull(client);
         ArgumentNullException.ThrowIfNull(body);
-        if (client.CurrentActivation() is not null)
+        var isInGrain = client.CurrentActivation() is not null;
+        if (isInGrain)
         {
             // The lock lasts as long as the work, which a grain may have started without awaiting it.
             options = (options ?? new()) with { OutlivesActivation = true };
         }
 
+        using var running = cancellationToken.CanBeCanceled && !isInGrain
+            ? RunningWork.Register(client, stop: null, cancellationToken)
+            : null;
         var caller = new CallerScheduler(client.Find<LockClient>()?.Log);
         var handle = await client.AcquireAsync(key, options, cancellationToken).ConfigureAwait(false);
         await using (handle.ConfigureAwait(false))

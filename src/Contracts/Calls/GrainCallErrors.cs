@@ -4,8 +4,9 @@ namespace LockActors.Contracts;
 internal static class GrainCallErrors
 {
     public const string NoLockGrains =
-        "no active silo hosts lock grains; call AddLockGrains() of the package LockActors.Grains on at least one silo, "
-        + "and on every silo that references that package in a release before 0.6";
+        "no active silo hosts lock grains; the last such silo is stopping or has stopped, or you need to call "
+        + "AddLockGrains() of the package LockActors.Grains on at least one silo, and on every silo that references "
+        + "that package in a release before 0.6";
 
     private static readonly string[] MissingGrainTexts =
     [

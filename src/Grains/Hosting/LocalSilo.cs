@@ -17,6 +17,10 @@ internal sealed class LocalSilo(IServiceProvider services, ISiloStatusOracle sta
 
     public string? WhyNotServing => Silo.IsSuperseded ? MembershipWatch.SupersededCause : null;
 
+    public bool IsLast => Silo.OtherSilos().Count == 0;
+
+    public bool IsTerminating => status.CurrentStatus.IsTerminating();
+
     public IStoreReader? StoreReader => Silo.Table.StoreReader;
 
     /// <summary>Resolved lazily, because the options must be validated first.</summary>
@@ -41,7 +45,7 @@ internal sealed class LocalSilo(IServiceProvider services, ISiloStatusOracle sta
 
     public Task<ReleaseReply>? TryReleaseAtStop(LockKey key, LeaseId lease, RequestId? hold)
     {
-        if (!status.CurrentStatus.IsTerminating() || Silo.OtherSilos().Count > 0)
+        if (!IsTerminating || !IsLast)
         {
             return null;
         }

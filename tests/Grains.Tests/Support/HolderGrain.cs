@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace LockActors.Grains.Tests;
 
@@ -25,4 +26,10 @@ public sealed class HolderGrain : Grain, IHolderGrain
         DeactivateOnIdle();
         return Task.CompletedTask;
     }
+
+    public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken) =>
+        ServiceProvider.GetService<Deactivation>()?.Run() ?? Task.CompletedTask;
+
+    /// <summary>What the grains of a silo that has this service do when they are deactivated.</summary>
+    internal sealed record Deactivation(Func<Task> Run);
 }

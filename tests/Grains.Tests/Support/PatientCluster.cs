@@ -22,7 +22,7 @@ internal static class PatientCluster
     public static InProcessTestClusterBuilder InProcessBuilder(short silos) =>
         new InProcessTestClusterBuilder(silos).ConfigureHost(static host => BePatient(host.Services));
 
-    private static void BePatient(IServiceCollection services) => services
+    public static void BePatient(IServiceCollection services) => services
         .Configure<ConnectionOptions>(static options => options.OpenConnectionTimeout = HandshakeTimeout)
         .Configure<GrainDirectoryOptions>(static options => options.CacheSize = CachedLocations);
 

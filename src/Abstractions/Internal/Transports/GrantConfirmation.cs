@@ -4,8 +4,9 @@ namespace LockActors;
 /// service's <see cref="LockLimits.ConfirmWindow"/>, or has little validity left.</summary>
 /// <param name="confirm">Makes one attempt. An exception ends the confirmation.</param>
 /// <param name="giveBack">Gives up a lease that stays unconfirmed.</param>
+/// <param name="isShutDown">Whether the transport has stopped, so that a retry cannot succeed.</param>
 internal sealed class GrantConfirmation(
-    LockGrant grant, Func<ValueTask<RenewReply>> confirm, Func<Task> giveBack, TimeProvider time)
+    LockGrant grant, Func<ValueTask<RenewReply>> confirm, Func<Task> giveBack, TimeProvider time, Func<bool> isShutDown)
 {
     private static readonly TimeSpan HedgeAfter = TimeSpan.FromMilliseconds(400);
 
@@ -38,9 +39,9 @@ internal sealed class GrantConfirmation(
         var whileWaiting = waitUntil - now < grant.Ttl ? waitUntil : now + grant.Ttl;
         var until = new[] { whileWaiting, grant.ValidUntil, now + LeastTime }.Max();
         var retries = new RetryLoop(time, IsAnsweredAsync, static _ => { }) { HedgeAfter = HedgeAfter };
-        if (await retries.RunAsync(until, cancellationToken).ConfigureAwait(false))
+        if (await retries.RunAsync(until, cancellationToken).ConfigureAwait(false) && _answer is not null)
         {
-            return Combine(grant, await _answer!.ConfigureAwait(false));
+            return Combine(grant, await _answer.ConfigureAwait(false));
         }
 
         // A process that exits right after cancelling would abort that call in the background.
@@ -61,7 +62,7 @@ internal sealed class GrantConfirmation(
             { Outcome: not (RenewOutcome.Renewed or RenewOutcome.Lost) } failure)
         {
             _cause = failure.Violation?.Message ?? failure.Cause;
-            return false;
+            return isShutDown();
         }
 
         return Interlocked.CompareExchange(ref _answer, attempt, null) is null;

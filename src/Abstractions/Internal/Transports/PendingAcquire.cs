@@ -44,6 +44,9 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
     /// <summary>Whether the last attempt's failure may be transient. Default: true.</summary>
     protected virtual bool MayTryAgain => true;
 
+    /// <summary>Whether the transport has stopped, so that no retry can succeed. Default: false.</summary>
+    protected virtual bool IsShutDown => false;
+
     /// <summary>Whether the next attempt follows a "queued" reply without a pause. Default: false.</summary>
     protected virtual bool PollsAtOnce => false;
 
@@ -180,7 +183,7 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
             case LockOutcome.Queued:
                 return _schedule.IsHoldOver(now) ? null : PollsAtOnce ? TimeSpan.Zero : _schedule.PauseAfterQueued(now);
             case LockOutcome.Unavailable:
-                var pause = MayTryAgain ? _schedule.PauseAfterFailure(now) : null;
+                var pause = MayTryAgain && !IsShutDown ? _schedule.PauseAfterFailure(now) : null;
                 OnUnavailable(again: pause is not null);
                 return pause;
             case LockOutcome.Rejected when IsTransientRejection(request, reply):
@@ -217,7 +220,8 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
             grant,
             () => service.ConfirmAsync(key, grant.LeaseId, CancellationToken.None),
             () => request.OutlivesCall || cancellationToken.IsCancellationRequested ? Task.CompletedTask : UndoAsync(),
-            time).RunAsync(_schedule.AnswerBy, cancellationToken);
+            time,
+            () => IsShutDown).RunAsync(_schedule.AnswerBy, cancellationToken);
 
     /// <summary>Cancels the request after the wait timeout, so that "timed out" is definite.</summary>
     /// <param name="cause">Why the lock could not be granted to any client; null if another client held it.</param>

@@ -6,9 +6,14 @@ internal static class DelayedRelease
     /// <summary>Extends the lease so that it covers MinHold even if this process exits.</summary>
     public static async Task ExtendAsync(ClientRuntime runtime, LeaseHold hold, TimeSpan ttl)
     {
-        var isAnswered = await runtime.BestEffortRetry.RunAsync(
-            async () => (await hold.RenewAsync(runtime.Service, ttl).ConfigureAwait(false))
-                .Outcome != RenewOutcome.Unavailable,
+        var isAnswered = false;
+        await runtime.BestEffortRetry.RunAsync(
+            async () =>
+            {
+                var reply = await hold.RenewAsync(runtime.Service, ttl).ConfigureAwait(false);
+                isAnswered = reply.Outcome != RenewOutcome.Unavailable;
+                return isAnswered || runtime.Shutdown.IsShutDown;
+            },
             error => runtime.Log.RenewalThrew(error, hold.Key)).ConfigureAwait(false);
         if (!isAnswered)
         {
@@ -25,7 +30,7 @@ internal static class DelayedRelease
                 try
                 {
                     return await hold.LetExpireAsync(runtime.Service).ConfigureAwait(false)
-                        != LetExpireOutcome.Unavailable;
+                        != LetExpireOutcome.Unavailable || runtime.Shutdown.IsShutDown;
                 }
                 catch (ObjectDisposedException)
                 {

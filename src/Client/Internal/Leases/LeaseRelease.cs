@@ -40,7 +40,7 @@ internal static class LeaseRelease
         }
 
         var wasHeld = ReadReply(runtime, hold, reply);
-        if (!IsFinal(reply))
+        if (!IsFinal(reply) && !runtime.Shutdown.TryAbandonRelease(hold.Grant))
         {
             wasHeld |= await RetryAsync(runtime, hold, late, begun).ConfigureAwait(false);
         }
@@ -104,7 +104,7 @@ internal static class LeaseRelease
                 wasHeld = true;
             }
 
-            return IsFinal(reply);
+            return IsFinal(reply) || runtime.Shutdown.TryAbandonRelease(hold.Grant);
         }
 
         // One warning stands for all attempts in the background.

@@ -61,6 +61,9 @@ internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions cl
                         admission.Queue?.OnGranted(call.Options);
                         (admission.MayReuse ? admission.Queue : null)?.OnHeld(request.Holder, now);
                         return handle;
+                    case LockOutcome.Unavailable when either is not null && await runtime.Shutdown
+                        .WaitForCancellationAsync(options, wait, either.Token).ConfigureAwait(false):
+                        throw WhyCancelled(call.CancellationToken);
                     case LockOutcome.Unavailable:
                         throw new LockUnavailableException(call.Key, reply.Cause?.TrimEnd('.'));
                     case LockOutcome.Rejected when request.TokenBlock > 1 && reply.Violation!.Field == "tokenBlock":
@@ -98,7 +101,11 @@ internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions cl
     }
 
     private GrantConfirmation ConfirmationOf(LeaseHold hold) => new(
-        hold.Grant, () => TryConfirmAsync(hold), () => LeaseRelease.SendAsync(runtime, hold).AsTask(), runtime.Time);
+        hold.Grant,
+        () => TryConfirmAsync(hold),
+        () => LeaseRelease.SendAsync(runtime, hold).AsTask(),
+        runtime.Time,
+        () => runtime.Shutdown.IsShutDown);
 
     private async ValueTask<RenewReply> TryConfirmAsync(LeaseHold hold)
     {

@@ -1,0 +1,57 @@
+using System.Collections.Concurrent;
+
+namespace LockActors.Client;
+
+/// <summary>The services, jobs, elections and runs that will need the transport to release their locks.</summary>
+/// <remarks>It releases nothing. Each holder does that itself, after its work has ended.</remarks>
+internal sealed class RunningWork
+{
+    private readonly ConcurrentDictionary<Entry, bool> _entries = new();
+
+    /// <summary>Registers work until the result is disposed of. Returns null if the client's transport outlives all
+    /// hosted services.</summary>
+    /// <param name="stop">Asks the work to end, and gets the token of the host's shutdown timeout. Null if only its
+    /// caller may end it.</param>
+    /// <param name="cancellationToken">The token with which its caller ends the work.</param>
+    public static IDisposable? Register(
+        ILockClient client, Action<CancellationToken>? stop, CancellationToken cancellationToken = default)
+    {
+        if (client.Find<LockClient>()?.Service.Find<IStopsWithHost>()?.Work is not { } work)
+        {
+            return null;
+        }
+
+        var entry = new Entry(work, stop, cancellationToken);
+        work._entries[entry] = true;
+        return entry;
+    }
+
+    /// <summary>Stops the work that can be stopped, and waits for all work that is ending.</summary>
+    /// <param name="areCallersStopping">Whether the host stops all its services now. Otherwise a caller may cancel its
+    /// work only after the transport has stopped, so that waiting for it would be futile.</param>
+    public Task StopAsync(bool areCallersStopping, CancellationToken timeout) =>
+        Task.WhenAll(_entries.Keys.Select(entry => entry.StopAsync(areCallersStopping, timeout)));
+
+    private sealed class Entry(RunningWork work, Action<CancellationToken>? stop, CancellationToken cancellationToken)
+        : IDisposable
+    {
+        private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public Task StopAsync(bool isCallerStopping, CancellationToken timeout)
+        {
+            if (stop is not null)
+            {
+                // On the thread pool, because the application's code may block.
+                return Task.WhenAll(Task.Run(() => stop(timeout), CancellationToken.None), _ended.Task);
+            }
+
+            return isCallerStopping || cancellationToken.IsCancellationRequested ? _ended.Task : Task.CompletedTask;
+        }
+
+        public void Dispose()
+        {
+            work._entries.TryRemove(this, out _);
+            _ended.TrySetResult();
+        }
+    }
+}
