@@ -84,7 +84,7 @@ internal sealed class DeadlineTimer<T> : IDisposable
 
     private static void OnTimer(object? target) => ((TimerTarget<DeadlineTimer<T>>)target!).Value?.ReachDue();
 
-    private ITimer CreateTimer(TimeProvider time) => ReferenceEquals(time, TimeProvider.System)
+    private ITimer CreateTimer(TimeProvider time) => time.HasSystemTimers()
         ? TimerThread.CreateTimer(OnTimer, _target)
         : BackgroundWork.Detach(
             () => time.CreateTimer(OnTimer, _target, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan));
