@@ -10,7 +10,7 @@ namespace LockActors.Client.Orleans;
 /// <remarks>Failed calls are retried with the same request id until the wait timeout.</remarks>
 public sealed partial class OrleansLockService
     : ILockService, IDetectsCallingGrain, ILeaseDurabilityInfo, IHasStoreReader, IHasStoreFindings, ILocalWaitRecorder,
-        ICallerSummaryRecorder, IReportsTimeouts, IStopsWithHost, IDisposable
+        ICallerSummaryRecorder, IReportsTimeouts, IStopsWithHost, IHasOwnClock, IDisposable
 {
     private readonly OrleansTransport _transport;
     private readonly OrleansRenewer _renewer;
@@ -20,6 +20,7 @@ public sealed partial class OrleansLockService
     private readonly CallerReporter _reporter;
     private readonly RunningWork _work = new();
     private bool _isAttached;
+    private TimeProvider? _ownClock;
     private ILocalSilo? _localSilo;
     private IGrainContextAccessor? _contexts;
 
@@ -52,6 +53,8 @@ public sealed partial class OrleansLockService
     bool ILeaseDurabilityInfo.LeasesOutliveProcess => _localSilo?.LeasesOutliveProcess ?? _isAttached;
 
     IStoreReader? IHasStoreReader.StoreReader => _localSilo?.StoreReader;
+
+    TimeProvider? IHasOwnClock.OwnClock => _ownClock;
 
     RunningWork IStopsWithHost.Work => _work;
 
@@ -220,9 +223,20 @@ public sealed partial class OrleansLockService
 
     ICallerContext? IDetectsCallingGrain.CaptureContext() => OrleansCallerContext.Capture();
 
+    /// <summary>Creates the service of an application's Orleans client or silo.</summary>
+    internal static OrleansLockService CreateFor(IServiceProvider application, OrleansLockOptions? options = null)
+    {
+        var ownClock = HolderClock.Of(application);
+        var time = ownClock ?? application.GetService<TimeProvider>();
+        var grains = application.GetRequiredService<IGrainFactory>();
+        var service = new OrleansLockService(grains, options, time) { _ownClock = ownClock };
+        service.AttachTo(application);
+        return service;
+    }
+
     /// <summary>Lets clients detect the calling grain, and delays the shutdown of the application and of Orleans until
     /// idle cached leases are released and running work has ended.</summary>
-    internal void AttachTo(IServiceProvider application)
+    private void AttachTo(IServiceProvider application)
     {
         _isAttached = true;
         _transport.Lifetime = new(application);

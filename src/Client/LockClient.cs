@@ -44,7 +44,7 @@ public sealed class LockClient : ILockClient, IDisposable, IAsyncDisposable
         _service = service;
         _options = options ?? new LockClientOptions();
         _options.Validate();
-        _time = time ?? TimeProvider.System;
+        _time = service.Find<IHasOwnClock>()?.OwnClock ?? time ?? TimeProvider.System;
         _log = log ?? NullLogger<LockClient>.Instance;
         _runtime = new ClientRuntime(service, _options, _time, _log, meters);
         _admission = new LocalAdmission(_runtime, _options);

@@ -52,14 +52,13 @@ internal static class GrainLockClientRegistry
     private static LockClient Create(IServiceProvider services)
     {
         var time = services.GetService<TimeProvider>();
-        var service = new OrleansLockService(services.GetRequiredService<IGrainFactory>(), time: time);
+        var service = OrleansLockService.CreateFor(services);
         var client = new LockClient(
             service,
             services.GetService<IOptions<LockClientOptions>>()?.Value,
             time,
             services.GetService<ILogger<LockClient>>(),
             services.GetService<IMeterFactory>());
-        service.AttachTo(services);
         services.GetService<IHostApplicationLifetime>()?.ApplicationStopped.Register(() =>
         {
             client.Dispose();

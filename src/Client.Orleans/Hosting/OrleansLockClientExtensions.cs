@@ -61,13 +61,7 @@ public static class OrleansLockClientExtensions
         }
 
         ShortenGatewayRefresh(services, transport);
-        return builder.UseService(transport, provider =>
-        {
-            var service = new OrleansLockService(
-                provider.GetRequiredService<IGrainFactory>(), options, provider.GetRequiredService<TimeProvider>());
-            service.AttachTo(provider);
-            return service;
-        });
+        return builder.UseService(transport, provider => OrleansLockService.CreateFor(provider, options));
     }
 
     /// <summary>Shortens the gateway list refresh period. A client keeps routing calls to a hung silo with open

@@ -138,7 +138,7 @@ internal sealed partial class LockApi
         : new BatchReply
         {
             Status = StatusOf(reply.Outcome),
-            Acquire = AcquireAnswer.Of(reply, request, time.Monotonic()),
+            Acquire = AcquireAnswer.Of(reply, request, ServiceTime),
         };
 
     private static int StatusOf(LockOutcome outcome) => outcome switch

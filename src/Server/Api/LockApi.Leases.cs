@@ -150,7 +150,7 @@ internal sealed partial class LockApi
             RenewOutcome.Lost => StatusCodes.Status410Gone,
             _ => StatusCodes.Status503ServiceUnavailable,
         };
-        var answer = RenewAnswer.Of(reply.For(CallerIdentity.Of(context.User)!.Entry), time.Monotonic());
+        var answer = RenewAnswer.Of(reply.For(CallerIdentity.Of(context.User)!.Entry), ServiceTime);
         await context.Response.WriteAsync(status, answer, WireJson.Default.RenewAnswer).ConfigureAwait(false);
     }
 }

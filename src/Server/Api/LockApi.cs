@@ -26,8 +26,12 @@ internal sealed partial class LockApi(
     IPeerVersions? releases = null)
 {
     private readonly ILogger _audit = logs.CreateLogger(AuditLog.Category);
+    private readonly TimeProvider? _serviceClock = service.Find<IHasOwnClock>()?.OwnClock;
     private readonly TimeSpan _maxHold = options.Value.MaxHold;
     private readonly CancellationToken _stopping = lifetime?.ApplicationStopping ?? CancellationToken.None;
+
+    /// <summary>The time on the clock from which the lock service's replies count.</summary>
+    private TimeSpan ServiceTime => (_serviceClock ?? time).Monotonic();
 
     /// <summary>Returns the request id to use with the lock service. While a server of the first release is running,
     /// the id is passed unchanged; otherwise a lock granted through one server could not be released through the
