@@ -21,6 +21,9 @@ internal sealed record Application(string Name, string Sdk, params string[] Pack
     /// <summary>Whether it is a class library.</summary>
     public bool IsLibrary { get; init; }
 
+    /// <summary>Its target framework.</summary>
+    public string Framework { get; init; } = "net10.0";
+
     /// <summary>One with a program.</summary>
     public static Application With(string program, string name, string sdk, params string[] packages) =>
         new(name, sdk, packages) { Files = new Dictionary<string, string> { ["Program.cs"] = program } };
@@ -42,7 +45,7 @@ internal sealed record Application(string Name, string Sdk, params string[] Pack
             new XAttribute("Sdk", Sdk),
             new XElement(
                 "PropertyGroup",
-                new XElement("TargetFramework", "net10.0"),
+                new XElement("TargetFramework", Framework),
                 new XElement("OutputType", IsLibrary ? "Library" : "Exe"),
                 new XElement("Nullable", "enable"),
                 new XElement("ImplicitUsings", "enable"),

@@ -153,7 +153,8 @@ public sealed class NuspecTests(Packed packed)
 
             Assert.Contains("README.md", files);
             Assert.Contains("icon.png", files);
-            var hasCode = files.Exists(static file => file.StartsWith("lib/", StringComparison.Ordinal));
+            var hasCode = files.Exists(static file => file.StartsWith("lib/", StringComparison.Ordinal)
+                && file.EndsWith(".dll", StringComparison.Ordinal));
             Assert.Equal(hasCode, File.Exists(Path.ChangeExtension(path, ".snupkg")));
         }
     }

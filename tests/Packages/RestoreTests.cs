@@ -39,4 +39,18 @@ public sealed class RestoreTests(Packed packed)
     [Theory]
     [MemberData(nameof(Names))]
     public void Restore_OnTheLowestVersions_HasNoDowngrade(string name) => packed.Restored(name);
+
+    [Fact]
+    public async Task Restore_ForNet8_FailsForEveryLibraryAndNamesNet10()
+    {
+        var libraries = Directory.GetFiles(packed.Feed, "*.nupkg").Select(static path => Nuspec.Read(path).Id)
+            .Except(["LockActors.Templates", "lockctl"]).ToArray();
+        var folder = packed.NewFolder();
+        new Application("Old", Application.Plain, libraries) { IsLibrary = true, Framework = "net8.0" }
+            .WriteTo(folder, packed.VersionOf);
+
+        var (_, output) = await Dotnet.RunAsync(folder, "restore", "Old", "-p:EnableTargetingPackDownload=false");
+
+        Assert.All(libraries, id => Assert.Matches($"NU1202: Package {id} .* supports: net10.0", output));
+    }
 }
