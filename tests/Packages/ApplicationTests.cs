@@ -27,6 +27,7 @@ public sealed class ApplicationTests(Packed packed)
         .. Readme,
         ReadmeSiloTests.Application,
         OrleansTutorialTests.Application,
+        OrleansTutorialTests.WithRouting,
         .. Pages.Applications,
         Application.With(
             """

@@ -17,19 +17,37 @@ public sealed class OrleansTutorialTests(Packed packed) : IDisposable
             .ToDictionary(static block => $"Block{block.Index}.cs", static block => block.Item),
     };
 
+    /// <summary>The same code in an application that calls <c>UseRouting</c>, as most MVC applications do.</summary>
+    internal static Application WithRouting { get; } = Application with
+    {
+        Name = "RoutedLamps",
+        Files = Application.Files.ToDictionary(
+            static file => file.Key,
+            static file => file.Value.Replace(".Build();", ".Build(); app.UseRouting();", StringComparison.Ordinal)),
+    };
+
     public void Dispose() => _http.Dispose();
 
     [Fact]
     public void Shop_AsItStands_Compiles() => packed.Built(Application.Name);
 
     [RedisFact]
+    public async Task Dashboard_InAnApplicationWithUseRouting_IsServed()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        using var silo = Start(redis, WithRouting);
+
+        Assert.Contains("<html", await _http.GetStringAsync($"{await silo.HearAsync(Listening)}/locks/"));
+    }
+
+    [RedisFact]
     [Trait(TestLength.Name, TestLength.Long)]
     public async Task Orders_ThroughAKilledSiloAndAStall_AreAnsweredAsThePageShows()
     {
         await using var redis = await RedisServer.StartAsync();
-        using var survivor = Start(redis);
+        using var survivor = Start(redis, Application);
         var first = await survivor.HearAsync(Listening);
-        using var victim = Start(redis);
+        using var victim = Start(redis, Application);
         var second = await victim.HearAsync(Listening);
 
         var slow = OrderAsync(first, "1?seconds=15");
@@ -52,13 +70,13 @@ public sealed class OrleansTutorialTests(Packed packed) : IDisposable
         Assert.Equal(lines.Where(static line => line.Split(' ') is ["Order", _, "is", ..]), answers);
     }
 
-    private ChildProcess Start(RedisServer redis)
+    private ChildProcess Start(RedisServer redis, Application application)
     {
         var folder = packed.NewFolder();
         var settings = File.ReadAllText(Path.Combine(Source.Root, Page)).Split("```json")[1].Split("```")[0];
         File.WriteAllText(Path.Combine(folder, "appsettings.json"), settings);
         return Dotnet.Start(
-            folder, packed.Built(Application.Name), "--urls", "http://127.0.0.1:0",
+            folder, packed.Built(application.Name), "--urls", "http://127.0.0.1:0",
             "--SiloPort", $"{FreePorts.Find(1)[0]}",
             "--ConnectionStrings:Redis", $"{redis.EndPoint},{PatientRedis.Words}");
     }
