@@ -318,17 +318,17 @@ internal sealed class RedisLeaseStore
         MasterResultCode.OthersWait => StoreReply.Done with { OthersWait = true },
         MasterResultCode.Joined => StoreReply.Done with
         {
-            Joined = reply.Fence,
-            Permits = reply.JoinedPermits,
+            Joined = reply.JoinedToken,
+            Permits = reply.Permits,
             Fence = reply.LastToken,
         },
         MasterResultCode.HasPermits => StoreReply.Done with
         {
-            OthersWait = reply.HeldFor > TimeSpan.Zero,
-            Permits = (int)reply.Fence.Value,
+            OthersWait = reply.MustReturnPermits,
+            Permits = reply.Permits,
             Fence = reply.LastToken,
         },
-        MasterResultCode.OtherLimit => new(StoreOutcome.Refused, StoreRefusal.OtherLimit(reply.Fence.Value)),
+        MasterResultCode.OtherLimit => new(StoreOutcome.Refused, StoreRefusal.OtherLimit(reply.StoredLimit)),
         MasterResultCode.HeldByOther => new(
             StoreOutcome.Refused, new(StoreRefusalKind.HeldByOther, reply.HeldFor, reply.Fence) { Tag = reply.Tag }),
         MasterResultCode.FenceTooLow => StoreReply.Refused(StoreRefusalKind.FenceTooLow, fence: reply.Fence),

@@ -8,5 +8,6 @@ internal static class OperatorScripts
     public static readonly RedisScript Inspect = new(LuaFiles.Read("inspect.lua"));
 
     /// <summary>Deletes a lock's key if a third-party client wrote it.</summary>
-    public static readonly RedisScript DeleteThirdParty = new(LuaFiles.Read("delete-third-party.lua"));
+    public static readonly RedisScript DeleteThirdParty =
+        new(LuaMacros.Expand(LuaFiles.Read("delete-third-party.lua")));
 }

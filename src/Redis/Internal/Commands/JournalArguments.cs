@@ -7,6 +7,8 @@ namespace LockActors.Redis;
 /// </summary>
 internal static class JournalArguments
 {
+    public const int Count = 8;
+
     private const int ServiceDigits = 8;
     private const int GroupDigits = 16;
 

@@ -8,9 +8,9 @@ namespace LockActors.Redis;
 /// <param name="Keys">The lock's keys in Redis.</param>
 internal sealed record LeaseCommand(LeaseVerb Verb, LockKey Key, RedisKey[] Keys, RedisValue[] Values)
 {
-    /// <summary>The index of the argument of <see cref="LeaseVerbs.Extend"/> that carries the
-    /// <see cref="MissingLeasePolicy"/>.</summary>
-    private const int Again = 5;
+    /// <summary>The letter and the number of added arguments of <see cref="OnYoungMaster"/>.</summary>
+    public const char YoungMasterLetter = 'Y';
+    public const int YoungMasterArguments = 3;
 
     /// <summary>The lease that the command may write or remove; none if it does neither.</summary>
     public LeaseId Lease { get; init; }
@@ -28,16 +28,16 @@ internal sealed record LeaseCommand(LeaseVerb Verb, LockKey Key, RedisKey[] Keys
     /// <summary>The arguments of <see cref="Journal"/>, which follow those of the verb.</summary>
     public RedisValue[] JournalValues { get; init; } = [];
 
-    /// <summary>The command that this one stands for on a recently restarted master, or null.</summary>
+    /// <summary>The original, unwrapped command; null unless this one was adapted for a restarted master.</summary>
     public LeaseCommand? Original { get; private init; }
 
     /// <summary>The letter that selects the verb in the script, in lower case if a journal follows.</summary>
-    public char Letter => Original is not null ? 'Y'
+    public char Letter => Original is not null ? YoungMasterLetter
         : Journal is null ? Verb.Letter
         : char.ToLowerInvariant(Verb.Letter);
 
     /// <summary>Whether the command may grant the lock to a new holder.</summary>
-    public bool Places => Verb == LeaseVerbs.PlaceNew || Verb == LeaseVerbs.Place || Verb == LeaseVerbs.Queue;
+    public bool Places => Verb.Places;
 
     /// <summary>Whether a holder or an operator relies on the change surviving a failover. A release need not, because
     /// a released lease that reappears has no holder.</summary>
@@ -48,7 +48,7 @@ internal sealed record LeaseCommand(LeaseVerb Verb, LockKey Key, RedisKey[] Keys
     public bool IsReclaim { get; init; }
 
     /// <summary>Whether the command extends a lease, or checks that it exists.</summary>
-    public bool Extends => Verb == LeaseVerbs.Extend || Verb == LeaseVerbs.ExtendShared;
+    public bool Extends => Verb.Extends;
 
     /// <summary>The most time that a lease can have left, or zero if the command does not check that.</summary>
     public TimeSpan Longest { get; init; }
@@ -58,11 +58,11 @@ internal sealed record LeaseCommand(LeaseVerb Verb, LockKey Key, RedisKey[] Keys
     {
         Invariant.Require(Extends);
         RedisValue[] values = [.. Values];
-        values[Again] = 0;
+        values[Verb.PositionOf(VerbArgument.IfMissing)] = (int)MissingLeasePolicy.Refuse;
         return this with { Values = values };
     }
 
-    /// <summary>Wraps a variant of this command in <c>on_young_master</c> of <c>young-masters.lua</c>.</summary>
+    /// <summary>Adapts this command for a restarted master, by wrapping a variant in <c>on_young_master</c>.</summary>
     public LeaseCommand OnYoungMaster(LeaseCommand variant, string role, TimeSpan marksTtl) => variant with
     {
         Original = this,

@@ -11,19 +11,26 @@ namespace LockActors.Redis;
 internal readonly record struct MasterReply(
     MasterResultCode Answer, TimeSpan HeldFor = default, FencingToken Fence = default, string? Cause = null)
 {
-    /// <summary>The last token that was allocated to a shared lease.</summary>
-    public FencingToken LastToken => new(Detail);
+    /// <summary>The token of the shared leases that a lease has joined.</summary>
+    public FencingToken JoinedToken { get; private init; }
 
-    /// <summary>The permits of a lease that has joined others.</summary>
-    public int JoinedPermits { get; private init; }
+    /// <summary>The last token that was allocated to a shared lease.</summary>
+    public FencingToken LastToken { get; private init; }
+
+    /// <summary>The permits of a semaphore lease.</summary>
+    public int Permits { get; private init; }
+
+    /// <summary>Whether a semaphore lease must return released permits, because other processes need them.</summary>
+    public bool MustReturnPermits { get; private init; }
+
+    /// <summary>The limit with which a semaphore is in use, if the request has another.</summary>
+    public long StoredLimit { get; private init; }
 
     /// <summary>The cache tag of the lease that caused a refusal.</summary>
-    public CacheTag Tag => Answer == MasterResultCode.HeldByOther ? new((uint)Detail) : default;
+    public CacheTag Tag { get; private init; }
 
     /// <summary>Whether the call failed before it was sent, so that the master cannot have run it.</summary>
     public bool IsUnsent { get; init; }
-
-    private long Detail { get; init; }
 
     public static MasterReply Unknown => default;
 
@@ -36,7 +43,7 @@ internal readonly record struct MasterReply(
             or MasterResultCode.OthersWait or MasterResultCode.Joined
             or MasterResultCode.HasPermits or MasterResultCode.Uncounted);
 
-    /// <summary>Parses <see cref="RedisScript.Done"/> or <c>{code, milliseconds, fence[, more]}</c>. A reply that the
+    /// <summary>Parses <see cref="RedisScript.Done"/> or a code with two or three numbers. A reply that the
     /// verb cannot give is an unknown outcome.</summary>
     public static MasterReply Of(RedisResult reply, ReadOnlySpan<MasterResultCode> possible)
     {
@@ -45,22 +52,29 @@ internal readonly record struct MasterReply(
             return new(MasterResultCode.Done);
         }
 
-        if (reply.Length < 3 || !TryRead(reply[0], out var code) || !TryRead(reply[1], out var milliseconds)
-            || !TryRead(reply[2], out var fence) || fence < 0 || !possible.Contains((MasterResultCode)code)
+        if (reply.Length < 3 || !TryRead(reply[0], out var code) || !TryRead(reply[1], out var first)
+            || !TryRead(reply[2], out var second) || second < 0 || !possible.Contains((MasterResultCode)code)
             || reply.Length > (HasFourParts((MasterResultCode)code) ? 4 : 3))
         {
             return Unknown;
         }
 
-        return new(
-            (MasterResultCode)code,
-            milliseconds < 0 ? TimeSpan.MaxValue : TtlConverter.In(milliseconds),
-            new FencingToken(fence))
-        {
-            Detail = reply.Length == 4 && TryRead(reply[3], out var detail) ? detail : 0,
-            JoinedPermits = code == (long)MasterResultCode.Joined ? (int)milliseconds : 0,
-        };
+        return Read((MasterResultCode)code, first, second, reply.Length == 4 && TryRead(reply[3], out var n) ? n : 0);
     }
+
+    /// <summary>Names the numbers that follow each code.</summary>
+    private static MasterReply Read(MasterResultCode code, long first, long second, long third) => code switch
+    {
+        MasterResultCode.Joined =>
+            new(code) { Permits = (int)first, JoinedToken = new(second), LastToken = new(third) },
+        MasterResultCode.HasPermits =>
+            new(code) { MustReturnPermits = first != 0, Permits = (int)second, LastToken = new(third) },
+        MasterResultCode.OtherLimit => new(code) { StoredLimit = second },
+        _ => new(code, HeldFor: first < 0 ? TimeSpan.MaxValue : TtlConverter.In(first), Fence: new(second))
+        {
+            Tag = new((uint)third),
+        },
+    };
 
     private static bool HasFourParts(MasterResultCode code) =>
         code is MasterResultCode.Joined or MasterResultCode.HasPermits or MasterResultCode.HeldByOther;

@@ -28,12 +28,10 @@ internal enum MasterResultCode
     /// <summary>The change was made, and other processes are waiting for the lock.</summary>
     OthersWait = 7,
 
-    /// <summary>The lease joined other shared leases, and has their token. The reply carries its permits in place of a
-    /// time.</summary>
+    /// <summary>The lease joined other shared leases, and has their token.</summary>
     Joined = 8,
 
-    /// <summary>A semaphore lease was written or extended. The reply carries its permits, and a time of 1 ms if an
-    /// extension finds other processes waiting.</summary>
+    /// <summary>A semaphore lease was written or extended.</summary>
     HasPermits = 9,
 
     /// <summary>The semaphore is in use with a different limit, which the reply carries.</summary>

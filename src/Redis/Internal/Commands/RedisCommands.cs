@@ -1,16 +1,13 @@
 using LockActors.Engine;
 using LockActors.Redis.Scripts;
 using StackExchange.Redis;
+using Arg = LockActors.Redis.Scripts.VerbArgument;
 
 namespace LockActors.Redis;
 
 /// <summary>Encodes the operations of a lease store as commands for the lease script.</summary>
 internal sealed class RedisCommands(RedisLeaseOptions options)
 {
-    private const long AnyToken = -1;
-    private const long NoWait = -1;
-    private const int NotShared = -1;
-
     private readonly RedisKeys _keys = new(options.KeyPrefix);
 
     public string NameOf(LockKey key) => _keys.NameOf(key);
@@ -18,12 +15,12 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
     /// <summary>Writes a lease, or replaces the one that the effect names. The old lease may be missing, because the
     /// actor that released it knows that it is not held.</summary>
     public LeaseCommand Place(LockKey key, in StoreEffect effect) => effect.Old.IsNone && !options.ShortFences
-        ? Placing(LeaseVerbs.PlaceNew, key, _keys.Of(key), effect, ValuesOfPlaceNew(key, effect))
-        : Placing(LeaseVerbs.Place, key, _keys.Of(key), effect, ValuesOfPlace(key, effect));
+        ? Placing(key, effect, ArgumentsOfNewLease(LeaseVerbs.PlaceNew, key, effect))
+        : Placing(key, effect, ArgumentsOfPlace(LeaseVerbs.Place, key, effect));
 
     /// <summary>Extends a lease, or checks that it exists.</summary>
     public LeaseCommand Extend(LockKey key, in StoreEffect effect, MissingLeasePolicy ifMissing) =>
-        Extending(key, effect, ifMissing).WithJournalOf(effect);
+        Extending(key, effect, ifMissing, ArgumentsOfExtend(LeaseVerbs.Extend, effect, ifMissing));
 
     /// <summary>Removes a lease. A master without a vote runs this too.</summary>
     /// <param name="leftAtMost">The most time that the lease may have left.</param>
@@ -31,149 +28,157 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
     /// Default: any.</param>
     /// <param name="epoch">The epoch that the lease must have. Default: 0, for any.</param>
     public LeaseCommand Remove(
-        LockKey key, LeaseId lease, TimeSpan leftAtMost, long lastToken = AnyToken, int epoch = 0) =>
-        new(LeaseVerbs.Remove, key, _keys.Of(key), [ValueOf(lease), LeftAtMost(leftAtMost), lastToken, epoch])
+        LockKey key, LeaseId lease, TimeSpan leftAtMost, long lastToken = VerbArguments.Any, int epoch = 0)
+    {
+        VerbArguments arguments = new(LeaseVerbs.Remove)
         {
-            Lease = lease,
-            Superseded = leftAtMost == TimeSpan.MaxValue && lastToken == AnyToken && epoch == 0 ? lease : default,
+            [Arg.Lease] = ValueOf(lease),
+            [Arg.MostLeft] = LeftAtMost(leftAtMost),
+            [Arg.Last] = lastToken,
+            [Arg.Epoch] = epoch,
         };
+        var isUnconditional =
+            leftAtMost == TimeSpan.MaxValue && lastToken == VerbArguments.Any && epoch == VerbArguments.AnyEpoch;
+        return Command(key, arguments, lease, superseded: isUnconditional ? lease : default);
+    }
 
     /// <summary>Writes a lease like <see cref="Place"/> if no other process has waited longer, and otherwise enters the
     /// wait queue.</summary>
     public LeaseCommand Queue(LockKey key, in StoreEffect effect, SharedWaitQueue queue)
     {
-        var limit = effect.Lease.IsOfGroup || effect.Old.IsOfGroup ? LimitOf(effect) : NotShared;
-        var values = ValuesOfPlace(key, effect, [limit, Quotas(effect), queue.Ticket, Waited(effect), queue.Channel]);
-        return Placing(LeaseVerbs.Queue, key, _keys.AllOf(key), effect, values);
+        var isShared = effect.Lease.IsOfGroup || effect.Old.IsOfGroup;
+        var arguments = ArgumentsOfPlace(LeaseVerbs.Queue, key, effect);
+        arguments[Arg.Limit] = isShared ? LimitOf(effect) : VerbArguments.NotShared;
+        arguments[Arg.Quotas] = Quotas(effect);
+        arguments[Arg.Ticket] = queue.Ticket;
+        arguments[Arg.Waited] = Waited(effect);
+        arguments[Arg.Channel] = queue.Channel;
+        return Placing(key, effect, arguments);
     }
 
     /// <summary>Checks that a lease exists, and enters the wait queue.</summary>
     public LeaseCommand Await(LockKey key, in StoreEffect effect, SharedWaitQueue queue)
     {
-        var look = Extend(key, effect, MissingLeasePolicy.Refuse);
-        return look with
-        {
-            Verb = LeaseVerbs.Await,
-            Keys = _keys.AllOf(key),
-            Values = [.. look.Values, queue.Ticket, Waited(effect)],
-        };
+        var arguments = ArgumentsOfExtend(LeaseVerbs.Await, effect, MissingLeasePolicy.Refuse);
+        arguments[Arg.Ticket] = queue.Ticket;
+        arguments[Arg.Waited] = Waited(effect);
+        return Extending(key, effect, MissingLeasePolicy.Refuse, arguments);
     }
 
     /// <summary>Removes a lease, and reserves the lock for the first process in the wait queue.</summary>
-    public LeaseCommand PassOn(LockKey key, in StoreEffect effect, SharedWaitQueue queue) => new(
-        LeaseVerbs.PassOn,
-        key,
-        _keys.WaitQueueOf(key),
-        [
-            ValueOf(effect.Lease),
-            effect is { WithOthers: true, Lease.IsOfGroup: true } ? "all" : LeftAtMost(effect.OldLeftAtMost),
-            queue.Channel,
-        ])
+    public LeaseCommand PassOn(LockKey key, in StoreEffect effect, SharedWaitQueue queue)
     {
-        Lease = effect.Lease,
-    };
+        VerbArguments arguments = new(LeaseVerbs.PassOn)
+        {
+            [Arg.Lease] = ValueOf(effect.Lease),
+            [Arg.MostLeft] = effect is { WithOthers: true, Lease.IsOfGroup: true }
+                ? VerbArguments.AllLeases
+                : LeftAtMost(effect.OldLeftAtMost),
+            [Arg.Channel] = queue.Channel,
+        };
+        return Command(key, arguments, effect.Lease);
+    }
 
     /// <summary>Removes a released lease that has a <see cref="StoreEffect.UnsharedEpoch"/>.</summary>
-    public LeaseCommand Release(LockKey key, in StoreEffect effect, SharedWaitQueue? queue = null) => new(
-        LeaseVerbs.Release,
-        key,
-        _keys.AllOf(key),
-        [ValueOf(effect.Lease), effect.UnsharedEpoch, queue?.Channel ?? RedisValue.EmptyString])
+    public LeaseCommand Release(LockKey key, in StoreEffect effect, SharedWaitQueue? queue = null)
     {
-        Lease = effect.Lease,
-        Superseded = effect.Lease,
-    };
+        VerbArguments arguments = new(LeaseVerbs.Release)
+        {
+            [Arg.Lease] = ValueOf(effect.Lease),
+            [Arg.Unshared] = effect.UnsharedEpoch,
+            [Arg.Channel] = queue?.Channel ?? RedisValue.EmptyString,
+        };
+        return Command(key, arguments, effect.Lease, superseded: effect.Lease);
+    }
 
     /// <summary>Revokes a lease, and all that share its lock.</summary>
-    public LeaseCommand Revoke(LockKey key, in StoreEffect effect, SharedWaitQueue? queue = null) => new(
-        LeaseVerbs.Revoke,
-        key,
-        _keys.AllOf(key),
-        [ValueOf(effect.Lease), effect.Token.Value, Retention(effect), queue?.Channel ?? RedisValue.EmptyString])
+    public LeaseCommand Revoke(LockKey key, in StoreEffect effect, SharedWaitQueue? queue = null)
     {
-        Lease = effect.Lease,
-        Superseded = effect.Lease,
-    };
+        VerbArguments arguments = new(LeaseVerbs.Revoke)
+        {
+            [Arg.Lease] = ValueOf(effect.Lease),
+            [Arg.First] = effect.Token.Value,
+            [Arg.Retention] = Retention(effect),
+            [Arg.Channel] = queue?.Channel ?? RedisValue.EmptyString,
+        };
+        return Command(key, arguments, effect.Lease, superseded: effect.Lease);
+    }
 
     /// <summary>Copies a lease to a master of a quorum, unless the lock has changed there.</summary>
     /// <param name="seen">What the master had before the other masters were read.</param>
     /// <param name="wanted">What a majority has.</param>
     public LeaseCommand Repair(
-        LockKey key, LeaseId lease, MasterState seen, MasterState wanted, JournalReading? journal) => new(
-        LeaseVerbs.Repair,
-        key,
-        _keys.Of(key),
-        [
-            ValueOf(lease), Milliseconds(wanted.Left), wanted.Fence, Milliseconds(options.FenceRetention + wanted.Left),
-            seen.Held, seen.Fence,
-            journal?.Text ?? "", journal?.Version ?? 0, (long)(journal?.Early.TotalMilliseconds ?? 0),
-        ]);
+        LockKey key, LeaseId lease, MasterState seen, MasterState wanted, JournalReading? journal) =>
+        Command(key, new(LeaseVerbs.Repair)
+        {
+            [Arg.Lease] = ValueOf(lease),
+            [Arg.Ttl] = Milliseconds(wanted.Left),
+            [Arg.Record] = wanted.Fence,
+            [Arg.Retention] = Milliseconds(options.FenceRetention + wanted.Left),
+            [Arg.Seen] = seen.Held,
+            [Arg.SeenFence] = seen.Fence,
+            [Arg.Journal] = journal?.Text ?? "",
+            [Arg.Version] = journal?.Version ?? 0,
+            [Arg.Early] = (long)(journal?.Early.TotalMilliseconds ?? 0),
+        });
 
     /// <summary>Extends a shared lease, or checks that it exists.</summary>
     /// <param name="isReclaim">Whether it restores the lease in a grace period.</param>
     public LeaseCommand ExtendShared(
         LockKey key, in StoreEffect effect, SharedWaitQueue queue, MissingLeasePolicy ifMissing, bool isReclaim = false)
     {
-        var extend = Extending(key, effect, ifMissing);
-        var shared = extend with
-        {
-            Verb = LeaseVerbs.ExtendShared,
-            Keys = _keys.AllOf(key),
-            Values =
-            [
-                .. extend.Values, queue.Ticket, queue.Channel, LimitOf(effect), Quotas(effect),
-                isReclaim ? effect.PermitsInUse : 0, effect.Shortens ? 1 : 0, effect.HoldersLimit,
-            ],
-        };
-        return shared.WithJournalOf(effect);
+        var arguments = ArgumentsOfExtend(LeaseVerbs.ExtendShared, effect, ifMissing);
+        arguments[Arg.Ticket] = queue.Ticket;
+        arguments[Arg.Channel] = queue.Channel;
+        arguments[Arg.Limit] = LimitOf(effect);
+        arguments[Arg.Quotas] = Quotas(effect);
+        arguments[Arg.InUse] = isReclaim ? effect.PermitsInUse : 0;
+        arguments[Arg.Shortens] = effect.Shortens ? 1 : 0;
+        arguments[Arg.HoldersLimit] = effect.HoldersLimit;
+        return Extending(key, effect, ifMissing, arguments);
     }
 
     /// <summary>Asks the process that caches a lease to return it.</summary>
     public LeaseCommand Recall(LockKey key, CacheTag lease, SharedWaitQueue queue) =>
-        new(LeaseVerbs.Recall, key, _keys.WaitQueueOf(key), [queue.Channel, (int)lease.Address, key.Value]);
+        Command(key, new(LeaseVerbs.Recall)
+        {
+            [Arg.Channel] = queue.Channel,
+            [Arg.Address] = (int)lease.Address,
+            [Arg.Key] = key.Value,
+        });
 
     /// <summary>Notes that a process wants a lock, or with a TTL of zero reads whether another one does.</summary>
     public LeaseCommand Demand(LockKey key, string process, TimeSpan ttl) =>
-        new(LeaseVerbs.Demand, key, _keys.Of(key), [process, (long)ttl.TotalMilliseconds]);
+        Command(key, new(LeaseVerbs.Demand) { [Arg.Process] = process, [Arg.Ttl] = (long)ttl.TotalMilliseconds });
 
     /// <summary>Leaves the wait queue.</summary>
     public LeaseCommand Leave(LockKey key, SharedWaitQueue queue) =>
-        new(LeaseVerbs.Leave, key, _keys.WaitQueueOf(key), [queue.Ticket, queue.Channel]);
+        Command(key, new(LeaseVerbs.Leave) { [Arg.Ticket] = queue.Ticket, [Arg.Channel] = queue.Channel });
 
     /// <summary>Removes a key that lasts longer than any lease can.</summary>
     /// <param name="longest">The most time that a lease can have left.</param>
     /// <param name="seen">The only value to remove, or empty for any.</param>
     public LeaseCommand RemoveOverlong(LockKey key, TimeSpan longest, string seen) =>
-        new(LeaseVerbs.RemoveOverlong, key, _keys.Of(key), [Milliseconds(longest), seen]);
+        Command(key, new(LeaseVerbs.RemoveOverlong) { [Arg.Longest] = Milliseconds(longest), [Arg.Seen] = seen });
 
     /// <summary>Reads the state of a lock.</summary>
-    public LeaseCommand Load(LockKey key) => new(LeaseVerbs.Load, key, _keys.Of(key), []);
+    public LeaseCommand Load(LockKey key) => Command(key, new(LeaseVerbs.Load));
 
-    private LeaseCommand Extending(LockKey key, in StoreEffect effect, MissingLeasePolicy ifMissing) => new(
-        LeaseVerbs.Extend,
-        key,
-        _keys.Of(key),
-        [
-            ValueOf(effect.Lease),
-            Milliseconds(effect.Ttl),
-            effect.LastToken.Value,
-            FenceRecord.Of(effect),
-            Retention(effect),
-            (int)ifMissing,
-            effect.MoreTokens,
-            effect.Longest > TimeSpan.Zero ? Milliseconds(effect.Longest) : long.MaxValue,
-            ifMissing == MissingLeasePolicy.PutBack ? ValueOf(effect.LastEnded) : RedisValue.EmptyString,
-            ValueOf(effect.Old),
-            LeftAtMost(effect.OldLeftAtMost),
-        ])
-    {
-        Lease = ifMissing == MissingLeasePolicy.Refuse ? default : effect.Lease,
-        Superseded = effect.Old,
-    };
+    private LeaseCommand Command(
+        LockKey key, VerbArguments arguments, LeaseId lease = default, LeaseId superseded = default) =>
+        new(arguments.Verb, key, KeysOf(arguments.Verb, key), arguments.Complete())
+        {
+            Lease = lease,
+            Superseded = superseded,
+        };
 
-    private static LeaseCommand Placing(
-        LeaseVerb verb, LockKey key, RedisKey[] keys, in StoreEffect effect, RedisValue[] values) =>
-        new LeaseCommand(verb, key, keys, values)
+    private LeaseCommand Extending(
+        LockKey key, in StoreEffect effect, MissingLeasePolicy ifMissing, VerbArguments arguments) =>
+        Command(key, arguments, ifMissing == MissingLeasePolicy.Refuse ? default : effect.Lease, superseded: effect.Old)
+            .WithJournalOf(effect);
+
+    private LeaseCommand Placing(LockKey key, in StoreEffect effect, VerbArguments arguments) =>
+        new LeaseCommand(arguments.Verb, key, KeysOf(arguments.Verb, key), arguments.Complete())
         {
             Lease = effect.Lease,
             Superseded = effect.Old == effect.Lease ? default : effect.Old,
@@ -181,34 +186,48 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
             Longest = effect.Longest,
         }.WithJournalOf(effect);
 
-    private RedisValue[] ValuesOfPlaceNew(LockKey key, in StoreEffect effect) =>
-    [
-        ValueOf(effect.Lease),
-        Milliseconds(effect.Ttl),
-        effect.Token.Value,
-        FenceRecord.Of(effect),
-        Retention(effect),
-        _keys.MarkOf(key),
-    ];
-
-    private RedisValue[] ValuesOfPlace(LockKey key, in StoreEffect effect, ReadOnlySpan<RedisValue> leading = default)
+    private RedisKey[] KeysOf(LeaseVerb verb, LockKey key) => verb.Keys switch
     {
-        // A collection expression that mixes single values with a spread would build a list first.
-        ReadOnlySpan<RedisValue> own =
-        [
-            ValueOf(effect.Lease),
-            Milliseconds(effect.Ttl),
-            effect.Token.Value,
-            effect.LastToken.Value,
-            FenceRecord.Of(effect),
-            Retention(effect),
-            ValueOf(effect.Old),
-            LeftAtMost(effect.OldLeftAtMost),
-            effect.OldEpoch,
-            _keys.MarkOf(key),
-            options.ShortFences ? 1 : 0,
-        ];
-        return [.. leading, .. own];
+        VerbKeys.LockAndFence => _keys.Of(key),
+        VerbKeys.LockAndWaitQueue => _keys.WaitQueueOf(key),
+        _ => _keys.AllOf(key),
+    };
+
+    private VerbArguments ArgumentsOfExtend(LeaseVerb verb, in StoreEffect effect, MissingLeasePolicy ifMissing) =>
+        new(verb)
+        {
+            [Arg.Lease] = ValueOf(effect.Lease),
+            [Arg.Ttl] = Milliseconds(effect.Ttl),
+            [Arg.Last] = effect.LastToken.Value,
+            [Arg.Text] = FenceRecord.Of(effect),
+            [Arg.Retention] = Retention(effect),
+            [Arg.IfMissing] = (int)ifMissing,
+            [Arg.More] = effect.MoreTokens,
+            [Arg.Longest] = effect.Longest > TimeSpan.Zero ? Milliseconds(effect.Longest) : long.MaxValue,
+            [Arg.Old] = ifMissing == MissingLeasePolicy.PutBack ? ValueOf(effect.LastEnded) : RedisValue.EmptyString,
+            [Arg.Former] = ValueOf(effect.Old),
+            [Arg.MostLeft] = LeftAtMost(effect.OldLeftAtMost),
+        };
+
+    private VerbArguments ArgumentsOfNewLease(LeaseVerb verb, LockKey key, in StoreEffect effect) => new(verb)
+    {
+        [Arg.Lease] = ValueOf(effect.Lease),
+        [Arg.Ttl] = Milliseconds(effect.Ttl),
+        [Arg.First] = effect.Token.Value,
+        [Arg.Text] = FenceRecord.Of(effect),
+        [Arg.Retention] = Retention(effect),
+        [Arg.Mark] = _keys.MarkOf(key),
+    };
+
+    private VerbArguments ArgumentsOfPlace(LeaseVerb verb, LockKey key, in StoreEffect effect)
+    {
+        var arguments = ArgumentsOfNewLease(verb, key, effect);
+        arguments[Arg.Last] = effect.LastToken.Value;
+        arguments[Arg.Old] = ValueOf(effect.Old);
+        arguments[Arg.OldLeft] = LeftAtMost(effect.OldLeftAtMost);
+        arguments[Arg.OldEpoch] = effect.OldEpoch;
+        arguments[Arg.Short] = options.ShortFences ? 1 : 0;
+        return arguments;
     }
 
     /// <summary>Formats a lease id as it is stored in Redis; empty for none.</summary>
@@ -235,9 +254,10 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
     private static long Milliseconds(TimeSpan span) => Math.Max(1, (long)Math.Ceiling(span.TotalMilliseconds));
 
     private static long Waited(in StoreEffect effect) =>
-        effect.WaitedFor is { } waited ? (long)waited.TotalMilliseconds : NoWait;
+        effect.WaitedFor is { } waited ? (long)waited.TotalMilliseconds : VerbArguments.NoWait;
 
-    private static long LeftAtMost(TimeSpan span) => span == TimeSpan.MaxValue ? -1 : Milliseconds(span);
+    private static long LeftAtMost(TimeSpan span) =>
+        span == TimeSpan.MaxValue ? VerbArguments.Any : Milliseconds(span);
 
     /// <summary>The TTL of the fencing counter, which outlives its lease.</summary>
     private long Retention(in StoreEffect effect) => Milliseconds(options.FenceRetention + effect.Ttl);

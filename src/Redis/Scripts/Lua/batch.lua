@@ -9,12 +9,14 @@ local dispatch, replies
 for i = 1, #letters do
   local letter = sub(letters, i, i)
   local reply, keys, values = true
-  if letter == 'F' and try_place(KEYS[key], KEYS[key + 1], unpack(ARGV, at, at + 5)) then
-    keys, values = PLACE_NEW_ARITY
-  elseif letter == 'N' and ARGV[at + 1] == '-1' and try_release(ARGV[at], KEYS[key], KEYS[key + 1]) then
-    keys, values = PASS_ON_ARITY
-  elseif letter == 'M' and try_release(ARGV[at], KEYS[key], KEYS[key + 2], KEYS[key + 1], ARGV[at + 1]) then
-    keys, values = RELEASE_ARITY
+  if letter == PLACE_NEW.LETTER and try_place(KEYS[key], KEYS[key + 1], PLACE_NEW.ARGUMENTS(at)) then
+    keys, values = PLACE_NEW.ARITY
+  elseif letter == PASS_ON.LETTER and PASS_ON.most_left(at) == ANY
+      and try_release(PASS_ON.lease(at), KEYS[key], KEYS[key + 1]) then
+    keys, values = PASS_ON.ARITY
+  elseif letter == RELEASE.LETTER
+      and try_release(RELEASE.lease(at), KEYS[key], KEYS[key + 2], KEYS[key + 1], RELEASE.unshared(at)) then
+    keys, values = RELEASE.ARITY
   else
     dispatch = dispatch or load_verbs()
     reply, keys, values = dispatch(letter, key, at)

@@ -26,7 +26,7 @@ end
 
 -- The key of the holder journal of a shared lease, or false for any other value (see journals.lua).
 local function journal_key(lock, value)
-  return #value == 32 and string.sub(value, 21) == '000000000000' and not string.find(value, '%X')
+  return #value == 32 and string.sub(value, SHARED_SUFFIX_AT) == 'SHARED_SUFFIX' and not string.find(value, '%X')
     and '{' .. lock .. '}:holders:' .. string.sub(value, 1, 16)
 end
 
@@ -98,7 +98,7 @@ local function raise(key, text, ttl)
   if left ~= -2 and not (string.find(own, '^%d+$') or string.find(own, '^%d+|%d+|')) then return end
   local completes_own = string.find(own, '^%d+|%d+|$') and #text > #own and string.sub(text, 1, #own) == own
   if counter_of(text) <= counter_of(own) and not completes_own then return end
-  if ttl == '-1' then redis.call('SET', key, text) else redis.call('SET', key, text, 'PX', at_least(ttl, key)) end
+  if ttl == ANY then redis.call('SET', key, text) else redis.call('SET', key, text, 'PX', at_least(ttl, key)) end
 end
 
 -- KEYS: fencing counters and high-water marks. ARGV: the value and the TTL of each.

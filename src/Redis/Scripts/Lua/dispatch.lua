@@ -18,47 +18,53 @@ local function with_journal(verb, first)
 end
 
 -- For each verb that removes or replaces a lease, the offset of the argument with its id.
-local ended_lease_at = {R = 0, N = 0, Z = 0, P = 6, Q = 11}
+local ended_lease_at = {ENDED_LEASE_POSITIONS}
 
 -- Runs the verb of a letter, whose keys and arguments begin at the given indexes. Returns its reply, and the numbers of
 -- its keys and arguments. After the arguments of a letter in lower case come those of a holder journal.
--- The letter Y has three arguments: the letter that it stands for, and those of on_young_master().
+-- YOUNG_MASTER_LETTER has three arguments: the letter that it stands for, and those of on_young_master().
 return function(letter, key, first)
   local verb, keys, values, role, marks_ttl
-  if letter == 'Y' then first, letter, role, marks_ttl = first + 3, unpack(ARGV, first, first + 2) end
+  if letter == YOUNG_MASTER_LETTER then
+    first, letter, role, marks_ttl = first + YOUNG_MASTER_ARGUMENTS, unpack(ARGV, first, first + 2)
+  end
   local upper = string.upper(letter)
   local has_journal = upper ~= letter
   letter = upper
-  if letter == 'F' then verb, keys, values = place_new, PLACE_NEW_ARITY
-  elseif letter == 'N' then
-    local is_shared = string.sub(ARGV[first], 21) == '000000000000'
-    verb, keys, values = is_shared and shared_verbs().pass_on or pass_on, PASS_ON_ARITY
-  elseif letter == 'M' then verb, keys, values = release, RELEASE_ARITY
-  elseif letter == 'P' then verb, keys, values = place, 2, 11
-  elseif letter == 'R' then verb, keys, values = remove, 2, 4
-  elseif letter == 'E' then verb, keys, values = lease_verbs().extend, 2, 11
-  elseif letter == 'O' then verb, keys, values = lease_verbs().remove_overlong, 2, 2
-  elseif letter == 'L' then verb, keys, values = lease_verbs().load, 2, 0
-  elseif letter == 'Q' then verb, keys, values = ARGV[first] == '-1' and queue or shared_verbs().queue, 3, 16
-  elseif letter == 'V' then verb, keys, values = queue_verbs().await, 3, 13
-  elseif letter == 'K' then verb, keys, values = shared_verbs().extend, 3, 18
-  elseif letter == 'W' then verb, keys, values = queue_verbs().recall, 2, 3
-  elseif letter == 'X' then verb, keys, values = queue_verbs().leave, 2, 2
-  elseif letter == 'Z' then verb, keys, values = revoke, 3, 4
-  elseif letter == 'D' then verb, keys, values = demand, 2, 2
-  elseif letter == 'C' then verb, keys, values = repair, 2, 9
+  if letter == PLACE_NEW.LETTER then verb, keys, values = place_new, PLACE_NEW.ARITY
+  elseif letter == PASS_ON.LETTER then
+    local is_shared = string.sub(PASS_ON.lease(first), SHARED_SUFFIX_AT) == 'SHARED_SUFFIX'
+    verb, keys, values = is_shared and shared_verbs().pass_on or pass_on, PASS_ON.ARITY
+  elseif letter == RELEASE.LETTER then verb, keys, values = release, RELEASE.ARITY
+  elseif letter == PLACE.LETTER then verb, keys, values = place, PLACE.ARITY
+  elseif letter == REMOVE.LETTER then verb, keys, values = remove, REMOVE.ARITY
+  elseif letter == EXTEND.LETTER then verb, keys, values = lease_verbs().extend, EXTEND.ARITY
+  elseif letter == REMOVE_OVERLONG.LETTER then verb, keys, values = lease_verbs().remove_overlong, REMOVE_OVERLONG.ARITY
+  elseif letter == LOAD.LETTER then verb, keys, values = lease_verbs().load, LOAD.ARITY
+  elseif letter == QUEUE.LETTER then
+    verb, keys, values = QUEUE.limit(first) == NOT_SHARED and queue or shared_verbs().queue, QUEUE.ARITY
+  elseif letter == AWAIT.LETTER then verb, keys, values = queue_verbs().await, AWAIT.ARITY
+  elseif letter == EXTEND_SHARED.LETTER then verb, keys, values = shared_verbs().extend, EXTEND_SHARED.ARITY
+  elseif letter == RECALL.LETTER then verb, keys, values = queue_verbs().recall, RECALL.ARITY
+  elseif letter == LEAVE.LETTER then verb, keys, values = queue_verbs().leave, LEAVE.ARITY
+  elseif letter == REVOKE.LETTER then verb, keys, values = revoke, REVOKE.ARITY
+  elseif letter == DEMAND.LETTER then verb, keys, values = demand, DEMAND.ARITY
+  elseif letter == REPAIR.LETTER then verb, keys, values = repair, REPAIR.ARITY
   end
   local last = first + values - 1
-  if has_journal then verb, values = with_journal(verb, last + 1), values + 8 end
-  if role then verb, values = on_young_master(verb, role, marks_ttl, first), values + 3 end
+  if has_journal then verb, values = with_journal(verb, last + 1), values + JOURNAL_ARGUMENTS end
+  if role then verb, values = on_young_master(verb, role, marks_ttl, first), values + YOUNG_MASTER_ARGUMENTS end
   local reply = run(verb, key, keys, first, last)
   -- A full Redis refuses a SET only if it is a script's first write. A held lock must still be renewed and released,
   -- so those verbs run again after a write that changes nothing.
-  if reply ~= true and #reply == 1 and string.find(reply[1], 'OOM') and string.find('EKNMZX', letter) then
+  if reply ~= true and #reply == 1 and string.find(reply[1], 'OOM')
+      and string.find(LETTERS_THAT_RUN_WHEN_FULL, letter) then
     local left = redis.call('PTTL', KEYS[key])
     if left > 0 and redis.pcall('PEXPIRE', KEYS[key], left) == 1 then reply = run(verb, key, keys, first, last) end
   end
   local ended = ended_lease_at[letter] and ARGV[first + ended_lease_at[letter]]
-  if ended and string.sub(ended, 21) == '000000000000' then journal_verbs().drop(KEYS[key], ended) end
+  if ended and string.sub(ended, SHARED_SUFFIX_AT) == 'SHARED_SUFFIX' then
+    journal_verbs().drop(KEYS[key], ended)
+  end
   return reply, keys, values
 end

@@ -17,7 +17,7 @@ function journal_verbs()
   local function shares_of(lock)
     local held, shares, latest = redis.pcall('GET', lock), {}, 0
     if type(held) ~= 'string' then return shares end
-    for id, expiry in string.gmatch(held, '(%x+000000000000) ?(%d*)') do
+    for id, expiry in string.gmatch(held, '(%x+SHARED_SUFFIX) ?(%d*)') do
       if #id == 32 then
         shares[id] = tonumber(expiry) or 0
         latest = math.max(latest, shares[id])
@@ -93,7 +93,7 @@ function journal_verbs()
 
   -- Deletes the journal of a lease, unless the lock still has that lease under any id.
   function verbs.drop(lock, lease)
-    if not string.find(tostring(redis.pcall('GET', lock)), string.sub(lease, 1, 16) .. '%x%x%x%x000000000000') then
+    if not string.find(tostring(redis.pcall('GET', lock)), string.sub(lease, 1, 16) .. '%x%x%x%xSHARED_SUFFIX') then
       redis.pcall('DEL', key_of(lock, lease))
     end
   end

@@ -10,6 +10,6 @@ local function release(lock, fence, wait_queue, lease, unshared, channel)
   if counter > 0 and is_claimed(known, unshared) and redis.pcall('GET', lock) == lease then
     redis.call('SET', fence, string.format('%.0f', counter + 1), 'PX', math.max(1, redis.call('PTTL', fence)))
   end
-  if channel == '' then return remove(lock, nil, lease, '-1', '-1', '0') end
-  return pass_on(lock, wait_queue, lease, '-1', channel)
+  if channel == '' then return remove(lock, nil, lease, ANY, ANY, ANY_EPOCH) end
+  return pass_on(lock, wait_queue, lease, ANY, channel)
 end

@@ -116,7 +116,7 @@ local function lease_verbs()
     local held = redis.pcall('GET', lock)
     if is_third_party(held) then held = '?' end
     local state = {held or '', redis.call('PTTL', lock), redis.call('GET', fence) or ''}
-    if held and string.find(held, '000000000000') then
+    if held and string.find(held, 'SHARED_SUFFIX') then
       state[4], state[5] = shared_verbs().may_have_ended(lock) and 1 or 0, journal_verbs().read(lock)
     end
     return state

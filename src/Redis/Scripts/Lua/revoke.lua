@@ -9,15 +9,15 @@ local function revoke(lock, fence, wait_queue, lease, first, retention, channel)
   local known, counter = read_fence(fence)
   local held, reply = redis.pcall('GET', lock)
   local is_described = lease_verbs().first_token(known) == tonumber(first)
-  local is_shared = string.sub(lease, 21) == '000000000000'
+  local is_shared = string.sub(lease, SHARED_SUFFIX_AT) == 'SHARED_SUFFIX'
   if channel == '' then
-    reply = remove(lock, nil, lease, '-1', '-1', '0')
+    reply = remove(lock, nil, lease, ANY, ANY, ANY_EPOCH)
   elseif not is_shared then
-    reply = pass_on(lock, wait_queue, lease, '-1', channel)
+    reply = pass_on(lock, wait_queue, lease, ANY, channel)
   else
     -- The shared leases may be different ones by now.
-    local any = is_described and type(held) == 'string' and string.match(held, '%x+000000000000')
-    reply = shared_verbs().pass_on(lock, wait_queue, any or lease, 'all', channel)
+    local any = is_described and type(held) == 'string' and string.match(held, '%x+SHARED_SUFFIX')
+    reply = shared_verbs().pass_on(lock, wait_queue, any or lease, ALL_LEASES, channel)
   end
   if reply == true or reply[1] == OTHERS_WAIT or is_described or (not held and counter <= tonumber(first)) then
     counter = math.max(counter, tonumber(first)) + 1

@@ -18,7 +18,7 @@ function shared_verbs()
   local verbs, queues, first_token = {}, queue_verbs(), lease_verbs().first_token
   shared_module = verbs
 
-  local function is_shared_id(id) return is_hex(id, 32) and string.sub(id, 21) == '000000000000' end
+  local function is_shared_id(id) return is_hex(id, 32) and string.sub(id, SHARED_SUFFIX_AT) == 'SHARED_SUFFIX' end
 
   -- Whether the result of a GET has one of the forms of a shared lock.
   local function is_shared_value(held)
@@ -156,7 +156,7 @@ function shared_verbs()
 
   -- Whether a lock has leases of the same kind as a request, which may leave room for it.
   local function might_join(lock, limit, permits)
-    local id = string.match(tostring(redis.pcall('GET', lock)), '%x+000000000000')
+    local id = string.match(tostring(redis.pcall('GET', lock)), '%x+SHARED_SUFFIX')
     return id and #id == 32 and is_of_readers(id) == (limit == 0) and (limit == 0 or permits < limit)
   end
 
@@ -175,12 +175,12 @@ function shared_verbs()
     local shares = limit > 0 or is_of_readers(lease)
     local own = find(all, old)
     -- An upgrade is refused while there are other readers, and keeps its read lease.
-    if own and all[2] and old_left ~= '-1' then
+    if own and all[2] and old_left ~= ANY then
       return {HELD_BY_OTHER, redis.call('PTTL', lock), 0}
     elseif own and all[2] then
       table.remove(all, own)
       write(lock, all, now, stored_limit)
-      old, old_left, old_epoch = '', '-1', '0'
+      old, old_left, old_epoch = '', ANY, ANY_EPOCH
     elseif own then
       -- Only its own lease is there. Store it as a plain id, which place() can replace.
       redis.call('SET', lock, old, 'PX', math.max(1, redis.call('PTTL', lock)))
@@ -309,19 +309,19 @@ function shared_verbs()
   end
 
   -- Removes a shared lease. The lock passes to the wait queue only with the last one.
-  -- most_left: as in remove(), or 'all' to remove the other leases too.
+  -- most_left: as in remove(), or ALL_LEASES to remove the other leases too.
   function verbs.pass_on(lock, wait_queue, lease, most_left, channel)
     local held, now, all, stored_limit = redis.pcall('GET', lock)
     if held ~= lease then now, all, stored_limit = read_shares(lock) end
     local own = find(all, lease)
-    if not own or not all[2] or most_left == 'all' then
+    if not own or not all[2] or most_left == ALL_LEASES then
       -- read_shares() has stored a last reader as its id.
       local value = own and (all[2] or stored_limit > 0) and held or lease
-      local reply = pass_on(lock, wait_queue, value, most_left == 'all' and '-1' or most_left, channel)
+      local reply = pass_on(lock, wait_queue, value, most_left == ALL_LEASES and ANY or most_left, channel)
       if (reply == true or reply[1] == OTHERS_WAIT) and noted_master(lock) then redis.pcall('DEL', master_key(lock)) end
       return reply
     end
-    if most_left ~= '-1' and all[own][2] - now > tonumber(most_left) then
+    if most_left ~= ANY and all[own][2] - now > tonumber(most_left) then
       return {HELD_BY_OTHER, all[own][2] - now, 0}
     end
     table.remove(all, own)

@@ -31,7 +31,7 @@ end
 -- The usual outcome of pass_on(), and with a fence that of release().
 local function try_release(lease, lock, wait_queue, fence, unshared)
   -- A shared lease also has the keys of shared-leases.lua and journals.lua.
-  local master = not fence and sub(lease, 21) == '000000000000' and '{' .. lock .. '}:master'
+  local master = not fence and sub(lease, SHARED_SUFFIX_AT) == 'SHARED_SUFFIX' and '{' .. lock .. '}:master'
   local values = (fence or master) and try('MGET', lock, wait_queue, fence or master) or try('MGET', lock, wait_queue)
   if values[1] ~= lease or values[2] then return false end
   if fence then

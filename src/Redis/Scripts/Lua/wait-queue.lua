@@ -72,14 +72,14 @@ local function queue_verbs()
 
   -- Writes a lease if the lock is reserved for this process, or no other process has waited longer. Otherwise it enters
   -- the queue, and reserves a free lock for the first entry. Guarantees: it writes a lease only through place().
-  -- waited: how long the request has waited in milliseconds, or -1 for a try-acquire, which comes after all waiters and
+  -- waited: how long the request has waited in milliseconds, or NO_WAIT for a try-acquire, which comes last and
   --   never enters the queue.
   function verbs.queue(
       lock, fence, wait_queue, ticket, waited, channel, lease, ttl, first, last, text, retention, old, old_left,
       old_epoch, ...)
     local held, now = redis.pcall('GET', lock), now_ms()
     local is_reserved = held == 'turn:' .. ticket
-    if is_reserved then old, old_left, old_epoch = held, '-1', '0' end
+    if is_reserved then old, old_left, old_epoch = held, ANY, ANY_EPOCH end
     if not now then
       return place(lock, fence, lease, ttl, first, last, text, retention, old, old_left, old_epoch, ...)
     end
@@ -88,15 +88,15 @@ local function queue_verbs()
     if is_reserved or held == lease or not others[1] or since <= others[1][1] then
       local reply = place(lock, fence, lease, ttl, first, last, text, retention, old, old_left, old_epoch, ...)
       if reply == true and known then write(wait_queue, others) end
-      if reply ~= true and reply[1] == HELD_BY_OTHER and waited ~= '-1' then
+      if reply ~= true and reply[1] == HELD_BY_OTHER and waited ~= NO_WAIT then
         enter(others, now, since, ticket)
         write(wait_queue, others)
       end
       return reply
     end
-    if waited ~= '-1' then enter(others, now, since, ticket) end
+    if waited ~= NO_WAIT then enter(others, now, since, ticket) end
     local is_mine = held == old and not is_third_party(held)
-      and (old_left == '-1' or redis.call('PTTL', lock) <= tonumber(old_left))
+      and (old_left == ANY or redis.call('PTTL', lock) <= tonumber(old_left))
       and not is_claimed(redis.call('GET', fence), old_epoch)
     if held and not is_mine then
       write(wait_queue, others)
@@ -124,8 +124,8 @@ local function queue_verbs()
   function verbs.pass_on(lock, wait_queue, lease, most_left, channel)
     local now = now_ms()
     if not now or redis.pcall('GET', lock) ~= lease
-        or (most_left ~= '-1' and redis.call('PTTL', lock) > tonumber(most_left)) then
-      return remove(lock, nil, lease, most_left, '-1', '0')
+        or (most_left ~= ANY and redis.call('PTTL', lock) > tonumber(most_left)) then
+      return remove(lock, nil, lease, most_left, ANY, ANY_EPOCH)
     end
     local all = live_entries(wait_queue, now, '')
     reserve_for_next(lock, wait_queue, all, now, channel)
@@ -166,6 +166,6 @@ end
 
 -- The entry point for a release, with the same shortcut.
 local function pass_on(lock, wait_queue, lease, most_left, channel)
-  if not redis.pcall('GET', wait_queue) then return remove(lock, nil, lease, most_left, '-1', '0') end
+  if not redis.pcall('GET', wait_queue) then return remove(lock, nil, lease, most_left, ANY, ANY_EPOCH) end
   return queue_verbs().pass_on(lock, wait_queue, lease, most_left, channel)
 end
