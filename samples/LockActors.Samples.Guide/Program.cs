@@ -17,3 +17,4 @@ await Taking.RunAsync(locks);
 await Taking.SeveralAsync(locks);
 await Taking.LeadAsync(locks);
 Console.WriteLine($"A late writer was kept out: {await Fencing.ShowAsync(locks)}");
+Console.WriteLine($"A stale context was refused: {await FencedContexts.ShowAsync(locks)}");

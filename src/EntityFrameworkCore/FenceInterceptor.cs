@@ -15,7 +15,7 @@ namespace LockActors.EntityFrameworkCore;
 internal sealed class FenceInterceptor(FenceTable table)
     : DbTransactionInterceptor, ISaveChangesInterceptor, IDbCommandInterceptor
 {
-    private readonly ConditionalWeakTable<DbContext, DbContextFenceTracker> _contexts = [];
+    private readonly ConditionalWeakTable<DbContext, IContextFences> _contexts = [];
 
     public FenceTable Table => table;
 
@@ -35,7 +35,23 @@ internal sealed class FenceInterceptor(FenceTable table)
             _contexts.AddOrUpdate(context, fences);
         }
 
-        return fences;
+        return fences as DbContextFenceTracker ?? throw new InvalidOperationException(
+            $"This {context.GetType().Name} belongs to the locks that it was created for. Pass all handles to "
+            + "CreateFencedAsync, or create another context.");
+    }
+
+    /// <summary>Gives a context its fences, and throws if it has been used without them.</summary>
+    public void AddToNewContext(DbContext context, IContextFences fences)
+    {
+        if (Find(context) is not null || context.Database.CurrentTransaction is not null
+            || context.ChangeTracker.Entries().Any())
+        {
+            throw new InvalidOperationException(
+                $"The factory returned a {context.GetType().Name} that already has entities, a transaction or a lock. "
+                + "CreateFencedAsync needs a new context.");
+        }
+
+        _contexts.AddOrUpdate(context, fences);
     }
 
     /// <summary>Throws inside an ambient transaction: the context starts no transaction of its own there, so the tokens
@@ -56,7 +72,7 @@ internal sealed class FenceInterceptor(FenceTable table)
         if (eventData.Context is { } context && Find(context) is { } fences)
         {
             RequireTransaction(context);
-            var hasRetired = SyncCall.Run(fences.BeginSaveAsync(new(context, isAsync: false)));
+            var hasRetired = SyncCall.Run(fences.BeginSaveAsync(isAsync: false, CancellationToken.None));
             if (hasRetired && context.Database.CurrentTransaction is { } open)
             {
                 Raise(context, open.GetDbTransaction());
@@ -72,8 +88,7 @@ internal sealed class FenceInterceptor(FenceTable table)
         if (eventData.Context is { } context && Find(context) is { } fences)
         {
             RequireTransaction(context);
-            var hasRetired = await fences.BeginSaveAsync(new(context, isAsync: true, cancellationToken))
-                .ConfigureAwait(false);
+            var hasRetired = await fences.BeginSaveAsync(isAsync: true, cancellationToken).ConfigureAwait(false);
             if (hasRetired && context.Database.CurrentTransaction is { } open)
             {
                 await RaiseAsync(context, open.GetDbTransaction(), cancellationToken).ConfigureAwait(false);
@@ -145,14 +160,14 @@ internal sealed class FenceInterceptor(FenceTable table)
     public InterceptionResult<DbCommand> CommandCreating(
         CommandCorrelatedEventData eventData, InterceptionResult<DbCommand> result)
     {
-        Find(eventData.Context)?.ThrowIfRefused();
+        Find(eventData.Context)?.CheckCommand(eventData.CommandSource);
         return result;
     }
 
     public override InterceptionResult TransactionCommitting(
         DbTransaction transaction, TransactionEventData eventData, InterceptionResult result)
     {
-        Find(eventData.Context)?.ThrowIfRefused();
+        Find(eventData.Context)?.CheckCommit();
         return result;
     }
 
@@ -170,14 +185,14 @@ internal sealed class FenceInterceptor(FenceTable table)
             {
                 table.Raise(transaction, key, token);
             }
-            catch (LockLostException) when (isBeginning && Find(context)!.TryPostponeRefusal(key))
+            catch (LockLostException)
             {
-                // The other tokens must still be checked.
+                Find(context)!.OnStaleToken(key, isBeginning);
             }
         }
     }
 
-    private async Task RaiseAsync(
+    public async Task RaiseAsync(
         DbContext? context, DbTransaction transaction, CancellationToken cancellationToken, bool isBeginning = false)
     {
         foreach (var (key, token) in Find(context)?.Due ?? [])
@@ -186,9 +201,9 @@ internal sealed class FenceInterceptor(FenceTable table)
             {
                 await table.RaiseAsync(transaction, key, token, cancellationToken).ConfigureAwait(false);
             }
-            catch (LockLostException) when (isBeginning && Find(context)!.TryPostponeRefusal(key))
+            catch (LockLostException)
             {
-                // The other tokens must still be checked.
+                Find(context)!.OnStaleToken(key, isBeginning);
             }
         }
     }
@@ -200,7 +215,7 @@ internal sealed class FenceInterceptor(FenceTable table)
     }
 
     /// <summary>Compares the context id, because a pooled context is reused for several units of work.</summary>
-    private DbContextFenceTracker? Find(DbContext? context) =>
+    private IContextFences? Find(DbContext? context) =>
         context is not null && _contexts.TryGetValue(context, out var fences) && fences.Id == context.ContextId
             ? fences
             : null;

@@ -42,14 +42,16 @@ public static class LockFenceDbContextExtensions
     /// are fenced only inside such a transaction. If you call it for several locks, all are checked. Once a lock is
     /// released and the context has moved on, its token applies only to the entities that were read or changed under
     /// it. If the context takes that lock again after another holder, this method reloads them, and their unsaved
-    /// changes are refused.</remarks>
+    /// changes are refused. Such reuse is checked on a best-effort basis, so prefer a new context for each lock, from
+    /// <c>CreateFencedAsync</c>.</remarks>
     /// <param name="context">A context configured with <see cref="LockFenceOptionsExtensions.UseLockFences"/>.</param>
     /// <param name="handle">The lock handle.</param>
     /// <param name="cancellationToken">Cancels the wait for the database.</param>
     /// <exception cref="LockLostException">A later holder has already stored a higher token.</exception>
     /// <exception cref="InvalidOperationException">The context lacks
-    /// <see cref="LockFenceOptionsExtensions.UseLockFences"/>, the lock is a semaphore, or the call is inside a
-    /// <c>TransactionScope</c>, where <c>SaveChanges</c> is not allowed either.</exception>
+    /// <see cref="LockFenceOptionsExtensions.UseLockFences"/> or is from <c>CreateFencedAsync</c>, the lock is a
+    /// semaphore, or the call is inside a <c>TransactionScope</c>, where <c>SaveChanges</c> is not allowed
+    /// either.</exception>
     public static async Task FenceAsync(
         this DbContext context, ILockHandle handle, CancellationToken cancellationToken = default)
     {
@@ -64,9 +66,7 @@ public static class LockFenceDbContextExtensions
         var hadOtherHolder = false;
         var raised = context.Database.CurrentTransaction is { } current
             ? RaiseAsync(current.GetDbTransaction(), [(fence.Key, fence.Token)])
-            : context.Database.CreateExecutionStrategy().ExecuteAsync(
-                _ => InOwnTransactionAsync(context, own => RaiseAsync(own, fences.Due), cancellationToken),
-                cancellationToken);
+            : ConnectionTransaction.RunAsync(context, own => RaiseAsync(own, fences.Due), cancellationToken);
         await raised.ConfigureAwait(false);
         if (refresher is not null && previous is not null)
         {
@@ -87,29 +87,6 @@ public static class LockFenceDbContextExtensions
 
                 await interceptor.Table.RaiseAsync(transaction, key, token, cancellationToken).ConfigureAwait(false);
             }
-        }
-    }
-
-    /// <summary>Uses the connection's own transaction, because a context leaves its connection open when an interceptor
-    /// rejects one of its transactions.</summary>
-    private static async Task InOwnTransactionAsync(
-        DbContext context, Func<DbTransaction, Task> work, CancellationToken cancellationToken)
-    {
-        var database = context.Database;
-        await database.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
-        try
-        {
-            var transaction = await database.GetDbConnection()
-                .BeginTransactionAsync(cancellationToken).ConfigureAwait(false);
-            await using (transaction.ConfigureAwait(false))
-            {
-                await work(transaction).ConfigureAwait(false);
-                await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
-            }
-        }
-        finally
-        {
-            await database.CloseConnectionAsync().ConfigureAwait(false);
         }
     }
 }

@@ -13,6 +13,8 @@ internal sealed class Billing(DbContextOptions<Billing> options) : DbContext(opt
 
     public DbSet<Progress> Batches => Set<Progress>();
 
+    public DbSet<CardPayment> Payments => Set<CardPayment>();
+
     public Task<Invoice> ReadAsync(int id) =>
         Invoices.Include(static one => one.Lines).SingleAsync(one => one.Id == id);
 
@@ -31,6 +33,8 @@ internal sealed class Billing(DbContextOptions<Billing> options) : DbContext(opt
         profile.OwnsOne(static one => one.Document).ToJson().OwnsMany(static one => one.Items);
         profile.OwnsMany(static one => one.OwnedList).HasKey("Id");
         profile.HasMany(static one => one.Invoices).WithMany();
+
+        modelBuilder.Entity<Payment>().UseTptMappingStrategy().Property(static one => one.Version).IsConcurrencyToken();
 
         var progress = modelBuilder.Entity<Progress>();
         progress.HasKey(static one => new { one.Name, one.Day });
@@ -83,6 +87,18 @@ internal sealed class Billing(DbContextOptions<Billing> options) : DbContext(opt
         public List<Invoice> Invoices { get; } = [];
     }
 
+    internal class Payment
+    {
+        public int Id { get; set; }
+
+        public int Version { get; set; }
+    }
+
+    internal sealed class CardPayment : Payment
+    {
+        public long Fee { get; set; }
+    }
+
     internal record struct Tally(int Count);
 
     internal sealed class Address
@@ -92,6 +108,10 @@ internal sealed class Billing(DbContextOptions<Billing> options) : DbContext(opt
 
     internal sealed class Document
     {
+        public int Pages { get; set; }
+
+        public int Words { get; set; }
+
         public List<Ledger.Counter> Items { get; set; } = [];
     }
 

@@ -7,7 +7,8 @@ using Microsoft.Extensions.Logging;
 
 namespace LockActors.Fencing.Tests;
 
-/// <summary>Two invoices, each with lines of 10 and 90 and a lock of its own, and an empty profile.</summary>
+/// <summary>Two invoices, each with lines of 10 and 90 and a lock of its own, an empty profile and a payment.
+/// </summary>
 internal sealed class BillingSystem : IDisposable
 {
     private static readonly AcquireOptions Manual = new() { Renewal = Renewal.Manual };
@@ -39,22 +40,24 @@ internal sealed class BillingSystem : IDisposable
         await Database.ExecuteAsync(
             connection,
             $"""{create} DELETE FROM lock_fences; DELETE FROM "Profiles"; DELETE FROM "Batches";"""
-            + """DELETE FROM "Invoices";""");
-        billing.AddRange(NewInvoice(1), NewInvoice(2), new Billing.Profile());
+            + """DELETE FROM "Invoices"; DELETE FROM "Payment";""");
+        billing.AddRange(NewInvoice(1), NewInvoice(2), new Billing.Profile(), new Billing.CardPayment());
         await billing.SaveChangesAsync();
 
         static Billing.Invoice NewInvoice(int id) =>
             new() { Id = id, Lines = { new() { Amount = 10 }, new() { Amount = 90 } } };
     }
 
-    public Billing Open()
+    public Billing Open() => new(Options().Options);
+
+    public DbContextOptionsBuilder<Billing> Options()
     {
         var options = new DbContextOptionsBuilder<Billing>()
             .UseLoggerFactory(Log)
             .ConfigureWarnings(static events => events.Log((RelationalEventId.CommandExecuted, LogLevel.Debug)))
             .LogTo(static (id, _) => id == RelationalEventId.CommandExecuted, _ => Commands++);
         _database.Configure(options.UseLockFences());
-        return new(options.Options);
+        return options;
     }
 
     public ValueTask<ILockHandle> LockAsync(int id) => _locks.AcquireAsync($"invoices/{id}", Manual);

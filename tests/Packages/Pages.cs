@@ -41,7 +41,8 @@ internal static class Pages
             "Client",
             [.. BlocksOf(ClientPages).Where(static block => !IsOrleansClient(block)), .. Source.ReadmeFragments()],
             "ILockClient locks, IServiceCollection services, IConfiguration configuration, DbConnection connection, "
-                + "Shop shop, string postgres, IHostApplicationBuilder builder, string redis, IGrainFactory grains",
+                + "IDbContextFactory<Shop> factory, string postgres, IHostApplicationBuilder builder, string redis, "
+                + "IGrainFactory grains",
             [
                 "System.Data.Common", "LockActors.Client.Http", "LockActors.Contracts", "LockActors.Fencing",
                 "LockActors.Redis", "Microsoft.EntityFrameworkCore", "StackExchange.Redis",

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
+using Microsoft.EntityFrameworkCore.Diagnostics;
 
 namespace LockActors.EntityFrameworkCore;
 
@@ -8,7 +9,7 @@ namespace LockActors.EntityFrameworkCore;
 /// docs/develop/FENCING-DETAILS.md.</summary>
 /// <remarks>An acquisition is active, and checked in every transaction, until it is released and the context has moved
 /// on to other work. It is then retired, and applies only to the entities that were read or changed under it.</remarks>
-internal sealed class DbContextFenceTracker
+internal sealed class DbContextFenceTracker : IContextFences
 {
     private readonly Dictionary<LockKey, FencedAcquisition> _active = [];
     private readonly ConditionalWeakTable<object, EntityHistory> _histories = [];
@@ -37,7 +38,6 @@ internal sealed class DbContextFenceTracker
 
     public IReadOnlyDictionary<LockKey, FencedAcquisition> Active => _active;
 
-    /// <summary>The tokens to check now, sorted by key so that two transactions cannot deadlock.</summary>
     public IEnumerable<(LockKey Key, FencingToken Token)> Due =>
         _active.Values.Select(static fence => (fence.Key, fence.Token)).Union(_save?.RetiredTokens ?? []).Order();
 
@@ -45,18 +45,22 @@ internal sealed class DbContextFenceTracker
 
     /// <summary>Lets a transaction begin although a released lock is stale, because its first step may be to fence the
     /// next lock. <see cref="ThrowIfRefused"/> stops any other step.</summary>
-    public bool TryPostponeRefusal(LockKey key)
+    public void OnStaleToken(LockKey key, bool isBeginning)
     {
-        if (_save is { Entries.Count: > 0 } || _active.GetValueOrDefault(key) is not { IsReleased: true } fence)
+        if (!isBeginning || _save is { Entries.Count: > 0 }
+            || _active.GetValueOrDefault(key) is not { IsReleased: true } fence)
         {
-            return false;
+            throw new LockLostException(key, EndReason.None);
         }
 
         fence.IsRefused = true;
-        return true;
     }
 
-    public void ThrowIfRefused()
+    public void CheckCommand(CommandSource source) => ThrowIfRefused();
+
+    public void CheckCommit() => ThrowIfRefused();
+
+    private void ThrowIfRefused()
     {
         if (Context.Database.CurrentTransaction is not null
             && _active.Values.FirstOrDefault(static fence => fence.IsRefused) is { } refused)
@@ -90,7 +94,7 @@ internal sealed class DbContextFenceTracker
 
     /// <summary>Finds the retired acquisitions that a save must check, or refuses the save.</summary>
     /// <returns>Whether there are any, which an open transaction has then not checked.</returns>
-    public async ValueTask<bool> BeginSaveAsync(RowQueries queries)
+    public async ValueTask<bool> BeginSaveAsync(bool isAsync, CancellationToken cancellationToken)
     {
         _save = null;
         var saving = Context.ChangeTracker.Entries().Where(static one => one.State != EntityState.Unchanged).ToList();
@@ -102,7 +106,7 @@ internal sealed class DbContextFenceTracker
         ThrowIfRefused();
         Deleted.ThrowIfChanged();
         var save = new FencedSave(this, saving);
-        await save.CheckAsync(queries).ConfigureAwait(false);
+        await save.CheckAsync(new(Context, isAsync, cancellationToken)).ConfigureAwait(false);
         _save = save;
         return save.RetiredTokens.Count > 0;
 

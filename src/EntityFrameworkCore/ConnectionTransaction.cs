@@ -1,0 +1,35 @@
+using System.Data.Common;
+using Microsoft.EntityFrameworkCore;
+
+namespace LockActors.EntityFrameworkCore;
+
+/// <summary>Runs work in a transaction of a context's connection, under its execution strategy. A transaction of the
+/// context itself would leave the connection open when an interceptor rejects it.</summary>
+internal static class ConnectionTransaction
+{
+    public static Task RunAsync(
+        DbContext context, Func<DbTransaction, Task> work, CancellationToken cancellationToken) =>
+        context.Database.CreateExecutionStrategy()
+            .ExecuteAsync(_ => RunOnceAsync(context, work, cancellationToken), cancellationToken);
+
+    private static async Task RunOnceAsync(
+        DbContext context, Func<DbTransaction, Task> work, CancellationToken cancellationToken)
+    {
+        var database = context.Database;
+        await database.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            var transaction = await database.GetDbConnection()
+                .BeginTransactionAsync(cancellationToken).ConfigureAwait(false);
+            await using (transaction.ConfigureAwait(false))
+            {
+                await work(transaction).ConfigureAwait(false);
+                await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            await database.CloseConnectionAsync().ConfigureAwait(false);
+        }
+    }
+}

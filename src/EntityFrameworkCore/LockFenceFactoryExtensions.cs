@@ -1,0 +1,85 @@
+using System.Data.Common;
+using LockActors;
+using LockActors.Client;
+using LockActors.EntityFrameworkCore;
+
+namespace Microsoft.EntityFrameworkCore;
+
+/// <summary>Creates contexts that belong to a lock, and whose writes are rejected once the lock has a later holder.
+/// </summary>
+public static class LockFenceFactoryExtensions
+{
+    /// <summary>Creates a context whose every write checks a lock's fencing token, until you dispose of the context.
+    /// Earlier holders can no longer write. The context takes no other lock.</summary>
+    /// <remarks><c>SaveChanges</c>, and each transaction that the context begins or is given, throws
+    /// <see cref="LockLostException"/> if a later holder has stored its token. <c>ExecuteUpdate</c>,
+    /// <c>ExecuteDelete</c> and raw SQL throw <see cref="InvalidOperationException"/> outside such a transaction.
+    /// </remarks>
+    /// <typeparam name="TContext">The type of the context.</typeparam>
+    /// <param name="factory">A factory, pooled or not, whose options have
+    /// <see cref="LockFenceOptionsExtensions.UseLockFences"/>.</param>
+    /// <param name="handle">The lock handle. Disposing of the context does not release it.</param>
+    /// <param name="cancellationToken">Cancels the wait for the database.</param>
+    /// <exception cref="LockLostException">A later holder has already stored a higher token.</exception>
+    /// <exception cref="InvalidOperationException">The context is not new or lacks
+    /// <see cref="LockFenceOptionsExtensions.UseLockFences"/>, a lock is a semaphore, or the call is inside a
+    /// <c>TransactionScope</c>.</exception>
+    public static Task<TContext> CreateFencedAsync<TContext>(
+        this IDbContextFactory<TContext> factory, ILockHandle handle, CancellationToken cancellationToken = default)
+        where TContext : DbContext
+    {
+        ArgumentNullException.ThrowIfNull(handle);
+        return factory.CreateFencedAsync([handle], cancellationToken);
+    }
+
+    /// <summary>Creates a context whose every write checks the fencing tokens of several locks, until you dispose of
+    /// the context. Earlier holders can no longer write. The context takes no other lock.</summary>
+    /// <inheritdoc cref="CreateFencedAsync{TContext}(IDbContextFactory{TContext}, ILockHandle, CancellationToken)"/>
+    /// <param name="factory">A factory, pooled or not, whose options have
+    /// <see cref="LockFenceOptionsExtensions.UseLockFences"/>.</param>
+    /// <param name="handles">The lock handles, in any order.</param>
+    /// <param name="cancellationToken">Cancels the wait for the database.</param>
+    /// <exception cref="ArgumentException">There is no handle, or two handles of one lock have different tokens.
+    /// </exception>
+    public static async Task<TContext> CreateFencedAsync<TContext>(
+        this IDbContextFactory<TContext> factory,
+        IEnumerable<ILockHandle> handles,
+        CancellationToken cancellationToken = default)
+        where TContext : DbContext
+    {
+        ArgumentNullException.ThrowIfNull(factory);
+        var tokens = SortedTokensOf(handles);
+        var context = await factory.CreateDbContextAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            var interceptor = FenceInterceptor.Of(context);
+            FenceInterceptor.RefuseAmbientTransaction(context);
+            interceptor.AddToNewContext(context, new LifetimeFences(context, tokens));
+            await ConnectionTransaction.RunAsync(context, RaiseAsync, cancellationToken).ConfigureAwait(false);
+            return context;
+
+            Task RaiseAsync(DbTransaction own) => interceptor.RaiseAsync(context, own, cancellationToken);
+        }
+        catch
+        {
+            await context.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    private static (LockKey Key, FencingToken Token)[] SortedTokensOf(IEnumerable<ILockHandle> handles)
+    {
+        ArgumentNullException.ThrowIfNull(handles);
+        var tokens = handles
+            .Select(handle => handle ?? throw new ArgumentException("A lock handle is null.", nameof(handles)))
+            .Select(static handle => (handle.Key, handle.TokenThatFences()))
+            .Distinct().Order().ToArray();
+        if (tokens.GroupBy(static one => one.Key).FirstOrDefault(static same => same.Count() > 1) is { } repeated)
+        {
+            throw new ArgumentException(
+                $"The handles of '{repeated.Key}' have different tokens. Pass only the latest.", nameof(handles));
+        }
+
+        return tokens.Length > 0 ? tokens : throw new ArgumentException("Pass at least one handle.", nameof(handles));
+    }
+}
