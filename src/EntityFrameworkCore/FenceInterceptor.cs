@@ -98,6 +98,16 @@ internal sealed class FenceInterceptor(FenceTable table)
         return result;
     }
 
+    // Throwing here keeps another interceptor from suppressing the conflict.
+    public InterceptionResult ThrowingConcurrencyException(
+        ConcurrencyExceptionEventData eventData, InterceptionResult result) =>
+        Find(eventData.Context) is { NeedsConflictToFail: true } ? throw eventData.Exception : result;
+
+    public ValueTask<InterceptionResult> ThrowingConcurrencyExceptionAsync(
+        ConcurrencyExceptionEventData eventData,
+        InterceptionResult result,
+        CancellationToken cancellationToken = default) => new(ThrowingConcurrencyException(eventData, result));
+
     public override DbTransaction TransactionStarted(
         DbConnection connection, TransactionEndEventData eventData, DbTransaction result)
     {

@@ -12,6 +12,9 @@ internal interface IContextFences
     /// <summary>The tokens to check now, sorted by key so that two transactions cannot deadlock.</summary>
     IEnumerable<(LockKey Key, FencingToken Token)> Due { get; }
 
+    /// <summary>Whether only a concurrency conflict keeps the current save from writing a stale change.</summary>
+    bool NeedsConflictToFail { get; }
+
     /// <summary>Prepares or refuses a save.</summary>
     /// <returns>Whether it has made tokens due that an open transaction has not checked.</returns>
     ValueTask<bool> BeginSaveAsync(bool isAsync, CancellationToken cancellationToken);

@@ -12,6 +12,8 @@ internal sealed class LifetimeFences(DbContext context, (LockKey Key, FencingTok
 
     public IEnumerable<(LockKey Key, FencingToken Token)> Due => sortedTokens;
 
+    public bool NeedsConflictToFail => false;
+
     public ValueTask<bool> BeginSaveAsync(bool isAsync, CancellationToken cancellationToken) => new(false);
 
     public void OnStaleToken(LockKey key, bool isBeginning) => throw new LockLostException(key, EndReason.None);

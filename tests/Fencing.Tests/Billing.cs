@@ -26,6 +26,7 @@ internal sealed class Billing(DbContextOptions<Billing> options) : DbContext(opt
         profile.Property(static one => one.Version).IsConcurrencyToken();
         profile.ComplexProperty(static one => one.Optional);
         profile.ComplexProperty(static one => one.Visits);
+        profile.ComplexProperty(static one => one.Preferences).ToJson();
         profile.ComplexCollection(static one => one.ComplexList).ToJson();
         profile.OwnsOne(static one => one.Owned);
         profile.OwnsOne(static one => one.Address);
@@ -70,6 +71,8 @@ internal sealed class Billing(DbContextOptions<Billing> options) : DbContext(opt
 
         public Ledger.Amount? Optional { get; set; }
 
+        public Preferences Preferences { get; set; } = new();
+
         public Tally Visits { get; set; }
 
         public List<Ledger.Amount> ComplexList { get; set; } = [];
@@ -101,6 +104,11 @@ internal sealed class Billing(DbContextOptions<Billing> options) : DbContext(opt
 
     internal record struct Tally(int Count);
 
+    internal sealed class Preferences
+    {
+        public List<string>? Languages { get; set; }
+    }
+
     internal sealed class Address
     {
         public string? Street { get; set; }
@@ -108,6 +116,8 @@ internal sealed class Billing(DbContextOptions<Billing> options) : DbContext(opt
 
     internal sealed class Document
     {
+        public List<string>? Tags { get; set; }
+
         public int Pages { get; set; }
 
         public int Words { get; set; }

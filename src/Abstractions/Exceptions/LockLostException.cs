@@ -24,6 +24,12 @@ public sealed class LockLostException : LockException
         RenewalFailure = renewalFailure;
     }
 
+    /// <summary>Creates an exception whose message ends with that of its inner exception.</summary>
+    internal LockLostException(LockKey key, Exception explanation)
+        : base(key, $"Lock '{key}' is no longer held. {explanation.Message}", explanation)
+    {
+    }
+
     /// <summary>Why the lease ended; <see cref="EndReason.None"/> if unknown.</summary>
     public EndReason Reason { get => Received?.Reason ?? field; }
 

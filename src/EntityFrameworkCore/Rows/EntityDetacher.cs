@@ -26,11 +26,10 @@ internal static class EntityDetacher
         var detached = byIsReferenced[true].Select(static entry => entry.Entity).ToIdentitySet();
         staying.ForEach(parent => RemoveChildren(parent, detached));
 
-        // The context unlinks a deleted entity itself, also in many-to-many relationships and JSON arrays.
         foreach (var entry in byIsReferenced[false])
         {
-            entry.State = EntityState.Deleted;
             entry.State = EntityState.Detached;
+            entry.UnlinkAsDeleted();
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Collections;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
+using Microsoft.EntityFrameworkCore.ChangeTracking.Internal;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Metadata;
 using Microsoft.EntityFrameworkCore.Update;
@@ -22,6 +23,15 @@ internal static class EntityGraph
     /// elements of its complex collections.</summary>
     public static void AcceptChanges(this EntityEntry entry) => entry.GetInfrastructure().AcceptChanges();
 
+    /// <summary>Removes a detached entity from all navigations, as the context does after a delete. Passing through
+    /// the state Deleted would raise an event on which the application may act.</summary>
+    public static void UnlinkAsDeleted(this EntityEntry entry) => entry.Context.GetService<INavigationFixer>()
+        .StateChanged(entry.GetInfrastructure(), oldState: EntityState.Deleted, fromQuery: false);
+
+    /// <summary>The tracked entity that a foreign key refers to, or null.</summary>
+    public static object? PrincipalOf(this EntityEntry entry, IForeignKey foreignKey) =>
+        entry.GetInfrastructure().StateManager.FindPrincipal(entry.GetInfrastructure(), foreignKey)?.Entity;
+
     public static HashSet<object> ToIdentitySet(this IEnumerable<object> entities) =>
         new(entities, ReferenceEqualityComparer.Instance);
 
@@ -40,7 +50,8 @@ internal static class EntityGraph
         _ => [value],
     };
 
-    /// <summary>The entities that tracked ones refer to, but that the context does not track.</summary>
+    /// <summary>The entities that tracked ones refer to, but that the context does not track. A missing join entity is
+    /// represented by its placeholder from <see cref="ManyToManyLinks"/>.</summary>
     public static HashSet<object> UndetectedEntities(DbContext context)
     {
         using var passive = new PassiveTracking(context);
@@ -64,6 +75,7 @@ internal static class EntityGraph
             }
         }
 
+        undetected.UnionWith(ManyToManyLinks.WithoutJoinEntity(entries));
         return undetected;
     }
 

@@ -8,14 +8,17 @@ using Microsoft.EntityFrameworkCore.Query;
 
 namespace LockActors.EntityFrameworkCore;
 
-/// <summary>Builds a LINQ query for the rows of tracked entities of one type. It tests each column of a composite key
-/// by itself, so it can also find other rows.</summary>
-internal sealed class KeyQuery(EntityEntry[] entries)
+/// <summary>Builds a LINQ query for exactly the rows of tracked entities of one type.</summary>
+/// <param name="groups">The entities, in groups whose keys differ in only one column.</param>
+internal sealed class KeyQuery(EntityEntry[][] groups)
 {
-    private readonly IEntityType _type = entries[0].Metadata;
-    private readonly IAsyncQueryProvider _provider = entries[0].Context.GetService<IAsyncQueryProvider>();
+    /// <summary>Each group is a condition of its own, and a long query is slow to compile.</summary>
+    private const int GroupsPerQuery = 16;
 
-    public EntityEntry[] Entries => entries;
+    private readonly IEntityType _type = groups[0][0].Metadata;
+    private readonly IAsyncQueryProvider _provider = groups[0][0].Context.GetService<IAsyncQueryProvider>();
+
+    public EntityEntry[] Entries { get; } = [.. groups.SelectMany(static entries => entries)];
 
     public IReadOnlyList<IProperty> Key => _type.FindPrimaryKey()!.Properties;
 
@@ -26,12 +29,8 @@ internal sealed class KeyQuery(EntityEntry[] entries)
         group entry by entry.Metadata into type
         let values = type.First().Context.Database.ProviderName == ProviderNames.PostgreSql ? int.MaxValue : 1000
         from chunk in type.Chunk(values / type.Key.FindPrimaryKey()!.Properties.Count)
-        select new KeyQuery(chunk);
-
-    /// <summary>Divides entities among queries that find no other rows.</summary>
-    public static IEnumerable<KeyQuery> ForExactly(IEnumerable<EntityEntry> entries) => entries
-        .GroupBy(static entry => RowKey.Of(entry, entry.Metadata.FindPrimaryKey()!.Properties.SkipLast(1)))
-        .SelectMany(For);
+        from groups in GroupByAllButOneColumn(chunk).Chunk(GroupsPerQuery)
+        select new KeyQuery(groups);
 
     /// <param name="withEntity">Whether an untracked copy of the entity follows the values.</param>
     public IQueryable<object?[]> Values(IEnumerable<IPropertyBase> members, bool withEntity)
@@ -47,6 +46,15 @@ internal sealed class KeyQuery(EntityEntry[] entries)
     /// <summary>The entities, with their owned entities. The context tracks any that are new to it.</summary>
     public IQueryable<object> Entities() =>
         _provider.CreateQuery<object>(Rows()).AsTracking().IgnoreQueryFilters().IgnoreAutoIncludes().AsSplitQuery();
+
+    /// <summary>Lists of values for two columns would match their cross product.</summary>
+    private static List<EntityEntry[]> GroupByAllButOneColumn(EntityEntry[] entries)
+    {
+        var key = entries[0].Metadata.FindPrimaryKey()!.Properties;
+        return key.Select(varying => key.Except([varying]).ToList())
+            .Select(shared => entries.GroupBy(entry => RowKey.Of(entry, shared), (_, same) => same.ToArray()).ToList())
+            .MinBy(static groups => groups.Count)!;
+    }
 
     private static MethodCallExpression Access(Expression row, IPropertyBase member) => Expression.Call(
         typeof(EF),
@@ -69,11 +77,13 @@ internal sealed class KeyQuery(EntityEntry[] entries)
     private MethodCallExpression Rows()
     {
         var row = Expression.Parameter(_type.ClrType);
-        var filter = Key.Select(property => Matches(row, property)).Aggregate<Expression>(Expression.AndAlso);
+        var filter = groups
+            .Select(entries => Key.Select(key => Matches(row, key, entries)).Aggregate<Expression>(Expression.AndAlso))
+            .Aggregate(Expression.OrElse);
         return Call(nameof(Queryable.Where), AllRows(_type), Expression.Lambda(filter, row));
     }
 
-    private MethodCallExpression Matches(Expression row, IProperty property)
+    private static MethodCallExpression Matches(Expression row, IProperty property, EntityEntry[] entries)
     {
         var distinct = entries.Select(entry => entry.AsUpdateEntry().GetCurrentValue(property)).Distinct().ToArray();
         var values = Array.CreateInstance(property.ClrType, distinct.Length);

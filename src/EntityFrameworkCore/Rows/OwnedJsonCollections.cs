@@ -9,7 +9,10 @@ namespace LockActors.EntityFrameworkCore;
 internal static class OwnedJsonCollections
 {
     public static IEnumerable<INavigation> Of(IEntityType type) =>
-        type.Owned().Where(static one => one.IsCollection && one.TargetEntityType.IsMappedToJson());
+        type.OwnedJson().Where(static one => one.IsCollection);
+
+    public static IEnumerable<INavigation> OwnedJson(this IEntityType type) =>
+        type.Owned().Where(static one => one.TargetEntityType.IsMappedToJson());
 
     public static IEnumerable<INavigation> Owned(this IEntityType type) =>
         type.GetNavigations().Where(static one => one.ForeignKey.IsOwnership && !one.IsOnDependent);

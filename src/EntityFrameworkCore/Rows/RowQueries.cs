@@ -40,7 +40,13 @@ internal sealed class RowQueries(DbContext context, bool isAsync, CancellationTo
     /// queried.</summary>
     public static bool IsUnsupported(Exception error) => error is DbException refusal
         ? refusal.SqlState is ['4', '2', ..] || Fencing.MissingFenceTableAdvice.IsCauseOf(refusal)
+            || IsUnsupportedBySqlServer(refusal)
         : error is InvalidOperationException { InnerException: null } or KeyNotFoundException;
+
+    /// <summary>SQL Server has error numbers instead of SQLSTATE. These are for an unknown column or table, a denied
+    /// table or column, and a cast that is not allowed.</summary>
+    private static bool IsUnsupportedBySqlServer(DbException error) => error.GetType() is { Name: "SqlException" } type
+        && type.GetProperty("Number")?.GetValue(error) is 207 or 208 or 229 or 230 or 529;
 
     private Task<List<T>> RunAsync<T>(IQueryable<T> query) =>
         isAsync ? query.ToListAsync(cancellationToken) : Task.FromResult(query.ToList());

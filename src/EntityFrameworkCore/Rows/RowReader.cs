@@ -1,3 +1,4 @@
+using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Metadata;
 
@@ -42,7 +43,7 @@ internal static class RowReader
             var values = byKey[RowKey.Of(entry, query.Key)].FirstOrDefault();
             if (values is null && hasOtherSpelling)
             {
-                values = (await ListAsync(new([entry]), queries).ConfigureAwait(false)).FirstOrDefault();
+                values = (await ListAsync(new([[entry]]), queries).ConfigureAwait(false)).FirstOrDefault();
             }
 
             rows.Add(new(entry, values));
@@ -52,13 +53,17 @@ internal static class RowReader
     private static async Task<List<Dictionary<IPropertyBase, object?>>> ListAsync(KeyQuery query, RowQueries queries)
     {
         var type = query.Entries[0].Metadata;
-        IPropertyBase[] scalars = [.. RowValues.MembersOf(type).OfType<IProperty>()];
+        IPropertyBase[] scalars = [.. RowValues.MembersOf(type).OfType<IProperty>().Where(IsSelectable)];
 
         // A query cannot select every such member by name, so they are taken from a copy of the entity.
-        IPropertyBase[] nested = [.. RowValues.MembersOf(type).Except(scalars), .. OwnedJsonCollections.Of(type)];
+        IPropertyBase[] nested = [.. RowValues.MembersOf(type).Except(scalars), .. type.OwnedJson()];
         var rows = await queries.ListAsync(query.Values(scalars, withEntity: nested.Length > 0)).ConfigureAwait(false);
         return rows.ConvertAll(row => scalars.Zip(row)
-            .Concat(nested.Select(member => (member, member.GetGetter().GetClrValue(row[^1]!))))
+            .Concat(nested.Select(member => (member, member.GetGetter().GetClrValueUsingContainingEntity(row[^1]!))))
             .ToDictionary());
     }
+
+    /// <summary>PostgreSQL's provider fails to select a list that is null in a JSON document.</summary>
+    private static bool IsSelectable(IProperty property) =>
+        property.IsShadowProperty() || !(property.IsPrimitiveCollection && property.DeclaringType.IsMappedToJson());
 }

@@ -14,7 +14,9 @@ internal sealed class ContextChanges
         if (!context.ChangeTracker.AutoDetectChangesEnabled)
         {
             Undetected = EntityGraph.UndetectedEntities(context);
-            unsaved = unsaved.Concat(Entries.Where(RowValues.HasUndetectedChange)).Concat(EntityGraph.Orphans(Entries));
+            unsaved = unsaved.Concat(Entries.Where(RowValues.HasUndetectedChange))
+                .Concat(EntityGraph.Orphans(Entries))
+                .Concat(ManyToManyLinks.Orphans(Entries));
         }
 
         Unsaved = unsaved.Select(static entry => entry.Entity).Concat(Undetected).ToIdentitySet();

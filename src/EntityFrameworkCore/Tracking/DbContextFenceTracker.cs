@@ -41,6 +41,8 @@ internal sealed class DbContextFenceTracker : IContextFences
     public IEnumerable<(LockKey Key, FencingToken Token)> Due =>
         _active.Values.Select(static fence => (fence.Key, fence.Token)).Union(_save?.RetiredTokens ?? []).Order();
 
+    public bool NeedsConflictToFail => _save is { NeedsConflictToFail: true };
+
     public EntityHistory HistoryOf(object entity) => _histories.GetOrCreateValue(entity);
 
     /// <summary>Lets a transaction begin although a released lock is stale, because its first step may be to fence the
@@ -50,7 +52,7 @@ internal sealed class DbContextFenceTracker : IContextFences
         if (!isBeginning || _save is { Entries.Count: > 0 }
             || _active.GetValueOrDefault(key) is not { IsReleased: true } fence)
         {
-            throw new LockLostException(key, EndReason.None);
+            throw _save?.RefusalFor(key) ?? new LockLostException(key, EndReason.None);
         }
 
         fence.IsRefused = true;
@@ -151,12 +153,22 @@ internal sealed class DbContextFenceTracker : IContextFences
     private void OnTracked(object? sender, EntityTrackedEventArgs tracked)
     {
         var entity = tracked.Entry.Entity;
+        object[] links = tracked.FromQuery ? [] : [.. ManyToManyLinks.PlaceholdersOf(tracked.Entry)];
+        foreach (var link in links)
+        {
+            if (_histories.Remove(link, out var beforeDetection))
+            {
+                _histories.AddOrUpdate(entity, beforeDetection);
+            }
+        }
+
         var history = HistoryOf(entity);
         Deleted.Forget(entity);
 
         // An attached entity may have been read at any time.
         var isFresh = tracked.FromQuery || tracked.Entry.State == EntityState.Added;
-        history.TrackedAfter = [.. _active.Values.Where(fence => fence.UndetectedAtRelease?.Contains(entity) == false)];
+        history.TrackedAfter =
+            [.. _active.Values.Where(fence => fence.UndetectedAtRelease?.Overlaps([entity, .. links]) == false)];
         history.IndependentOf = Array.FindAll(
             history.TrackedAfter, fence => isFresh && fence.HasSaved && !history.ReadUnder.ContainsKey(fence.Key));
         foreach (var fence in _active.Values.Except(history.IndependentOf))

@@ -6,10 +6,15 @@ namespace LockActors.EntityFrameworkCore;
 /// <summary>One call of SaveChanges, with the retired acquisitions that its changes depend on.</summary>
 internal sealed class FencedSave(DbContextFenceTracker tracker, List<EntityEntry> entries)
 {
+    private readonly Dictionary<LockKey, EntityEntry> _entriesByRetiredLock = [];
+
     public List<EntityEntry> Entries => entries;
 
     /// <summary>The tokens that the save's transaction must check besides the active ones.</summary>
     public HashSet<(LockKey Key, FencingToken Token)> RetiredTokens { get; } = [];
+
+    /// <inheritdoc cref="IContextFences.NeedsConflictToFail"/>
+    public bool NeedsConflictToFail { get; private set; }
 
     /// <exception cref="LockLostException">A change is already known to be stale.</exception>
     public async Task CheckAsync(RowQueries queries)
@@ -20,24 +25,16 @@ internal sealed class FencedSave(DbContextFenceTracker tracker, List<EntityEntry
         var unchanged = await RowChangeDetector.FindUnchangedAsync(rows, queries).ConfigureAwait(false);
 
         // Applications rely on the exception that Entity Framework Core throws for a concurrency token.
-        var conflicts = rows.FindAll(static row => row.IsConcurrencyConflict);
+        var conflicts = rows.FindAll(static row => row.ConflictsWithSave);
         foreach (var entry in entries)
         {
             var history = HistoryOf(entry);
             var isCurrent = unchanged.Contains(entry.Entity)
                 || (entry.State == EntityState.Added && tracker.Active.Count > 0);
-            foreach (var (key, token) in Retired(history.ChangedUnder.Concat(isCurrent ? [] : history.ReadUnder)))
-            {
-                if (!tracker.Active.ContainsKey(key))
-                {
-                    RetiredTokens.Add((key, token));
-                }
-                else if (conflicts.Count == 0)
-                {
-                    throw Refusal(entry, key);
-                }
-            }
+            Require(entry, history.ChangedUnder.Concat(isCurrent ? [] : history.ReadUnder), conflicts);
         }
+
+        await CheckJsonColumnsAsync(conflicts, queries).ConfigureAwait(false);
 
         // The application resolves a conflict under the locks that it has now.
         foreach (var key in tracker.Active.Keys)
@@ -48,10 +45,59 @@ internal sealed class FencedSave(DbContextFenceTracker tracker, List<EntityEntry
         RefuseStaleJsonArrays();
     }
 
-    private static LockLostException Refusal(EntityEntry entry, LockKey key) =>
-        new(key, EndReason.None, new InvalidOperationException(
+    /// <summary>Explains the refusal of one of the <see cref="RetiredTokens"/>; null for another lock.</summary>
+    public LockLostException? RefusalFor(LockKey key) =>
+        _entriesByRetiredLock.TryGetValue(key, out var entry) ? Refusal(entry, key) : null;
+
+    private static LockLostException Refusal(EntityEntry entry, LockKey key) => new(
+        key,
+        explanation: new InvalidOperationException(
             $"The {entry.Metadata.DisplayName()} was read or changed under an earlier acquisition of '{key}', and "
-            + "the lock has had another holder since. Reload it, or call ChangeTracker.Clear()."));
+            + "the lock has had another holder since. Reload it, or call ChangeTracker.Clear(). Change tracked "
+            + "entities only after FenceAsync, or use CreateFencedAsync for each lock."));
+
+    /// <summary>Makes the save depend on the earlier acquisitions of an entity.</summary>
+    private void Require(
+        EntityEntry entry, IEnumerable<KeyValuePair<LockKey, FencingToken>> tokens, List<CurrentDatabaseRow> conflicts)
+    {
+        foreach (var (key, token) in Retired(tokens))
+        {
+            if (!tracker.Active.ContainsKey(key))
+            {
+                RetiredTokens.Add((key, token));
+                _entriesByRetiredLock.TryAdd(key, entry);
+            }
+            else if (conflicts.Count == 0)
+            {
+                throw Refusal(entry, key);
+            }
+            else
+            {
+                NeedsConflictToFail |= !conflicts.Exists(row => row.Entry == entry && row.ConflictsWithEveryUpdate);
+            }
+        }
+    }
+
+    /// <summary>A rewrite of an outdated JSON column is a change to its owner, although that is unchanged.</summary>
+    private async Task CheckJsonColumnsAsync(List<CurrentDatabaseRow> conflicts, RowQueries queries)
+    {
+        if (!entries.Exists(static entry => entry.Metadata.IsMappedToJson()))
+        {
+            return;
+        }
+
+        var columns = TrackedJsonColumn.RewrittenBySave(tracker.Context)
+            .Where(column => Retired(HistoryOf(column.Owner).ReadUnder).Any())
+            .ToLookup(static column => column.Owner);
+        var owners = columns.Select(static owned => owned.Key).ToList();
+        var rows = await RowReader.ReadAsync(owners, queries).ConfigureAwait(false);
+        var safe = rows.Where(row => row.IsDeleted || row.ConflictsWithEveryUpdate
+            || columns[row.Entry].All(column => column.IsUnchangedIn(row)));
+        foreach (var owner in owners.Except(safe.Select(static row => row.Entry)))
+        {
+            Require(owner, HistoryOf(owner).ReadUnder, conflicts);
+        }
+    }
 
     /// <summary>Even a new element rewrites its whole array.</summary>
     private void RefuseStaleJsonArrays()

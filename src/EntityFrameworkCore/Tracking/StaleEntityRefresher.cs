@@ -47,7 +47,7 @@ internal sealed class StaleEntityRefresher(
         var owners = rows.Where(static row => !row.IsDeleted).Select(static row => row.Entry)
             .Where(static entry => !entry.Metadata.IsOwned() && entry.Metadata.Owned().Any())
             .Where(static entry => entry.State != EntityState.Deleted);
-        foreach (var query in KeyQuery.ForExactly(owners))
+        foreach (var query in KeyQuery.For(owners))
         {
             await queries.ListAsync(query.Entities()).ConfigureAwait(false);
         }
@@ -70,7 +70,7 @@ internal sealed class StaleEntityRefresher(
             navigation.IsLoaded &= navigation is ReferenceEntry { CurrentValue: not null };
         }
 
-        if (changes.Unsaved.Contains(entry.Entity) || row.IsConcurrencyConflict)
+        if (changes.Unsaved.Contains(entry.Entity) || row.ConflictsWithEveryUpdate)
         {
             return;
         }
