@@ -50,14 +50,30 @@ internal static class DefaultMember
         var mock = Type.GetType("Moq.IMocked, Moq")?.GetProperty("Mock")?.GetValue(target);
         var invocations = Type.GetType("Moq.Mock, Moq")?.GetProperty("Invocations")?.GetValue(mock);
         var type = Type.GetType("Moq.Invocation, Moq");
-        foreach (var invocation in invocations as IEnumerable<object> ?? [])
-        {
-            if (type?.GetProperty("Method")?.GetValue(invocation) is MethodInfo { Name: var name }
+        var unverified = NewestFirst(invocations as IReadOnlyList<object> ?? [])
+            .Where(one => type?.GetProperty("Method")?.GetValue(one) is MethodInfo { Name: var name }
                 && (name == member || name == $"get_{member}"))
+            .TakeWhile(one => type?.GetProperty("IsVerified")?.GetValue(one) is not true);
+        try
+        {
+            // The search ends at the previous call of the member, so it does not grow with the mock's history.
+            foreach (var invocation in unverified)
             {
-                type.GetMethod("MarkAsVerified", BindingFlags.Instance | BindingFlags.NonPublic)
+                type?.GetMethod("MarkAsVerified", BindingFlags.Instance | BindingFlags.NonPublic)
                     ?.Invoke(invocation, null);
             }
+        }
+        catch (IndexOutOfRangeException)
+        {
+            // Another thread has cleared the invocations.
+        }
+    }
+
+    private static IEnumerable<object> NewestFirst(IReadOnlyList<object> invocations)
+    {
+        for (var index = invocations.Count - 1; index >= 0; index--)
+        {
+            yield return invocations[index];
         }
     }
 }
