@@ -47,6 +47,9 @@ public sealed partial record AcquireOptions : IJsonOnDeserializing, IJsonOnDeser
 
     internal bool OutlivesActivationSpecified => GivenOutlivesActivation.HasValue;
 
+    // A strict reader of release 0.7 rejects this member, even if it is null.
+    internal bool AllowMixedLimitsSpecified => AllowMixedLimits.HasValue;
+
     void IJsonOnDeserializing.OnDeserializing()
     {
         _unsetInJson = "";
