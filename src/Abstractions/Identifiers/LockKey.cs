@@ -29,6 +29,9 @@ public readonly record struct LockKey : IComparable<LockKey>
     /// <summary>The key that health checks read. No client acquires it.</summary>
     internal static LockKey HealthProbe => new("lockactors/health");
 
+    /// <summary>The prefix of the test leases with which silos compare their stores.</summary>
+    internal static string SiloProbePrefix => $"{HealthProbe}/silo/";
+
     /// <summary>The key as a string; empty for the default value, which no service accepts.</summary>
     [DataMember]
     public string Value

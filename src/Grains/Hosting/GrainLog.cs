@@ -99,6 +99,12 @@ internal static partial class GrainLog
         EventName = nameof(StoreIsShared))]
     public static partial void StoreIsShared(this ILogger log, IPEndPoint silo);
 
+    [LoggerMessage(1034, LogLevel.Warning,
+        "This silo may not write its test lease, so it uses no standbys, and may not notice a silo with another store. "
+        + "Add {Patterns} to the ACL of its Redis user. {Cause}",
+        EventName = nameof(StoreProbeForbidden))]
+    public static partial void StoreProbeForbidden(this ILogger log, string patterns, string cause);
+
     [LoggerMessage(1026, LogLevel.Warning, "{Problem}", EventName = nameof(DurationMisread))]
     public static partial void DurationMisread(this ILogger log, string problem);
 

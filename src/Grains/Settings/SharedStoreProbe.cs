@@ -2,6 +2,7 @@ using LockActors.Actors;
 using LockActors.Contracts;
 using LockActors.Engine;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace LockActors.Grains;
@@ -13,6 +14,7 @@ namespace LockActors.Grains;
 internal sealed class SharedStoreProbe(
     IOptions<LockGrainOptions> options,
     ILocalSiloDetails silo,
+    ILoggerFactory logs,
     [FromKeyedServices(TimeProviderNames.Grains)] TimeProvider time) : IDisposable
 {
     /// <summary>A store takes one call for a key at a time.</summary>
@@ -20,9 +22,10 @@ internal sealed class SharedStoreProbe(
 
     /// <summary>Listings omit this prefix. A restarted silo reuses its key, because grain storage keeps every row.
     /// </summary>
-    private readonly LockKey _key = LockKey.Parse($"{LockKey.HealthProbe}/silo/{silo.SiloAddress.Endpoint}");
+    private readonly LockKey _key = LockKey.Parse($"{LockKey.SiloProbePrefix}{silo.SiloAddress.Endpoint}");
 
     private FencingToken _fence;
+    private bool _hasLoggedForbidden;
 
     private ILeaseStore Store => options.Value.Store;
 
@@ -50,6 +53,7 @@ internal sealed class SharedStoreProbe(
             if (placed.Outcome != StoreOutcome.Done)
             {
                 _fence = placed.Refusal.Fence;
+                LogOnceIfForbidden(placed.Cause);
                 return null;
             }
 
@@ -84,6 +88,17 @@ internal sealed class SharedStoreProbe(
             _ when theirs.Without > doubtful => false,
             _ => theirs.With == theirs.Masters ? true : null,
         };
+    }
+
+    /// <summary>Probing continues afterwards, because an operator may extend the user's permissions.</summary>
+    private void LogOnceIfForbidden(string? cause)
+    {
+        if (!_hasLoggedForbidden && cause?.Contains("NOPERM", StringComparison.Ordinal) == true)
+        {
+            _hasLoggedForbidden = true;
+            var keys = $"{Store.Find<IHasKeyPrefix>()?.KeyPrefix ?? "<KeyPrefix>"}{LockKey.HealthProbe}*";
+            logs.CreateLogger("LockActors.Grains").StoreProbeForbidden($"~{keys} ~{{{keys}", cause);
+        }
     }
 
     private StoreEffect NewLease() => new()

@@ -105,6 +105,38 @@ public sealed class StoreMismatchTests : IAsyncLifetime
         await AssertAgreementAsync(first, second);
     }
 
+    [RedisTheory]
+    [InlineData("0")]
+    [InlineData("0 1 2")]
+    public async Task Join_WhoseUserMayNotWriteTheTestLease_WarnsOnceAndComparesWhenItMay(string masters)
+    {
+        var store = await RedisAsync(masters);
+        await SetKeysAsync("resetkeys ~lock:orders/* ~{lock:orders/* ~{lock:}* ~*/members/*");
+        Silo[] silos = [await StartAsync(store), await StartAsync(store)];
+
+        foreach (var services in silos.Select(static silo => silo.Host.Services))
+        {
+            var probe = services.GetRequiredService<SharedStoreProbe>();
+            for (var attempt = 0; attempt < 3; attempt++)
+            {
+                await services.GetRequiredService<ILockClient>().RunAsync("orders/1", (_, _) => Task.CompletedTask);
+                Assert.Null(await probe.IsSharedAsync((_, _) => throw new InvalidOperationException(), default));
+            }
+
+            Assert.DoesNotContain(silos, other => services.GetRequiredService<SiloComparer>()
+                .SharesStoreWith(other.Host.Services.GetRequiredService<ILocalSiloDetails>().SiloAddress));
+        }
+
+        await SetKeysAsync("~lock:lockactors/health* ~{lock:lockactors/health*");
+        await AssertAgreementAsync(silos);
+        Assert.All(silos, static silo => Assert.Matches(
+            "standbys.* ~lock:lockactors/health. ~{lock:lockactors/health. ",
+            Assert.Single(silo.Log.All, static line => line.Contains("NOPERM", StringComparison.Ordinal))));
+
+        Task SetKeysAsync(string rules) =>
+            Task.WhenAll(_redis.Select(server => server.AskAsync($"ACL SETUSER default {rules}")));
+    }
+
     /// <summary>The steps of "Change the store" in docs/operate/RUNBOOK.md.</summary>
     [RedisFact]
     public async Task Change_AfterAllSilosStoppedAndTheLeasesExpired_KeepsTokensRisingWithoutAnAlarm()

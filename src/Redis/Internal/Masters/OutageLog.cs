@@ -41,6 +41,14 @@ internal sealed class OutageLog(
     {
         var cause = CauseOf(error, call.Timeout, call.Command.Keys);
         var failure = $"{Name}: {cause}";
+
+        // A user that is limited to the application's keys has no outage. The silo reports the consequence once.
+        if (RedisErrorParser.IsForbidden(error)
+            && call.Command.Key.Value.StartsWith(LockKey.SiloProbePrefix, StringComparison.Ordinal))
+        {
+            return failure;
+        }
+
         _refusesWrites = error is RedisServerException || cause == IsReplica;
 
         // After disposal nothing is retried, so there is nothing to report.
