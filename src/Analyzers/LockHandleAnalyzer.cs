@@ -148,7 +148,8 @@ internal sealed class LockHandleAnalyzer : DiagnosticAnalyzer
             .FirstOrDefault(each => each != save && IsWork(each));
         return next is null
             ? block == handle.UsingScope
-            : next.Parent?.Parent?.Parent == block && CallsOn(handle, "DisposeAsync").Contains(next);
+            : next.Statement() is IExpressionStatementOperation disposal && disposal.Parent == block
+                && CallsOn(handle, "DisposeAsync").Contains(next);
     }
 
     private static bool IsWork(IOperation operation) => operation

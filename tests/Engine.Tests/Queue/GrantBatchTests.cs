@@ -34,6 +34,32 @@ public class GrantBatchTests
         Assert.Equal(StoreVerb.None, _rig.Effect.Verb);
     }
 
+    /// <summary>The rig checks that the stored lease covers each grant.</summary>
+    [Theory]
+    [InlineData(LockMode.Semaphore, false)]
+    [InlineData(LockMode.Semaphore, true)]
+    [InlineData(LockMode.Shared, false)]
+    [InlineData(LockMode.Shared, true)]
+    public void Waiters_WithDifferentTtls_EachGetTheirOwn(LockMode mode, bool isBehindWriter)
+    {
+        double[] ttls = [40, 5, 300, 60];
+        var limit = mode == LockMode.Semaphore ? Limit : 0;
+        var rig = new Rig(manualStore: true, durable: true, sharesReaders: true, recordsHolders: true);
+        rig.Load(null);
+        _ = isBehindWriter ? rig.Acquire(1) : rig.Acquire(1, mode: mode, limit: limit);
+        var first = rig.Placed().Only(AnswerKind.Granted);
+        _ = isBehindWriter ? rig.Release(first.Lease) : rig.Renew(first.Lease);
+
+        var answers = ttls
+            .SelectMany((ttl, at) => rig.Acquire(2 + at, 60, ttl: ttl, mode: mode, limit: limit)).ToList();
+        while (rig.Effect.Verb != StoreVerb.None)
+        {
+            answers.AddRange(rig.PlacedInFull());
+        }
+
+        Assert.Equal(ttls, Grants([.. answers]).Select(static grant => grant.ValidFor.TotalSeconds));
+    }
+
     [Fact]
     public void Batch_OfMoreWaitersThanTokensNearTheClock_IsSplit()
     {

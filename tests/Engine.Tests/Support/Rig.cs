@@ -13,6 +13,10 @@ internal sealed class Rig
     private readonly bool _manualStore;
     private long _calls;
 
+    /// <summary>Until when the store has a lease, by the writes that it has accepted and the loads that it has served.
+    /// </summary>
+    private TimeSpan _storedUntil;
+
     public Rig(
         LockLimits? limits = null, bool manualStore = false, long fence = 0, double linger = 0, bool durable = false,
         bool sharesReaders = false, bool takesTurns = false, bool recordsHolders = false)
@@ -153,6 +157,7 @@ internal sealed class Rig
         Assert.Equal(StoreVerb.Load, Effect.Verb);
         TakeEffect();
         Freeze(takes);
+        NoteStored(lease?.Left ?? default);
         var answers = Follow(Machine.StoreLoaded(lease is null ? [] : [lease], new FencingToken(fence), Moment));
         return Array.FindAll(answers, static answer => answer.Kind != AnswerKind.Loaded);
     }
@@ -189,7 +194,7 @@ internal sealed class Rig
 
     public Answer[] Placed(bool othersWait = false, int permits = 0, long joined = 0, long fence = 0)
     {
-        TakeEffect();
+        AcceptEffect();
         return Follow(Machine.StoreDone(Moment, new(joined), othersWait, permits, new(fence)));
     }
 
@@ -214,10 +219,13 @@ internal sealed class Rig
         }
 
         var reply = store.Apply(Effect, Now);
+        if (reply.Outcome == StoreOutcome.Done)
+        {
+            return Placed();
+        }
+
         TakeEffect();
-        return Follow(reply.Outcome == StoreOutcome.Done
-            ? Machine.StoreDone(Moment)
-            : Machine.StoreRefused(reply.Refusal, Moment));
+        return Follow(Machine.StoreRefused(reply.Refusal, Moment));
     }
 
     public Answer[] Failed()
@@ -272,12 +280,28 @@ internal sealed class Rig
         Effect = default;
     }
 
+    private void AcceptEffect()
+    {
+        _storedUntil = Effect.Verb is StoreVerb.Place or StoreVerb.Replace || Effect.Shortens ? Now : _storedUntil;
+        NoteStored(Effect.Ttl);
+        TakeEffect();
+    }
+
+    private void NoteStored(TimeSpan left) =>
+        _storedUntil = TimeMath.Later(_storedUntil, Now + TimeMath.Earlier(left, LockLimits.HighestTtl));
+
+    private void CheckThatStoreCovers(Answer answer) => Assert.True(
+        answer.Kind is not (AnswerKind.Granted or AnswerKind.Renewed)
+            || answer.CountedFrom + answer.ValidFor <= _storedUntil,
+        "A holder was told a validity that outlasts the lease in the store.");
+
     private Answer[] Follow(Decision decision)
     {
         _answers.Clear();
         while (true)
         {
             _answers.AddRange(decision.Answers);
+            Array.ForEach([.. decision.Answers], CheckThatStoreCovers);
             Facts.AddRange(decision.Facts);
             Deadline = decision.Deadline;
             if (decision.Effect.Verb == StoreVerb.None)
@@ -294,7 +318,7 @@ internal sealed class Rig
 
             var isLoad = Effect.Verb == StoreVerb.Load;
             var othersWait = Effect.EndsTurn && IsWantedElsewhere;
-            TakeEffect();
+            AcceptEffect();
             decision = isLoad ? LoadWhatIsHeld() : Machine.StoreDone(Moment, othersWait: othersWait);
         }
     }

@@ -65,9 +65,13 @@ internal struct AcquireSchedule
         return now - _sent < _hold / 2 ? _pauses.Shortest : TimeSpan.Zero;
     }
 
-    /// <summary>Returns the delay after a failure, or null if no time is left for a retry.</summary>
-    public TimeSpan? PauseAfterFailure(TimeSpan now) =>
-        _pauses.Pause(_retries++, Smaller(_waitUntil, _holdUntil) - now);
+    /// <summary>Returns the delay after a failure, or null if no time is left for a retry. The time that the request
+    /// had waited before its first attempt counts too.</summary>
+    public TimeSpan? PauseAfterFailure(TimeSpan now)
+    {
+        var waitedBefore = Larger(Smaller(_request.WaitedFor, _waitUntil - _start), TimeSpan.Zero);
+        return _pauses.Pause(_retries++, Smaller(_waitUntil - waitedBefore, _holdUntil) - now);
+    }
 
     /// <summary>Returns the time waited so far, capped just below the wait timeout so that the service still queues the
     /// request.</summary>

@@ -51,6 +51,21 @@ public abstract class AcquireGateSuite
         await AllAreGrantedAsync(burst);
     });
 
+    /// <summary>The time at an earlier server counts towards the wait at this gate.</summary>
+    [Fact]
+    public Task Acquire_ThatHasWaitedElsewhere_LeavesTheGateWhenItsWaitEnds() => WithServiceAsync(async service =>
+    {
+        var burst = Burst(service, 0, 4 * Bound);
+        await UntilHeldBackAsync(Bound);
+        var request = Some.LockRequest(1, wait: 61) with { WaitedFor = TimeSpan.FromSeconds(60) };
+        var late = service.AcquireAsync("late", request).AsTask();
+
+        Clock.Advance(1);
+
+        Assert.Equal(AcquireGate.Overloaded, await late.Soon());
+        await AllAreGrantedAsync(burst);
+    });
+
     /// <summary>Tries once to acquire a key.</summary>
     protected static Task<AcquireReply> AcquireAsync(ILockService service, LockKey key) =>
         service.AcquireAsync(key, new() { Id = RequestId.New(), Ttl = TimeSpan.FromMinutes(9) }).AsTask();
