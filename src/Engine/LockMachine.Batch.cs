@@ -106,7 +106,8 @@ public sealed partial class LockMachine
         AdmitTogether();
         var hasSparePermits = NextWaiter is null && !_deferred.Any && batch.Quotas is [.., var asked]
             && _holders.Permits.Taken < Math.Min(asked, reply.PermitsOf(write));
-        if ((batch.Journal is not null && !isRecorded) || OutlastsItsHolders || hasSparePermits)
+        var mayHaveSpareRecords = batch.Journal is not null && !isRecorded;
+        if (mayHaveSpareRecords || OutlastsItsHolders || hasSparePermits)
         {
             // The store must not keep records, time or permits for waiters that did not become holders.
             _renewals.RewriteLease();
@@ -117,8 +118,7 @@ public sealed partial class LockMachine
     /// left or is no longer next.</summary>
     private void AdmitRecorded(HolderRecord record)
     {
-        if (NextWaiter is not { } next || next.IdIn(_lease.Id) != record.Lease || _holders.IsClosed
-            || !_holders.Fits(next.Request))
+        if (NextWaiter is not { } next || next.IdIn(_lease.Id) != record.Lease || !_holders.AreOpenTo(next.Request))
         {
             // Its token stays unused, so that the following waiters get those of their records.
             _holders.NextToken(ref _lease, ref _tokens, At);

@@ -8,12 +8,13 @@ public sealed partial class LockMachine
 {
     /// <summary>Whether holders may join now. While they cannot be recorded, waiters keep their queue positions.
     /// </summary>
-    private bool AdmitsHolders =>
-        _lease.MayBeJoined && !(_store.IsFailing && Recorder?.HasUnwritten == true) && !AwaitsBatch;
+    private bool AdmitsHolders => _lease.MayBeJoined && !FailsToRecordHolders && !AwaitsBatch;
+
+    private bool FailsToRecordHolders => _store.IsFailing && HasUnwrittenHolders;
 
     private void StartGranting(Waiter granting)
     {
-        Invariant.Require(!_lease.IsHeld && _granting is null && _staleLeases.Count <= 1);
+        Invariant.Require(!_lease.IsHeld && _granting is null && _staleLeases.AllowGrant);
         if (_tokens.AreUsedUp)
         {
             var why = $"key has no fencing token left: the last one is {Fence}, the highest is {FencingToken.Highest}.";
@@ -104,67 +105,106 @@ public sealed partial class LockMachine
             SkipFirstLoad();
         }
 
+        if (granting.CancelledWhileGranting)
+        {
+            granting.Return();
+            return;
+        }
+
+        if (AwaitsRestore)
+        {
+            // The store has an entry. The request waits for the load that identifies it.
+            ReturnToQueue(granting);
+            return;
+        }
+
         switch (refusal.Kind)
         {
-            case var _ when granting.CancelledWhileGranting:
-                granting.Return();
-                break;
-            case var _ when AwaitsRestore:
-                // The store has an entry. The request waits for the load that identifies it.
-                ReturnToQueue(granting);
-                break;
-            case StoreRefusalKind.HeldByOther
-                when effect.Journal is not null && refusal.Tag == new CacheTag(Service) && !granting.HasMetOwnService:
-                // Another activation has written a shared lease, which this one can adopt and join.
-                granting.HasMetOwnService = true;
-                _loader.Explain(StoreCallPurpose.Grant);
-                ReturnToQueue(granting);
-                break;
             case StoreRefusalKind.FenceTooLow:
                 _tokens.RaiseTo(refusal.Fence.Value);
                 RetryGranting(granting);
-                break;
-            case StoreRefusalKind.OtherLimit when !granting.HasMetOtherLimit:
-                // The other limit may belong to a released lease, which release 0.4 leaves in the store for 5 ms. The
-                // call stays open for a second attempt.
-                _pause.InDoubtUntil = Now + Backoff.First;
-                granting.HasMetOtherLimit = true;
-                granting.LongPollUntil = granting.NoWait ? Never : _pause.InDoubtUntil + Backoff.Last;
-                ReturnToQueue(granting);
-                break;
-            case StoreRefusalKind.OtherLimit:
-                Refuse(granting, OtherLimit(refusal.Limit, granting.Request));
                 break;
             case StoreRefusalKind.Absent:
                 Invariant.Require(effect.Verb == StoreVerb.Replace);
                 _staleLeases.Clear(effect.Old);
                 RetryGranting(granting);
                 break;
-            case var _ when _limits.IsOverlong(refusal.HeldFor) && Ended is { LastLease: { IsNone: false } last }
-                && (effect.Old != last || effect.OldLeftAtMost != Never):
-                // The entry may be the last lease that ended here, if the store's clock went back.
-                _staleLeases.Clear(effect.Old);
-                _staleLeases.Add(new(last, Now + _limits.MaxTtl, Guarded: false, Ended.LastEpoch));
-                RetryGranting(granting);
-                break;
-            case var _ when granting.NextTry(refusal.Tag, Now) is { } again:
-                _pause.InDoubtUntil = again;
-                ReturnToQueue(granting);
+            case StoreRefusalKind.OtherLimit:
+                OnGrantMetOtherLimit(granting, refusal.Limit);
                 break;
             default:
-                _staleLeases.Clear(effect.Old);
-                _pause.ForOutside(refusal.HeldFor, _limits, Now);
-                _holders.Permits.AreScarce |= SharesReaders && effect.Lease.IsOfSemaphore;
-                RefuseTries();
-                RequeueOrDismiss(granting, AnswerKind.Busy);
+                OnGrantMetLease(granting, effect, refusal);
                 break;
         }
+    }
+
+    /// <summary>Refuses a request the second time. The other limit may belong to a released lease, which release 0.4
+    /// leaves in the store for 5 ms, so the call stays open for one more attempt.</summary>
+    private void OnGrantMetOtherLimit(Waiter granting, long limit)
+    {
+        if (granting.HasMetOtherLimit)
+        {
+            Refuse(granting, OtherLimit(limit, granting.Request));
+            return;
+        }
+
+        _pause.InDoubtUntil = Now + Backoff.First;
+        granting.HasMetOtherLimit = true;
+        granting.LongPollUntil = granting.NoWait ? Never : _pause.InDoubtUntil + Backoff.Last;
+        ReturnToQueue(granting);
+    }
+
+    /// <summary>Tries the ways in which the stored lease may be no obstacle, and otherwise waits for it.</summary>
+    private void OnGrantMetLease(Waiter granting, in StoreEffect effect, in StoreRefusal refusal)
+    {
+        if (refusal.HasMetLeaseOf(Service, effect) && !granting.HasMetOwnService)
+        {
+            LoadLeaseToJoin(granting);
+        }
+        else if (_limits.IsOverlong(refusal.HeldFor) && Ended?.MayHaveBlocked(effect) == true)
+        {
+            ReplaceLastLease(granting, effect, Ended);
+        }
+        else if (granting.NextTry(refusal.Tag, Now) is { } afterRecall)
+        {
+            _pause.InDoubtUntil = afterRecall;
+            ReturnToQueue(granting);
+        }
+        else
+        {
+            WaitForOutsideHolder(granting, effect, refusal.HeldFor);
+        }
+    }
+
+    private void LoadLeaseToJoin(Waiter granting)
+    {
+        granting.HasMetOwnService = true;
+        _loader.Explain(StoreCallPurpose.Grant);
+        ReturnToQueue(granting);
+    }
+
+    /// <summary>Replaces the last lease that ended here, which is still stored if the store's clock went back.
+    /// </summary>
+    private void ReplaceLastLease(Waiter granting, in StoreEffect refused, EndedRequests ended)
+    {
+        _staleLeases.Clear(refused.Old);
+        _staleLeases.Add(new(ended.LastLease, Now + _limits.MaxTtl, Guarded: false, ended.LastEpoch));
+        RetryGranting(granting);
+    }
+
+    private void WaitForOutsideHolder(Waiter granting, in StoreEffect refused, TimeSpan heldFor)
+    {
+        _staleLeases.Clear(refused.Old);
+        _pause.ForOutside(heldFor, _limits, Now);
+        _holders.Permits.AreScarce |= SharesReaders && refused.Lease.IsOfSemaphore;
+        RefuseTries();
+        RequeueOrDismiss(granting, AnswerKind.Busy);
     }
 
     /// <summary>Writes the request's lease again, unless a stale lease must be removed first.</summary>
     private void RetryGranting(Waiter granting)
     {
-        if (_staleLeases.Count <= 1)
+        if (_staleLeases.AllowGrant)
         {
             StartGranting(granting);
         }
@@ -198,7 +238,7 @@ public sealed partial class LockMachine
         _queue.Add(granting);
         granting.LiveUntil = Earlier(granting.LiveUntil, Now + _limits.LivenessWindow);
         _queue.NoteDue(granting);
-        if (!granting.Call.IsNone && granting.LongPollUntil <= Now && granting.WaitUntil > Now)
+        if (granting.IsLongPollOver(Now))
         {
             ExpectPoll(granting);
         }
@@ -212,7 +252,7 @@ public sealed partial class LockMachine
     /// <summary>Admits from the head of the queue all requests that can hold the lock together.</summary>
     private void AdmitTogether()
     {
-        while (AdmitsHolders && !_holders.IsClosed && NextWaiter is { } next && _holders.Fits(next.Request))
+        while (AdmitsHolders && NextWaiter is { } next && _holders.AreOpenTo(next.Request))
         {
             _queue.Remove(next);
             Join(next);
@@ -301,7 +341,7 @@ public sealed partial class LockMachine
 
         // A grant needs a confirmation if no call is open. It also needs one if the request was sent before: a call
         // that a stopping silo delayed may arrive after its client has acquired and released the lock.
-        holder.Confirmed = !waiter.Call.IsNone && !(waiter.Request.NeedsConfirm && holder.HasAskedBefore);
+        holder.Confirmed = waiter.HasOpenCall && !(waiter.Request.NeedsConfirm && holder.HasAskedBefore);
         _decision.Note(LockEventKind.Granted, waiter.Request, Now - waiter.Since, token);
         return holder;
     }
@@ -316,8 +356,7 @@ public sealed partial class LockMachine
 
         foreach (var waiter in _queue.All)
         {
-            if (waiter.Request.ReentrancyScope == holder.Scope && waiter.Request.Mode == LockMode.Exclusive
-                && holder.Count < _limits.MaxHolds)
+            if (waiter.Reenters(holder) && holder.Count < _limits.MaxHolds)
             {
                 _queue.Remove(waiter);
                 AddHold(new(waiter.Call, _lease.Ttl, holder.Lease, waiter.Id, waiter.Caller), holder);
@@ -337,7 +376,8 @@ public sealed partial class LockMachine
     /// Otherwise, after a restart, the first release would free the lock under the second hold.</summary>
     private void GrantHeld(in RenewalRequest asked, Holder holder)
     {
-        if (MayBeStale || (holder.Count > 1 && !_lease.IsReentered))
+        var isFirstReentry = holder.Count > 1 && !_lease.IsReentered;
+        if (MayBeStale || isFirstReentry)
         {
             _renewals.Add(asked);
         }

@@ -24,7 +24,7 @@ public sealed partial class LockMachine
             Leave(_granting, AnswerKind.Unavailable, EndReason.Dropped);
         }
 
-        foreach (var waiter in _queue.All.Where(static waiter => !waiter.Call.IsNone))
+        foreach (var waiter in _queue.All.Where(static waiter => waiter.HasOpenCall))
         {
             if (movesOn && !waiter.NoWait)
             {
@@ -50,7 +50,7 @@ public sealed partial class LockMachine
             Ended = Ended?.Save() ?? [],
             LastEnded = Ended?.LastLease ?? default,
             Waiting = [.. _queue.All.Prepend(_granting).OfType<Waiter>()
-                .Where(waiter => waiter is { NoWait: false, CancelledWhileGranting: false } && waiter.WaitUntil > now)
+                .Where(waiter => waiter.StillWaits && waiter.WaitUntil > now)
                 .Select(waiter => waiter.Request with { WaitedFor = now - waiter.Since, Caller = waiter.Caller })],
         };
 
@@ -151,7 +151,7 @@ public sealed partial class LockMachine
     {
         _lease = new(lease, fence, _limits, askedAt, At);
         _tokens.RaiseTo(_lease.Fence);
-        if (lease.Lease.IsOfGroup && IsOfThisService(lease))
+        if (IsOwnSharedLease(lease))
         {
             _lease.Former = _lease.Id;
             _lease.Id = _lease.Id.OfNextProcess((ushort)At.UnixMicroseconds);
@@ -178,7 +178,7 @@ public sealed partial class LockMachine
         if (!_lease.IsHeld)
         {
             if (refused != StoreCallPurpose.None
-                && Array.Find(leases, each => each.Lease.IsOfGroup && IsOfThisService(each)) is { } other
+                && Array.Find(leases, IsOwnSharedLease) is { } other
                 && IsOfAnotherProcess(other))
             {
                 StartAgainFrom(other, fence);
@@ -208,7 +208,7 @@ public sealed partial class LockMachine
     /// another activation has served and ended its holders.</summary>
     private void OnSharedLeaseGone(StoreCallPurpose refused, FencingToken fence)
     {
-        var hasEndedElsewhere = _lease is { Origin: LeaseOrigin.Recovered, HasLoadedHolders: true }
+        var hasEndedElsewhere = _lease.IsRecoveredWithHolders
             ? fence >= _lease.Token
             : (MayBeTakenBack || _lease.Origin == LeaseOrigin.Granted) && !_lease.MayBeLost && fence > Fence;
         if (refused == StoreCallPurpose.Verify || hasEndedElsewhere)

@@ -17,7 +17,7 @@ public sealed partial class LockMachine
     /// <summary>Whether a change is in flight, or the store has yet to learn that a lease or holder has ended.
     /// </summary>
     public bool OwesStore => _store.Purpose is not (StoreCallPurpose.None or StoreCallPurpose.Load)
-        || _staleLeases.Count > 0 || Recorder?.HasUnwritten == true;
+        || _staleLeases.Count > 0 || HasUnwrittenHolders;
 
     /// <summary>Whether a request waits for the lock, and a third-party client or another process held it at the last
     /// check.</summary>
@@ -33,7 +33,7 @@ public sealed partial class LockMachine
 
     /// <summary>Whether a request waits for the lock.</summary>
     internal bool IsAwaited =>
-        _queue.FirstThatWaits is not null || _granting is { NoWait: false, CancelledWhileGranting: false };
+        _queue.FirstThatWaits is not null || _granting is { StillWaits: true };
 
     /// <summary>Whether the lock has a holder, or a request that has not been answered for good.</summary>
     internal bool HasCallers => _lease.IsHeld || _queue.Count > 0 || _granting is not null;

@@ -62,6 +62,9 @@ internal sealed class LeaseCacheState
     /// <summary>Whether the client may go on caching the lease.</summary>
     public bool MayCache(TimeSpan now) => IsCached && !_isWantedElsewhere && _cacheUntil > now;
 
+    /// <summary>Whether a try-acquire should wait for the recall of the lease.</summary>
+    public bool MayBeReturnedSoon(TimeSpan now) => MayBeIdle(now) || IsAwaited(now);
+
     /// <summary>Whether the lease may have no holder. A lease that outlasts a recent recall has one.</summary>
     public bool MayBeIdle(TimeSpan now) => IsCached && _againAt <= now;
 

@@ -144,6 +144,9 @@ internal struct Holders()
     public readonly bool HasScope(ReentrancyScope scope) =>
         !scope.IsNone && (Only?.Scope == scope || (_byLease?.Values.Any(holder => holder.Scope == scope) ?? false));
 
+    /// <summary>Whether a request fits, and no waiter of another process comes first.</summary>
+    public readonly bool AreOpenTo(LockRequest request) => !IsClosed && Fits(request);
+
     /// <summary>Whether a request is compatible with all current holders.</summary>
     public readonly bool Fits(LockRequest request) => request.Mode switch
     {

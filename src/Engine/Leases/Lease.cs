@@ -126,6 +126,12 @@ internal struct Lease
     public readonly bool MayBeProlongedOnlyHere =>
         Id.IsOfGroup && (IsGrantedHere || HasLoadedHolders) && MayLastUntil > Deadline;
 
+    /// <summary>Whether the lease and all its holders were read from the store, and not yet claimed.</summary>
+    public readonly bool IsRecoveredWithHolders => HasLoadedHolders && Origin == LeaseOrigin.Recovered;
+
+    /// <summary>Whether the store may still have the lease under its <see cref="Former"/> id.</summary>
+    public readonly bool IsBeingRenamed => !Former.IsNone;
+
     public readonly bool MayBeJoined => IsHeld && !MayHaveEnded;
 
     /// <summary>See <see cref="StoreEffect.UnsharedEpoch"/>.</summary>
@@ -147,6 +153,13 @@ internal struct Lease
     /// counter.</summary>
     public readonly bool IsMigratedAndUnreleased(FencingToken fence) =>
         Origin == LeaseOrigin.Migrated && fence.Value <= Fence;
+
+    /// <summary>Whether enough of the lease is left to serve a holder without a store call.</summary>
+    public readonly bool NearlyCovers(TimeSpan ttl, TimeSpan now) => !IsBeingRenamed && Left(now) >= ttl * 2 / 3;
+
+    /// <summary>Whether a refusal shows that the store has lost this adopted lease, which has not ended.</summary>
+    public readonly bool WasLostByStore(in StoreRefusal refusal) => refusal.Kind == StoreRefusalKind.Absent
+        && (refusal.Fence.Value == 0 || IsMigratedAndUnreleased(refusal.Fence));
 
     public readonly TimeSpan Left(TimeSpan now) => CountedFrom + Ttl - now;
 

@@ -9,6 +9,9 @@ internal struct StaleLeases
 
     public readonly int Count => _entries?.Count ?? 0;
 
+    /// <summary>Whether a grant needs no removal before it, because it can replace one lease itself.</summary>
+    public readonly bool AllowGrant => Count <= 1;
+
     public readonly Entry First => Count == 0 ? default : _entries![0];
 
     public void Add(in Entry entry)

@@ -31,6 +31,11 @@ internal sealed class EndedRequests
     /// <summary><see cref="LastLease"/> if it was released or revoked, otherwise none.</summary>
     public LeaseId LastGivenUp => ReasonOf(LastLease).IsReleaseOrRevoke() ? LastLease : default;
 
+    /// <summary>Whether <see cref="LastLease"/> may have caused the refusal of a write, which would not have replaced
+    /// it at any remaining time.</summary>
+    public bool MayHaveBlocked(in StoreEffect write) =>
+        !LastLease.IsNone && (write.Old != LastLease || write.OldLeftAtMost != Never);
+
     /// <summary>Records the end of all holds of a holder.</summary>
     public void Add(Holder holder, EndReason reason, TimeSpan now)
     {

@@ -90,6 +90,11 @@ internal sealed class Waiter
     /// <summary>Whether it is a try-acquire, which is granted at once or refused.</summary>
     public bool NoWait => WaitUntil == Never;
 
+    public bool HasOpenCall => !Call.IsNone;
+
+    /// <summary>Whether it is neither a try-acquire nor cancelled.</summary>
+    public bool StillWaits => !NoWait && !CancelledWhileGranting;
+
     public bool IsUpgrade => !Request.Raises.IsNone;
 
     /// <summary>The semaphore limit that later requests must match, or 0 for any.</summary>
@@ -130,6 +135,13 @@ internal sealed class Waiter
 
     /// <summary>The wait that determines its position in the store's wait queue. A try-acquire has none.</summary>
     public TimeSpan? WaitedInStore(TimeSpan now) => NoWait ? null : now - Since;
+
+    /// <summary>Whether its open call must be answered with the queue position, although its wait goes on.</summary>
+    public bool IsLongPollOver(TimeSpan now) => HasOpenCall && LongPollUntil <= now && WaitUntil > now;
+
+    /// <summary>Whether it would re-enter a holder's exclusive lock.</summary>
+    public bool Reenters(Holder holder) =>
+        Request.ReentrancyScope == holder.Scope && Request.Mode == LockMode.Exclusive;
 
     /// <summary>Lets it wait for the store's reply, even if its own wait is shorter than that takes.</summary>
     public void BeginSettling(TimeSpan until)

@@ -27,6 +27,8 @@ internal struct PendingStoreCall()
     /// <summary>The waiters that the call in flight may serve, or null.</summary>
     public readonly GrantBatch? Batch => IsBusy ? _effect.Batch : null;
 
+    public readonly bool CanStart(TimeSpan now) => !IsBusy && Retry.At <= now;
+
     /// <summary>Whether the store has failed, and the retry is not due yet or is in flight.</summary>
     public readonly bool IsBackingOff(TimeSpan now) => IsFailing && (IsBusy || Retry.At > now);
 
