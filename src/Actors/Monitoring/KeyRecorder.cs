@@ -50,7 +50,7 @@ internal struct KeyRecorder
         {
             var entry = new HistoryEntry(
                 fact.IsFailure
-                    ? fact with { IsOfStore = isStoreFailing, IsOfLongHeldKey = table.IsHeldForLong(key) }
+                    ? fact with { EndedDuringStoreFailure = isStoreFailing, IsOfLongHeldKey = table.IsHeldForLong(key) }
                     : WithOwnTrace(fact),
                 now.UnixMicroseconds);
             _history.Add(entry);

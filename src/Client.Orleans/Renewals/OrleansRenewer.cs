@@ -17,9 +17,9 @@ internal sealed class OrleansRenewer(OrleansTransport transport, TimeProvider ti
     private readonly RenewalRoutes _routes = new(transport, time);
 
     /// <summary>Whether the call filters admit a batch.</summary>
-    private readonly PeerFeatureSupport _batches = new(time);
+    private readonly SuspendableFeature _batches = new(time);
 
-    public int MaxRenewals => _routes.HasRenewalGrains && _batches.MayBeThere ? MostRenewals : 1;
+    public int MaxRenewals => _routes.HasRenewalGrains && _batches.IsAvailable ? MostRenewals : 1;
 
     /// <param name="sent">When the call was sent, from which the validity counts.</param>
     public static RenewReply Read(RenewResult result, TimeSpan sent) => new(
@@ -143,7 +143,7 @@ internal sealed class OrleansRenewer(OrleansTransport transport, TimeProvider ti
     {
         if (MaxRenewals > 1 && await SendSharedAsync([], silo: null).ConfigureAwait(false) is null)
         {
-            _batches.IsMissing();
+            _batches.Suspend();
         }
     }
 }

@@ -10,24 +10,24 @@ internal sealed class RenewalRoutes(OrleansTransport transport, TimeProvider tim
 {
     private const int RenewalGrains = 16;
 
-    private readonly PeerFeatureSupport _hosted = new(time);
+    private readonly SuspendableFeature _hosted = new(time);
 
     // A route whose gateway has shed a renewal is avoided for a minute.
-    private readonly PeerFeatureSupport _direct = new(time);
-    private readonly PeerFeatureSupport[] _detours =
-        [.. Enumerable.Range(0, RenewalGrains).Select(_ => new PeerFeatureSupport(time))];
+    private readonly SuspendableFeature _direct = new(time);
+    private readonly SuspendableFeature[] _detours =
+        [.. Enumerable.Range(0, RenewalGrains).Select(_ => new SuspendableFeature(time))];
 
     /// <summary>Leases with a direct renewal in flight to their lock grain.</summary>
     private readonly ConcurrentDictionary<LeaseId, bool> _unanswered = new();
 
     /// <summary>False if no silo has the renewal grain, because the cluster runs an earlier release.</summary>
-    public bool HasRenewalGrains => _hosted.MayBeThere;
+    public bool HasRenewalGrains => _hosted.IsAvailable;
 
     /// <summary>Renews one lease in the current context: at its lock grain, unless that route is in doubt.</summary>
     public async ValueTask<RenewResult> SendAsync(ILockGrain grain, LeaseRenewal renewal)
     {
         var resume = renewal.Resume is null ? null : ResumeEncoding.EntriesOf(renewal.Resume);
-        if (HasRenewalGrains && (_unanswered.ContainsKey(renewal.Lease) || !_direct.MayBeThere)
+        if (HasRenewalGrains && (_unanswered.ContainsKey(renewal.Lease) || !_direct.IsAvailable)
             && await SendBatchAsync([CallOf(renewal, resume ?? ContextEntries.Capture(), time.Monotonic())])
                 .ConfigureAwait(false) is [{ WasFiltered: false } result])
         {
@@ -42,7 +42,7 @@ internal sealed class RenewalRoutes(OrleansTransport transport, TimeProvider tim
         }
         catch (GatewayTooBusyException)
         {
-            _direct.IsMissing();
+            _direct.Suspend();
             throw;
         }
         finally
@@ -67,12 +67,12 @@ internal sealed class RenewalRoutes(OrleansTransport transport, TimeProvider tim
         }
         catch (ArgumentException) when (grain is null)
         {
-            _hosted.IsMissing();
+            _hosted.Suspend();
             return null;
         }
         catch (GatewayTooBusyException)
         {
-            _detours[number].IsMissing();
+            _detours[number].Suspend();
             throw;
         }
         catch (Exception error) when (!GrainCallErrors.IsOutage(error))
@@ -93,7 +93,7 @@ internal sealed class RenewalRoutes(OrleansTransport transport, TimeProvider tim
     /// <summary>Chooses at random, so that a retry probably misses a gateway that hangs.</summary>
     private int Choose()
     {
-        int[] open = [.. Enumerable.Range(0, RenewalGrains).Where(number => _detours[number].MayBeThere)];
+        int[] open = [.. Enumerable.Range(0, RenewalGrains).Where(number => _detours[number].IsAvailable)];
         return open.Length > 0 ? open[Random.Shared.Next(open.Length)] : Random.Shared.Next(RenewalGrains);
     }
 }

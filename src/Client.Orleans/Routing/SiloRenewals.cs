@@ -6,13 +6,13 @@ namespace LockActors.Client.Orleans;
 /// silo forwards the renewals of grains that have migrated.</summary>
 internal sealed class SiloRenewals(StandbyReferences references, TimeProvider time)
 {
-    /// <summary>Missing for a minute after a gateway has shed such a batch, or a call filter has rejected it.</summary>
-    private readonly PeerFeatureSupport _direct = new(time);
+    /// <summary>Suspended after a gateway has shed such a batch, or a call filter has rejected it.</summary>
+    private readonly SuspendableFeature _direct = new(time);
 
     /// <inheritdoc cref="LockRouter.RenewManyAsync"/>
     public async Task<RenewResult[]> SendAsync(ILockRenewalGrain grain, RenewCall[] calls, string? silo)
     {
-        if (silo is null || !_direct.MayBeThere)
+        if (silo is null || !_direct.IsAvailable)
         {
             return await grain.RenewManyAsync(calls).ConfigureAwait(false);
         }
@@ -26,7 +26,7 @@ internal sealed class SiloRenewals(StandbyReferences references, TimeProvider ti
         }
         catch (Exception error) when (!GrainCallErrors.IsSilence(error))
         {
-            _direct.IsMissing();
+            _direct.Suspend();
             throw;
         }
     }

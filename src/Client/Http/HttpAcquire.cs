@@ -61,11 +61,11 @@ internal sealed class HttpAcquire(
         _wasSent = true;
         var held = times.Hold > TimeSpan.Zero ? times.Hold : TimeSpan.Zero;
         var body = AcquireBody.Of(Request with { WaitedFor = times.WaitedFor, Hold = times.Hold });
-        _last = await PostAsync(calls.Holders.MayBeThere ? body : body with { Holder = null }, slot)
+        _last = await PostAsync(calls.Holders.IsAvailable ? body : body with { Holder = null }, slot)
             .ConfigureAwait(false);
         if (_last.ReadViolation() is { Field: "holder", Message: NotAField })
         {
-            calls.Holders.IsMissing();
+            calls.Holders.Suspend();
             _last = await PostAsync(body with { Holder = null }, null).ConfigureAwait(false);
         }
 

@@ -18,7 +18,7 @@ internal sealed class HttpBatcher(HttpSender calls, HttpLockOptions options, Tim
     private const int BadGateway = 502;
 
     private readonly bool _isAllowed = options.CreateHandler is null;
-    private readonly PeerFeatureSupport _batches = new(time);
+    private readonly SuspendableFeature _batches = new(time);
     private readonly ConcurrentQueue<QueuedCall> _queued = new();
     private int _inFlight;
     private int _isSending;
@@ -92,7 +92,7 @@ internal sealed class HttpBatcher(HttpSender calls, HttpLockOptions options, Tim
 
     /// <summary>Whether a call may be batched. A call whose trace is recorded is sent alone, so that the trace includes
     /// the server's span.</summary>
-    private bool MayBatch() => _isAllowed && Activity.Current is not { Recorded: true } && _batches.MayBeThere;
+    private bool MayBatch() => _isAllowed && Activity.Current is not { Recorded: true } && _batches.IsAvailable;
 
     private ValueTask<HttpResult> PostAsync(
         LockKey key, BatchCall call, TimeSpan held, CancellationToken cancellationToken)
@@ -133,7 +133,7 @@ internal sealed class HttpBatcher(HttpSender calls, HttpLockOptions options, Tim
             var isTransient = answer.Status is 0 or TooManyRequests or >= BadGateway;
             if (!isTransient)
             {
-                _batches.IsMissing();
+                _batches.Suspend();
             }
 
             batch.ForEach(queued => queued.Answer.TrySetResult(isTransient ? answer : null));

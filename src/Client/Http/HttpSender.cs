@@ -35,7 +35,7 @@ internal sealed class HttpSender : IDisposable
     {
         Server = server.AbsoluteUri.TrimEnd('/');
         _time = time;
-        Holders = new PeerFeatureSupport(time);
+        Holders = new SuspendableFeature(time);
 
         // With TLS, the HTTP version is negotiated. Without TLS there is no negotiation, so HTTP/2 must be configured
         // explicitly.
@@ -57,7 +57,7 @@ internal sealed class HttpSender : IDisposable
     public HttpFailure? LastFailure { get; private set; }
 
     /// <summary>Whether the server accepts holder names. A server of the first release rejects them.</summary>
-    public PeerFeatureSupport Holders { get; }
+    public SuspendableFeature Holders { get; }
 
     /// <summary>Returns the URL path of a lock. The keys <c>.</c> and <c>..</c> are escaped too.</summary>
     public static string PathOf(LockKey key) => Locks + Escape(key);

@@ -11,7 +11,7 @@ internal sealed class HttpSummarySender(HttpSender calls, HttpLockOptions option
     private const int Ok = 200;
     private const int TooManyRequests = 429;
 
-    private readonly PeerFeatureSupport _route = new(time);
+    private readonly SuspendableFeature _waitsEndpoint = new(time);
     private readonly Lock _gate = new();
 
     /// <summary>The last of the summaries that are sent one after another.</summary>
@@ -42,7 +42,7 @@ internal sealed class HttpSummarySender(HttpSender calls, HttpLockOptions option
         try
         {
             await previous.ConfigureAwait(false);
-            return !_route.MayBeThere || await SendAsync(key, summary).ConfigureAwait(false);
+            return !_waitsEndpoint.IsAvailable || await SendAsync(key, summary).ConfigureAwait(false);
         }
         finally
         {
@@ -66,7 +66,7 @@ internal sealed class HttpSummarySender(HttpSender calls, HttpLockOptions option
         {
             // Only a refusal of this key says nothing about the summaries of other keys.
             _wasAccepted = false;
-            _route.IsMissing();
+            _waitsEndpoint.Suspend();
         }
 
         return true;

@@ -49,7 +49,7 @@ public readonly record struct Fact
     internal bool WasRenewed { get; init; }
 
     /// <summary>Whether a wait ended while the lease store was failing, so that its caller got no timeout.</summary>
-    internal bool IsOfStore { get; init; }
+    internal bool EndedDuringStoreFailure { get; init; }
 
     /// <summary>Whether the event is of a <c>LongHeld</c> key, whose waits are expected to last.</summary>
     internal bool IsOfLongHeldKey { get; init; }

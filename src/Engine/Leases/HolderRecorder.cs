@@ -25,7 +25,7 @@ internal sealed class HolderRecorder
     private bool _hasUrgentChange;
 
     /// <summary>Whether the writes since the last acknowledged one have changed more than expiry times.</summary>
-    private bool _mustRepeat;
+    private bool _hasUnacknowledgedChanges;
     private bool _defersReaders;
 
     /// <summary>Whether the store may or may not list the waiters of a batch, so that only a snapshot can follow.
@@ -81,21 +81,21 @@ internal sealed class HolderRecorder
         StoredVersion = written.Version;
         _defersReaders = IsOpen && _readers.IsHot(now);
         _awaitsAcknowledgement = false;
-        _mustRepeat = false;
+        _hasUnacknowledgedChanges = false;
         _ended.RemoveRange(0, _endedInJournal);
         _endedInJournal = 0;
     }
 
     /// <summary>Handles a write whose outcome is unknown. One that only renewed is left to its holders to repeat.
     /// If every shared lease repeated it too, those writes would keep a slow store from ever catching up.</summary>
-    public void OnFailed() => _awaitsAcknowledgement = _mustRepeat;
+    public void OnFailed() => _awaitsAcknowledgement = _hasUnacknowledgedChanges;
 
     /// <summary>Adds waiters to the write that was just created. They count once <see cref="OnBatchWritten"/> is
     /// called.</summary>
     public HolderJournal Propose(ReadOnlySpan<HolderRecord> waiters)
     {
         _isBatchInDoubt = true;
-        _mustRepeat = true;
+        _hasUnacknowledgedChanges = true;
         return _journal!.With(waiters);
     }
 
@@ -114,7 +114,7 @@ internal sealed class HolderRecorder
         _journal = null;
         _changed.Clear();
         _awaitsAcknowledgement = false;
-        _mustRepeat = false;
+        _hasUnacknowledgedChanges = false;
         _hasUrgentChange = false;
         _defersReaders = false;
         IsOpen = false;
@@ -161,10 +161,11 @@ internal sealed class HolderRecorder
     public HolderJournal Continue(
         in Lease lease, in Holders holders, ReadOnlySpan<RenewalRequest> renewals, TimeSpan ttl, TimeSpan now)
     {
-        _mustRepeat |= _changed.Count + _ended.Count > 0 || _hasUrgentChange || IsOpen || lease.IsShortening;
+        _hasUnacknowledgedChanges |=
+            _changed.Count + _ended.Count > 0 || _hasUrgentChange || IsOpen || lease.IsShortening;
         foreach (ref readonly var renewal in renewals)
         {
-            _mustRepeat |= renewal.Holder.IsNone || !renewal.Request.IsNone;
+            _hasUnacknowledgedChanges |= renewal.Holder.IsNone || !renewal.Request.IsNone;
             if (holders.Find(renewal.Holder) is { } holder)
             {
                 holder.RecordedUntil = Later(holder.RecordedUntil, now + renewal.Ttl);

@@ -76,7 +76,7 @@ internal struct Holders()
         _byLease = null;
         _byRequest = null;
         Permits.Taken = 0;
-        Permits.HasReleased = false;
+        Permits.HolderLeftSinceReply = false;
         Limits = default;
         IsClosed = false;
         _nextDue = TimeSpan.MaxValue;
@@ -201,7 +201,7 @@ internal struct Holders()
 
         Invariant.Require(_byLease.Remove(holder.Lease));
         Permits.Taken -= holder.Lease.Permits;
-        Permits.HasReleased = true;
+        Permits.HolderLeftSinceReply = true;
         Limits.OnRemoved(holder);
         _byRequest!.Remove(holder.Request);
     }

@@ -22,7 +22,7 @@ internal struct Permits()
     public int CheckedLimit;
 
     /// <summary>Whether a holder has left since the store last replied.</summary>
-    public bool HasReleased;
+    public bool HolderLeftSinceReply;
 
     /// <summary>The unused fencing tokens, which lie just below the lease's fencing counter.</summary>
     public int TokensLeft;
@@ -74,7 +74,7 @@ internal struct Permits()
     public void OnExtended(in StoreEffect effect, int permits, TimeSpan now)
     {
         IsReturning = false;
-        HasReleased = false;
+        HolderLeftSinceReply = false;
         CheckedLimit = effect.Limit;
         if (effect.Permits > 0 && Reserved is not null)
         {
@@ -91,5 +91,5 @@ internal struct Permits()
     /// <summary>A request that allows mixed limits takes a released permit only from the store, because other services
     /// may have taken more than its limit allows since the permit was reserved.</summary>
     private readonly bool IsReservedFor(LockRequest request) => Taken + request.Permits <= Reserved && TokensLeft > 0
-        && request.Limit >= CheckedLimit && !(request.AllowMixedLimits && HasReleased);
+        && request.Limit >= CheckedLimit && !(request.AllowMixedLimits && HolderLeftSinceReply);
 }

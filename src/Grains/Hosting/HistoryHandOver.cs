@@ -70,7 +70,7 @@ internal static class HistoryHandOver
         }
     }
 
-    /// <summary>The newest intervals go first, in case the process ends before the rest.</summary>
+    /// <summary>Sends the history to another silo, newest first, in case the process ends before the rest.</summary>
     private static async Task RunAsync(LockGrainServices silo, IGrainFactory grains)
     {
         // The newest silo is the last to stop in a rolling deployment, and has the newest release.

@@ -102,8 +102,7 @@ internal sealed class RedlockLeaseStore
 
     public bool TakesTurns => _options.TakeTurns;
 
-    /// <summary>A restarted master votes again after <c>MaxTtl</c> at the latest, so no lease may last longer.
-    /// </summary>
+    /// <summary>The longest allowed TTL. A restarted master votes again after that time at the latest.</summary>
     public TimeSpan LongestTtl =>
         _options.YoungMasters == YoungMasters.Allow ? TimeSpan.MaxValue : _options.MaxTtl;
 

@@ -21,7 +21,7 @@ internal sealed class RedlockRound
     private int _fullVotes;
 
     /// <summary>Why the votes of a slow round did not count.</summary>
-    private string[] _unconfirmed = [];
+    private string[] _discardedVoteReasons = [];
 
     private RedlockRound(
         IReadOnlyList<RedisMaster> masters,
@@ -52,7 +52,7 @@ internal sealed class RedlockRound
     public bool IsWonByFullVotes => Volatile.Read(ref _fullVotes) >= _quorum.Majority;
 
     /// <summary>Why masters did not vote or answer, or why their votes did not count.</summary>
-    public IReadOnlyList<string> Causes => [.. Read(static quorum => quorum.Causes), .. _unconfirmed];
+    public IReadOnlyList<string> Causes => [.. Read(static quorum => quorum.Causes), .. _discardedVoteReasons];
 
     private bool IsSlow => _masters[0].Now - _started > RedlockQuorum.LongestUncheckedRound;
 
@@ -159,12 +159,12 @@ internal sealed class RedlockRound
         var answers = await Task.WhenAll(
             counted.Select(master => ((QuorumGuard)master.Guard!).HasRunSinceAsync(_started, _timeout)))
             .ConfigureAwait(false);
-        _unconfirmed =
+        _discardedVoteReasons =
         [
             .. counted.Where((_, at) => !answers[at])
                 .Select(static master => $"{master.Name} may have restarted after its vote in a slow round"),
         ];
-        _decided.SetResult(_unconfirmed.Length == 0);
+        _decided.SetResult(_discardedVoteReasons.Length == 0);
     }
 
     /// <summary>The call to one master of the round.</summary>

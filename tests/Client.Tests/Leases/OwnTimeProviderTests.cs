@@ -11,7 +11,7 @@ public sealed class OwnTimeProviderTests
     public void Backlog_WithAnyRunningClock_IsDetected()
     {
         TimeProvider[] clocks = [TimeProvider.System, new UtcClock(), new ShiftedClock(), new SimClock()];
-        var probes = Array.ConvertAll(clocks, ThreadPoolBacklog.ProbeFor);
+        var probes = Array.ConvertAll(clocks, ThreadPoolBacklog.CreateBacklogCheck);
         var gate = new ManualResetEventSlim();
         for (var item = 0; item < 10_000; item++)
         {

@@ -3,7 +3,7 @@ using LockActors.Redis.Redlock;
 
 namespace LockActors.Simulation.CatchingUp;
 
-/// <summary>One command that is sent to all masters. It stands for <c>RedlockRound</c> and <c>YoungMasterCalls</c>, and
+/// <summary>One command to all masters. It stands for <c>RedlockRound</c> and <c>RestartedMasterWriter</c>, and
 /// the product's <see cref="RedlockQuorum"/> counts its votes.</summary>
 internal sealed class VoteRound
 {

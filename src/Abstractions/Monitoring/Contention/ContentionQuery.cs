@@ -14,7 +14,7 @@ public sealed record ContentionQuery
     /// <summary>Only the key families that lie entirely under one of these prefixes. Default: none, all keys.</summary>
     public IReadOnlyList<string> Prefixes { get; init; } = [];
 
-    /// <summary>The prefixes of the API key that asks, if it has any. A silo that did not know them keeps their history
+    /// <summary>The caller's permitted key prefixes, if it has any. A silo that did not know them keeps their history
     /// apart from then on.</summary>
     internal IReadOnlyList<string>? Tenants { get; init; }
 

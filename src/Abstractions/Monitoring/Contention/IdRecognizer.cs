@@ -21,7 +21,7 @@ internal static class IdRecognizer
 
     /// <summary>Whether text has no digit and no other sign of an id.</summary>
     public static bool IsAbsent(ReadOnlySpan<char> text) => Count(text) is (0, var capitals, var marks)
-        && !(marks > 0 && HasAddress(text)) && (capitals < LeastDisorder || FindRandomWord(text, int.MaxValue) < 0);
+        && !(marks > 0 && HasAddress(text)) && (capitals < LeastDisorder || IndexOfGeneratedId(text, int.MaxValue) < 0);
 
     /// <summary>Whether a segment after the first is an id. A version such as <c>v2</c> is none.</summary>
     public static bool IsInLater(ReadOnlySpan<char> segment) => !IsAbsent(segment) && segment is not [_, 'v', _];
@@ -39,7 +39,7 @@ internal static class IdRecognizer
         if (digits < (isWholeKey ? 1 : DigitsOfALongNumber))
         {
             return (digits > 0 || capitals >= LeastDisorder)
-                && FindRandomWord(segment, int.MaxValue) is >= 0 and var word
+                && IndexOfGeneratedId(segment, int.MaxValue) is >= 0 and var word
                 ? Math.Min(word, BeforeId(segment).Length)
                 : -1;
         }
@@ -47,7 +47,9 @@ internal static class IdRecognizer
         // Without capitals, only the word of the first digit can begin an id before that digit.
         var number = BeforeId(segment).Length;
         return number > 0 && (capitals > 0 || char.IsAsciiLetter(segment[number - 1]))
-            && FindRandomWord(segment, DisorderOfANumber) is >= 0 and var random ? Math.Min(random, number) : number;
+            && IndexOfGeneratedId(segment, DisorderOfANumber) is >= 0 and var random
+                ? Math.Min(random, number)
+                : number;
     }
 
     /// <summary>Returns the text before the first number or hexadecimal id.</summary>
@@ -80,7 +82,7 @@ internal static class IdRecognizer
     /// capitals and small letters much more often than a name in camel case does.</summary>
     /// <param name="text">The text.</param>
     /// <param name="tolerated">The disorder above which a word counts, however long it is.</param>
-    private static int FindRandomWord(ReadOnlySpan<char> text, int tolerated)
+    private static int IndexOfGeneratedId(ReadOnlySpan<char> text, int tolerated)
     {
         for (int start = 0, end; start < text.Length; start = end + 1)
         {

@@ -14,7 +14,7 @@ internal sealed class KeyFamilyTable(KeyPartValueCounter? learned = null)
     private const int MaxVariablesToFind = 5;
 
     /// <summary>The size of the families and the tenants together, after <see cref="Compact"/>.</summary>
-    private const int BytesWithTenants = 104_000;
+    private const int MaxCompactedBytes = 104_000;
 
     /// <summary>The size that tenants always leave to the families.</summary>
     private const int BytesBesideTenants = 35_000;
@@ -46,7 +46,7 @@ internal sealed class KeyFamilyTable(KeyPartValueCounter? learned = null)
         {
             _counters.AddTo(this, _learned);
             _counters.Clear();
-            Tenants.Compact(BytesWithTenants);
+            Tenants.Compact(MaxCompactedBytes);
         }
 
         return (_counters ??= new()).Of(prefix, family, afterPrefix, isListed) ?? Of(family, isListed);
@@ -74,7 +74,8 @@ internal sealed class KeyFamilyTable(KeyPartValueCounter? learned = null)
             return _families[general];
         }
 
-        return GetOrMakeRoom(_learned is null ? family : _learned.Learn(family, stackalloc char[family.Length]));
+        return GetOrMakeRoom(
+            _learned is null ? family : _learned.CountAndGeneralize(family, stackalloc char[family.Length]));
     }
 
     public void Add(KeyFamilyTable other)
@@ -96,12 +97,12 @@ internal sealed class KeyFamilyTable(KeyPartValueCounter? learned = null)
         window.Prefixes.Count == 0 ? _families : window.OutermostPrefixes().SelectMany(FamiliesUnder);
 
     /// <summary>Shrinks the table to a size, plus that of <see cref="KeyFamily.Other"/>. Its tenants get what
-    /// is left of <see cref="BytesWithTenants"/>.</summary>
+    /// is left of <see cref="MaxCompactedBytes"/>.</summary>
     /// <returns>The remaining size of the families.</returns>
     public int Compact(int bytes)
     {
         var size = Shrink(bytes);
-        var left = BytesWithTenants - _tenants?.Compact(BytesWithTenants - Math.Min(size, BytesBesideTenants));
+        var left = MaxCompactedBytes - _tenants?.Compact(MaxCompactedBytes - Math.Min(size, BytesBesideTenants));
         return left < size ? Shrink(left.Value) : size;
     }
 

@@ -46,8 +46,8 @@ internal sealed class KeyPartValueCounter
         return most;
     }
 
-    /// <summary>Counts the parts of a family, and returns its pattern with a wildcard for each variable.</summary>
-    public ReadOnlySpan<char> Learn(ReadOnlySpan<char> family, Span<char> buffer)
+    /// <summary>Replaces the segments that have many values with wildcards, after counting this family.</summary>
+    public ReadOnlySpan<char> CountAndGeneralize(ReadOnlySpan<char> family, Span<char> buffer)
     {
         Span<KeyFamilyPart> room = stackalloc KeyFamilyPart[KeyFamilyPart.MaxCount];
         while (true)

@@ -38,12 +38,12 @@ internal sealed class TenantCounters
         Span<char> buffer = stackalloc char[KeyFamily.MaxLength];
         foreach (var counter in _counters.Values.Where(static counter => !counter.Totals.IsListed))
         {
-            learned?.Learn(counter.Family, buffer);
+            learned?.CountAndGeneralize(counter.Family, buffer);
         }
 
         foreach (var (prefix, family, afterPrefix, totals) in _counters.Values)
         {
-            var name = learned is null || totals.IsListed ? family : learned.Learn(family, buffer);
+            var name = learned is null || totals.IsListed ? family : learned.CountAndGeneralize(family, buffer);
             table.Of(name, totals.IsListed).Add(totals);
             table.Tenants.Of(prefix, family.AsSpan(afterPrefix), totals.IsListed).Add(totals);
         }

@@ -162,7 +162,7 @@ internal sealed class ContentionHistory
     {
         var isTimeout = fact.Kind == LockEventKind.TimedOut;
         using var edit = Edit(key, now, out var family);
-        if (isTimeout && fact.IsOfStore)
+        if (isTimeout && fact.EndedDuringStoreFailure)
         {
             family.AddFailure(FailureKind.StoreUnavailable, fact.Lasted);
         }

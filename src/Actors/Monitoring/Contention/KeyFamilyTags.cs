@@ -13,7 +13,7 @@ internal sealed class KeyFamilyTags
     private const int Capacity = 150;
     private const string Other = "(other)";
 
-    /// <summary>How many families get a tag without a probation, as in release 0.7. Alerts may name them.</summary>
+    /// <summary>How many families are tagged immediately, as in release 0.7. Alerts may name them.</summary>
     private const int TrustedFamilies = 100;
 
     /// <summary>After those, how many values of a part get a tag at once.</summary>
@@ -22,7 +22,7 @@ internal sealed class KeyFamilyTags
     /// <summary>After those, how many families of one word, such as <c>orders/*</c>, get a tag at once.</summary>
     private const int TrustedWords = 20;
 
-    private const int EventsOfProbation = 100;
+    private const int EventsBeforeOwnTag = 100;
 
     /// <summary>The tags that no family gets after a probation, so that new shapes of keys always find room.</summary>
     private const int Reserve = 10;
@@ -90,7 +90,7 @@ internal sealed class KeyFamilyTags
 
         return _tags.Count < Capacity - Reserve
             && ++CollectionsMarshal.GetValueRefOrAddDefault(_events, string.GetHashCode(family), out _)
-                >= EventsOfProbation;
+                >= EventsBeforeOwnTag;
     }
 
     private string Add_NeedsLock(ReadOnlySpan<char> family)

@@ -14,13 +14,14 @@ internal sealed class OptionJsonConverter<T> : JsonConverter<T>
 
     public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
     {
-        var value = JsonSerializer.Deserialize(ref reader, ContractIn(AcquireOptionsJsonConverter.ReaderOf(options)));
+        var value = JsonSerializer.Deserialize(
+            ref reader, NullableTypeInfo(AcquireOptionsJsonConverter.ReaderOf(options)));
         _hasReadNull = value is null;
         return value.GetValueOrDefault();
     }
 
     public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) =>
-        JsonSerializer.Serialize(writer, value, ContractIn(AcquireOptionsJsonConverter.WriterOf(options)));
+        JsonSerializer.Serialize(writer, value, NullableTypeInfo(AcquireOptionsJsonConverter.WriterOf(options)));
 
     /// <summary>Returns, once, whether this thread has just read a null. The option's setter asks, because its type
     /// has no null.</summary>
@@ -31,6 +32,6 @@ internal sealed class OptionJsonConverter<T> : JsonConverter<T>
         return wasNull;
     }
 
-    private static JsonTypeInfo<T?> ContractIn(JsonTypeInfo whole) =>
+    private static JsonTypeInfo<T?> NullableTypeInfo(JsonTypeInfo whole) =>
         (JsonTypeInfo<T?>)whole.Options.GetTypeInfo(typeof(T?));
 }

@@ -49,7 +49,7 @@ internal sealed class QuorumGuard(
 
     public QuorumRecord Record { get; } = new(options.KeyPrefix);
 
-    public YoungMasterCalls YoungCalls => field ??= new(master, options.MaxTtl, WhyNoVote);
+    public RestartedMasterWriter YoungCalls => field ??= new(master, options.MaxTtl, WhyNoVote);
 
     /// <summary>Whether this process has ever known the master as one that votes.</summary>
     public bool HasBeenVoter
@@ -103,7 +103,7 @@ internal sealed class QuorumGuard(
         _ => null,
     };
 
-    /// <summary>Gets the master's current run if it has a status, and otherwise null.</summary>
+    /// <summary>The current Redis process, if its status matches; otherwise null.</summary>
     public MasterRun? RunIf(VoterStatus status)
     {
         lock (_gate)
@@ -121,7 +121,7 @@ internal sealed class QuorumGuard(
         }
     }
 
-    /// <summary>Asks the master whether the run that answered a call is still running.</summary>
+    /// <summary>Checks that Redis has not restarted since a call.</summary>
     /// <param name="sent">A time before the call was sent.</param>
     /// <returns>False if it does not answer. True for a master that cannot tell, because it never catches up, and for
     /// one that is trusted to lose no vote in a restart.</returns>

@@ -19,7 +19,7 @@ internal interface ICatchUpMaster
     /// <returns>The counters that still exist.</returns>
     Task<CounterReading[]> ReadCountersAsync(IReadOnlyList<string> names);
 
-    /// <summary>Takes or renews the claim to the copy.</summary>
+    /// <summary>Claims the right to copy leases, or renews that claim.</summary>
     Task ClaimAsync();
 
     /// <returns>Whether each write was made.</returns>

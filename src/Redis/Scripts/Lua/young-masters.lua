@@ -1,4 +1,4 @@
--- Runs a verb on a recently restarted master of a quorum (see YoungMasterCalls.cs). Two keys record what happens to a
+-- Runs a verb on a restarted master of a quorum (see RestartedMasterWriter.cs). Two keys record what happens to a
 -- lock meanwhile. They name a lease by the first 16 digits of its id, which stay when it is renamed or upgraded.
 --
 -- {LOCK}:young marks the last four leases that were written to the master or removed from it.

@@ -8,7 +8,7 @@ internal static class ThreadPoolBacklog
 
     /// <summary>Returns the probe for a clock. A simulated clock does not run while work is queued, so a backlog delays
     /// nothing by that clock.</summary>
-    public static Func<bool> ProbeFor(TimeProvider time) => time.IsRunning()
+    public static Func<bool> CreateBacklogCheck(TimeProvider time) => time.IsRunning()
         ? static () => ThreadPool.PendingWorkItemCount > Harmless
         : static () => false;
 }

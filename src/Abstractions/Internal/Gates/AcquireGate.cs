@@ -37,7 +37,8 @@ internal sealed class AcquireGate(TimeProvider time, TimeSpan stallTimeout, Func
     private static readonly TimeSpan LeastPatience = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
-    private readonly CallLimit _limit = new(time, Capacity, stallTimeout, isBehind ?? ThreadPoolBacklog.ProbeFor(time));
+    private readonly CallLimit _limit =
+        new(time, Capacity, stallTimeout, isBehind ?? ThreadPoolBacklog.CreateBacklogCheck(time));
     private readonly LinkedList<Waiter> _waiting = new();
     private readonly Queue<Waiter> _refused = new();
     private DeadlineTimer<IDeadlineOwner>? _timer;

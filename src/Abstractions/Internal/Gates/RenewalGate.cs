@@ -22,7 +22,7 @@ internal sealed class RenewalGate(TimeProvider time, Func<bool>? isBehind = null
 
     private readonly Lock _lock = new();
     private readonly CallLimit _limit = new(time, Capacity, AcquireGate.StoreStallTimeout);
-    private readonly OverloadDetector _overload = new(time, isBehind ?? ThreadPoolBacklog.ProbeFor(time));
+    private readonly OverloadDetector _overload = new(time, isBehind ?? ThreadPoolBacklog.CreateBacklogCheck(time));
     private readonly Queue<Batch> _firstAttempts = new();
     private readonly PriorityQueue<Batch, TimeSpan> _retries = new();
     private DeadlineTimer<RenewalGate>? _timer;

@@ -6,7 +6,7 @@ namespace LockActors.Redis;
 /// an earlier release could count as kept, and a new quorum shows no use until it is initialized.</remarks>
 /// <param name="marksTtl">The longest time for which the master has no vote.</param>
 /// <param name="whyNoVote">Explains the missing vote.</param>
-internal sealed class YoungMasterCalls(RedisMaster master, TimeSpan marksTtl, Func<string?> whyNoVote)
+internal sealed class RestartedMasterWriter(RedisMaster master, TimeSpan marksTtl, Func<string?> whyNoVote)
 {
     /// <summary>Handles a call that grants, extends or checks a lease.</summary>
     public void Vote(LeaseCall call)
