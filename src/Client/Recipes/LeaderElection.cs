@@ -6,8 +6,7 @@ namespace LockActors.Client;
 /// <summary>This process's participation in a leader election. The process is the leader while it holds the
 /// lock.</summary>
 /// <remarks>Disposing resigns: it cancels the leader's work, waits for it, calls the lost callback and releases the
-/// lock. The work itself may dispose the election; in that case it is not awaited. Outside a grain, the election
-/// also resigns when the host is about to stop the Orleans client or silo that the release needs.</remarks>
+/// lock. The work itself may dispose the election; in that case it is not awaited.</remarks>
 public sealed class LeaderElection : IAsyncDisposable
 {
     /// <summary>The election whose callback is running.</summary>
@@ -21,6 +20,7 @@ public sealed class LeaderElection : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly ILogger _log;
     private readonly CancellationTokenSource _resign;
+    private readonly bool _canBeCancelled;
 
     /// <summary>The grain activation with which the election ends, if any.</summary>
     private readonly GrainLockOwner? _activation;
@@ -58,6 +58,7 @@ public sealed class LeaderElection : IAsyncDisposable
             _acquire = _acquire with { OutlivesActivation = true };
         }
 
+        _canBeCancelled = cancellationToken.CanBeCanceled;
         _resign = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _activation?.Ended ?? default);
     }
 
@@ -73,7 +74,19 @@ public sealed class LeaderElection : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        await ResignAsync().ConfigureAwait(false);
+        if (Interlocked.Exchange(ref _disposed, 1) == 0)
+        {
+            try
+            {
+                await _resign.CancelAsync().ConfigureAwait(false);
+            }
+            catch (AggregateException error)
+            {
+                // Thrown by a cancellation callback that the leader's work registered.
+                await ReportAsync(error).ConfigureAwait(false);
+            }
+        }
+
         if (Inside.Value != this)
         {
             await _running.ConfigureAwait(false);
@@ -87,8 +100,10 @@ public sealed class LeaderElection : IAsyncDisposable
         {
             var first = await TryAsync(_acquire with { Wait = TimeSpan.Zero }, mayThrow: true).ConfigureAwait(false);
             _term = first.Handle;
-            var registration = _activation is null
-                ? RunningWork.Register(_client, timeout => _ = ResignAsync().Observed())
+
+            // Only the caller may resign, because work outside the callback may rely on IsLeader.
+            var registration = _canBeCancelled && _activation is null
+                ? RunningWork.Register(_client, stop: null, _resign.Token)
                 : null;
             _running = Task.Run(() => CampaignAsync(first, registration));
         }
@@ -97,22 +112,6 @@ public sealed class LeaderElection : IAsyncDisposable
             // Unlink from the caller's token, which may live as long as the application.
             _resign.Dispose();
             throw;
-        }
-    }
-
-    private async Task ResignAsync()
-    {
-        if (Interlocked.Exchange(ref _disposed, 1) == 0)
-        {
-            try
-            {
-                await _resign.CancelAsync().ConfigureAwait(false);
-            }
-            catch (AggregateException error)
-            {
-                // Thrown by a cancellation callback that the leader's work registered.
-                await ReportAsync(error).ConfigureAwait(false);
-            }
         }
     }
 

@@ -14,7 +14,8 @@ public sealed class GatedWork : ILockedJob
         Service,
         Job,
         ManualJob,
-        Election,
+        ElectionUntilApplicationStops,
+        ElectionUntilServiceStops,
         RunUntilApplicationStops,
         RunUntilServiceStops,
     }
@@ -66,7 +67,8 @@ public sealed class GatedWork : ILockedJob
             await (kind switch
             {
                 Kind.ManualJob => services.GetRequiredService<ILockedJobRunner>().TryRunAsync(work.Key, stoppingToken),
-                Kind.Election => LeadAsync(locks, stoppingToken),
+                Kind.ElectionUntilApplicationStops => LeadAsync(locks, host.ApplicationStopping),
+                Kind.ElectionUntilServiceStops => LeadAsync(locks, stoppingToken),
                 Kind.RunUntilApplicationStops => RunAsync(host.ApplicationStopping),
                 Kind.RunUntilServiceStops => RunAsync(stoppingToken),
                 _ => Task.CompletedTask,

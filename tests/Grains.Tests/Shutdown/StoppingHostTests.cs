@@ -19,7 +19,8 @@ public sealed class StoppingHostTests(ShutdownCluster cluster) : IClassFixture<S
         from role in Enum.GetValues<Role>()
         from order in Enum.GetValues<Order>()
         from kind in Enum.GetValues<Kind>()
-        where (role, order, kind) is not (not Role.LastSilo, Order.OrleansStopsFirst, Kind.RunUntilServiceStops)
+        where (role, order, kind) is not
+            (not Role.LastSilo, Order.OrleansStopsFirst, Kind.RunUntilServiceStops or Kind.ElectionUntilServiceStops)
         select new object[] { role, order, kind };
 
     public void Dispose() => _log.Dispose();
@@ -46,6 +47,22 @@ public sealed class StoppingHostTests(ShutdownCluster cluster) : IClassFixture<S
         await StopAsync(host);
 
         Assert.Contains("registered after UseOrleans", Assert.Single(_log.All));
+    }
+
+    [Theory]
+    [InlineData(Order.OrleansStopsFirst, true)]
+    [InlineData(Order.Concurrent, false)]
+    public async Task Stop_BeforeALeaderResigns_KeepsItsLockAsInRelease08(Order order, bool hasToken)
+    {
+        using var host = await cluster.StartAsync(Role.Client, order, static _ => { });
+        using var resign = new CancellationTokenSource();
+        await using var election = await host.Services.GetRequiredService<ILockClient>().ElectLeaderAsync(
+            _work.Key, static (_, _) => Task.CompletedTask, cancellationToken: hasToken ? resign.Token : default);
+
+        await host.StopAsync().Soon();
+
+        Assert.True(election.IsLeader);
+        Assert.True(await cluster.IsStoredAsync(_work.Key));
     }
 
     [Fact]
