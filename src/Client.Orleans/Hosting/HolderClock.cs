@@ -6,9 +6,12 @@ namespace LockActors.Client.Orleans;
 /// too, so that they renew or see their loss before a lock grain ends their lease.</summary>
 /// <remarks>The application's time also passes, or waits and retries would hang in a test that never advances.
 /// </remarks>
-internal sealed class HolderClock(TimeProvider application, TimeProvider grains) : TimeProvider
+/// <param name="areBothFake">Whether a test advances both clocks. It may do so together, so only the clock that is
+/// further ahead counts.</param>
+internal sealed class HolderClock(TimeProvider application, TimeProvider grains, bool areBothFake) : TimeProvider
 {
     private readonly long _origin = grains.GetTimestamp();
+    private readonly TimeSpan _start = application.Monotonic();
 
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
@@ -23,11 +26,16 @@ internal sealed class HolderClock(TimeProvider application, TimeProvider grains)
             return null;
         }
 
-        // Two clocks of the same kind move together, so their sum would run at double speed.
-        return application.IsRunning() != grains.IsRunning() ? new HolderClock(application, grains) : grains;
+        // Two running clocks move together, so their sum would run at double speed.
+        var running = new[] { application, grains }.Count(ClockKinds.IsRunning);
+        return running == 2 ? grains : new HolderClock(application, grains, areBothFake: running == 0);
     }
 
-    public override long GetTimestamp() => (application.Monotonic() + grains.GetElapsedTime(_origin)).Ticks;
+    public override long GetTimestamp()
+    {
+        var (now, advanced) = (application.Monotonic(), grains.GetElapsedTime(_origin));
+        return areBothFake ? Math.Max(now.Ticks, (_start + advanced).Ticks) : (now + advanced).Ticks;
+    }
 
     public override DateTimeOffset GetUtcNow() => application.GetUtcNow();
 

@@ -128,6 +128,22 @@ public sealed class BacklogTests : IDisposable
         GC.KeepAlive(held);
     }
 
+    [Fact]
+    public async Task Report_OnAnAutoAdvancingClock_DoesNotUseUpTheNextInterval()
+    {
+        var inner = new SimClock();
+        var clock = new AutoAdvancingClock(inner, TimeSpan.FromMilliseconds(1));
+        using var service = new LocalLockService(time: clock);
+        using var client = new LockClient(service, new() { Acquire = new() { DetectDeadlocks = false } }, clock);
+        await using var held = await client.AcquireAsync(Key);
+        _ = client.AcquireAsync(Key).AsTask().Observed();
+
+        inner.Advance(BacklogReport.Interval);
+
+        Assert.True(inner.IsTimerDueWithin(BacklogReport.Interval));
+        Assert.False(inner.IsTimerDueWithin(BacklogReport.Interval - TimeSpan.FromTicks(1)));
+    }
+
     private Task UseAsync(LockKey key, int count, AcquireOptions? options = null) => Task.WhenAll(
         Enumerable.Range(0, count).Select(async _ => await (await _client.AcquireAsync(key, options)).DisposeAsync()));
 

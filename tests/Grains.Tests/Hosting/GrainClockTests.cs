@@ -1,7 +1,9 @@
 using LockActors.Client;
+using LockActors.Client.Orleans;
 using LockActors.Contracts;
 using LockActors.TestKit;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Orleans.TestingHost;
 
 namespace LockActors.Grains.Tests;
@@ -51,6 +53,36 @@ public sealed class GrainClockTests
 
         await Assert.ThrowsAsync<LockTimeoutException>(() => LockOf(cluster)
             .AcquireAsync(Long with { Wait = TimeSpan.FromMilliseconds(20) }, default).Soon());
+    }
+
+    [Theory]
+    [InlineData(3, 0)]
+    [InlineData(0, 3)]
+    [InlineData(3, 3)]
+    public void Advance_OfEitherOrBothOfTwoFakeClocks_CountsOnce(int applicationSeconds, int grainSeconds)
+    {
+        var application = new SimClock();
+        var holders = HolderClockOf(application, _clock);
+        var start = holders.GetTimestamp();
+
+        application.Advance(applicationSeconds);
+        _clock.Advance(grainSeconds);
+
+        Assert.Equal(3, holders.GetElapsedTime(start).TotalSeconds);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(TimeSpan.TicksPerSecond)]
+    public Task Delay_WithAnAutoAdvancingGrainClock_EndsAsInRelease08(long ticks) => Task.Delay(
+        TimeSpan.FromMilliseconds(1),
+        HolderClockOf(TimeProvider.System, new AutoAdvancingClock(_clock, new(ticks)))).Soon();
+
+    private static TimeProvider HolderClockOf(TimeProvider application, TimeProvider grains)
+    {
+        using var silo = new ServiceCollection().AddLogging().AddOrleans(static silo => silo.UseLocalhostClustering())
+            .AddSingleton(application).AddKeyedSingleton(TimeProviderNames.Grains, grains).BuildServiceProvider();
+        return HolderClock.Of(silo)!;
     }
 
     private static ILockGrain LockOf(InProcessTestCluster cluster) =>

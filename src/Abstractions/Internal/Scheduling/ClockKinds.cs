@@ -9,7 +9,7 @@ internal static class ClockKinds
 
     private static readonly TimeSpan SampleTime = TimeSpan.FromMicroseconds(2);
 
-    /// <summary>Whether a clock advances by itself. The check takes a few microseconds.</summary>
+    /// <summary>Whether a clock advances with real time. The check takes a few microseconds.</summary>
     public static bool IsRunning(this TimeProvider time) =>
         time == TimeProvider.System || Enumerable.Range(0, Samples).All(_ => AdvancesInOneSample(time));
 
@@ -22,6 +22,7 @@ internal static class ClockKinds
 
     private static bool AdvancesInOneSample(TimeProvider time)
     {
+        var start = TimeProvider.System.Monotonic();
         var before = time.GetTimestamp();
         var until = TimeProvider.System.Monotonic() + SampleTime;
         while (TimeProvider.System.Monotonic() < until)
@@ -29,6 +30,11 @@ internal static class ClockKinds
             Thread.SpinWait(1);
         }
 
-        return time.GetTimestamp() != before;
+        var after = time.GetTimestamp();
+        var real = TimeProvider.System.Monotonic() - start;
+
+        // A fake clock may advance by a fixed amount at each read. A mock has no frequency.
+        var elapsed = after != before && time.TimestampFrequency > 0 ? time.GetElapsedTime(before, after) : default;
+        return elapsed >= SampleTime / 2 && elapsed <= real * 2;
     }
 }

@@ -75,12 +75,16 @@ internal sealed class BacklogReporter(ICallerSummaryRecorder service, HolderName
             {
                 _backlogs.Remove(over.Key);
             }
-
-            _timer?.Dispose();
-            _timer = StartTimer_NeedsLock();
         }
 
         due.ForEach(each => Send(each.Backlog, each.Report));
+
+        // A fake clock may advance at each read. With an earlier start, each report would trigger the next one.
+        lock (_gate)
+        {
+            _timer?.Dispose();
+            _timer = StartTimer_NeedsLock();
+        }
     }
 
     /// <summary>A key has one report in flight at a time, because no transport keeps the order of calls.</summary>
