@@ -26,4 +26,30 @@ public sealed class TimeoutOptionTests
         Assert.NotEqual(StoreOutcome.Done, reply.Outcome);
         await Task.WhenAll(rig.Servers.Select(static server => server.ThawAsync()));
     }
+
+    [RedisFact]
+    public async Task Place_WhenTheTimerOfAnApplicationsClockIsLate_GetsMoreTime()
+    {
+        var clock = new ShiftedClock();
+        await using var rig = await RedisRig.StartAsync();
+        var store = rig.Store(RedisRig.Hurried, time: clock);
+        await store.WarmAsync();
+        await rig.Server.FreezeAsync();
+        var asked = clock.GetTimestamp();
+
+        var reply = store.PlaceAsync(Some.Key, LeaseWrites.Of(1) with { Ttl = TimeSpan.FromMinutes(10) });
+        clock.Shift = clock.TimestampFrequency * 5 / 2;
+        await reply.Soon();
+
+        // The timeout is 2 s, and the longest allowance 3 s.
+        Assert.InRange(clock.GetElapsedTime(asked), TimeSpan.FromSeconds(4.9), TimeSpan.MaxValue);
+        await rig.Server.ThawAsync();
+    }
+
+    private sealed class ShiftedClock : TimeProvider
+    {
+        public long Shift { get; set; }
+
+        public override long GetTimestamp() => base.GetTimestamp() + Shift;
+    }
 }

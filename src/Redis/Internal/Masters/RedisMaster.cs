@@ -338,8 +338,8 @@ internal sealed class RedisMaster : IAsyncDisposable
         var isBacklogged = now.Ticks - Volatile.Read(ref _votedAt) < call.Timeout.Ticks;
         var more = TimeoutAllowance.For(call.Timeout, now - due, isBacklogged, now - (call.FirstDue ??= due));
 
-        // Only the system's clock shows how long the thread pool takes.
-        if (more > TimeSpan.Zero && call is { IsOver: false, Connection: not null } && _time == TimeProvider.System)
+        // Only the system's timers show how long the thread pool takes.
+        if (more > TimeSpan.Zero && call is { IsOver: false, Connection: not null } && _time.HasSystemTimers())
         {
             SetTimeout(call, more);
         }
