@@ -30,8 +30,14 @@ internal sealed class ShutdownDrain(IServiceProvider application, RunningWork wo
         var defaults = new HostOptions();
         var options = _options?.Value ?? defaults;
         var timeout = options.ShutdownTimeout < TimeSpan.Zero ? defaults.ShutdownTimeout : options.ShutdownTimeout;
-        await work.StopAsync(options.ServicesStopConcurrently, cancellationToken).Observed()
+        var holders = work.HasServices && !options.ServicesStopConcurrently
+            ? StopHoldersAsync(cancellationToken)
+            : Task.CompletedTask;
+        await Task.WhenAll(holders, work.StopAsync(options.ServicesStopConcurrently, cancellationToken)).Observed()
             .WaitAsync(timeout / TimeoutPart, TimeProvider.System, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
+
+    private async Task StopHoldersAsync(CancellationToken timeout) =>
+        await StopOrder.StopHoldersAsync(application.GetServices<IHostedService>(), timeout).ConfigureAwait(false);
 }

@@ -8,7 +8,7 @@ namespace LockActors.Hosting;
 /// <summary>A hosted service that runs only while it holds a lock, so that one instance of an application is active at
 /// a time. If the lock is lost, its work is cancelled and it waits for the lock again.</summary>
 /// <remarks>If the host is about to stop the Orleans client or silo that the release needs, the service is stopped
-/// first.</remarks>
+/// first, unless another service of the application is registered between the two.</remarks>
 /// <param name="client">The lock client.</param>
 /// <param name="key">The lock key.</param>
 /// <param name="options">The acquire options. Their wait is ignored: the service waits until the lock is granted.
@@ -47,6 +47,9 @@ public abstract class LockBackgroundService(
     Task IHostedService.StopAsync(CancellationToken cancellationToken) =>
         _earlyStop?.StopForHostAsync(cancellationToken) ?? StopAsync(cancellationToken);
 
+    /// <summary>Stops the service before the host does. Returns null if only the host may stop it.</summary>
+    internal Task? StopEarlyAsync(CancellationToken cancellationToken) => _earlyStop?.StopAsync(cancellationToken);
+
     /// <summary>Does the service's work while the lock is held. If it returns while the lock is held, the service is
     /// finished and another instance gets the lock. An exception reaches the host, as with any
     /// <see cref="BackgroundService"/>, unless the lock was lost; then the service waits for the lock again.</summary>
@@ -57,7 +60,7 @@ public abstract class LockBackgroundService(
     /// <inheritdoc/>
     protected sealed override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var running = RunningWork.Register(_client, _earlyStop is { } stop ? stop.Begin : null, stoppingToken);
+        using var running = RunningWork.RegisterService(_client, stoppingToken);
         while (!await TryFinishAsync(stoppingToken).ConfigureAwait(false))
         {
             stoppingToken.ThrowIfCancellationRequested();

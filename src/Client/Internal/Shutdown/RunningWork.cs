@@ -6,7 +6,10 @@ namespace LockActors.Client;
 /// <remarks>It releases nothing. Each holder does that itself, after its work has ended.</remarks>
 internal sealed class RunningWork
 {
+    /// <summary>The value says whether the work is a <see cref="Hosting.LockBackgroundService"/>.</summary>
     private readonly ConcurrentDictionary<Entry, bool> _entries = new();
+
+    public bool HasServices => _entries.Any(static entry => entry.Value);
 
     /// <summary>Registers work until the result is disposed of. Returns null if the client's transport outlives all
     /// hosted services.</summary>
@@ -14,7 +17,15 @@ internal sealed class RunningWork
     /// caller may end it.</param>
     /// <param name="cancellationToken">The token with which its caller ends the work.</param>
     public static IDisposable? Register(
-        ILockClient client, Action<CancellationToken>? stop, CancellationToken cancellationToken = default)
+        ILockClient client, Action<CancellationToken>? stop, CancellationToken cancellationToken = default) =>
+        Add(client, stop, isService: false, cancellationToken);
+
+    /// <summary>Registers a <see cref="Hosting.LockBackgroundService"/>; see <see cref="Register"/>.</summary>
+    public static IDisposable? RegisterService(ILockClient client, CancellationToken stoppingToken) =>
+        Add(client, stop: null, isService: true, stoppingToken);
+
+    private static Entry? Add(
+        ILockClient client, Action<CancellationToken>? stop, bool isService, CancellationToken cancellationToken)
     {
         if (client.Find<LockClient>()?.Service.Find<IStopsWithHost>()?.Work is not { } work)
         {
@@ -22,7 +33,7 @@ internal sealed class RunningWork
         }
 
         var entry = new Entry(work, stop, cancellationToken);
-        work._entries[entry] = true;
+        work._entries[entry] = isService;
         return entry;
     }
 

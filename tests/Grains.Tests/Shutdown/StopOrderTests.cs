@@ -1,0 +1,72 @@
+using LockActors.Client;
+using LockActors.TestKit;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using static LockActors.Grains.Tests.Shutdown.GatedWork;
+using static LockActors.Grains.Tests.Shutdown.ShutdownCluster;
+
+namespace LockActors.Grains.Tests.Shutdown;
+
+/// <summary>An application's services stop in the host's order, because each may rely on the earlier ones.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
+public sealed class StopOrderTests(ShutdownCluster cluster) : IClassFixture<ShutdownCluster>
+{
+    private readonly GatedWork _work = new();
+
+    [Theory]
+    [InlineData(Role.Client)]
+    [InlineData(Role.Silo)]
+    public async Task Stop_OfALaterService_FindsTheHolderRunningAsInRelease08(Role role)
+    {
+        var dependent = new DependentService(_work);
+        using var host = await cluster.StartAsync(role, Order.OrleansStopsFirst, services =>
+        {
+            _work.AddTo(services, Kind.Service);
+            services.AddSingleton<IHostedService>(dependent);
+        });
+        await _work.Begun.Task.Soon();
+        _work.MayEnd.SetResult();
+
+        await host.StopAsync().Soon();
+
+        Assert.True(dependent.WasHolderRunning);
+    }
+
+    [Fact]
+    public async Task Stop_OfTwoHoldersAroundAJobAndHealthChecks_ReleasesInTheHostsOrder()
+    {
+        var later = new GatedWork();
+        using var host = await cluster.StartAsync(Role.Client, Order.OrleansStopsFirst, services =>
+        {
+            _work.AddTo(services, Kind.Service);
+            services.AddHealthChecks();
+            services.AddLockedJob<GatedWork>("idle", TimeSpan.FromDays(1), new() { Enabled = false });
+            later.AddTo(services, Kind.Service);
+        });
+        await Task.WhenAll(_work.Begun.Task, later.Begun.Task).Soon();
+        _work.MayEnd.SetResult();
+
+        var stop = host.StopAsync();
+        await later.Cancelled.Task.Soon();
+        await host.Services.GetRequiredService<ILockClient>().RunAsync("flush", static (_, _) => Task.CompletedTask);
+        var wasCancelled = _work.Cancelled.Task.IsCompleted;
+        later.MayEnd.SetResult();
+        await stop.Soon();
+
+        Assert.False(wasCancelled);
+        await Task.WhenAll(cluster.UntilFreeAsync(_work.Key), cluster.UntilFreeAsync(later.Key));
+    }
+
+    private sealed class DependentService(GatedWork work) : IHostedService
+    {
+        public bool WasHolderRunning { get; private set; }
+
+        public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task StopAsync(CancellationToken cancellationToken)
+        {
+            WasHolderRunning = !work.Cancelled.Task.IsCompleted;
+            return Task.CompletedTask;
+        }
+    }
+}
