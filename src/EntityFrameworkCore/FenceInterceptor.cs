@@ -145,6 +145,7 @@ internal sealed class FenceInterceptor(FenceTable table)
     public override DbTransaction TransactionUsed(
         DbConnection connection, TransactionEventData eventData, DbTransaction result)
     {
+        (Find(eventData.Context) as LifetimeFences)?.WasGivenTransaction = true;
         Raise(eventData.Context, result);
         return result;
     }
@@ -155,6 +156,7 @@ internal sealed class FenceInterceptor(FenceTable table)
         DbTransaction result,
         CancellationToken cancellationToken = default)
     {
+        (Find(eventData.Context) as LifetimeFences)?.WasGivenTransaction = true;
         await RaiseAsync(eventData.Context, result, cancellationToken).ConfigureAwait(false);
         return result;
     }
@@ -174,6 +176,26 @@ internal sealed class FenceInterceptor(FenceTable table)
         return result;
     }
 
+    public InterceptionResult<int> NonQueryExecuting(
+        DbCommand command, CommandEventData eventData, InterceptionResult<int> result) =>
+        RaiseBeforeCommand(eventData, result);
+
+    public ValueTask<InterceptionResult<int>> NonQueryExecutingAsync(
+        DbCommand command,
+        CommandEventData eventData,
+        InterceptionResult<int> result,
+        CancellationToken cancellationToken = default) => RaiseBeforeCommandAsync(eventData, result, cancellationToken);
+
+    public InterceptionResult<DbDataReader> ReaderExecuting(
+        DbCommand command, CommandEventData eventData, InterceptionResult<DbDataReader> result) =>
+        RaiseBeforeCommand(eventData, result);
+
+    public ValueTask<InterceptionResult<DbDataReader>> ReaderExecutingAsync(
+        DbCommand command,
+        CommandEventData eventData,
+        InterceptionResult<DbDataReader> result,
+        CancellationToken cancellationToken = default) => RaiseBeforeCommandAsync(eventData, result, cancellationToken);
+
     public override InterceptionResult TransactionCommitting(
         DbTransaction transaction, TransactionEventData eventData, InterceptionResult result)
     {
@@ -186,6 +208,32 @@ internal sealed class FenceInterceptor(FenceTable table)
         TransactionEventData eventData,
         InterceptionResult result,
         CancellationToken cancellationToken = default) => new(TransactionCommitting(transaction, eventData, result));
+
+    private T RaiseBeforeCommand<T>(CommandEventData command, T result)
+    {
+        if (TransactionToCheck(command) is { } transaction)
+        {
+            Raise(command.Context, transaction);
+        }
+
+        return result;
+    }
+
+    private async ValueTask<T> RaiseBeforeCommandAsync<T>(
+        CommandEventData command, T result, CancellationToken cancellationToken)
+    {
+        if (TransactionToCheck(command) is { } transaction)
+        {
+            await RaiseAsync(command.Context, transaction, cancellationToken).ConfigureAwait(false);
+        }
+
+        return result;
+    }
+
+    private DbTransaction? TransactionToCheck(CommandEventData command) =>
+        Find(command.Context) is LifetimeFences fences && fences.AreDueBefore(command.CommandSource)
+            ? command.Command.Transaction
+            : null;
 
     private void Raise(DbContext? context, DbTransaction transaction, bool isBeginning = false)
     {

@@ -16,7 +16,7 @@ internal interface IContextFences
     bool NeedsConflictToFail { get; }
 
     /// <summary>Prepares or refuses a save.</summary>
-    /// <returns>Whether it has made tokens due that an open transaction has not checked.</returns>
+    /// <returns>Whether tokens are due that an open transaction may not have checked.</returns>
     ValueTask<bool> BeginSaveAsync(bool isAsync, CancellationToken cancellationToken);
 
     /// <summary>Throws for a token that the fence table has refused, unless a later step will.</summary>

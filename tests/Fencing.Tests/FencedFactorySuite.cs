@@ -99,6 +99,39 @@ public abstract class FencedFactorySuite(Database database, ITestOutputHelper ou
         Assert.Equal(10, await SumAsync());
     }
 
+    [SkippableTheory]
+    [MemberData(nameof(CommandNames))]
+    [InlineData("SaveChanges")]
+    [InlineData("SaveChangesAsync")]
+    public async Task Write_InASecondGivenTransaction_ChecksTheFenceAgain(string name)
+    {
+        await using var billing = await CreateAsync(1);
+        await billing.Database.OpenConnectionAsync();
+        await billing.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        {
+            await WriteAsync();
+            await using var latest = await CreateAsync(1);
+
+            await Assert.ThrowsAsync<LockLostException>(WriteAsync);
+        });
+
+        async Task WriteAsync()
+        {
+            await using var given = await billing.Database.GetDbConnection().BeginTransactionAsync();
+            _ = name.EndsWith("Async", StringComparison.Ordinal)
+                ? await billing.Database.UseTransactionAsync(given)
+                : billing.Database.UseTransaction(given);
+            (await billing.ReadAsync(1)).Total++;
+            await (name switch
+            {
+                "SaveChanges" => Task.FromResult(billing.SaveChanges()),
+                "SaveChangesAsync" => billing.SaveChangesAsync(),
+                _ => Commands[name](billing),
+            });
+            await given.CommitAsync();
+        }
+    }
+
     [SkippableFact]
     public async Task Command_AfterAGivenTransactionHasEnded_IsRefused()
     {
