@@ -32,6 +32,8 @@ internal sealed class Billing(DbContextOptions<Billing> options) : DbContext(opt
         profile.OwnsOne(static one => one.Address);
         profile.OwnsMany(static one => one.JsonList).ToJson();
         profile.OwnsOne(static one => one.Document).ToJson().OwnsMany(static one => one.Items);
+        profile.OwnsMany(static one => one.Calls).ToJson().Property(static one => one.Price)
+            .HasConversion(static price => (long)price, static stored => stored);
         profile.OwnsMany(static one => one.OwnedList).HasKey("Id");
         profile.HasMany(static one => one.Invoices).WithMany();
 
@@ -83,6 +85,8 @@ internal sealed class Billing(DbContextOptions<Billing> options) : DbContext(opt
 
         public List<Ledger.Counter> JsonList { get; set; } = [];
 
+        public List<Call> Calls { get; set; } = [];
+
         public Document Document { get; set; } = new();
 
         public List<Ledger.Counter> OwnedList { get; set; } = [];
@@ -107,6 +111,14 @@ internal sealed class Billing(DbContextOptions<Billing> options) : DbContext(opt
     internal sealed class Preferences
     {
         public List<string>? Languages { get; set; }
+    }
+
+    /// <summary>Has values that are rounded when they are written as JSON.</summary>
+    internal sealed class Call
+    {
+        public TimeSpan Duration { get; set; } = TimeSpan.FromTicks(1_234_567);
+
+        public double Price { get; set; } = 1.5;
     }
 
     internal sealed class Address

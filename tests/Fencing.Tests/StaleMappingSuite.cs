@@ -79,7 +79,7 @@ public abstract class StaleMappingSuite(Database database) : IAsyncLifetime
     public async Task Link_LeftUnsavedBeforeAnotherHolder_IsRefused(int? next, bool detectsChanges, bool isAdded)
     {
         await LeaveLinkUnsavedAsync(detectsChanges, isAdded);
-        await ElsewhereAsync(AddHundred);
+        await ElsewhereAsync(static other => other.Invoices.ToList().ForEach(static one => one.Total++));
 
         await using var handle = next is { } id ? await _system.FenceAsync(_kept, id) : null;
         _kept.ChangeTracker.DetectChanges();
@@ -98,6 +98,41 @@ public abstract class StaleMappingSuite(Database database) : IAsyncLifetime
         _kept.ChangeTracker.DetectChanges();
 
         Assert.Equal(1, await _kept.SaveChangesAsync());
+    }
+
+    [SkippableTheory]
+    [InlineData(null, true, true)]
+    [InlineData(1, true, true)]
+    [InlineData(2, true, true)]
+    [InlineData(1, false, true)]
+    [InlineData(2, false, true)]
+    [InlineData(1, false, false)]
+    [InlineData(2, false, false)]
+    public async Task Link_OfEntitiesThatNoOtherHolderChanged_IsSavedAsInRelease08(
+        int? next, bool detectsChanges, bool isAdded)
+    {
+        await LeaveLinkUnsavedAsync(detectsChanges, isAdded);
+        await ElsewhereAsync(static other => other.Payments.Single().Fee++);
+
+        await using var handle = next is { } id ? await _system.FenceAsync(_kept, id) : null;
+        _kept.ChangeTracker.DetectChanges();
+
+        Assert.Equal(1, await _kept.SaveChangesAsync());
+    }
+
+    [SkippableTheory]
+    [InlineData(1, true)]
+    [InlineData(2, true)]
+    [InlineData(1, false)]
+    public async Task Link_ToAnEntityThatAnotherHolderDeleted_IsRefused(int next, bool detectsChanges)
+    {
+        await LeaveLinkUnsavedAsync(detectsChanges, isAdded: true);
+        await ElsewhereAsync(static other => other.Remove(other.Invoices.Find(2)!));
+
+        await using var handle = await _system.FenceAsync(_kept, next);
+        _kept.ChangeTracker.DetectChanges();
+
+        await AssertRefusedAsync<LockLostException>();
     }
 
     [SkippableFact]
@@ -157,6 +192,20 @@ public abstract class StaleMappingSuite(Database database) : IAsyncLifetime
 
         var stored = await _kept.Profiles.AsNoTracking().SingleAsync();
         Assert.Equal([100, 101], stored.JsonList.Select(static one => one.Value));
+    }
+
+    [SkippableFact]
+    public async Task JsonArray_WithValuesThatItsSaveRounded_IsSavedAsInRelease08()
+    {
+        var profile = await UnderLockAsync(1, () => _kept.Profiles.Single());
+        await UnderLockAsync(1, () => profile.Calls = [new()]);
+        await ElsewhereAsync(static _ => { });
+        await using var handle = await _system.FenceAsync(_kept, 2);
+
+        profile.Calls.Add(new());
+        await _kept.SaveChangesAsync();
+
+        Assert.Equal(2, (await _kept.Profiles.AsNoTracking().SingleAsync()).Calls.Count);
     }
 
     [SkippableFact]
@@ -242,6 +291,21 @@ public abstract class StaleMappingSuite(Database database) : IAsyncLifetime
 
         Assert.InRange(_observer.Reads - before, 40, 50);
         Assert.All(diagonal, static one => Assert.Equal(7, one.Sum));
+    }
+
+    [SkippableFact]
+    public async Task Reload_OfCompositeKeysInASparseTable_TakesTwoQueriesOnAServer()
+    {
+        await ElsewhereAsync(static other => other.AddRange(
+            Enumerable.Range(0, 200).Select(static at => new Billing.Progress { Name = $"{at}", Day = at })));
+        var all = await UnderLockAsync(1, () => _kept.Batches.ToList());
+        await ElsewhereAsync(static other => other.Batches.ExecuteUpdate(set => set.SetProperty(one => one.Sum, 7)));
+        var before = _system.Commands;
+
+        await using var handle = await _system.FenceAsync(_kept, 1);
+
+        Assert.Equal(_kept.Database.IsSqlite() ? 13 : 2, _system.Commands - before);
+        Assert.All(all, static one => Assert.Equal(7, one.Sum));
     }
 
     [SkippableTheory]

@@ -50,8 +50,7 @@ internal static class EntityGraph
         _ => [value],
     };
 
-    /// <summary>The entities that tracked ones refer to, but that the context does not track. A missing join entity is
-    /// represented by its placeholder from <see cref="ManyToManyLinks"/>.</summary>
+    /// <summary>The entities that tracked ones refer to, but that the context does not track.</summary>
     public static HashSet<object> UndetectedEntities(DbContext context)
     {
         using var passive = new PassiveTracking(context);
@@ -75,7 +74,6 @@ internal static class EntityGraph
             }
         }
 
-        undetected.UnionWith(ManyToManyLinks.WithoutJoinEntity(entries));
         return undetected;
     }
 

@@ -8,8 +8,9 @@ using Microsoft.EntityFrameworkCore.Query;
 
 namespace LockActors.EntityFrameworkCore;
 
-/// <summary>Builds a LINQ query for exactly the rows of tracked entities of one type.</summary>
-/// <param name="groups">The entities, in groups whose keys differ in only one column.</param>
+/// <summary>Builds a LINQ query for the rows of tracked entities of one type.</summary>
+/// <param name="groups">The entities, in groups. Each column of a composite key is tested by itself, so a group whose
+/// keys differ in several columns can also match other rows.</param>
 internal sealed class KeyQuery(EntityEntry[][] groups)
 {
     /// <summary>Each group is a condition of its own, and a long query is slow to compile.</summary>
@@ -29,8 +30,19 @@ internal sealed class KeyQuery(EntityEntry[][] groups)
         group entry by entry.Metadata into type
         let values = type.First().Context.Database.ProviderName == ProviderNames.PostgreSql ? int.MaxValue : 1000
         from chunk in type.Chunk(values / type.Key.FindPrimaryKey()!.Properties.Count)
-        from groups in GroupByAllButOneColumn(chunk).Chunk(GroupsPerQuery)
-        select new KeyQuery(groups);
+        select new KeyQuery([chunk]);
+
+    /// <summary>Divides this query into queries that match no other rows.</summary>
+    public List<KeyQuery> ToExactQueries() =>
+        [.. GroupByAllButOneColumn(Entries).Chunk(GroupsPerQuery).Select(static some => new KeyQuery(some))];
+
+    /// <summary>The number of matching rows as a single result, or no result if none matches.</summary>
+    public IQueryable<int[]> RowCount()
+    {
+        var one = Expression.Lambda(Expression.Constant(1), Expression.Parameter(_type.ClrType));
+        return _provider.CreateQuery<int>(Call(nameof(Queryable.Select), Rows(), one, typeof(int)))
+            .GroupBy(static _ => 1).Select(static all => new[] { all.Count() }).IgnoreQueryFilters();
+    }
 
     /// <param name="withEntity">Whether an untracked copy of the entity follows the values.</param>
     public IQueryable<object?[]> Values(IEnumerable<IPropertyBase> members, bool withEntity)

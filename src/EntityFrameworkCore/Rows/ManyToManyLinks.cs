@@ -19,6 +19,10 @@ internal static class ManyToManyLinks
         where collection is not null && item is not null
         select Placeholder(collection, item);
 
+    /// <summary>The two entities that a join entity links, with null for one that is no longer tracked.</summary>
+    public static IEnumerable<object?> EndsOf(EntityEntry link) => link.Metadata.GetForeignKeys()
+        .Where(static foreignKey => foreignKey.GetReferencingSkipNavigations().Any()).Select(link.PrincipalOf);
+
     /// <summary>The placeholders of the added links that the context has not detected.</summary>
     public static IEnumerable<object> WithoutJoinEntity(List<EntityEntry> entries) =>
         InCollections(entries).Except(entries.SelectMany(PlaceholdersOf));

@@ -7,6 +7,9 @@ namespace LockActors.EntityFrameworkCore;
 /// <summary>Reads the current rows of tracked entities, with one query for each entity type.</summary>
 internal static class RowReader
 {
+    /// <summary>Reading this many rows for each entity costs less than the round trips of exact queries.</summary>
+    private const int MaxRowsPerEntity = 10;
+
     /// <summary>Leaves out the elements of JSON arrays, and rows that cannot be read, for example by a role that may
     /// only insert them.</summary>
     public static async Task<List<CurrentDatabaseRow>> ReadAsync(IEnumerable<EntityEntry> entries, RowQueries queries)
@@ -17,7 +20,10 @@ internal static class RowReader
         {
             try
             {
-                await ReadAsync(query, queries, rows).ConfigureAwait(false);
+                foreach (var part in await DivideAsync(query, queries).ConfigureAwait(false))
+                {
+                    await ReadAsync(part, queries, rows).ConfigureAwait(false);
+                }
             }
             catch (Exception error) when (RowQueries.IsUnsupported(error))
             {
@@ -26,6 +32,20 @@ internal static class RowReader
         }
 
         return rows;
+    }
+
+    /// <summary>Divides a query for composite keys, unless it matches few other rows, as in most join tables. SQLite
+    /// has no round trips to save.</summary>
+    private static async Task<List<KeyQuery>> DivideAsync(KeyQuery query, RowQueries queries)
+    {
+        var exact = query.ToExactQueries();
+        if (exact.Count <= 2 || queries.Context.Database.ProviderName == ProviderNames.Sqlite)
+        {
+            return exact;
+        }
+
+        var result = await queries.ListAsync(query.RowCount()).ConfigureAwait(false);
+        return result is [[var count]] && count > MaxRowsPerEntity * query.Entries.Length ? exact : [query];
     }
 
     private static async Task ReadAsync(KeyQuery query, RowQueries queries, List<CurrentDatabaseRow> rows)

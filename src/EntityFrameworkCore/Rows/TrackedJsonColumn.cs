@@ -64,11 +64,17 @@ internal sealed class TrackedJsonColumn(EntityEntry owner, INavigation column, L
 
     private static bool IsWithin(IEntityType type, IEntityType outer) => type == outer || type.IsInOwnershipPath(outer);
 
-    private static bool HadValuesOf(EntityEntry part, object stored) => !RowValues.DifferencesFromOriginal(
+    private static bool HadValuesOf(EntityEntry part, object stored) => RowValues.DifferencesFromOriginal(
         part,
         member => member.IsShadowProperty()
             ? part.OriginalValues[member.Name]
-            : member.GetGetter().GetClrValue(stored)).Any();
+            : member.GetGetter().GetClrValue(stored)).All(IsSameJson);
+
+    /// <summary>A provider or a converter can round a value, and a converted class may have no comparer.</summary>
+    private static bool IsSameJson(RowValues.Difference difference) =>
+        difference is { Member: IProperty property, Known: { } known, Found: { } found }
+        && (property.GetJsonValueReaderWriter() ?? property.GetTypeMapping().JsonValueReaderWriter) is { } writer
+        && writer.ToJsonString(known) == writer.ToJsonString(found);
 
     private static IEnumerable<(IEntityType Type, object Value)> ObjectsIn(INavigation navigation, object? value) =>
         navigation.ItemsIn(value).SelectMany(item => navigation.TargetEntityType.Owned()

@@ -14,9 +14,9 @@ internal sealed class ContextChanges
         if (!context.ChangeTracker.AutoDetectChangesEnabled)
         {
             Undetected = EntityGraph.UndetectedEntities(context);
-            unsaved = unsaved.Concat(Entries.Where(RowValues.HasUndetectedChange))
-                .Concat(EntityGraph.Orphans(Entries))
-                .Concat(ManyToManyLinks.Orphans(Entries));
+            unsaved = unsaved.Concat(Entries.Where(RowValues.HasUndetectedChange)).Concat(EntityGraph.Orphans(Entries));
+            UndetectedLinks.AddRange(ManyToManyLinks.WithoutJoinEntity(Entries));
+            UndetectedLinks.AddRange(ManyToManyLinks.Orphans(Entries).Select(static entry => entry.Entity));
         }
 
         Unsaved = unsaved.Select(static entry => entry.Entity).Concat(Undetected).ToIdentitySet();
@@ -26,6 +26,9 @@ internal sealed class ContextChanges
 
     /// <summary>The new entities in navigations, which the context does not track yet.</summary>
     public HashSet<object> Undetected { get; } = [];
+
+    /// <summary>The placeholders of added many-to-many links, and the join entities of removed ones.</summary>
+    public List<object> UndetectedLinks { get; } = [];
 
     /// <summary>The added, modified and deleted entities, including the undetected ones.</summary>
     public HashSet<object> Unsaved { get; }

@@ -136,6 +136,7 @@ internal sealed class DbContextFenceTracker : IContextFences
             }
         }
 
+        changes.UndetectedLinks.ForEach(link => HistoryOf(link).LinkedUnder.TryAdd(fence.Key, fence.Token));
         _active.Remove(fence.Key);
         _hasRetired = true;
     }
@@ -147,6 +148,7 @@ internal sealed class DbContextFenceTracker : IContextFences
         foreach (var fence in _active.Values.Where(static fence => fence.IsReleased))
         {
             fence.UndetectedAtRelease ??= EntityGraph.UndetectedEntities(Context);
+            fence.UndetectedLinksAtRelease ??= [.. ManyToManyLinks.WithoutJoinEntity(EntityGraph.Entries(Context))];
         }
     }
 
@@ -164,11 +166,14 @@ internal sealed class DbContextFenceTracker : IContextFences
 
         var history = HistoryOf(entity);
         Deleted.Forget(entity);
+        foreach (var fence in _active.Values.Where(fence => fence.UndetectedLinksAtRelease?.Overlaps(links) == true))
+        {
+            history.LinkedUnder.TryAdd(fence.Key, fence.Token);
+        }
 
         // An attached entity may have been read at any time.
         var isFresh = tracked.FromQuery || tracked.Entry.State == EntityState.Added;
-        history.TrackedAfter =
-            [.. _active.Values.Where(fence => fence.UndetectedAtRelease?.Overlaps([entity, .. links]) == false)];
+        history.TrackedAfter = [.. _active.Values.Where(fence => fence.UndetectedAtRelease?.Contains(entity) == false)];
         history.IndependentOf = Array.FindAll(
             history.TrackedAfter, fence => isFresh && fence.HasSaved && !history.ReadUnder.ContainsKey(fence.Key));
         foreach (var fence in _active.Values.Except(history.IndependentOf))
@@ -188,6 +193,7 @@ internal sealed class DbContextFenceTracker : IContextFences
         if (change.NewState == EntityState.Unchanged)
         {
             HistoryOf(change.Entry.Entity).ChangedUnder.Clear();
+            HistoryOf(change.Entry.Entity).LinkedUnder.Clear();
         }
     }
 

@@ -25,6 +25,9 @@ internal sealed class FencedAcquisition(ILockHandle handle)
     /// tracks an entity after the release.</summary>
     public HashSet<object>? UndetectedAtRelease { get; set; }
 
+    /// <summary>The placeholders of the many-to-many links that were undetected at the same moment.</summary>
+    public HashSet<object>? UndetectedLinksAtRelease { get; set; }
+
     /// <summary>Takes over the open handles of a fence with the same token, such as those of other readers or of an
     /// outer re-entrant acquire.</summary>
     public void Join(FencedAcquisition other) =>

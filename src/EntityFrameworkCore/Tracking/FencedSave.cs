@@ -34,6 +34,7 @@ internal sealed class FencedSave(DbContextFenceTracker tracker, List<EntityEntry
             Require(entry, history.ChangedUnder.Concat(isCurrent ? [] : history.ReadUnder), conflicts);
         }
 
+        await CheckLinksAsync(conflicts, queries).ConfigureAwait(false);
         await CheckJsonColumnsAsync(conflicts, queries).ConfigureAwait(false);
 
         // The application resolves a conflict under the locks that it has now.
@@ -76,6 +77,33 @@ internal sealed class FencedSave(DbContextFenceTracker tracker, List<EntityEntry
                 NeedsConflictToFail |= !conflicts.Exists(row => row.Entry == entry && row.ConflictsWithEveryUpdate);
             }
         }
+    }
+
+    /// <summary>Makes a many-to-many link depend on its earlier acquisitions if a linked entity has changed.</summary>
+    private async Task CheckLinksAsync(List<CurrentDatabaseRow> conflicts, RowQueries queries)
+    {
+        var links = entries.FindAll(entry => Retired(HistoryOf(entry).LinkedUnder).Any());
+        if (links.Count == 0)
+        {
+            return;
+        }
+
+        var ends = links.SelectMany(ManyToManyLinks.EndsOf).OfType<object>().ToIdentitySet();
+        var doubtful = EntityGraph.Entries(tracker.Context).Where(entry => ends.Contains(entry.Entity)
+            && entry.State != EntityState.Added && Retired(HistoryOf(entry).ReadUnder).Any());
+        var rows = await RowReader.ReadAsync(doubtful, queries).ConfigureAwait(false);
+        var changed = rows.Select(static row => row.Entry.Entity).ToIdentitySet();
+        changed.ExceptWith(await RowChangeDetector.FindUnchangedAsync(rows, queries).ConfigureAwait(false));
+        foreach (var link in links)
+        {
+            var stale = HistoryOf(link).LinkedUnder
+                .Where(under => ManyToManyLinks.EndsOf(link).Any(end => HasChanged(end, under.Key, under.Value)));
+            Require(link, stale, conflicts);
+        }
+
+        bool HasChanged(object? end, LockKey key, FencingToken since) => end is null
+            || tracker.HistoryOf(end).FoundChangedUnder.GetValueOrDefault(key) > since
+            || (changed.Contains(end) && Retired(tracker.HistoryOf(end).ReadUnder).Any(read => read.Key == key));
     }
 
     /// <summary>A rewrite of an outdated JSON column is a change to its owner, although that is unchanged.</summary>

@@ -37,6 +37,7 @@ internal sealed class StaleEntityRefresher(
         stale.ForEach(entry => tracker.HistoryOf(entry.Entity).JsonArraysStaleUnder = fence.Key);
         using var passive = new PassiveTracking(tracker.Context);
         var rows = await RowReader.ReadAsync(stale, queries).ConfigureAwait(false);
+        await RecordChangedLinkEndsAsync(rows, queries).ConfigureAwait(false);
         rows.ForEach(Reload);
         rows.FindAll(static row => !row.IsDeleted).ForEach(row => KeepEmptyParts(row.Entry));
         var deleted = changes.Entries.FindAll(entry => _deleted.Contains(entry.Entity));
@@ -47,7 +48,7 @@ internal sealed class StaleEntityRefresher(
         var owners = rows.Where(static row => !row.IsDeleted).Select(static row => row.Entry)
             .Where(static entry => !entry.Metadata.IsOwned() && entry.Metadata.Owned().Any())
             .Where(static entry => entry.State != EntityState.Deleted);
-        foreach (var query in KeyQuery.For(owners))
+        foreach (var query in KeyQuery.For(owners).SelectMany(static one => one.ToExactQueries()))
         {
             await queries.ListAsync(query.Entities()).ConfigureAwait(false);
         }
@@ -55,6 +56,19 @@ internal sealed class StaleEntityRefresher(
         if (_changedTypes.Count > 0)
         {
             FenceLog.Of(tracker.Context).EntitiesReloaded(fence.Key.Value, string.Join(", ", _changedTypes));
+        }
+    }
+
+    /// <summary>Records which entities have changed, for the check of unsaved links. The reload hides that.</summary>
+    private async Task RecordChangedLinkEndsAsync(List<CurrentDatabaseRow> rows, RowQueries queries)
+    {
+        if (changes.Unsaved.Concat(changes.UndetectedLinks).Any(one => tracker.HistoryOf(one).LinkedUnder.Count > 0))
+        {
+            var unchanged = await RowChangeDetector.FindUnchangedAsync(rows, queries).ConfigureAwait(false);
+            foreach (var row in rows.Where(row => !unchanged.Contains(row.Entry.Entity)))
+            {
+                tracker.HistoryOf(row.Entry.Entity).FoundChangedUnder[fence.Key] = fence.Token;
+            }
         }
     }
 
