@@ -55,7 +55,7 @@ public abstract class AcquireGateSuite
     [Fact]
     public Task Acquire_ThatHasWaitedElsewhere_LeavesTheGateWhenItsWaitEnds() => WithServiceAsync(async service =>
     {
-        var burst = Burst(service, 0, 4 * Bound);
+        var burst = Burst(service, 0, 8 * Bound);
         await UntilHeldBackAsync(Bound);
         var request = Some.LockRequest(1, wait: 61) with { WaitedFor = TimeSpan.FromSeconds(60) };
         var late = service.AcquireAsync("late", request).AsTask();
