@@ -356,7 +356,7 @@ public sealed partial class LockMachine
 
         foreach (var waiter in _queue.All)
         {
-            if (waiter.Reenters(holder) && holder.Count < _limits.MaxHolds)
+            if (waiter.Reenters(holder.Scope) && holder.Count < _limits.MaxHolds)
             {
                 _queue.Remove(waiter);
                 AddHold(new(waiter.Call, _lease.Ttl, holder.Lease, waiter.Id, waiter.Caller), holder);

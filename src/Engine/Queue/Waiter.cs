@@ -139,9 +139,9 @@ internal sealed class Waiter
     /// <summary>Whether its open call must be answered with the queue position, although its wait goes on.</summary>
     public bool IsLongPollOver(TimeSpan now) => HasOpenCall && LongPollUntil <= now && WaitUntil > now;
 
-    /// <summary>Whether it would re-enter a holder's exclusive lock.</summary>
-    public bool Reenters(Holder holder) =>
-        Request.ReentrancyScope == holder.Scope && Request.Mode == LockMode.Exclusive;
+    /// <summary>Whether it would re-enter the exclusive lock of a scope.</summary>
+    public bool Reenters(ReentrancyScope scope) =>
+        Request.ReentrancyScope == scope && Request.Mode == LockMode.Exclusive;
 
     /// <summary>Lets it wait for the store's reply, even if its own wait is shorter than that takes.</summary>
     public void BeginSettling(TimeSpan until)
