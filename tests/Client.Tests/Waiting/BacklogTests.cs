@@ -113,6 +113,18 @@ public sealed class BacklogTests : IDisposable
     }
 
     [Fact]
+    public async Task Waiter_ThatFailsWhileItsReportIsOnItsWay_CountsOnce()
+    {
+        await using var held = await _client.AcquireAsync(Key);
+        var waited = TimeSpan.FromSeconds(1);
+        ((ILocalWaitRecorder)_service).Record(new(Key, default, default, LockEventKind.TimedOut, waited));
+
+        await ReportAsync(new(1, "shop", 1, waited));
+
+        Assert.True((await FamilyAsync()).Incidents is [{ Waiters: 1, Failed: 1 }]);
+    }
+
+    [Fact]
     public async Task Keys_BeyondTheLimit_AreThoseWithTheFewestWaiters()
     {
         var held = new List<ILockHandle>();

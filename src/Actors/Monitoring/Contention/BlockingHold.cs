@@ -14,6 +14,7 @@ internal struct BlockingHold(HolderName name, RequestId request, TimeSpan grante
 
     private int _waiters;
     private int _failed;
+    private int _failedInReports;
     private TimeSpan _caused;
 
     public bool Exists { get; } = true;
@@ -44,10 +45,16 @@ internal struct BlockingHold(HolderName name, RequestId request, TimeSpan grante
     /// <summary>Adds waiting time without counting its callers, whose number may be out of date.</summary>
     public void AddWaiting(TimeSpan waited) => _caused += waited;
 
-    public void OnWaitersFailed(int count)
+    public void OnWaiterFailed() => _waiters = Math.Max(_waiters, ++_failed);
+
+    /// <summary>Counts the callers of a client's report. They may include some whose failure was counted while the
+    /// report was on its way, so only reported failures are added to them.</summary>
+    public void OnReport(int callers, int failed)
     {
-        _failed = Math.Min(_failed + count, MaxFailed);
-        _waiters = Math.Max(_waiters, _failed);
+        failed = Math.Min(failed, MaxFailed - _failedInReports);
+        _failedInReports += failed;
+        _failed += failed;
+        _waiters = Math.Max(_waiters, Math.Max(_failed, _failedInReports + callers));
     }
 
     /// <returns>Null if the hold was short and harmless.</returns>

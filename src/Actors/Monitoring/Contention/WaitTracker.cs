@@ -73,14 +73,14 @@ internal sealed class WaitTracker(ProcessMonitor monitor, LockKey key)
         }
 
         // A younger hold may have begun after the failures.
-        _blocking.OnWaitersFailed(held >= (sincePrevious ?? BacklogReport.Interval) ? report.Failed : 0);
+        var failed = held >= (sincePrevious ?? BacklogReport.Interval) ? report.Failed : 0;
         var requests = machine.WaitingRequests + machine.Backlog;
-        _blocking.OnWaited(requests + _backlogs!.BlockedCallers, TimeSpan.Zero);
+        _blocking.OnReport(requests + _backlogs!.BlockedCallers, failed);
         LogIfLong(report.Process, now.Monotonic - report.LongestWait, requests + _backlogs.Callers, now);
     }
 
     /// <summary>Counts a caller that has left the queue, or its client's queue, without the lock.</summary>
-    public void OnWaiterFailed() => _blocking.OnWaitersFailed(1);
+    public void OnWaiterFailed() => _blocking.OnWaiterFailed();
 
     /// <summary>Returns what is known about a hold that has ended.</summary>
     public BlockingHold OnEnded(BlockingHold ended)
