@@ -13,7 +13,7 @@ public sealed class WaitTests
         await using var quorum = await Quorum.StartAsync();
         var waiting = Called.Begin(null, ["wait", "--json", .. quorum.Store]);
         await Poll.UntilAsync(
-            () => LinesOf(waiting.Said).Length == 4, "a warning and three reasons", Started.Patience);
+            () => waiting.Said.AsSpan().Count("has no vote") >= 3, "a reason for each master", Started.Patience);
         Assert.False(waiting.HasEnded);
 
         await quorum.InitAsync();

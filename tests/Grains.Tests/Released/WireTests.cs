@@ -39,7 +39,7 @@ public sealed class WireTests
     [Fact]
     public void WireTypes_KeepTheirAliasesAndIds()
     {
-        var types = typeof(ILockGrain).Assembly.GetExportedTypes()
+        var types = typeof(ILockGrain).Assembly.GetExportedTypes().Append(typeof(BacklogView))
             .Where(type => type.GetCustomAttribute<GenerateSerializerAttribute>() is not null)
             .OrderBy(type => type.Name, StringComparer.Ordinal);
 

@@ -14,7 +14,8 @@ public sealed class RecipeTests
     {
         await using var rig = await RedisRig.StartAsync();
         var (service, plain) = (rig.Service(), await rig.PlainAsync());
-        var paused = await service.TakeAsync("account", TimeSpan.FromMilliseconds(200), Minute);
+        var paused = await service.TakeAsync("account", Minute, Minute);
+        Assert.Equal(RevokeOutcome.Revoked, await service.RevokeAsync("account", paused.Token));
         var successor = await service.TakeAsync("account", wait: Minute);
 
         await plain.StringSetAsync("naive", "successor");
