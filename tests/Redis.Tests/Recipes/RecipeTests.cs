@@ -170,10 +170,11 @@ public sealed class RecipeTests
             numbers.Add(await queue.EnqueueAsync(write));
         }
 
-        var paused = await service.TakeAsync("stock", TimeSpan.FromMilliseconds(200), Minute);
+        var paused = await service.TakeAsync("stock", Minute, Minute);
         var applied = new List<string>();
         await Assert.ThrowsAsync<InvalidOperationException>(() => queue.DrainAsync(
             paused.Token, (_, _, _) => throw new InvalidOperationException("the applier fails")));
+        Assert.Equal(RevokeOutcome.Revoked, await service.RevokeAsync("stock", paused.Token));
         var successor = await service.TakeAsync("stock", wait: Minute);
         var count = await queue.DrainAsync(successor.Token, (number, write, _) =>
         {
