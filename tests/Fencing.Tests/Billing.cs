@@ -104,6 +104,8 @@ internal sealed class Billing(DbContextOptions<Billing> options) : DbContext(opt
     internal sealed class CardPayment : Payment
     {
         public long Fee { get; set; }
+
+        public long Tip { get; set; }
     }
 
     internal record struct Tally(int Count);

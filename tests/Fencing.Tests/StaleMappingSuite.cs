@@ -55,6 +55,30 @@ public abstract class StaleMappingSuite(Database database) : IAsyncLifetime
         await AssertRefusedAsync<DbUpdateConcurrencyException>();
     }
 
+    [SkippableTheory]
+    [InlineData(0)]
+    [InlineData(7)]
+    public async Task DerivedColumn_ThatNoOtherHolderChanged_IsSavedAsInRelease08(long tip)
+    {
+        await using var handle = await EditFeeBeforeFenceAsync(tip);
+
+        await _kept.SaveChangesAsync();
+
+        var stored = await _kept.Payments.AsNoTracking().SingleAsync();
+        Assert.Equal((1, 1, tip), (stored.Version, stored.Fee, stored.Tip));
+    }
+
+    [SkippableFact]
+    public async Task DerivedColumn_ThatAnotherHolderChanged_IsRefusedAfterASaveOfAnotherColumn()
+    {
+        await using var handle = await EditFeeBeforeFenceAsync(tip: 7);
+        await _kept.SaveChangesAsync();
+
+        _kept.Payments.Local.Single().Tip++;
+
+        await AssertRefusedAsync<LockLostException>();
+    }
+
     [SkippableFact]
     public async Task DerivedTable_OfAnEntityWhoseTokenChanged_IsReloadedAndTheTokenStillConflicts()
     {
@@ -352,6 +376,15 @@ public abstract class StaleMappingSuite(Database database) : IAsyncLifetime
         profile.JsonList.Add(new() { Value = 100 });
         profile.Document.Items.Add(new() { Value = 100 });
         return profile;
+    }
+
+    /// <param name="tip">What another holder saves before that, with a new concurrency token.</param>
+    private async Task<IAsyncDisposable> EditFeeBeforeFenceAsync(long tip)
+    {
+        var payment = await UnderLockAsync(1, () => _kept.Payments.Single());
+        await ElsewhereAsync(other => (other.Payments.Single().Version, other.Payments.Single().Tip) = (1, tip));
+        payment.Fee++;
+        return await _system.FenceAsync(_kept, 1);
     }
 
     private async Task LeaveLinkUnsavedAsync(bool detectsChanges, bool isAdded)

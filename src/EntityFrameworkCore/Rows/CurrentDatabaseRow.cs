@@ -25,8 +25,19 @@ internal sealed class CurrentDatabaseRow(EntityEntry entry, Dictionary<IProperty
     public bool ConflictsWithSave => ConflictsWithEveryUpdate
         || TablesOf(ChangedTokens).Intersect(TablesOf(WrittenProperties)).Any();
 
-    private IEnumerable<IProperty> ChangedTokens =>
-        Differences.Select(static one => one.Member).OfType<IProperty>().Where(static one => one.IsConcurrencyToken);
+    /// <summary>Whether a token has changed, but the entity's unsaved change neither checks it nor overwrites another
+    /// holder's value, as when it writes only a derived table.</summary>
+    public bool MergesWithSave => entry.State == EntityState.Modified && ChangedTokens.Any() && !ConflictsWithSave
+        && Differences.TrueForAll(one => one.Member is IProperty property
+            && !property.DeclaringType.IsMappedToJson() && !WrittenProperties.Contains(property));
+
+    /// <summary>Whether a value has changed in a table that no changed token protects.</summary>
+    public bool HasUnprotectedChange => TablesOf(ChangedProperties).Except(TablesOf(ChangedTokens)).Any();
+
+    private IEnumerable<IProperty> ChangedProperties =>
+        Differences.Select(static one => one.Member).OfType<IProperty>();
+
+    private IEnumerable<IProperty> ChangedTokens => ChangedProperties.Where(static one => one.IsConcurrencyToken);
 
     private IEnumerable<IProperty> WrittenProperties => entry.Metadata.GetFlattenedProperties()
         .Where(property => entry.State == EntityState.Deleted || entry.AsUpdateEntry().IsModified(property));

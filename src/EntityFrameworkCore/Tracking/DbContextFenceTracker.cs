@@ -202,7 +202,7 @@ internal sealed class DbContextFenceTracker : IContextFences
         foreach (var fence in _active.Values)
         {
             fence.HasSaved = true;
-            _save?.Entries.ForEach(entry => HistoryOf(entry.Entity).ReadUnder[fence.Key] = fence.Token);
+            _save?.Settled.ForEach(entry => HistoryOf(entry.Entity).ReadUnder[fence.Key] = fence.Token);
         }
 
         _save = null;

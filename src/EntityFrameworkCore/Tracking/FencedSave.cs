@@ -7,8 +7,13 @@ namespace LockActors.EntityFrameworkCore;
 internal sealed class FencedSave(DbContextFenceTracker tracker, List<EntityEntry> entries)
 {
     private readonly Dictionary<LockKey, EntityEntry> _entriesByRetiredLock = [];
+    private List<CurrentDatabaseRow> _merged = [];
 
     public List<EntityEntry> Entries => entries;
+
+    /// <summary>The entries that need no further check under the active locks, once they are saved.</summary>
+    public List<EntityEntry> Settled =>
+        [.. entries.Except(_merged.Where(static row => row.HasUnprotectedChange).Select(static row => row.Entry))];
 
     /// <summary>The tokens that the save's transaction must check besides the active ones.</summary>
     public HashSet<(LockKey Key, FencingToken Token)> RetiredTokens { get; } = [];
@@ -26,12 +31,15 @@ internal sealed class FencedSave(DbContextFenceTracker tracker, List<EntityEntry
 
         // Applications rely on the exception that Entity Framework Core throws for a concurrency token.
         var conflicts = rows.FindAll(static row => row.ConflictsWithSave);
+        _merged = rows.FindAll(static row => row.MergesWithSave);
         foreach (var entry in entries)
         {
             var history = HistoryOf(entry);
             var isCurrent = unchanged.Contains(entry.Entity)
                 || (entry.State == EntityState.Added && tracker.Active.Count > 0);
-            Require(entry, history.ChangedUnder.Concat(isCurrent ? [] : history.ReadUnder), conflicts);
+            var isMerged = _merged.Exists(row => row.Entry == entry);
+            var tokens = history.ChangedUnder.Concat(isCurrent ? [] : history.ReadUnder);
+            Require(entry, tokens.Where(token => !isMerged || !tracker.Active.ContainsKey(token.Key)), conflicts);
         }
 
         await CheckLinksAsync(conflicts, queries).ConfigureAwait(false);
