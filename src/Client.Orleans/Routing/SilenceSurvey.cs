@@ -11,6 +11,10 @@ internal sealed class SilenceSurvey(StandbyReferences grains, int buckets, TimeP
     /// </summary>
     private const int Routes = 16;
 
+    /// <summary>How many of them are tried first. After a rollback, a gateway of release 0.8 logs an error for each
+    /// ping, and reads no other call of this client meanwhile.</summary>
+    private const int FirstRoutes = 3;
+
     public static readonly TimeSpan ShortestInterval = TimeSpan.FromMilliseconds(400);
 
     /// <summary>A survey that takes longer changes nothing, because its gateway may have fallen silent.</summary>
@@ -95,7 +99,10 @@ internal sealed class SilenceSurvey(StandbyReferences grains, int buckets, TimeP
         return (view, silentRoutes);
     }
 
-    private static Task PingAsync(GatewayRoute route) => route.Entry.PingAsync(wasSilent: false).Observed();
+    private static Task<bool> PingAsync(GatewayRoute route) => route.Entry.PingAsync(wasSilent: false).Observed();
+
+    private static bool ShowsNoStandbys(Task<bool> ping) =>
+        ping is { IsCompletedSuccessfully: true, Result: false } or { Exception.InnerException: TypeLoadException };
 
     private GatewayRoute NewRoute() => new(grains, Random.Shared.Next(buckets), buckets);
 
@@ -114,7 +121,7 @@ internal sealed class SilenceSurvey(StandbyReferences grains, int buckets, TimeP
 
     private async Task<bool> AnswersAsync(GatewayRoute route)
     {
-        var ping = PingAsync(route);
+        Task ping = PingAsync(route);
         await ping.WaitAsync(RouteTimeout, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return ping.IsCompletedSuccessfully;
     }
@@ -133,7 +140,15 @@ internal sealed class SilenceSurvey(StandbyReferences grains, int buckets, TimeP
             _routesExpireAt = time.Monotonic() + RouteLifetime;
         }
 
-        var pings = _routes.ConvertAll(static route => (Route: route, Answer: PingAsync(route)));
+        var pings = _routes[..FirstRoutes].ConvertAll(static route => (Route: route, Answer: PingAsync(route)));
+        Task first = Task.WhenAny(pings.Select(static ping => ping.Answer));
+        await first.WaitAsync(RouteTimeout, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (pings.Find(static ping => ShowsNoStandbys(ping.Answer)).Route is { } refusing)
+        {
+            return (refusing, []);
+        }
+
+        pings.AddRange(_routes[FirstRoutes..].Select(static route => (route, PingAsync(route))));
         await foreach (var answer in Task.WhenEach(pings.Select(static ping => ping.Answer)).ConfigureAwait(false))
         {
             if (answer.IsCompletedSuccessfully)

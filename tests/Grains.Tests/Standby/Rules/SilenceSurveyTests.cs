@@ -1,0 +1,53 @@
+using LockActors.Client.Orleans;
+using LockActors.Contracts;
+using LockActors.TestKit;
+using Microsoft.Extensions.DependencyInjection;
+using NSubstitute;
+using NSubstitute.Extensions;
+
+namespace LockActors.Grains.Tests;
+
+/// <summary>During a rollback, a client's manifest shows standbys for up to a minute after they have gone.</summary>
+public sealed class SilenceSurveyTests : IDisposable
+{
+    private readonly ServiceProvider _services;
+    private readonly SilenceSurvey _survey;
+    private Task<bool> _answer = Task.FromResult(true);
+    private int _pings;
+
+    public SilenceSurveyTests()
+    {
+        var grains = Substitute.For<IGrainFactory>();
+        grains.ReturnsForAll<ISiloStandbyGrain>(new FakePeer(1) { OnPing = OnPingAsync });
+        _services = new ServiceCollection().AddSingleton(grains).BuildServiceProvider();
+        _survey = new(new(_services), buckets: 8, new SimClock());
+    }
+
+    public void Dispose() => _services.Dispose();
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Survey_OfAClusterWithAnEarlierRelease_SendsFewPings(bool isGatewayOfThatRelease)
+    {
+        _answer = isGatewayOfThatRelease ? Task.FromException<bool>(new TypeLoadException()) : Task.FromResult(false);
+
+        Assert.Null(await _survey.RunAsync(current: null));
+
+        Assert.Equal((3, true), (_pings, _survey.BacksOff));
+    }
+
+    [Fact]
+    public async Task Survey_OfAClusterWithStandbys_PingsEveryRoute()
+    {
+        await _survey.RunAsync(current: null);
+
+        Assert.Equal(16, _pings);
+    }
+
+    private Task<bool> OnPingAsync()
+    {
+        _pings++;
+        return _answer;
+    }
+}
