@@ -50,6 +50,7 @@ public sealed partial class LockActor
         PendingCall<AcquireReply>? open = null;
         CallId call = default;
         Answer answer = default;
+        var isTry = request is { Wait.Ticks: <= 0, IsCountedElsewhere: false };
         bool isAdmitted;
         lock (_turn)
         {
@@ -60,7 +61,7 @@ public sealed partial class LockActor
                 open = Call_NeedsTurn(
                     static (machine, call, it, now) => machine.Acquire(call, it.request, it.Lease, now),
                     (request, Lease: LeaseId.New()),
-                    request.Wait > TimeSpan.Zero ? (ReplyConverter<AcquireReply>)ReadAcquire : ReadTry,
+                    isTry ? (ReplyConverter<AcquireReply>)ReadTry : ReadAcquire,
                     out answer);
                 call = new CallId(_lastCall);
             }
@@ -84,7 +85,7 @@ public sealed partial class LockActor
         }
 
         var reply = ReadAcquire(answer, this);
-        if (request.Wait == TimeSpan.Zero)
+        if (isTry)
         {
             _table.Outcomes.RecordTry(Key, reply);
         }
@@ -213,6 +214,18 @@ public sealed partial class LockActor
             if (!_retired)
             {
                 Run_NeedsTurn(static (machine, request, now) => machine.Detach(default, request, now), request);
+            }
+        }
+    }
+
+    /// <inheritdoc cref="LockMachine.DetachServed"/>
+    internal void DetachServed(RequestId request)
+    {
+        lock (_turn)
+        {
+            if (!_retired)
+            {
+                Run_NeedsTurn(static (machine, request, now) => machine.DetachServed(request, now), request);
             }
         }
     }

@@ -60,6 +60,11 @@ internal abstract class LockGrainBase : IGrainBase, ILockGrain, ILockWaitsGrain
             request = request with { Caller = call with { Observer = observer } };
         }
 
+        if (request.Wait == TimeSpan.Zero && ServedElsewhereEncoding.IsMarked(call.RequestId))
+        {
+            request = request with { IsCountedElsewhere = true };
+        }
+
         return ActorAcquire.RunAsync(Actor, request, _silo.Time);
     }
 
@@ -119,7 +124,12 @@ internal abstract class LockGrainBase : IGrainBase, ILockGrain, ILockWaitsGrain
     {
         // Ignored if the client has made another call since.
         var request = new RequestId(requestId);
-        if (ask != 0 && Actor.CallerOf(request) is AcquireCall last && last.Ask == ask)
+        var last = Actor.CallerOf(request) as AcquireCall;
+        if (ServedElsewhereEncoding.IsMarked(requestId) && !request.IsNone && (last is null || last.Ask == ask))
+        {
+            Actor.DetachServed(request);
+        }
+        else if (ask != 0 && last?.Ask == ask)
         {
             Actor.Detach(request);
         }

@@ -137,7 +137,7 @@ public sealed class ContentionComparisonTests(ContentionCluster shared, ITestOut
         await Victim.ThawAsync();
 
         await CompareAsync(static (callers, family) => callers.HasTimeoutsIn(family)
-            && callers.Unavailable > 0 && CallerTally.UnavailableOf(family) == callers.Unavailable);
+            && CallerTally.UnavailableOf(family) == callers.Unavailable && family.Failures?.Refused is null or 0);
     }
 
     [RedisFact]

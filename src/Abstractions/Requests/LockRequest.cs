@@ -102,6 +102,9 @@ public sealed partial record LockRequest
     /// of an ordinary one.</summary>
     internal bool IsExtra { get; init; }
 
+    /// <summary>Whether this try-acquire repeats a request whose outcome a standby has counted.</summary>
+    internal bool IsCountedElsewhere { get; init; }
+
     /// <summary>The grains that wait on the caller's silo, which the service counts for operators.</summary>
     internal IClientBacklog? Backlog { get; init; }
 

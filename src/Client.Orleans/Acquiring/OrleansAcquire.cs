@@ -190,6 +190,9 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         // A caller that polls by itself may make the request again, unless it has its grant.
         Interlocked.Exchange(ref _isOver, !Request.OutlivesCall || Notice is not null || _answeredLease != default);
         UndoRepeatedCallsIfOver();
+
+        // A silo that resumes gets this right after the late calls, whose answers may never arrive.
+        _ = _repeated?.DetachAsync(_call).Observed();
         if (_listens)
         {
             _transport.Grants.Remove(this);

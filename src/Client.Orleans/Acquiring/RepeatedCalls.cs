@@ -15,6 +15,14 @@ internal sealed class RepeatedCalls(OrleansTransport transport, LockKey key)
     /// <param name="used">The leases that its caller may have.</param>
     public void OnRequestEnded(params Guid[] used) => _used.TrySetResult(used);
 
+    /// <summary>Tells the grain to skip the request, and not to count its timeout a second time. A
+    /// cancellation would also release the standby's grant, if the grain has loaded that.</summary>
+    public async Task DetachAsync(AcquireCall call)
+    {
+        ServedElsewhereEncoding.Mark(call.RequestId);
+        await transport.GrainOf(key).DetachAsync(call.RequestId, call.Ask).ConfigureAwait(false);
+    }
+
     private async Task UndoAsync(AcquireCall call, Task<AcquireResult> answer)
     {
         var late = await AnswerOfAsync(call, answer).ConfigureAwait(false);
@@ -25,8 +33,7 @@ internal sealed class RepeatedCalls(OrleansTransport transport, LockKey key)
         }
         else if (late.Outcome == LockOutcome.Queued)
         {
-            // A cancellation would also release the standby's grant, if the grain has loaded that.
-            await transport.GrainOf(key).DetachAsync(call.RequestId, call.Ask).ConfigureAwait(false);
+            await DetachAsync(call).ConfigureAwait(false);
         }
     }
 
@@ -49,6 +56,7 @@ internal sealed class RepeatedCalls(OrleansTransport transport, LockKey key)
                 transport.ThrowIfClosed();
             }
 
+            ServedElsewhereEncoding.Mark(call.RequestId);
             return await grain.AcquireAsync(call with { Wait = default, WaitedFor = default, Hold = default })
                 .ConfigureAwait(false);
         }

@@ -52,6 +52,9 @@ internal sealed class Waiter
     /// position, but is skipped until it calls again.</summary>
     public bool IsDisconnected;
 
+    /// <summary>Whether a standby has served its latest call, and so counts how it ends.</summary>
+    public bool IsServedElsewhere;
+
     /// <summary>Whether the waiter's timeout was extended after a process pause. Its next poll resets this.</summary>
     public bool WasTimeoutExtended;
 
@@ -193,6 +196,7 @@ internal sealed class Waiter
         _name = null;
         _triesSince = null;
         IsDisconnected = false;
+        IsServedElsewhere = false;
         WasTimeoutExtended = false;
         HasQueued = false;
         MayBeStored = false;

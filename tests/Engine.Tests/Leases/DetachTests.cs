@@ -26,6 +26,22 @@ public class DetachTests
         Assert.Equal(EndReason.Dropped, _rig.Acquire(2, wait: 60).Only(AnswerKind.Ended).Reason);
     }
 
+    [Theory]
+    [InlineData("nothing", 0)]
+    [InlineData("poll", 1)]
+    [InlineData("cancel", 1)]
+    public void Waiter_ThatAStandbyHasServed_CountsAsFailedOnlyIfItCallsAgain(string next, int failures)
+    {
+        _rig.Acquire(1);
+        _rig.Acquire(2, wait: 1, hold: 0);
+
+        _rig.DetachServed(2);
+        _ = next switch { "poll" => _rig.Acquire(2, wait: 1, hold: 0), "cancel" => _rig.Cancel(2), _ => [] };
+        _rig.Advance(2);
+
+        Assert.Equal((0, failures), (_rig.Snapshot().WaiterCount, _rig.Facts.Count(static fact => fact.IsFailure)));
+    }
+
     [Fact]
     public void Waiter_ThatComesBack_IsGrantedFirstAndInFull()
     {

@@ -118,6 +118,8 @@ internal sealed class Rig
 
     public Answer[] Detach(CallId call, int request) => Follow(Machine.Detach(call, Some.Request(request), Moment));
 
+    public Answer[] DetachServed(int request) => Follow(Machine.DetachServed(Some.Request(request), Moment));
+
     public Answer[] Confirm(int lease) => Confirm(Some.Lease(lease));
 
     public Answer[] Confirm(LeaseId lease) => Follow(Machine.Confirm(NextCall(), lease, Moment));

@@ -1,0 +1,14 @@
+namespace LockActors.Contracts;
+
+/// <summary>Marks the calls for a request that a standby has served. The grain then counts neither the timeout of its
+/// detached waiter, nor the refusal of its try-acquire. A silo of an earlier release ignores the mark.</summary>
+internal static class ServedElsewhereEncoding
+{
+    private const string Entry = "lockactors.served-elsewhere";
+
+    /// <summary>Marks the further calls of the calling async method.</summary>
+    public static void Mark(Guid requestId) => RequestContext.Set(Entry, requestId);
+
+    /// <summary>Whether the current call is marked for a request.</summary>
+    public static bool IsMarked(Guid requestId) => requestId.Equals(RequestContext.Get(Entry));
+}
