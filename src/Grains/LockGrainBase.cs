@@ -65,7 +65,7 @@ internal abstract class LockGrainBase : IGrainBase, ILockGrain, ILockWaitsGrain
             request = request with { IsCountedElsewhere = true };
         }
 
-        return ActorAcquire.RunAsync(Actor, request, _silo.Time);
+        return ActorAcquire.RunAsync(Actor, request, call.Ask, _silo);
     }
 
     public virtual async ValueTask<RenewResult> ConfirmAsync(Guid leaseId) =>
@@ -125,7 +125,13 @@ internal abstract class LockGrainBase : IGrainBase, ILockGrain, ILockWaitsGrain
         // Ignored if the client has made another call since.
         var request = new RequestId(requestId);
         var last = Actor.CallerOf(request) as AcquireCall;
-        if (ServedElsewhereEncoding.IsMarked(requestId) && !request.IsNone && (last is null || last.Ask == ask))
+        var isServed = ask != 0 && !request.IsNone && ServedElsewhereEncoding.IsMarked(requestId);
+        if (isServed)
+        {
+            _silo.ServedElsewhere.TryAdd(ask);
+        }
+
+        if (isServed && (last is null || last.Ask == ask))
         {
             Actor.DetachServed(request);
         }

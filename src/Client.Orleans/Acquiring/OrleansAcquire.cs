@@ -191,7 +191,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         Interlocked.Exchange(ref _isOver, !Request.OutlivesCall || Notice is not null || _answeredLease != default);
         UndoRepeatedCallsIfOver();
 
-        // A silo that resumes gets this right after the late calls, whose answers may never arrive.
+        // A silo that resumes gets this along with the late calls, whose answers may never arrive.
         _ = _repeated?.DetachAsync(_call).Observed();
         if (_listens)
         {

@@ -76,6 +76,10 @@ internal sealed class LockGrainServices : IDisposable
     /// <summary>The lock actors of this silo.</summary>
     public ActorTable Table { get; }
 
+    /// <summary>The <see cref="AcquireCall.Ask"/> of the latest calls that a standby has served. After a pause, such a
+    /// call can arrive later than the call that detaches it.</summary>
+    public RecentlyCountedIds<long> ServedElsewhere { get; } = new();
+
     /// <inheritdoc cref="RenewResult.Silo"/>
     public string? RenewalAddress => field is not null && _membership.CurrentSnapshot.Members.Count > 1 ? field : null;
 

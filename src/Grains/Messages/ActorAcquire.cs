@@ -7,7 +7,9 @@ namespace LockActors.Grains;
 /// return to the grain's scheduler.</summary>
 internal static class ActorAcquire
 {
-    public static async ValueTask<AcquireResult> RunAsync(LockActor actor, LockRequest request, TimeProvider time)
+    /// <param name="ask">See <see cref="AcquireCall.Ask"/>.</param>
+    public static async ValueTask<AcquireResult> RunAsync(
+        LockActor actor, LockRequest request, long ask, LockGrainServices silo)
     {
         var reply = await actor.AcquireAsync(request).ConfigureAwait(false);
         if (request.Hold > TimeSpan.Zero && reply is { IsGranted: true, Grant: { Confirmed: false } grant })
@@ -15,7 +17,11 @@ internal static class ActorAcquire
             // The caller is long-polling for this grant, so the grain confirms it on its behalf.
             reply = GrantConfirmation.Combine(grant, await actor.ConfirmAsync(grant.LeaseId).ConfigureAwait(false));
         }
+        else if (reply.Outcome == LockOutcome.Queued && silo.ServedElsewhere.Contains(ask))
+        {
+            actor.DetachServed(request.Id);
+        }
 
-        return GrainMessageMapper.Of(reply, request.Id, time);
+        return GrainMessageMapper.Of(reply, request.Id, silo.Time);
     }
 }

@@ -1,6 +1,7 @@
 using LockActors.Client.Orleans;
 using LockActors.Contracts;
 using LockActors.TestKit;
+using Microsoft.Extensions.DependencyInjection;
 using static LockActors.Grains.Tests.PausingCluster;
 
 namespace LockActors.Grains.Tests;
@@ -39,6 +40,22 @@ public sealed class RepeatedCallsTests : IAsyncLifetime
     }
 
     [RedisFact]
+    public async Task Detach_ThatOvertakesItsCall_AppliesUntilTheNextCall()
+    {
+        await Cluster.StartAsync();
+        await Cluster.TakeOnAsync(0, Key);
+        using var transport = new OrleansTransport(Cluster.Client, new(), new SimClock());
+        var silo = Cluster.Silos[0].ServiceProvider.GetRequiredService<LockGrainServices>();
+        var call = CallOf(LockMode.Exclusive);
+
+        await new RepeatedCalls(transport, Key).DetachAsync(call);
+        await Poll.UntilAsync(() => silo.ServedElsewhere.Contains(call.Ask), "its arrival", Patience);
+
+        Assert.Equal((LockOutcome.Queued, 0), ((await Grain.AcquireAsync(call)).Outcome, Connected));
+        Assert.Equal((LockOutcome.Queued, 1), ((await Grain.AcquireAsync(call with { Ask = 9 })).Outcome, Connected));
+    }
+
+    [RedisFact]
     public async Task TryAcquire_OfARequestThatWasServedElsewhere_DoesNotCountAsRefused()
     {
         await Cluster.StartAsync();
@@ -53,6 +70,13 @@ public sealed class RepeatedCallsTests : IAsyncLifetime
         Assert.Equal(1, Assert.Single(report.Families).Failures!.Refused);
     }
 
-    private static AcquireCall CallOf(LockMode mode) =>
-        new() { RequestId = Guid.NewGuid(), Mode = mode, Limit = Request(mode).Limit, Ttl = Ttl, Wait = Patience };
+    private static AcquireCall CallOf(LockMode mode) => new()
+    {
+        RequestId = Guid.NewGuid(),
+        Ask = 1 + (int)mode,
+        Mode = mode,
+        Limit = Request(mode).Limit,
+        Ttl = Ttl,
+        Wait = Patience,
+    };
 }

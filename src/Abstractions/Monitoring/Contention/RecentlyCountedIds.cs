@@ -10,6 +10,14 @@ internal sealed class RecentlyCountedIds<T>
     private readonly HashSet<T> _known = [];
     private readonly Queue<T> _order = new();
 
+    public bool Contains(T id)
+    {
+        lock (_gate)
+        {
+            return _known.Contains(id);
+        }
+    }
+
     /// <returns>False if the id has been counted already.</returns>
     public bool TryAdd(T id)
     {
