@@ -106,6 +106,14 @@ internal sealed class Billing(DbContextOptions<Billing> options) : DbContext(opt
         public long Fee { get; set; }
 
         public long Tip { get; set; }
+
+        public Card Card { get; set; } = new();
+    }
+
+    [Owned]
+    internal sealed class Card
+    {
+        public int Uses { get; set; }
     }
 
     internal record struct Tally(int Count);

@@ -65,18 +65,20 @@ public abstract class StaleMappingSuite(Database database) : IAsyncLifetime
         await _kept.SaveChangesAsync();
 
         var stored = await _kept.Payments.AsNoTracking().SingleAsync();
-        Assert.Equal((1, 1, tip), (stored.Version, stored.Fee, stored.Tip));
+        Assert.Equal((1, 1, 1, tip), (stored.Version, stored.Fee, stored.Card.Uses, stored.Tip));
     }
 
     [SkippableFact]
-    public async Task DerivedColumn_ThatAnotherHolderChanged_IsRefusedAfterASaveOfAnotherColumn()
+    public async Task DerivedColumn_ThatAnotherHolderChanged_IsCurrentAfterASaveOfAnotherColumn()
     {
-        await using var handle = await EditFeeBeforeFenceAsync(tip: 7);
-        await _kept.SaveChangesAsync();
+        await using (await EditFeeBeforeFenceAsync(tip: 7))
+        {
+            await _kept.SaveChangesAsync();
+        }
 
-        _kept.Payments.Local.Single().Tip++;
+        await UnderLockAsync(2, () => _kept.Payments.Local.Single().Tip++);
 
-        await AssertRefusedAsync<LockLostException>();
+        Assert.Equal(8, await _kept.Payments.SumAsync(static one => one.Tip));
     }
 
     [SkippableFact]
@@ -384,6 +386,7 @@ public abstract class StaleMappingSuite(Database database) : IAsyncLifetime
         var payment = await UnderLockAsync(1, () => _kept.Payments.Single());
         await ElsewhereAsync(other => (other.Payments.Single().Version, other.Payments.Single().Tip) = (1, tip));
         payment.Fee++;
+        payment.Card.Uses++;
         return await _system.FenceAsync(_kept, 1);
     }
 

@@ -31,9 +31,6 @@ internal sealed class CurrentDatabaseRow(EntityEntry entry, Dictionary<IProperty
         && Differences.TrueForAll(one => one.Member is IProperty property
             && !property.DeclaringType.IsMappedToJson() && !WrittenProperties.Contains(property));
 
-    /// <summary>Whether a value has changed in a table that no changed token protects.</summary>
-    public bool HasUnprotectedChange => TablesOf(ChangedProperties).Except(TablesOf(ChangedTokens)).Any();
-
     private IEnumerable<IProperty> ChangedProperties =>
         Differences.Select(static one => one.Member).OfType<IProperty>();
 
@@ -51,9 +48,14 @@ internal sealed class CurrentDatabaseRow(EntityEntry entry, Dictionary<IProperty
 
     /// <summary>Copies all values but the concurrency tokens, whose conflicts the application must still see.</summary>
     /// <returns>Whether that has changed the entity.</returns>
-    public bool CopyToEntity()
+    public bool CopyToEntity() => Copy(RowValues.MembersOf(entry.Metadata));
+
+    /// <summary>Copies only what another holder has changed, and no concurrency token.</summary>
+    public void CopyDifferencesToEntity() => Copy(RowValues.MembersOf(entry.Metadata).Intersect(ChangedProperties));
+
+    private bool Copy(IEnumerable<IPropertyBase> members)
     {
-        var changed = RowValues.MembersOf(entry.Metadata)
+        var changed = members
             .Where(static member => !(member is IProperty property && property.IsKey()))
             .Except(ChangedTokens)
             .Where(DiffersIn)

@@ -202,9 +202,10 @@ internal sealed class DbContextFenceTracker : IContextFences
         foreach (var fence in _active.Values)
         {
             fence.HasSaved = true;
-            _save?.Settled.ForEach(entry => HistoryOf(entry.Entity).ReadUnder[fence.Key] = fence.Token);
+            _save?.Entries.ForEach(entry => HistoryOf(entry.Entity).ReadUnder[fence.Key] = fence.Token);
         }
 
+        _save?.CompleteMerges();
         _save = null;
     }
 }

@@ -11,10 +11,6 @@ internal sealed class FencedSave(DbContextFenceTracker tracker, List<EntityEntry
 
     public List<EntityEntry> Entries => entries;
 
-    /// <summary>The entries that need no further check under the active locks, once they are saved.</summary>
-    public List<EntityEntry> Settled =>
-        [.. entries.Except(_merged.Where(static row => row.HasUnprotectedChange).Select(static row => row.Entry))];
-
     /// <summary>The tokens that the save's transaction must check besides the active ones.</summary>
     public HashSet<(LockKey Key, FencingToken Token)> RetiredTokens { get; } = [];
 
@@ -37,7 +33,7 @@ internal sealed class FencedSave(DbContextFenceTracker tracker, List<EntityEntry
             var history = HistoryOf(entry);
             var isCurrent = unchanged.Contains(entry.Entity)
                 || (entry.State == EntityState.Added && tracker.Active.Count > 0);
-            var isMerged = _merged.Exists(row => row.Entry == entry);
+            var isMerged = _merged.Exists(row => row.Entry == entry || (isCurrent && HasPart(row.Entry, entry)));
             var tokens = history.ChangedUnder.Concat(isCurrent ? [] : history.ReadUnder);
             Require(entry, tokens.Where(token => !isMerged || !tracker.Active.ContainsKey(token.Key)), conflicts);
         }
@@ -54,6 +50,11 @@ internal sealed class FencedSave(DbContextFenceTracker tracker, List<EntityEntry
         RefuseStaleJsonArrays();
     }
 
+    /// <summary>Gives merged entities the other holder's values, because they count as current once saved.</summary>
+    public void CompleteMerges() => _merged
+        .FindAll(static row => row.Entry.State == EntityState.Unchanged)
+        .ForEach(static row => row.CopyDifferencesToEntity());
+
     /// <summary>Explains the refusal of one of the <see cref="RetiredTokens"/>; null for another lock.</summary>
     public LockLostException? RefusalFor(LockKey key) =>
         _entriesByRetiredLock.TryGetValue(key, out var entry) ? Refusal(entry, key) : null;
@@ -64,6 +65,10 @@ internal sealed class FencedSave(DbContextFenceTracker tracker, List<EntityEntry
             $"The {entry.Metadata.DisplayName()} was read or changed under an earlier acquisition of '{key}', and "
             + "the lock has had another holder since. Reload it, or call ChangeTracker.Clear(). Change tracked "
             + "entities only after FenceAsync, or use CreateFencedAsync for each lock."));
+
+    private static bool HasPart(EntityEntry owner, EntityEntry part) => owner.Metadata.Owned().Any(navigation =>
+        !navigation.IsCollection && owner.Reference(navigation).TargetEntry is { } owned
+        && (owned.Entity == part.Entity || HasPart(owned, part)));
 
     /// <summary>Makes the save depend on the earlier acquisitions of an entity.</summary>
     private void Require(
