@@ -10,7 +10,7 @@ internal sealed class MoqManyCalls : IExtensionProgram
     public async Task RunAsync(StoredValues stored)
     {
         using var service = new LocalLockService();
-        await using var real = new LockClient(service);
+        using var real = new LockClient(service);
         var mock = new Mock<ILockClient>();
         mock.Setup(it => it.AcquireAsync("a", It.IsAny<AcquireOptions>(), It.IsAny<CancellationToken>()))
             .Returns(real.AcquireAsync);
