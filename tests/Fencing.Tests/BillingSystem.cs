@@ -33,14 +33,7 @@ internal sealed class BillingSystem : IDisposable
     public async Task ResetAsync()
     {
         await using var billing = Open();
-        await using var connection = await _database.OpenAsync();
-        var create = billing.Database.GenerateCreateScript()
-            .Replace("CREATE TABLE", "CREATE TABLE IF NOT EXISTS", StringComparison.Ordinal)
-            .Replace("CREATE INDEX", "CREATE INDEX IF NOT EXISTS", StringComparison.Ordinal);
-        await Database.ExecuteAsync(
-            connection,
-            $"""{create} DELETE FROM lock_fences; DELETE FROM "Profiles"; DELETE FROM "Batches";"""
-            + """DELETE FROM "Invoices"; DELETE FROM "Payment";""");
+        await _database.ResetAsync(billing, "Profiles", "Batches", "Invoices", "Payment");
         billing.AddRange(NewInvoice(1), NewInvoice(2), new Billing.Profile(), new Billing.CardPayment());
         await billing.SaveChangesAsync();
 

@@ -28,6 +28,17 @@ public abstract class Database : IAsyncLifetime
 
     public abstract Task DisposeAsync();
 
+    /// <summary>Creates a context's missing tables, and empties some of them and the fence table.</summary>
+    public async Task ResetAsync(DbContext context, params string[] tables)
+    {
+        await using var connection = await OpenAsync();
+        var create = context.Database.GenerateCreateScript()
+            .Replace("CREATE TABLE", "CREATE TABLE IF NOT EXISTS", StringComparison.Ordinal)
+            .Replace("CREATE INDEX", "CREATE INDEX IF NOT EXISTS", StringComparison.Ordinal);
+        var deletes = tables.Append("lock_fences").Select(static table => $"DELETE FROM \"{table}\";");
+        await ExecuteAsync(connection, create + string.Concat(deletes));
+    }
+
     /// <summary>Begins a transaction that locks nothing yet, also in SQLite.</summary>
     public static async Task<DbTransaction> BeginAsync(DbConnection connection) =>
         connection is SqliteConnection sqlite

@@ -25,16 +25,8 @@ internal sealed class CurrentDatabaseRow(EntityEntry entry, Dictionary<IProperty
     public bool ConflictsWithSave => ConflictsWithEveryUpdate
         || TablesOf(ChangedTokens).Intersect(TablesOf(WrittenProperties)).Any();
 
-    /// <summary>Whether a token has changed, but the entity's unsaved change neither checks it nor overwrites another
-    /// holder's value, as when it writes only a derived table.</summary>
-    public bool MergesWithSave => entry.State == EntityState.Modified && ChangedTokens.Any() && !ConflictsWithSave
-        && Differences.TrueForAll(one => one.Member is IProperty property
-            && !property.DeclaringType.IsMappedToJson() && !WrittenProperties.Contains(property));
-
-    private IEnumerable<IProperty> ChangedProperties =>
-        Differences.Select(static one => one.Member).OfType<IProperty>();
-
-    private IEnumerable<IProperty> ChangedTokens => ChangedProperties.Where(static one => one.IsConcurrencyToken);
+    public IEnumerable<IProperty> ChangedTokens =>
+        Differences.Select(static one => one.Member).OfType<IProperty>().Where(static one => one.IsConcurrencyToken);
 
     private IEnumerable<IProperty> WrittenProperties => entry.Metadata.GetFlattenedProperties()
         .Where(property => entry.State == EntityState.Deleted || entry.AsUpdateEntry().IsModified(property));
@@ -48,30 +40,14 @@ internal sealed class CurrentDatabaseRow(EntityEntry entry, Dictionary<IProperty
 
     /// <summary>Copies all values but the concurrency tokens, whose conflicts the application must still see.</summary>
     /// <returns>Whether that has changed the entity.</returns>
-    public bool CopyToEntity() => Copy(RowValues.MembersOf(entry.Metadata));
-
-    /// <summary>Copies only what another holder has changed, and no concurrency token.</summary>
-    public void CopyDifferencesToEntity() => Copy(RowValues.MembersOf(entry.Metadata).Intersect(ChangedProperties));
-
-    private bool Copy(IEnumerable<IPropertyBase> members)
+    public bool CopyToEntity()
     {
-        var changed = members
+        var changed = RowValues.MembersOf(entry.Metadata)
             .Where(static member => !(member is IProperty property && property.IsKey()))
             .Except(ChangedTokens)
             .Where(DiffersIn)
             .ToList();
-        foreach (var member in changed)
-        {
-            if (member is IProperty property)
-            {
-                entry.CurrentValues[property] = values![member];
-            }
-            else
-            {
-                entry.Member(member).CurrentValue = values![member];
-            }
-        }
-
+        changed.ForEach(member => RowValues.Set(entry, member, values![member]));
         if (changed.Count > 0)
         {
             entry.State = EntityState.Modified;

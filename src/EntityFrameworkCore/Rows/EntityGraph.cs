@@ -23,6 +23,10 @@ internal static class EntityGraph
     /// elements of its complex collections.</summary>
     public static void AcceptChanges(this EntityEntry entry) => entry.GetInfrastructure().AcceptChanges();
 
+    /// <summary>Makes the value of one property its original one.</summary>
+    public static void AcceptValue(this EntityEntry entry, IProperty property) => entry.GetInfrastructure()
+        .SetPropertyModified(property, isModified: false, acceptChanges: true);
+
     /// <summary>Removes a detached entity from all navigations, as the context does after a delete. Passing through
     /// the state Deleted would raise an event on which the application may act.</summary>
     public static void UnlinkAsDeleted(this EntityEntry entry) => entry.Context.GetService<INavigationFixer>()
@@ -31,6 +35,12 @@ internal static class EntityGraph
     /// <summary>The tracked entity that a foreign key refers to, or null.</summary>
     public static object? PrincipalOf(this EntityEntry entry, IForeignKey foreignKey) =>
         entry.GetInfrastructure().StateManager.FindPrincipal(entry.GetInfrastructure(), foreignKey)?.Entity;
+
+    /// <summary>The tracked entity that an owned one belongs to, at any depth; otherwise the entity itself.</summary>
+    public static object RootOwner(this EntityEntry entry) => entry.Metadata.FindOwnership() is { } ownership
+        && entry.GetInfrastructure().StateManager.FindPrincipal(entry.GetInfrastructure(), ownership) is { } owner
+            ? owner.ToEntityEntry().RootOwner()
+            : entry.Entity;
 
     public static HashSet<object> ToIdentitySet(this IEnumerable<object> entities) =>
         new(entities, ReferenceEqualityComparer.Instance);

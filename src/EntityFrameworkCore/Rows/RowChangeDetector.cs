@@ -10,7 +10,7 @@ internal static class RowChangeDetector
     /// <summary>SQL Server accepts 2,100 parameters, and a comparison has two.</summary>
     private const int ComparisonsPerQuery = 500;
 
-    /// <summary>Returns the entities whose rows are as the context read or saved them.</summary>
+    /// <summary>Marks the differences that are rounding, and returns the entities that have no others.</summary>
     public static async Task<HashSet<object>> FindUnchangedAsync(List<CurrentDatabaseRow> rows, RowQueries queries)
     {
         // Not every type can be compared, but each can be cast to these. SQLite does not round.
@@ -21,14 +21,13 @@ internal static class RowChangeDetector
             _ => null,
         };
         var candidates = rows.SelectMany(static row => row.Differences).Where(MayBeRounding);
-        var rounded = new HashSet<object>(ReferenceEqualityComparer.Instance);
         foreach (var chunk in comparable is null ? [] : candidates.Chunk(ComparisonsPerQuery))
         {
             var equal = await FindEqualAsync(chunk, comparable!, queries).ConfigureAwait(false);
-            rounded.UnionWith(equal.Select(index => chunk[index]));
+            equal.ForEach(index => chunk[index].IsRounding = true);
         }
 
-        return rows.Where(row => !row.IsDeleted && row.Differences.TrueForAll(rounded.Contains))
+        return rows.Where(row => !row.IsDeleted && row.Differences.TrueForAll(static one => one.IsRounding))
             .Select(static row => row.Entry.Entity)
             .ToIdentitySet();
     }

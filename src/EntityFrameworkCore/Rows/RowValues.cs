@@ -46,6 +46,18 @@ internal static class RowValues
                 part, part.GetGetter().GetClrValue(pair.First), part.GetGetter().GetClrValue(pair.Second))));
     }
 
+    public static void Set(EntityEntry entry, IPropertyBase member, object? value)
+    {
+        if (member is IProperty property)
+        {
+            entry.CurrentValues[property] = value;
+        }
+        else
+        {
+            entry.Member(member).CurrentValue = value;
+        }
+    }
+
     private static object? OriginalOf(EntityEntry entry, IPropertyBase member) => member is IProperty property
         ? entry.OriginalValues[property]
         : member.GetGetter().GetClrValue(entry.OriginalValues.ToObject());
@@ -70,5 +82,9 @@ internal static class RowValues
         _ => !property.GetValueComparer().Equals(known, found),
     };
 
-    internal sealed record Difference(IPropertyBase Member, object? Known, object? Found);
+    internal sealed record Difference(IPropertyBase Member, object? Known, object? Found)
+    {
+        /// <summary>Whether <see cref="RowChangeDetector"/> has found that the column stores both alike.</summary>
+        public bool IsRounding { get; set; }
+    }
 }

@@ -7,7 +7,7 @@ namespace LockActors.EntityFrameworkCore;
 internal sealed class FencedSave(DbContextFenceTracker tracker, List<EntityEntry> entries)
 {
     private readonly Dictionary<LockKey, EntityEntry> _entriesByRetiredLock = [];
-    private List<CurrentDatabaseRow> _merged = [];
+    private List<RowMerge> _merges = [];
 
     public List<EntityEntry> Entries => entries;
 
@@ -27,13 +27,14 @@ internal sealed class FencedSave(DbContextFenceTracker tracker, List<EntityEntry
 
         // Applications rely on the exception that Entity Framework Core throws for a concurrency token.
         var conflicts = rows.FindAll(static row => row.ConflictsWithSave);
-        _merged = rows.FindAll(static row => row.MergesWithSave);
+        _merges = [.. rows.Select(RowMerge.Of).OfType<RowMerge>()];
+        var merged = _merges.Select(static merge => merge.Entity).ToIdentitySet();
         foreach (var entry in entries)
         {
             var history = HistoryOf(entry);
             var isCurrent = unchanged.Contains(entry.Entity)
                 || (entry.State == EntityState.Added && tracker.Active.Count > 0);
-            var isMerged = _merged.Exists(row => row.Entry == entry || (isCurrent && HasPart(row.Entry, entry)));
+            var isMerged = merged.Contains(entry.Entity) || (isCurrent && merged.Contains(entry.RootOwner()));
             var tokens = history.ChangedUnder.Concat(isCurrent ? [] : history.ReadUnder);
             Require(entry, tokens.Where(token => !isMerged || !tracker.Active.ContainsKey(token.Key)), conflicts);
         }
@@ -50,10 +51,7 @@ internal sealed class FencedSave(DbContextFenceTracker tracker, List<EntityEntry
         RefuseStaleJsonArrays();
     }
 
-    /// <summary>Gives merged entities the other holder's values, because they count as current once saved.</summary>
-    public void CompleteMerges() => _merged
-        .FindAll(static row => row.Entry.State == EntityState.Unchanged)
-        .ForEach(static row => row.CopyDifferencesToEntity());
+    public void CompleteMerges() => _merges.ForEach(static merge => merge.Complete());
 
     /// <summary>Explains the refusal of one of the <see cref="RetiredTokens"/>; null for another lock.</summary>
     public LockLostException? RefusalFor(LockKey key) =>
@@ -65,10 +63,6 @@ internal sealed class FencedSave(DbContextFenceTracker tracker, List<EntityEntry
             $"The {entry.Metadata.DisplayName()} was read or changed under an earlier acquisition of '{key}', and "
             + "the lock has had another holder since. Reload it, or call ChangeTracker.Clear(). Change tracked "
             + "entities only after FenceAsync, or use CreateFencedAsync for each lock."));
-
-    private static bool HasPart(EntityEntry owner, EntityEntry part) => owner.Metadata.Owned().Any(navigation =>
-        !navigation.IsCollection && owner.Reference(navigation).TargetEntry is { } owned
-        && (owned.Entity == part.Entity || HasPart(owned, part)));
 
     /// <summary>Makes the save depend on the earlier acquisitions of an entity.</summary>
     private void Require(
