@@ -6,6 +6,8 @@ namespace LockActors.Client.Orleans;
 /// </summary>
 internal sealed class RepeatedCalls(OrleansTransport transport, LockKey key)
 {
+    private const int MaxAttempts = 3;
+
     private readonly TaskCompletionSource<Guid[]> _used = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public void Add(AcquireCall call, Task<AcquireResult> answer) => _ = UndoAsync(call, answer).Observed();
@@ -38,8 +40,7 @@ internal sealed class RepeatedCalls(OrleansTransport transport, LockKey key)
     }
 
     /// <summary>Orleans discards an answer after its response timeout, but the silo still runs the call. So the call is
-    /// made again once nothing is silent, and gets the same grant. An upgrade has no lease of its own to release.
-    /// </summary>
+    /// made again, and gets the same grant. An upgrade has no lease of its own to release.</summary>
     private async Task<AcquireResult> AnswerOfAsync(AcquireCall call, Task<AcquireResult> answer)
     {
         try
@@ -49,16 +50,45 @@ internal sealed class RepeatedCalls(OrleansTransport transport, LockKey key)
         catch (TimeoutException) when (call.Raises == Guid.Empty)
         {
             await _used.Task.ConfigureAwait(false);
-            var grain = transport.GrainOf(key);
-            while (transport.RouterOf(grain) is { View: not null } router)
-            {
-                await router.SurveyAsync().ConfigureAwait(false);
-                transport.ThrowIfClosed();
-            }
-
-            ServedElsewhereEncoding.Mark(call.RequestId);
-            return await grain.AcquireAsync(call with { Wait = default, WaitedFor = default, Hold = default })
+            return await AskAgainAsync(call with { Wait = default, WaitedFor = default, Hold = default })
                 .ConfigureAwait(false);
         }
+    }
+
+    /// <summary>A call that overtakes the late one is answered as queued, and the late one gets the grant. A grain
+    /// whose standby is just returning the key can be unavailable.</summary>
+    private async Task<AcquireResult> AskAgainAsync(AcquireCall call)
+    {
+        ServedElsewhereEncoding.Mark(call.RequestId);
+        var grain = transport.GrainOf(key);
+        AcquireResult? result = null;
+        var attempts = 0;
+        do
+        {
+            if (result?.Outcome != LockOutcome.Queued)
+            {
+                await UntilNothingIsSilentAsync(grain).ConfigureAwait(false);
+            }
+
+            result = await grain.AcquireAsync(call).ConfigureAwait(false);
+        }
+        while (result.Outcome is LockOutcome.Queued or LockOutcome.Unavailable && ++attempts < MaxAttempts);
+
+        return result;
+    }
+
+    private async Task UntilNothingIsSilentAsync(ILockGrain grain)
+    {
+        if (transport.RouterOf(grain) is not { } router)
+        {
+            return;
+        }
+
+        do
+        {
+            await router.SurveyAsync().ConfigureAwait(false);
+            transport.ThrowIfClosed();
+        }
+        while (router.View is not null);
     }
 }

@@ -190,13 +190,16 @@ public sealed class StandbyTests : IAsyncLifetime
         typeof(LockGrain).GetInterfaceMap(contract).TargetMethods,
         static method => Assert.Equal(typeof(LockGrain), method.DeclaringType));
 
-    [RedisFact]
-    public async Task Acquire_ThatThePausedSiloRunsAfterTheResponseTimeout_LeavesNoSecondGrant()
+    [RedisTheory]
+    [InlineData(null)]
+    [InlineData(LockOutcome.Queued)]
+    [InlineData(LockOutcome.Unavailable)]
+    public async Task Acquire_ThatThePausedSiloRunsAfterTheResponseTimeout_LeavesNoSecondGrant(LockOutcome? firstAnswer)
     {
         var timeout = new TaskCompletionSource();
         Cluster.ClientFilter = call => call.MethodName == nameof(ILockGrain.AcquireAsync) && !timeout.Task.IsCompleted
             ? Task.WhenAny(call.Invoke(), timeout.Task).Unwrap()
-            : call.Invoke();
+            : AnswerAsync(call);
         await Cluster.StartAsync();
         await Service.ReleaseAsync(Key, await Cluster.TakeOnAsync(0, Key));
         var before = Cluster.TableOf(0).Find(Key)!.Fence;
@@ -208,6 +211,16 @@ public sealed class StandbyTests : IAsyncLifetime
 
         await Poll.UntilAsync(() => Cluster.TableOf(0).Get(Key).Fence > before, "the late grant", Patience);
         Assert.Equal(LockOutcome.Granted, (await Service.AcquireAsync(Key, Request())).Outcome);
+
+        async Task AnswerAsync(IOutgoingGrainCallContext call)
+        {
+            await call.Invoke();
+            if (firstAnswer is { } outcome && call.Result is AcquireResult result
+                && call.Request.GetArgument(0) is AcquireCall { Wait.Ticks: 0 })
+            {
+                (call.Result, firstAnswer) = (result with { Outcome = outcome, Grant = null }, null);
+            }
+        }
     }
 
     [RedisFact]
