@@ -50,7 +50,7 @@ public sealed partial class LockActor
         PendingCall<AcquireReply>? open = null;
         CallId call = default;
         Answer answer = default;
-        var isTry = request is { Wait.Ticks: <= 0, IsCountedElsewhere: false };
+        var isCountedTry = request is { Wait.Ticks: <= 0, IsServedElsewhere: false };
         bool isAdmitted;
         lock (_turn)
         {
@@ -61,7 +61,7 @@ public sealed partial class LockActor
                 open = Call_NeedsTurn(
                     static (machine, call, it, now) => machine.Acquire(call, it.request, it.Lease, now),
                     (request, Lease: LeaseId.New()),
-                    isTry ? (ReplyConverter<AcquireReply>)ReadTry : ReadAcquire,
+                    isCountedTry ? (ReplyConverter<AcquireReply>)ReadTry : ReadAcquire,
                     out answer);
                 call = new CallId(_lastCall);
             }
@@ -85,7 +85,7 @@ public sealed partial class LockActor
         }
 
         var reply = ReadAcquire(answer, this);
-        if (isTry)
+        if (isCountedTry)
         {
             _table.Outcomes.RecordTry(Key, reply);
         }
@@ -207,16 +207,7 @@ public sealed partial class LockActor
     /// <summary>Reports that the client of a waiting request has disconnected. It applies to requests that poll instead
     /// of keeping a call open.</summary>
     /// <param name="request">The request.</param>
-    public void Detach(RequestId request)
-    {
-        lock (_turn)
-        {
-            if (!_retired)
-            {
-                Run_NeedsTurn(static (machine, request, now) => machine.Detach(default, request, now), request);
-            }
-        }
-    }
+    public void Detach(RequestId request) => DetachCall(default, request);
 
     /// <inheritdoc cref="LockMachine.DetachServed"/>
     internal void DetachServed(RequestId request)

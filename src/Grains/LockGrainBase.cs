@@ -62,7 +62,7 @@ internal abstract class LockGrainBase : IGrainBase, ILockGrain, ILockWaitsGrain
 
         if (request.Wait == TimeSpan.Zero && ServedElsewhereEncoding.IsMarked(call.RequestId))
         {
-            request = request with { IsCountedElsewhere = true };
+            request = request with { IsServedElsewhere = true };
         }
 
         return ActorAcquire.RunAsync(Actor, request, call.Ask, _silo);

@@ -103,7 +103,7 @@ public sealed partial record LockRequest
     internal bool IsExtra { get; init; }
 
     /// <summary>Whether this try-acquire repeats a request whose outcome a standby has counted.</summary>
-    internal bool IsCountedElsewhere { get; init; }
+    internal bool IsServedElsewhere { get; init; }
 
     /// <summary>The grains that wait on the caller's silo, which the service counts for operators.</summary>
     internal IClientBacklog? Backlog { get; init; }

@@ -15,6 +15,9 @@ internal sealed class FakePeer(int port) : ISiloStandbyGrain, ISiloSettingsGrain
 
     public Func<Task<bool>> OnPing { get; set; } = static () => Task.FromResult(true);
 
+    /// <summary>Whether it has standbys, when it is asked for the silent silos.</summary>
+    public Func<Task<bool>> OnSurvey { get; set; } = static () => throw new NotSupportedException();
+
     /// <summary>The result of each delivery of endings.</summary>
     public Task Delivery { get; set; } = Task.CompletedTask;
 
@@ -39,7 +42,7 @@ internal sealed class FakePeer(int port) : ISiloStandbyGrain, ISiloSettingsGrain
     public ValueTask<Dictionary<string, string>?> GetAsync() =>
         RejectsComparison ? throw new UnauthorizedAccessException() : new(result: []);
 
-    public Task<SiloAddress[]?> FindSilentSilosAsync() => throw new NotSupportedException();
+    public async Task<SiloAddress[]?> FindSilentSilosAsync() => await OnSurvey() ? [] : null;
 
     public Task<SiloAddress[]> LocateAsync(string[] keys) => throw new NotSupportedException();
 

@@ -18,7 +18,7 @@ public sealed class SilenceSurveyTests : IDisposable
     public SilenceSurveyTests()
     {
         var grains = Substitute.For<IGrainFactory>();
-        grains.ReturnsForAll<ISiloStandbyGrain>(new FakePeer(1) { OnPing = OnPingAsync });
+        grains.ReturnsForAll<ISiloStandbyGrain>(new FakePeer(1) { OnPing = OnPingAsync, OnSurvey = () => _answer });
         _services = new ServiceCollection().AddSingleton(grains).BuildServiceProvider();
         _survey = new(new(_services), buckets: 8, new SimClock());
     }
@@ -42,7 +42,7 @@ public sealed class SilenceSurveyTests : IDisposable
     {
         await _survey.RunAsync(current: null);
 
-        Assert.Equal(16, _pings);
+        Assert.Equal((16, false), (_pings, _survey.BacksOff));
     }
 
     private Task<bool> OnPingAsync()
