@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Runtime.CompilerServices;
+using System.Text;
 using Microsoft.EntityFrameworkCore;
 
 namespace LockActors.Fencing.Tests;
@@ -19,6 +20,8 @@ internal sealed class Fares(DbContextOptions<Fares> options) : DbContext(options
         var ride = modelBuilder.Entity<Ride>();
         ride.Property(static one => one.Fee).HasPrecision(18, 2);
         ride.ComplexProperty(static one => one.Detour);
+        ride.Property(static one => one.Notes)
+            .HasConversion(static notes => notes.ToString(), static text => new StringBuilder(text));
         ride.OwnsMany(static one => one.Stops).HasKey("Id");
 
         modelBuilder.Entity<Meter>()
@@ -39,6 +42,10 @@ internal sealed class Fares(DbContextOptions<Fares> options) : DbContext(options
         public decimal Fee { get; set; }
 
         public int Tip { get; set; }
+
+        public StringBuilder Notes { get; set; } = new();
+
+        public Meter? Meter { get; set; }
 
         public Leg? Detour { get; set; } = new();
 

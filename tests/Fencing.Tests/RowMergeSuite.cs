@@ -115,6 +115,43 @@ public abstract class RowMergeSuite(Database database) : IAsyncLifetime
         Assert.Equal(8, await _kept.Meters.SumAsync(static one => one.Night));
     }
 
+    [SkippableFact]
+    public async Task Save_ThatIsRepeated_SucceedsAsInRelease08()
+    {
+        await ElsewhereAsync(static ride => ride.Tip = 7);
+        _ride.Fee++;
+
+        await UnderLockAsync(_kept, () => _kept.SaveChanges(acceptAllChangesOnSuccess: false));
+
+        Assert.Equal((2, 7), (Stored.Fee, Stored.Tip));
+    }
+
+    [SkippableFact]
+    public async Task Save_RaisesTheEventsAndKeepsTheNavigationsOfRelease08()
+    {
+        await UnderLockAsync(_kept, () => _ride.Meter = _meter);
+        await ElsewhereAsync(static ride => (ride.Tip, ride.Meter) = (7, new()));
+        List<EntityState> states = [];
+        _kept.ChangeTracker.StateChanged += (_, change) => states.Add(change.NewState);
+
+        _ride.Fee++;
+        await UnderLockAsync(_kept);
+
+        Assert.Equal([EntityState.Modified, EntityState.Unchanged], states);
+        Assert.Same(_meter, _ride.Meter);
+    }
+
+    [SkippableFact]
+    public async Task ConvertedClass_WithoutAComparer_IsSavedAsInRelease08()
+    {
+        await ElsewhereAsync(static ride => ride.Tip = 7);
+
+        _ride.Notes = new("late");
+        await UnderLockAsync(_kept);
+
+        Assert.Equal("late", Stored.Notes.ToString());
+    }
+
     private Fares Open()
     {
         var options = new DbContextOptionsBuilder<Fares>();

@@ -47,7 +47,18 @@ internal sealed class CurrentDatabaseRow(EntityEntry entry, Dictionary<IProperty
             .Except(ChangedTokens)
             .Where(DiffersIn)
             .ToList();
-        changed.ForEach(member => RowValues.Set(entry, member, values![member]));
+        foreach (var member in changed)
+        {
+            if (member is IProperty property)
+            {
+                entry.CurrentValues[property] = values![member];
+            }
+            else
+            {
+                entry.Member(member).CurrentValue = values![member];
+            }
+        }
+
         if (changed.Count > 0)
         {
             entry.State = EntityState.Modified;

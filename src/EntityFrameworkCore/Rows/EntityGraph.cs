@@ -23,9 +23,16 @@ internal static class EntityGraph
     /// elements of its complex collections.</summary>
     public static void AcceptChanges(this EntityEntry entry) => entry.GetInfrastructure().AcceptChanges();
 
-    /// <summary>Makes the value of one property its original one.</summary>
-    public static void AcceptValue(this EntityEntry entry, IProperty property) => entry.GetInfrastructure()
-        .SetPropertyModified(property, isModified: false, acceptChanges: true);
+    /// <summary>Sets the original and the current value of a property, without a change of state.</summary>
+    public static void SetUnmodified(this EntityEntry entry, IProperty property, object? value)
+    {
+        var tracked = entry.GetInfrastructure();
+        tracked.SetProperty(property, value, isMaterialization: false, setModified: false);
+        if (entry.Metadata.GetChangeTrackingStrategy() != ChangeTrackingStrategy.ChangingAndChangedNotifications)
+        {
+            tracked.SetOriginalValue(property, value);
+        }
+    }
 
     /// <summary>Removes a detached entity from all navigations, as the context does after a delete. Passing through
     /// the state Deleted would raise an event on which the application may act.</summary>

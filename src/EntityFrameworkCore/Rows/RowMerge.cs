@@ -27,48 +27,42 @@ internal sealed class RowMerge(EntityEntry entry, List<RowValues.Difference> inc
             .Concat(row.Entry.Metadata.GetFlattenedProperties().Where(update.IsModified))
             .SelectMany(WithContainers)
             .ToHashSet();
-        var members = RowValues.MembersOf(row.Entry.Metadata).Except(row.ChangedTokens)
-            .Where(static member => !(member is IProperty property && property.IsKey()));
-        return row.Differences.Exists(one => !one.IsRounding && IsWritten(one))
-            ? null
-            : new(row.Entry, [.. members.Where(row.DiffersIn).SelectMany(IncomingOf)]);
-
-        bool IsWritten(RowValues.Difference difference) => written.Contains(ColumnOf(difference.Member));
+        if (row.Differences.Exists(one => !one.IsRounding && IsComparable(one) && IsWritten(one)))
+        {
+            return null;
+        }
 
         // An entity with change notifications may have no original values, so the current ones are compared.
-        IEnumerable<RowValues.Difference> IncomingOf(IPropertyBase member)
-        {
-            var whole = new RowValues.Difference(member, update.GetCurrentValue(member), row.ValueOf(member));
-            return IsWritten(whole)
-                ? RowValues.Differences(member, whole.Known, whole.Found)
-                    .Where(part => part.Member is IProperty && !IsWritten(part))
-                : [whole];
-        }
+        var incoming = RowValues.MembersOf(row.Entry.Metadata)
+            .SelectMany(member => RowValues.Differences(member, update.GetCurrentValue(member), row.ValueOf(member)))
+            .Where(one => MayBeSet(one.Member) && IsComparable(one) && !IsWritten(one));
+        return new(row.Entry, [.. incoming]);
+
+        bool IsWritten(RowValues.Difference difference) => written.Contains(ColumnOf(difference.Member));
     }
 
     /// <summary>Gives the entity the other holder's values, because it counts as current once it is saved. A value that
     /// an interceptor or the database has set during the save stays.</summary>
     public void Complete()
     {
-        var isAccepted = entry.State == EntityState.Unchanged;
         foreach (var (member, known, found) in entry.State == EntityState.Detached ? [] : incoming)
         {
             if (!RowValues.Differences(member, known, entry.AsUpdateEntry().GetCurrentValue(member)).Any())
             {
-                RowValues.Set(entry, member, found);
-                if (member is IProperty property)
-                {
-                    entry.AcceptValue(property);
-                }
+                entry.SetUnmodified((IProperty)member, found);
             }
         }
-
-        if (isAccepted && incoming.Count > 0)
-        {
-            entry.State = EntityState.Modified;
-            entry.AcceptChanges();
-        }
     }
+
+    /// <summary>A token must still conflict, and a foreign key would clear a navigation that is in use.</summary>
+    private static bool MayBeSet(IPropertyBase member) => member is IProperty { IsConcurrencyToken: false } property
+        && !property.IsKey() && !property.IsForeignKey() && !property.DeclaringType.IsMappedToJson();
+
+    /// <summary>A converted class without a value comparer differs even from its own copy.</summary>
+    private static bool IsComparable(RowValues.Difference difference) =>
+        difference is not { Member: IProperty property, Known: not null, Found: { } found }
+        || property.GetTypeMapping().Converter is not { } converter
+        || property.GetValueComparer().Equals(found, converter.ConvertFromProvider(converter.ConvertToProvider(found)));
 
     private static IEnumerable<IPropertyBase> WithContainers(IPropertyBase member) =>
         member.DeclaringType is IComplexType type ? [member, .. WithContainers(type.ComplexProperty)] : [member];

@@ -46,18 +46,6 @@ internal static class RowValues
                 part, part.GetGetter().GetClrValue(pair.First), part.GetGetter().GetClrValue(pair.Second))));
     }
 
-    public static void Set(EntityEntry entry, IPropertyBase member, object? value)
-    {
-        if (member is IProperty property)
-        {
-            entry.CurrentValues[property] = value;
-        }
-        else
-        {
-            entry.Member(member).CurrentValue = value;
-        }
-    }
-
     private static object? OriginalOf(EntityEntry entry, IPropertyBase member) => member is IProperty property
         ? entry.OriginalValues[property]
         : member.GetGetter().GetClrValue(entry.OriginalValues.ToObject());

@@ -202,7 +202,12 @@ internal sealed class DbContextFenceTracker : IContextFences
         foreach (var fence in _active.Values)
         {
             fence.HasSaved = true;
-            _save?.Entries.ForEach(entry => HistoryOf(entry.Entity).ReadUnder[fence.Key] = fence.Token);
+            foreach (var history in _save?.Entries.Select(entry => HistoryOf(entry.Entity)) ?? [])
+            {
+                // After SaveChanges(false), the application may repeat the save.
+                history.ChangedUnder.Remove(fence.Key);
+                history.ReadUnder[fence.Key] = fence.Token;
+            }
         }
 
         _save?.CompleteMerges();
