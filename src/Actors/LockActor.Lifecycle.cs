@@ -32,6 +32,15 @@ public sealed partial class LockActor
         }
     }
 
+    /// <summary>Reads the state of the machine within a turn.</summary>
+    internal T Read<T>(Func<LockMachine, T> query)
+    {
+        lock (_turn)
+        {
+            return query(_machine);
+        }
+    }
+
     /// <summary>Makes the actor eligible for eviction if its key is free. Call it after a read, which does not do so by
     /// itself.</summary>
     public void ReportIdle()

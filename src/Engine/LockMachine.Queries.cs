@@ -31,6 +31,12 @@ public sealed partial class LockMachine
     /// </summary>
     internal bool HasMetOverlongKey => !_lease.IsHeld && _pause.Outside == LockState.HeldOverlong;
 
+    /// <summary>Whether a grant is being written, or has yet to be confirmed.</summary>
+    internal bool HasPendingGrant => _granting is not null || _holders.Known.Any(static holder => !holder.Confirmed);
+
+    /// <summary>Whether another activation granted the lease, and no holder has extended it here.</summary>
+    internal bool HasUnclaimedLease => _lease.IsUnclaimed;
+
     /// <summary>Whether a request waits for the lock.</summary>
     internal bool IsAwaited =>
         _queue.FirstThatWaits is not null || _granting is { StillWaits: true };

@@ -132,6 +132,12 @@ internal sealed class StandbyActors(
             await CallGrainAsync(key, static grain => grain.DescribeAsync().AsTask()).ConfigureAwait(false);
         }
 
+        if (Find(key)?.Read(static machine => machine.HasPendingGrant) == true)
+        {
+            // Its waiter may have moved to the grain. Only this actor would end that lease before its TTL.
+            return;
+        }
+
         _keys.TryRemove(key, out _);
         if (Find(key) is not { } actor)
         {
@@ -145,7 +151,9 @@ internal sealed class StandbyActors(
             actor.Activation?.OnRetired();
         }
 
-        if (ConfirmedHolderOf(left) is { IsNone: false } holder)
+        // A lease that was only loaded may be a grant that its caller will never confirm.
+        var isUnclaimed = actor.Read(static machine => machine.HasUnclaimedLease);
+        if (!isUnclaimed && ConfirmedHolderOf(left) is { IsNone: false } holder)
         {
             await CallGrainAsync(key, grain => grain.ConfirmAsync(holder.ToBits()).AsTask()).ConfigureAwait(false);
         }

@@ -32,6 +32,8 @@ internal sealed class PausingCluster : IAsyncDisposable
 
     public bool AwaitsComparison { get; set; } = true;
 
+    public TimeSpan ConfirmWindow { get; set; } = Patience / 2;
+
     public OutgoingGrainCallFilterDelegate? ClientFilter { get; set; }
 
     public List<RedisServer> Masters { get; } = [];
@@ -160,8 +162,8 @@ internal sealed class PausingCluster : IAsyncDisposable
 
     private void AddLockGrains(ISiloBuilder silo)
     {
-        var grains = silo.AddLockGrains(static options =>
-            options.Limits = new() { ConfirmWindow = Patience / 2, LivenessWindow = 2 * Patience });
+        var grains = silo.AddLockGrains(options =>
+            options.Limits = new() { ConfirmWindow = ConfirmWindow, LivenessWindow = 2 * Patience });
         if (Silos.Count >= SilosWithStandbys)
         {
             grains.DisableStandbys();

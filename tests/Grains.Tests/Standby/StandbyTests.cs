@@ -239,6 +239,44 @@ public sealed class StandbyTests : IAsyncLifetime
     }
 
     [RedisTheory]
+    [InlineData(StoreKind.Redis, LockMode.Exclusive)]
+    [InlineData(StoreKind.Redis, LockMode.Shared)]
+    [InlineData(StoreKind.Redlock, LockMode.Semaphore)]
+    [InlineData(StoreKind.GrainStorage, LockMode.Exclusive)]
+    public async Task Grant_ThatIsUnconfirmedWhenItsKeyReturns_DoesNotBlockForItsTtl(StoreKind store, LockMode mode)
+    {
+        Cluster.ConfirmWindow = TimeSpan.FromSeconds(5);
+        await Cluster.StartAsync(store);
+        var held = await Cluster.TakeOnAsync(0, Key);
+        Cluster.Pause();
+        await Service.RenewAsync(Key, held, Ttl);
+        var gone = await Service.AcquireAsync(Key, Request(mode) with { Hold = TimeSpan.Zero });
+        Assert.Equal(LockOutcome.Queued, gone.Outcome);
+        await Service.ReleaseAsync(Key, held);
+
+        await Cluster.ResumeAsync();
+
+        Assert.Equal(LockOutcome.Granted, (await Service.AcquireAsync(Key, Request())).Outcome);
+    }
+
+    [RedisTheory]
+    [InlineData(StoreKind.Redis, LockMode.Exclusive)]
+    [InlineData(StoreKind.Redlock, LockMode.Shared)]
+    public async Task Grant_ThatAStandbyHasOnlyLoaded_IsNotConfirmedByTheReturnOfItsKey(StoreKind store, LockMode mode)
+    {
+        Cluster.ConfirmWindow = TimeSpan.FromSeconds(5);
+        await Cluster.StartAsync(store);
+        var held = await Cluster.TakeOnAsync(0, Key);
+        await Service.AcquireAsync(Key, Request(mode) with { Hold = TimeSpan.Zero });
+        await Service.ReleaseAsync(Key, held);
+
+        await Cluster.Silos[1].ServiceProvider.GetRequiredService<StandbyActors>().Get(Key).DescribeAsync();
+        await Cluster.ResumeAsync();
+
+        Assert.Equal(LockOutcome.Granted, (await Service.AcquireAsync(Key, Request())).Outcome);
+    }
+
+    [RedisTheory]
     [InlineData(StoreKind.Redis)]
     [InlineData(StoreKind.Redlock)]
     [InlineData(StoreKind.GrainStorage)]
