@@ -177,17 +177,41 @@ public sealed partial class LockActor
         }
     }
 
+    /// <summary>Stops granting before <see cref="LeaveAsync"/>, unless a grant is being written or is unconfirmed.
+    /// </summary>
+    /// <returns>False if there is such a grant. The actor then goes on serving.</returns>
+    internal bool TryStopGranting()
+    {
+        lock (_turn)
+        {
+            if (_retired)
+            {
+                return true;
+            }
+
+            if (_machine.HasPendingGrant)
+            {
+                return false;
+            }
+
+            StopGranting_NeedsTurn(movesOn: true);
+            return true;
+        }
+    }
+
+    private void StopGranting_NeedsTurn(bool movesOn)
+    {
+        _isStopping = true;
+        _watch.Unsubscribe();
+        Run_NeedsTurn(static (machine, movesOn, now) => machine.Drain(now, movesOn), movesOn);
+    }
+
     /// <summary>Stops granting and starts all pending store changes.</summary>
     /// <returns>A task that completes when the store has made the changes. It has no timeout.</returns>
     internal Task BeginDrain(bool movesOn = false)
     {
-        (object? Owner, LeaseId Lease) cached;
-        lock (_turn)
-        {
-            cached = _machine.Cached;
-        }
-
         // A client in this process returns an idle cached lease synchronously, so the drain removes it too.
+        var cached = Read(static machine => machine.Cached);
         (cached.Owner as ILeaseCache)?.Recall(cached.Lease);
         lock (_turn)
         {
@@ -196,9 +220,7 @@ public sealed partial class LockActor
                 return Task.CompletedTask;
             }
 
-            _isStopping = true;
-            _watch.Unsubscribe();
-            Run_NeedsTurn(static (machine, movesOn, now) => machine.Drain(now, movesOn), movesOn);
+            StopGranting_NeedsTurn(movesOn);
             if (_isOver || !_machine.OwesStore)
             {
                 return Task.CompletedTask;
@@ -210,16 +232,7 @@ public sealed partial class LockActor
     }
 
     /// <summary>The highest fencing token that the key has had.</summary>
-    public FencingToken Fence
-    {
-        get
-        {
-            lock (_turn)
-            {
-                return _machine.Fence;
-            }
-        }
-    }
+    public FencingToken Fence => Read(static machine => machine.Fence);
 
     /// <summary>The token that later actors of this process must start above. With a durable store it ignores tokens
     /// that are ahead of the clock: the store keeps each key's counter, and a counter that another program has raised

@@ -132,15 +132,16 @@ internal sealed class StandbyActors(
             await CallGrainAsync(key, static grain => grain.DescribeAsync().AsTask()).ConfigureAwait(false);
         }
 
-        if (Find(key)?.Read(static machine => machine.HasPendingGrant) == true)
-        {
-            // Its waiter may have moved to the grain. Only this actor would end that lease before its TTL.
-            return;
-        }
-
         _keys.TryRemove(key, out _);
         if (Find(key) is not { } actor)
         {
+            return;
+        }
+
+        if (!actor.TryStopGranting())
+        {
+            // The waiter may have moved to the grain. Only this actor would end its lease before the TTL.
+            _keys[key] = true;
             return;
         }
 
