@@ -56,25 +56,34 @@ internal sealed class RepeatedCalls(OrleansTransport transport, LockKey key)
     }
 
     /// <summary>A call that overtakes the late one is answered as queued, and the late one gets the grant. A grain
-    /// whose standby is just returning the key can be unavailable.</summary>
+    /// whose standby is just returning the key can be unavailable, and its silo can pause again.</summary>
     private async Task<AcquireResult> AskAgainAsync(AcquireCall call)
     {
         ServedElsewhereEncoding.Mark(call.RequestId);
         var grain = transport.GrainOf(key);
-        AcquireResult? result = null;
-        var attempts = 0;
-        do
+        var wasQueued = false;
+        for (var attempt = 1; ; attempt++)
         {
-            if (result?.Outcome != LockOutcome.Queued)
+            if (!wasQueued)
             {
                 await UntilNothingIsSilentAsync(grain).ConfigureAwait(false);
             }
 
-            result = await grain.AcquireAsync(call).ConfigureAwait(false);
-        }
-        while (result.Outcome is LockOutcome.Queued or LockOutcome.Unavailable && ++attempts < MaxAttempts);
+            try
+            {
+                var result = await grain.AcquireAsync(call).ConfigureAwait(false);
+                if (attempt == MaxAttempts || result.Outcome is not (LockOutcome.Queued or LockOutcome.Unavailable))
+                {
+                    return result;
+                }
 
-        return result;
+                wasQueued = result.Outcome == LockOutcome.Queued;
+            }
+            catch (Exception error) when (attempt < MaxAttempts && GrainCallErrors.IsOutage(error))
+            {
+                wasQueued = false;
+            }
+        }
     }
 
     private async Task UntilNothingIsSilentAsync(ILockGrain grain)

@@ -191,10 +191,12 @@ public sealed class StandbyTests : IAsyncLifetime
         static method => Assert.Equal(typeof(LockGrain), method.DeclaringType));
 
     [RedisTheory]
-    [InlineData(null)]
-    [InlineData(LockOutcome.Queued)]
-    [InlineData(LockOutcome.Unavailable)]
-    public async Task Acquire_ThatThePausedSiloRunsAfterTheResponseTimeout_LeavesNoSecondGrant(LockOutcome? firstAnswer)
+    [InlineData(null, false)]
+    [InlineData(LockOutcome.Queued, false)]
+    [InlineData(LockOutcome.Unavailable, false)]
+    [InlineData(LockOutcome.Granted, true)]
+    public async Task Acquire_ThatThePausedSiloRunsAfterTheResponseTimeout_LeavesNoSecondGrant(
+        LockOutcome? firstAnswer, bool isAnswerLost)
     {
         var timeout = new TaskCompletionSource();
         Cluster.ClientFilter = call => call.MethodName == nameof(ILockGrain.AcquireAsync) && !timeout.Task.IsCompleted
@@ -219,6 +221,10 @@ public sealed class StandbyTests : IAsyncLifetime
                 && call.Request.GetArgument(0) is AcquireCall { Wait.Ticks: 0 })
             {
                 (call.Result, firstAnswer) = (result with { Outcome = outcome, Grant = null }, null);
+                if (isAnswerLost)
+                {
+                    await timeout.Task;
+                }
             }
         }
     }
