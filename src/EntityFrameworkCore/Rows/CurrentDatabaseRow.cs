@@ -28,7 +28,7 @@ internal sealed class CurrentDatabaseRow(EntityEntry entry, Dictionary<IProperty
     public IEnumerable<IProperty> ChangedTokens =>
         Differences.Select(static one => one.Member).OfType<IProperty>().Where(static one => one.IsConcurrencyToken);
 
-    private IEnumerable<IProperty> WrittenProperties => entry.Metadata.GetFlattenedProperties()
+    public IEnumerable<IProperty> WrittenProperties => entry.Metadata.GetFlattenedProperties()
         .Where(property => entry.State == EntityState.Deleted || entry.AsUpdateEntry().IsModified(property));
 
     /// <summary>The stored value of a member, or null if the row was deleted.</summary>

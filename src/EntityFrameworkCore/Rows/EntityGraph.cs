@@ -23,12 +23,16 @@ internal static class EntityGraph
     /// elements of its complex collections.</summary>
     public static void AcceptChanges(this EntityEntry entry) => entry.GetInfrastructure().AcceptChanges();
 
+    /// <summary>Whether the context keeps the original values of all properties.</summary>
+    public static bool HasOriginalValues(this EntityEntry entry) =>
+        entry.Metadata.GetChangeTrackingStrategy() != ChangeTrackingStrategy.ChangingAndChangedNotifications;
+
     /// <summary>Sets the original and the current value of a property, without a change of state.</summary>
     public static void SetUnmodified(this EntityEntry entry, IProperty property, object? value)
     {
         var tracked = entry.GetInfrastructure();
         tracked.SetProperty(property, value, isMaterialization: false, setModified: false);
-        if (entry.Metadata.GetChangeTrackingStrategy() != ChangeTrackingStrategy.ChangingAndChangedNotifications)
+        if (entry.HasOriginalValues())
         {
             tracked.SetOriginalValue(property, value);
         }
@@ -41,11 +45,11 @@ internal static class EntityGraph
 
     /// <summary>The tracked entity that a foreign key refers to, or null.</summary>
     public static object? PrincipalOf(this EntityEntry entry, IForeignKey foreignKey) =>
-        entry.GetInfrastructure().StateManager.FindPrincipal(entry.GetInfrastructure(), foreignKey)?.Entity;
+        FindPrincipal(entry, foreignKey)?.Entity;
 
     /// <summary>The tracked entity that an owned one belongs to, at any depth; otherwise the entity itself.</summary>
-    public static object RootOwner(this EntityEntry entry) => entry.Metadata.FindOwnership() is { } ownership
-        && entry.GetInfrastructure().StateManager.FindPrincipal(entry.GetInfrastructure(), ownership) is { } owner
+    public static object RootOwner(this EntityEntry entry) =>
+        entry.Metadata.FindOwnership() is { } ownership && FindPrincipal(entry, ownership) is { } owner
             ? owner.ToEntityEntry().RootOwner()
             : entry.Entity;
 
@@ -113,4 +117,7 @@ internal static class EntityGraph
             where !listed.Contains(child.Entity)
             select child;
     }
+
+    private static InternalEntityEntry? FindPrincipal(EntityEntry entry, IForeignKey foreignKey) =>
+        entry.GetInfrastructure().StateManager.FindPrincipal(entry.GetInfrastructure(), foreignKey);
 }

@@ -24,7 +24,7 @@ internal sealed class RowMerge(EntityEntry entry, List<RowValues.Difference> inc
         var update = row.Entry.AsUpdateEntry();
         var written = RowValues.DifferencesFromOriginal(row.Entry, update.GetCurrentValue)
             .Select(static one => one.Member)
-            .Concat(row.Entry.Metadata.GetFlattenedProperties().Where(update.IsModified))
+            .Concat(row.WrittenProperties)
             .SelectMany(WithContainers)
             .ToHashSet();
         if (row.Differences.Exists(one => !one.IsRounding && IsComparable(one) && IsWritten(one)))

@@ -1,4 +1,3 @@
-using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Metadata;
 
@@ -23,8 +22,7 @@ internal static class RowValues
     public static IEnumerable<Difference> DifferencesFromOriginal(
         EntityEntry entry, Func<IPropertyBase, object?> valueOf)
     {
-        var hasOriginals =
-            entry.Metadata.GetChangeTrackingStrategy() != ChangeTrackingStrategy.ChangingAndChangedNotifications;
+        var hasOriginals = entry.HasOriginalValues();
         return MembersOf(entry.Metadata)
             .Where(member => hasOriginals || member is IProperty { IsConcurrencyToken: true })
             .SelectMany(member => Differences(member, OriginalOf(entry, member), valueOf(member)));

@@ -34,7 +34,8 @@ internal sealed class FencedSave(DbContextFenceTracker tracker, List<EntityEntry
             var history = HistoryOf(entry);
             var isCurrent = unchanged.Contains(entry.Entity)
                 || (entry.State == EntityState.Added && tracker.Active.Count > 0);
-            var isMerged = merged.Contains(entry.Entity) || (isCurrent && merged.Contains(entry.RootOwner()));
+            var isMerged = merged.Count > 0
+                && (merged.Contains(entry.Entity) || (isCurrent && merged.Contains(entry.RootOwner())));
             var tokens = history.ChangedUnder.Concat(isCurrent ? [] : history.ReadUnder);
             Require(entry, tokens.Where(token => !isMerged || !tracker.Active.ContainsKey(token.Key)), conflicts);
         }
