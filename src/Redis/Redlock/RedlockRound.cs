@@ -146,7 +146,7 @@ internal sealed class RedlockRound
         {
             if (_quorum.IsWon && _quorum.HasMissed(at))
             {
-                _repairers[at].Add(Command, _quorum.WasSentTo(at));
+                _repairers[at].Add(Command, _quorum.WasSentTo(at), _started);
             }
         }
     }

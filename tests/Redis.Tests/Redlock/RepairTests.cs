@@ -164,7 +164,7 @@ public sealed class RepairTests
     private static Task<RepairOutcome> RepairAsync(ILeaseStore store, LeaseCommand missed)
     {
         var changes = new MissedChanges(missed.Key);
-        changes.Add(missed, wasSent: true);
+        changes.Add(missed, wasSent: true, startedAt: default);
         var guards = GuardsOf(store);
         return new LockRepair(guards[0], [.. guards.Skip(1)], Commands, LockRequests.Patience).RunAsync(changes);
     }

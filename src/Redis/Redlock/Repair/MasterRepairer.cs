@@ -24,12 +24,12 @@ internal sealed class MasterRepairer(QuorumGuard target, LockRepair repair, Time
     private bool _isRunning;
 
     /// <summary>Notes a command that a majority has run without this master.</summary>
-    public void Add(LeaseCommand command, bool wasSent)
+    public void Add(LeaseCommand command, bool wasSent, TimeSpan startedAt)
     {
         lock (_gate)
         {
             var changes = _missed.Remove(command.Key, out var earlier) ? earlier : new(command.Key);
-            changes.Add(command, wasSent);
+            changes.Add(command, wasSent, startedAt);
             changes.Deadline = time.Monotonic() + longestTtl;
             if (changes.IsEmpty || _missed.Count >= MaxLocks)
             {

@@ -11,6 +11,9 @@ internal sealed class MissedChanges(LockKey key)
     /// <summary>Whether the master cannot have <see cref="Lease"/>, because its grant was never sent.</summary>
     private bool _isLeaseUnsent;
 
+    /// <summary>When the latest round that wrote a lease began.</summary>
+    private TimeSpan _writtenAt = TimeSpan.MinValue;
+
     public LockKey Key => key;
 
     /// <summary>The lease that was granted or renewed last; none if it has ended.</summary>
@@ -27,15 +30,22 @@ internal sealed class MissedChanges(LockKey key)
 
     public bool IsEmpty => Lease.IsNone && _superseded.Count == 0;
 
-    public void Add(LeaseCommand missed, bool wasSent)
+    /// <param name="startedAt">When its round began. The master's calls can fail in any order.</param>
+    public void Add(LeaseCommand missed, bool wasSent, TimeSpan startedAt)
     {
         if (!(_isLeaseUnsent && missed.Superseded == Lease))
         {
             AddSuperseded(missed.Superseded);
         }
 
+        if (startedAt < _writtenAt)
+        {
+            return;
+        }
+
         if (missed.Verb.IsVote)
         {
+            _writtenAt = startedAt;
             Lease = missed.Lease;
             _isLeaseUnsent = missed.Places && !wasSent;
         }
@@ -49,7 +59,11 @@ internal sealed class MissedChanges(LockKey key)
     public void Add(MissedChanges later)
     {
         later._superseded.ForEach(AddSuperseded);
-        Lease = later.Lease.IsNone ? Lease : later.Lease;
+        if (!later.Lease.IsNone && later._writtenAt >= _writtenAt)
+        {
+            (Lease, _writtenAt) = (later.Lease, later._writtenAt);
+        }
+
         _isLeaseUnsent = false;
         Deadline = later.Deadline;
         FailedRepairs = 0;
