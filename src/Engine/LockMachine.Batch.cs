@@ -20,7 +20,7 @@ public sealed partial class LockMachine
         var request = first.Request;
         var needsWrite = RecordsHolders ? first.Lease.IsOfGroup : SharesReaders && first.Lease.IsOfSemaphore;
         return needsWrite && NextWaiter is not null
-            ? new(_queue, request, request.Permits, _holders.Permits.BatchSize - 1, request.Ttl)
+            ? PlanBatch(request, request.Permits, _holders.Permits.BatchSize - 1, request.Ttl)
             : null;
     }
 
@@ -44,7 +44,18 @@ public sealed partial class LockMachine
         }
 
         var most = Math.Clamp(_tokens.Room(At), Permits.TokensAtOnce, _holders.Permits.BatchSize);
-        return new(_queue, next.Request, _holders.Permits.Taken, most, Never);
+        return PlanBatch(next.Request, _holders.Permits.Taken, most, Never);
+    }
+
+    private BatchPlan PlanBatch(LockRequest first, int taken, int most, TimeSpan longestTtl)
+    {
+        var plan = new BatchPlan(_queue, first, taken, most, longestTtl);
+        foreach (var waiter in plan.Waiters)
+        {
+            PlanValidity(waiter);
+        }
+
+        return plan;
     }
 
     private StoreEffect WithJoiners(in StoreEffect extension, BatchPlan joiners) =>
@@ -98,7 +109,7 @@ public sealed partial class LockMachine
         }
 
         holder.RecordedUntil = record.Until;
-        SetValidity(holder, record.Ttl, _store.Since, record.Ttl);
+        SetWrittenValidity(holder, record.Ttl, record.Until - record.GrantedAt);
         AnswerHeld(next, holder);
         Discard(next);
     }

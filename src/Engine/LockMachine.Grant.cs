@@ -39,10 +39,25 @@ public sealed partial class LockMachine
         var write = Lease.Write(granting, token, _staleLeases.First, Ended?.LastGivenUp ?? default, _limits, Now);
         if (RecordsHolders && write.Lease.IsOfGroup)
         {
+            PlanValidity(granting);
             write = write with { Journal = (_recorder ??= new()).Begin(granting, write, Now) };
         }
 
         Start(StoreCallPurpose.Grant, followers is null ? write : WithFollowers(write, followers));
+    }
+
+    private static bool HasAskedBefore(Waiter waiter, TimeSpan servedAt) =>
+        waiter.HasQueued || servedAt - waiter.Since > LongestSettling;
+
+    /// <summary>Makes a shared grant provisional if its caller may have been served elsewhere. An activation that loads
+    /// the journal cannot tell that a grant is unconfirmed, and would keep it for its whole TTL. Other grants save the
+    /// write of their confirmation.</summary>
+    private void PlanValidity(Waiter waiter)
+    {
+        if (SharesWaiters && RecordsHolders && waiter.Request.NeedsConfirm && HasAskedBefore(waiter, Now))
+        {
+            waiter.FirstValidity = Earlier(waiter.FirstValidity, _limits.ConfirmWindow);
+        }
     }
 
     private Waiter TakeGranting()
@@ -79,7 +94,8 @@ public sealed partial class LockMachine
             _holders.Begin(winner.Request.Mode, SharesReaders ? permits : null, reply.TokensOf(asked));
             _holders.Permits.CheckedLimit = asked.Limit;
             var holder = Admit(winner, _store.Since);
-            holder.RecordedUntil = _store.Since + effect.Ttl;
+            var validity = Earlier(effect.Ttl, winner.FirstValidity);
+            holder.RecordedUntil = _store.Since + validity;
             if (RecordsHolders && _holders.Mode == LockMode.Semaphore && holder.Token != asked.Token)
             {
                 // The journal must have the token that the holder is told. Redis and the lease file correct it by
@@ -89,7 +105,7 @@ public sealed partial class LockMachine
                 return;
             }
 
-            SetValidityFromLease(holder);
+            SetWrittenValidity(holder, effect.Ttl, validity);
             AnswerHeld(winner, holder);
             AdmitSameScope();
             CompleteBatch(asked, reply);
@@ -275,7 +291,8 @@ public sealed partial class LockMachine
             Recorder?.OnReaderJoined(Now);
         }
 
-        if (TryAnswerWithoutWrite(asked, holder))
+        PlanValidity(waiter);
+        if (waiter.FirstValidity == asked.Ttl && TryAnswerWithoutWrite(asked, holder))
         {
             Discard(waiter);
         }
@@ -338,7 +355,7 @@ public sealed partial class LockMachine
         var holder = _holders.Admit(waiter, _lease, token, Earlier(_lease.Deadline, ConfirmDeadline));
         holder.GrantedAt = Now;
         holder.IsWithinLimits = _limits.Allows(waiter.Request.Ttl);
-        holder.HasAskedBefore = waiter.HasQueued || servedAt - waiter.Since > LongestSettling;
+        holder.HasAskedBefore = HasAskedBefore(waiter, servedAt);
 
         // A grant needs a confirmation if no call is open. It also needs one if the request was sent before: a call
         // that a stopping silo delayed may arrive after its client has acquired and released the lock.

@@ -32,7 +32,8 @@ public sealed partial class LockMachine
     internal bool HasMetOverlongKey => !_lease.IsHeld && _pause.Outside == LockState.HeldOverlong;
 
     /// <summary>Whether a grant is being written, or has yet to be confirmed.</summary>
-    internal bool HasPendingGrant => _granting is not null || _holders.Known.Any(static holder => !holder.Confirmed);
+    internal bool HasPendingGrant =>
+        _granting is not null || _holders.Known.Any(static holder => holder.AwaitsConfirmation);
 
     /// <summary>Whether another activation granted the lease, and no holder has extended it here.</summary>
     internal bool HasUnclaimedLease => _lease.IsUnclaimed;

@@ -33,7 +33,7 @@ internal static class DecisionExtensions
             CountedFrom = holder.CountedFrom,
             ValidFor = Earlier(
                 holder.Confirmed ? holder.ValidFor : Earlier(limits.ConfirmWindow, holder.ValidFor), limits.MaxTtl),
-            Confirmed = holder.Confirmed,
+            Confirmed = !holder.AwaitsConfirmation,
             MayKeep = mayCache,
         });
 

@@ -18,4 +18,8 @@ internal readonly record struct HolderRecord(
     TimeSpan Ttl,
     bool IsDone,
     HolderName Name,
-    bool MixesLimits = false);
+    bool MixesLimits = false)
+{
+    /// <summary>See <see cref="Holder.IsProvisional"/>. Any other grant gets most of its TTL.</summary>
+    public bool IsProvisional => 2 * (Until - GrantedAt) < Ttl;
+}

@@ -31,6 +31,8 @@ internal sealed class BatchPlan
 
     public int Count => _waiters.Count;
 
+    public IReadOnlyList<Waiter> Waiters => _waiters;
+
     private TimeSpan LongestTtl => _waiters.Max(static waiter => waiter.Request.Ttl);
 
     /// <summary>Adds the waiters to the write of a new lease, as far as it has fencing tokens for them.</summary>

@@ -33,6 +33,10 @@ internal sealed class Holder
 
     public bool Confirmed = true;
 
+    /// <summary>Whether the journal has it only for the confirm window, so that its confirmation must be written.
+    /// </summary>
+    public bool IsProvisional;
+
     /// <summary>The TTL that it was last granted.</summary>
     public TimeSpan Ttl;
 
@@ -94,6 +98,9 @@ internal sealed class Holder
     /// <summary>Whether this activation or an earlier one has sent the holder a validity.</summary>
     public bool HasValidity => FullDeadline > TimeSpan.Zero;
 
+    /// <summary>Whether the grant ends with the confirm window, unless a confirmation takes effect.</summary>
+    public bool AwaitsConfirmation => !Confirmed || IsProvisional;
+
     /// <summary>Creates the holder that the store has recorded for a lease.</summary>
     public static Holder NamedBy(in Lease lease, TimeSpan until) => new()
     {
@@ -124,6 +131,7 @@ internal sealed class Holder
             Ttl = record.Ttl,
             GrantedAt = record.GrantedAt + clockOffset,
             RecordedUntil = until,
+            IsProvisional = record.IsProvisional,
             MixesLimits = record.MixesLimits,
             Deadline = deadline,
             FullDeadline = deadline,
@@ -232,6 +240,7 @@ internal sealed class Holder
         Token = token;
         FullDeadline = default;
         Confirmed = true;
+        IsProvisional = false;
         HasAskedBefore = true;
         SetHolds(request);
     }
@@ -253,6 +262,7 @@ internal sealed class Holder
         ValidFor = default;
         RecordedUntil = default;
         IsUnrecorded = false;
+        IsProvisional = false;
         UnprovenLimit = null;
         FullDeadline = default;
     }

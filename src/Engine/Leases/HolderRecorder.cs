@@ -168,7 +168,7 @@ internal sealed class HolderRecorder
             _hasUnacknowledgedChanges |= renewal.Holder.IsNone || !renewal.Request.IsNone;
             if (holders.Find(renewal.Holder) is { } holder)
             {
-                holder.RecordedUntil = Later(holder.RecordedUntil, now + renewal.Ttl);
+                holder.RecordedUntil = Later(holder.RecordedUntil, now + renewal.Validity);
                 holder.Ttl = renewal.Ttl;
                 OnChanged(holder);
             }

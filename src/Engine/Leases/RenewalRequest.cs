@@ -15,6 +15,9 @@ internal readonly record struct RenewalRequest(
     /// <summary>For a new holder that waits for its write: its waiter, which can return to the queue.</summary>
     public Waiter? Joining { get; init; }
 
+    /// <summary>The validity that the write gives to a shared holder.</summary>
+    public TimeSpan Validity => Joining?.FirstValidity ?? Ttl;
+
     /// <summary>For the resume of a saved lock: the holder's new name, and the limit of its semaphore.</summary>
     public (HolderName Name, int Limit)? Resume { get; init; }
 }

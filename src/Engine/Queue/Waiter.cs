@@ -26,6 +26,10 @@ internal sealed class Waiter
     /// epoch.</summary>
     public int Block;
 
+    /// <summary>For how long the store records it as a shared holder: its TTL, unless its grant is provisional (see
+    /// <see cref="Holder.IsProvisional"/>).</summary>
+    public TimeSpan FirstValidity;
+
     /// <summary>The latest caller of the request, which is notified of a grant if no call is open.</summary>
     public object? Caller;
 
@@ -125,6 +129,7 @@ internal sealed class Waiter
         waiter.Caller = request.Caller;
         waiter.Call = call;
         waiter.Own = newLease;
+        waiter.FirstValidity = request.Ttl;
         waiter.Lease = request.Mode == LockMode.Exclusive
             ? newLease
             : newLease.NewGroup(service, request.Mode == LockMode.Semaphore);
@@ -181,7 +186,7 @@ internal sealed class Waiter
     /// <summary>Its record as a holder of a shared lease that is written now. A reader has the lease's token.
     /// </summary>
     public HolderRecord ToRecord(LeaseId group, FencingToken token, TimeSpan now) => new(
-        IdIn(group), Id, Request.ReentrancyScope, group.IsOfSemaphore ? token : default, now, now + Request.Ttl,
+        IdIn(group), Id, Request.ReentrancyScope, group.IsOfSemaphore ? token : default, now, now + FirstValidity,
         Request.Ttl, IsDone: false, Request.Holder, Request.MixesLimits);
 
     public bool AskedBefore(Waiter other) =>

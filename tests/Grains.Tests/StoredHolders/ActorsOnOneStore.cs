@@ -20,6 +20,9 @@ internal sealed class ActorsOnOneStore(StoreKind kind) : IAsyncDisposable
 
     public List<RedisServer> Masters { get; } = [];
 
+    /// <summary>The table of the latest activation.</summary>
+    public ActorTable LastTable => _tables[^1];
+
     public static async Task<ActorsOnOneStore> StartAsync(StoreKind kind)
     {
         var actors = new ActorsOnOneStore(kind);

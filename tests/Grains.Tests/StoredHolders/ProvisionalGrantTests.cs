@@ -1,0 +1,106 @@
+using LockActors.Actors;
+using LockActors.TestKit;
+using static LockActors.Grains.Tests.StoredHolders.ActorsOnOneStore;
+
+namespace LockActors.Grains.Tests.StoredHolders;
+
+/// <summary>A silo that has resumed grants a shared lock to waiters that a standby may have served.</summary>
+public sealed class ProvisionalGrantTests
+{
+    public static TheoryData<StoreKind, LockMode> Locks
+    {
+        get
+        {
+            var locks = new TheoryData<StoreKind, LockMode>();
+            foreach (var store in Enum.GetValues<StoreKind>())
+            {
+                locks.Add(store, LockMode.Shared);
+                locks.Add(store, LockMode.Semaphore);
+            }
+
+            return locks;
+        }
+    }
+
+    [RedisTheory]
+    [MemberData(nameof(Locks))]
+    public async Task Grants_ThatAreNeverConfirmed_EndEarlyAtAnotherActivation(StoreKind store, LockMode mode)
+    {
+        await using var actors = await StartAsync(store);
+        await GrantToWaitersAsync(Resume(actors), mode);
+
+        Assert.Equal(LockOutcome.Granted, await TryAfterConfirmWindowAsync(actors));
+    }
+
+    [RedisTheory]
+    [MemberData(nameof(Locks))]
+    public async Task Grant_ThatIsConfirmed_KeepsItsTtlAtAnotherActivation(StoreKind store, LockMode mode)
+    {
+        await using var actors = await StartAsync(store);
+        var resumed = Resume(actors);
+        var lease = await GrantToWaitersAsync(resumed, mode);
+
+        var replies = await Task.WhenAll(resumed.ConfirmAsync(lease).AsTask(), resumed.ConfirmAsync(lease).AsTask());
+
+        Assert.All(replies, static reply => Assert.Equal(Ttl, reply.ValidFor));
+        Assert.Equal(LockOutcome.Busy, await TryAfterConfirmWindowAsync(actors));
+    }
+
+    [Fact]
+    public async Task Standby_ThatHasLoadedAProvisionalGrant_KeepsItsKey()
+    {
+        await using var actors = await StartAsync(StoreKind.GrainStorage);
+        await GrantToWaitersAsync(Resume(actors), LockMode.Shared);
+        var standby = actors.Activate();
+
+        await TakeAsync(standby, Request(LockMode.Shared));
+
+        Assert.False(standby.TryStopGranting());
+    }
+
+    [Fact]
+    public async Task Grants_LongAfterASilence_AreRecordedForTheirTtl()
+    {
+        await using var actors = await StartAsync(StoreKind.GrainStorage);
+        var resumed = Resume(actors);
+        ((SimClock)actors.LastTable.Time).Advance(2 * LockLimits.Default.LivenessWindow);
+
+        await GrantToWaitersAsync(resumed, LockMode.Shared);
+
+        Assert.Equal(LockOutcome.Busy, await TryAfterConfirmWindowAsync(actors));
+    }
+
+    private static LockRequest Request(LockMode mode) =>
+        Permit(mode == LockMode.Semaphore ? 4 : 0) with { Mode = mode };
+
+    private static LockActor Resume(ActorsOnOneStore actors)
+    {
+        var actor = actors.Activate();
+        actors.LastTable.OnSilenceEnded();
+        return actor;
+    }
+
+    /// <summary>Grants in all three ways: with a new lease, in its batch, and by joining it.</summary>
+    /// <returns>The lease id of the last holder.</returns>
+    private static async Task<LeaseId> GrantToWaitersAsync(LockActor actor, LockMode mode)
+    {
+        var writer = await TakeAsync(actor, Request(LockMode.Exclusive));
+        await actor.AcquireAsync(Waiter() with { Hold = TimeSpan.Zero });
+        var follower = TakeAsync(actor, Waiter());
+        await actor.ReleaseAsync(writer);
+        await follower;
+        return await TakeAsync(actor, Waiter() with { WaitedFor = TimeSpan.FromSeconds(1) });
+
+        LockRequest Waiter() => Request(mode) with { Wait = Ttl, NeedsConfirm = true };
+    }
+
+    /// <summary>Lets a new activation load the holders, and try to take the lock after the confirm window.</summary>
+    private static async Task<LockOutcome> TryAfterConfirmWindowAsync(ActorsOnOneStore actors)
+    {
+        await actors.CrashAsync();
+        var next = actors.Activate();
+        await next.DescribeAsync();
+        ((SimClock)actors.LastTable.Time).Advance(2 * LockLimits.Default.ConfirmWindow);
+        return (await next.AcquireAsync(Request(LockMode.Exclusive))).Outcome;
+    }
+}
