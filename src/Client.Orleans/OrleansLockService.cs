@@ -120,17 +120,15 @@ public sealed partial class OrleansLockService
             return await direct.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
 
-        var call = LockCall.Of(
-            static (grain, it) => grain.ReleaseAsync(it.Lease, it.Hold), (Lease: lease.ToBits(), Hold: hold?.Value));
+        // A lock client waits for an earlier attempt by itself, and only if its caller needs the result.
+        var isOfLockClient = OrleansCallerContext.Current is not null;
+        var release = new OrleansRelease(lease, hold);
         var (result, _) = await _transport.CallAsync(
-            call with { MayRunTwice = IdentifiesHold(hold) }, key, cancellationToken);
-        return result is null
-            ? new(ReleaseOutcome.Unavailable)
-            : new(result.Outcome, result.Reason, result.HoldsLeft)
-            {
-                IsRepeated = result.IsRepeated,
-                StaysHeldFor = result.StaysHeldFor,
-            };
+            release.Call with { MayRunTwice = IdentifiesHold(hold) }, key, cancellationToken);
+        var reply = release.ReplyOf(result);
+        return isOfLockClient
+            ? reply
+            : await reply.SettleAsync(OrleansRelease.Patience, _time, cancellationToken).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>

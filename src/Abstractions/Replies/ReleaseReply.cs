@@ -24,4 +24,27 @@ public readonly record struct ReleaseReply(
         get => _repeated.IsSet;
         init => _repeated = new(value);
     }
+
+    /// <summary>The attempt at a silent silo, if its standby has not found the lease. That attempt may be the one that
+    /// has released it.</summary>
+    internal Task<ReleaseReply>? EarlierAttempt { get; init; }
+
+    /// <summary>Returns the reply of <see cref="EarlierAttempt"/> if that reports a release in time, and otherwise this
+    /// one.</summary>
+    internal async ValueTask<ReleaseReply> SettleAsync(
+        TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken = default)
+    {
+        if (EarlierAttempt is not { } attempt)
+        {
+            return this;
+        }
+
+        await ((Task)attempt).WaitAsync(timeout > TimeSpan.Zero ? timeout : TimeSpan.Zero, time, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
+        return attempt.IsCompletedSuccessfully
+            && await attempt.ConfigureAwait(false) is { Outcome: ReleaseOutcome.Released } released
+            ? released
+            : this with { EarlierAttempt = null };
+    }
 }

@@ -11,9 +11,10 @@ internal static class LeaseRelease
     /// <summary>The backoff grows to this part (1/15) of the TTL, but to at least a second.</summary>
     private const int LongestPausePart = 15;
 
+    /// <param name="needsResult">Whether to wait for a <see cref="ReleaseReply.EarlierAttempt"/>.</param>
     /// <returns>Whether the lock was still held. An exception from the service counts as no reply.</returns>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public static async ValueTask<bool> SendAsync(ClientRuntime runtime, LeaseHold hold)
+    public static async ValueTask<bool> SendAsync(ClientRuntime runtime, LeaseHold hold, bool needsResult = false)
     {
         var begun = runtime.Time.Monotonic();
         var reply = new ReleaseReply(ReleaseOutcome.Unavailable);
@@ -45,6 +46,14 @@ internal static class LeaseRelease
             wasHeld |= await RetryAsync(runtime, hold, late, begun).ConfigureAwait(false);
         }
 
+        if (needsResult && !wasHeld)
+        {
+            reply = late is { IsCompletedSuccessfully: true } ? await late.ConfigureAwait(false) : reply;
+            var left = begun + runtime.BestEffortRetry.Timeout - runtime.Time.Monotonic();
+            reply = await reply.SettleAsync(left, runtime.Time).ConfigureAwait(false);
+            wasHeld = ReadReply(runtime, hold, reply);
+        }
+
         // Only the first attempt can tell another handle's release from this one's own.
         return wasHeld && !(hold.IsSaved && reply.IsRepeated);
     }
@@ -58,7 +67,7 @@ internal static class LeaseRelease
             await service.RefreshAsync(hold.Key).ConfigureAwait(false);
         }
 
-        return await SendAsync(runtime, hold).ConfigureAwait(false);
+        return await SendAsync(runtime, hold, needsResult: true).ConfigureAwait(false);
     }
 
     /// <summary>Returns whether the lock was still held, and logs a release that has not freed it.</summary>
