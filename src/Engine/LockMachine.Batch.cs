@@ -52,7 +52,7 @@ public sealed partial class LockMachine
         var plan = new BatchPlan(_queue, first, taken, most, longestTtl);
         foreach (var waiter in plan.Waiters)
         {
-            PlanValidity(waiter);
+            PlanValidity(waiter, staysQueued: true);
         }
 
         return plan;

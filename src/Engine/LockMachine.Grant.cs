@@ -52,9 +52,13 @@ public sealed partial class LockMachine
     /// <summary>Makes a shared grant provisional if its caller may have been served elsewhere. An activation that loads
     /// the journal cannot tell that a grant is unconfirmed, and would keep it for its whole TTL. Other grants save the
     /// write of their confirmation.</summary>
-    private void PlanValidity(Waiter waiter)
+    /// <param name="staysQueued">Whether the waiter stays in the queue during the write, so that its call may end.
+    /// </param>
+    private void PlanValidity(Waiter waiter, bool staysQueued = false)
     {
-        if (SharesWaiters && RecordsHolders && waiter.Request.NeedsConfirm && HasAskedBefore(waiter, Now))
+        var mayBePushed = !waiter.HasOpenCall || (staysQueued && !waiter.NoWait);
+        if (SharesWaiters && RecordsHolders && waiter.Request.NeedsConfirm
+            && (mayBePushed || HasAskedBefore(waiter, Now)))
         {
             waiter.FirstValidity = Earlier(waiter.FirstValidity, _limits.ConfirmWindow);
         }

@@ -46,6 +46,40 @@ public sealed class ProvisionalGrantTests
         Assert.Equal(LockOutcome.Busy, await TryAfterConfirmWindowAsync(actors));
     }
 
+    [RedisTheory]
+    [MemberData(nameof(Locks))]
+    public async Task Grant_ToALateCallThatHasJoinedAnOutdatedLease_EndsEarly(StoreKind store, LockMode mode)
+    {
+        await using var actors = await StartAsync(store);
+        var resumed = Resume(actors);
+        var outdated = await TakeAsync(resumed, Request(mode));
+        await actors.Activate().ReleaseAsync(outdated);
+
+        await resumed.AcquireAsync(Request(mode) with { Wait = Ttl, Hold = TimeSpan.Zero, NeedsConfirm = true });
+
+        // A standby passes its releases on.
+        await resumed.ReleaseAsync(outdated);
+        await Poll.UntilAsync(async () => await resumed.DescribeAsync() is { Holder: not null }, "the grant", Ttl / 5);
+        Assert.Equal(LockOutcome.Granted, await TryAfterConfirmWindowAsync(actors));
+    }
+
+    [RedisTheory]
+    [MemberData(nameof(Locks))]
+    public async Task Lease_ThatAStandbyHasClaimedBackAndEnded_DoesNotCountAsLost(StoreKind store, LockMode mode)
+    {
+        await using var actors = await StartAsync(store);
+        var standby = actors.Activate();
+        var resumed = Resume(actors);
+        await resumed.DescribeAsync();
+        var first = await TakeAsync(standby, Request(mode));
+        var second = await TakeAsync(resumed, Request(mode));
+
+        await standby.ReleaseAsync(first);
+        await standby.ReleaseAsync(second);
+
+        Assert.Equal(LockOutcome.Granted, (await resumed.AcquireAsync(Request(LockMode.Exclusive))).Outcome);
+    }
+
     [Fact]
     public async Task Standby_ThatHasLoadedAProvisionalGrant_KeepsItsKey()
     {
