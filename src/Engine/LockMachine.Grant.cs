@@ -178,9 +178,11 @@ public sealed partial class LockMachine
     /// <summary>Tries the ways in which the stored lease may be no obstacle, and otherwise waits for it.</summary>
     private void OnGrantMetLease(Waiter granting, in StoreEffect effect, in StoreRefusal refusal)
     {
-        if (refusal.HasMetLeaseOf(Service, effect) && !granting.HasMetOwnService)
+        // The request may be able to join that lease, or its journal may list holders that have ended here.
+        var isWorthLoading = _recorder is not null && refusal.HasMetLeaseOf(Service);
+        if (isWorthLoading && !granting.HasMetOwnService)
         {
-            LoadLeaseToJoin(granting);
+            LoadMetLease(granting);
         }
         else if (_limits.IsOverlong(refusal.HeldFor) && Ended?.MayHaveBlocked(effect) == true)
         {
@@ -194,10 +196,14 @@ public sealed partial class LockMachine
         else
         {
             WaitForOutsideHolder(granting, effect, refusal.HeldFor);
+            if (isWorthLoading && effect.Old.IsOfGroup)
+            {
+                _loader.Explain(StoreCallPurpose.Remove);
+            }
         }
     }
 
-    private void LoadLeaseToJoin(Waiter granting)
+    private void LoadMetLease(Waiter granting)
     {
         granting.HasMetOwnService = true;
         _loader.Explain(StoreCallPurpose.Grant);

@@ -19,9 +19,8 @@ public readonly record struct StoreRefusal(
     /// <param name="limit">The limit that is in use.</param>
     public static StoreRefusal OtherLimit(long limit) => new(StoreRefusalKind.OtherLimit, Fence: new(limit));
 
-    /// <summary>Whether a recorded shared lease has met one that another activation of its service wrote.</summary>
-    internal bool HasMetLeaseOf(uint service, in StoreEffect write) =>
-        Kind == StoreRefusalKind.HeldByOther && write.Journal is not null && Tag == new CacheTag(service);
+    /// <summary>Whether a grant has met a shared lease that another activation of its service wrote.</summary>
+    internal bool HasMetLeaseOf(uint service) => Kind == StoreRefusalKind.HeldByOther && Tag == new CacheTag(service);
 
     /// <summary>Whether the previous owner of a shared lease issued a token after the lease was loaded.</summary>
     internal bool ShowsLaterToken(in StoreEffect claim) => claim.Old.IsOfGroup && Kind == StoreRefusalKind.FenceTooLow;

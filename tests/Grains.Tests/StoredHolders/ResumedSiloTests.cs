@@ -4,9 +4,11 @@ using static LockActors.Grains.Tests.StoredHolders.ActorsOnOneStore;
 
 namespace LockActors.Grains.Tests.StoredHolders;
 
-/// <summary>A silo that has resumed grants a shared lock to waiters that a standby may have served.</summary>
-public sealed class ProvisionalGrantTests
+/// <summary>A silo that has resumed and its standby both serve a shared lock for a moment.</summary>
+public sealed class ResumedSiloTests
 {
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
     public static TheoryData<StoreKind, LockMode> Locks
     {
         get
@@ -59,7 +61,7 @@ public sealed class ProvisionalGrantTests
 
         // A standby passes its releases on.
         await resumed.ReleaseAsync(outdated);
-        await Poll.UntilAsync(async () => await resumed.DescribeAsync() is { Holder: not null }, "the grant", Ttl / 5);
+        await Poll.UntilAsync(async () => await resumed.DescribeAsync() is { Holder: not null }, "the grant", Patience);
         Assert.Equal(LockOutcome.Granted, await TryAfterConfirmWindowAsync(actors));
     }
 
@@ -78,6 +80,21 @@ public sealed class ProvisionalGrantTests
         await standby.ReleaseAsync(second);
 
         Assert.Equal(LockOutcome.Granted, (await resumed.AcquireAsync(Request(LockMode.Exclusive))).Outcome);
+    }
+
+    [RedisTheory]
+    [MemberData(nameof(Locks))]
+    public async Task Release_OfALeaseThatAStandbyHasClaimed_HandsTheLockToAWriter(StoreKind store, LockMode mode)
+    {
+        await using var actors = await StartAsync(store);
+        var resumed = Resume(actors);
+        var lease = await TakeAsync(resumed, Request(mode));
+        await RenewAsync(actors.Activate(), lease);
+        var writer = resumed.AcquireAsync(Request(LockMode.Exclusive) with { Wait = Ttl }).AsTask();
+
+        await resumed.ReleaseAsync(lease);
+
+        Assert.Equal(LockOutcome.Granted, (await writer.WaitAsync(Patience)).Outcome);
     }
 
     [Fact]
