@@ -178,8 +178,9 @@ public sealed partial class LockMachine
     /// <summary>Tries the ways in which the stored lease may be no obstacle, and otherwise waits for it.</summary>
     private void OnGrantMetLease(Waiter granting, in StoreEffect effect, in StoreRefusal refusal)
     {
-        // The request may be able to join that lease, or its journal may list holders that have ended here.
-        var isWorthLoading = _recorder is not null && refusal.HasMetLeaseOf(Service);
+        // Another activation may have claimed the replaced lease, and still list the holders that have ended here.
+        var mayBeClaimed = RecordsHolders && effect.Old.IsOfGroup;
+        var isWorthLoading = mayBeClaimed || (_recorder is not null && refusal.HasMetLeaseOf(Service));
         if (isWorthLoading && !granting.HasMetOwnService)
         {
             LoadMetLease(granting);
@@ -196,7 +197,7 @@ public sealed partial class LockMachine
         else
         {
             WaitForOutsideHolder(granting, effect, refusal.HeldFor);
-            if (isWorthLoading && effect.Old.IsOfGroup)
+            if (mayBeClaimed)
             {
                 _loader.Explain(StoreCallPurpose.Remove);
             }
