@@ -25,6 +25,9 @@ public readonly record struct ReleaseReply(
         init => _repeated = new(value);
     }
 
+    /// <summary>Whether the lease is gone, and the activation that answered does not know why.</summary>
+    internal bool IsLeaseUnknown => Outcome == ReleaseOutcome.NotHeld && Reason is EndReason.None or EndReason.Lost;
+
     /// <summary>The attempt at a silent silo, if its standby has not found the lease. That attempt may be the one that
     /// has released it.</summary>
     internal Task<ReleaseReply>? EarlierAttempt { get; init; }
@@ -39,7 +42,7 @@ public readonly record struct ReleaseReply(
             return this;
         }
 
-        await ((Task)attempt).WaitAsync(timeout > TimeSpan.Zero ? timeout : TimeSpan.Zero, time, cancellationToken)
+        await ((Task)attempt).WaitAsync(timeout, time, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
         return attempt.IsCompletedSuccessfully

@@ -17,13 +17,13 @@ internal sealed class OrleansRelease(LeaseId lease, RequestId? hold)
     };
 
     /// <param name="result">The answer to the last attempt, or null if there is none.</param>
-    public ReleaseReply ReplyOf(ReleaseResult? result) => result switch
+    public ReleaseReply ReplyOf(ReleaseResult? result)
     {
-        null => new(ReleaseOutcome.Unavailable),
-        { Outcome: ReleaseOutcome.NotHeld, Reason: EndReason.None or EndReason.Lost } when _firstAttempt is { } first =>
-            Read(result) with { EarlierAttempt = ReadAsync(first).Observed() },
-        _ => Read(result),
-    };
+        var reply = result is null ? new(ReleaseOutcome.Unavailable) : Read(result);
+        return reply.IsLeaseUnknown && _firstAttempt is { } first
+            ? reply with { EarlierAttempt = ReadAsync(first).Observed() }
+            : reply;
+    }
 
     private static ReleaseReply Read(ReleaseResult result) => new(result.Outcome, result.Reason, result.HoldsLeft)
     {

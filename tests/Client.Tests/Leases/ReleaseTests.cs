@@ -61,6 +61,28 @@ public class ReleaseTests : HandleTestBase
         Assert.InRange(Service.Releases.Count, 5, 6);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Release_WhoseRetryFindsNoLease_WaitsForTheFirstAttempt(bool isAnswered)
+    {
+        var first = new TaskCompletionSource<ReleaseReply>();
+        Service.OnRelease = () => new(first.Task);
+        var release = Take().ReleaseAsync().AsTask();
+        Service.OnRelease = static () => new(new ReleaseReply(ReleaseOutcome.NotHeld));
+        Clock.Advance(4.9);
+        Assert.False(release.IsCompleted);
+
+        if (isAnswered)
+        {
+            first.SetResult(new(ReleaseOutcome.Released));
+        }
+
+        Clock.Advance(0.1);
+
+        Assert.Equal(isAnswered, await release.Soon());
+    }
+
     [Fact]
     public async Task Dispose_WithAShorterCleanupTimeout_WaitsOnlyThatLong()
     {

@@ -11,7 +11,7 @@ internal static class LeaseRelease
     /// <summary>The backoff grows to this part (1/15) of the TTL, but to at least a second.</summary>
     private const int LongestPausePart = 15;
 
-    /// <param name="needsResult">Whether to wait for a <see cref="ReleaseReply.EarlierAttempt"/>.</param>
+    /// <param name="needsResult">Whether to wait for an earlier attempt if a later one finds no lease.</param>
     /// <returns>Whether the lock was still held. An exception from the service counts as no reply.</returns>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public static async ValueTask<bool> SendAsync(ClientRuntime runtime, LeaseHold hold, bool needsResult = false)
@@ -43,14 +43,13 @@ internal static class LeaseRelease
         var wasHeld = ReadReply(runtime, hold, reply);
         if (!IsFinal(reply) && !runtime.Shutdown.TryAbandonRelease(hold.Grant))
         {
-            wasHeld |= await RetryAsync(runtime, hold, late, begun).ConfigureAwait(false);
+            wasHeld |= await RetryAsync(runtime, hold, late, begun, needsResult).ConfigureAwait(false);
         }
 
         if (needsResult && !wasHeld)
         {
             reply = late is { IsCompletedSuccessfully: true } ? await late.ConfigureAwait(false) : reply;
-            var left = begun + runtime.BestEffortRetry.Timeout - runtime.Time.Monotonic();
-            reply = await reply.SettleAsync(left, runtime.Time).ConfigureAwait(false);
+            reply = await reply.SettleAsync(TimeLeft(runtime, begun), runtime.Time).ConfigureAwait(false);
             wasHeld = ReadReply(runtime, hold, reply);
         }
 
@@ -81,14 +80,17 @@ internal static class LeaseRelease
         return reply.Outcome == ReleaseOutcome.Released;
     }
 
+    private static TimeSpan TimeLeft(ClientRuntime runtime, TimeSpan begun) =>
+        new(Math.Max(0, (begun + runtime.BestEffortRetry.Timeout - runtime.Time.Monotonic()).Ticks));
+
     private static bool IsFinal(in ReleaseReply reply) =>
         reply is { Outcome: not ReleaseOutcome.Unavailable, AwaitsStore: false };
 
     /// <param name="late">The first attempt, if it has thrown or is still open.</param>
     private static async ValueTask<bool> RetryAsync(
-        ClientRuntime runtime, LeaseHold hold, Task<ReleaseReply>? late, TimeSpan begun)
+        ClientRuntime runtime, LeaseHold hold, Task<ReleaseReply>? late, TimeSpan begun, bool needsResult)
     {
-        var (wasHeld, isGivenUp) = (false, false);
+        var (wasHeld, isGivenUp, isLeaseUnknown) = (false, false, false);
         var timeout = runtime.BestEffortRetry.Timeout;
         var retries = new RetryLoop(runtime.Time, () => IsFinalAsync(hold.ReleaseAsync(runtime.Service)), OnError)
         {
@@ -102,6 +104,12 @@ internal static class LeaseRelease
             runtime.Log.ReleaseGivenUp(hold.Key, hold.Grant.Ttl);
             runtime.UnansweredReleases.Add(hold.Key, retries, begun + hold.Grant.Ttl);
         }
+        else if (needsResult && isLeaseUnknown && !wasHeld && late is Task first)
+        {
+            // The first attempt may have released the lease at another activation.
+            await first.WaitAsync(TimeLeft(runtime, begun), runtime.Time)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
 
         return wasHeld;
 
@@ -111,6 +119,10 @@ internal static class LeaseRelease
             if (ReadReply(runtime, hold, reply))
             {
                 wasHeld = true;
+            }
+            else if (reply.IsLeaseUnknown)
+            {
+                isLeaseUnknown = true;
             }
 
             return IsFinal(reply) || runtime.Shutdown.TryAbandonRelease(hold.Grant);
