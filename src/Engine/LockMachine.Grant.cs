@@ -49,9 +49,9 @@ public sealed partial class LockMachine
     private static bool HasAskedBefore(Waiter waiter, TimeSpan servedAt) =>
         waiter.HasQueued || servedAt - waiter.Since > LongestSettling;
 
-    /// <summary>Makes a shared grant provisional if its caller may have been served elsewhere. An activation that loads
-    /// the journal cannot tell that a grant is unconfirmed, and would keep it for its whole TTL. Other grants save the
-    /// write of their confirmation.</summary>
+    /// <summary>Records a shared grant only for the confirm window if its caller may have been served elsewhere. An
+    /// activation that loads the journal would otherwise keep the unconfirmed grant for its whole TTL. Other grants
+    /// are recorded in full, so that their confirmation needs no write.</summary>
     /// <param name="staysQueued">Whether the waiter stays in the queue during the write, so that its call may end.
     /// </param>
     private void PlanValidity(Waiter waiter, bool staysQueued = false)
@@ -181,9 +181,9 @@ public sealed partial class LockMachine
         // Another activation may have claimed the replaced lease, and still list the holders that have ended here.
         var mayBeClaimed = RecordsHolders && effect.Old.IsOfGroup;
         var isWorthLoading = mayBeClaimed || (_recorder is not null && refusal.HasMetLeaseOf(Service));
-        if (isWorthLoading && !granting.HasMetOwnService)
+        if (isWorthLoading && !granting.HasLoadedAfterRefusal)
         {
-            LoadMetLease(granting);
+            LoadAfterRefusal(granting);
         }
         else if (_limits.IsOverlong(refusal.HeldFor) && Ended?.MayHaveBlocked(effect) == true)
         {
@@ -204,9 +204,9 @@ public sealed partial class LockMachine
         }
     }
 
-    private void LoadMetLease(Waiter granting)
+    private void LoadAfterRefusal(Waiter granting)
     {
-        granting.HasMetOwnService = true;
+        granting.HasLoadedAfterRefusal = true;
         _loader.Explain(StoreCallPurpose.Grant);
         ReturnToQueue(granting);
     }

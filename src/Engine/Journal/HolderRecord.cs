@@ -20,6 +20,6 @@ internal readonly record struct HolderRecord(
     HolderName Name,
     bool MixesLimits = false)
 {
-    /// <summary>See <see cref="Holder.IsProvisional"/>. Any other grant gets most of its TTL.</summary>
-    public bool IsProvisional => 2 * (Until - GrantedAt) < Ttl;
+    /// <summary>See <see cref="Holder.HasShortRecord"/>. Any other grant gets most of its TTL.</summary>
+    public bool IsShort => 2 * (Until - GrantedAt) < Ttl;
 }

@@ -35,7 +35,7 @@ internal sealed class Holder
 
     /// <summary>Whether the journal has it only for the confirm window, so that its confirmation must be written.
     /// </summary>
-    public bool IsProvisional;
+    public bool HasShortRecord;
 
     /// <summary>The TTL that it was last granted.</summary>
     public TimeSpan Ttl;
@@ -99,7 +99,7 @@ internal sealed class Holder
     public bool HasValidity => FullDeadline > TimeSpan.Zero;
 
     /// <summary>Whether the grant ends with the confirm window, unless a confirmation takes effect.</summary>
-    public bool AwaitsConfirmation => !Confirmed || IsProvisional;
+    public bool AwaitsConfirmation => !Confirmed || HasShortRecord;
 
     /// <summary>Creates the holder that the store has recorded for a lease.</summary>
     public static Holder NamedBy(in Lease lease, TimeSpan until) => new()
@@ -131,7 +131,7 @@ internal sealed class Holder
             Ttl = record.Ttl,
             GrantedAt = record.GrantedAt + clockOffset,
             RecordedUntil = until,
-            IsProvisional = record.IsProvisional,
+            HasShortRecord = record.IsShort,
             MixesLimits = record.MixesLimits,
             Deadline = deadline,
             FullDeadline = deadline,
@@ -240,7 +240,7 @@ internal sealed class Holder
         Token = token;
         FullDeadline = default;
         Confirmed = true;
-        IsProvisional = false;
+        HasShortRecord = false;
         HasAskedBefore = true;
         SetHolds(request);
     }
@@ -262,7 +262,7 @@ internal sealed class Holder
         ValidFor = default;
         RecordedUntil = default;
         IsUnrecorded = false;
-        IsProvisional = false;
+        HasShortRecord = false;
         UnprovenLimit = null;
         FullDeadline = default;
     }

@@ -26,8 +26,8 @@ internal sealed class Waiter
     /// epoch.</summary>
     public int Block;
 
-    /// <summary>For how long the store records it as a shared holder: its TTL, unless its grant is provisional (see
-    /// <see cref="Holder.IsProvisional"/>).</summary>
+    /// <summary>For how long the store records it as a shared holder: its TTL, or only the confirm window (see
+    /// <see cref="Holder.HasShortRecord"/>).</summary>
     public TimeSpan FirstValidity;
 
     /// <summary>The latest caller of the request, which is notified of a grant if no call is open.</summary>
@@ -80,8 +80,8 @@ internal sealed class Waiter
     /// <summary>Whether the store refused it for a different semaphore limit.</summary>
     public bool HasMetOtherLimit;
 
-    /// <summary>Whether the store refused it for a shared lease of its own lock service.</summary>
-    public bool HasMetOwnService;
+    /// <summary>Whether a refusal has already made it wait for a load, which happens only once.</summary>
+    public bool HasLoadedAfterRefusal;
 
     /// <summary>Whether it waits only for the store's reply, and not for a holder. <see cref="WaiterQueue"/> counts
     /// such waiters, so only that type may change this while the waiter is queued.</summary>
@@ -207,7 +207,7 @@ internal sealed class Waiter
         MayBeStored = false;
         CancelledWhileGranting = false;
         HasMetOtherLimit = false;
-        HasMetOwnService = false;
+        HasLoadedAfterRefusal = false;
         IsSettling = false;
         if (_spareCount < MaxSpares)
         {
