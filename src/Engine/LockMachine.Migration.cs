@@ -277,13 +277,25 @@ public sealed partial class LockMachine
                 }
                 else if (_queue.Find(request) is { } waiter)
                 {
-                    // The request already holds the lock, so it is not a waiter.
-                    _queue.Remove(waiter);
-                    holder.Confirm();
-                    ExtendValidity(waiter, holder);
+                    ServeAsHolder(waiter, holder);
                 }
             }
         }
+    }
+
+    /// <summary>Removes a waiter whose request has turned out to hold the lock already.</summary>
+    private void ServeAsHolder(Waiter waiter, Holder holder)
+    {
+        _queue.Remove(waiter);
+        if (SharesWaiters && !waiter.HasOpenCall)
+        {
+            // The request may have ended at another activation, so only its next poll confirms the grant.
+            Discard(waiter);
+            return;
+        }
+
+        holder.Confirm();
+        ExtendValidity(waiter, holder);
     }
 
     /// <summary>Completes the first load. Only now is it known which requests wait for a holder, and which only waited

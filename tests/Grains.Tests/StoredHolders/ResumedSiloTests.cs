@@ -4,25 +4,14 @@ using static LockActors.Grains.Tests.StoredHolders.ActorsOnOneStore;
 
 namespace LockActors.Grains.Tests.StoredHolders;
 
-/// <summary>A silo that has resumed and its standby both serve a shared lock for a moment.</summary>
+/// <summary>A silo that has resumed and its standby both serve a lock for a moment.</summary>
 public sealed class ResumedSiloTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
-    public static TheoryData<StoreKind, LockMode> Locks
-    {
-        get
-        {
-            var locks = new TheoryData<StoreKind, LockMode>();
-            foreach (var store in Enum.GetValues<StoreKind>())
-            {
-                locks.Add(store, LockMode.Shared);
-                locks.Add(store, LockMode.Semaphore);
-            }
+    public static TheoryData<StoreKind, LockMode> Locks => InEveryStore(LockMode.Shared, LockMode.Semaphore);
 
-            return locks;
-        }
-    }
+    public static TheoryData<StoreKind, LockMode> LocksOfEveryMode => InEveryStore(Enum.GetValues<LockMode>());
 
     [RedisTheory]
     [MemberData(nameof(Locks))]
@@ -97,6 +86,38 @@ public sealed class ResumedSiloTests
         Assert.Equal(LockOutcome.Granted, (await writer.WaitAsync(Patience)).Outcome);
     }
 
+    [RedisTheory]
+    [MemberData(nameof(LocksOfEveryMode))]
+    public async Task Grant_ToAWaiterAtBoth_IsNotConfirmedWithoutACall(StoreKind store, LockMode mode)
+    {
+        await using var actors = await StartAsync(store);
+        var resumed = Resume(actors);
+        var clock = (SimClock)actors.LastTable.Time;
+        var standby = Resume(actors);
+        await GrantToWaiterAtBothAsync(resumed, standby, mode);
+
+        // The store keeps real time, so the holder must be loaded before this clock moves.
+        await resumed.DescribeAsync();
+        clock.Advance(2 * LockLimits.Default.ConfirmWindow);
+
+        Assert.Equal(LockOutcome.Granted, (await resumed.AcquireAsync(Request(LockMode.Exclusive))).Outcome);
+    }
+
+    [RedisTheory]
+    [MemberData(nameof(LocksOfEveryMode))]
+    public async Task Grant_ToAWaiterAtBoth_IsConfirmedByItsNextPoll(StoreKind store, LockMode mode)
+    {
+        await using var actors = await StartAsync(store);
+        var (resumed, standby) = (Resume(actors), Resume(actors));
+        var request = await GrantToWaiterAtBothAsync(resumed, standby, mode);
+
+        var grant = (await standby.AcquireAsync(request)).Grant;
+
+        Assert.True(grant?.Confirmed);
+        Assert.InRange(grant!.ValidFor, Ttl, 1.1 * Ttl);
+        Assert.Equal(LockOutcome.Busy, await TryAfterConfirmWindowAsync(actors));
+    }
+
     [Fact]
     public async Task Standby_ThatHasLoadedAProvisionalGrant_KeepsItsKey()
     {
@@ -121,6 +142,17 @@ public sealed class ResumedSiloTests
         Assert.Equal(LockOutcome.Busy, await TryAfterConfirmWindowAsync(actors));
     }
 
+    private static TheoryData<StoreKind, LockMode> InEveryStore(params LockMode[] modes)
+    {
+        var locks = new TheoryData<StoreKind, LockMode>();
+        foreach (var store in Enum.GetValues<StoreKind>())
+        {
+            Array.ForEach(modes, mode => locks.Add(store, mode));
+        }
+
+        return locks;
+    }
+
     private static LockRequest Request(LockMode mode) =>
         Permit(mode == LockMode.Semaphore ? 4 : 0) with { Mode = mode };
 
@@ -143,6 +175,22 @@ public sealed class ResumedSiloTests
         return await TakeAsync(actor, Waiter() with { WaitedFor = TimeSpan.FromSeconds(1) });
 
         LockRequest Waiter() => Request(mode) with { Wait = Ttl, NeedsConfirm = true };
+    }
+
+    /// <summary>The standby answers the request as queued, and only then loads its provisional grant.</summary>
+    private static async Task<LockRequest> GrantToWaiterAtBothAsync(LockActor resumed, LockActor standby, LockMode mode)
+    {
+        var writer = await TakeAsync(resumed, Request(LockMode.Exclusive));
+        var request = Request(mode) with { Wait = Ttl, NeedsConfirm = true };
+        var granting = TakeAsync(resumed, request);
+        await resumed.ReleaseAsync(writer);
+        await granting;
+
+        request = request with { Hold = TimeSpan.Zero, WaitedFor = TimeSpan.FromSeconds(1), Caller = new() };
+        Assert.Equal(LockOutcome.Queued, (await standby.AcquireAsync(request)).Outcome);
+        await standby.DescribeAsync();
+        await standby.DescribeAsync();
+        return request;
     }
 
     /// <summary>Lets a new activation load the holders, and try to take the lock after the confirm window.</summary>
