@@ -47,8 +47,8 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     private RepeatedCalls? _repeated;
     private bool _isOver;
 
-    /// <summary>The lease of the last reply that had a grant.</summary>
-    private Guid _answeredLease;
+    /// <summary>The lease that the caller got.</summary>
+    private Guid _returnedLease;
 
     public OrleansAcquire(
         OrleansLockService service, OrleansTransport transport, LockKey key, LockRequest request, TimeProvider time)
@@ -87,7 +87,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         }
     }
 
-    /// <summary>The pushed grant, once there is one.</summary>
+    /// <summary>The first pushed grant. One that a second activation pushes expires unconfirmed.</summary>
     private GrantNotice? Notice { get; set; }
 
     public Guid RequestId => _call.RequestId;
@@ -121,7 +121,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     {
         lock (_gate!)
         {
-            Notice = notice;
+            Notice ??= notice;
         }
 
         Signal();
@@ -135,6 +135,13 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
             _signalled = true;
             _signal?.TrySetResult();
         }
+    }
+
+    /// <summary>Receives a call that was repeated elsewhere, and may still be granted.</summary>
+    public void OnRepeated(Task<AcquireResult> late)
+    {
+        LazyInitializer.EnsureInitialized(ref _repeated, () => new(_transport, Key)).Add(_call, late);
+        UndoRepeatedCallsIfOver();
     }
 
     /// <summary>A call without an observer is cheaper, and most locks are free. So the first call includes the observer
@@ -185,10 +192,12 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         }
     }
 
-    protected override void End()
+    protected override void End(LockGrant? returned)
     {
+        _returnedLease = returned?.LeaseId.ToBits() ?? default;
+
         // A caller that polls by itself may make the request again, unless it has its grant.
-        Interlocked.Exchange(ref _isOver, !Request.OutlivesCall || Notice is not null || _answeredLease != default);
+        Interlocked.Exchange(ref _isOver, !Request.OutlivesCall || returned is not null);
         UndoRepeatedCallsIfOver();
 
         // A silo that resumes gets this along with the late calls, whose answers may never arrive.
@@ -206,18 +215,12 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         return true;
     }
 
-    private void OnRepeated(Task<AcquireResult> late)
-    {
-        LazyInitializer.EnsureInitialized(ref _repeated, () => new(_transport, Key)).Add(_call, late);
-        UndoRepeatedCallsIfOver();
-    }
-
     /// <summary>An upgrade keeps the lease id of its reader, which must stay in any case.</summary>
     private void UndoRepeatedCallsIfOver()
     {
         if (Volatile.Read(ref _isOver))
         {
-            _repeated?.OnRequestEnded(_answeredLease, Notice?.LeaseId ?? default, _call.Raises);
+            _repeated?.OnRequestEnded(_returnedLease, _call.Raises);
         }
     }
 
@@ -358,7 +361,6 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
             return new AcquireReply(LockOutcome.Unavailable, Cause: cause);
         }
 
-        _answeredLease = result.Grant?.LeaseId ?? _answeredLease;
         _storeFailure = result.Field is null ? result.Message : null;
         if (result.Outcome == LockOutcome.Queued)
         {

@@ -66,6 +66,7 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<AcquireReply> RunAsync(CancellationToken cancellationToken)
     {
+        LockGrant? returned = null;
         try
         {
             _schedule = new AcquireSchedule(request, MaxAttemptTime, Pauses, Start);
@@ -81,6 +82,7 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
                     .ConfigureAwait(false);
                 if (DetachIfCancelled(cancellationToken))
                 {
+                    returned = reply.Grant;
                     return reply;
                 }
 
@@ -93,6 +95,7 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
                         OnFailed(reply);
                     }
 
+                    returned = reply.Grant;
                     return reply;
                 }
 
@@ -122,7 +125,7 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
         }
         finally
         {
-            End();
+            End(returned);
         }
     }
 
@@ -141,7 +144,8 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
     }
 
     /// <summary>Called when the request has finished.</summary>
-    protected virtual void End()
+    /// <param name="returned">The grant that its caller gets, if any.</param>
+    protected virtual void End(LockGrant? returned)
     {
     }
 
