@@ -25,6 +25,7 @@ internal sealed class LockRouter
     private static readonly TimeProvider Time = TimeProvider.System;
 
     private readonly Lock _gate = new();
+    private readonly ColdStart _coldStart;
     private readonly StandbySupport _support;
     private readonly IGrainContextAccessor? _contexts;
     private readonly SiloRenewals _renewals;
@@ -37,6 +38,7 @@ internal sealed class LockRouter
     private LockRouter(IServiceProvider services)
     {
         References = new(services);
+        _coldStart = services.GetService<ColdStart>() ?? ColdStart.OfProcess;
         _contexts = services.GetService<IGrainContextAccessor>();
         _log = services.GetService<ILoggerFactory>()?.CreateLogger("LockActors.Client.Orleans");
         _support = new(services, _log);
@@ -143,7 +145,8 @@ internal sealed class LockRouter
                 break;
             }
 
-            await Task.WhenAny(call, SurveyAsync()).ConfigureAwait(false);
+            var next = _coldStart.IsInProgress ? Task.Delay(SilenceProbe.Step, Time) : SurveyAsync();
+            await Task.WhenAny(call, next).ConfigureAwait(false);
         }
 
         return !IsAnswered(call) && HasOtherView() && Time.Monotonic() < until;

@@ -36,6 +36,9 @@ internal sealed class PausingCluster : IAsyncDisposable
 
     public OutgoingGrainCallFilterDelegate? ClientFilter { get; set; }
 
+    /// <summary>Applies to the client and the silos. Default: none, whatever the test process compiles.</summary>
+    public ColdStart ColdStart { get; init; } = new(new SimClock(), static () => default);
+
     public List<RedisServer> Masters { get; } = [];
 
     public LogLines Log { get; } = new(LogLevel.Information);
@@ -73,6 +76,7 @@ internal sealed class PausingCluster : IAsyncDisposable
         builder.Options.ConfigureFileLogging = false;
         builder.ConfigureHost(host => host.Logging.AddProvider(Log).AddFilter<LogLines>(
             static (category, _) => category?.StartsWith("LockActors", StringComparison.Ordinal) == true));
+        builder.ConfigureHost(host => host.Services.AddSingleton(ColdStart));
         builder.ConfigureSilo((_, silo) =>
         {
             Configure(silo);
