@@ -19,6 +19,8 @@ set -uo pipefail
 source "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/build.sh"
 # shellcheck source-path=SCRIPTDIR source=releases.sh
 source "$root/eng/releases.sh"
+# shellcheck source-path=SCRIPTDIR source=tests.sh
+source "$root/eng/tests.sh"
 
 quiet=(-v q)
 
@@ -35,9 +37,9 @@ if [[ ${1:-} == --delay-ms ]] && (($# > 1)); then
   delay=$2
   shift 2
 fi
-kind=load count=1 pin=()
+kind=load count=1 launcher=()
 if [[ ${1:-} == --held ]]; then
-  kind=held count=20000 pin=(taskset -c 0)
+  kind=held count=20000 launcher=(taskset -c 0)
   command -v taskset >/dev/null || give_up "taskset is not on PATH."
   shift
 elif [[ ${1:-} == --held-cost ]]; then
@@ -49,6 +51,10 @@ elif [[ ${1:-} == --faults ]]; then
 elif [[ ${1:-} == --patch || ${1:-} == --patch-kill ]]; then
   kind=${1#--} count=3
   shift
+fi
+if [[ $kind == load ]]; then
+  # With the runtime's defaults, seven new processes keep two cores busy, and the limits on waits would measure that.
+  launcher=(env "${short_lived[@]}")
 fi
 if (($# < 1 || $# > 2)) || [[ $1 == -* || ! $delay =~ ^[0-9]{1,4}$ ]]; then
   echo "Usage: eng/upgrade.sh [--delay-ms N] [--held|--held-cost|--faults|--patch|--patch-kill] FROM [COUNT]," \
@@ -63,7 +69,7 @@ client=bin/LockActors.UpgradeClient/release/LockActors.UpgradeClient.dll
 run() { # NAME SILO CLIENT SAVES_LOCKS
   local logs=${LOCKACTORS_RUN_FOLDER:-$artifacts/upgrade/$1/run}
   mkdir -p "$logs" && cd "$logs" || exit 69
-  "${pin[@]}" dotnet "$artifacts/bin/LockActors.Upgrade/release/LockActors.Upgrade.dll" "$kind" "$count" "$delay" "$@" \
+  "${launcher[@]}" dotnet "$(executable Upgrade LockActors.Upgrade)" "$kind" "$count" "$delay" "$@" \
     "$silo" "$artifacts/$client" "$artifacts/bin/LockActors.Cli/release/lockctl.dll"
 }
 
