@@ -25,8 +25,10 @@ public readonly record struct ReleaseReply(
         init => _repeated = new(value);
     }
 
-    /// <summary>Whether the lease is gone, and the activation that answered does not know why.</summary>
-    internal bool IsLeaseUnknown => Outcome == ReleaseOutcome.NotHeld && Reason is EndReason.None or EndReason.Lost;
+    /// <summary>Whether the lease is gone, and the activation that answered cannot know why. A lease that has
+    /// expired there may have been confirmed and released at another one.</summary>
+    internal bool IsLeaseUnknown =>
+        Outcome == ReleaseOutcome.NotHeld && Reason is EndReason.None or EndReason.Lost or EndReason.Expired;
 
     /// <summary>The attempt at a silent silo, if its standby has not found the lease. That attempt may be the one that
     /// has released it.</summary>

@@ -62,14 +62,15 @@ public class ReleaseTests : HandleTestBase
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Release_WhoseRetryFindsNoLease_WaitsForTheFirstAttempt(bool isAnswered)
+    [InlineData(true, EndReason.None)]
+    [InlineData(true, EndReason.Expired)]
+    [InlineData(false, EndReason.None)]
+    public async Task Release_WhoseRetryFindsNoLease_WaitsForTheFirstAttempt(bool isAnswered, EndReason reason)
     {
         var first = new TaskCompletionSource<ReleaseReply>();
         Service.OnRelease = () => new(first.Task);
         var release = Take().ReleaseAsync().AsTask();
-        Service.OnRelease = static () => new(new ReleaseReply(ReleaseOutcome.NotHeld));
+        Service.OnRelease = () => new(new ReleaseReply(ReleaseOutcome.NotHeld, reason));
         Clock.Advance(4.9);
         Assert.False(release.IsCompleted);
 
