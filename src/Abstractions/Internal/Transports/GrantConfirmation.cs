@@ -4,9 +4,15 @@ namespace LockActors;
 /// service's <see cref="LockLimits.ConfirmWindow"/>, or has little validity left.</summary>
 /// <param name="confirm">Makes one attempt. An exception ends the confirmation.</param>
 /// <param name="giveBack">Gives up a lease that stays unconfirmed.</param>
+/// <param name="release">Releases a lease that was confirmed after all, but which its caller did not get.</param>
 /// <param name="isShutDown">Whether the transport has stopped, so that a retry cannot succeed.</param>
 internal sealed class GrantConfirmation(
-    LockGrant grant, Func<ValueTask<RenewReply>> confirm, Func<Task> giveBack, TimeProvider time, Func<bool> isShutDown)
+    LockGrant grant,
+    Func<ValueTask<RenewReply>> confirm,
+    Func<Task> giveBack,
+    Func<Task> release,
+    TimeProvider time,
+    Func<bool> isShutDown)
 {
     private static readonly TimeSpan HedgeAfter = TimeSpan.FromMilliseconds(400);
 
@@ -65,7 +71,15 @@ internal sealed class GrantConfirmation(
             return isShutDown();
         }
 
-        return Interlocked.CompareExchange(ref _answer, attempt, null) is null;
+        var first = Interlocked.CompareExchange(ref _answer, attempt, null);
+        if (first is { IsCompletedSuccessfully: true, Result.Outcome: RenewOutcome.Lost }
+            && attempt is { IsCompletedSuccessfully: true, Result.Outcome: RenewOutcome.Renewed })
+        {
+            // The attempts have reached two activations, and the lease would block the lock for its whole TTL.
+            await release().ConfigureAwait(false);
+        }
+
+        return first is null;
     }
 
     private async Task<RenewReply> AttemptAsync() => await confirm().ConfigureAwait(false);

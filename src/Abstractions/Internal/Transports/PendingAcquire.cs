@@ -224,8 +224,15 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
             grant,
             () => service.ConfirmAsync(key, grant.LeaseId, CancellationToken.None),
             () => request.OutlivesCall || cancellationToken.IsCancellationRequested ? Task.CompletedTask : UndoAsync(),
+            () => ReleaseUnusedAsync(grant.LeaseId),
             time,
             () => IsShutDown).RunAsync(_schedule.AnswerBy, cancellationToken);
+
+    /// <summary>Unlike a cancellation, a release makes the grain look for the lease in the store. A caller that polls
+    /// by itself may still get that lease, and an upgrade has that of its reader.</summary>
+    private Task ReleaseUnusedAsync(LeaseId lease) => request is { OutlivesCall: false, Raises.IsNone: true }
+        ? service.ReleaseAsync(key, lease, request.Id).AsTask()
+        : Task.CompletedTask;
 
     /// <summary>Cancels the request after the wait timeout, so that "timed out" is definite.</summary>
     /// <param name="cause">Why the lock could not be granted to any client; null if another client held it.</param>

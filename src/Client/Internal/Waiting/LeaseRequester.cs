@@ -100,12 +100,12 @@ internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions cl
         }
     }
 
-    private GrantConfirmation ConfirmationOf(LeaseHold hold) => new(
-        hold.Grant,
-        () => TryConfirmAsync(hold),
-        () => LeaseRelease.SendAsync(runtime, hold).AsTask(),
-        runtime.Time,
-        () => runtime.Shutdown.IsShutDown);
+    private GrantConfirmation ConfirmationOf(LeaseHold hold)
+    {
+        Func<Task> release = () => LeaseRelease.SendAsync(runtime, hold).AsTask();
+        return new(
+            hold.Grant, () => TryConfirmAsync(hold), release, release, runtime.Time, () => runtime.Shutdown.IsShutDown);
+    }
 
     private async ValueTask<RenewReply> TryConfirmAsync(LeaseHold hold)
     {
