@@ -14,10 +14,10 @@ public sealed partial class LockMachine
     /// <summary>Whether a call to the lease store is in flight.</summary>
     public bool IsChanging => _store.IsBusy;
 
-    /// <summary>Whether a change is in flight, or the store has yet to learn that a lease or holder has ended.
-    /// </summary>
+    /// <summary>Whether a change is in flight, or the store has yet to learn that a lease or holder has ended. An
+    /// earlier lease no longer counts once the store has another one.</summary>
     public bool OwesStore => _store.Purpose is not (StoreCallPurpose.None or StoreCallPurpose.Load)
-        || _staleLeases.Count > 0 || HasUnwrittenHolders;
+        || (_lease.IsHeld ? HasUnwrittenHolders : _staleLeases.Count > 0);
 
     /// <summary>Whether a request waits for the lock, and a third-party client or another process held it at the last
     /// check.</summary>

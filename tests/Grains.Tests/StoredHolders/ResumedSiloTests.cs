@@ -118,6 +118,22 @@ public sealed class ResumedSiloTests
         Assert.Equal(LockOutcome.Busy, await TryAfterConfirmWindowAsync(actors));
     }
 
+    [RedisTheory]
+    [MemberData(nameof(Locks))]
+    public async Task Standby_WhoseReleasedLeaseWasReplacedElsewhere_LeavesAtOnce(StoreKind store, LockMode mode)
+    {
+        await using var actors = await StartAsync(store);
+        var (standby, resumed) = (actors.Activate(), Resume(actors));
+        var writer = await TakeAsync(standby, Request(LockMode.Exclusive));
+        var waiter = TakeAsync(standby, Request(mode) with { Wait = Ttl });
+        await resumed.ReleaseAsync(writer);
+        await TakeAsync(resumed, Request(mode));
+        await standby.ReleaseAsync(writer);
+        await waiter.WaitAsync(Patience);
+
+        Assert.Null(await Record.ExceptionAsync(() => standby.BeginDrain(movesOn: true).WaitAsync(Patience)));
+    }
+
     [Fact]
     public async Task Standby_ThatHasLoadedAProvisionalGrant_KeepsItsKey()
     {
