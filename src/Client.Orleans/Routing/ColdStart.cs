@@ -8,27 +8,38 @@ internal sealed class ColdStart(TimeProvider time, Func<ColdStart.Usage> readUsa
 {
     public static readonly TimeSpan Longest = TimeSpan.FromSeconds(10);
 
-    private readonly TimeSpan _begunAt = time.Monotonic();
-    private readonly Usage _before = readUsage();
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _gate = new();
+    private TimeSpan _endsAt = time.Monotonic() + Longest;
+    private (TimeSpan At, Usage Usage, bool WasStarved) _last = (time.Monotonic(), readUsage(), false);
 
     /// <summary>Begins when it is first read.</summary>
     public static ColdStart OfProcess => field ??= new(
         TimeProvider.System, static () => new(JitInfo.GetCompilationTime(), Environment.CpuUsage.TotalTime));
 
-    /// <summary>Whether compiling has taken over a third of the time so far, and has waited for the CPU.</summary>
-    public bool IsInProgress
+    /// <summary>Whether compiling has taken over a third of each interval so far, and has waited for the CPU. A process
+    /// that only waits for a silo compiles little, so that ends its cold start.</summary>
+    public bool IsInProgress()
     {
-        get
+        lock (_gate)
         {
-            var age = time.Monotonic() - _begunAt;
-            if (age >= Longest)
+            var now = time.Monotonic();
+            if (now >= _endsAt)
             {
                 return false;
             }
 
-            var now = readUsage();
-            var compiling = now.Compiling - _before.Compiling;
-            return compiling > age / 3 && compiling > now.Cpu - _before.Cpu;
+            var usage = readUsage();
+            var (elapsed, compiling) = (now - _last.At, usage.Compiling - _last.Usage.Compiling);
+            var isStarved = compiling > elapsed / 3 && compiling > usage.Cpu - _last.Usage.Cpu;
+            if (elapsed >= Interval)
+            {
+                _last = (now, usage, isStarved);
+                _endsAt = isStarved ? _endsAt : now;
+            }
+
+            return isStarved || _last.WasStarved;
         }
     }
 

@@ -145,7 +145,7 @@ internal sealed class LockRouter
                 break;
             }
 
-            var next = _coldStart.IsInProgress ? Task.Delay(SilenceProbe.Step, Time) : SurveyAsync();
+            var next = _coldStart.IsInProgress() ? Task.Delay(SilenceProbe.Step, Time) : SurveyAsync();
             await Task.WhenAny(call, next).ConfigureAwait(false);
         }
 

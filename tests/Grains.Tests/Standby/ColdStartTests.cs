@@ -24,7 +24,23 @@ public sealed class ColdStartTests
 
         Pass(age, compiling, cpu);
 
-        Assert.Equal(expected, start.IsInProgress);
+        Assert.Equal(expected, start.IsInProgress());
+    }
+
+    [Fact]
+    public void IsInProgress_AfterAnIdleSecond_StaysFalse()
+    {
+        var start = Begin();
+        Pass(2, compiling: 4, cpu: 0.5);
+        Assert.True(start.IsInProgress());
+        Pass(0.5, compiling: 0, cpu: 0);
+        Assert.True(start.IsInProgress());
+
+        Pass(0.5, compiling: 0, cpu: 0);
+        Assert.False(start.IsInProgress());
+
+        Pass(1, compiling: 2, cpu: 0.25);
+        Assert.False(start.IsInProgress());
     }
 
     [RedisFact]
