@@ -83,7 +83,9 @@ public sealed class OrleansTutorialTests(Packed packed) : IDisposable
 
     private async Task<string> OrderAsync(string silo, string order)
     {
-        using var response = await _http.PostAsync($"{silo}/orders/{order}", content: null);
+        // HttpClient repeats a request without a body if its connection breaks, and may then reach the dying silo.
+        using var body = new StringContent("");
+        using var response = await _http.PostAsync($"{silo}/orders/{order}", body);
         return (await response.Content.ReadAsStringAsync()).TrimEnd();
     }
 
