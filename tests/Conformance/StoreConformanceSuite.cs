@@ -90,7 +90,11 @@ public abstract partial class StoreConformanceSuite : IAsyncLifetime
     /// <summary>Waits until so many stand in the queue, or until one of these waits is over: a slow machine may see
     /// nothing but the end of a short one.</summary>
     private protected Task WaitersAsync(int count, params IReadOnlyCollection<Task> waits) => Poll.UntilAsync(
-        async () => waits.Any(static wait => wait.IsCompleted) || (await Service.GetAsync(Key)).WaiterCount == count,
+        async () => waits.Any(static wait => wait.IsCompleted) || QueueLength(await Service.GetAsync(Key)) == count,
         $"{count} waiters for {Key}",
         Soon);
+
+    /// <summary>The number of requests at the service. A snapshot also counts the callers that wait inside a client,
+    /// but only after that client has reported them, which takes a second.</summary>
+    private static int QueueLength(LockSnapshot shown) => shown.WaiterCount - shown.WaitingOnSilos;
 }
