@@ -8,15 +8,11 @@ namespace LockActors.Upgrade;
 /// machine's monotonic clock.</summary>
 internal static class ClientLog
 {
-    /// <summary>A request that a leaving silo held up comes to its place when its client asks again.</summary>
-    private static readonly TimeSpan LongestMove = TimeSpan.FromSeconds(1);
-
     public static IEnumerable<Call> Read(string client, IEnumerable<string> lines) => lines
         .Select(static line => line.Split(' ', 8))
         .Where(static words => words is ["hold", _, _, _, _, _, _, _])
         .Select(words => new Call(client, words[1], Verb.Exclusive, Time(words[2]))
         {
-            Queued = Time(words[2]) + LongestMove,
             Answered = Time(words[3]),
             Answer = words[6] == "0" ? Answer.Unknown : Answer.Yes,
 

@@ -15,6 +15,9 @@ internal static class RollingUpgrade
     /// <summary>Otherwise a release frees the lock at once.</summary>
     private static readonly TimeSpan LongestHandOff = TimeSpan.FromSeconds(1);
 
+    /// <summary>A request that a leaving silo has delayed gets its position when its client asks again.</summary>
+    private static readonly TimeSpan LongestRetry = TimeSpan.FromSeconds(1);
+
     /// <param name="latency">The delay of each reply of Redis.</param>
     /// <returns>Whether every promise was kept.</returns>
     public static async Task<bool> RunAsync(Build from, Build to, int rounds, TimeSpan latency)
@@ -139,7 +142,7 @@ internal static class RollingUpgrade
         IReadOnlyCollection<Call>? saved,
         IReadOnlyCollection<Silo> silos)
     {
-        var faults = HistoryChecker.Check(holds, new Promises
+        var faults = HistoryChecker.Check(QueueTimes.Assume(holds, LongestRetry), new Promises
         {
             Health = new(Warnings: [], Until: TimeSpan.MaxValue),
             LongestIdle = (from, until) =>
