@@ -42,12 +42,14 @@ public sealed class SlowRoundTests
             _ => store.RemoveAsync(Key, lease),
         };
         await Poll.UntilAsync(HasFirstVotedAsync, "the first vote", LockRequests.Patience);
+
+        // The clock can stand still on a busy machine, so this skip alone makes the round slow and the restart later.
+        clock.Skip(RedlockQuorum.LongestUncheckedRound + TimeSpan.FromTicks(1));
         if (restarts)
         {
             await rig.Servers[0].RestartAsync(keepData: false);
         }
 
-        clock.Skip(RedlockQuorum.LongestUncheckedRound);
         await rig.Servers[1].ThawAsync();
 
         Assert.Equal(restarts ? StoreOutcome.Failed : StoreOutcome.Done, (await round).Outcome);
