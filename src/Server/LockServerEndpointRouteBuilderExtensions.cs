@@ -16,9 +16,9 @@ public static class LockServerEndpointRouteBuilderExtensions
     /// <summary>Maps the lock server's endpoints: <c>/v1/locks</c>, <c>/v1/renew</c>, <c>/v1/session</c>,
     /// <c>/health</c>, <c>/login</c> and the dashboard at <c>/</c>. To use a prefix, map them on a group:
     /// <c>app.MapGroup("/locks").MapLockServer()</c>. If the application maps one of these paths itself, its endpoint
-    /// takes precedence. Endpoints require API keys through authorization policies, so the application must use
-    /// authorization. Without API keys, only callers on the same machine are served
-    /// (<see cref="LockActors.Server.LockServerOptions.Open"/>).</summary>
+    /// takes precedence. The application must use authorization. Without API keys, only callers on the same machine are
+    /// served, unless you call <see cref="RequireLockAuthorization"/> or set
+    /// <see cref="LockActors.Server.LockServerOptions.Open"/>.</summary>
     /// <param name="endpoints">The application or a route group. <c>AddLockServer()</c> must have been called.</param>
     /// <returns>The group of these endpoints, for conventions such as authorization.</returns>
     public static RouteGroupBuilder MapLockServer(this IEndpointRouteBuilder endpoints)
@@ -29,7 +29,7 @@ public static class LockServerEndpointRouteBuilderExtensions
         var routes = new ServerRoutes(all);
         MapPages(routes, services.GetRequiredService<DashboardAssets>());
         MonitorRoutes.MapHealth(routes, services.GetRequiredService<HealthApi>());
-        routes.Get(OpenApiSetup.Path, OpenApiSetup.WriteAsync).AllowAnonymous();
+        routes.Get(OpenApiSetup.Path, OpenApiSetup.WriteAsync).NeedsNoKey(RouteKind.File);
         MapLogin(routes, services.GetRequiredService<LoginApi>());
         LockRoutes.Map(routes, services.GetRequiredService<LockApi>());
         MonitorRoutes.MapStatus(routes, services.GetRequiredService<StatusApi>());
@@ -38,6 +38,28 @@ public static class LockServerEndpointRouteBuilderExtensions
         routes.RefuseOtherMethods();
         ServerRoutes.RefuseOtherPaths(all, RawLockKey.Root);
         return all;
+    }
+
+    /// <summary>Lets the application's own users in, by its authorization policies. Each policy decides alone about
+    /// its routes, so an administrator also needs <paramref name="readPolicy"/> to open the dashboard. API keys keep
+    /// their own roles, and <see cref="LockActors.Server.LockServerOptions.Open"/> has no effect. The application fails
+    /// at startup if a policy does not exist.</summary>
+    /// <param name="lockServer">The group that <see cref="MapLockServer"/> has returned.</param>
+    /// <param name="readPolicy">The policy for opening the dashboard, and for reading locks and events.</param>
+    /// <param name="lockPolicy">The policy for acquiring, renewing and releasing locks. Default: none, only API keys
+    /// may.</param>
+    /// <param name="adminPolicy">The policy for revoking locks. Default: none, only API keys may.</param>
+    /// <returns>The same group.</returns>
+    public static RouteGroupBuilder RequireLockAuthorization(
+        this RouteGroupBuilder lockServer, string readPolicy, string? lockPolicy = null, string? adminPolicy = null)
+    {
+        ArgumentNullException.ThrowIfNull(lockServer);
+        ArgumentNullException.ThrowIfNull(readPolicy);
+        var check = ((IEndpointRouteBuilder)lockServer).ServiceProvider.GetRequiredService<SignInPolicyCheck>();
+        check.Add(readPolicy);
+        check.Add(lockPolicy);
+        check.Add(adminPolicy);
+        return lockServer.WithMetadata(new SignInPolicies(readPolicy, lockPolicy, adminPolicy));
     }
 
     /// <summary>Maps a fallback that answers every unmapped path with the lock server's 404 problem details. Use it in
@@ -53,21 +75,21 @@ public static class LockServerEndpointRouteBuilderExtensions
     {
         // An application often has its own page at "/" through an MVC route, which would otherwise have a lower
         // priority.
-        routes.Get("/", dashboard.IndexAsync).RequireAuthorization(AccessRule.Read)
+        routes.Get("/", dashboard.IndexAsync).Requires(AccessRule.Read)
             .Add(static endpoint => ((RouteEndpointBuilder)endpoint).Order = int.MaxValue - 1);
-        routes.Get("/app/{**path}", dashboard.FileAsync).AllowAnonymous().DisableRateLimiting();
+        routes.Get("/app/{**path}", dashboard.FileAsync).NeedsNoKey(RouteKind.File).DisableRateLimiting();
     }
 
     private static void MapLogin(ServerRoutes routes, LoginApi login)
     {
-        routes.Get(ApiKeyHandler.LoginPath, login.PageAsync).AllowAnonymous();
-        routes.Get(LoginPage.StylePath, LoginApi.StyleAsync).AllowAnonymous();
+        routes.Get(ApiKeyHandler.LoginPath, login.PageAsync).NeedsNoKey(RouteKind.KeyLogin);
+        routes.Get(LoginPage.StylePath, LoginApi.StyleAsync).NeedsNoKey(RouteKind.KeyLogin);
         routes.Map([HttpMethods.Post], ApiKeyHandler.LoginPath, login.LoginAsync)
-            .AllowAnonymous().RequireRateLimiting(LoginRateLimit.Name);
-        routes.Map([HttpMethods.Post], "/logout", login.LogoutAsync).RequireAuthorization(AccessRule.Read);
+            .NeedsNoKey(RouteKind.KeyLogin).RequireRateLimiting(LoginRateLimit.Name);
+        routes.Map([HttpMethods.Post], "/logout", login.LogoutAsync).Requires(AccessRule.Read);
         routes.Api(HttpMethods.Get, "/v1/session", login.WhoAsync)
-            .Describe("session", "sessions", "The caller's identity: the name, role and prefixes of its API key.")
+            .Describe("session", "sessions", "The caller's identity: its name, role and prefixes.")
             .Answers<SessionAnswer>(200, "The caller's identity.")
-            .RequireAuthorization(AccessRule.Read);
+            .Requires(AccessRule.Read);
     }
 }

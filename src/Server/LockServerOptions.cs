@@ -19,9 +19,15 @@ public sealed class LockServerOptions
     /// access, and all other callers are denied (see <see cref="Open"/>). Default: none.</summary>
     public IReadOnlyList<ApiKeyEntry> Keys { get; set; } = [];
 
-    /// <summary>Whether a server without API keys lets every client acquire, release and revoke any lock. Use it only
-    /// in a private network, or if the application protects the endpoints itself. Default: false.</summary>
+    /// <summary>Whether a server without API keys serves other machines, and lets every caller acquire, release and
+    /// revoke any lock. The application's authorization policies still apply. Use it only with such a policy, or in a
+    /// private network. Default: false.</summary>
     public bool Open { get; set; }
+
+    /// <summary>Whether the application's authorization policies also protect <c>/health/live</c> and
+    /// <c>/health/ready</c>. Default: false, because the probes of orchestrators and load balancers do not sign in.
+    /// </summary>
+    public bool AuthorizeHealthProbes { get; set; }
 
     /// <summary>The origins whose web pages may call this API, such as <c>https://ops.example</c>. Default: only the
     /// server's own.</summary>
@@ -51,4 +57,7 @@ public sealed class LockServerOptions
     /// <summary>The maximum number of concurrent event streams. Default: 2,000; range: 1 to 100,000.</summary>
     [Range(1, 100_000)]
     public int MaxEventStreams { get; set; } = 2_000;
+
+    /// <summary>Whether the host is the standalone server, which has no users and no policies of its own.</summary>
+    internal bool IsStandalone { get; set; }
 }

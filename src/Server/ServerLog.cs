@@ -45,4 +45,16 @@ internal static partial class ServerLog
         "The API keys named {Name} differ in role or prefixes, and count as different callers. Give each its own name.",
         EventName = nameof(KeyNameAmbiguous))]
     public static partial void KeyNameAmbiguous(this ILogger log, string name);
+
+    [LoggerMessage(6013, LogLevel.Information,
+        "The application's fallback authorization policy protects the lock server at {Path}. To serve callers who are "
+        + "not signed in, give them API keys, or call MapLockServer().AllowAnonymous().",
+        EventName = nameof(FallbackPolicyApplies))]
+    public static partial void FallbackPolicyApplies(this ILogger log, string path);
+
+    [LoggerMessage(6014, LogLevel.Information,
+        "AllowAnonymous() exempts the lock server at {Path} from the application's fallback authorization policy. It "
+        + "has no API keys, so every caller that it serves can revoke locks.",
+        EventName = nameof(FallbackPolicyWaived))]
+    public static partial void FallbackPolicyWaived(this ILogger log, string path);
 }

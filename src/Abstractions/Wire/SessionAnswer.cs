@@ -6,7 +6,7 @@ namespace LockActors.Wire;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SessionAnswer
 {
-    /// <summary>The name of the API key; <c>anyone</c> on a server that has none.</summary>
+    /// <summary>The name of the API key or of the application's user; <c>anyone</c> if there is neither.</summary>
     public required string Name { get; init; }
 
     /// <summary><c>read</c>, <c>lock</c> or <c>admin</c>.</summary>

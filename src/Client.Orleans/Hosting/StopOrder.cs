@@ -9,7 +9,10 @@ internal static class StopOrder
 {
     /// <summary>The namespaces of the hosted services that do not rely on an application's services.</summary>
     private static readonly string[] Infrastructure =
-        ["Microsoft.Extensions.", "Microsoft.AspNetCore.DataProtection.", "OpenTelemetry.", "Orleans."];
+    [
+        "Microsoft.Extensions.", "Microsoft.AspNetCore.DataProtection.", "OpenTelemetry.", "Orleans.",
+        "LockActors.Server.Security.",
+    ];
 
     /// <param name="services">All hosted services, in the order of their registration.</param>
     public static async Task StopHoldersAsync(IEnumerable<IHostedService> services, CancellationToken timeout)

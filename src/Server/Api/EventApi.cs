@@ -38,7 +38,7 @@ internal sealed class EventApi(
         }
 
         ReadPosition(context.Request, out var after);
-        filter = filter with { Reader = CallerIdentity.Of(context.User)!.Entry };
+        filter = filter with { Reader = AccessGate.CallerOf(context) };
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, _stopping);
         try
         {

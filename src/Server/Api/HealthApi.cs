@@ -2,13 +2,12 @@ using LockActors.Monitoring;
 using LockActors.Server.Requests;
 using LockActors.Server.Security;
 using LockActors.Wire;
-using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Http;
 
 namespace LockActors.Server.Api;
 
 /// <summary>The liveness and readiness endpoints.</summary>
-internal sealed class HealthApi(Readiness readiness, ILockService service)
+internal sealed class HealthApi(Readiness readiness, ILockService service, ApplicationPolicies policies)
 {
     public static Task LiveAsync(HttpContext context) =>
         WriteAsync(context, StatusCodes.Status200OK, new HealthAnswer { Status = WireStatus.Live });
@@ -46,10 +45,16 @@ internal sealed class HealthApi(Readiness readiness, ILockService service)
 
     /// <summary>Reasons name the servers of the lease store, so they are for callers that may read
     /// <c>/v1/cluster</c>.</summary>
-    private static async Task<bool> MayReadReasonsAsync(HttpContext context)
+    private async Task<bool> MayReadReasonsAsync(HttpContext context)
     {
-        var known = await context.AuthenticateAsync(AuthSchemes.Any).ConfigureAwait(false);
-        return known.Principal is { } user && CallerIdentity.Of(user) is { Entry.Prefixes.IsEmpty: true };
+        var caller = (await ApiKeyHandler.FindCallerAsync(context).ConfigureAwait(false))?.Entry;
+        if (caller is not null && CallerIdentity.IsApiKey(caller))
+        {
+            return caller.Prefixes.IsEmpty;
+        }
+
+        var servesUsers = caller is not null || SignInPolicies.Of(context) is not null;
+        return servesUsers && await policies.AdmitsAsync(context).ConfigureAwait(false);
     }
 
     private static Task WriteAsync(HttpContext context, int status, HealthAnswer answer) =>

@@ -14,7 +14,7 @@ internal sealed partial class LockApi
             return;
         }
 
-        var caller = CallerIdentity.Of(context.User)!.Entry;
+        var caller = AccessGate.CallerOf(context);
         var reply = await AcquireAsync(caller, key, body, _maxHold, context.RequestAborted).ConfigureAwait(false);
         if (!context.RequestAborted.IsCancellationRequested)
         {
@@ -36,7 +36,7 @@ internal sealed partial class LockApi
         {
             Ttl = TenantQuotaEnforcer.FitTtl(caller, asked.Ttl, hasTtl),
             Id = IdOf(caller, asked.Id),
-            ApiKeyName = caller == CallerIdentity.Anyone ? null : caller.Name,
+            ApiKeyName = CallerIdentity.IsApiKey(caller) ? caller.Name : null,
             ReentrancyScope = caller.Bind(asked.ReentrancyScope),
             Hold = (asked.Hold ?? asked.Wait) > maxHold ? maxHold : asked.Hold,
 

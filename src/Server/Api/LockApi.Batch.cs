@@ -27,7 +27,7 @@ internal sealed partial class LockApi
         }
 
         var calls = body.Calls!;
-        var caller = CallerIdentity.Of(context.User)!.Entry;
+        var caller = AccessGate.CallerOf(context);
         var admitted = RequestRateLimit.Admit(
             rate.Value.GlobalLimiter, context, calls.Count(static call => call.Acquire is not null));
         await AnswerEachAsync(context.Response, [.. calls.Select(call => call.Acquire is null || admitted-- > 0
@@ -71,7 +71,7 @@ internal sealed partial class LockApi
 
         if (!caller.Covers(key))
         {
-            return Refuse(new ApiError(StatusCodes.Status403Forbidden, AccessHandler.ForeignKey, "key"));
+            return Refuse(new ApiError(StatusCodes.Status403Forbidden, AccessCheck.ForeignKey, "key"));
         }
 
         try

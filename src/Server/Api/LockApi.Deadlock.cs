@@ -21,7 +21,7 @@ internal sealed partial class LockApi
             return;
         }
 
-        var caller = CallerIdentity.Of(context.User)!.Entry;
+        var caller = AccessGate.CallerOf(context);
         if (FindForbiddenKey(caller, "held", [.. query.Held.Select(static one => one.Key)]) is { } forbidden)
         {
             await context.Response.WriteProblemAsync(forbidden).ConfigureAwait(false);

@@ -31,7 +31,7 @@ internal sealed partial class LockApi
             return;
         }
 
-        var caller = CallerIdentity.Of(context.User)!.Entry;
+        var caller = AccessGate.CallerOf(context);
         var summary = body.Read(ReportedFamilyResolver.NameOf(caller, key, body.Scope));
         if (!_reported.TryTake(caller, summary))
         {

@@ -53,7 +53,7 @@ internal static class LockRoutes
                 IncludeStore("Whether to also list the locks that other processes hold in the lease store."))
             .Answers<LockItemPage>(200, "A page.")
             .Refuses(400, 503)
-            .RequireAuthorization(AccessRule.Read)
+            .Requires(AccessRule.Read)
             .WithMetadata(new LockListEndpointMarker());
         routes.Api(HttpMethods.Post, "/v1/batch", locks.RunBatchAsync)
             .Describe("batch", Tag, "Runs several acquires and releases at the same time; each gets its own answer.")
@@ -61,14 +61,14 @@ internal static class LockRoutes
             .WithMetadata(RequestRateLimit.Exempt)
             .Answers<BatchReply>(200, "A line of JSON for each call, as soon as it is answered.", BatchReply.MediaType)
             .Refuses([.. BadBody, 503])
-            .RequireAuthorization(AccessRule.Lock);
+            .Requires(AccessRule.Lock);
         routes.Api(HttpMethods.Post, "/v1/renew", locks.RenewManyAsync)
             .Describe("renewMany", Tag, "Renews several leases; each gets its own answer.")
             .Takes<RenewManyBody>()
             .WithMetadata(RequestRateLimit.Exempt)
             .Answers<RenewManyAnswer>(200, "One answer per lease, in the same order.")
             .Refuses([.. BadBody, 503])
-            .RequireAuthorization(AccessRule.Lock);
+            .Requires(AccessRule.Lock);
     }
 
     private static void MapSingleLock(ServerRoutes routes, LockApi locks)
@@ -78,7 +78,7 @@ internal static class LockRoutes
             .Takes(IncludeStore("Whether to also count the other processes that wait in the lease store."))
             .Answers<LockItem>(200, "The lock; one that is not in use is free.")
             .Refuses(400, 503)
-            .RequireAuthorization(AccessRule.Read);
+            .Requires(AccessRule.Read);
         routes.Api(HttpMethods.Delete, RawLockKey.Pattern, locks.RevokeAsync)
             .Describe("revokeLock", Tag, "Revokes (force-releases) another client's lease.")
             .Takes<RevokeBody>()
@@ -94,7 +94,7 @@ internal static class LockRoutes
             .Answers<RevokeAnswer>(409, "The lock is not held, or is held with another token.")
             .Answers<RevokeAnswer>(503, Unknown)
             .Refuses(BadBody)
-            .RequireAuthorization(AccessRule.Admin);
+            .Requires(AccessRule.Admin);
     }
 
     private static void MapAcquire(ServerRoutes routes, LockApi locks)
@@ -108,7 +108,7 @@ internal static class LockRoutes
             .Answers<AcquireAnswer>(409, "Held by another client, or the request was cancelled.")
             .Answers<AcquireAnswer>(503, "The outcome is unknown; a lease that was granted expires by itself.")
             .Refuses(BadBody)
-            .RequireAuthorization(AccessRule.Lock);
+            .Requires(AccessRule.Lock);
     }
 
     private static void MapLeases(ServerRoutes routes, LockApi locks)
@@ -129,7 +129,7 @@ internal static class LockRoutes
             .Answers<ReleaseAnswer>(410, "Not held by this lease.")
             .Answers<ReleaseAnswer>(503, Unknown)
             .Refuses(BadBody)
-            .RequireAuthorization(AccessRule.Lock);
+            .Requires(AccessRule.Lock);
         routes.Api(HttpMethods.Post, RawLockKey.Pattern + "/let-expire", locks.LetExpireAsync)
             .Describe(
                 "letLockExpire", Tag,
@@ -140,7 +140,7 @@ internal static class LockRoutes
             .Answers<LetExpireAnswer>(410, "Not held by this lease.")
             .Answers<LetExpireAnswer>(503, Unknown)
             .Refuses(BadBody)
-            .RequireAuthorization(AccessRule.Lock);
+            .Requires(AccessRule.Lock);
 
         void MapLease<TBody>(string verb, RequestDelegate handle, string id, string summary) =>
             routes.Api(HttpMethods.Post, RawLockKey.Pattern + verb, handle)
@@ -151,7 +151,7 @@ internal static class LockRoutes
                 .Answers<RenewAnswer>(410, "The lease is lost; reason says why.")
                 .Answers<RenewAnswer>(503, Unknown)
                 .Refuses(BadBody)
-                .RequireAuthorization(AccessRule.Lock);
+                .Requires(AccessRule.Lock);
     }
 
     private static void MapWaits(ServerRoutes routes, LockApi locks) =>
@@ -161,7 +161,7 @@ internal static class LockRoutes
             .WithMetadata(RequestRateLimit.Exempt)
             .Answers<WaitsAnswer>(200, "Noted; or unsupported, if the lock service keeps no contention history.")
             .Refuses([.. BadBody, 503])
-            .RequireAuthorization(AccessRule.Lock);
+            .Requires(AccessRule.Lock);
 
     private static void MapCancel(ServerRoutes routes, LockApi locks)
     {
@@ -172,7 +172,7 @@ internal static class LockRoutes
             .Answers<CancelAnswer>(200, "Cancelled; the request holds no lock and has left the queue.")
             .Answers<CancelAnswer>(503, Unknown)
             .Refuses(BadBody)
-            .RequireAuthorization(AccessRule.Lock);
+            .Requires(AccessRule.Lock);
         routes.Api(HttpMethods.Post, RawLockKey.Pattern + "/deadlock", locks.FindDeadlockAsync)
             .Describe(
                 "findDeadlock", Tag,
@@ -181,6 +181,6 @@ internal static class LockRoutes
             .Takes<DeadlockBody>()
             .Answers<DeadlockAnswer>(200, "The deadlock cycle; empty if the request should keep waiting.")
             .Refuses(BadBody)
-            .RequireAuthorization(AccessRule.Lock);
+            .Requires(AccessRule.Lock);
     }
 }

@@ -3,7 +3,6 @@ using System.Text.Json.Serialization.Metadata;
 using LockActors.Monitoring;
 using LockActors.Server.Security;
 using LockActors.Wire;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Metadata;
 using Microsoft.AspNetCore.OpenApi;
@@ -134,9 +133,9 @@ internal static class OpenApiSetup
             }
         }
 
-        if (metadata.OfType<IAuthorizeData>().FirstOrDefault()?.Policy is { } policy)
+        if (metadata.OfType<RouteAccess>().FirstOrDefault()?.Rule is { } rule)
         {
-            operation.Description = $"Requires the role {RoleOf(policy)}.";
+            operation.Description = $"Requires the role {RoleOf(rule)}.";
             operation.Security =
             [
                 new OpenApiSecurityRequirement
@@ -189,13 +188,8 @@ internal static class OpenApiSetup
         return Task.CompletedTask;
     }
 
-    private static string RoleOf(string policy) => policy switch
-    {
-        AccessRule.Lock => "lock",
-        AccessRule.Admin => "admin",
-        AccessRule.ReadAll => "read, without prefixes",
-        _ => "read",
-    };
+    private static string RoleOf(AccessRule rule) =>
+        rule.OfAllLocks ? $"{rule.RoleName}, without prefixes" : rule.RoleName;
 
     private static OpenApiParameter Key() => new()
     {

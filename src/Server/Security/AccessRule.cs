@@ -4,29 +4,27 @@ using Microsoft.AspNetCore.Authorization;
 namespace LockActors.Server.Security;
 
 /// <summary>The authorization requirement of an endpoint: a minimum role, and optionally access to all locks.</summary>
-internal sealed class AccessRule(ApiRole role, bool ofAllLocks = false) : IAuthorizationRequirement
+/// <param name="PolicyName">The name of the policy that consists of this rule.</param>
+internal sealed record AccessRule(string PolicyName, ApiRole Role, bool OfAllLocks = false) : IAuthorizationRequirement
 {
-    public const string Read = "LockActors.Read";
-    public const string Lock = "LockActors.Lock";
-    public const string Admin = "LockActors.Admin";
+    public static readonly AccessRule Read = new("LockActors.Read", ApiRole.Read);
+    public static readonly AccessRule Lock = new("LockActors.Lock", ApiRole.Lock);
+    public static readonly AccessRule Admin = new("LockActors.Admin", ApiRole.Admin);
 
-    /// <summary>The policy for data about all locks, which API keys with prefixes may not read.</summary>
-    public const string ReadAll = "LockActors.ReadAll";
+    /// <summary>The rule for data about all locks, which API keys with prefixes may not read.</summary>
+    public static readonly AccessRule ReadAll = new("LockActors.ReadAll", ApiRole.Read, OfAllLocks: true);
 
-    public ApiRole Role { get; } = role;
+    public string RoleName => NameOf(Role);
 
-    public bool OfAllLocks { get; } = ofAllLocks;
+    public static string NameOf(ApiRole role) => role.ToString().ToLowerInvariant();
 
     public static void AddPolicies(AuthorizationOptions options)
     {
-        Add(Read, ApiRole.Read);
-        Add(ReadAll, ApiRole.Read, ofAllLocks: true);
-        Add(Lock, ApiRole.Lock);
-        Add(Admin, ApiRole.Admin);
-
-        void Add(string name, ApiRole role, bool ofAllLocks = false) => options.AddPolicy(
-            name,
-            policy => policy.AddAuthenticationSchemes(AuthSchemes.Any)
-                .AddRequirements(new AccessRule(role, ofAllLocks)));
+        foreach (var rule in new[] { Read, ReadAll, Lock, Admin })
+        {
+            options.AddPolicy(rule.PolicyName, rule.ToPolicy());
+        }
     }
+
+    public AuthorizationPolicy ToPolicy() => new([this], [AuthSchemes.Any]);
 }

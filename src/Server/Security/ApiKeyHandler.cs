@@ -1,6 +1,9 @@
+using System.Security.Claims;
 using LockActors.Server.Requests;
+using LockActors.Wire;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
@@ -9,7 +12,8 @@ namespace LockActors.Server.Security;
 /// <summary>Authenticates requests by API key or session, and challenges requests that have neither.</summary>
 /// <remarks>It does not derive from ASP.NET Core's base class, which would log up to five lines for each rejection
 /// without naming the caller, and create options, events and a logger for each request.</remarks>
-internal sealed class ApiKeyHandler(ILogger<ApiKeyHandler> log, KeyRing ring, IOptions<LockServerOptions> server)
+internal sealed class ApiKeyHandler(
+    ILogger<ApiKeyHandler> log, KeyRing ring, IOptions<LockServerOptions> server, ApplicationPolicies policies)
     : IAuthenticationHandler
 {
     public const string LoginPath = "/login";
@@ -26,6 +30,26 @@ internal sealed class ApiKeyHandler(ILogger<ApiKeyHandler> log, KeyRing ring, IO
 
     private HttpResponse Response => _context.Response;
 
+    /// <summary>Returns the caller of a request by its API key or session, or the anonymous caller that a server
+    /// without keys serves. Otherwise returns null. It does not change the request's user.</summary>
+    public static async ValueTask<CallerIdentity?> FindCallerAsync(HttpContext context)
+    {
+        // The authentication service would pass the anonymous caller to the application's claims transformation.
+        var handler = await context.RequestServices.GetRequiredService<IAuthenticationHandlerProvider>()
+            .GetHandlerAsync(context, AuthSchemes.Any).ConfigureAwait(false);
+        var result = await ((ApiKeyHandler)handler!).AuthenticateCallerAsync().ConfigureAwait(false);
+        return result.Principal is { } principal ? CallerIdentity.Of(principal) : null;
+    }
+
+    /// <summary>Returns the request's bearer token; null unless it has exactly one.</summary>
+    public static string? BearerOf(HttpRequest request) =>
+        request.Headers.Authorization is [{ } header] && header.StartsWith(Mark, StringComparison.OrdinalIgnoreCase)
+            ? header[Mark.Length..].Trim()
+            : null;
+
+    /// <summary>Whether the request's bearer token has the format of an API key, known or not.</summary>
+    public static bool HasKeyHeader(HttpRequest request) => BearerOf(request) is { } key && ApiKeyEntry.IsSecret(key);
+
     public Task InitializeAsync(AuthenticationScheme scheme, HttpContext context)
     {
         _context = context;
@@ -33,8 +57,22 @@ internal sealed class ApiKeyHandler(ILogger<ApiKeyHandler> log, KeyRing ring, IO
         return Task.CompletedTask;
     }
 
-    public Task<AuthenticateResult> AuthenticateAsync() =>
-        HasSession() ? _context.AuthenticateAsync(AuthSchemes.Session) : _result ??= Task.FromResult(Authenticate());
+    public async Task<AuthenticateResult> AuthenticateAsync()
+    {
+        var result = await AuthenticateCallerAsync().ConfigureAwait(false);
+        if (result.Ticket is not { } key
+            || _context.User.Identity is not ({ IsAuthenticated: true } and not CallerIdentity)
+            || !await policies.JudgesDefaultUserAsync(_context).ConfigureAwait(false))
+        {
+            return result;
+        }
+
+        // This result replaces the request's user, whom the application's policy must see beside the key.
+        var both = new ClaimsPrincipal([.. key.Principal.Identities, .. _context.User.Identities]);
+        var properties = key.Properties.Clone();
+        properties.ExpiresUtc = new[] { properties.ExpiresUtc, SessionStore.ExpiryOf(_context) }.Min();
+        return AuthenticateResult.Success(new AuthenticationTicket(both, properties, key.AuthenticationScheme));
+    }
 
     public Task ChallengeAsync(AuthenticationProperties? properties)
     {
@@ -68,12 +106,23 @@ internal sealed class ApiKeyHandler(ILogger<ApiKeyHandler> log, KeyRing ring, IO
     }
 
     /// <summary>Writes the reason for which <see cref="AccessHandler"/> denied access.</summary>
-    public Task ForbidAsync(AuthenticationProperties? properties)
+    public async Task ForbidAsync(AuthenticationProperties? properties)
     {
-        var why = _context.Features.Get<AccessFailure>();
-        return Response.WriteProblemAsync(new ApiError(
-            StatusCodes.Status403Forbidden, why?.Message ?? "The application does not allow this.", why?.Field));
+        if (!(await AuthenticateCallerAsync().ConfigureAwait(false)).Succeeded)
+        {
+            // Only another scheme of the policy knows this caller, who still needs an API key.
+            await ChallengeAsync(properties).ConfigureAwait(false);
+            return;
+        }
+
+        var why = _context.Features.Get<AccessDenial>();
+        await Response.WriteProblemAsync(new ApiError(
+            StatusCodes.Status403Forbidden, why?.Detail ?? "The application does not allow this.", why?.Field))
+            .ConfigureAwait(false);
     }
+
+    private Task<AuthenticateResult> AuthenticateCallerAsync() =>
+        HasSession() ? _context.AuthenticateAsync(AuthSchemes.Session) : _result ??= Task.FromResult(Authenticate());
 
     /// <summary>Whether the request is authenticated by its session cookie. An Authorization header takes precedence
     /// over cookies. A server without API keys ignores both.</summary>
@@ -90,22 +139,20 @@ internal sealed class ApiKeyHandler(ILogger<ApiKeyHandler> log, KeyRing ring, IO
                 : AuthenticateResult.Fail(why);
         }
 
-        var headers = Request.Headers.Authorization;
-        if (headers.Count == 0)
+        if (Request.Headers.Authorization.Count == 0)
         {
             return AuthenticateResult.NoResult();
         }
 
-        var header = headers.Count == 1 ? headers[0]! : "";
-        if (!header.StartsWith(Mark, StringComparison.OrdinalIgnoreCase))
+        if (BearerOf(Request) is not { } secret)
         {
             return AuthenticateResult.Fail(Malformed);
         }
 
-        return ring.Find(header[Mark.Length..].Trim()) is { } known ? Success(known) : AuthenticateResult.Fail(Unknown);
+        return ring.Find(secret) is { } known ? Success(known) : AuthenticateResult.Fail(Unknown);
     }
 
-    private AuthenticateResult Success(System.Security.Claims.ClaimsPrincipal principal) =>
+    private AuthenticateResult Success(ClaimsPrincipal principal) =>
         AuthenticateResult.Success(new AuthenticationTicket(principal, AuthSchemes.Any));
 
     private bool AsksForAPage() => HttpMethods.IsGet(Request.Method)

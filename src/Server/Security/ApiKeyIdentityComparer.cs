@@ -20,6 +20,10 @@ internal static class ApiKeyIdentityComparer
         return $"{name} {key.Role} {string.Join(' ', prefixes)}";
     }
 
+    /// <summary>Returns the entry of an application's user, whose identity is neither another user's nor a key's.
+    /// </summary>
+    public static ApiKeyEntry EntryOfUser(string id, ApiRole role) => new() { Name = $"\0\0{id}", Role = role };
+
     /// <summary>Returns just the caller's name if that is unambiguous, so that the identity survives a change of role
     /// or prefixes and matches servers of earlier releases.</summary>
     public static string NameOf(ApiKeyEntry key) => key.HasAmbiguousName ? $"\0{Of(key)}" : key.Name;

@@ -14,12 +14,14 @@ internal static class AuthSchemes
     /// <summary>The cookie of a session.</summary>
     public const string Session = "LockActors.Session";
 
+    public static bool IsOfApplication(string scheme) => scheme is not (Any or Bearer or Session);
+
     /// <summary>Preserves the application's default authentication scheme. ASP.NET Core uses an application's only
     /// scheme as its default. The lock server's schemes would break that, so the application's only scheme is set as
     /// the default explicitly.</summary>
     public static void KeepDefault(AuthenticationOptions options)
     {
-        var others = options.Schemes.Where(static scheme => scheme.Name is not (Any or Bearer or Session)).ToList();
+        var others = options.Schemes.Where(static scheme => IsOfApplication(scheme.Name)).ToList();
         if (options.DefaultScheme is null && others is [var only])
         {
             options.DefaultScheme = only.Name;

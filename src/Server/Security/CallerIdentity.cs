@@ -12,7 +12,7 @@ internal sealed class CallerIdentity : ClaimsIdentity
     /// <summary>The claim with the session's random id.</summary>
     public const string SessionClaim = "lockactors/session";
 
-    /// <summary>The identity of all callers on a server without API keys.</summary>
+    /// <summary>The permissions of all callers on a server without API keys.</summary>
     public static readonly ApiKeyEntry Anyone = new() { Name = "anyone", Role = ApiRole.Admin };
 
     public CallerIdentity(ApiKeyEntry entry, string scheme, string? session = null)
@@ -22,12 +22,22 @@ internal sealed class CallerIdentity : ClaimsIdentity
         Session = session;
     }
 
+    private CallerIdentity() => Entry = Anyone;
+
     public ApiKeyEntry Entry { get; }
 
     /// <summary>The id of the browser session; null for a request that carries the key itself.</summary>
     public string? Session { get; }
 
     public static CallerIdentity? Of(ClaimsPrincipal user) => user.Identity as CallerIdentity;
+
+    /// <summary>Returns the identity of <see cref="Anyone"/>. It is not authenticated and has no claims, so that it
+    /// satisfies no policy of the application.</summary>
+    public static CallerIdentity Anonymous() => new();
+
+    /// <summary>Whether an entry is that of an API key, and not of <see cref="Anyone"/> or an application's user.
+    /// </summary>
+    public static bool IsApiKey(ApiKeyEntry entry) => !entry.Hash.IsEmpty;
 
     private static IEnumerable<Claim> ClaimsOf(ApiKeyEntry entry, string? session)
     {

@@ -8,7 +8,8 @@ using Microsoft.AspNetCore.Http;
 namespace LockActors.Server.Security;
 
 /// <summary>The login and logout endpoints for browser sessions.</summary>
-internal sealed class LoginApi(KeyRing ring, SessionStore sessions, OriginPolicy origins, CsrfProtection csrf)
+internal sealed class LoginApi(
+    KeyRing ring, SessionStore sessions, OriginPolicy origins, CsrfProtection csrf, ApplicationPolicies policies)
 {
     private const int MaxFormBytes = 4096;
 
@@ -97,25 +98,29 @@ internal sealed class LoginApi(KeyRing ring, SessionStore sessions, OriginPolicy
     }
 
     /// <summary>Returns the caller's identity, so that the dashboard shows only permitted actions.</summary>
-    public Task WhoAsync(HttpContext context)
+    public async Task WhoAsync(HttpContext context)
     {
-        var caller = CallerIdentity.Of(context.User)!;
-        if (caller.Session is not null)
+        var hasSession = CallerIdentity.Of(context.User)?.Session is not null;
+        if (hasSession)
         {
             // Reissue the cookie, because a browser may drop it while the session cookie lives on.
             csrf.Issue(context);
         }
 
-        return context.Response.WriteAsync(
+        var caller = AccessGate.CallerOf(context);
+        var role = ApplicationEndpoint.Of(context)?.SignIn is { } signIn
+            ? await policies.RoleOfAsync(context, signIn).ConfigureAwait(false)
+            : caller.Role;
+        await context.Response.WriteAsync(
             StatusCodes.Status200OK,
             new SessionAnswer
             {
-                Name = caller.Entry.Name,
-                Role = caller.Entry.Role.ToString().ToLowerInvariant(),
-                Prefixes = caller.Entry.Prefixes,
-                CanLogOut = caller.Session is not null,
+                Name = AccessGate.CallerNameOf(context),
+                Role = AccessRule.NameOf(role),
+                Prefixes = caller.Prefixes,
+                CanLogOut = hasSession,
             },
-            WireJson.Default.SessionAnswer);
+            WireJson.Default.SessionAnswer).ConfigureAwait(false);
     }
 
     public static Task StyleAsync(HttpContext context)

@@ -12,8 +12,27 @@ internal sealed class OriginPolicy(IOptions<LockServerOptions> options)
     public bool Allow(HttpRequest request)
     {
         var origin = request.Headers.Origin;
-        return origin.Count == 0
-            || (origin.Count == 1 && (origin[0] == $"{request.Scheme}://{request.Host}" || IsNamed(origin[0]!)));
+        return origin.Count == 0 || IsOwn(request) || (origin.Count == 1 && IsNamed(origin[0]!));
+    }
+
+    /// <summary>Why a request may not change anything in the name of the application's user; null if it may. Browsers
+    /// add cookies, passwords and certificates to the requests of other sites. So an allowed origin must send a bearer
+    /// token and no cookie.</summary>
+    public string? WhyNotForUser(HttpRequest request)
+    {
+        if (!Allow(request))
+        {
+            return WhyNot(request);
+        }
+
+        // The second header remains if a proxy or a browser extension has removed the first.
+        var isFromOtherSite = request.Headers.Origin.Count > 0
+            ? !IsOwn(request)
+            : request.Headers["Sec-Fetch-Site"].ToString() is "cross-site" or "same-site";
+        var hasOnlyAToken = ApiKeyHandler.BearerOf(request) is not null && request.Headers.Cookie.Count == 0;
+        return isFromOtherSite && !hasOnlyAToken
+            ? "A page of another site can change locks only with a bearer token, and without cookies."
+            : null;
     }
 
     /// <summary>Why a request is not allowed, and which header is missing if a proxy changed it.</summary>
@@ -41,6 +60,8 @@ internal sealed class OriginPolicy(IOptions<LockServerOptions> options)
             + $"{request.Scheme}://{request.Host}. If both are this server, the proxy in front of it must send "
             + $"{headers} as the browser sees them{trust}.";
     }
+
+    private static bool IsOwn(HttpRequest request) => request.Headers.Origin == $"{request.Scheme}://{request.Host}";
 
     private bool IsNamed(string origin) =>
         options.Value.AllowedOrigins.Contains(origin, StringComparer.OrdinalIgnoreCase);

@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
@@ -43,7 +44,20 @@ internal static class SecuritySetup
         services.AddAuthorization(AccessRule.AddPolicies);
         services.AddRateLimiter(static limits => limits.AddPolicy<string, LoginRateLimit>(LoginRateLimit.Name));
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IAuthorizationHandler, AccessHandler>());
+        services.AddSingleton<AccessCheck>();
+        services.AddSingleton<AccessGate>();
+        AddApplicationPolicies(services);
         return services;
+    }
+
+    private static void AddApplicationPolicies(IServiceCollection services)
+    {
+        services.AddAuthorization(LoginRedirectRule.AddPolicy);
+        services.AddSingleton<ApplicationPolicies>();
+        services.AddSingleton<MatcherPolicy, ApplicationEndpointSelector>();
+        services.AddSingleton<SignInPolicyCheck>();
+        services.AddSingleton<FallbackPolicyNotice>();
+        services.AddHostedService<SecurityStartup>();
     }
 
     private static void SetUpCookie(

@@ -43,17 +43,17 @@ internal sealed class SessionStore(KeyRing ring, IOptions<LockServerOptions> opt
         }
     }
 
-    /// <summary>Returns a function that reports whether a request's session has ended or expired, for long-running
-    /// responses. It always returns false for a request without a session.</summary>
+    /// <summary>Returns when the session, or the sign-in to the application, of a request expires.</summary>
+    public static DateTimeOffset? ExpiryOf(HttpContext context) =>
+        context.Features.Get<IAuthenticateResultFeature>()?.AuthenticateResult?.Properties?.ExpiresUtc;
+
+    /// <summary>Returns a function for long-running responses, which reports whether a request's session has ended, or
+    /// its session or sign-in has expired. It always returns false for a request that has neither.</summary>
     public Func<bool> Watch(HttpContext context)
     {
-        if (CallerIdentity.Of(context.User)?.Session is not { } session)
-        {
-            return static () => false;
-        }
-
-        var expires = context.Features.Get<IAuthenticateResultFeature>()?.AuthenticateResult?.Properties?.ExpiresUtc;
-        return () => _ended.ContainsKey(session) || time.GetUtcNow() >= expires;
+        var session = CallerIdentity.Of(context.User)?.Session;
+        var expires = ExpiryOf(context);
+        return () => (session is not null && _ended.ContainsKey(session)) || time.GetUtcNow() >= expires;
     }
 
     /// <summary>Resolves a session cookie to its API key's current permissions, and rejects it if the key was

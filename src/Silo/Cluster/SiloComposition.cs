@@ -78,7 +78,7 @@ internal static class SiloComposition
     /// <summary>Maps the Orleans Dashboard and the metrics endpoint, for clients that may read all locks.</summary>
     public static void MapPages(WebApplication app)
     {
-        var pages = app.MapGroup("").RequireAuthorization(AccessRule.ReadAll).WithThirdPartyPages();
+        var pages = app.MapGroup("").RequireAuthorization(AccessRule.ReadAll.PolicyName).WithThirdPartyPages();
         pages.Map("/orleans/{**path}", OrleansDashboard(app.Services));
         pages.MapPrometheusScrapingEndpoint();
     }

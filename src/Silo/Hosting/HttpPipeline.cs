@@ -1,7 +1,6 @@
 using LockActors.Server.Security;
 using LockActors.Silo.Settings;
 using LockActors.Wire;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Cors.Infrastructure;
 using Microsoft.AspNetCore.DataProtection;
 
@@ -27,8 +26,7 @@ internal static class HttpPipeline
         // The policies name their own scheme. Only the rate limiter needs the caller's identity before they run.
         services.AddAuthentication(options =>
             options.DefaultScheme = settings.Http.RequestsPerSecond > 0 ? AuthSchemes.Any : null);
-        services.AddAuthorizationBuilder().SetFallbackPolicy(
-            new AuthorizationPolicyBuilder(AuthSchemes.Any).AddRequirements(new AccessRule(ApiRole.Read)).Build());
+        services.AddAuthorizationBuilder().SetFallbackPolicy(AccessRule.Read.ToPolicy());
         services.AddHsts(static hsts => hsts.MaxAge = HstsTime);
         services.AddCors(cors => cors.AddDefaultPolicy(policy => SetOrigins(policy, settings.Http.AllowedOrigins)));
         services.AddRateLimiter(limits =>
