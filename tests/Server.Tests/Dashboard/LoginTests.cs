@@ -110,8 +110,9 @@ public sealed class LoginTests(Browser browser)
         await server.TakeAsync("a/1", "worker");
         await using var open = await OpenPage.SignInAsync(browser, server.Address, _keys.Reader, "#/locks/a%2F1");
         await open.Expect("#holder").ToHaveTextAsync("worker");
+        await open.Expect("#who").ToHaveTextAsync("reader (read)");
         await open.Expect("#revoke").ToBeDisabledAsync();
-        await open.Expect("#revoke").ToHaveAttributeAsync("title", "Only keys with the role admin may revoke.");
+        await open.Expect("#revoke").ToBeHiddenAsync();
 
         var forged = await open.Page.EvaluateAsync<int>("""
             async () => {

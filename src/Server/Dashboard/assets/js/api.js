@@ -23,6 +23,10 @@ export function keep(path, answer) {
 const listeners = new Set();
 export const onReach = listener => listeners.add(listener);
 
+// Whether the application that hosts this server has refused the last request for want of a sign-in.
+let signedOut = false;
+export const isSignedOut = () => signedOut;
+
 export const pathOf = key => "v1/locks/" + (key === "." ? "%2E" : key === ".." ? "%2E%2E" : encodeURIComponent(key));
 
 export async function call(method, path, body, signal) {
@@ -44,7 +48,11 @@ export async function call(method, path, body, signal) {
     throw error;
   }
 
+  // The server asks for an API key by naming the header. Any other 401 is the application's, which has its own login.
+  const answer = response.ok ? null : await response.json().catch(() => null) ?? {};
+  signedOut = response.status === 401 && answer.field !== "Authorization";
   listeners.forEach(listener => listener(true));
+  if (signedOut) throw new ApiError(401, "Your sign-in has expired.");
   if (response.status === 401) {
     location.assign(`login?returnUrl=${encodeURIComponent(location.pathname + location.search + location.hash)}`);
     throw new ApiError(401, "Please log in.");
@@ -52,7 +60,6 @@ export async function call(method, path, body, signal) {
 
   if (response.status === 204) return {};
   if (response.ok) return await response.json();
-  const answer = await response.json().catch(() => ({}));
   throw Object.assign(new ApiError(response.status, answer.detail ?? answer.title ?? ""), { answer });
 }
 

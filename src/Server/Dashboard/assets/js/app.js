@@ -75,11 +75,16 @@ document.addEventListener("keydown", event => {
   }
 });
 
+// After a sign-in, the query has the fragment of the link that led there.
+const at = new URLSearchParams(location.search).get("at");
+if (at !== null) history.replaceState(null, "", `./${at.startsWith("#") ? at : location.hash}`);
+
 theme();
 session().then(who => {
   const name = document.getElementById("who");
   const logout = document.getElementById("logout");
-  name.hidden = logout.hidden = !who.canLogOut;
+  logout.hidden = !who.canLogOut;
+  name.hidden = logout.hidden && (who.name ?? "anyone") === "anyone";
   name.textContent = `${who.name} (${who.role})`;
   if (who.prefixes.length > 0) document.documentElement.dataset.scope = "prefixes";
 });

@@ -1,5 +1,6 @@
 // Events as they happen. The browser connects again by itself and names the last event that it saw.
-import { get, onReach } from "./api.js";
+import { get, isSignedOut, onReach } from "./api.js";
+import { h, replace } from "./dom.js";
 
 export const KINDS = ["granted", "reentered", "released", "restored", "queued", "timedOut", "cancelled", "dropped",
   "rejected", "expired", "revoked", "lost"];
@@ -7,11 +8,12 @@ export const KINDS = ["granted", "reentered", "released", "restored", "queued", 
 let state = "connecting";
 let since = Date.now();
 
-export const isDown = () => state === "down";
+export const isDown = () => state === "down" || state === "signedOut";
 
 export function show(next) {
-  if (next === state) return;
-  state = next;
+  const shown = isSignedOut() ? "signedOut" : next;
+  if (shown === state) return;
+  state = shown;
   since = Date.now();
   paint();
 }
@@ -19,19 +21,25 @@ export function show(next) {
 function paint() {
   const pill = document.getElementById("connection");
   const banner = document.getElementById("banner");
-  const names = { live: "Live", connecting: "Connecting", down: "Disconnected" };
-  pill.dataset.state = document.documentElement.dataset.connection = state;
+  const names = { live: "Live", connecting: "Connecting", down: "Disconnected", signedOut: "Signed out" };
+  pill.dataset.state = document.documentElement.dataset.connection = isDown() ? "down" : state;
   pill.textContent = names[state];
-  banner.hidden = state !== "down";
+  banner.hidden = !isDown();
   if (state === "down") {
     const time = new Date(since).toLocaleTimeString("en-GB");
     banner.textContent = `Disconnected since ${time}. The data shown is out of date. Reconnecting.`;
+  } else if (state === "signedOut") {
+    replace(banner, "Your sign-in has expired. The data shown is out of date. ",
+      h("button", { type: "button", id: "sign-in", onclick: () => location.reload() }, "Sign in again"));
   }
 }
 
 let current = null;
+let reopen = null;
 onReach(reached => {
-  if (!reached) show("down");
+  // A user who has signed out in another tab must not go on receiving events.
+  if (isSignedOut() && current?.readyState === EventSource.OPEN) reopen?.();
+  if (!reached || isSignedOut()) show("down");
   else if (current?.readyState === EventSource.OPEN) show("live");
 });
 
@@ -52,9 +60,10 @@ export function listen(query, onEvent) {
     source = new EventSource(`v1/events${query || after ? "?" : ""}${query}${after}`);
     current = source;
     source.onopen = () => {
-      const hasMissed = wasHidden || state === "down";
+      const hasMissed = wasHidden || isDown();
       wasHidden = false;
       show("live");
+      if (isSignedOut()) get("v1/session").catch(() => {});
       if (hasMissed) onEvent({ kind: "gap", missed: 0 });
     };
     source.onerror = () => {
@@ -83,6 +92,7 @@ export function listen(query, onEvent) {
     open();
   };
   document.addEventListener("visibilitychange", look);
+  reopen = look;
   open();
   return () => {
     document.removeEventListener("visibilitychange", look);

@@ -15,7 +15,7 @@ export function lockPage(main, key) {
   let lock = last(pathOf(key)) ?? null;
   let cause = "";
   const state = h("span", { class: "pill", id: "state" }, "Loading");
-  const revoke = h("button", { type: "button", class: "danger", id: "revoke", disabled: true }, "Revoke…");
+  const revoke = h("button", { type: "button", class: "danger", id: "revoke", disabled: true, hidden: true }, "Revoke…");
   const holder = h("section", { class: "card holder", "aria-label": "Holder" }, skeleton(90));
   const queue = h("ol", { class: "list queue", id: "queue", "aria-label": "Queue", tabindex: "0" });
   const queueTitle = h("span", { class: "muted small" });
@@ -36,7 +36,7 @@ export function lockPage(main, key) {
   let mayRevoke = false;
   session().then(who => {
     mayRevoke = who.role === "admin";
-    revoke.title = mayRevoke ? "" : "Only keys with the role admin may revoke.";
+    revoke.hidden = !mayRevoke;
     if (lock) paint();
   });
 

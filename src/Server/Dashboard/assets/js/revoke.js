@@ -49,7 +49,7 @@ export function askToRevoke(lock, onDone) {
       onDone();
     } catch (error) {
       fail(error.status === 409 ? "Nothing was revoked: the lease had ended already."
-        : error.status === 403 ? "Your API key does not allow revoking."
+        : error.status === 403 ? error.answer.detail ?? "You are not allowed to revoke locks."
         : error.status === 503 ? "The outcome is unknown: the service did not answer."
         : error.message || "The lock could not be revoked.");
     }

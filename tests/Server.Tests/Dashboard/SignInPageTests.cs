@@ -1,0 +1,114 @@
+using LockActors.Server.Tests.Embedding;
+using LockActors.TestKit;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Playwright;
+
+namespace LockActors.Server.Tests.Dashboard;
+
+/// <summary>The dashboard behind the cookie login of the application that hosts it.</summary>
+[Collection(PageCollection.Name)]
+[Trait(TestLength.Name, TestLength.Medium)]
+public sealed class SignInPageTests(Browser browser)
+{
+    private const string LockPage = "#/locks/held";
+
+    [ChromiumFact]
+    public async Task Administrator_ReturnsFromTheLoginToTheLink_AndRevokesByName()
+    {
+        await using var app = await LoginApp.StartAsync(SignInTests.RequireRoles);
+        await using var open = await OpenAsync(app, "reader admin");
+        Assert.Equal(new Uri(app.Address, $"/locks/{LockPage}").ToString(), open.Page.Url);
+        await open.Expect("#who").ToHaveTextAsync("ann (admin)");
+        await open.Expect("#logout").ToBeHiddenAsync();
+
+        await open.Find("#revoke").ClickAsync();
+        await open.Find("#reason").FillAsync("stuck");
+        await open.Find("#confirm").ClickAsync();
+
+        await open.Expect("#state").ToHaveTextAsync("Free");
+        await open.Expect("[data-kind=revoked]").ToContainTextAsync("ann");
+        open.HasNoComplaints();
+    }
+
+    [ChromiumFact]
+    public async Task Reader_SeesNoRevokeButton()
+    {
+        await using var app = await LoginApp.StartAsync(SignInTests.RequireRoles);
+        await using var open = await OpenAsync(app, "reader");
+        await open.Expect("#who").ToHaveTextAsync("ann (read)");
+
+        await open.Expect("button:visible:has-text('Revoke')").ToHaveCountAsync(0);
+        await open.GoAsync("#/locks");
+        await open.Expect(".lock-row").ToContainTextAsync("held");
+        await open.Expect("button:visible:has-text('Revoke')").ToHaveCountAsync(0);
+        open.HasNoComplaints();
+    }
+
+    [ChromiumFact]
+    public async Task Page_WhoseSignInExpires_SaysSo_AndReturnsAfterTheLogin()
+    {
+        await using var app = await LoginApp.StartAsync(SignInTests.RequireRoles);
+        await using var open = await OpenAsync(app, "reader");
+
+        app.Clock.StepWall(LoginApp.SignInTime * 2);
+
+        await open.Expect("#banner").ToContainTextAsync("Your sign-in has expired.");
+        await open.Expect("#connection").ToHaveTextAsync("Signed out");
+        await open.Find("#sign-in").ClickAsync();
+        await SignInAsync(open, "reader");
+        await open.Expect("#banner").ToBeHiddenAsync();
+    }
+
+    [ChromiumFact]
+    public async Task Page_WhoseUserSignsOutElsewhere_ClosesItsStream_AndRecoversAtTheNextSignIn()
+    {
+        await using var app = await LoginApp.StartAsync(SignInTests.RequireRoles);
+        await using var open = await OpenAsync(app, "reader");
+        var cookie = (await open.Page.Context.CookiesAsync()).Single();
+
+        var refused = await open.Page.RunAndWaitForResponseAsync(
+            () => open.Page.Context.ClearCookiesAsync(), static response => response.Url.Contains("v1/events"));
+
+        Assert.Equal(401, refused.Status);
+        await open.Expect("#connection").ToHaveTextAsync("Signed out");
+        await open.Page.Context.AddCookiesAsync(
+            [new() { Name = cookie.Name, Value = cookie.Value, Domain = cookie.Domain, Path = "/" }]);
+        await open.IsLiveAsync();
+    }
+
+    [ChromiumFact]
+    public async Task OtherSite_WhoseRequestsCarryTheCookie_TakesNoLock()
+    {
+        await using var app = await LoginApp.StartAsync(SignInTests.RequireRoles);
+        await using var other = await EmbeddingApp.StartAsync(endpoints => endpoints.MapGet("/", () => Results.Content(
+            $"""<form method="post" action="{app.Address}locks/v1/locks/free/acquire"><button>Win</button></form>""",
+            "text/html")));
+        await using var open = await OpenAsync(app, "reader locker admin");
+        await open.Page.GotoAsync($"http://localhost:{other.Address.Port}/");
+
+        var response = await open.Page.RunAndWaitForResponseAsync(
+            () => open.Find("button").ClickAsync(), static response => response.Url.Contains("/acquire"));
+
+        Assert.Contains("Cookies=", await response.Request.HeaderValueAsync("Cookie"));
+        Assert.Equal(403, response.Status);
+        Assert.Equal(LockState.Free, (await app.Locks.GetAsync("free")).State);
+    }
+
+    private static async Task SignInAsync(OpenPage open, string roles)
+    {
+        await open.Page.GetByLabel("Name").FillAsync("ann");
+        await open.Page.GetByLabel("Roles").FillAsync(roles);
+        await open.Page.GetByRole(AriaRole.Button, new() { Name = "Sign in" }).ClickAsync();
+        await open.IsLiveAsync();
+        await open.Expect("#holder").ToHaveTextAsync("worker");
+    }
+
+    private async Task<OpenPage> OpenAsync(LoginApp app, string roles)
+    {
+        var open = await OpenPage.NewAsync(browser, new Uri(app.Address, "/locks/"), inOwnWindow: true);
+        await open.Page.GotoAsync($"{app.Address}locks/{LockPage}", new() { WaitUntil = WaitUntilState.Commit });
+        await SignInAsync(open, roles);
+        return open;
+    }
+}
