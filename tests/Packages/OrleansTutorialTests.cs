@@ -32,12 +32,17 @@ public sealed class OrleansTutorialTests(Packed packed) : IDisposable
     public void Shop_AsItStands_Compiles() => packed.Built(Application.Name);
 
     [RedisFact]
-    public async Task Dashboard_InAnApplicationWithUseRouting_IsServed()
+    public async Task Dashboard_InAnApplicationWithUseRouting_IsServedAfterTheLogin()
     {
         await using var redis = await RedisServer.StartAsync();
         using var silo = Start(redis, WithRouting);
+        var dashboard = $"{await silo.HearAsync(Listening)}/locks/";
 
-        Assert.Contains("<html", await _http.GetStringAsync($"{await silo.HearAsync(Listening)}/locks/"));
+        using var refused = await _http.GetAsync($"{dashboard}v1/session");
+
+        Assert.Equal(401, (int)refused.StatusCode);
+        Assert.Contains("<html", await _http.GetStringAsync(dashboard));
+        Assert.Contains("\"Ann\",\"role\":\"admin\"", await _http.GetStringAsync($"{dashboard}v1/session"));
     }
 
     [RedisFact]
@@ -49,6 +54,7 @@ public sealed class OrleansTutorialTests(Packed packed) : IDisposable
         var first = await survivor.HearAsync(Listening);
         using var victim = Start(redis, Application);
         var second = await victim.HearAsync(Listening);
+        await _http.GetStringAsync($"{first}/locks/");
 
         var slow = OrderAsync(first, "1?seconds=15");
         await ShowsAsync(first, "order/1");
@@ -76,7 +82,7 @@ public sealed class OrleansTutorialTests(Packed packed) : IDisposable
         var settings = File.ReadAllText(Path.Combine(Source.Root, Page)).Split("```json")[1].Split("```")[0];
         File.WriteAllText(Path.Combine(folder, "appsettings.json"), settings);
         return Dotnet.Start(
-            folder, packed.Built(application.Name), "--urls", "http://127.0.0.1:0",
+            folder, packed.Built(application.Name), "--urls", "http://127.0.0.1:0", "--environment", "Development",
             "--SiloPort", $"{FreePorts.Find(1)[0]}",
             "--ConnectionStrings:Redis", $"{redis.EndPoint},{PatientRedis.Words}");
     }

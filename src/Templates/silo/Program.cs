@@ -19,7 +19,8 @@ builder.UseOrleans(silo =>
     silo.AddDashboard();
 });
 
-// The lock dashboard and the HTTP API. They serve only this machine until you set LockServerOptions.Keys.
+// The lock dashboard and the HTTP API. They serve only this machine until you set LockServerOptions.Keys, or name your
+// own authorization policies with MapLockServer().RequireLockAuthorization().
 builder.Services.AddLockClient().UseOrleans();
 builder.Services.AddLockServer();
 
