@@ -47,7 +47,7 @@ internal static partial class PublicNames
     private static IEnumerable<string> Wire(SourceFile file)
     {
         var type = Path.GetFileNameWithoutExtension(file.Path);
-        return Member().Matches(file.Text)
+        return Member().Matches(file.Text).Concat(PositionalMember().Matches(file.Text))
             .Select(found => $"wire {type} {found.Groups[1].Value} {found.Groups[2].Value}")
             .Concat(Alias().Matches(file.Text).Select(found => $"wire {type} {found.Groups[1].Value}"));
     }
@@ -69,6 +69,9 @@ internal static partial class PublicNames
 
     [GeneratedRegex(@"\[Id\((\d+)\)\]\s+(?:public|internal) (?:required )?[^\s(]+ (\w+)")]
     private static partial Regex Member();
+
+    [GeneratedRegex(@"\[property: Id\((\d+)\)\]\s+[^\s(]+ (\w+)")]
+    private static partial Regex PositionalMember();
 
     [GeneratedRegex(@"\[Alias\(""([^""]+)""\)\]")]
     private static partial Regex Alias();
