@@ -4,10 +4,11 @@ using Orleans.Storage;
 
 namespace LockActors.Grains.Tests;
 
-/// <summary>The values that an application of release 0.7 kept in its state, in each serializer.</summary>
+/// <summary>The values that applications of releases 0.7 and 0.9 kept in their state, in each serializer.</summary>
 public sealed class StoredValueTests(ApplicationSilo silo) : IClassFixture<ApplicationSilo>
 {
-    private const string Release = "59d6daa6";
+    private const string Release07 = "59d6daa6";
+    private const string Release09 = "3b28013e";
 
     public static TheoryData<string> Formats => ["hex", "state.json", "json"];
 
@@ -42,7 +43,7 @@ public sealed class StoredValueTests(ApplicationSilo silo) : IClassFixture<Appli
             },
         ];
 
-        var options = StoredValues.Read<AcquireOptions[]>(silo.Services, Release, "options", format);
+        var options = StoredValues.Read<AcquireOptions[]>(silo.Services, Release07, "options", format);
 
         Assert.Equal(expected, options);
         Assert.NotEqual(new() { Wait = options[0].Wait }, options[0]);
@@ -50,9 +51,23 @@ public sealed class StoredValueTests(ApplicationSilo silo) : IClassFixture<Appli
 
     [Theory]
     [MemberData(nameof(Formats))]
+    public void Options_OfRelease09_KeepAllowMixedLimitsAndAZero(string format)
+    {
+        AcquireOptions[] expected =
+        [
+            new() { Limit = 2 },
+            new() { Limit = 2, AllowMixedLimits = false },
+            new() { Limit = 2, AllowMixedLimits = true, KeepIdle = TimeSpan.Zero },
+        ];
+
+        Assert.Equal(expected, StoredValues.Read<AcquireOptions[]>(silo.Services, Release09, "options", format));
+    }
+
+    [Theory]
+    [MemberData(nameof(Formats))]
     public void SavedLocks_OfRelease07_KeepTheirOptions(string format)
     {
-        var saved = StoredValues.Read<SavedLock[]>(silo.Services, Release, "saved-locks", format);
+        var saved = StoredValues.Read<SavedLock[]>(silo.Services, Release07, "saved-locks", format);
 
         Assert.Equal([4, 4, 4, 0, 0, 0, 0], saved.Select(static one => one.Limit));
         Assert.Equal((null, null, null, false), OptionsOf(saved[0]));
