@@ -39,7 +39,7 @@ public sealed class Packed : IAsyncLifetime
         [
             .. ApplicationTests.Applications, .. RestoreTests.Applications, .. TutorialTests.Steps,
             AspireTests.AppHost, SchedulerTests.Application, .. SqliteProviderTests.Applications,
-            TenantShopRun.Application,
+            TenantShopRun.Application, OpenApiToolsTests.Application,
         ];
         foreach (var application in _applications)
         {

@@ -11,8 +11,9 @@ internal static class OpenApiRouteMetadata
 {
     private const string Json = "application/json";
 
+    /// <summary>Puts the route into the lock server's document, and keeps it out of the application's.</summary>
     public static IEndpointConventionBuilder InDocument(this IEndpointConventionBuilder route, Delegate handler) =>
-        route.WithGroupName(OpenApiSetup.Name).WithMetadata(handler.Method);
+        route.WithGroupName(OpenApiSetup.Name).WithMetadata(new MethodHiddenFromNSwag(handler.Method));
 
     /// <summary>Describes the operation. Its id is not used as the endpoint name, because the application may have a
     /// route of that name.</summary>
