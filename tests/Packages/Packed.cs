@@ -39,7 +39,7 @@ public sealed class Packed : IAsyncLifetime
         [
             .. ApplicationTests.Applications, .. RestoreTests.Applications, .. TutorialTests.Steps,
             AspireTests.AppHost, SchedulerTests.Application, .. SqliteProviderTests.Applications,
-            TenantShopRun.Application, OpenApiToolsTests.Application,
+            TenantShopRun.Application, OpenApiToolsTests.Application, .. DependencyConflictTests.Applications,
         ];
         foreach (var application in _applications)
         {
