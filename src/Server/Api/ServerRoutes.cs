@@ -1,6 +1,5 @@
 using LockActors.Server.OpenApi;
 using LockActors.Server.Requests;
-using LockActors.Server.Security;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -41,7 +40,7 @@ internal sealed class ServerRoutes(RouteGroupBuilder all)
     {
         foreach (var (path, methods) in _methods)
         {
-            AsRefusal(Mark(all.Map(path, WithHeaders(context => WriteProblemAsync(context, methods))), path));
+            Last(Mark(all.Map(path, WithHeaders(context => WriteProblemAsync(context, methods))), path));
         }
     }
 
@@ -49,7 +48,7 @@ internal sealed class ServerRoutes(RouteGroupBuilder all)
     public static IEndpointConventionBuilder RefuseOtherPaths(IEndpointRouteBuilder endpoints, string below)
     {
         var path = below + "/{**rest}";
-        return AsRefusal(Mark(endpoints.Map(path, WithHeaders(RefusePathAsync)), path));
+        return Last(Mark(endpoints.Map(path, WithHeaders(RefusePathAsync)), path));
     }
 
     public static Task RefusePathAsync(HttpContext context) => context.Response.WriteProblemAsync(
@@ -71,10 +70,10 @@ internal sealed class ServerRoutes(RouteGroupBuilder all)
         return route;
     }
 
-    private static IEndpointConventionBuilder AsRefusal(IEndpointConventionBuilder route)
+    private static IEndpointConventionBuilder Last(IEndpointConventionBuilder route)
     {
         route.Add(static endpoint => ((RouteEndpointBuilder)endpoint).Order = int.MaxValue);
-        return route.WithMetadata(new RouteAccess(RouteKind.Refusal));
+        return route;
     }
 
     private static RequestDelegate WithHeaders(RequestDelegate handle) => context =>

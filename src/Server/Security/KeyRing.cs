@@ -15,7 +15,7 @@ internal sealed class KeyRing(IOptions<LockServerOptions> options, ILogger<KeyRi
     /// <see cref="LockServerOptions.Open"/> is set.</summary>
     public bool HasNoKeys => _keys.Length == 0;
 
-    public ClaimsPrincipal Anyone { get; } = new(CallerIdentity.Anonymous());
+    public ClaimsPrincipal Anyone { get; } = PrincipalOf(CallerIdentity.Anyone);
 
     public ClaimsPrincipal? Find(string secret) => Find(ApiKeyEntry.HashOf(secret));
 

@@ -95,7 +95,6 @@ internal static class ServerHost
         builder.Services.AddSingleton<IHostLifetime, DrainLifetime>();
         builder.Services.AddLockServer(server =>
         {
-            server.IsStandalone = true;
             server.MaxHold = settings.Http.MaxHold;
             server.ReadyTimeout = settings.Http.ReadyTimeout;
             server.Keys = settings.Auth.Entries;

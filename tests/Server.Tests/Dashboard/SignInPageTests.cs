@@ -53,7 +53,7 @@ public sealed class SignInPageTests(Browser browser)
 
         app.Clock.StepWall(LoginApp.SignInTime * 2);
 
-        await open.Expect("#banner").ToContainTextAsync("Your sign-in has expired.");
+        await open.Expect("#banner").ToContainTextAsync("Your sign-in has expired");
         await open.Expect("#connection").ToHaveTextAsync("Signed out");
         await open.Find("#sign-in").ClickAsync();
         await SignInAsync(open, "reader");
@@ -61,20 +61,72 @@ public sealed class SignInPageTests(Browser browser)
     }
 
     [ChromiumFact]
-    public async Task Page_WhoseUserSignsOutElsewhere_ClosesItsStream_AndRecoversAtTheNextSignIn()
+    public async Task EventsPage_WhoseUserSignsOutElsewhere_ClosesItsStream_AndAsksOnlyForTheSession()
     {
         await using var app = await LoginApp.StartAsync(SignInTests.RequireRoles);
         await using var open = await OpenAsync(app, "reader");
-        var cookie = (await open.Page.Context.CookiesAsync()).Single();
+        await open.GoAsync("#/events");
 
-        var refused = await open.Page.RunAndWaitForResponseAsync(
-            () => open.Page.Context.ClearCookiesAsync(), static response => response.Url.Contains("v1/events"));
-
-        Assert.Equal(401, refused.Status);
+        await open.Page.Context.ClearCookiesAsync();
         await open.Expect("#connection").ToHaveTextAsync("Signed out");
-        await open.Page.Context.AddCookiesAsync(
-            [new() { Name = cookie.Name, Value = cookie.Value, Domain = cookie.Domain, Path = "/" }]);
+        await app.TakeAsync("secret");
+        await open.Page.WaitForRequestAsync("**/v1/session");
+        await open.Expect("main").Not.ToContainTextAsync("secret");
+        await open.Find("nav [data-page=locks]").ClickAsync();
+
+        Assert.EndsWith("/v1/session", (await open.Page.WaitForRequestAsync("**/v1/**")).Url);
+    }
+
+    [ChromiumFact]
+    public async Task Page_AfterAnotherUserHasSignedIn_ShowsThatUser()
+    {
+        await using var app = await LoginApp.StartAsync(SignInTests.RequireRoles);
+        await using var open = await OpenAsync(app, "reader admin");
+        await open.Page.Context.ClearCookiesAsync();
+        await open.Expect("#connection").ToHaveTextAsync("Signed out");
+
+        await UseCookieAsync(open, app, "bob");
+
+        await open.Expect("#who").ToHaveTextAsync("bob (read)");
         await open.IsLiveAsync();
+        await open.Expect("#revoke").ToBeHiddenAsync();
+    }
+
+    [ChromiumFact]
+    public async Task Page_WhoseCookieWasRenewed_ReconnectsWithoutAnAlarm()
+    {
+        await using var app = await LoginApp.StartAsync(SignInTests.RequireRoles);
+        await using var open = await OpenAsync(app, "reader");
+        app.Clock.StepWall(LoginApp.SignInTime * 0.75);
+        await UseCookieAsync(open, app, "ann");
+
+        // The page's own timers stand still, so that a busy machine does not make the reconnect late.
+        await open.Page.Clock.InstallAsync();
+        await open.Page.Clock.PauseAtAsync(app.Clock.GetUtcNow().UtcDateTime);
+        await open.Page.EvaluateAsync(
+            "new MutationObserver(() => window.alarmed = true).observe(banner, { attributes: true })");
+        var stream = open.Page.WaitForResponseAsync("**/v1/events*");
+        app.Clock.StepWall(LoginApp.SignInTime * 0.5);
+        await app.TakeAsync("wakes the stream");
+
+        Assert.Equal(200, (await stream).Status);
+        Assert.False(await open.Page.EvaluateAsync<bool>("window.alarmed === true"));
+    }
+
+    [ChromiumFact]
+    public async Task Header_WithALongName_FitsEveryWidth()
+    {
+        await using var app = await LoginApp.StartAsync(SignInTests.RequireRoles);
+        await using var open = await OpenAsync(app, "reader");
+        await UseCookieAsync(open, app, "annemarie.schmidt-wolkenstein@operations.example.com");
+        await open.Page.ReloadAsync();
+        await open.Expect("#who").ToContainTextAsync("annemarie");
+
+        foreach (var width in new[] { 360, 768, 900, 1024 })
+        {
+            await open.ResizeAsync(width);
+            await open.FitsAsync();
+        }
     }
 
     [ChromiumFact]
@@ -93,6 +145,14 @@ public sealed class SignInPageTests(Browser browser)
         Assert.Contains("Cookies=", await response.Request.HeaderValueAsync("Cookie"));
         Assert.Equal(403, response.Status);
         Assert.Equal(LockState.Free, (await app.Locks.GetAsync("free")).State);
+    }
+
+    /// <summary>Signs a reader in, as another tab would.</summary>
+    private static async Task UseCookieAsync(OpenPage open, LoginApp app, string name)
+    {
+        var cookie = (await app.SignInAsync(name, "reader")).Value.Split('=', 2);
+        await open.Page.Context.AddCookiesAsync(
+            [new() { Name = cookie[0], Value = cookie[1], Domain = app.Address.Host, Path = "/" }]);
     }
 
     private static async Task SignInAsync(OpenPage open, string roles)

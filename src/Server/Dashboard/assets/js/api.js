@@ -24,12 +24,15 @@ const listeners = new Set();
 export const onReach = listener => listeners.add(listener);
 
 // Whether the application that hosts this server has refused the last request for want of a sign-in.
+export const SIGNED_OUT = "Your sign-in has expired, or you have signed out.";
 let signedOut = false;
 export const isSignedOut = () => signedOut;
 
 export const pathOf = key => "v1/locks/" + (key === "." ? "%2E" : key === ".." ? "%2E%2E" : encodeURIComponent(key));
 
 export async function call(method, path, body, signal) {
+  // Until the user has signed in again, every other request would be refused too.
+  if (signedOut && path !== "v1/session") throw new ApiError(401, SIGNED_OUT);
   const headers = { Accept: "application/json" };
   if (body !== undefined) headers["Content-Type"] = "application/json";
   const csrf = method === "GET" ? null : csrfToken();
@@ -52,7 +55,7 @@ export async function call(method, path, body, signal) {
   const answer = response.ok ? null : await response.json().catch(() => null) ?? {};
   signedOut = response.status === 401 && answer.field !== "Authorization";
   listeners.forEach(listener => listener(true));
-  if (signedOut) throw new ApiError(401, "Your sign-in has expired.");
+  if (signedOut) throw new ApiError(401, SIGNED_OUT);
   if (response.status === 401) {
     location.assign(`login?returnUrl=${encodeURIComponent(location.pathname + location.search + location.hash)}`);
     throw new ApiError(401, "Please log in.");

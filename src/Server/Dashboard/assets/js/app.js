@@ -2,6 +2,7 @@ import { replace, toast } from "./dom.js";
 import { call, session } from "./api.js";
 import { lastList } from "./view.js";
 import { storage } from "./storage.js";
+import { watchUser } from "./user.js";
 import { overviewPage } from "./overview.js";
 import { locksPage } from "./locks.js";
 import { lockPage } from "./lock.js";
@@ -85,8 +86,9 @@ session().then(who => {
   const logout = document.getElementById("logout");
   logout.hidden = !who.canLogOut;
   name.hidden = logout.hidden && (who.name ?? "anyone") === "anyone";
-  name.textContent = `${who.name} (${who.role})`;
+  name.title = name.textContent = `${who.name} (${who.role})`;
   if (who.prefixes.length > 0) document.documentElement.dataset.scope = "prefixes";
+  watchUser(who);
 });
 document.getElementById("logout").addEventListener("click", async () => {
   try {

@@ -1,9 +1,12 @@
 // Events as they happen. The browser connects again by itself and names the last event that it saw.
-import { get, isSignedOut, onReach } from "./api.js";
+import { get, isSignedOut, onReach, SIGNED_OUT } from "./api.js";
 import { h, replace } from "./dom.js";
 
 export const KINDS = ["granted", "reentered", "released", "restored", "queued", "timedOut", "cancelled", "dropped",
   "rejected", "expired", "revoked", "lost"];
+
+// How long a stream that has ended may take to reopen, before the page counts as disconnected.
+const RECONNECT = 2500;
 
 let state = "connecting";
 let since = Date.now();
@@ -29,7 +32,7 @@ function paint() {
     const time = new Date(since).toLocaleTimeString("en-GB");
     banner.textContent = `Disconnected since ${time}. The data shown is out of date. Reconnecting.`;
   } else if (state === "signedOut") {
-    replace(banner, "Your sign-in has expired. The data shown is out of date. ",
+    replace(banner, `${SIGNED_OUT} The data shown is out of date. `,
       h("button", { type: "button", id: "sign-in", onclick: () => location.reload() }, "Sign in again"));
   }
 }
@@ -38,9 +41,10 @@ let current = null;
 let reopen = null;
 onReach(reached => {
   // A user who has signed out in another tab must not go on receiving events.
-  if (isSignedOut() && current?.readyState === EventSource.OPEN) reopen?.();
+  if (isSignedOut() && state !== "signedOut") reopen?.();
   if (!reached || isSignedOut()) show("down");
   else if (current?.readyState === EventSource.OPEN) show("live");
+  else if (state === "signedOut") reopen?.();
 });
 
 // Opens a stream; returns what closes it. A stream that the server refused is opened anew. A hidden page has
@@ -51,7 +55,7 @@ export function listen(query, onEvent) {
   let lastId = "";
   let wasHidden = false;
   const open = () => {
-    if (document.hidden) {
+    if (document.hidden || isSignedOut()) {
       wasHidden = true;
       return;
     }
@@ -59,17 +63,23 @@ export function listen(query, onEvent) {
     const after = lastId ? `${query ? "&" : ""}after=${encodeURIComponent(lastId)}` : "";
     source = new EventSource(`v1/events${query || after ? "?" : ""}${query}${after}`);
     current = source;
+    let wasOpen = false;
     source.onopen = () => {
+      clearTimeout(timer);
+      wasOpen = true;
       const hasMissed = wasHidden || isDown();
       wasHidden = false;
       show("live");
-      if (isSignedOut()) get("v1/session").catch(() => {});
       if (hasMissed) onEvent({ kind: "gap", missed: 0 });
     };
     source.onerror = () => {
-      show("down");
+      clearTimeout(timer);
+
+      // The server ends a stream at the expiry of the cookie that opened it, which may have been renewed since.
+      if (wasOpen) timer = setTimeout(() => show("down"), RECONNECT);
+      else show("down");
+      wasOpen = false;
       if (source.readyState === EventSource.CLOSED) {
-        clearTimeout(timer);
         timer = setTimeout(open, 1000);
 
         // The browser does not tell why it was refused. If the session has ended, this leads to the login.
