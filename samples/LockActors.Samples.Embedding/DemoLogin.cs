@@ -28,8 +28,9 @@ internal static class DemoLogin
         app.MapPost(CookieAuthenticationDefaults.LoginPath, async (HttpRequest request) =>
         {
             var form = await request.ReadFormAsync();
+            var home = request.Query.ContainsKey(CookieAuthenticationDefaults.ReturnUrlParameter) ? null : "/";
             return form["password"] == password
-                ? Results.SignIn(UserOf(form["name"].ToString()))
+                ? Results.SignIn(UserOf(form["name"].ToString()), new() { RedirectUri = home })
                 : Results.Unauthorized();
         });
     }

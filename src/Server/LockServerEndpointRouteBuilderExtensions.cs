@@ -27,21 +27,22 @@ public static class LockServerEndpointRouteBuilderExtensions
         var services = endpoints.ServiceProvider;
         var all = endpoints.MapGroup("");
         var routes = new ServerRoutes(all);
-        MapPages(routes, services.GetRequiredService<DashboardAssets>());
+        var login = services.GetRequiredService<LoginApi>();
+        MapPages(routes, services.GetRequiredService<DashboardAssets>(), login);
         MonitorRoutes.MapHealth(routes, services.GetRequiredService<HealthApi>());
-        routes.Get(OpenApiSetup.Path, OpenApiSetup.WriteAsync).NeedsNoKey(RouteKind.File);
-        MapLogin(routes, services.GetRequiredService<LoginApi>());
+        routes.Get(OpenApiSetup.Path, OpenApiSetup.WriteAsync).NeedsNoKey();
+        MapLogin(routes, login);
         LockRoutes.Map(routes, services.GetRequiredService<LockApi>());
         MonitorRoutes.MapStatus(routes, services.GetRequiredService<StatusApi>());
         MonitorRoutes.Map(routes, services.GetRequiredService<MonitorApi>(), services.GetRequiredService<EventApi>());
         TenantHistorySetup.Apply(services);
         routes.RefuseOtherMethods();
-        ServerRoutes.RefuseOtherPaths(all, RawLockKey.Root);
+        ServerRoutes.RefuseOtherPaths(all, RawLockKey.Root).DisableCookieRedirect();
         return all;
     }
 
-    /// <summary>Lets the application's own users in, by its authorization policies. Each policy decides alone about
-    /// its routes, so an administrator also needs <paramref name="readPolicy"/> to open the dashboard. API keys keep
+    /// <summary>Lets the application's own users in, by its authorization policies. The policies do not include each
+    /// other, so an administrator also needs <paramref name="readPolicy"/> to open the dashboard. API keys keep
     /// their own roles, and <see cref="LockActors.Server.LockServerOptions.Open"/> has no effect. The application fails
     /// at startup if a policy does not exist.</summary>
     /// <param name="lockServer">The group that <see cref="MapLockServer"/> has returned.</param>
@@ -71,21 +72,21 @@ public static class LockServerEndpointRouteBuilderExtensions
         return ServerRoutes.RefuseOtherPaths(endpoints, "");
     }
 
-    private static void MapPages(ServerRoutes routes, DashboardAssets dashboard)
+    private static void MapPages(ServerRoutes routes, DashboardAssets dashboard, LoginApi login)
     {
         // An application often has its own page at "/" through an MVC route, which would otherwise have a lower
         // priority.
         routes.Get("/", dashboard.IndexAsync).Requires(AccessRule.Read)
             .Add(static endpoint => ((RouteEndpointBuilder)endpoint).Order = int.MaxValue - 1);
-        routes.Get("/app/{**path}", dashboard.FileAsync).NeedsNoKey(RouteKind.File).DisableRateLimiting();
+        routes.Get("/app/{**path}", dashboard.FileAsync).NeedsNoKey(login.NeedsFile).DisableRateLimiting();
     }
 
     private static void MapLogin(ServerRoutes routes, LoginApi login)
     {
-        routes.Get(ApiKeyHandler.LoginPath, login.PageAsync).NeedsNoKey(RouteKind.KeyLogin);
-        routes.Get(LoginPage.StylePath, LoginApi.StyleAsync).NeedsNoKey(RouteKind.KeyLogin);
+        routes.Get(ApiKeyHandler.LoginPath, login.PageAsync).NeedsNoKey(_ => login.TakesKeys);
+        routes.Get(LoginPage.StylePath, LoginApi.StyleAsync).NeedsNoKey(_ => login.TakesKeys);
         routes.Map([HttpMethods.Post], ApiKeyHandler.LoginPath, login.LoginAsync)
-            .NeedsNoKey(RouteKind.KeyLogin).RequireRateLimiting(LoginRateLimit.Name);
+            .NeedsNoKey(_ => login.TakesKeys).RequireRateLimiting(LoginRateLimit.Name);
         routes.Map([HttpMethods.Post], "/logout", login.LogoutAsync).Requires(AccessRule.Read);
         routes.Api(HttpMethods.Get, "/v1/session", login.WhoAsync)
             .Describe("session", "sessions", "The caller's identity: its name, role and prefixes.")

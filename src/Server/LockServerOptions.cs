@@ -57,7 +57,4 @@ public sealed class LockServerOptions
     /// <summary>The maximum number of concurrent event streams. Default: 2,000; range: 1 to 100,000.</summary>
     [Range(1, 100_000)]
     public int MaxEventStreams { get; set; } = 2_000;
-
-    /// <summary>Whether the host is the standalone server, which has no users and no policies of its own.</summary>
-    internal bool IsStandalone { get; set; }
 }

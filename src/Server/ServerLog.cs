@@ -47,8 +47,9 @@ internal static partial class ServerLog
     public static partial void KeyNameAmbiguous(this ILogger log, string name);
 
     [LoggerMessage(6013, LogLevel.Information,
-        "The application's fallback authorization policy protects the lock server at {Path}. To serve callers who are "
-        + "not signed in, give them API keys, or call MapLockServer().AllowAnonymous().",
+        "The application's fallback authorization policy protects the lock server at {Path}, and every caller that it "
+        + "serves can revoke locks. To give users roles, call RequireLockAuthorization. To serve callers who are not "
+        + "signed in, give them API keys, or call MapLockServer().AllowAnonymous().",
         EventName = nameof(FallbackPolicyApplies))]
     public static partial void FallbackPolicyApplies(this ILogger log, string path);
 

@@ -38,7 +38,7 @@ internal sealed class EventApi(
         }
 
         ReadPosition(context.Request, out var after);
-        filter = filter with { Reader = AccessGate.CallerOf(context) };
+        filter = filter with { Reader = Admission.CallerOf(context) };
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, _stopping);
         try
         {

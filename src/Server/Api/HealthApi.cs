@@ -3,12 +3,17 @@ using LockActors.Server.Requests;
 using LockActors.Server.Security;
 using LockActors.Wire;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Options;
 
 namespace LockActors.Server.Api;
 
 /// <summary>The liveness and readiness endpoints.</summary>
-internal sealed class HealthApi(Readiness readiness, ILockService service, ApplicationPolicies policies)
+internal sealed class HealthApi(
+    Readiness readiness, ILockService service, AccessCheck check, IOptions<LockServerOptions> options)
 {
+    /// <summary>Whether the probes are exempt from the application's authorization policies.</summary>
+    public bool IsPublic => !options.Value.AuthorizeHealthProbes;
+
     public static Task LiveAsync(HttpContext context) =>
         WriteAsync(context, StatusCodes.Status200OK, new HealthAnswer { Status = WireStatus.Live });
 
@@ -47,14 +52,14 @@ internal sealed class HealthApi(Readiness readiness, ILockService service, Appli
     /// <c>/v1/cluster</c>.</summary>
     private async Task<bool> MayReadReasonsAsync(HttpContext context)
     {
-        var caller = (await ApiKeyHandler.FindCallerAsync(context).ConfigureAwait(false))?.Entry;
-        if (caller is not null && CallerIdentity.IsApiKey(caller))
+        var caller = await ApiKeyHandler.FindCallerAsync(context).ConfigureAwait(false);
+        if (!check.IsLeftToApplication(context, caller))
         {
-            return caller.Prefixes.IsEmpty;
+            return caller is { Entry.Prefixes.IsEmpty: true };
         }
 
-        var servesUsers = caller is not null || SignInPolicies.Of(context) is not null;
-        return servesUsers && await policies.AdmitsAsync(context).ConfigureAwait(false);
+        return await ApplicationPolicies.FindAsync(context).ConfigureAwait(false) is not { Deferred: { } policy }
+            || await ApplicationPolicies.EvaluateAsync(context, policy).ConfigureAwait(false);
     }
 
     private static Task WriteAsync(HttpContext context, int status, HealthAnswer answer) =>

@@ -14,7 +14,7 @@ internal sealed partial class LockApi
             return;
         }
 
-        var caller = AccessGate.CallerOf(context);
+        var caller = Admission.CallerOf(context);
         var reply = await AcquireAsync(caller, key, body, _maxHold, context.RequestAborted).ConfigureAwait(false);
         if (!context.RequestAborted.IsCancellationRequested)
         {

@@ -27,7 +27,7 @@ internal sealed partial class LockApi
         }
 
         var calls = body.Calls!;
-        var caller = AccessGate.CallerOf(context);
+        var caller = Admission.CallerOf(context);
         var admitted = RequestRateLimit.Admit(
             rate.Value.GlobalLimiter, context, calls.Count(static call => call.Acquire is not null));
         await AnswerEachAsync(context.Response, [.. calls.Select(call => call.Acquire is null || admitted-- > 0

@@ -21,7 +21,7 @@ internal sealed partial class LockApi
             return;
         }
 
-        var caller = AccessGate.CallerOf(context);
+        var caller = Admission.CallerOf(context);
         if (FindForbiddenKey(caller, "held", [.. query.Held.Select(static one => one.Key)]) is { } forbidden)
         {
             await context.Response.WriteProblemAsync(forbidden).ConfigureAwait(false);

@@ -20,7 +20,7 @@ internal sealed partial class LockApi
         var reply = body.Read(out var lease, out var asked) is { } violation
             ? new RenewReply(RenewOutcome.Rejected, Violation: violation)
             : await RenewWithinLimitsAsync(
-                AccessGate.CallerOf(context),
+                Admission.CallerOf(context),
                 asked,
                 body.TtlMs is not null,
                 ttl => service.RenewAsync(key, lease, ttl)).ConfigureAwait(false);
@@ -34,7 +34,7 @@ internal sealed partial class LockApi
             var reply = body.Read(out var request) is { } violation
                 ? new RenewReply(RenewOutcome.Rejected, Violation: violation)
                 : await RenewWithinLimitsAsync(
-                    AccessGate.CallerOf(context),
+                    Admission.CallerOf(context),
                     request.Ttl,
                     body.TtlMs is not null,
                     ttl => new(service.ResumeOrRenewAsync(key, request with { Ttl = ttl }))).ConfigureAwait(false);
@@ -64,7 +64,7 @@ internal sealed partial class LockApi
     {
         if (await ReadAsync(context, WireJson.Default.ReleaseBody).ConfigureAwait(false) is var (key, body))
         {
-            var caller = AccessGate.CallerOf(context);
+            var caller = Admission.CallerOf(context);
             await WriteAsync(context, await ReleaseAsync(caller, key, body).ConfigureAwait(false))
                 .ConfigureAwait(false);
         }
@@ -107,7 +107,7 @@ internal sealed partial class LockApi
         }
         else
         {
-            var caller = AccessGate.CallerOf(context);
+            var caller = Admission.CallerOf(context);
             var request = IdOf(caller, asked);
             var isTimeout = context.Request.Headers[CancelReasonHeader.Name] == CancelReasonHeader.Timeout;
             var outcome = await IReportsTimeouts.CancelAsync(service, key, request, isTimeout).ConfigureAwait(false);
@@ -150,7 +150,7 @@ internal sealed partial class LockApi
             RenewOutcome.Lost => StatusCodes.Status410Gone,
             _ => StatusCodes.Status503ServiceUnavailable,
         };
-        var answer = RenewAnswer.Of(reply.For(AccessGate.CallerOf(context)), ServiceTime);
+        var answer = RenewAnswer.Of(reply.For(Admission.CallerOf(context)), ServiceTime);
         await context.Response.WriteAsync(status, answer, WireJson.Default.RenewAnswer).ConfigureAwait(false);
     }
 }

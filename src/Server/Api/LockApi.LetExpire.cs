@@ -20,7 +20,7 @@ internal sealed partial class LockApi
             return;
         }
 
-        var caller = AccessGate.CallerOf(context);
+        var caller = Admission.CallerOf(context);
         RequestId? known = hold is { } named ? IdOf(caller, named) : null;
         var outcome = await service.LetExpireAsync(key, lease, known).ConfigureAwait(false);
         if (outcome == LetExpireOutcome.NotHeld && hold is { } sent)

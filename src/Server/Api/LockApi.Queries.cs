@@ -29,7 +29,7 @@ internal sealed partial class LockApi
                 ? MergedLockList.GetAsync(service, store, key, context.RequestAborted)
                 : service.GetAsync(key, context.RequestAborted);
             var found = await reading.ConfigureAwait(false);
-            var snapshot = found.For(AccessGate.CallerOf(context));
+            var snapshot = found.For(Admission.CallerOf(context));
             await context.Response
                 .WriteAsync(StatusCodes.Status200OK, LockItem.Of(snapshot), WireJson.Default.LockItem)
                 .ConfigureAwait(false);
@@ -37,7 +37,7 @@ internal sealed partial class LockApi
         catch (LockUnavailableException error)
         {
             await context.Response
-                .WriteProblemAsync(Unavailable(AccessGate.CallerOf(context), error)).ConfigureAwait(false);
+                .WriteProblemAsync(Unavailable(Admission.CallerOf(context), error)).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested)
         {
@@ -53,7 +53,7 @@ internal sealed partial class LockApi
             return;
         }
 
-        var reader = AccessGate.CallerOf(context);
+        var reader = Admission.CallerOf(context);
         var prefixes = TenantListFilter.Narrow(reader, query.Prefix);
         if (prefixes.IsEmpty)
         {
@@ -73,7 +73,7 @@ internal sealed partial class LockApi
         catch (LockUnavailableException error)
         {
             await context.Response
-                .WriteProblemAsync(Unavailable(AccessGate.CallerOf(context), error)).ConfigureAwait(false);
+                .WriteProblemAsync(Unavailable(Admission.CallerOf(context), error)).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested)
         {
@@ -121,7 +121,7 @@ internal sealed partial class LockApi
             return null;
         }
 
-        var by = AccessGate.CallerNameOf(context);
+        var by = Admission.CallerNameOf(context);
         var reason = body.Reason ?? context.Request.Query["reason"].ToString();
         var note = new RevokeNote(
             string.IsNullOrEmpty(by) ? null : by, string.IsNullOrWhiteSpace(reason) ? null : reason.Trim());

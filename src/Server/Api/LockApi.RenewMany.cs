@@ -36,7 +36,7 @@ internal sealed partial class LockApi
             return;
         }
 
-        var caller = AccessGate.CallerOf(context);
+        var caller = Admission.CallerOf(context);
         if (FindForbiddenKey(caller, "renewals", [.. renewals.Select(static one => one.Key)]) is { } forbidden)
         {
             await context.Response.WriteProblemAsync(forbidden).ConfigureAwait(false);

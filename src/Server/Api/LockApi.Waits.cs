@@ -31,7 +31,7 @@ internal sealed partial class LockApi
             return;
         }
 
-        var caller = AccessGate.CallerOf(context);
+        var caller = Admission.CallerOf(context);
         var summary = body.Read(ReportedFamilyResolver.NameOf(caller, key, body.Scope));
         if (!_reported.TryTake(caller, summary))
         {

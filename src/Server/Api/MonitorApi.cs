@@ -29,7 +29,7 @@ internal sealed class MonitorApi(
 
     public Task OverviewAsync(HttpContext context)
     {
-        var caller = AccessGate.CallerOf(context);
+        var caller = Admission.CallerOf(context);
         return AnswerAsync(
             context,
             async (monitor, _, aborted) => caller.Prefixes.IsEmpty
@@ -40,7 +40,7 @@ internal sealed class MonitorApi(
 
     public Task ContentionAsync(HttpContext context)
     {
-        var caller = AccessGate.CallerOf(context);
+        var caller = Admission.CallerOf(context);
         return AnswerAsync(
             context,
             QueryParser.ReadContention(context.Request.Query, time.GetUtcNow(), out var query),
@@ -65,7 +65,7 @@ internal sealed class MonitorApi(
         async (_, _, aborted) => new StoreFindingsAnswer
         {
             Findings = (await service.ReadStoreFindingsAsync(aborted).ConfigureAwait(false))
-                ?.For(AccessGate.CallerOf(context)),
+                ?.For(Admission.CallerOf(context)),
         },
         MonitorJson.Default.StoreFindingsAnswer);
 
@@ -116,7 +116,7 @@ internal sealed class MonitorApi(
         {
             await context.Response
                 .WriteProblemAsync(new ApiError(
-                    StatusCodes.Status503ServiceUnavailable, error.For(AccessGate.CallerOf(context)).Message))
+                    StatusCodes.Status503ServiceUnavailable, error.For(Admission.CallerOf(context)).Message))
                 .ConfigureAwait(false);
         }
         catch (NotSupportedException)

@@ -19,13 +19,13 @@ internal static class MonitorRoutes
         routes.Api(HttpMethods.Get, "/health/live", HealthApi.LiveAsync)
             .Describe("live", HealthTag, "Whether the process is running.")
             .Answers<HealthAnswer>(200, "The process is running.")
-            .NeedsNoKey(RouteKind.Probe)
+            .NeedsNoKey(_ => health.IsPublic)
             .DisableRateLimiting();
         routes.Api(HttpMethods.Get, "/health/ready", health.ReadyAsync)
             .Describe("ready", HealthTag, "Whether the server can serve locks.")
             .Answers<HealthAnswer>(200, "The server is ready.")
             .Answers<HealthAnswer>(503, "Not ready; failing names the failing checks, and reasons say why.")
-            .NeedsNoKey(RouteKind.Probe)
+            .NeedsNoKey(_ => health.IsPublic)
             .DisableRateLimiting();
     }
 

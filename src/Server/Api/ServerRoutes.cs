@@ -40,7 +40,8 @@ internal sealed class ServerRoutes(RouteGroupBuilder all)
     {
         foreach (var (path, methods) in _methods)
         {
-            Last(Mark(all.Map(path, WithHeaders(context => WriteProblemAsync(context, methods))), path));
+            Last(Mark(all.Map(path, WithHeaders(context => WriteProblemAsync(context, methods))), path))
+                .DisableCookieRedirect();
         }
     }
 

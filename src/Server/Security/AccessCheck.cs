@@ -1,17 +1,84 @@
 using LockActors.Server.Requests;
+using LockActors.Wire;
+using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace LockActors.Server.Security;
 
-/// <summary>Checks a request against its API key's role and prefixes, and against its origin if it comes from a
-/// browser.</summary>
-internal sealed class AccessCheck(CsrfProtection csrf, OriginPolicy origins)
+/// <summary>Decides whether a request passes an <see cref="AccessRule"/>: by its API key's role and prefixes, or else
+/// by the application's deferred policy, and by its origin if it comes from a browser.</summary>
+internal sealed class AccessCheck(KeyRing ring, CsrfProtection csrf, OriginPolicy origins)
 {
     public const string ForeignKey = "The API key does not allow this lock: it is outside the prefixes of the key.";
 
     public static bool IsSafe(string method) => HttpMethods.IsGet(method) || HttpMethods.IsHead(method);
 
-    public async ValueTask<AccessDenial?> FindDenialAsync(HttpContext http, CallerIdentity caller, AccessRule access)
+    /// <summary>Whether the application's policies decide about a request, instead of an API key.</summary>
+    /// <param name="caller">The result of <see cref="ApiKeyHandler.FindCallerAsync"/>.</param>
+    public bool IsLeftToApplication(HttpContext http, CallerIdentity? caller)
+    {
+        if (caller is { HasApiKey: true } || RouteAccess.Of(http.GetEndpoint()) is null)
+        {
+            return false;
+        }
+
+        // A caller with an unknown key is told so, and not asked to sign in.
+        return SignInPolicies.Of(http) is null
+            ? caller is not null
+            : ring.HasNoKeys || !ApiKeyHandler.HasKeyHeader(http.Request);
+    }
+
+    /// <summary>Whether a request passes a rule. The request gets an <see cref="Admission"/> if it does, and an
+    /// <see cref="AccessDenial"/> if the lock server has a reason to give.</summary>
+    public async ValueTask<bool> AdmitAsync(HttpContext http, AccessRule rule)
+    {
+        var caller = await ApiKeyHandler.FindCallerAsync(http).ConfigureAwait(false);
+        if (IsLeftToApplication(http, caller))
+        {
+            if (!await PassesDeferredPolicyAsync(http).ConfigureAwait(false))
+            {
+                return false;
+            }
+
+            if (SignInPolicies.Of(http) is { } policies)
+            {
+                var user = ApiKeyIdentityComparer.EntryOfUser(ApplicationUser.IdOf(http.User), rule.Role);
+                return Record(http, rule, user, FindDenialOfUser(http.Request, rule, policies));
+            }
+        }
+
+        return caller is not null
+            && Record(http, rule, caller.Entry, await FindDenialAsync(http, caller, rule).ConfigureAwait(false));
+    }
+
+    private static bool Record(HttpContext http, AccessRule rule, ApiKeyEntry caller, AccessDenial? denial)
+    {
+        http.Features.Set(denial);
+        http.Features.Set(denial is null ? new Admission(rule, caller) : null);
+        return denial is null;
+    }
+
+    /// <summary>Evaluates the policy for the user that <see cref="ApplicationAuthentication"/> has found.</summary>
+    private static async ValueTask<bool> PassesDeferredPolicyAsync(HttpContext http) =>
+        await ApplicationPolicies.FindAsync(http).ConfigureAwait(false) is not { Deferred: { } policy }
+        || (await http.RequestServices.GetRequiredService<IAuthorizationService>()
+            .AuthorizeAsync(http.User, http, policy).ConfigureAwait(false)).Succeeded;
+
+    private AccessDenial? FindDenialOfUser(HttpRequest request, AccessRule rule, SignInPolicies policies)
+    {
+        if (policies.For(rule.Role) is null)
+        {
+            return new(
+                $"This requires an API key with the role {rule.RoleName}, because the application has given "
+                + $"RequireLockAuthorization no {rule.RoleName}Policy.",
+                "Authorization");
+        }
+
+        return !IsSafe(request.Method) && origins.WhyNotForUser(request) is { } why ? new(why, "Origin") : null;
+    }
+
+    private async ValueTask<AccessDenial?> FindDenialAsync(HttpContext http, CallerIdentity caller, AccessRule access)
     {
         if (caller.Entry.Role < access.Role)
         {

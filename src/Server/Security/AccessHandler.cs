@@ -8,19 +8,18 @@ internal sealed class AccessHandler(AccessCheck check) : AuthorizationHandler<Ac
 {
     protected override async Task HandleRequirementAsync(AuthorizationHandlerContext context, AccessRule requirement)
     {
-        if (context.Resource is not HttpContext http || CallerIdentity.Of(context.User) is not { } caller)
+        if (context.Resource is not HttpContext http)
         {
             return;
         }
 
-        if (await check.FindDenialAsync(http, caller, requirement).ConfigureAwait(false) is { } denial)
-        {
-            http.Features.Set(denial);
-            context.Fail(new AuthorizationFailureReason(this, denial.Detail));
-        }
-        else
+        if (await check.AdmitAsync(http, requirement).ConfigureAwait(false))
         {
             context.Succeed(requirement);
+        }
+        else if (http.Features.Get<AccessDenial>() is { } denial)
+        {
+            context.Fail(new AuthorizationFailureReason(this, denial.Detail));
         }
     }
 }

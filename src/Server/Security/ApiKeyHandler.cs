@@ -13,8 +13,11 @@ namespace LockActors.Server.Security;
 /// <remarks>It does not derive from ASP.NET Core's base class, which would log up to five lines for each rejection
 /// without naming the caller, and create options, events and a logger for each request.</remarks>
 internal sealed class ApiKeyHandler(
-    ILogger<ApiKeyHandler> log, KeyRing ring, IOptions<LockServerOptions> server, ApplicationPolicies policies)
-    : IAuthenticationHandler
+    ILogger<ApiKeyHandler> log,
+    KeyRing ring,
+    IOptions<LockServerOptions> server,
+    AccessCheck check,
+    ApplicationRefusal application) : IAuthenticationHandler
 {
     public const string LoginPath = "/login";
     private const string Mark = "Bearer ";
@@ -23,7 +26,9 @@ internal sealed class ApiKeyHandler(
     private const string Unknown = "The API key is invalid.";
 
     private HttpContext _context = null!;
-    private bool _takesSessions;
+
+    /// <summary>Whether this is the scheme of the lock server's endpoints, and not the one only for API keys.</summary>
+    private bool _isOfLockServer;
     private Task<AuthenticateResult>? _result;
 
     private HttpRequest Request => _context.Request;
@@ -34,11 +39,9 @@ internal sealed class ApiKeyHandler(
     /// without keys serves. Otherwise returns null. It does not change the request's user.</summary>
     public static async ValueTask<CallerIdentity?> FindCallerAsync(HttpContext context)
     {
-        // The authentication service would pass the anonymous caller to the application's claims transformation.
         var handler = await context.RequestServices.GetRequiredService<IAuthenticationHandlerProvider>()
             .GetHandlerAsync(context, AuthSchemes.Any).ConfigureAwait(false);
-        var result = await ((ApiKeyHandler)handler!).AuthenticateCallerAsync().ConfigureAwait(false);
-        return result.Principal is { } principal ? CallerIdentity.Of(principal) : null;
+        return CallerOf(await ((ApiKeyHandler)handler!).AuthenticateCallerAsync().ConfigureAwait(false));
     }
 
     /// <summary>Returns the request's bearer token; null unless it has exactly one.</summary>
@@ -53,28 +56,68 @@ internal sealed class ApiKeyHandler(
     public Task InitializeAsync(AuthenticationScheme scheme, HttpContext context)
     {
         _context = context;
-        _takesSessions = scheme.Name == AuthSchemes.Any;
+        _isOfLockServer = scheme.Name == AuthSchemes.Any;
         return Task.CompletedTask;
     }
 
     public async Task<AuthenticateResult> AuthenticateAsync()
     {
         var result = await AuthenticateCallerAsync().ConfigureAwait(false);
-        if (result.Ticket is not { } key
-            || _context.User.Identity is not ({ IsAuthenticated: true } and not CallerIdentity)
-            || !await policies.JudgesDefaultUserAsync(_context).ConfigureAwait(false))
+        var caller = CallerOf(result);
+        if (_isOfLockServer)
         {
-            return result;
+            // The rate limiter needs to know an anonymous caller too.
+            _context.Features.Set(caller);
+            if (check.IsLeftToApplication(_context, caller))
+            {
+                return await ApplicationAuthentication.OfUserAsync(_context).ConfigureAwait(false);
+            }
         }
 
-        // This result replaces the request's user, whom the application's policy must see beside the key.
-        var both = new ClaimsPrincipal([.. key.Principal.Identities, .. _context.User.Identities]);
-        var properties = key.Properties.Clone();
-        properties.ExpiresUtc = new[] { properties.ExpiresUtc, SessionStore.ExpiryOf(_context) }.Min();
-        return AuthenticateResult.Success(new AuthenticationTicket(both, properties, key.AuthenticationScheme));
+        return caller switch
+        {
+            // The anonymous caller never becomes a user, so that it satisfies no policy of the application.
+            { HasApiKey: false } => AuthenticateResult.NoResult(),
+            not null when _isOfLockServer =>
+                await ApplicationAuthentication.WithUserAsync(_context, result).ConfigureAwait(false),
+            _ => result,
+        };
     }
 
-    public Task ChallengeAsync(AuthenticationProperties? properties)
+    public Task ChallengeAsync(AuthenticationProperties? properties) => RefuseAsync();
+
+    public Task ForbidAsync(AuthenticationProperties? properties) => RefuseAsync();
+
+    private static CallerIdentity? CallerOf(AuthenticateResult result) =>
+        result.Principal is { } principal ? CallerIdentity.Of(principal) : null;
+
+    /// <summary>Writes why a request is refused. Whether the middleware challenges or forbids does not tell, because it
+    /// also counts the users of a policy's other schemes.</summary>
+    private async Task RefuseAsync()
+    {
+        if (Response.HasStarted)
+        {
+            // An earlier scheme of the policy has answered.
+            return;
+        }
+
+        var caller = CallerOf(await AuthenticateCallerAsync().ConfigureAwait(false));
+        var why = _context.Features.Get<AccessDenial>();
+        if (why is null && _isOfLockServer && check.IsLeftToApplication(_context, caller))
+        {
+            await application.WriteAsync(_context).ConfigureAwait(false);
+            return;
+        }
+
+        ApplicationRefusal.DropRedirect(Response);
+        await (why is null && caller is null
+            ? AskForKeyAsync()
+            : Response.WriteProblemAsync(new ApiError(
+                StatusCodes.Status403Forbidden, why?.Detail ?? "The application does not allow this.", why?.Field)))
+            .ConfigureAwait(false);
+    }
+
+    private Task AskForKeyAsync()
     {
         if (ring.HasNoKeys)
         {
@@ -105,28 +148,12 @@ internal sealed class ApiKeyHandler(
             new ApiError(StatusCodes.Status401Unauthorized, failure ?? Missing, "Authorization"));
     }
 
-    /// <summary>Writes the reason for which <see cref="AccessHandler"/> denied access.</summary>
-    public async Task ForbidAsync(AuthenticationProperties? properties)
-    {
-        if (!(await AuthenticateCallerAsync().ConfigureAwait(false)).Succeeded)
-        {
-            // Only another scheme of the policy knows this caller, who still needs an API key.
-            await ChallengeAsync(properties).ConfigureAwait(false);
-            return;
-        }
-
-        var why = _context.Features.Get<AccessDenial>();
-        await Response.WriteProblemAsync(new ApiError(
-            StatusCodes.Status403Forbidden, why?.Detail ?? "The application does not allow this.", why?.Field))
-            .ConfigureAwait(false);
-    }
-
     private Task<AuthenticateResult> AuthenticateCallerAsync() =>
         HasSession() ? _context.AuthenticateAsync(AuthSchemes.Session) : _result ??= Task.FromResult(Authenticate());
 
     /// <summary>Whether the request is authenticated by its session cookie. An Authorization header takes precedence
     /// over cookies. A server without API keys ignores both.</summary>
-    private bool HasSession() => _takesSessions && !ring.HasNoKeys
+    private bool HasSession() => _isOfLockServer && !ring.HasNoKeys
         && Request.Headers.Authorization.Count == 0
         && Request.Cookies.ContainsKey(SecuritySetup.CookieName);
 

@@ -22,18 +22,14 @@ internal sealed class CallerIdentity : ClaimsIdentity
         Session = session;
     }
 
-    private CallerIdentity() => Entry = Anyone;
-
     public ApiKeyEntry Entry { get; }
+
+    public bool HasApiKey => IsApiKey(Entry);
 
     /// <summary>The id of the browser session; null for a request that carries the key itself.</summary>
     public string? Session { get; }
 
     public static CallerIdentity? Of(ClaimsPrincipal user) => user.Identity as CallerIdentity;
-
-    /// <summary>Returns the identity of <see cref="Anyone"/>. It is not authenticated and has no claims, so that it
-    /// satisfies no policy of the application.</summary>
-    public static CallerIdentity Anonymous() => new();
 
     /// <summary>Whether an entry is that of an API key, and not of <see cref="Anyone"/> or an application's user.
     /// </summary>

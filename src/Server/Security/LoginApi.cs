@@ -8,10 +8,20 @@ using Microsoft.AspNetCore.Http;
 namespace LockActors.Server.Security;
 
 /// <summary>The login and logout endpoints for browser sessions.</summary>
-internal sealed class LoginApi(
-    KeyRing ring, SessionStore sessions, OriginPolicy origins, CsrfProtection csrf, ApplicationPolicies policies)
+internal sealed class LoginApi(KeyRing ring, SessionStore sessions, OriginPolicy origins, CsrfProtection csrf)
 {
     private const int MaxFormBytes = 4096;
+
+    /// <summary>The files of the dashboard that a browser needs before it has logged in.</summary>
+    private static readonly string[] LoginFiles =
+        ["favicon.svg", "js/login.js", ApplicationRefusal.SignInPage, "js/signIn.js"];
+
+    /// <summary>Whether there are API keys to log in with.</summary>
+    public bool TakesKeys => !ring.HasNoKeys;
+
+    /// <summary>Whether a request asks for a file that a login of this server needs.</summary>
+    public bool NeedsFile(HttpContext context) => (TakesKeys || SignInPolicies.Of(context) is not null)
+        && LoginFiles.Contains(context.Request.RouteValues["path"] as string);
 
     public async Task PageAsync(HttpContext context)
     {
@@ -107,15 +117,15 @@ internal sealed class LoginApi(
             csrf.Issue(context);
         }
 
-        var caller = AccessGate.CallerOf(context);
-        var role = ApplicationEndpoint.Of(context)?.SignIn is { } signIn
-            ? await policies.RoleOfAsync(context, signIn).ConfigureAwait(false)
+        var caller = Admission.CallerOf(context);
+        var role = !CallerIdentity.IsApiKey(caller) && SignInPolicies.Of(context) is { } signIn
+            ? await ApplicationPolicies.RoleOfAsync(context, signIn).ConfigureAwait(false)
             : caller.Role;
         await context.Response.WriteAsync(
             StatusCodes.Status200OK,
             new SessionAnswer
             {
-                Name = AccessGate.CallerNameOf(context),
+                Name = Admission.CallerNameOf(context),
                 Role = AccessRule.NameOf(role),
                 Prefixes = caller.Prefixes,
                 CanLogOut = hasSession,
@@ -171,6 +181,7 @@ internal sealed class LoginApi(
         context.Response.ContentType = "text/html; charset=utf-8";
         return context.Response.WriteAsync(LoginPage.Of(
             HtmlEncoder.Default.Encode(IsLocal(returnUrl) ? returnUrl : ServerPathPrefix.RelativeRootOf(context)),
-            HtmlEncoder.Default.Encode(error)));
+            HtmlEncoder.Default.Encode(error),
+            offersSignIn: SignInPolicies.Of(context) is not null));
     }
 }

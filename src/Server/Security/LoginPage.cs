@@ -8,6 +8,8 @@ internal static class LoginPage
 {
     public const string StylePath = "/login.css";
 
+    private const string SignInLink = """<p><a href="./">Sign in to the application instead</a></p>""";
+
     public const string Style = """
         :root { color-scheme: light dark; --ink: #1b2330; --paper: #f5f6f8; --card: #fff; --line: #cfd5de;
           --go: #1f5fbf; }
@@ -23,6 +25,7 @@ internal static class LoginPage
         input { margin: .25rem 0 1rem; padding: .5rem; border: 1px solid var(--line); border-radius: .25rem;
           background: var(--paper); color: inherit; }
         button { padding: .5rem; border: 0; border-radius: .25rem; background: var(--go); color: var(--card); }
+        a { color: var(--go); }
         :focus-visible { outline: 2px solid var(--go); outline-offset: 2px; }
         [role=alert]:not(:empty) { margin: 0 0 1rem; padding: .5rem; border-left: 4px solid #c62828; }
         """;
@@ -34,7 +37,8 @@ internal static class LoginPage
     /// <summary>Renders the page.</summary>
     /// <param name="returnUrl">The HTML-encoded URL to return to.</param>
     /// <param name="error">The HTML-encoded error message.</param>
-    public static string Of(string returnUrl, string error) => $"""
+    /// <param name="offersSignIn">Whether the application has a login for the dashboard too.</param>
+    public static string Of(string returnUrl, string error, bool offersSignIn) => $"""
         <!doctype html>
         <html lang="en">
         <head>
@@ -55,7 +59,7 @@ internal static class LoginPage
               <input id="key" name="key" type="password" autocomplete="current-password" required autofocus
                 aria-describedby="problem">
               <button type="submit">Log in</button>
-            </form>
+            </form>{(offersSignIn ? SignInLink : "")}
           </main>
         </body>
         </html>

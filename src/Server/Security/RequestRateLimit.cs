@@ -42,7 +42,7 @@ internal static class RequestRateLimit
     /// <summary>Exempts a request once, and only if its caller may hold locks.</summary>
     private static bool TryExempt(HttpContext context) =>
         context.GetEndpoint()?.Metadata.Contains(Exempt) == true
-        && CallerIdentity.Of(context.User) is { Entry.Role: >= ApiRole.Lock }
+        && context.Features.Get<CallerIdentity>() is { Entry.Role: >= ApiRole.Lock }
         && context.Items.TryAdd(Exempt, null);
 
     private static int TakeMore(PartitionedRateLimiter<HttpContext>? limiter, HttpContext context, int more)
@@ -80,7 +80,7 @@ internal static class RequestRateLimit
     /// <summary>Counts a rate-limited request, and returns its error.</summary>
     public static ApiError Refusal(HttpContext context, long seconds = 1)
     {
-        var caller = CallerIdentity.Of(context.User)?.Entry.Name;
+        var caller = context.Features.Get<CallerIdentity>()?.Entry.Name;
 
         // A meter returns its existing counter.
         var limited = LockMeter.Of(context.RequestServices.GetService<IMeterFactory>()).CreateCounter<long>(
@@ -100,7 +100,7 @@ internal static class RequestRateLimit
     }
 
     private static string CallerOf(HttpContext context) =>
-        CallerIdentity.Of(context.User) is { Entry: var entry } && entry != CallerIdentity.Anyone
+        context.Features.Get<CallerIdentity>() is { Entry: var entry } && entry != CallerIdentity.Anyone
             ? $"key {ApiKeyIdentityComparer.NameOf(entry)}"
             : AddressOf(context);
 }

@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Http;
 
 namespace LockActors.Server.Security;
@@ -5,7 +6,20 @@ namespace LockActors.Server.Security;
 /// <summary>Endpoint metadata that says how the lock server itself protects a route.</summary>
 /// <param name="Attribute">The authorization metadata that the lock server has added to the endpoint. Any other is the
 /// application's.</param>
-internal sealed record RouteAccess(RouteKind Kind, object? Attribute = null, AccessRule? Rule = null)
+/// <param name="Rule">The route's rule; null if it needs no API key.</param>
+internal sealed record RouteAccess(object Attribute, AccessRule? Rule = null)
 {
     public static RouteAccess? Of(Endpoint? endpoint) => endpoint?.Metadata.GetMetadata<RouteAccess>();
+
+    /// <summary>Returns the application's metadata of one type.</summary>
+    public T[] OfApplication<T>(Endpoint endpoint)
+        where T : class =>
+        [.. endpoint.Metadata.GetOrderedMetadata<T>().Where(item => !ReferenceEquals(item, Attribute))];
+
+    /// <summary>Whether the application has put a policy on the endpoint, which replaces its fallback policy.</summary>
+    public bool HasGroupPolicy(Endpoint endpoint) => OfApplication<IAuthorizeData>(endpoint).Length > 0
+        || endpoint.Metadata.GetMetadata<AuthorizationPolicy>() is not null;
+
+    /// <summary>Whether the application has exempted the endpoint from its policies.</summary>
+    public bool AllowsAnonymous(Endpoint endpoint) => OfApplication<IAllowAnonymous>(endpoint).Length > 0;
 }

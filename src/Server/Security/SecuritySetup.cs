@@ -2,7 +2,6 @@ using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
@@ -52,9 +51,7 @@ internal static class SecuritySetup
 
     private static void AddApplicationPolicies(IServiceCollection services)
     {
-        services.AddAuthorization(LoginRedirectRule.AddPolicy);
-        services.AddSingleton<ApplicationPolicies>();
-        services.AddSingleton<MatcherPolicy, ApplicationEndpointSelector>();
+        services.AddSingleton<ApplicationRefusal>();
         services.AddSingleton<SignInPolicyCheck>();
         services.AddSingleton<FallbackPolicyNotice>();
         services.AddHostedService<SecurityStartup>();

@@ -53,6 +53,12 @@ internal sealed class SessionStore(KeyRing ring, IOptions<LockServerOptions> opt
     {
         var session = CallerIdentity.Of(context.User)?.Session;
         var expires = ExpiryOf(context);
+        if (expires <= time.GetUtcNow())
+        {
+            // The scheme tolerates clock skew. The client must come back soon, and is then judged again.
+            expires = time.GetUtcNow() + options.Value.EventHeartbeat;
+        }
+
         return () => (session is not null && _ended.ContainsKey(session)) || time.GetUtcNow() >= expires;
     }
 

@@ -130,6 +130,15 @@ public sealed class ApplicationPolicyTests
         Assert.Equal(200, await app.StatusAsync("GET", LoginApp.HeldLock, await app.SignInAsync("ann")));
     }
 
+    [Fact]
+    public async Task ClaimsTransformation_ThatReadsTheName_DoesNotFailALocalCaller()
+    {
+        await using var app = await LoginApp.StartAsync(
+            services: static services => services.AddSingleton<IClaimsTransformation, EveryUserIsAnEmployee>());
+
+        Assert.Equal(200, await app.StatusAsync("GET", LoginApp.HeldLock));
+    }
+
     [Theory]
     [MemberData(nameof(Policies))]
     public async Task ReasonsOfAFailedProbe_AreOnlyForCallersThatThePolicyAdmits(Policy policy)
@@ -205,16 +214,17 @@ public sealed class ApplicationPolicyTests
         Assert.Equal(403, await app.StatusAsync("GET", LoginApp.HeldLock, ann, LoginApp.Bearer(_keys.Admin)));
     }
 
-    /// <summary>As in release 0.9, a program can read the document without a key.</summary>
-    [Fact]
-    public async Task ApplicationWithKeysAndNoLoginOfItsOwn_ServesTheOpenApiDocument()
+    [Theory]
+    [InlineData(true, 401)]
+    [InlineData(false, 403)]
+    public async Task Policy_OfAnApplicationWithoutALogin_RefusesWithoutAServerError(bool hasKeys, int status)
     {
         await using var app = await EmbeddingApp.StartAsync(
             static endpoints => endpoints.MapGroup("/locks").MapLockServer().RequireAuthorization(),
-            key: _keys.Entries[0]);
+            key: hasKeys ? _keys.Entries[0] : null);
 
-        Assert.Equal(200, (await app.AskAsync(HttpMethod.Get, "/locks/openapi/v1.json")).Status);
-        Assert.Equal(401, (await app.AskAsync(HttpMethod.Get, "/locks/v1/locks")).Status);
+        Assert.Equal(status, (await app.AskAsync(HttpMethod.Get, "/locks/openapi/v1.json")).Status);
+        Assert.Equal(status, (await app.AskAsync(HttpMethod.Get, "/locks/v1/locks")).Status);
     }
 
     /// <summary>That was the only way to protect an open server in release 0.9.</summary>
@@ -304,7 +314,10 @@ public sealed class ApplicationPolicyTests
 
     private sealed class EveryUserIsAnEmployee : IClaimsTransformation
     {
-        public Task<ClaimsPrincipal> TransformAsync(ClaimsPrincipal principal) => Task.FromResult(new ClaimsPrincipal(
-            new ClaimsIdentity([.. principal.Claims, new Claim(ClaimTypes.Role, "employee")], "transformed")));
+        public Task<ClaimsPrincipal> TransformAsync(ClaimsPrincipal principal)
+        {
+            Claim[] claims = [new(ClaimTypes.Name, principal.Identity!.Name!), new(ClaimTypes.Role, "employee")];
+            return Task.FromResult(new ClaimsPrincipal(new ClaimsIdentity(claims, "transformed")));
+        }
     }
 }

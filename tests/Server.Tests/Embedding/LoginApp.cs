@@ -51,7 +51,8 @@ internal sealed class LoginApp : IAsyncDisposable
     public static async Task<LoginApp> StartAsync(
         Action<RouteGroupBuilder>? protect = null,
         Action<LockServerOptions>? server = null,
-        Action<IServiceCollection>? services = null)
+        Action<IServiceCollection>? services = null,
+        string pathBase = "")
     {
         var app = new LoginApp();
         app._app = await EmbeddingApp.StartAsync(
@@ -68,7 +69,8 @@ internal sealed class LoginApp : IAsyncDisposable
                 all.Configure(server ?? (static _ => { }));
                 AddLogin(all);
                 services?.Invoke(all);
-            });
+            },
+            pathBase);
         await app.TakeAsync("held");
         return app;
     }

@@ -4,6 +4,7 @@ using System.Text.Json;
 using LockActors.Server.Tests.Security;
 using LockActors.TestKit;
 using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.Authentication.BearerToken;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
@@ -39,10 +40,50 @@ public sealed class SignInTests
 
         Assert.All(
             statuses.Where(static one => !one.Key.Contains("/health/") && !one.Key.EndsWith('/')),
-            static one => Assert.Equal(401, one.Value));
+            static one => Assert.Contains(one.Value, one.Key.Contains("PUT ") ? [404, 405] : (int[])[401]));
         Assert.Equal(302, statuses["GET /locks/"]);
         Assert.Equal(200, statuses["GET /locks/health/ready"]);
         Assert.Equal($"{LoginApp.LoginPath}?ReturnUrl=%2Flocks%2F", page.Headers.Location!.PathAndQuery);
+    }
+
+    [Fact]
+    public async Task Stranger_BelowAPathBase_IsSentToTheLoginToo()
+    {
+        await using var app = await LoginApp.StartAsync(RequireRoles, pathBase: "/shop");
+
+        using var page = await app.SendAsync("GET", "/shop/locks/", null);
+        using var link = await app.SendAsync("GET", "/shop/locks", null, ("Sec-Fetch-Dest", "document"));
+
+        Assert.Equal($"/shop{LoginApp.LoginPath}?ReturnUrl=%2Fshop%2Flocks%2F", page.Headers.Location?.PathAndQuery);
+        Assert.Equal("./locks/app/sign-in.html", link.Headers.Location?.OriginalString);
+        Assert.Equal(401, await app.StatusAsync("GET", "/shop/locks/v1/locks"));
+    }
+
+    [Theory]
+    [InlineData(true, "./login")]
+    [InlineData(false, null)]
+    public async Task Browser_WhereUsersHaveOnlyTokens_IsSentToTheKeyLogin_IfThereAreKeys(bool hasKeys, string? login)
+    {
+        await using var app = await LoginApp.StartAsync(
+            static locks => locks.RequireLockAuthorization("token"),
+            server => server.Keys = hasKeys ? _keys.Entries : [],
+            static services => services.AddAuthorizationBuilder().AddPolicy(
+                "token", static policy => policy.AddAuthenticationSchemes(LoginApp.Tokens).RequireAuthenticatedUser()));
+
+        using var page = await app.SendAsync("GET", "/locks/", null, ("Accept", "text/html"));
+
+        Assert.Equal((hasKeys ? 302 : 401, login), ((int)page.StatusCode, page.Headers.Location?.OriginalString));
+        Assert.Equal(401, await app.StatusAsync("GET", "/locks/"));
+    }
+
+    [Fact]
+    public async Task KeyLogin_LinksToTheApplicationsLogin_IfItHasOne()
+    {
+        await using var both = await LoginApp.StartAsync(RequireRoles, server => server.Keys = _keys.Entries);
+        await using var keysOnly = await LoginApp.StartAsync(server: server => server.Keys = _keys.Entries);
+
+        Assert.Contains("<a href=\"./\">", await both.ReadAsync("/locks/login"));
+        Assert.DoesNotContain("<a ", await keysOnly.ReadAsync("/locks/login"));
     }
 
     [Theory]
@@ -184,20 +225,33 @@ public sealed class SignInTests
 
         app.Clock.StepWall(LoginApp.SignInTime - TimeSpan.FromSeconds(2));
         await app.TakeAsync("before");
-        await ReadUntilAsync("before").Soon();
+        await ReadUntilAsync(events, "before").Soon();
         app.Clock.StepWall(TimeSpan.FromSeconds(4));
         await app.TakeAsync("after");
 
         Assert.DoesNotContain("after", await events.ReadToEndAsync().Soon());
         Assert.Equal(401, await app.StatusAsync("GET", "/locks/v1/events", ann));
+    }
 
-        async Task ReadUntilAsync(string key)
-        {
-            while (!(await events.ReadLineAsync() ?? throw new EndOfStreamException()).Contains(key))
-            {
-                // Other events and heartbeats.
-            }
-        }
+    /// <summary>JWT bearer authentication accepts a token for five minutes after its expiry by default.</summary>
+    [Fact]
+    public async Task EventStream_OfAnExpiredSignInThatTheSchemeAccepts_LastsForOneHeartbeat()
+    {
+        await using var app = await LoginApp.StartAsync(
+            RequireRoles,
+            services: static services => services.PostConfigure<BearerTokenOptions>(
+                LoginApp.Tokens, static tokens => tokens.TimeProvider = new ManualWallClock()));
+        var ann = await app.SignInAsync("ann", "reader", LoginApp.Tokens);
+        app.Clock.StepWall(LoginApp.SignInTime * 2);
+        using var response = await app.SendAsync("GET", "/locks/v1/events", null, ann);
+        using var events = new StreamReader(await response.Content.ReadAsStreamAsync());
+
+        await app.TakeAsync("before");
+        await ReadUntilAsync(events, "before").Soon();
+        app.Clock.StepWall(new LockServerOptions().EventHeartbeat);
+        await app.TakeAsync("after");
+
+        Assert.DoesNotContain("after", await events.ReadToEndAsync().Soon());
     }
 
     [Fact]
@@ -292,7 +346,8 @@ public sealed class SignInTests
     [InlineData("Raeder", "locker", "admin", "'Raeder', which is the readPolicy")]
     [InlineData("reader", "Lokcer", null, "'Lokcer', which is the lockPolicy")]
     [InlineData("reader", null, "Amdin", "'Amdin', which is the adminPolicy")]
-    public async Task Startup_WithAPolicyThatDoesNotExist_FailsWithItsName(
+    [InlineData("LockActors.Read", null, null, "'LockActors.Read', which is the readPolicy")]
+    public async Task Startup_WithAPolicyThatIsNotTheApplications_FailsWithItsName(
         string read, string? locking, string? admin, string message)
     {
         var error = await Assert.ThrowsAsync<InvalidOperationException>(
@@ -328,6 +383,14 @@ public sealed class SignInTests
 
     internal static void RequireRoles(RouteGroupBuilder locks) =>
         locks.RequireLockAuthorization(readPolicy: "reader", lockPolicy: "locker", adminPolicy: "admin");
+
+    private static async Task ReadUntilAsync(StreamReader events, string key)
+    {
+        while (!(await events.ReadLineAsync() ?? throw new EndOfStreamException()).Contains(key))
+        {
+            // Other events and heartbeats.
+        }
+    }
 
     private sealed class NameMovedTo(string type) : IClaimsTransformation
     {

@@ -1,59 +1,63 @@
-using System.Runtime.CompilerServices;
 using LockActors.Wire;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Authorization.Policy;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace LockActors.Server.Security;
 
 /// <summary>Finds and evaluates the policies that the application has for the lock server's endpoints.</summary>
-internal sealed class ApplicationPolicies(IAuthorizationPolicyProvider provider)
+/// <remarks>It resolves the authorization services for each request, as the application may have replaced them with
+/// ones that depend on the request, or on the authorization handlers.</remarks>
+internal static class ApplicationPolicies
 {
-    /// <summary>The copy of each mapped endpoint. The authorization middleware keeps every endpoint that it has seen,
-    /// unless the provider forbids caching.</summary>
-    private readonly ConditionalWeakTable<Endpoint, ApplicationEndpoint> _copies = [];
-
-    /// <summary>Returns the application's copy of one of the lock server's endpoints.</summary>
-    public async ValueTask<ApplicationEndpoint> CopyOfAsync(Endpoint endpoint)
+    /// <summary>Returns the application's policies for a request; none if the endpoint is not the lock server's.
+    /// </summary>
+    public static async ValueTask<EndpointPolicies> FindAsync(HttpContext http)
     {
-        var copy = endpoint.Metadata.GetMetadata<ApplicationEndpoint>();
-        if (copy is not null || _copies.TryGetValue(endpoint, out copy))
+        if (http.GetEndpoint() is not { } endpoint || RouteAccess.Of(endpoint) is not { } access)
         {
-            return copy;
+            return EndpointPolicies.None;
         }
 
-        copy = new((RouteEndpoint)endpoint, await provider.GetFallbackPolicyAsync().ConfigureAwait(false));
-        return provider.AllowsCachingPolicies ? _copies.GetOrAdd(endpoint, copy) : copy;
+        var provider = http.RequestServices.GetRequiredService<IAuthorizationPolicyProvider>();
+        var isExempt = access.AllowsAnonymous(endpoint);
+        var ofGroup = isExempt ? null : await OfGroupAsync(provider, endpoint, access).ConfigureAwait(false);
+        AuthorizationPolicy? deferred = null;
+        if (SignInPolicies.Of(http) is { } signIn)
+        {
+            var name = signIn.For(access.Rule?.Role ?? ApiRole.Read) ?? signIn.Read;
+            deferred = await GetAsync(provider, name).ConfigureAwait(false);
+        }
+        else if (!isExempt && !access.HasGroupPolicy(endpoint))
+        {
+            deferred = await provider.GetFallbackPolicyAsync().ConfigureAwait(false);
+        }
+
+        return access.Rule is null ? new(null, Combine(ofGroup, deferred)) : new(ofGroup, Combine(deferred));
     }
 
-    /// <summary>Whether the application's policies for a request's endpoint admit its user.</summary>
-    public async Task<bool> AdmitsAsync(HttpContext http)
+    /// <summary>Authenticates a request with a policy's schemes, which replaces its user, and evaluates the policy.
+    /// </summary>
+    public static async Task<bool> EvaluateAsync(HttpContext http, AuthorizationPolicy policy)
     {
-        var copy = await CopyOfAsync(http.GetEndpoint()!).ConfigureAwait(false);
-        return copy.AllowsAnonymous
-            || await IsMetAsync(http, await CombineAsync(copy).ConfigureAwait(false)).ConfigureAwait(false);
-    }
-
-    /// <summary>Whether the application has put a policy on a request's endpoint that names no authentication scheme,
-    /// and therefore judges <see cref="HttpContext.User"/>. A fallback policy does not count.</summary>
-    public async ValueTask<bool> JudgesDefaultUserAsync(HttpContext http)
-    {
-        var endpoint = http.GetEndpoint();
-        return RouteAccess.Of(endpoint)?.Rule is not null
-            && await CopyOfAsync(endpoint!).ConfigureAwait(false) is { HasPolicy: true, UsesFallback: false } copy
-            && (await CombineAsync(copy).ConfigureAwait(false)).AuthenticationSchemes.Count == 0;
+        var evaluator = http.RequestServices.GetRequiredService<IPolicyEvaluator>();
+        var authenticated = await evaluator.AuthenticateAsync(policy, http).ConfigureAwait(false);
+        return (await evaluator.AuthorizeAsync(policy, authenticated, http, http).ConfigureAwait(false)).Succeeded;
     }
 
     /// <summary>Returns the highest role whose policy admits the user of a request who may read.</summary>
-    public async Task<ApiRole> RoleOfAsync(HttpContext http, SignInPolicies policies)
+    public static async Task<ApiRole> RoleOfAsync(HttpContext http, SignInPolicies policies)
     {
+        var provider = http.RequestServices.GetRequiredService<IAuthorizationPolicyProvider>();
+        var reader = http.User;
         foreach (var role in new[] { ApiRole.Admin, ApiRole.Lock })
         {
-            if (policies.For(role) is { } name
-                && await provider.GetPolicyAsync(name).ConfigureAwait(false) is { } policy
-                && await IsMetAsync(http, policy).ConfigureAwait(false))
+            var hasRole = policies.For(role) is { } name
+                && await EvaluateAsync(http, await GetAsync(provider, name).ConfigureAwait(false))
+                    .ConfigureAwait(false);
+            http.User = reader;
+            if (hasRole)
             {
                 return role;
             }
@@ -62,25 +66,38 @@ internal sealed class ApplicationPolicies(IAuthorizationPolicyProvider provider)
         return ApiRole.Read;
     }
 
-    private static async Task<bool> IsMetAsync(HttpContext http, AuthorizationPolicy policy)
-    {
-        var evaluator = http.RequestServices.GetRequiredService<IPolicyEvaluator>();
-        var user = http.User;
-        var authenticated = await evaluator.AuthenticateAsync(policy, http).ConfigureAwait(false);
-        var result = await evaluator.AuthorizeAsync(policy, authenticated, http, http).ConfigureAwait(false);
+    private static async Task<AuthorizationPolicy> GetAsync(IAuthorizationPolicyProvider provider, string name) =>
+        await provider.GetPolicyAsync(name).ConfigureAwait(false)
+        ?? throw new InvalidOperationException($"The authorization policy '{name}' does not exist.");
 
-        // The evaluator replaces the user with that of the policy's schemes.
-        http.User = user;
-        return result.Succeeded;
+    private static async ValueTask<AuthorizationPolicy?> OfGroupAsync(
+        IAuthorizationPolicyProvider provider, Endpoint endpoint, RouteAccess access)
+    {
+        var named = access.HasGroupPolicy(endpoint)
+            ? await AuthorizationPolicy.CombineAsync(
+                provider,
+                access.OfApplication<IAuthorizeData>(endpoint),
+                access.OfApplication<AuthorizationPolicy>(endpoint)).ConfigureAwait(false)
+            : null;
+        var attributes = endpoint.Metadata.GetOrderedMetadata<IAuthorizationRequirementData>();
+        return attributes.Count == 0
+            ? named
+            : Combine(named, new(attributes.SelectMany(static attribute => attribute.GetRequirements()), []));
     }
 
-    private async Task<AuthorizationPolicy> CombineAsync(ApplicationEndpoint copy)
+    /// <summary>Combines policies without the lock server's own rule and scheme, whose evaluation leads here. The
+    /// standalone server's fallback policy has nothing else.</summary>
+    private static AuthorizationPolicy? Combine(AuthorizationPolicy? first, AuthorizationPolicy? second = null)
     {
-        var metadata = copy.Endpoint.Metadata;
-        var policy = await AuthorizationPolicy.CombineAsync(
-            provider, metadata.GetOrderedMetadata<IAuthorizeData>(), metadata.GetOrderedMetadata<AuthorizationPolicy>())
-            .ConfigureAwait(false);
-        var more = metadata.OfType<IAuthorizationRequirementData>().SelectMany(static data => data.GetRequirements());
-        return new AuthorizationPolicyBuilder(policy!).AddRequirements([.. more]).Build();
+        if (first is null && second is null)
+        {
+            return null;
+        }
+
+        var all = AuthorizationPolicy.Combine(new[] { first, second }.OfType<AuthorizationPolicy>());
+        var requirements = all.Requirements.Where(static requirement => requirement is not AccessRule).ToList();
+        return requirements.Count == 0
+            ? null
+            : new(requirements, all.AuthenticationSchemes.Where(static scheme => scheme != AuthSchemes.Any));
     }
 }

@@ -12,6 +12,8 @@ internal static class ApplicationUser
     public static IEnumerable<ClaimsIdentity> IdentitiesOf(ClaimsPrincipal user) =>
         user.Identities.Where(static identity => identity is { IsAuthenticated: true } and not CallerIdentity);
 
+    public static bool IsSignedIn(ClaimsPrincipal user) => IdentitiesOf(user).Any();
+
     /// <summary>Returns a name that fits into a <see cref="RevokeNote"/>; null if the user has none. Tokens often have
     /// no claim of the type that <see cref="ClaimsIdentity.Name"/> reads.</summary>
     public static string? NameOf(ClaimsPrincipal user) => IdentitiesOf(user).Select(static identity => identity.Name)

@@ -1,4 +1,5 @@
 using LockActors.Server.Requests;
+using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -9,31 +10,35 @@ namespace LockActors.Server.Security;
 /// in the application's code shows that, and it decides whether callers who are not signed in are served.</summary>
 internal sealed class FallbackPolicyNotice(
     EndpointDataSource endpoints,
-    ApplicationPolicies policies,
-    IOptions<LockServerOptions> options,
+    IOptions<AuthorizationOptions> authorization,
+    KeyRing ring,
     ILogger<FallbackPolicyNotice> log)
 {
-    public async Task LogAsync()
+    public void Log()
     {
-        if (options.Value.IsStandalone || options.Value.Keys.Count > 0)
+        // A policy provider of the application is not asked, because it may need a request.
+        var fallback = authorization.Value.FallbackPolicy;
+        if (!ring.HasNoKeys || fallback is null || fallback.Requirements.All(static one => one is AccessRule))
         {
             return;
         }
 
-        var lists = endpoints.Endpoints.OfType<RouteEndpoint>()
-            .Where(static endpoint => endpoint.Metadata.GetMetadata<LockListEndpointMarker>() is not null);
-        foreach (var list in lists)
+        foreach (var list in endpoints.Endpoints.OfType<RouteEndpoint>().Where(IsListWithoutAPolicy))
         {
-            var copy = await policies.CopyOfAsync(list).ConfigureAwait(false);
             var root = $"{list.RoutePattern.RawText![..^RawLockKey.Root.Length]}/";
-            if (copy is { UsesFallback: true, AllowsAnonymous: true })
+            if (RouteAccess.Of(list)!.AllowsAnonymous(list))
             {
                 log.FallbackPolicyWaived(root);
             }
-            else if (copy.UsesFallback)
+            else
             {
                 log.FallbackPolicyApplies(root);
             }
         }
     }
+
+    private static bool IsListWithoutAPolicy(RouteEndpoint endpoint) =>
+        endpoint.Metadata.GetMetadata<LockListEndpointMarker>() is not null
+        && endpoint.Metadata.GetMetadata<SignInPolicies>() is null
+        && !RouteAccess.Of(endpoint)!.HasGroupPolicy(endpoint);
 }

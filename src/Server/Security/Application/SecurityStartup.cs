@@ -14,7 +14,7 @@ internal sealed class SecurityStartup(SignInPolicyCheck check, FallbackPolicyNot
     {
         // A Startup class maps its endpoints only while the host starts.
         await check.RunAsync().ConfigureAwait(false);
-        await notice.LogAsync().ConfigureAwait(false);
+        notice.Log();
     }
 
     public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;

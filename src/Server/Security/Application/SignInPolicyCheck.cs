@@ -4,7 +4,8 @@ using Microsoft.AspNetCore.Authorization;
 
 namespace LockActors.Server.Security;
 
-/// <summary>Stops an application at startup if it has named an authorization policy that does not exist.</summary>
+/// <summary>Stops an application at startup if it has named an authorization policy that does not exist, or that
+/// is for API keys.</summary>
 internal sealed class SignInPolicyCheck(IAuthorizationPolicyProvider provider)
 {
     private readonly ConcurrentQueue<(string Parameter, string Policy)> _unchecked = new();
@@ -23,11 +24,19 @@ internal sealed class SignInPolicyCheck(IAuthorizationPolicyProvider provider)
     {
         while (_unchecked.TryDequeue(out var named))
         {
-            if (await provider.GetPolicyAsync(named.Policy).ConfigureAwait(false) is null)
+            var policy = await provider.GetPolicyAsync(named.Policy).ConfigureAwait(false);
+            var subject = $"The authorization policy '{named.Policy}', which is the {named.Parameter} of "
+                + "RequireLockAuthorization,";
+            if (policy is null)
             {
                 throw new InvalidOperationException(
-                    $"The authorization policy '{named.Policy}', which is the {named.Parameter} of "
-                    + "RequireLockAuthorization, does not exist. Add it with AddAuthorizationBuilder().AddPolicy().");
+                    $"{subject} does not exist. Add it with AddAuthorizationBuilder().AddPolicy().");
+            }
+
+            if (policy.AuthenticationSchemes.Contains(AuthSchemes.Any))
+            {
+                throw new InvalidOperationException(
+                    $"{subject} names the scheme {AuthSchemes.Any}. Name a policy for your own users instead.");
             }
         }
     }

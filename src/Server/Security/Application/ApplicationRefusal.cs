@@ -1,0 +1,105 @@
+using LockActors.Server.Requests;
+using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.Http;
+
+namespace LockActors.Server.Security;
+
+/// <summary>Answers a request that a policy of the application has refused. The application's own schemes challenge or
+/// forbid it, but only the dashboard's page follows their redirect. Any other request gets 401 or 403.</summary>
+/// <remarks><c>DisableCookieRedirect()</c> is not enough, because OpenID Connect and OAuth ignore it.</remarks>
+internal sealed class ApplicationRefusal(IAuthenticationSchemeProvider schemes, KeyRing ring)
+{
+    /// <summary>The file that moves a link's fragment into <see cref="FragmentParameter"/>. Browsers do not send the
+    /// fragment, so the login could not return to it.</summary>
+    public const string SignInPage = "sign-in.html";
+
+    private const string FragmentParameter = "at";
+
+    /// <summary>Takes back the redirect that a scheme of the application has put into a response.</summary>
+    public static void DropRedirect(HttpResponse response)
+    {
+        if (response.Headers.Remove("Location"))
+        {
+            // Each challenge of OpenID Connect sets cookies with new names, which would pile up in a polling browser.
+            response.Headers.SetCookie = default;
+        }
+    }
+
+    public async Task WriteAsync(HttpContext http)
+    {
+        var response = http.Response;
+        var isSignedIn = ApplicationUser.IsSignedIn(http.User);
+        foreach (var scheme in await SchemesToAskAsync(http).ConfigureAwait(false))
+        {
+            await (isSignedIn ? http.ForbidAsync(scheme) : http.ChallengeAsync(scheme)).ConfigureAwait(false);
+        }
+
+        if (response.HasStarted || (AsksForThePage(http) && TryRedirect(http, isSignedIn)))
+        {
+            return;
+        }
+
+        // A status that is still 200 means that the application has no scheme with which the caller could sign in.
+        var asksToSignIn = !isSignedIn && response.StatusCode != StatusCodes.Status200OK;
+        DropRedirect(response);
+        await response.WriteProblemAsync(asksToSignIn
+            ? new ApiError(StatusCodes.Status401Unauthorized, "This request needs a sign-in to the application.")
+            : new ApiError(StatusCodes.Status403Forbidden, "The application's authorization policy refuses this."))
+            .ConfigureAwait(false);
+    }
+
+    private static bool AsksForThePage(HttpContext http) =>
+        AccessCheck.IsSafe(http.Request.Method) && ServerPathPrefix.RestOf(http).Value is null or "" or "/";
+
+    private static bool MayHaveAFragment(HttpContext http) =>
+        SignInPolicies.Of(http) is not null
+        && http.Request.Headers["Sec-Fetch-Dest"] == "document"
+        && !http.Request.Query.ContainsKey(FragmentParameter);
+
+    /// <summary>Whether a browser was asked only for a bearer token, which it cannot supply.</summary>
+    private static bool AsksABrowserForAToken(HttpContext http) =>
+        LoginPage.IsFor(http.Request)
+        && http.Response.Headers.WWWAuthenticate.All(
+            static challenge => challenge?.StartsWith("Bearer", StringComparison.OrdinalIgnoreCase) == true);
+
+    /// <summary>Returns the schemes that the authorization middleware has not already asked.</summary>
+    private async Task<IEnumerable<string>> SchemesToAskAsync(HttpContext http)
+    {
+        var policies = await ApplicationPolicies.FindAsync(http).ConfigureAwait(false);
+        if (!policies.NamesNoScheme)
+        {
+            return policies.DeferredSchemes;
+        }
+
+        var usual = await (ApplicationUser.IsSignedIn(http.User)
+            ? schemes.GetDefaultForbidSchemeAsync()
+            : schemes.GetDefaultChallengeSchemeAsync()).ConfigureAwait(false);
+        return usual is not null && AuthSchemes.IsOfApplication(usual.Name) ? [usual.Name] : [];
+    }
+
+    private bool TryRedirect(HttpContext http, bool isSignedIn)
+    {
+        var response = http.Response;
+        var root = ServerPathPrefix.RelativeRootOf(http);
+        if (response.Headers.Location.Count == 0)
+        {
+            var offersKeyLogin = !isSignedIn && !ring.HasNoKeys && AsksABrowserForAToken(http);
+            if (offersKeyLogin)
+            {
+                response.Redirect($"{root}{ApiKeyHandler.LoginPath[1..]}");
+            }
+
+            return offersKeyLogin;
+        }
+
+        if (!isSignedIn && MayHaveAFragment(http))
+        {
+            DropRedirect(response);
+            response.Headers.Location = $"{root}app/{SignInPage}";
+        }
+
+        // If a policy has several schemes, a later one may have overwritten the status of the redirect.
+        response.StatusCode = StatusCodes.Status302Found;
+        return true;
+    }
+}
