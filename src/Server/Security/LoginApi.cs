@@ -177,11 +177,13 @@ internal sealed class LoginApi(KeyRing ring, SessionStore sessions, OriginPolicy
 
     private static Task WritePageAsync(HttpContext context, int status, string returnUrl, string error)
     {
+        // A browser that was sent here with a return URL has found no login in the application.
+        var offersSignIn = SignInPolicies.Of(context) is not null && !context.Request.Query.ContainsKey("returnUrl");
         context.Response.StatusCode = status;
         context.Response.ContentType = "text/html; charset=utf-8";
         return context.Response.WriteAsync(LoginPage.Of(
             HtmlEncoder.Default.Encode(IsLocal(returnUrl) ? returnUrl : ServerPathPrefix.RelativeRootOf(context)),
             HtmlEncoder.Default.Encode(error),
-            offersSignIn: SignInPolicies.Of(context) is not null));
+            offersSignIn));
     }
 }

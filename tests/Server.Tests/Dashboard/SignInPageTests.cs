@@ -1,4 +1,5 @@
 using LockActors.Server.Tests.Embedding;
+using LockActors.Server.Tests.Security;
 using LockActors.TestKit;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -93,6 +94,33 @@ public sealed class SignInPageTests(Browser browser)
     }
 
     [ChromiumFact]
+    public async Task EventsPage_AfterAUserWhoMayNotReadHasSignedIn_IsLeft()
+    {
+        await using var app = await LoginApp.StartAsync(SignInTests.RequireRoles);
+        await using var open = await OpenAsync(app, "reader");
+        await open.GoAsync("#/events");
+
+        var refusal = open.Page.WaitForRequestAsync("**/Account/AccessDenied*");
+        await UseCookieAsync(open, app, "bob", roles: "");
+
+        Assert.True((await refusal).IsNavigationRequest);
+    }
+
+    [ChromiumFact]
+    public async Task KeyLogin_LeadsThroughTheApplicationsLoginToTheLink()
+    {
+        await using var app = await LoginApp.StartAsync(
+            SignInTests.RequireRoles, static server => server.Keys = new Keys().Entries);
+        await using var open = await OpenPage.NewAsync(browser, new Uri(app.Address, "/locks/"), inOwnWindow: true);
+        await open.AskForAsync($"login{LockPage}");
+
+        await open.Find("a").ClickAsync();
+        await SignInAsync(open, "reader");
+
+        Assert.EndsWith(LockPage, open.Page.Url);
+    }
+
+    [ChromiumFact]
     public async Task Page_WhoseCookieWasRenewed_ReconnectsWithoutAnAlarm()
     {
         await using var app = await LoginApp.StartAsync(SignInTests.RequireRoles);
@@ -147,10 +175,10 @@ public sealed class SignInPageTests(Browser browser)
         Assert.Equal(LockState.Free, (await app.Locks.GetAsync("free")).State);
     }
 
-    /// <summary>Signs a reader in, as another tab would.</summary>
-    private static async Task UseCookieAsync(OpenPage open, LoginApp app, string name)
+    /// <summary>Signs a user in, as another tab would.</summary>
+    private static async Task UseCookieAsync(OpenPage open, LoginApp app, string name, string roles = "reader")
     {
-        var cookie = (await app.SignInAsync(name, "reader")).Value.Split('=', 2);
+        var cookie = (await app.SignInAsync(name, roles)).Value.Split('=', 2);
         await open.Page.Context.AddCookiesAsync(
             [new() { Name = cookie[0], Value = cookie[1], Domain = app.Address.Host, Path = "/" }]);
     }

@@ -60,7 +60,7 @@ public sealed class SignInTests
     }
 
     [Theory]
-    [InlineData(true, "./login")]
+    [InlineData(true, "./login?returnUrl=./")]
     [InlineData(false, null)]
     public async Task Browser_WhereUsersHaveOnlyTokens_IsSentToTheKeyLogin_IfThereAreKeys(bool hasKeys, string? login)
     {
@@ -83,6 +83,7 @@ public sealed class SignInTests
         await using var keysOnly = await LoginApp.StartAsync(server: server => server.Keys = _keys.Entries);
 
         Assert.Contains("<a href=\"./\">", await both.ReadAsync("/locks/login"));
+        Assert.DoesNotContain("<a ", await both.ReadAsync("/locks/login?returnUrl=./"));
         Assert.DoesNotContain("<a ", await keysOnly.ReadAsync("/locks/login"));
     }
 

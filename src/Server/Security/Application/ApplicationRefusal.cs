@@ -86,7 +86,7 @@ internal sealed class ApplicationRefusal(IAuthenticationSchemeProvider schemes, 
             var offersKeyLogin = !isSignedIn && !ring.HasNoKeys && AsksABrowserForAToken(http);
             if (offersKeyLogin)
             {
-                response.Redirect($"{root}{ApiKeyHandler.LoginPath[1..]}");
+                response.Redirect($"{root}{ApiKeyHandler.LoginPath[1..]}?returnUrl=./");
             }
 
             return offersKeyLogin;
