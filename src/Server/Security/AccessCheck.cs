@@ -3,12 +3,14 @@ using LockActors.Wire;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 
 namespace LockActors.Server.Security;
 
 /// <summary>Decides whether a request passes an <see cref="AccessRule"/>: by its API key's role and prefixes, or else
 /// by the application's deferred policy, and by its origin if it comes from a browser.</summary>
-internal sealed class AccessCheck(KeyRing ring, CsrfProtection csrf, OriginPolicy origins)
+internal sealed class AccessCheck(
+    KeyRing ring, CsrfProtection csrf, OriginPolicy origins, IOptions<LockServerOptions> options)
 {
     public const string ForeignKey = "The API key does not allow this lock: it is outside the prefixes of the key.";
 
@@ -36,15 +38,22 @@ internal sealed class AccessCheck(KeyRing ring, CsrfProtection csrf, OriginPolic
         var caller = await ApiKeyHandler.FindCallerAsync(http).ConfigureAwait(false);
         if (IsLeftToApplication(http, caller))
         {
-            if (!await PassesDeferredPolicyAsync(http).ConfigureAwait(false))
+            var policies = await ApplicationPolicies.FindAsync(http).ConfigureAwait(false);
+            if (!await PassesAsync(http, policies).ConfigureAwait(false))
             {
                 return false;
             }
 
-            if (SignInPolicies.Of(http) is { } policies)
+            if (SignInPolicies.Of(http) is { } signIn)
             {
                 var user = ApiKeyIdentityComparer.EntryOfUser(ApplicationUser.IdOf(http.User), rule.Role);
-                return Record(http, rule, user, FindDenialOfUser(http.Request, rule, policies));
+                return Record(http, rule, user, FindDenialOfUser(http.Request, rule, signIn));
+            }
+
+            if (!options.Value.Open && policies == EndpointPolicies.None && !ApplicationUser.IsSignedIn(http.User))
+            {
+                // A local caller is trusted, so the application's limits for anonymous callers must not slow it.
+                http.User = ring.Anyone;
             }
         }
 
@@ -59,9 +68,20 @@ internal sealed class AccessCheck(KeyRing ring, CsrfProtection csrf, OriginPolic
         return denial is null;
     }
 
-    /// <summary>Evaluates the policy for the user that <see cref="ApplicationAuthentication"/> has found.</summary>
-    private static async ValueTask<bool> PassesDeferredPolicyAsync(HttpContext http) =>
-        await ApplicationPolicies.FindAsync(http).ConfigureAwait(false) is not { Deferred: { } policy }
+    /// <summary>Evaluates what the middleware cannot, for the user that <see cref="ApplicationAuthentication"/> has
+    /// found.</summary>
+    private static async ValueTask<bool> PassesAsync(HttpContext http, EndpointPolicies policies)
+    {
+        var user = http.Features.Get<DefaultUser>();
+        user?.Restore(http);
+
+        // The middleware judges an empty user in place of an anonymous one, and a policy may admit only the former.
+        var ofGroup = user is { IsSignedIn: false } ? policies.InMiddleware : null;
+        return await PassesAsync(http, ofGroup).ConfigureAwait(false)
+            && await PassesAsync(http, policies.Deferred).ConfigureAwait(false);
+    }
+
+    private static async ValueTask<bool> PassesAsync(HttpContext http, AuthorizationPolicy? policy) => policy is null
         || (await http.RequestServices.GetRequiredService<IAuthorizationService>()
             .AuthorizeAsync(http.User, http, policy).ConfigureAwait(false)).Succeeded;
 

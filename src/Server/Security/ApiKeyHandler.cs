@@ -9,7 +9,8 @@ using Microsoft.Extensions.Options;
 
 namespace LockActors.Server.Security;
 
-/// <summary>Authenticates requests by API key or session, and challenges requests that have neither.</summary>
+/// <summary>Authenticates requests by API key or session, and answers refused requests. It passes those that are left
+/// to the application's policies on to its schemes.</summary>
 /// <remarks>It does not derive from ASP.NET Core's base class, which would log up to five lines for each rejection
 /// without naming the caller, and create options, events and a logger for each request.</remarks>
 internal sealed class ApiKeyHandler(
@@ -29,6 +30,10 @@ internal sealed class ApiKeyHandler(
 
     /// <summary>Whether this is the scheme of the lock server's endpoints, and not the one only for API keys.</summary>
     private bool _isOfLockServer;
+
+    /// <summary>Whether a call to the application's schemes is under way, which may forward it back here.</summary>
+    private bool _isAskingApplication;
+
     private Task<AuthenticateResult>? _result;
 
     private HttpRequest Request => _context.Request;
@@ -68,15 +73,19 @@ internal sealed class ApiKeyHandler(
         {
             // The rate limiter needs to know an anonymous caller too.
             _context.Features.Set(caller);
-            if (check.IsLeftToApplication(_context, caller))
-            {
-                return await ApplicationAuthentication.OfUserAsync(_context).ConfigureAwait(false);
-            }
+        }
+
+        if (IsLeftToApplication(caller))
+        {
+            _isAskingApplication = true;
+            var user = await ApplicationAuthentication.OfUserAsync(_context).ConfigureAwait(false);
+            _isAskingApplication = false;
+            return user;
         }
 
         return caller switch
         {
-            // The anonymous caller never becomes a user, so that it satisfies no policy of the application.
+            // The anonymous caller is not authenticated, so that it satisfies no policy of the application.
             { HasApiKey: false } => AuthenticateResult.NoResult(),
             not null when _isOfLockServer =>
                 await ApplicationAuthentication.WithUserAsync(_context, result).ConfigureAwait(false),
@@ -91,6 +100,9 @@ internal sealed class ApiKeyHandler(
     private static CallerIdentity? CallerOf(AuthenticateResult result) =>
         result.Principal is { } principal ? CallerIdentity.Of(principal) : null;
 
+    private bool IsLeftToApplication(CallerIdentity? caller) =>
+        _isOfLockServer && !_isAskingApplication && check.IsLeftToApplication(_context, caller);
+
     /// <summary>Writes why a request is refused. Whether the middleware challenges or forbids does not tell, because it
     /// also counts the users of a policy's other schemes.</summary>
     private async Task RefuseAsync()
@@ -103,9 +115,11 @@ internal sealed class ApiKeyHandler(
 
         var caller = CallerOf(await AuthenticateCallerAsync().ConfigureAwait(false));
         var why = _context.Features.Get<AccessDenial>();
-        if (why is null && _isOfLockServer && check.IsLeftToApplication(_context, caller))
+        if (why is null && IsLeftToApplication(caller))
         {
+            _isAskingApplication = true;
             await application.WriteAsync(_context).ConfigureAwait(false);
+            _isAskingApplication = false;
             return;
         }
 

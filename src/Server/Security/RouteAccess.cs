@@ -17,9 +17,11 @@ internal sealed record RouteAccess(object Attribute, AccessRule? Rule = null)
         [.. endpoint.Metadata.GetOrderedMetadata<T>().Where(item => !ReferenceEquals(item, Attribute))];
 
     /// <summary>Whether the application has put a policy on the endpoint, which replaces its fallback policy.</summary>
-    public bool HasGroupPolicy(Endpoint endpoint) => OfApplication<IAuthorizeData>(endpoint).Length > 0
-        || endpoint.Metadata.GetMetadata<AuthorizationPolicy>() is not null;
+    public bool HasGroupPolicy(Endpoint endpoint) => Has<IAuthorizeData>(endpoint) || Has<AuthorizationPolicy>(endpoint);
 
     /// <summary>Whether the application has exempted the endpoint from its policies.</summary>
-    public bool AllowsAnonymous(Endpoint endpoint) => OfApplication<IAllowAnonymous>(endpoint).Length > 0;
+    public bool AllowsAnonymous(Endpoint endpoint) => Has<IAllowAnonymous>(endpoint);
+
+    private bool Has<T>(Endpoint endpoint)
+        where T : class => endpoint.Metadata.GetOrderedMetadata<T>().Count > (Attribute is T ? 1 : 0);
 }

@@ -43,16 +43,12 @@ internal sealed class SessionStore(KeyRing ring, IOptions<LockServerOptions> opt
         }
     }
 
-    /// <summary>Returns when the session, or the sign-in to the application, of a request expires.</summary>
-    public static DateTimeOffset? ExpiryOf(HttpContext context) =>
-        context.Features.Get<IAuthenticateResultFeature>()?.AuthenticateResult?.Properties?.ExpiresUtc;
-
     /// <summary>Returns a function for long-running responses, which reports whether a request's session has ended, or
     /// its session or sign-in has expired. It always returns false for a request that has neither.</summary>
     public Func<bool> Watch(HttpContext context)
     {
         var session = CallerIdentity.Of(context.User)?.Session;
-        var expires = ExpiryOf(context);
+        var expires = context.Features.Get<IAuthenticateResultFeature>()?.AuthenticateResult?.Properties?.ExpiresUtc;
         if (expires <= time.GetUtcNow())
         {
             // The scheme tolerates clock skew. The client must come back soon, and is then judged again.

@@ -23,24 +23,26 @@ internal static class ApplicationAuthentication
                 .ConfigureAwait(false);
         }
 
-        return policies.NamesNoScheme && ApplicationUser.IsSignedIn(http.User)
-            ? Success(http.User, SessionStore.ExpiryOf(http))
-            : AuthenticateResult.NoResult();
+        var user = policies.NamesNoScheme ? DefaultUser.Read(http) : null;
+        http.Features.Set(user);
+
+        // In a successful result, an anonymous user would reach the claims transformation, and might gain a role.
+        return user is { IsSignedIn: true } ? Success(user.User, user.Expires) : AuthenticateResult.NoResult();
     }
 
     /// <summary>Returns the result for a request with an API key. A policy of the group judges the key and the
     /// application's user together.</summary>
     public static async ValueTask<AuthenticateResult> WithUserAsync(HttpContext http, AuthenticateResult key)
     {
-        if (!ApplicationUser.IsSignedIn(http.User)
+        if (DefaultUser.Read(http) is not { IsSignedIn: true } user
             || await ApplicationPolicies.FindAsync(http).ConfigureAwait(false)
                 is not { InMiddleware.AuthenticationSchemes.Count: 0 })
         {
             return key;
         }
 
-        var both = new ClaimsPrincipal([.. key.Principal!.Identities, .. ApplicationUser.IdentitiesOf(http.User)]);
-        return Success(both, new[] { key.Properties?.ExpiresUtc, SessionStore.ExpiryOf(http) }.Min());
+        var both = new ClaimsPrincipal(key.Principal!.Identities.Union(user.User.Identities));
+        return Success(both, new[] { key.Properties?.ExpiresUtc, user.Expires }.Min());
     }
 
     private static AuthenticateResult Success(ClaimsPrincipal user, DateTimeOffset? expires) =>

@@ -34,7 +34,7 @@ internal static class ApplicationPolicies
             deferred = await provider.GetFallbackPolicyAsync().ConfigureAwait(false);
         }
 
-        return access.Rule is null ? new(null, Combine(ofGroup, deferred)) : new(ofGroup, Combine(deferred));
+        return access.Rule is null ? new(null, Combine(ofGroup, deferred)) : new(Combine(ofGroup), Combine(deferred));
     }
 
     /// <summary>Authenticates a request with a policy's schemes, which replaces its user, and evaluates the policy.
@@ -85,19 +85,20 @@ internal static class ApplicationPolicies
             : Combine(named, new(attributes.SelectMany(static attribute => attribute.GetRequirements()), []));
     }
 
-    /// <summary>Combines policies without the lock server's own rule and scheme, whose evaluation leads here. The
-    /// standalone server's fallback policy has nothing else.</summary>
+    /// <summary>Combines policies without the lock server's own rule, whose evaluation leads here. The standalone
+    /// server's fallback policy has nothing else.</summary>
     private static AuthorizationPolicy? Combine(AuthorizationPolicy? first, AuthorizationPolicy? second = null)
     {
-        if (first is null && second is null)
+        var all = first is null || second is null ? first ?? second : AuthorizationPolicy.Combine(first, second);
+        if (all is null || all.Requirements.All(IsOwn))
         {
             return null;
         }
 
-        var all = AuthorizationPolicy.Combine(new[] { first, second }.OfType<AuthorizationPolicy>());
-        var requirements = all.Requirements.Where(static requirement => requirement is not AccessRule).ToList();
-        return requirements.Count == 0
-            ? null
-            : new(requirements, all.AuthenticationSchemes.Where(static scheme => scheme != AuthSchemes.Any));
+        return all.Requirements.Any(IsOwn)
+            ? new(all.Requirements.Where(static one => !IsOwn(one)), all.AuthenticationSchemes)
+            : all;
+
+        static bool IsOwn(IAuthorizationRequirement requirement) => requirement is AccessRule;
     }
 }

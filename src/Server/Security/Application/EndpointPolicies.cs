@@ -18,7 +18,8 @@ internal sealed record EndpointPolicies(AuthorizationPolicy? InMiddleware, Autho
 
     /// <summary>The schemes that the middleware neither authenticates nor challenges, because only the deferred policy
     /// names them.</summary>
-    public IEnumerable<string> DeferredSchemes => SchemesOf(Deferred).Except(SchemesOf(InMiddleware));
+    public IEnumerable<string> DeferredSchemes =>
+        SchemesOf(Deferred) is { Count: > 0 } named ? named.Except(SchemesOf(InMiddleware)) : [];
 
     private static IReadOnlyList<string> SchemesOf(AuthorizationPolicy? policy) => policy?.AuthenticationSchemes ?? [];
 }

@@ -33,10 +33,10 @@ internal sealed class SignInPolicyCheck(IAuthorizationPolicyProvider provider)
                     $"{subject} does not exist. Add it with AddAuthorizationBuilder().AddPolicy().");
             }
 
-            if (policy.AuthenticationSchemes.Contains(AuthSchemes.Any))
+            if (policy.Requirements.OfType<AccessRule>().Any())
             {
                 throw new InvalidOperationException(
-                    $"{subject} names the scheme {AuthSchemes.Any}. Name a policy for your own users instead.");
+                    $"{subject} is one of the lock server's own. Name a policy for your own users instead.");
             }
         }
     }
