@@ -1,8 +1,10 @@
 using LockActors.Server.Tests.Embedding;
 using LockActors.Server.Tests.Security;
 using LockActors.TestKit;
+using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Playwright;
 
 namespace LockActors.Server.Tests.Dashboard;
@@ -121,12 +123,15 @@ public sealed class SignInPageTests(Browser browser)
     }
 
     [ChromiumFact]
-    public async Task Page_WhoseCookieWasRenewed_ReconnectsWithoutAnAlarm()
+    public async Task Page_WhoseCookieOutlastsItsStream_ReconnectsWithoutAnAlarm()
     {
-        await using var app = await LoginApp.StartAsync(SignInTests.RequireRoles);
+        // The cookie's own clock stands still, so it stays valid as a renewed one does.
+        await using var app = await LoginApp.StartAsync(
+            SignInTests.RequireRoles,
+            services: static services => services.PostConfigure<CookieAuthenticationOptions>(
+                LoginApp.Cookies, static cookie => cookie.TimeProvider = new ManualWallClock()));
         await using var open = await OpenAsync(app, "reader");
         app.Clock.StepWall(LoginApp.SignInTime * 0.75);
-        await UseCookieAsync(open, app, "ann");
 
         // The page's own timers stand still, so that a busy machine does not make the reconnect late.
         await open.Page.Clock.InstallAsync();
@@ -145,9 +150,7 @@ public sealed class SignInPageTests(Browser browser)
     public async Task Header_WithALongName_FitsEveryWidth()
     {
         await using var app = await LoginApp.StartAsync(SignInTests.RequireRoles);
-        await using var open = await OpenAsync(app, "reader");
-        await UseCookieAsync(open, app, "annemarie.schmidt-wolkenstein@operations.example.com");
-        await open.Page.ReloadAsync();
+        await using var open = await OpenAsync(app, "reader", "annemarie.schmidt-wolkenstein@operations.example.com");
         await open.Expect("#who").ToContainTextAsync("annemarie");
 
         foreach (var width in new[] { 360, 768, 900, 1024 })
@@ -183,20 +186,20 @@ public sealed class SignInPageTests(Browser browser)
             [new() { Name = cookie[0], Value = cookie[1], Domain = app.Address.Host, Path = "/" }]);
     }
 
-    private static async Task SignInAsync(OpenPage open, string roles)
+    private static async Task SignInAsync(OpenPage open, string roles, string name = "ann")
     {
-        await open.Page.GetByLabel("Name").FillAsync("ann");
+        await open.Page.GetByLabel("Name").FillAsync(name);
         await open.Page.GetByLabel("Roles").FillAsync(roles);
         await open.Page.GetByRole(AriaRole.Button, new() { Name = "Sign in" }).ClickAsync();
         await open.IsLiveAsync();
         await open.Expect("#holder").ToHaveTextAsync("worker");
     }
 
-    private async Task<OpenPage> OpenAsync(LoginApp app, string roles)
+    private async Task<OpenPage> OpenAsync(LoginApp app, string roles, string name = "ann")
     {
         var open = await OpenPage.NewAsync(browser, new Uri(app.Address, "/locks/"), inOwnWindow: true);
         await open.Page.GotoAsync($"{app.Address}locks/{LockPage}", new() { WaitUntil = WaitUntilState.Commit });
-        await SignInAsync(open, roles);
+        await SignInAsync(open, roles, name);
         return open;
     }
 }

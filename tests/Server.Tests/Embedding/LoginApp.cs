@@ -66,6 +66,7 @@ internal sealed class LoginApp : IAsyncDisposable
             all =>
             {
                 all.AddSingleton<TimeProvider>(app.Clock).AddSingleton<ILoggerProvider>(app.Log);
+                all.Configure<LockServerOptions>(static usual => usual.ReadyTimeout = TimeSpan.FromMinutes(1));
                 all.Configure(server ?? (static _ => { }));
                 AddLogin(all);
                 services?.Invoke(all);
