@@ -9,8 +9,8 @@ using Microsoft.Extensions.Options;
 
 namespace LockActors.Server.Security;
 
-/// <summary>Authenticates requests by API key or session, and answers refused requests. It passes those that are left
-/// to the application's policies on to its schemes.</summary>
+/// <summary>Authenticates requests by API key or session, and answers refused requests. If the application's policies
+/// decide about a request, it asks the application's schemes instead.</summary>
 /// <remarks>It does not derive from ASP.NET Core's base class, which would log up to five lines for each rejection
 /// without naming the caller, and create options, events and a logger for each request.</remarks>
 internal sealed class ApiKeyHandler(

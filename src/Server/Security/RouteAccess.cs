@@ -17,7 +17,8 @@ internal sealed record RouteAccess(object Attribute, AccessRule? Rule = null)
         [.. endpoint.Metadata.GetOrderedMetadata<T>().Where(item => !ReferenceEquals(item, Attribute))];
 
     /// <summary>Whether the application has put a policy on the endpoint, which replaces its fallback policy.</summary>
-    public bool HasGroupPolicy(Endpoint endpoint) => Has<IAuthorizeData>(endpoint) || Has<AuthorizationPolicy>(endpoint);
+    public bool HasGroupPolicy(Endpoint endpoint) =>
+        Has<IAuthorizeData>(endpoint) || Has<AuthorizationPolicy>(endpoint);
 
     /// <summary>Whether the application has exempted the endpoint from its policies.</summary>
     public bool AllowsAnonymous(Endpoint endpoint) => Has<IAllowAnonymous>(endpoint);
