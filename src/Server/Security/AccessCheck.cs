@@ -39,7 +39,8 @@ internal sealed class AccessCheck(
         if (IsLeftToApplication(http, caller))
         {
             var policies = await ApplicationPolicies.FindAsync(http).ConfigureAwait(false);
-            if (!await PassesAsync(http, policies).ConfigureAwait(false))
+            http.Features.Get<DefaultUser>()?.Restore(http);
+            if (!await PassesAsync(http, policies.Deferred).ConfigureAwait(false))
             {
                 return false;
             }
@@ -68,19 +69,7 @@ internal sealed class AccessCheck(
         return denial is null;
     }
 
-    /// <summary>Evaluates what the middleware cannot, for the user that <see cref="ApplicationAuthentication"/> has
-    /// found.</summary>
-    private static async ValueTask<bool> PassesAsync(HttpContext http, EndpointPolicies policies)
-    {
-        var user = http.Features.Get<DefaultUser>();
-        user?.Restore(http);
-
-        // The middleware judges an empty user in place of an anonymous one, and a policy may admit only the former.
-        var ofGroup = user is { IsSignedIn: false } ? policies.InMiddleware : null;
-        return await PassesAsync(http, ofGroup).ConfigureAwait(false)
-            && await PassesAsync(http, policies.Deferred).ConfigureAwait(false);
-    }
-
+    /// <summary>Evaluates a policy for the user that <see cref="ApplicationAuthentication"/> has found.</summary>
     private static async ValueTask<bool> PassesAsync(HttpContext http, AuthorizationPolicy? policy) => policy is null
         || (await http.RequestServices.GetRequiredService<IAuthorizationService>()
             .AuthorizeAsync(http.User, http, policy).ConfigureAwait(false)).Succeeded;

@@ -13,6 +13,12 @@ internal sealed class AccessHandler(AccessCheck check) : AuthorizationHandler<Ac
             return;
         }
 
+        if (http.Features.Get<DefaultUser>() is { IsSignedIn: false } anonymous && !context.User.Claims.Any())
+        {
+            // The middleware has put an empty user in place of the anonymous one.
+            context.User.AddIdentities(anonymous.User.Identities);
+        }
+
         if (await check.AdmitAsync(http, requirement).ConfigureAwait(false))
         {
             context.Succeed(requirement);

@@ -42,7 +42,9 @@ internal static class SecuritySetup
         services.TryAddSingleton<CsrfProtection>();
         services.AddAuthorization(AccessRule.AddPolicies);
         services.AddRateLimiter(static limits => limits.AddPolicy<string, LoginRateLimit>(LoginRateLimit.Name));
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IAuthorizationHandler, AccessHandler>());
+
+        // Handlers run in this order, and this one restores the user that the application's handlers judge.
+        services.Insert(0, ServiceDescriptor.Singleton<IAuthorizationHandler, AccessHandler>());
         services.AddSingleton<AccessCheck>();
         services.AddSingleton<AccessGate>();
         AddApplicationPolicies(services);

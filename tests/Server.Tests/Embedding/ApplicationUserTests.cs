@@ -19,8 +19,9 @@ public sealed class ApplicationUserTests
     [InlineData(true, "blocked", 401)]
     public async Task Policy_SeesTheClaimsOfACallerWhoIsNotSignedIn(bool isOfGroup, string network, int status)
     {
+        // A policy that misses the claim refuses the first caller, and admits the second.
         var policy = new AuthorizationPolicyBuilder()
-            .RequireAssertion(static request => !request.User.HasClaim("network", "blocked")).Build();
+            .RequireAssertion(request => request.User.HasClaim("network", network) == (network == "inside")).Build();
         await using var app = await EmbeddingApp.StartAsync(
             endpoints =>
             {
@@ -41,13 +42,16 @@ public sealed class ApplicationUserTests
         Assert.Equal(status, (await app.AskAsync(HttpMethod.Get, Lock)).Status);
     }
 
-    [Fact]
-    public async Task FallbackPolicy_SeesThePropertiesOfTheSignIn()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Policy_SeesThePropertiesOfTheSignIn(bool isOfGroup)
     {
         var policy = new AuthorizationPolicyBuilder().RequireAssertion(static request =>
             ((HttpContext)request.Resource!).Features.Get<IAuthenticateResultFeature>()
                 ?.AuthenticateResult?.Properties?.IssuedUtc is not null).Build();
         await using var app = await LoginApp.StartAsync(
+            locks => _ = isOfGroup ? locks.RequireAuthorization(policy) : locks,
             services: services => services.AddAuthorizationBuilder().SetFallbackPolicy(policy));
 
         Assert.Equal(200, await app.StatusAsync("GET", Lock, await app.SignInAsync("ann")));
