@@ -7,7 +7,7 @@ namespace LockActors.Server.Security;
 /// </summary>
 internal sealed class AccessGate(AccessCheck check)
 {
-    /// <summary>Enforces a route's rule if the middleware has not. It skips every rule after the application has called
+    /// <summary>Enforces a route's rule if the middleware has skipped it, as it does after the application has called
     /// <c>AllowAnonymous()</c>.</summary>
     public RequestDelegate Guard(AccessRule rule, RequestDelegate handle) => http =>
         http.Features.Get<Admission>()?.Rule == rule

@@ -29,7 +29,7 @@ internal sealed class ApplicationRefusal(IAuthenticationSchemeProvider schemes, 
     {
         var response = http.Response;
         var isSignedIn = ApplicationUser.IsSignedIn(http.User);
-        foreach (var scheme in await SchemesToAskAsync(http).ConfigureAwait(false))
+        foreach (var scheme in await SchemesToAskAsync(http, isSignedIn).ConfigureAwait(false))
         {
             await (isSignedIn ? http.ForbidAsync(scheme) : http.ChallengeAsync(scheme)).ConfigureAwait(false);
         }
@@ -63,7 +63,7 @@ internal sealed class ApplicationRefusal(IAuthenticationSchemeProvider schemes, 
             static challenge => challenge?.StartsWith("Bearer", StringComparison.OrdinalIgnoreCase) == true);
 
     /// <summary>Returns the schemes that the authorization middleware has not already asked.</summary>
-    private async Task<IEnumerable<string>> SchemesToAskAsync(HttpContext http)
+    private async Task<IEnumerable<string>> SchemesToAskAsync(HttpContext http, bool isSignedIn)
     {
         var policies = await ApplicationPolicies.FindAsync(http).ConfigureAwait(false);
         if (!policies.NamesNoScheme)
@@ -71,7 +71,7 @@ internal sealed class ApplicationRefusal(IAuthenticationSchemeProvider schemes, 
             return policies.DeferredSchemes;
         }
 
-        var usual = await (ApplicationUser.IsSignedIn(http.User)
+        var usual = await (isSignedIn
             ? schemes.GetDefaultForbidSchemeAsync()
             : schemes.GetDefaultChallengeSchemeAsync()).ConfigureAwait(false);
         return usual is not null && AuthSchemes.IsOfApplication(usual.Name) ? [usual.Name] : [];

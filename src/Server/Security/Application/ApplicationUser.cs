@@ -9,9 +9,6 @@ internal static class ApplicationUser
     private static readonly string[] NameClaims = ["preferred_username", "name", ClaimTypes.Email, "email"];
     private static readonly string[] IdClaims = [ClaimTypes.NameIdentifier, "sub", "client_id"];
 
-    public static IEnumerable<ClaimsIdentity> IdentitiesOf(ClaimsPrincipal user) =>
-        user.Identities.Where(static identity => identity is { IsAuthenticated: true } and not CallerIdentity);
-
     public static bool IsSignedIn(ClaimsPrincipal user) => IdentitiesOf(user).Any();
 
     /// <summary>Returns a name that fits into a <see cref="RevokeNote"/>; null if the user has none. Tokens often have
@@ -24,6 +21,9 @@ internal static class ApplicationUser
     /// <summary>Returns what tells the user from other users, and stays the same across sign-ins.</summary>
     public static string IdOf(ClaimsPrincipal user) =>
         ClaimsOf(user, IdClaims).FirstOrDefault()?.Value ?? NameOf(user) ?? "";
+
+    private static IEnumerable<ClaimsIdentity> IdentitiesOf(ClaimsPrincipal user) =>
+        user.Identities.Where(static identity => identity is { IsAuthenticated: true } and not CallerIdentity);
 
     private static IEnumerable<Claim> ClaimsOf(ClaimsPrincipal user, string[] types) =>
         types.SelectMany(type => IdentitiesOf(user).SelectMany(identity => identity.FindAll(type)));
