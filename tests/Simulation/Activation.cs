@@ -12,7 +12,7 @@ internal sealed class Activation : IGrainContext, IServiceProvider, ITimerRegist
 
     private readonly TaskScheduler _turns = new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler;
     private readonly TaskCompletionSource _deactivated = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly Silo _silo;
+    private readonly IActivationHost _silo;
     private readonly Task<LockGrain> _active;
     private int _calls;
     private DeactivationReason? _reason;
@@ -20,7 +20,7 @@ internal sealed class Activation : IGrainContext, IServiceProvider, ITimerRegist
 
     /// <param name="silo">Where it lives.</param>
     /// <param name="luggage">What the activation before it left, if it moved here.</param>
-    public Activation(Silo silo, Luggage? luggage)
+    public Activation(IActivationHost silo, Luggage? luggage)
     {
         _silo = silo;
         _active = OnTurnAsync(async () =>
@@ -156,7 +156,8 @@ internal sealed class Activation : IGrainContext, IServiceProvider, ITimerRegist
         private readonly ITimer _timer;
         private bool _isOnItsWay;
 
-        public GrainTimer(Silo silo, Func<Func<Task>, Task> onTurn, Func<Task> tick) => _timer = silo.Node.CreateTimer(
+        public GrainTimer(
+            IActivationHost silo, Func<Func<Task>, Task> onTurn, Func<Task> tick) => _timer = silo.Node.CreateTimer(
             _ =>
             {
                 _isOnItsWay = true;

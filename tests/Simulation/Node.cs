@@ -10,6 +10,8 @@ internal sealed class Node(Simulator simulator, NodeClock clock, string name) : 
     private readonly List<Action> _late = [];
     private bool _isFrozen;
 
+    public bool IsFrozen => _isFrozen;
+
     public bool IsGone { get; private set; }
 
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;

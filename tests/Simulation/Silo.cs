@@ -8,7 +8,7 @@ using Orleans.Configuration;
 namespace LockActors.Simulation;
 
 /// <summary>A silo with the services that its lock grains share. It hosts one key.</summary>
-internal sealed class Silo : ILocalSiloDetails, IServiceProvider
+internal sealed class Silo : IActivationHost, ILocalSiloDetails, IServiceProvider
 {
     private readonly Cluster _cluster;
     private readonly SimulationRun _run;

@@ -61,7 +61,8 @@ internal sealed class Silence
         return await toStandby(_standby);
     }
 
-    private static bool MayRunTwice(Reference.Call call) => (call.Method.Name, call.Arguments)
+    /// <summary>Whether the product may repeat a call.</summary>
+    public static bool MayRunTwice(Reference.Call call) => (call.Method.Name, call.Arguments)
         is not ((nameof(ILockGrain.ReleaseAsync), [_, null]) or (nameof(ILockGrain.RevokeAsync), [null, ..]));
 
     private (TimeSpan From, TimeSpan Until) SwitchOf(Node client)

@@ -10,7 +10,7 @@ public class StandbyContext : DispatchProxy
 
     private SiloAddress _silo = null!;
 
-    internal static IGrainContext On(Silo silo)
+    internal static IGrainContext On(IActivationHost silo)
     {
         var context = Create<IGrainContext, StandbyContext>();
         ((StandbyContext)context)._silo = silo.SiloAddress;
