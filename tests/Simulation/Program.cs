@@ -1,6 +1,7 @@
 using LockActors.Simulation.CatchingUp;
 using LockActors.Simulation.Jobs;
 using LockActors.Simulation.Sharing;
+using LockActors.Simulation.Unrouted;
 using LockActors.TestKit.Histories;
 
 namespace LockActors.Simulation;
@@ -16,6 +17,7 @@ internal static class Program
         var seeds = Seeds.Parse(args[^1]);
         var first = seeds.First % SimulationRun.WithStandbys;
         return Task.Run(() => args is ["jobs", _] ? RunJobsAsync(seeds)
+            : seeds.First >= UnroutedSettings.FirstSeed ? UnroutedReport.RunAsync(seeds, listsAll: args is ["all", _])
             : first >= CatchUpSimulation.FirstSeed ? RunCatchUpAsync(seeds)
             : first >= SharingSimulation.FirstSeed ? RunSharingAsync(seeds)
             : RunAsync(seeds, mostFailures: args is ["all", _] ? seeds.Count : 5));
