@@ -46,6 +46,12 @@ public sealed partial class LockActor
             return ValueTask.FromCanceled<AcquireReply>(cancellationToken);
         }
 
+        if (request is { NeedsConfirm: true, AlwaysConfirms: false }
+            && _table.MayHaveMissedCallsSince(_table.Time.Monotonic() - _table.Limits.LivenessWindow))
+        {
+            request = request with { FollowsSilence = true };
+        }
+
         LockActor? successor;
         PendingCall<AcquireReply>? open = null;
         CallId call = default;
@@ -239,10 +245,15 @@ public sealed partial class LockActor
     /// <param name="lease">The lease.</param>
     /// <param name="cancellationToken">Cancels the wait for the reply.</param>
     public ValueTask<RenewReply> ConfirmAsync(LeaseId lease, CancellationToken cancellationToken = default) =>
+        ConfirmAsync(lease, new Confirmation(Hold: null), cancellationToken);
+
+    /// <summary>Confirms one grant of a lease.</summary>
+    internal ValueTask<RenewReply> ConfirmAsync(
+        LeaseId lease, Confirmation confirmation, CancellationToken cancellationToken = default) =>
         RunAsync(
-            (Lease: lease, Ttl: TimeSpan.Zero),
-            static (machine, call, it, now) => machine.Confirm(call, it.Lease, now),
-            static (in answer, _) => Replies.ToRenew(answer),
+            (lease, confirmation),
+            static (machine, call, it, now) => machine.Confirm(call, it.lease, it.confirmation, now),
+            static (in answer, _) => Replies.ToRenew(answer) with { Token = answer.Token },
             cancellationToken);
 
     /// <summary>Renews a lease.</summary>

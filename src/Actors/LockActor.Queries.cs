@@ -76,7 +76,8 @@ public sealed partial class LockActor
     private LockSnapshot WithBacklogs_NeedsTurn(LockSnapshot found, TimeSpan now, bool withWaiters) =>
         _recorder.BacklogsOf(_machine, now)?.AddTo(found, withWaiters) ?? found;
 
-    private ValueTask<bool> InquireAsync(LoadRequest load) => RunAsync(
+    /// <summary>Reads the store, even if it has just failed.</summary>
+    internal ValueTask<bool> InquireAsync(LoadRequest load) => RunAsync(
         load,
         static (machine, call, it, now) => machine.Inquire(call, it, now),
         static (in answer, _) => answer.Kind == AnswerKind.Loaded,

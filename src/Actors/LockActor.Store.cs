@@ -15,6 +15,7 @@ public sealed partial class LockActor
     /// <summary>The store call in flight. There is never more than one.</summary>
     private ConfiguredValueTaskAwaitable<StoreReply>.ConfiguredValueTaskAwaiter _change;
     private Action? _onReply;
+    private StandbyWriteGuard? _standbyGuard;
 
     /// <summary>Whether the current turn handles a store reply. The first call that such a turn answers resumes right
     /// after it, on the same thread.</summary>
@@ -64,7 +65,12 @@ public sealed partial class LockActor
         }
     }
 
-    private ValueTask<StoreReply> CallStore_NeedsTurn(in StoreEffect effect)
+    private ValueTask<StoreReply> CallStore_NeedsTurn(in StoreEffect effect) =>
+        _activation is { IsStandby: true } standby && effect.Verb != StoreVerb.Load
+            ? (_standbyGuard ??= new()).WriteAsync(standby, effect, _machine.IsGranting, Send_NeedsTurn)
+            : Send_NeedsTurn(effect);
+
+    private ValueTask<StoreReply> Send_NeedsTurn(in StoreEffect effect)
     {
         try
         {

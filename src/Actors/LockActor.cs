@@ -166,11 +166,6 @@ public sealed partial class LockActor : IDeadlineOwner
             }
 
             var now = Now();
-            var silentUntil = _table.IsResuming?.Invoke(now.Monotonic) == true ? TimeSpan.MaxValue : _table.SilentUntil;
-            _machine.MayBeStale = _machine.WasLeaseWrittenBefore(silentUntil);
-            _machine.MayHaveSuccessor = _table.IsLeaving || _machine.MayBeStale;
-            _machine.IsStandby = _activation is { IsStandby: true };
-            _machine.SharesWaiters = _machine.IsStandby || now.Monotonic - _table.Limits.LivenessWindow < silentUntil;
             _recorder.ChargeWaits(_table, Key, _machine, now);
             CarryOut_NeedsTurn(command(_machine, state, now));
         }

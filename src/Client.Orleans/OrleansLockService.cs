@@ -81,12 +81,21 @@ public sealed partial class OrleansLockService
     }
 
     /// <inheritdoc/>
-    public async ValueTask<RenewReply> ConfirmAsync(
-        LockKey key, LeaseId lease, CancellationToken cancellationToken = default)
+    public ValueTask<RenewReply> ConfirmAsync(
+        LockKey key, LeaseId lease, CancellationToken cancellationToken = default) =>
+        ConfirmAsync(key, lease, hold: null, cancellationToken);
+
+    /// <param name="hold">The hold of a re-entrancy scope to confirm, or null for all.</param>
+    internal async ValueTask<RenewReply> ConfirmAsync(
+        LockKey key, LeaseId lease, RequestId? hold, CancellationToken cancellationToken)
     {
         var sent = _time.Monotonic();
-        var (result, cause) = await _transport.CallAsync(
-            LockCall.Of(static (grain, lease) => grain.ConfirmAsync(lease), lease.ToBits()), key, cancellationToken);
+        var call = LockCall.Of(
+            static (grain, it) => it.hold is { } named
+                ? ConfirmEncoding.SendAsync(grain, it.lease, named)
+                : grain.ConfirmAsync(it.lease.ToBits()),
+            (lease, hold));
+        var (result, cause) = await _transport.CallAsync(call, key, cancellationToken);
         return result is null ? new(RenewOutcome.Unavailable, Cause: cause) : OrleansRenewer.Read(result, sent);
     }
 

@@ -42,12 +42,25 @@ public sealed partial class LockMachine
             PlanValidity(granting);
             write = write with { Journal = (_recorder ??= new()).Begin(granting, write, Now) };
         }
+        else if (RecordsHolders && granting.Request.IsReentrant)
+        {
+            granting.IsListedAsUnconfirmed |= granting.Request.AlwaysConfirms && IsProvisional(granting, Now);
+            var state = granting.IsListedAsUnconfirmed ? HoldState.Unconfirmed : HoldState.Held;
+            write = write with { Journal = ScopeJournal.Write([(granting.Id, state)], write, Now) };
+        }
 
         Start(StoreCallPurpose.Grant, followers is null ? write : WithFollowers(write, followers));
     }
 
     private static bool HasAskedBefore(Waiter waiter, TimeSpan servedAt) =>
-        waiter.HasQueued || servedAt - waiter.Since > LongestSettling;
+        waiter.HasQueued || waiter.Request.IsOverdue || servedAt - waiter.Since > LongestSettling;
+
+    /// <summary>Whether a grant needs a confirmation, because its caller may never get it: no call is open, or the call
+    /// is so late that its request may have been served elsewhere.</summary>
+    private bool IsProvisional(Waiter waiter, TimeSpan servedAt) => !waiter.HasOpenCall
+        || (waiter.Request.NeedsConfirm && HasAskedBefore(waiter, servedAt))
+        || waiter.IsListedAsUnconfirmed
+        || waiter.IsAnswerOverdue(Now);
 
     /// <summary>Records a shared grant only for the confirm window if its caller may have been served elsewhere. An
     /// activation that loads the journal would otherwise keep the unconfirmed grant for its whole TTL. Other grants
@@ -57,7 +70,7 @@ public sealed partial class LockMachine
     private void PlanValidity(Waiter waiter, bool staysQueued = false)
     {
         var mayBePushed = !waiter.HasOpenCall || (staysQueued && !waiter.NoWait);
-        if (SharesWaiters && RecordsHolders && waiter.Request.NeedsConfirm
+        if (RecordsHolders && waiter.Request.NeedsConfirm && waiter.MayBeServedElsewhere(_limits, Now)
             && (mayBePushed || HasAskedBefore(waiter, Now)))
         {
             waiter.FirstValidity = Earlier(waiter.FirstValidity, _limits.ConfirmWindow);
@@ -81,6 +94,7 @@ public sealed partial class LockMachine
         Invariant.Require(!_lease.IsHeld && winner.Lease == effect.Lease);
         SkipFirstLoad();
         _staleLeases.Clear(effect.Old);
+        OnRemoved(effect.Old);
         _tokens.RaiseTo(effect.Fence.Value);
         _pause.OnGranted();
         Turn?.OnGranted(Now);
@@ -98,6 +112,12 @@ public sealed partial class LockMachine
             _holders.Begin(winner.Request.Mode, SharesReaders ? permits : null, reply.TokensOf(asked));
             _holders.Permits.CheckedLimit = asked.Limit;
             var holder = Admit(winner, _store.Since);
+            BeginScope(effect);
+            if (winner.Request.AlwaysConfirms && !holder.Confirmed)
+            {
+                Scope?.AwaitConfirmation(winner.Id, ConfirmDeadline);
+            }
+
             var validity = Earlier(effect.Ttl, winner.FirstValidity);
             holder.RecordedUntil = _store.Since + validity;
             if (RecordsHolders && _holders.Mode == LockMode.Semaphore && holder.Token != asked.Token)
@@ -117,6 +137,10 @@ public sealed partial class LockMachine
 
         Discard(winner);
     }
+
+    private void BeginScope(in StoreEffect grant) => _scope = ConsultsStore && !_lease.Scope.IsNone
+        ? ScopeRecorder.OfGrant(grant, hasJournal: RecordsHolders)
+        : null;
 
     private void OnGrantRefused(Waiter granting, in StoreEffect effect, in StoreRefusal refusal)
     {
@@ -179,9 +203,9 @@ public sealed partial class LockMachine
     private void OnGrantMetLease(Waiter granting, in StoreEffect effect, in StoreRefusal refusal)
     {
         // Another activation may have claimed the replaced lease, and still list the holders that have ended here.
-        var mayBeClaimed = RecordsHolders && effect.Old.IsOfGroup;
+        var mayBeClaimed = MayHaveOtherHolders(effect.Old);
         var isWorthLoading = mayBeClaimed || (_recorder is not null && refusal.HasMetLeaseOf(Service));
-        if (isWorthLoading && !granting.HasLoadedAfterRefusal)
+        if ((isWorthLoading && !granting.HasLoadedAfterRefusal) || MayHoldElsewhere(granting) || HasWaiterThatMayHold)
         {
             LoadAfterRefusal(granting);
         }
@@ -204,9 +228,20 @@ public sealed partial class LockMachine
         }
     }
 
+    private bool HasWaiterThatMayHold => RecordsHolders && _queue.All.Any(MayHoldElsewhere);
+
+    /// <summary>Whether the lease that has refused a grant may be the waiter's own, or that of its scope.</summary>
+    private bool MayHoldElsewhere(Waiter waiter) => !waiter.HasLoadedAfterRefusal
+        && (MayReenterElsewhere(waiter.Request) || (ConsultsStore && waiter.Request.IsOverdue));
+
     private void LoadAfterRefusal(Waiter granting)
     {
         granting.HasLoadedAfterRefusal = true;
+        foreach (var waiter in _queue.All.Where(MayHoldElsewhere))
+        {
+            waiter.HasLoadedAfterRefusal = true;
+        }
+
         _loader.Explain(StoreCallPurpose.Grant);
         ReturnToQueue(granting);
     }
@@ -367,10 +402,7 @@ public sealed partial class LockMachine
         holder.GrantedAt = Now;
         holder.IsWithinLimits = _limits.Allows(waiter.Request.Ttl);
         holder.HasAskedBefore = HasAskedBefore(waiter, servedAt);
-
-        // A grant needs a confirmation if no call is open. It also needs one if the request was sent before: a call
-        // that a stopping silo delayed may arrive after its client has acquired and released the lock.
-        holder.Confirmed = waiter.HasOpenCall && !(waiter.Request.NeedsConfirm && holder.HasAskedBefore);
+        holder.Confirmed = !IsProvisional(waiter, servedAt);
         _decision.Note(LockEventKind.Granted, waiter.Request, Now - waiter.Since, token);
         return holder;
     }
@@ -378,35 +410,52 @@ public sealed partial class LockMachine
     /// <summary>Grants the lock to the waiters that share the new holder's re-entrancy scope.</summary>
     private void AdmitSameScope()
     {
-        if (_holders.Only is not { Scope.IsNone: false } holder || AreHoldsCountedElsewhere)
+        if (_holders.Only is not { Scope.IsNone: false } holder)
         {
             return;
         }
 
         foreach (var waiter in _queue.All)
         {
-            if (waiter.Reenters(holder.Scope) && holder.Count < _limits.MaxHolds)
+            if (Scope?.HasEnded(waiter.Id) == true)
+            {
+                Leave(waiter, AnswerKind.Ended, EndReason.Released);
+            }
+            else if (waiter.Reenters(holder.Scope) && holder.Count < _limits.MaxHolds && MayAddHold(waiter.Request))
             {
                 _queue.Remove(waiter);
-                AddHold(new(waiter.Call, _lease.Ttl, holder.Lease, waiter.Id, waiter.Caller), holder);
-                waiter.Return();
+                var to = new RenewalRequest(waiter.Call, default, Caller: waiter.Caller);
+                AddHold(to, new(waiter), IsProvisional(waiter, Now));
+                Discard(waiter);
             }
         }
     }
 
-    private void AddHold(in RenewalRequest asked, Holder holder)
+    /// <param name="to">The call to answer, or the caller to notify.</param>
+    private void AddHold(in RenewalRequest to, in PostponedAcquire acquire, bool isProvisional)
     {
-        holder.AddHold(asked.Request);
-        NoteHolder(LockEventKind.Reentered, holder, asked.Request);
-        GrantHeld(asked, holder);
+        var holder = _holders.Only!;
+        var request = acquire.Request;
+        holder.AddHold(request.Id);
+        Scope?.OnReentered(request.Id);
+        if (isProvisional && request.AlwaysConfirms)
+        {
+            Scope?.AwaitConfirmation(request.Id, ConfirmDeadline);
+        }
+
+        NoteHolder(LockEventKind.Reentered, holder, request.Id);
+        var asked = new RenewalRequest(to.Call, TtlFor(request, holder), holder.Lease, request.Id, to.Caller);
+        GrantHeld(asked with { Reentry = acquire }, holder, mayBeOutdated: true);
     }
 
-    /// <summary>Grants a hold on the current lease. The first re-entry is granted only after the store has recorded it.
-    /// Otherwise, after a restart, the first release would free the lock under the second hold.</summary>
-    private void GrantHeld(in RenewalRequest asked, Holder holder)
+    /// <summary>Grants a hold on the current lease, once the store has what it must know of that hold. Otherwise a
+    /// release at another activation would free the lock under it.</summary>
+    /// <param name="mayBeOutdated">Whether the lease was not granted just now, so that it may have ended elsewhere.
+    /// </param>
+    private void GrantHeld(in RenewalRequest asked, Holder holder, bool mayBeOutdated)
     {
         var isFirstReentry = holder.Count > 1 && !_lease.IsReentered;
-        if (MayBeStale || isFirstReentry)
+        if (isFirstReentry || HasUnwrittenHolders || (mayBeOutdated && MayChangeElsewhere))
         {
             _renewals.Add(asked);
         }
@@ -414,5 +463,18 @@ public sealed partial class LockMachine
         {
             AnswerHeld(asked, holder);
         }
+    }
+
+    /// <summary>Repeats a grant without a change, and without a promise: its confirmation asks the store.</summary>
+    private void GrantProvisionally(in RenewalRequest asked, Holder holder)
+    {
+        if (!holder.HasValidity || Scope?.HasUnwritten == true)
+        {
+            _renewals.Add(asked with { ConfirmWindow = RecordsHolders ? _limits.ConfirmWindow : null });
+            return;
+        }
+
+        holder.Ttl = asked.Ttl;
+        AnswerHeld(asked, holder, isProvisional: true);
     }
 }

@@ -106,7 +106,14 @@ public sealed partial class LockMachine
 
         if (migration?.Left.Lease is { } held && _lease.IsStoredAs(held.Lease))
         {
-            migration.Complete(ref _lease, ref _holders);
+            migration.Complete(ref _lease, ref _holders, withHolds: Scope is null);
+            if (Scope is not null && migration.Left.Holds.Count > 0)
+            {
+                // The holds were loaded a moment ago, so one of them is left.
+                Scope.Load(lease!, _holders.Only!, (migration.Left.Holds, held.TokenBlock), Ended, ConfirmDeadline);
+            }
+
+            migration.MarkDoneHolds(_holders.Only);
             NoteExpiredOnTheWay(migration.ReaderRequests, default);
             if (mayBeLost)
             {
@@ -160,8 +167,15 @@ public sealed partial class LockMachine
         }
         else
         {
+            Ended?.Reopen(lease.Lease);
             _holders.Begin(LockMode.Exclusive);
-            SetValidityFromLease(_holders.Add(Holder.NamedBy(_lease, _lease.Deadline)));
+            var holder = _holders.Add(Holder.NamedBy(_lease, _lease.Deadline));
+            SetValidityFromLease(holder);
+            _scope = HasScope(lease) ? Scope ?? new(lease.Lease) : null;
+            if (Scope?.Load(lease, holder, remembered: null, Ended, ConfirmDeadline) == true)
+            {
+                _deferred.SetHoldsLeft(holder.Count);
+            }
         }
 
         if (_holders.Count > 0 && _holders.OldestFirst().First() is var oldest)
@@ -170,24 +184,46 @@ public sealed partial class LockMachine
         }
     }
 
-    /// <summary>Compares the shared lease here with what a load has found. The store decides: if another activation has
+    /// <summary>Compares the lease here with what a load has found. The store decides: if another activation has
     /// changed the holders, this one starts again from theirs.</summary>
     private void Reconcile(RestoredLease[] leases, FencingToken fence)
     {
         var refused = _loader.TakeRefused();
         if (!_lease.IsHeld)
         {
-            if (refused != StoreCallPurpose.None
-                && Array.Find(leases, IsOwnSharedLease) is { } other
-                && IsOfAnotherProcess(other))
+            if (refused != StoreCallPurpose.None && Array.Find(leases, IsOfThisService) is { } other
+                && (RecordsHolders || !other.Lease.IsOfGroup) && IsOfAnotherProcess(other))
             {
                 StartAgainFrom(other, fence);
+            }
+            else if (refused == StoreCallPurpose.Remove && Array.Exists(leases, HasScope))
+            {
+                // The lease that was refused has no hold left, so a waiter may replace it.
+                _pause.PollNow();
+                BackOffIfRepeated();
+            }
+        }
+        else if (Scope is not null)
+        {
+            var found = Array.Find(leases, each => each.Lease == _lease.Id && each.Left > TimeSpan.Zero);
+            if (found is not null && (found.TokenBlock != _lease.Epoch || refused == StoreCallPurpose.Renew))
+            {
+                ReloadScope(found, fence);
+            }
+            else if (refused == StoreCallPurpose.Renew)
+            {
+                OnLeaseGone(new(StoreRefusalKind.Absent, Fence: fence));
             }
         }
         else if (Recorder is { } recorder)
         {
             var found = Array.Find(leases, each => each.Lease.IsSameGroup(_lease.Id) && each.Left > TimeSpan.Zero);
-            if (found is not null && recorder.IsChangedElsewhere(found, _lease))
+            if (Array.Find(leases, each => each.Lease.IsIn(_lease.Id) && each.Left > TimeSpan.Zero) is { } upgraded
+                && (upgraded.Lease != _lease.Former || refused == StoreCallPurpose.Renew))
+            {
+                StartAgainFrom(IsOver(upgraded) ? null : upgraded, fence);
+            }
+            else if (found is not null && recorder.IsChangedElsewhere(found, _lease))
             {
                 StartAgainFrom(found, fence);
             }
@@ -204,13 +240,68 @@ public sealed partial class LockMachine
         }
     }
 
+    /// <summary>Continues from the stored holds of a scope, and runs the unanswered calls again.</summary>
+    private void ReloadScope(RestoredLease found, FencingToken fence)
+    {
+        var scope = Scope!;
+        var holder = _holders.Only!;
+        var epoch = _lease.Epoch;
+        if (found.TokenBlock == epoch)
+        {
+            BackOffIfRepeated();
+        }
+
+        var calls = _renewals.TakeAll();
+        var knownIn = _lease.MayBeLost ? Math.Max(epoch, found.TokenBlock) : epoch;
+        var isHeld = scope.Load(
+            found, holder, holder.MayHaveMoreRequests ? null : (holder.Requests, knownIn), Ended, ConfirmDeadline);
+        _lease.OnReloaded(new(found, fence, _limits, _store.Since, At), knowsAllHolds: scope.IsGranter);
+        _tokens.RaiseTo(_lease.Fence);
+        holder.Token = found.Token;
+        holder.Confirmed |= found.TokenBlock > epoch;
+        SetValidity(holder, holder.Ttl, _lease.CountedFrom, _lease.Ttl);
+        _deferred.SetHoldsLeft(isHeld ? holder.Count : 0);
+        if (!isHeld)
+        {
+            End(holder, EndReason.Released);
+        }
+        else if (_lease.MayBeLost)
+        {
+            _renewals.RewriteLease();
+        }
+
+        ApplyEarlyHolderCalls();
+        foreach (var call in calls.Where(static call => !call.Holder.IsNone))
+        {
+            if (isHeld)
+            {
+                RunAgain(call);
+            }
+            else
+            {
+                RunAgainAfterLoad(call);
+            }
+        }
+    }
+
+    /// <summary>Treats a refusal that no change explains as a failure of the store, unless it is the first in a row.
+    /// The masters of a quorum can differ within an epoch, which the next write mends.</summary>
+    private void BackOffIfRepeated()
+    {
+        if (_store.Refusals > 1)
+        {
+            _store.Retry.Wait(Now);
+            _renewals.OnFailed(_decision);
+        }
+    }
+
     /// <summary>Ends a shared lease that the store no longer has. Grants pause, unless the fencing counter shows that
     /// another activation has served and ended its holders.</summary>
     private void OnSharedLeaseGone(StoreCallPurpose refused, FencingToken fence)
     {
         var hasEndedElsewhere = _lease.IsRecoveredWithHolders
             ? fence >= _lease.Token
-            : (MayBeTakenBack || _lease.Origin == LeaseOrigin.Granted) && !_lease.MayBeLost && fence > Fence;
+            : MayBeTakenOver && !_lease.MayBeLost && fence.Value > _lease.StoredFence;
         if (refused == StoreCallPurpose.Verify || hasEndedElsewhere)
         {
             StartAgainFrom(null, fence);
@@ -221,19 +312,27 @@ public sealed partial class LockMachine
         }
     }
 
-    /// <summary>Replaces an outdated shared lease with the stored one, if any, and runs its unanswered calls again.
+    /// <summary>Replaces what is known here with the stored lease, if any, and runs the unanswered calls again.
     /// </summary>
     private void StartAgainFrom(RestoredLease? found, FencingToken fence)
     {
         UndoJoins(isFailure: false);
         var calls = _renewals.TakeAll();
         var granted = Array.FindAll(calls, each => _holders.Find(each.Holder) is { HasValidity: true });
-        var claimedAs = _lease.IsUnclaimed ? _lease.Id : default;
+        var claimedAs = _lease.IsUnclaimed && found is { Lease.IsOfGroup: true } ? _lease.Id : default;
+        var mayBeLostUntil = _lease.MayBeLost ? _lease.Deadline : LongAgo;
         ForgetLease();
         if (found is not null)
         {
             _pause.OnOutsideEnded();
             Adopt(found, fence, _store.Since);
+            if (mayBeLostUntil > Now && _holders.AreSeveral)
+            {
+                // Another activation may have restored the lease from memory that lacks the holders known here.
+                _lease.HasLoadedHolders = false;
+                _holders.ExpectUnknown(_lease, _lease.Deadline);
+                _renewals.Add(new(default, Earlier(mayBeLostUntil - Now, _limits.MaxTtl)));
+            }
 
             // A minority of a quorum may have accepted the last claim.
             _lease.Id = claimedAs.IsNone || claimedAs == found.Lease ? _lease.Id : claimedAs;
@@ -254,9 +353,10 @@ public sealed partial class LockMachine
 
     private void RunAgain(in RenewalRequest call)
     {
-        if (call.Reentry is var (request, newLease))
+        if (call.Reentry is { } acquire)
         {
-            AcquireHere(call.Call, request with { Caller = call.Caller ?? request.Caller }, newLease);
+            var request = acquire.Request with { Caller = call.Caller ?? acquire.Request.Caller };
+            AcquireLoaded(call.Call, acquire with { Request = request });
         }
         else
         {
@@ -281,21 +381,34 @@ public sealed partial class LockMachine
                 }
             }
         }
+
+        AdmitSameScope();
     }
 
     /// <summary>Removes a waiter whose request has turned out to hold the lock already.</summary>
     private void ServeAsHolder(Waiter waiter, Holder holder)
     {
         _queue.Remove(waiter);
-        if (SharesWaiters && !waiter.HasOpenCall)
+
+        // The store has shown its lease, so no earlier write of it is left to remove.
+        waiter.MayBeStored &= waiter.Lease != _lease.Id;
+        if (waiter.Request.AlwaysConfirms)
+        {
+            var asked = new RenewalRequest(waiter.Call, TtlFor(waiter.Request, holder), holder.Lease, waiter.Id);
+            GrantProvisionally(asked with { Caller = waiter.Caller, Reentry = new(waiter) }, holder);
+            Discard(waiter);
+        }
+        else if (!waiter.HasOpenCall && waiter.MayBeServedElsewhere(_limits, Now))
         {
             // The request may have ended at another activation, so only its next poll confirms the grant.
             Discard(waiter);
-            return;
         }
-
-        holder.Confirm();
-        ExtendValidity(waiter, holder);
+        else
+        {
+            holder.Confirm();
+            Scope?.Confirm(waiter.Id);
+            ExtendValidity(waiter, holder);
+        }
     }
 
     /// <summary>Completes the first load. Only now is it known which requests wait for a holder, and which only waited

@@ -33,10 +33,20 @@ public sealed partial class LockMachine
 
     /// <summary>Whether a grant is being written, or has yet to be confirmed.</summary>
     internal bool HasPendingGrant =>
-        _granting is not null || _holders.Known.Any(static holder => holder.AwaitsConfirmation);
+        _granting is not null || Scope?.HasUnconfirmed == true
+        || _holders.Known.Any(static holder => holder.AwaitsConfirmation);
+
+    /// <summary>Whether the write in flight grants a lock or a hold, confirms one, or claims a loaded lease. Any other
+    /// only keeps what this machine has written before.</summary>
+    internal bool IsGranting => _store.Purpose is StoreCallPurpose.Grant or StoreCallPurpose.Upgrade
+        || (_store.Purpose == StoreCallPurpose.Renew
+            && (_lease.IsUnclaimed || _store.Batch is not null || _renewals.AskForGrant));
 
     /// <summary>Whether another activation granted the lease, and no holder has extended it here.</summary>
     internal bool HasUnclaimedLease => _lease.IsUnclaimed;
+
+    /// <summary>Whether the lease may have holders or holds that the store does not list.</summary>
+    internal bool HasUnknownHolders => _holders.Unknown is not null || _holders.Only is { MayHaveMoreRequests: true };
 
     /// <summary>Whether a request waits for the lock.</summary>
     internal bool IsAwaited =>

@@ -16,6 +16,7 @@ namespace LockActors.Grains;
 [Immovable]
 [PreferLocalByDefault]
 [SecondRows]
+[StoredHolds]
 internal sealed class LockGrain(IGrainContext context, LockGrainServices services)
     : LockGrainBase(context, services), IGrainBase, IGrainMigrationParticipant, IActorActivation
 {

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using LockActors.Actors;
 using LockActors.Contracts;
+using LockActors.Engine;
 using LockActors.Monitoring;
 
 namespace LockActors.Grains;
@@ -46,7 +47,8 @@ internal abstract class LockGrainBase : IGrainBase, ILockGrain, ILockWaitsGrain
             return new(Superseded);
         }
 
-        if (!GrainMessageMapper.TryRead(call, out var request, out var violation)
+        long? now = _silo.SharesKeys ? _silo.Time.UnixMicroseconds() : null;
+        if (!GrainMessageMapper.TryRead(call, out var request, out var violation, now)
             || (violation = _silo.Table.Limits.Check(_key, request)) is not null)
         {
             _silo.Table.Outcomes.RecordRejection(_key, call.Ttl, violation);
@@ -65,11 +67,18 @@ internal abstract class LockGrainBase : IGrainBase, ILockGrain, ILockWaitsGrain
             request = request with { IsServedElsewhere = true };
         }
 
+        if (Actor.Activation is { IsStandby: true })
+        {
+            request = request with { Standby = _silo.StandbyKind };
+        }
+
         return ActorAcquire.RunAsync(Actor, request, call.Ask, _silo);
     }
 
-    public virtual async ValueTask<RenewResult> ConfirmAsync(Guid leaseId) =>
-        IsSuperseded() ? Lost : GrainMessageMapper.Of(await Actor.ConfirmAsync(LeaseId.FromBits(leaseId)), _silo.Time);
+    public virtual async ValueTask<RenewResult> ConfirmAsync(Guid leaseId) => IsSuperseded()
+        ? Lost
+        : GrainMessageMapper.Of(
+            await Actor.ConfirmAsync(LeaseId.FromBits(leaseId), new Confirmation(ConfirmEncoding.Hold)), _silo.Time);
 
     public virtual async ValueTask<RenewResult> RenewAsync(Guid leaseId, TimeSpan ttl)
     {

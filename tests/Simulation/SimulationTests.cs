@@ -5,8 +5,9 @@ using Xunit.Abstractions;
 namespace LockActors.Simulation;
 
 /// <summary>Seeded runs of the code that ships: clients, transport, grains and actors, with faults or, from seed
-/// 20,000,001 on, without. Seeds from 30,000,001 on run <see cref="Sharing.SharingSimulation"/>, and from
-/// 60,000,001 on <see cref="CatchingUp.CatchUpSimulation"/>.
+/// 20,000,001 on, without. Seeds from 30,000,001 on run <see cref="Sharing.SharingSimulation"/>, from
+/// 60,000,001 on <see cref="CatchingUp.CatchUpSimulation"/>, and from 200,000,001 on
+/// <see cref="Unrouted.UnroutedSimulation"/>.
 /// LOCKACTORS_SEEDS=FROM-TO or =SEED runs other seeds. Each range runs in a process of its own;
 /// see <see cref="Program"/>.</summary>
 public class SimulationTests(ITestOutputHelper output)
@@ -34,6 +35,11 @@ public class SimulationTests(ITestOutputHelper output)
     [InlineData("100000001-100000050")]
     [InlineData("101000210")]
     [InlineData("104000292")]
+    [InlineData("200000001-200000060")]
+    [InlineData("200000885")]
+    [InlineData("201000001-201000110")]
+    [InlineData("201000216")]
+    [InlineData("201000662")]
     public async Task Simulation_OfEverySeed_KeepsEveryRule(string usual) =>
         output.WriteLine(await RunAsync(Seeds.AskedForOr(usual)));
 
@@ -67,6 +73,14 @@ public class SimulationTests(ITestOutputHelper output)
     [InlineData("103000001-103000030")]
     [InlineData("104000001-104000030")]
     [InlineData("107000001-107000030")]
+    [InlineData("200000061-200000250")]
+    [InlineData("200000527")]
+    [InlineData("200001441")]
+    [InlineData("200002572")]
+    [InlineData("200003156")]
+    [InlineData("201000111-201000250")]
+    [InlineData("201003917")]
+    [InlineData("202000001-202000050")]
     [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Simulation_OfFurtherSeeds_KeepsEveryRule(string usual) =>
         output.WriteLine(await RunAsync(Seeds.AskedForOr(usual)));

@@ -32,6 +32,10 @@ public readonly record struct RenewReply(
     /// <summary>Whether the client may still cache the lease after its holder is done.</summary>
     internal bool MayKeep { get; init; }
 
+    /// <summary>The token of a confirmed lease, or the default if the service does not say. It exceeds that of the
+    /// grant if the lease was written again after an activation had loaded and reported it.</summary>
+    internal FencingToken Token { get; init; }
+
     /// <summary>Whether the renewal waited at a <see cref="RenewalGate"/>, and was never started. Before 0.9, only
     /// the cause says so.</summary>
     internal bool IsOverloaded { get => field || Cause == ReleasedMessages.RenewalOverload; init; }

@@ -10,6 +10,9 @@ public sealed partial record LockRequest
     /// overflow.</summary>
     internal static readonly TimeSpan WithoutEnd = TimeSpan.FromDays(36_525);
 
+    /// <summary>How long a caller over Orleans waits for an answer before it may turn to another activation.</summary>
+    internal static readonly TimeSpan OverdueAfter = TimeSpan.FromMilliseconds(400);
+
     /// <summary>The idempotency key of the request; a retry uses the same id. Required.</summary>
     public required RequestId Id { get; init; }
 
@@ -104,6 +107,27 @@ public sealed partial record LockRequest
 
     /// <summary>Whether this try-acquire repeats a request whose outcome a standby has counted.</summary>
     internal bool IsServedElsewhere { get; init; }
+
+    /// <summary>Whether the caller sends a confirmation for every provisional grant, and takes the offer of an upgrade.
+    /// A repeat of its request then confirms nothing, because it may be a late copy.</summary>
+    internal bool AlwaysConfirms { get; init; }
+
+    /// <summary>Whether this call took longer than <see cref="OverdueAfter"/> to arrive, or repeats one that did. Only
+    /// a caller that <see cref="AlwaysConfirms"/> has such calls.</summary>
+    internal bool IsOverdue { get; init; }
+
+    /// <summary>Whether this call, which does not say when it was sent, has reached a silo that was silent a moment
+    /// ago. A standby may have served it.</summary>
+    internal bool FollowsSilence { get; init; }
+
+    /// <summary>Whether this call takes the upgrade that its request was offered.</summary>
+    internal bool TakesOffer { get; init; }
+
+    /// <summary>The kind of standby that this call has reached, if any.</summary>
+    internal StandbyKind Standby { get; init; }
+
+    /// <summary>Whether it asks for an exclusive lock that its scope may hold several times.</summary>
+    internal bool IsReentrant => Mode == LockMode.Exclusive && !ReentrancyScope.IsNone;
 
     /// <summary>The grains that wait on the caller's silo, which the service counts for operators.</summary>
     internal IClientBacklog? Backlog { get; init; }

@@ -48,6 +48,12 @@ internal struct KeyRecorder
         _history ??= monitor.Begin(key);
         foreach (ref readonly var fact in facts)
         {
+            if (fact.InferredFrom is { } written && table.MayHaveMissedCallsSince(written))
+            {
+                // The holder may have called another silo, so this may be a false alarm.
+                continue;
+            }
+
             var entry = new HistoryEntry(
                 fact.IsFailure
                     ? fact with { EndedDuringStoreFailure = isStoreFailing, IsOfLongHeldKey = table.IsHeldForLong(key) }

@@ -18,14 +18,14 @@ public readonly record struct StoredState(
     /// report them.</summary>
     internal (LeaseId Lease, TimeSpan Left, int Permits)[]? Shares { get; init; }
 
-    /// <summary>The holder journals of those <see cref="Readers"/> that have one, or null.</summary>
+    /// <summary>The holder journals of the leases that have one, or null.</summary>
     internal StoredJournal[]? Journals { get; init; }
 
     /// <summary>All stored leases. If there are several, the store knows only the first one's holder.</summary>
     internal RestoredLease[] Leases => this switch
     {
         { Lease: null } => [],
-        { Lease: var only, Readers.Count: 0 } => [only],
+        { Lease: var only, Readers.Count: 0 } => [Journals is [var own] ? only with { Journal = own } : only],
         { Lease: var first, Journals: var journals } =>
         [
             .. (Shares ?? Readers.Select(lease => (Lease: lease, first.Left, Permits: 0))).Select(share => first with

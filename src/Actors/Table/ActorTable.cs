@@ -10,6 +10,9 @@ namespace LockActors.Actors;
 /// creates, wakes, evicts and replaces actors, and keeps the state that must outlive them. Thread-safe.</summary>
 internal sealed class ActorTable : IDisposable
 {
+    /// <summary>Callers return from the standbys within this time after a silence.</summary>
+    private static readonly TimeSpan ReturnTime = TimeSpan.FromSeconds(2);
+
     private readonly ConcurrentDictionary<LockKey, LockActor> _actors = new();
     private readonly Action<LockActor> _remove;
     private readonly DeadlineTimer<LockActor> _deadlines;
@@ -19,7 +22,11 @@ internal sealed class ActorTable : IDisposable
     /// that are used in rotation would all lose their actors as soon as they outnumber the limit.</summary>
     private readonly IdleActorEvictor _recurring;
     private readonly LeaseRestorer _restorer;
+    private readonly LeaseRefresher _refresher;
     private readonly FenceFloor _fence = new();
+
+    /// <summary>Until when standbys may have renewed or released the leases of this silo.</summary>
+    private TimeSpan _silentUntil = TimeSpan.MinValue;
 
     /// <param name="memory">How long the outcomes of finished requests are remembered.</param>
     /// <param name="monitor">Receives the events of all actors.</param>
@@ -36,6 +43,7 @@ internal sealed class ActorTable : IDisposable
         MigratedLeases = new(time);
         _restorer = new LeaseRestorer(Index, store.Find<IHasGracePeriod>(), time);
         store.MayHaveForgotten += _restorer.Start;
+        _refresher = new LeaseRefresher(Index, time);
         Recalls = store.Find<ILeaseRecallChannel>();
         Recalls?.Wanted += OnWanted;
         StoreReader = store.Find<IListableLeaseStore>() is { } shared ? new StoreReader(shared.Listing, time) : null;
@@ -99,12 +107,8 @@ internal sealed class ActorTable : IDisposable
         set => Volatile.Write(ref field, value);
     }
 
-    /// <summary>Until when standbys may have renewed or released the leases of this silo.</summary>
-    public TimeSpan SilentUntil { get; private set; } = TimeSpan.MinValue;
-
-    /// <summary>Whether the silo has just been paused at a given time, and may have been silent. Default: null, never.
-    /// </summary>
-    public Func<TimeSpan, bool>? IsResuming { get; init; }
+    /// <summary>Whether the silo has just been paused, and may have been silent. Default: null, never.</summary>
+    public Func<bool>? IsResuming { get; init; }
 
     /// <summary>Whether the actors leave gaps for other processes.</summary>
     public bool TakesTurns { get; init; }
@@ -170,8 +174,17 @@ internal sealed class ActorTable : IDisposable
     /// <summary>Counts the outcomes of requests that are not events of an actor.</summary>
     public OutcomeRecorder Outcomes => new(this);
 
-    /// <summary>Reports that this silo has been found silent. Its callers return within two seconds.</summary>
-    public void OnSilenceEnded() => SilentUntil = Time.Monotonic() + TimeSpan.FromSeconds(2);
+    /// <summary>Reports that this silo has been found silent, so that standbys may have served its keys.</summary>
+    public void OnSilenceEnded()
+    {
+        _silentUntil = Time.Monotonic() + ReturnTime;
+        _refresher.StartAfter(ReturnTime);
+    }
+
+    /// <summary>Whether another silo may have served a key of this one since some time. Safety never depends
+    /// on it.</summary>
+    public bool MayHaveMissedCallsSince(TimeSpan time) =>
+        IsLeaving || time < _silentUntil || IsResuming?.Invoke() == true;
 
     public Moment Now() => new(Time.Monotonic(), Time.UnixMicroseconds());
 
@@ -237,6 +250,7 @@ internal sealed class ActorTable : IDisposable
     {
         Store.MayHaveForgotten -= _restorer.Start;
         _restorer.Stop();
+        _refresher.Stop();
         Recalls?.Wanted -= OnWanted;
         Gate?.Dispose();
         Renewals.Dispose();

@@ -79,6 +79,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
             IsExtra = request.IsExtra,
             BacklogId = request.Backlog?.Id ?? 0,
             Ask = Random.Shared.NextInt64(1, long.MaxValue),
+            AskedAt = AlwaysConfirms(request) ? time.UnixMicroseconds() - (long)request.WaitedFor.TotalMicroseconds : 0,
         };
         if (request is { MayKeep: true, Keeper: { } cache })
         {
@@ -109,8 +110,11 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     /// <summary>A request that was queued by its first call has yet to register the observer.</summary>
     protected override bool PollsAtOnce => !_listens;
 
-    /// <summary>A call without an answer may be granted at any time, even after a later call was turned away.</summary>
-    protected override bool MayHaveLeftSomething => _wasEverUnanswered;
+    /// <summary>A call without an answer may be granted at any time, even after a later call was turned away. The
+    /// write of a re-entry may have succeeded although it has failed.</summary>
+    protected override bool MayHaveLeftSomething => _wasEverUnanswered || Request.IsReentrant;
+
+    protected override bool NamesItsHold => Request.IsReentrant && AlwaysConfirms(Request);
 
     /// <summary>Whether a call stays open for the grant. The grain confirms such a grant at once, so this does not suit
     /// a request whose caller may leave without cancelling it.</summary>
@@ -144,10 +148,37 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         UndoRepeatedCallsIfOver();
     }
 
+    protected override ValueTask<AcquireReply> AttemptAsync(
+        AcquireAttemptTiming times, CancellationToken cancellationToken) =>
+        Request.Raises.IsNone ? AskAsync(times, cancellationToken) : UpgradeAsync(times, cancellationToken);
+
+    protected override ValueTask<RenewReply> ConfirmOnceAsync(LeaseId lease) => ((OrleansLockService)Service)
+        .ConfirmAsync(Key, lease, NamesItsHold ? Request.Id : null, CancellationToken.None);
+
+    /// <summary>Whether this transport or a lock client confirms the grants. Any other caller may rely on a poll or a
+    /// renewal to do that.</summary>
+    private static bool AlwaysConfirms(LockRequest request) =>
+        !request.OutlivesCall && (request.IsInProcess || !request.NeedsConfirm || !request.Raises.IsNone);
+
+    /// <summary>A provisional grant of an upgrade is only an offer, which the next call takes.</summary>
+    private async ValueTask<AcquireReply> UpgradeAsync(AcquireAttemptTiming times, CancellationToken cancellationToken)
+    {
+        var reply = await AskAsync(times, cancellationToken).ConfigureAwait(false);
+        while (reply.Grant is { Confirmed: false } && AlwaysConfirms(Request))
+        {
+            Notice = null;
+            var sent = Time.Monotonic();
+            var waitedFor = AcquireSchedule.WaitedFor(Request, sent - _madeAt);
+            var call = _call with { TakesOffer = true, WaitedFor = waitedFor, Hold = LongestPoll };
+            reply = await CallGrainAsync(call, sent, cancellationToken).ConfigureAwait(false);
+        }
+
+        return reply;
+    }
+
     /// <summary>A call without an observer is cheaper, and most locks are free. So the first call includes the observer
     /// only if the key was recently contended or the lease may be cached.</summary>
-    protected override ValueTask<AcquireReply> AttemptAsync(
-        AcquireAttemptTiming times, CancellationToken cancellationToken)
+    private ValueTask<AcquireReply> AskAsync(AcquireAttemptTiming times, CancellationToken cancellationToken)
     {
         _transport.ThrowIfClosed();
         if (Request.Backlog?.Count is { } backlog && backlog != _call.BacklogCount)

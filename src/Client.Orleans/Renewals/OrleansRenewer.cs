@@ -31,6 +31,7 @@ internal sealed class OrleansRenewer(OrleansTransport transport, TimeProvider ti
         result.Field is null ? result.Message : null)
     {
         MayKeep = result.MayKeep,
+        Token = new(result.Token),
         IsOverloaded = result.Details is { IsOverloaded: true },
     };
 

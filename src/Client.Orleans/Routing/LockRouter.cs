@@ -13,9 +13,6 @@ namespace LockActors.Client.Orleans;
 /// therefore gets no call twice, and a healthy cluster no further message.</remarks>
 internal sealed class LockRouter
 {
-    /// <summary>When a call is overdue.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(400);
-
     /// <summary>An older call is not repeated, because its caller has retried or given up.</summary>
     private static readonly TimeSpan RepeatWithin = TimeSpan.FromSeconds(4);
 
@@ -103,7 +100,8 @@ internal sealed class LockRouter
         {
             var view = _view;
             var call = send(view, state);
-            await ((Task)call).WaitAsync(Patience, Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await ((Task)call).WaitAsync(LockRequest.OverdueAfter, Time)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (IsAnswered(call) || !await MustRepeatAsync(call, view).ConfigureAwait(false) || !mayRunTwice)
             {
                 return await call.ConfigureAwait(false);

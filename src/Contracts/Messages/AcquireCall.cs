@@ -145,4 +145,13 @@ public sealed record AcquireCall
     /// <summary>See <see cref="LockRequest.TraceId"/>. The silo needs no activity propagation for it.</summary>
     [Id(25)]
     internal string? TraceId { get; init; }
+
+    /// <summary>When the request was first made, in microseconds since 1970. With <see cref="WaitedFor"/>, it shows how
+    /// late a call is. It is 0 unless the caller <see cref="LockRequest.AlwaysConfirms"/>.</summary>
+    [Id(27)]
+    internal long AskedAt { get; init; }
+
+    /// <summary>See <see cref="LockRequest.TakesOffer"/>.</summary>
+    [Id(28)]
+    internal bool TakesOffer { get; init; }
 }

@@ -45,6 +45,10 @@ public sealed record RenewResult
     [Id(8)]
     internal FailureDetails? Details { get; init; }
 
+    /// <summary>See <see cref="RenewReply.Token"/>. It is 0 for a renewal, and from a silo before 0.10.</summary>
+    [Id(9)]
+    internal long Token { get; init; }
+
     /// <summary>Whether another result has the same values in its public properties.</summary>
     /// <param name="other">The other result.</param>
     public bool Equals(RenewResult? other) => other is not null && PublicValues() == other.PublicValues();

@@ -18,8 +18,15 @@ internal static class DecisionExtensions
 
     /// <summary>A lease from before <c>MaxTtl</c> was lowered may last longer than that. Its holder is told only
     /// <c>MaxTtl</c>, so that it renews as often as other holders.</summary>
+    /// <param name="isProvisional">Whether the caller must confirm this grant, whatever the holder's state.</param>
     public static void ReplyHeld(
-        this Decision decision, in RenewalRequest asked, Holder holder, int block, bool mayCache, LockLimits limits) =>
+        this Decision decision,
+        in RenewalRequest asked,
+        Holder holder,
+        int block,
+        bool mayCache,
+        LockLimits limits,
+        bool isProvisional) =>
         decision.Add(new()
         {
             Call = asked.Call,
@@ -32,8 +39,9 @@ internal static class DecisionExtensions
             Ttl = Earlier(holder.Ttl, limits.MaxTtl),
             CountedFrom = holder.CountedFrom,
             ValidFor = Earlier(
-                holder.Confirmed ? holder.ValidFor : Earlier(limits.ConfirmWindow, holder.ValidFor), limits.MaxTtl),
-            Confirmed = !holder.AwaitsConfirmation,
+                holder.Confirmed && !isProvisional ? holder.ValidFor : Earlier(limits.ConfirmWindow, holder.ValidFor),
+                limits.MaxTtl),
+            Confirmed = !holder.AwaitsConfirmation && !isProvisional,
             MayKeep = mayCache,
         });
 

@@ -58,6 +58,11 @@ internal struct GrantPause()
         Extend(_lost.Count > 0 ? until : default);
     }
 
+    /// <summary>Whether a stored lease is older than the one that was lost. It has ended, and a standby has restored it
+    /// from outdated memory.</summary>
+    public readonly bool PrecedesLoss(FencingToken token, TimeSpan now) =>
+        BarredUntil > now && _lost is [var holder, ..] && holder.Token > token;
+
     /// <summary>Ends the pause when the last holder of the lost lease has released it. Within a scope, the request id
     /// identifies the hold.</summary>
     public void OnReleased(LeaseId lease, RequestId? hold, TimeSpan now)

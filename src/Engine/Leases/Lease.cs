@@ -29,6 +29,10 @@ internal struct Lease
     /// <summary>The highest fencing token that has been issued under the lease.</summary>
     public long Fence;
 
+    /// <summary>The highest fencing counter that this machine has read or may have written. Only another activation
+    /// raises it further.</summary>
+    public long StoredFence;
+
     public TimeSpan Ttl;
     public TimeSpan GrantedAt;
 
@@ -76,7 +80,7 @@ internal struct Lease
         Request = placed.Request;
         Token = placed.Token;
         TokenBlock = Id.IsOfGroup ? 1 : placed.TokenBlock;
-        Fence = placed.Fence.Value;
+        Fence = StoredFence = placed.Fence.Value;
         Scope = Id.IsOfGroup ? default : placed.ReentrancyScope;
         Epoch = Id.IsOfGroup ? 0 : placed.TokenBlock;
         Ttl = placed.Ttl;
@@ -100,7 +104,7 @@ internal struct Lease
         Origin = LeaseOrigin.Recovered;
         TokenBlock = Id.IsOfGroup ? 1 : found.TokenBlock;
         Epoch = Id.IsOfGroup ? 0 : found.TokenBlock;
-        Fence = Math.Max(Id.IsOfGroup ? fence.Value : 0, Token.Value + found.TokenBlock - 1);
+        Fence = StoredFence = Math.Max(Id.IsOfGroup ? fence.Value : 0, Token.Value + found.TokenBlock - 1);
         Ttl = limits.IsOverlong(found.Left) ? Earlier(found.Left, LockLimits.HighestTtl) : found.Left;
         CountedFrom = askedAt;
         GrantedAt = now.Monotonic - FencingTokenSource.AgeOf(Token, now);
@@ -173,6 +177,7 @@ internal struct Lease
             Old = old.Lease,
             OldLeftAtMost = old.LeftAtMost(now),
             OldEpoch = old.Epoch,
+            KnownHolds = old.KnownHolds,
             LastEnded = lastGivenUp,
             Token = token,
             TokenBlock = waiter.Block,
@@ -251,6 +256,17 @@ internal struct Lease
     /// <summary>Stops relying on more than a TTL from now, because a change in flight may set it.</summary>
     public void LimitTo(TimeSpan ttl, TimeSpan now) => Ttl = Earlier(Ttl, now + ttl - CountedFrom);
 
+    /// <summary>Continues from the stored form of this exclusive lease, which another activation has changed.</summary>
+    /// <param name="knowsAllHolds">Whether that activation has only claimed it.</param>
+    public void OnReloaded(in Lease found, bool knowsAllHolds) => this = found with
+    {
+        Origin = Origin == LeaseOrigin.Recovered ? Origin : knowsAllHolds ? LeaseOrigin.Claimed : LeaseOrigin.Migrated,
+        GrantedAt = GrantedAt,
+        Deadline = Later(Deadline, found.Deadline),
+        MayLastUntil = MayLastUntil,
+        MayBeLost = MayBeLost,
+    };
+
     /// <summary>Applies a successful extension. The deadline never moves back.</summary>
     public void OnExtended(in StoreEffect effect, FencingToken fence, TimeSpan askedAt, TimeSpan now)
     {
@@ -263,6 +279,7 @@ internal struct Lease
         MayBeLost = false;
         Epoch += Epoch > 0 ? effect.MoreTokens : 0;
         Fence = Math.Max(Math.Max(Fence, fence.Value), effect.LastToken.Value);
+        StoredFence = Math.Max(Math.Max(StoredFence, fence.Value), effect.LastToken.Value);
         IsReentered |= effect.IsReentered;
         Deadline = Later(Deadline, Drift.GrantorDeadline(now, effect.Ttl));
     }

@@ -12,7 +12,8 @@ internal enum LeaseOrigin : byte
     /// <summary>A load found it in the store. The process that granted it may still serve its holder.</summary>
     Recovered,
 
-    /// <summary>The previous activation handed it over in a migration, and serves its holder no longer.</summary>
+    /// <summary>The previous activation handed it over in a migration, or another one has changed it since this
+    /// machine wrote it. Either way, this machine restores it after a data loss.</summary>
     Migrated,
 
     /// <summary>It was recovered or migrated, and this machine has extended it since.</summary>

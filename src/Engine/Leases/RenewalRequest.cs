@@ -8,15 +8,20 @@ namespace LockActors.Engine;
 internal readonly record struct RenewalRequest(
     CallId Call, TimeSpan Ttl, LeaseId Holder = default, RequestId Request = default, object? Caller = null)
 {
-    /// <summary>For an acquire that re-enters the lease, or is repeated: its request, and the lease id that it gets if
-    /// it must start again.</summary>
-    public (LockRequest Request, LeaseId NewLease)? Reentry { get; init; }
+    /// <summary>For an acquire that re-enters the lease, or is repeated: what it needs to start again.</summary>
+    public PostponedAcquire? Reentry { get; init; }
 
     /// <summary>For a new holder that waits for its write: its waiter, which can return to the queue.</summary>
     public Waiter? Joining { get; init; }
 
     /// <summary>The validity that the write gives to a shared holder.</summary>
-    public TimeSpan Validity => Joining?.FirstValidity ?? Ttl;
+    public TimeSpan Validity => Joining?.FirstValidity ?? Earlier(Ttl, ConfirmWindow ?? Never);
+
+    /// <summary>Null unless the call must not give a shared holder more time than a provisional grant has.</summary>
+    public TimeSpan? ConfirmWindow { get; init; }
+
+    /// <summary>Null unless the call confirms a grant. Its TTL is then the one that was granted.</summary>
+    public Confirmation? Confirmation { get; init; }
 
     /// <summary>For the resume of a saved lock: the holder's new name, and the limit of its semaphore.</summary>
     public (HolderName Name, int Limit)? Resume { get; init; }

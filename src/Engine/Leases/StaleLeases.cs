@@ -21,14 +21,18 @@ internal struct StaleLeases
     }
 
     /// <summary>Adds a lease that ended before it expired in the store.</summary>
-    public void Add(in Lease lease, bool isOursToRemove)
+    /// <param name="hasHolds">Whether the lease must stay if another activation has changed its holds.</param>
+    /// <param name="knownHolds">See <see cref="StoreEffect.KnownHolds"/>.</param>
+    public void Add(in Lease lease, bool isOursToRemove, bool hasHolds, RequestId[]? knownHolds)
     {
-        Add(isOursToRemove
-            ? new(lease.Id, Later(lease.Deadline, lease.MayLastUntil), Guarded: false)
+        var epoch = hasHolds ? lease.Epoch : 0;
+        var entry = isOursToRemove
+            ? new Entry(lease.Id, Later(lease.Deadline, lease.MayLastUntil), Guarded: false, epoch)
             {
-                UnsharedEpoch = lease.UnsharedEpoch,
+                UnsharedEpoch = lease.UnsharedEpoch != 0 ? lease.UnsharedEpoch : epoch,
             }
-            : new(lease.Id, lease.Deadline, Guarded: true, lease.Epoch));
+            : new(lease.Id, lease.Deadline, Guarded: true, lease.Epoch);
+        Add(entry with { KnownHolds = knownHolds });
         if (lease.IsShortening && isOursToRemove)
         {
             // Both ids are this process's own, and a failed extension may have prolonged either.
@@ -57,6 +61,21 @@ internal struct StaleLeases
         }
     }
 
+    /// <summary>Records that an extension in flight has started a new epoch of a released lease.</summary>
+    public readonly void OnNewEpoch(StoreEffect extension)
+    {
+        if (_entries?.FindIndex(each => each.Lease == extension.Lease && each.Epoch > 0) is >= 0 and var at)
+        {
+            var entry = _entries[at];
+            var epoch = extension.OldEpoch + extension.MoreTokens;
+            _entries[at] = entry with
+            {
+                Epoch = epoch,
+                UnsharedEpoch = entry.UnsharedEpoch > 0 ? epoch : entry.UnsharedEpoch,
+            };
+        }
+    }
+
     /// <summary>Records that the store has removed a lease, so that the key is free.</summary>
     public void Removed(LeaseId lease)
     {
@@ -78,10 +97,10 @@ internal struct StaleLeases
         }
     }
 
-    /// <summary>Forgets a lease that expired here if a load found it in another epoch. Another instance has claimed it
-    /// for its holder, and the store would refuse its removal.</summary>
+    /// <summary>Forgets a lease that has ended here if a load found it in another epoch. Another instance has claimed
+    /// it for its holder, and the store would refuse its removal.</summary>
     public readonly void ClearIfClaimed(RestoredLease found) => _entries?.RemoveAll(entry =>
-        entry is { Guarded: true, Epoch: > 0 } && entry.Lease == found.Lease && entry.Epoch != found.TokenBlock);
+        entry.Epoch > 0 && entry.Lease == found.Lease && entry.Epoch != found.TokenBlock);
 
     /// <summary>Forgets the leases that have expired in the store.</summary>
     /// <param name="mayBeExtended">Whether an extension is in flight. A released lease may then outlast its deadline,
@@ -109,6 +128,9 @@ internal struct StaleLeases
         /// <summary>See <see cref="StoreEffect.UnsharedEpoch"/>.</summary>
         public int UnsharedEpoch { get; init; }
 
+        /// <summary>See <see cref="StoreEffect.KnownHolds"/>.</summary>
+        public RequestId[]? KnownHolds { get; init; }
+
         public StoreEffect Removal(TimeSpan now) => new()
         {
             Verb = StoreVerb.Remove,
@@ -116,6 +138,7 @@ internal struct StaleLeases
             OldLeftAtMost = LeftAtMost(now),
             OldEpoch = Epoch,
             UnsharedEpoch = UnsharedEpoch,
+            KnownHolds = KnownHolds,
         };
     }
 }

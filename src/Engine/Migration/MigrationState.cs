@@ -65,14 +65,15 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
     }
 
     /// <summary>Adds the exported holders to the adopted lease.</summary>
-    public void Complete(ref Lease lease, ref Holders holders)
+    /// <param name="withHolds">Whether the holds of an exclusive lease are taken as they were exported.</param>
+    public void Complete(ref Lease lease, ref Holders holders, bool withHolds)
     {
         var exported = Left.Lease!;
         lease.Origin = LeaseOrigin.Migrated;
         lease.GrantedAt = At - Left.HeldFor;
         if (holders.Only is { } only)
         {
-            Complete(ref lease, only, exported);
+            Complete(ref lease, only, exported, withHolds);
             return;
         }
 
@@ -118,6 +119,14 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
         }
     }
 
+    public void MarkDoneHolds(Holder? holder)
+    {
+        foreach (var done in Left.DoneHolds ?? [])
+        {
+            holder?.MarkDone(done);
+        }
+    }
+
     /// <summary>Adds what the store does not record. It has the whole TTL of an unconfirmed grant, which must expire as
     /// early as it would have.</summary>
     private void CompleteLoaded(ref Holders holders)
@@ -155,21 +164,16 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
         HolderSilo = holder.Silo,
     };
 
-    private void Complete(ref Lease lease, Holder holder, RestoredLease exported)
+    private void Complete(ref Lease lease, Holder holder, RestoredLease exported, bool withHolds)
     {
         holder.GrantedAt = lease.GrantedAt;
         holder.TraceId = Left.TraceId;
         holder.Silo = Left.HolderSilo;
-        if (Left.Holds.Count > 0)
+        if (withHolds && Left.Holds.Count > 0)
         {
             holder.MayHaveMoreRequests = false;
             holder.SetHolds([.. Left.Holds]);
             lease.Request = holder.Request;
-        }
-
-        foreach (var done in Left.DoneHolds ?? [])
-        {
-            holder.MarkDone(done);
         }
 
         if (Left.ConfirmWithin is { } window)

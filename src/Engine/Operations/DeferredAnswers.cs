@@ -14,6 +14,15 @@ internal struct DeferredAnswers
     /// <summary>The store call that begins now serves all answers so far.</summary>
     public void MarkAsked() => _answers.MarkAsked();
 
+    /// <summary>Corrects the number of holds that the releases have left, after a load has found other holds.</summary>
+    public void SetHoldsLeft(int count)
+    {
+        foreach (var entry in _answers.Take(all: true))
+        {
+            _answers.Add(entry.Kind == AnswerKind.Released ? entry with { HoldsLeft = count } : entry);
+        }
+    }
+
     /// <summary>Sends the answers that the completed store call served.</summary>
     public void SendAsked(Decision decision, bool awaitsStore = false)
     {

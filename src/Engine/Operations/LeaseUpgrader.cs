@@ -25,7 +25,10 @@ internal struct LeaseUpgrader()
     /// </summary>
     public static FencingToken TokenFor(in Lease lease) => new(lease.Fence + 1);
 
-    public readonly TimeSpan Due(Holder? soleReader) => soleReader is null ? Never : _retryAt;
+    /// <summary>When the upgrade is written or offered, or when its offer ends.</summary>
+    public readonly TimeSpan Due(Holder? soleReader, Waiter? first, TimeSpan now) => soleReader is null ? Never
+        : first!.IsStillWanted(now) ? _retryAt
+        : Later(_retryAt, first.OfferedUntil);
 
     public void RetryNow() => _retryAt = LongAgo;
 

@@ -10,6 +10,9 @@ internal sealed class LoadRequest
     /// <summary>The lease id of an unknown holder. The machine adopts its lease if the store has it.</summary>
     public LeaseId Holder { get; init; }
 
+    /// <summary>Whether the call is about a request, which may hold any lease of this service.</summary>
+    public bool IsAboutRequest => Command is not null && Holder.IsNone;
+
     /// <summary>The command to run once the store has answered; null when the caller only wants the result.</summary>
     public Action? Command { get; init; }
 
@@ -27,9 +30,11 @@ internal sealed class LoadRequest
     /// <summary>The stored leases that other processes granted.</summary>
     public RestoredLease[] Others { get; set; } = [];
 
-    /// <summary>Finds the lease of <see cref="Holder"/> in <see cref="Others"/>.</summary>
-    public RestoredLease? OfHolder() =>
-        Array.Find(Others, lease => lease.Lease.IsOfGroup ? Holder.IsIn(lease.Lease) : Holder == lease.Lease);
+    /// <summary>Finds the lease of <see cref="Holder"/> in <see cref="Others"/>, or the one that a request may hold.
+    /// </summary>
+    public RestoredLease? OfHolder(uint service) => Array.Find(Others, found => found.Lease is var lease
+        && (!lease.IsOfGroup || lease.Service == service)
+        && (IsAboutRequest || (lease.IsOfGroup ? Holder.IsIn(lease) : Holder == lease)));
 
     /// <summary>Finds the longest lease in <see cref="Others"/>, if <see cref="Token"/> is null or belongs to
     /// it.</summary>

@@ -11,6 +11,10 @@ internal struct PendingRenewals
     /// <summary>The calls that the last extension serves.</summary>
     public readonly ReadOnlySpan<RenewalRequest> Asked => _calls.Asked;
 
+    /// <summary>Whether any of those calls waits for a grant or confirms one.</summary>
+    public readonly bool AskForGrant =>
+        Array.Exists(Asked.ToArray(), static call => !call.Request.IsNone || call.Confirmation is not null);
+
     public void Add(in RenewalRequest renewal) => _calls.Add(renewal);
 
     /// <summary>Requests a write of the lease with its remaining TTL, in case the store lost it.</summary>

@@ -46,6 +46,15 @@ internal struct EndedRequestRing()
         return null;
     }
 
+    /// <summary>Removes a lease id from all entries.</summary>
+    public readonly void Forget(LeaseId lease)
+    {
+        foreach (ref var entry in _entries.AsSpan())
+        {
+            entry = entry.Lease == lease ? entry with { Lease = default } : entry;
+        }
+    }
+
     /// <summary>Appends all entries, the oldest first.</summary>
     public readonly void CopyTo(List<EndedRequest> all)
     {

@@ -64,6 +64,15 @@ internal sealed class EndedRequests
         _ring.Add(ended);
     }
 
+    /// <summary>Forgets the end of a lease that the store still has. The outcomes of its requests stay.</summary>
+    public void Reopen(LeaseId lease)
+    {
+        LastLease = LastLease == lease ? default : LastLease;
+        _released = _released.Lease == lease ? _released with { Lease = default } : _released;
+        _releasedEarlier.Forget(lease);
+        _ring.Forget(lease);
+    }
+
     public EndedRequest? Find(RequestId request)
     {
         if (request.IsNone)

@@ -87,6 +87,21 @@ internal sealed class Waiter
     /// such waiters, so only that type may change this while the waiter is queued.</summary>
     public bool IsSettling;
 
+    /// <summary>Whether the journal of its scope may list it as unconfirmed.</summary>
+    public bool IsListedAsUnconfirmed;
+
+    /// <summary>Until when its caller may take the upgrade that it was offered; long ago if there is no offer.
+    /// </summary>
+    public TimeSpan OfferedUntil;
+
+    /// <summary>Until when its latest call shows that the caller waits here.</summary>
+    private TimeSpan _wantedUntil;
+
+    private TimeSpan _calledAt;
+
+    /// <summary>Whether its latest call may be overdue, or reached a standby.</summary>
+    private bool _isRerouted;
+
     private string? _name;
 
     public Waiter? Previous;
@@ -126,8 +141,6 @@ internal sealed class Waiter
         waiter.Next = null;
         _spareCount = Math.Max(0, _spareCount - 1);
         waiter.Request = request;
-        waiter.Caller = request.Caller;
-        waiter.Call = call;
         waiter.Own = newLease;
         waiter.FirstValidity = request.Ttl;
         waiter.Lease = request.Mode == LockMode.Exclusive
@@ -138,8 +151,40 @@ internal sealed class Waiter
         var waits = request.Wait > TimeSpan.Zero;
         waiter.WaitUntil = waits ? waiter.Since + WaitOf(request) : Never;
         waiter.LongPollUntil = waits ? now + LongPollOf(request) : Never;
+        waiter.OfferedUntil = waits ? LongAgo : Never;
+        waiter.OnCall(call, request, now);
         return waiter;
     }
+
+    /// <summary>Takes the first or a repeated call of its request.</summary>
+    public void OnCall(CallId call, LockRequest request, TimeSpan now)
+    {
+        Call = call;
+        Caller = request.Caller;
+        IsDisconnected = false;
+        IsServedElsewhere = false;
+        _calledAt = now;
+        _isRerouted = request.IsOverdue || request.FollowsSilence || request.Standby != StandbyKind.None;
+
+        // A try-acquire does not stay for its offer, so any offer that it takes counts.
+        _wantedUntil = !request.AlwaysConfirms ? Never
+            : request.TakesOffer && OfferedUntil > now ? OfferedUntil
+            : request.IsOverdue || call.IsNone ? LongAgo
+            : now + LockRequest.OverdueAfter;
+        OfferedUntil = LongAgo;
+    }
+
+    /// <summary>Whether its caller is known to wait here. One that does not always confirm is taken at its word.
+    /// </summary>
+    public bool IsStillWanted(TimeSpan now) => now < _wantedUntil;
+
+    /// <summary>Whether its caller, which always confirms, may have turned to another activation by now.</summary>
+    public bool IsAnswerOverdue(TimeSpan now) => Request.AlwaysConfirms && now - Since > LockRequest.OverdueAfter;
+
+    /// <summary>Whether a standby and its grain may both know the request, because its call took a detour or its polls
+    /// have stopped. A wrong guess only costs time.</summary>
+    public bool MayBeServedElsewhere(LockLimits limits, TimeSpan now) =>
+        _isRerouted || (HasOpenCall ? IsAnswerOverdue(now) : now - _calledAt > limits.LivenessWindow / 4);
 
     /// <summary>The wait that determines its position in the store's wait queue. A try-acquire has none.</summary>
     public TimeSpan? WaitedInStore(TimeSpan now) => NoWait ? null : now - Since;
@@ -209,6 +254,7 @@ internal sealed class Waiter
         HasMetOtherLimit = false;
         HasLoadedAfterRefusal = false;
         IsSettling = false;
+        IsListedAsUnconfirmed = false;
         if (_spareCount < MaxSpares)
         {
             Next = _spares;

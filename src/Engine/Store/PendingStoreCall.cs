@@ -6,6 +6,9 @@ internal struct PendingStoreCall()
     /// <summary>The backoff for consecutive failures.</summary>
     public Backoff Retry = new();
 
+    /// <summary>How many changes the store has refused since it last made one.</summary>
+    public int Refusals;
+
     private StoreEffect _effect;
 
     public StoreCallPurpose Purpose { get; private set; }

@@ -33,7 +33,7 @@ public sealed partial record RestoredLease
     /// change.</summary>
     internal bool MayHaveEnded { get; init; }
 
-    /// <summary>The record of a shared lease's holders, or null if the store has none.</summary>
+    /// <summary>The record of the lease's holders or holds, or null if the store has none.</summary>
     internal StoredJournal? Journal { get; init; }
 
     /// <summary>The mode of the lease.</summary>

@@ -24,19 +24,32 @@ public readonly partial record struct StoreEffect
     /// than the time left. A store may ignore it.</summary>
     internal bool Shortens { get; init; }
 
+    /// <summary>Whether an extension must not restore a lease that the store has lost. A store may ignore it.</summary>
+    internal bool MustExist { get; init; }
+
     /// <summary>The most time that the old lease may have left. If it has more, another activation has extended it, and
     /// the store must refuse to replace, remove or rename it.</summary>
     public TimeSpan OldLeftAtMost { get; init; }
 
     /// <summary>The expected epoch of the lease to replace or remove, which is its number of tokens. If the stored
-    /// epoch differs, another activation has claimed the lease, and the store must refuse. Default: 0, for any epoch,
-    /// after a release or a revocation.</summary>
+    /// epoch differs, another activation has changed the lease, and the store must refuse. A store that records holders
+    /// also refuses an extension. Default: 0, for any epoch.</summary>
     public int OldEpoch { get; init; }
+
+    /// <summary>The holds that the writer knows of a scope with a journal, ended ones too; otherwise null. Two
+    /// activations can reach the same epoch on different masters, so a master also refuses the change if its journal
+    /// has another confirmed hold.</summary>
+    internal RequestId[]? KnownHolds { get; init; }
 
     /// <summary>For a removal: the epoch that the lease has if no other instance counts it as held. If it has another
     /// one, the store raises the fencing counter by one. That tells the other instance that the lease was released, and
     /// did not expire early. Default: 0, the counter stays.</summary>
     internal int UnsharedEpoch { get; init; }
+
+    /// <summary>Whether this removal raises the fencing counter, because another instance may count the lease as held.
+    /// </summary>
+    /// <param name="epoch">The epoch of the stored lease.</param>
+    internal bool RaisesFenceIn(long epoch) => IsRevoke || (UnsharedEpoch != 0 && UnsharedEpoch != epoch);
 
     /// <summary>For an extension, the highest token that was issued under the lease. The store raises its fencing
     /// counter to it, and refuses to rename the lease if the counter is higher. Default: the last token of
@@ -123,8 +136,8 @@ public readonly partial record struct StoreEffect
     /// <summary>The request that the lease is granted to, which is stored for recovery.</summary>
     public RequestId Request { get; init; }
 
-    /// <summary>The holders of a shared lease, which are stored with it for recovery. Null if they are not recorded.
-    /// </summary>
+    /// <summary>The holders of a shared lease or the holds of a scope, which are stored with the lease. Null if they
+    /// are not recorded.</summary>
     internal HolderJournal? Journal { get; init; }
 
     /// <summary>Whether the lease has been re-entered, which is stored for recovery. Every later extension repeats

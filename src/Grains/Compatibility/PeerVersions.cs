@@ -17,6 +17,13 @@ internal sealed class PeerVersions(IClusterManifestProvider manifests) : IPeerVe
     /// storage.</summary>
     public bool HaveOneRow => Ask().HasOneRow;
 
+    /// <summary>Whether the cluster has silos of release 0.9 or earlier, which count the holds of a scope in memory.
+    /// </summary>
+    public bool HaveHoldsInMemory => Ask().HasHoldsInMemory;
+
+    private static bool HasLocksWithout(GrainManifest silo, string property) =>
+        silo.Grains.TryGetValue(LockGrainTypes.LockType, out var locks) && !locks.Properties.ContainsKey(property);
+
     private Answer Ask()
     {
         var manifest = manifests.Current;
@@ -27,13 +34,13 @@ internal sealed class PeerVersions(IClusterManifestProvider manifests) : IPeerVe
             last = new Answer(
                 manifest,
                 silos.Any(static silo => silo.Grains.ContainsKey(OfFirst)),
-                silos.Any(static silo => silo.Grains.TryGetValue(LockGrainTypes.LockType, out var locks)
-                    && !locks.Properties.ContainsKey(SecondRowsAttribute.Property)));
+                silos.Any(static silo => HasLocksWithout(silo, SecondRowsAttribute.Property)),
+                silos.Any(static silo => HasLocksWithout(silo, StoredHoldsAttribute.Property)));
             _last = last;
         }
 
         return last;
     }
 
-    private sealed record Answer(ClusterManifest Manifest, bool HasFirst, bool HasOneRow);
+    private sealed record Answer(ClusterManifest Manifest, bool HasFirst, bool HasOneRow, bool HasHoldsInMemory);
 }

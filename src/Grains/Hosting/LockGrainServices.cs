@@ -22,7 +22,7 @@ internal sealed class LockGrainServices : IDisposable
     private readonly ILocalSiloDetails _silo;
     private readonly MembershipWatch? _watch;
     private readonly StoreMismatches? _mismatches;
-    private PeerCheck? _peers;
+    private readonly PeerVersions? _versions;
 
     public LockGrainServices(
         IOptions<LockGrainOptions> options,
@@ -36,6 +36,7 @@ internal sealed class LockGrainServices : IDisposable
         Runtime = runtime;
         _membership = membership;
         _manifests = services.GetService<IClusterManifestProvider>();
+        _versions = _manifests is null ? null : new(_manifests);
         _grains = services.GetService<IGrainFactory>();
         _silo = silo;
         _watch = services.GetService<MembershipWatch>();
@@ -54,14 +55,13 @@ internal sealed class LockGrainServices : IDisposable
                 : TimeSpan.Zero,
         };
         monitor.Contention.Tenants.Add(services.GetService<TenantPrefixes>()?.All ?? []);
-        var pauses = options.Value.Store.IsDurable && StandbyOptions.AreEnabled(services)
-            ? services.GetService<PauseWatch>()
-            : null;
-        RenewalAddress = pauses is null ? null : silo.SiloAddress.ToParsableString();
+        var pauses = options.Value.Store.IsDurable ? services.GetService<SiloPauseGuard>() : null;
+        var hasStandbys = options.Value.Store.IsDurable && StandbyOptions.AreEnabled(services);
+        RenewalAddress = hasStandbys ? silo.SiloAddress.ToParsableString() : null;
         Table = new ActorTable(options.Value.Limits, options.Value.Store, options.Value.IdleAfter, time, monitor)
         {
-            GrantGuard = options.Value.Store.IsDurable ? services.GetService<SiloPauseGuard>() : _watch,
-            IsResuming = pauses is null ? null : now => pauses.IsResuming(now) && HasOtherSilos(),
+            GrantGuard = options.Value.Store.IsDurable ? pauses : _watch,
+            IsResuming = hasStandbys && pauses is not null ? () => pauses.IsResuming() && OtherSilos().Count > 0 : null,
             LongHeld = options.Value.LongHeld,
             MaxRecurringKeys = options.Value.MaxRecurringKeys,
             RecordsHolders = options.Value.Store.CanRecordHolders(),
@@ -82,6 +82,13 @@ internal sealed class LockGrainServices : IDisposable
 
     /// <inheritdoc cref="RenewResult.Silo"/>
     public string? RenewalAddress => field is not null && _membership.CurrentSnapshot.Members.Count > 1 ? field : null;
+
+    /// <summary>Whether another silo may serve the keys of this one.</summary>
+    public bool SharesKeys => Table.Store.IsDurable && _membership.CurrentSnapshot.Members.Count > 1;
+
+    /// <summary>The kind of this silo's standbys.</summary>
+    public StandbyKind StandbyKind =>
+        _versions?.HaveHoldsInMemory == true ? StandbyKind.BesideEarlierRelease : StandbyKind.Plain;
 
     public TimeProvider Time => Table.Time;
 
@@ -116,18 +123,4 @@ internal sealed class LockGrainServices : IDisposable
             .Where(silo => _manifests?.Current.IsLockHost(silo) != false)];
 
     public void Dispose() => Table.Dispose();
-
-    /// <summary>Every actor turn asks this after a pause, so the answer is kept until the membership changes.</summary>
-    private bool HasOtherSilos()
-    {
-        var (members, check) = (_membership.CurrentSnapshot, _peers);
-        if (check?.Members != members)
-        {
-            _peers = check = new(members, OtherSilos().Count > 0);
-        }
-
-        return check.HasOtherSilos;
-    }
-
-    private sealed record PeerCheck(ClusterMembershipSnapshot Members, bool HasOtherSilos);
 }

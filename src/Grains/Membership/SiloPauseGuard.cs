@@ -14,6 +14,9 @@ internal sealed class SiloPauseGuard : IGrantGuard, IDisposable
     private static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(1500);
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(2);
 
+    /// <summary>A silo that has found this one silent reports it within this time.</summary>
+    private static readonly TimeSpan ReportTime = TimeSpan.FromSeconds(2);
+
     private readonly Lock _gate = new();
     private readonly IMembershipTable _table;
     private readonly SiloAddress _silo;
@@ -21,6 +24,7 @@ internal sealed class SiloPauseGuard : IGrantGuard, IDisposable
     private readonly ITimer _timer;
     private volatile Task<bool> _isMember = Task.FromResult(true);
     private long _lastTick;
+    private long? _resumedAt;
 
     public SiloPauseGuard(
         IMembershipTable table,
@@ -45,6 +49,16 @@ internal sealed class SiloPauseGuard : IGrantGuard, IDisposable
         return _isMember;
     }
 
+    /// <summary>Whether a pause has ended so recently that no other silo may have reported the silence yet.</summary>
+    public bool IsResuming()
+    {
+        lock (_gate)
+        {
+            var now = _time.GetTimestamp();
+            return IsOverdue(now) || (_resumedAt is { } resumed && _time.GetElapsedTime(resumed, now) < ReportTime);
+        }
+    }
+
     public void Dispose() => _timer.Dispose();
 
     private bool IsOverdue(long now) => _time.GetElapsedTime(Volatile.Read(ref _lastTick), now) >= ShortestPause;
@@ -56,6 +70,7 @@ internal sealed class SiloPauseGuard : IGrantGuard, IDisposable
             var now = _time.GetTimestamp();
             if (IsOverdue(now))
             {
+                _resumedAt = now;
                 _isMember = BackgroundWork.Detach(ReadIsMemberAsync);
             }
 

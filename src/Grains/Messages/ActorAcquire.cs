@@ -12,7 +12,8 @@ internal static class ActorAcquire
         LockActor actor, LockRequest request, long ask, LockGrainServices silo)
     {
         var reply = await actor.AcquireAsync(request).ConfigureAwait(false);
-        if (request.Hold > TimeSpan.Zero && reply is { IsGranted: true, Grant: { Confirmed: false } grant })
+        if (request is { Hold.Ticks: > 0, AlwaysConfirms: false }
+            && reply is { IsGranted: true, Grant: { Confirmed: false } grant })
         {
             // The caller is long-polling for this grant, so the grain confirms it on its behalf.
             reply = GrantConfirmation.Combine(grant, await actor.ConfirmAsync(grant.LeaseId).ConfigureAwait(false));

@@ -17,7 +17,7 @@ internal static class GrainMessageMapper
         {
             if (TryRead(call, out var request, out _))
             {
-                yield return request with { WaitedFor = time };
+                yield return request with { WaitedFor = time, AlwaysConfirms = call.AskedAt != 0 };
             }
         }
     }
@@ -26,10 +26,12 @@ internal static class GrainMessageMapper
     public static string? HolderOf(AcquireCall call) =>
         call.Holder ?? (call.Scope == Guid.Empty ? call.ReentrantOwner : null);
 
+    /// <param name="now">The wall clock in microseconds, or null if no other activation can serve the request.</param>
     public static bool TryRead(
         AcquireCall call,
         [NotNullWhen(true)] out LockRequest? request,
-        [NotNullWhen(false)] out LimitViolation? violation)
+        [NotNullWhen(false)] out LimitViolation? violation,
+        long? now = null)
     {
         request = null;
         HolderName holder = default;
@@ -60,6 +62,9 @@ internal static class GrainMessageMapper
             Hold = new TimeSpan(Math.Clamp(call.Hold.Ticks, 0, MaxLongPoll.Ticks)),
             TokenBlock = call.TokenBlock,
             NeedsConfirm = true,
+            AlwaysConfirms = now is not null && call.AskedAt != 0,
+            IsOverdue = call.AskedAt != 0 && now is { } arrival && IsOverdue(call, arrival),
+            TakesOffer = call.TakesOffer,
             Caller = call,
             IsExtra = call.IsExtra,
             Backlog = call.BacklogId == 0 ? null : new ReportedBacklog(call.BacklogId, call.BacklogCount),
@@ -85,6 +90,7 @@ internal static class GrainMessageMapper
         Outcome = reply.Outcome,
         ValidFor = reply.Outcome == RenewOutcome.Renewed ? Left(reply.CountedFrom, reply.ValidFor, time) : default,
         MayKeep = reply.MayKeep,
+        Token = reply.Token.Value,
         Reason = reply.Reason,
         Field = reply.Violation?.Field,
         Message = reply.Violation?.Message ?? reply.Cause,
@@ -128,6 +134,11 @@ internal static class GrainMessageMapper
         Confirmed = grant.Confirmed,
         MayKeep = grant.MayKeep,
     };
+
+    /// <summary>A call from the future counts too, because the caller's clock could hide a delay.</summary>
+    private static bool IsOverdue(AcquireCall call, long now) =>
+        Math.Abs((double)now - call.AskedAt - call.WaitedFor.TotalMicroseconds)
+            > LockRequest.OverdueAfter.TotalMicroseconds;
 
     private static TimeSpan Left(TimeSpan countedFrom, TimeSpan validFor, TimeProvider time)
     {

@@ -12,11 +12,17 @@ internal abstract class LockStandbyGrain(IGrainContext context, LockGrainService
 
     protected override LockActor Actor => actors.Get(Key);
 
+    private bool IsStandby => Actor.Activation is { IsStandby: true };
+
+    /// <summary>Whether another silo may not learn of a release or a revoke from the store.</summary>
+    private bool RelaysAllEndings => Silo.StandbyKind == StandbyKind.BesideEarlierRelease || !Silo.Table.RecordsHolders;
+
     public override async ValueTask<ReleaseResult> ReleaseAsync(Guid leaseId, Guid? requestId)
     {
-        var isStandby = Actor.Activation is { IsStandby: true };
+        var isStandby = IsStandby;
         var result = await base.ReleaseAsync(leaseId, requestId);
-        if (isStandby && result.Outcome == ReleaseOutcome.Released)
+        if (isStandby && result.Outcome == ReleaseOutcome.Released
+            && (RelaysAllEndings || Actor.Read(static machine => machine.HasUnknownHolders)))
         {
             actors.OnEnded(new(Key.Value) { LeaseId = leaseId, RequestId = requestId });
         }
@@ -26,9 +32,7 @@ internal abstract class LockStandbyGrain(IGrainContext context, LockGrainService
 
     public override async ValueTask<RevokeOutcome> RevokeAsync(long? token, string? by, string? reason)
     {
-        var held = Actor.Activation is { IsStandby: true }
-            ? token ?? (await Actor.DescribeAsync())?.Holder?.Token.Value
-            : null;
+        var held = IsStandby && RelaysAllEndings ? token ?? (await Actor.DescribeAsync())?.Holder?.Token.Value : null;
         var outcome = await base.RevokeAsync(token, by, reason);
         if (held is not null && outcome == RevokeOutcome.Revoked)
         {

@@ -156,7 +156,8 @@ internal sealed class StandbyActors(
         var isUnclaimed = actor.Read(static machine => machine.HasUnclaimedLease);
         if (!isUnclaimed && ConfirmedHolderOf(left) is { IsNone: false } holder)
         {
-            await CallGrainAsync(key, grain => grain.ConfirmAsync(holder.ToBits()).AsTask()).ConfigureAwait(false);
+            await CallGrainAsync(key, grain => ConfirmEncoding.SendAsync(grain, holder, hold: default).AsTask())
+                .ConfigureAwait(false);
         }
     }
 
@@ -179,6 +180,8 @@ internal sealed class StandbyActors(
     private sealed class Activation(LockKey key, StandbyActors owner) : IActorActivation
     {
         public bool IsStandby => true;
+
+        public bool MayGrant => owner.HasSafeStore;
 
         public void Push(in Answer answer) => owner.Push(answer, key);
 

@@ -26,8 +26,6 @@ internal sealed class StandbyGrainClasses : IGrainPropertiesProvider, IGrainDire
         services.AddSingleton<PeerSilos>();
         services.AddSingleton<StandbyReferences>();
         services.AddSingleton<StandInFilter>();
-        services.AddSingleton(static provider => new PauseWatch(
-            provider.GetRequiredKeyedService<TimeProvider>(TimeProviderNames.Grains), TimeProvider.System));
         AddParticipant<DataLossGuard>(services);
         AddParticipant<CrashedSilos>(services);
         services.AddSingleton<IGrainPropertiesProvider, StandbyGrainClasses>();

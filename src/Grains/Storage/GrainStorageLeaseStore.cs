@@ -237,13 +237,14 @@ internal sealed class GrainStorageLeaseStore : ILeaseStore, ILeaseStoreHealth, I
         {
             // If the counter is below the lease's own token, the storage has lost the lease: a backup was restored, or
             // a lagging replica was promoted.
-            var isForgotten = seen.Fence < effect.Token
+            var isForgotten = !effect.MustExist && seen.Fence < effect.Token
                 && (seen.HeldFor(now) <= TimeSpan.Zero || seen.Lease == effect.LastEnded);
             row = isForgotten ? RowOf(effect) : row;
             return isForgotten ? null : Missing(seen, now);
         }
 
-        if (effect.Journal?.IsOvertakenBy(seen.Lease, seen.Journal?.Commit.Version ?? 0) == true)
+        if (!IsAsLeft(seen, effect)
+            || effect.Journal?.IsOvertakenBy(seen.Lease, seen.Journal?.Commit.Version ?? 0) == true)
         {
             return Missing(seen, now);
         }
@@ -253,9 +254,9 @@ internal sealed class GrainStorageLeaseStore : ILeaseStore, ILeaseStoreHealth, I
             return new StoreRefusal(StoreRefusalKind.FenceTooLow, Fence: seen.Fence);
         }
 
-        // An extension that arrives late must not shorten a later one. A journal's version already rules that out, and
-        // the time left would never fall on a busy lock, because it counts from the end of the previous write.
-        var left = effect.Journal is null ? seen.TtlLeft(now) : TimeSpan.Zero;
+        // An extension that arrives late must not shorten a later one. The version of a shared lease's journal rules
+        // that out, and its time left would never fall on a busy lock, since it counts from the end of the last write.
+        var left = effect is { Journal: not null, Lease.IsOfGroup: true } ? TimeSpan.Zero : seen.TtlLeft(now);
         row = seen.Row.Copy();
         row.Lease = effect.Lease.ToBits();
         row.Token = isTakenOver ? effect.Token.Value : row.Token;
@@ -273,7 +274,7 @@ internal sealed class GrainStorageLeaseStore : ILeaseStore, ILeaseStoreHealth, I
         row = new LeaseRow { Fence = seen.Row.Fence };
         if (seen.Lease == effect.Lease && seen.TtlLeft(now) <= effect.OldLeftAtMost && IsAsLeft(seen, effect))
         {
-            row.Fence += effect.UnsharedEpoch != 0 && effect.UnsharedEpoch != seen.Row.TokenBlock ? 1 : 0;
+            row.Fence += effect.RaisesFenceIn(seen.Row.TokenBlock) ? 1 : 0;
             return null;
         }
 

@@ -43,7 +43,7 @@ internal sealed class LeaseRow
     [Id(9)]
     public string? Key { get; set; }
 
-    /// <summary>The text of a shared lease's holder journal; null in rows that an earlier release wrote.</summary>
+    /// <summary>The text of the lease's holder journal; null in rows that an earlier release wrote.</summary>
     [Id(10)]
     public string? Journal { get; set; }
 

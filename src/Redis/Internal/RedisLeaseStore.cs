@@ -119,9 +119,9 @@ internal sealed class RedisLeaseStore
             return RevokeAsync(key, effect);
         }
 
-        if (WaitQueue is not { } queue || effect.OldEpoch != 0)
+        if (WaitQueue is not { } queue || effect is { OldEpoch: not 0, UnsharedEpoch: 0 })
         {
-            return ChangeAsync(_commands.Remove(key, effect.Lease, effect.OldLeftAtMost, epoch: effect.OldEpoch));
+            return ChangeAsync(_commands.Remove(key, effect));
         }
 
         var removal = effect.UnsharedEpoch == 0
@@ -363,8 +363,8 @@ internal sealed class RedisLeaseStore
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<StoreReply> RenewAsync(LockKey key, StoreEffect effect)
     {
-        var renewal = Extension(key, effect, MissingLeasePolicy.PutBack);
-        if (Grace?.IsInGracePeriod(renewal.Keys[0]) != true)
+        var renewal = Extension(key, effect, effect.MustExist ? MissingLeasePolicy.Refuse : MissingLeasePolicy.PutBack);
+        if (effect.MustExist || Grace?.IsInGracePeriod(renewal.Keys[0]) != true)
         {
             // A renewal may reach a new master before this process has detected the failover.
             var reply = await ChangeAsync(renewal).ConfigureAwait(false);
@@ -374,7 +374,7 @@ internal sealed class RedisLeaseStore
                 await Grace.ProbeAsync(renewal.Keys[0], Timeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
-            var isTooEarly = reply.Outcome == StoreOutcome.Refused
+            var isTooEarly = reply.Outcome == StoreOutcome.Refused && !effect.MustExist
                 ? await IsInGracePeriodAsync(key).ConfigureAwait(false)
                 : false;
             if (isTooEarly != true)
@@ -384,8 +384,9 @@ internal sealed class RedisLeaseStore
         }
 
         var reclaimed = await ReclaimAsync(key, effect with { Batch = null }).ConfigureAwait(false);
+        var again = effect.OldEpoch == 0 ? effect : effect with { OldEpoch = effect.OldEpoch + effect.MoreTokens };
         return reclaimed.Outcome == StoreOutcome.Done && _options.Replicas > 0
-            ? await ChangeAsync(renewal).ConfigureAwait(false)
+            ? await ChangeAsync(Extension(key, again, MissingLeasePolicy.PutBack)).ConfigureAwait(false)
             : reclaimed;
     }
 

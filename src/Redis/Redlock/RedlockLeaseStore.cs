@@ -275,6 +275,13 @@ internal sealed class RedlockLeaseStore
         // A master without a vote can decide the round before the voters have shown whether the lease is lost.
         await round.AllRepliesAsync().ConfigureAwait(false);
         var written = round.Read(quorum => _masters.Where((_, at) => quorum.HasPlacedAgain(at)).ToArray());
+        if (!won && effect.OldEpoch != 0 && round.HasMetOtherLease)
+        {
+            // Another activation may have changed the holds of the scope, which only a load can show.
+            await _cleanup.RunAsync(written, key, effect, timeout).ConfigureAwait(false);
+            return StoreReply.Refused(StoreRefusalKind.HeldByOther);
+        }
+
         if (won || !round.Read(static quorum => quorum.IsCertainlyRefused))
         {
             return StoreReply.Unanswered(Why(round.Causes) + string.Concat(written.Select(
@@ -322,7 +329,7 @@ internal sealed class RedlockLeaseStore
         var removal = effect switch
         {
             { IsRevoke: true } => _commands.Revoke(key, effect),
-            { UnsharedEpoch: 0 } => _commands.Remove(key, effect.Lease, effect.OldLeftAtMost, epoch: effect.OldEpoch),
+            { UnsharedEpoch: 0 } => _commands.Remove(key, effect),
             _ => _commands.Release(key, effect),
         };
 
@@ -335,9 +342,10 @@ internal sealed class RedlockLeaseStore
             return Unanswered(round);
         }
 
-        // Another activation may have given a shared lease a new id, and must learn that its holders have ended.
-        var mayBeRenamed = effect is { Lease.IsOfGroup: true, IsRevoke: false } && round.HasMetOtherLease;
-        return mayBeRenamed
+        // Another activation may have renamed a shared lease or changed the holds of a scope, and still list the ones
+        // that have ended here.
+        var mayHaveChanged = effect is { Lease.IsOfGroup: true, IsRevoke: false } or { OldEpoch: not 0 };
+        return mayHaveChanged && round.HasMetOtherLease
             ? StoreReply.Refused(StoreRefusalKind.HeldByOther)
             : StoreReply.Done with { OthersWait = isWanted };
     }

@@ -107,7 +107,7 @@ internal sealed class RedlockReader(
             .Select(vote => FenceRecord.LeaseOf(vote.Fence, vote.Held, left))
             .OfType<RestoredLease>()
             .ToArray();
-        if ((leases.FirstOrDefault(lease => lease.IsReentered) ?? leases.FirstOrDefault()) is not { } found)
+        if (leases.MaxBy(static lease => lease.Lease.IsOfGroup ? 0 : lease.TokenBlock) is not { } found)
         {
             return null;
         }
@@ -115,8 +115,17 @@ internal sealed class RedlockReader(
         // The fence record of a shared lease may still have its previous id.
         var id = LeaseId.TryParse(votes[0].Held, out var held) ? held : found.Lease;
 
-        // Any two majorities share a master, so the latest journal has every write that a holder was told of.
-        var journal = votes.Select(vote => vote.JournalOf(id, vote.Left)).MaxBy(each => each?.Commit.Version ?? 0);
-        return found with { Lease = id, Journal = journal };
+        // Any two majorities share a master, so the latest journal has every write that a holder was told of. Those of
+        // a scope can come from several activations, and count together.
+        var journals = votes.Select(vote => vote.JournalOf(id, vote.Left)).OfType<StoredJournal>()
+            .OrderBy(static journal => journal.Commit.Version).ToArray();
+        return found with
+        {
+            Lease = id,
+            IsReentered = leases.Any(static lease => lease.IsReentered),
+            Journal = id.IsOfGroup || journals is []
+                ? journals.LastOrDefault()
+                : journals[^1] with { Text = string.Concat(journals.Select(static journal => journal.Text)) },
+        };
     }
 }

@@ -38,9 +38,11 @@ internal sealed class LeaseVerb(string luaName, char letter, VerbKeys keys, Verb
     /// </summary>
     public bool RunsWhenFull { get; init; }
 
-    /// <summary>The argument with a shared lease that it may remove or replace, whose journal is then deleted.
-    /// </summary>
+    /// <summary>The argument with a lease that it may remove or replace, whose journal is then deleted.</summary>
     public VerbArgument? EndedLease { get; init; }
+
+    /// <summary>The argument with the epoch of that lease, which shows whether a scope has a journal.</summary>
+    public VerbArgument? EndedEpoch { get; init; }
 
     public int PositionOf(VerbArgument argument)
     {

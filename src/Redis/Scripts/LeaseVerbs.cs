@@ -8,6 +8,9 @@ namespace LockActors.Redis.Scripts;
 /// <c>dispatch.lua</c> chooses that function.</summary>
 internal static class LeaseVerbs
 {
+    private static readonly VerbArgument[] Extension =
+        [Lease, Ttl, Last, Text, Retention, IfMissing, More, Longest, Old, Former, MostLeft];
+
     /// <summary>Writes a lease, or replaces an old one.</summary>
     public static readonly LeaseVerb Place = new(
         "PLACE", 'P', LockAndFence, [Lease, Ttl, First, Last, Text, Retention, Old, OldLeft, OldEpoch, Mark, Short])
@@ -17,6 +20,7 @@ internal static class LeaseVerbs
         IsVote = true,
         Places = true,
         EndedLease = Old,
+        EndedEpoch = OldEpoch,
     };
 
     /// <summary>Like <see cref="Place"/> with half of the arguments, if no lease is replaced and the fencing counter
@@ -31,11 +35,7 @@ internal static class LeaseVerbs
     };
 
     /// <summary>Extends a lease, or checks that it exists.</summary>
-    public static readonly LeaseVerb Extend = new(
-        "EXTEND",
-        'E',
-        LockAndFence,
-        [Lease, Ttl, Last, Text, Retention, IfMissing, More, Longest, Old, Former, MostLeft])
+    public static readonly LeaseVerb Extend = new("EXTEND", 'E', LockAndFence, [.. Extension, Epoch])
     {
         Name = nameof(Extend),
         Answers = [.. Place.Answers, Absent, PlacedAgain, MayBeEvicted, JournalBehind, Uncounted],
@@ -49,7 +49,7 @@ internal static class LeaseVerbs
         "EXTEND_SHARED",
         'K',
         LockFenceAndWaitQueue,
-        [.. Extend.Arguments, Ticket, Channel, Limit, Quotas, InUse, Shortens, HoldersLimit])
+        [.. Extension, Ticket, Channel, Limit, Quotas, InUse, Shortens, HoldersLimit])
     {
         Name = nameof(ExtendShared),
         Answers = [.. Extend.Answers, OthersWait, HasPermits],
@@ -64,6 +64,7 @@ internal static class LeaseVerbs
         Name = nameof(Remove),
         Answers = [Done, HeldByOther, Absent],
         EndedLease = Lease,
+        EndedEpoch = Epoch,
     };
 
     /// <summary>Removes a key that lasts longer than any lease can.</summary>
@@ -90,11 +91,12 @@ internal static class LeaseVerbs
         IsVote = true,
         Places = true,
         EndedLease = Old,
+        EndedEpoch = OldEpoch,
     };
 
     /// <summary>Checks that another process's lease exists, and enters the wait queue.</summary>
     public static readonly LeaseVerb Await = new(
-        "AWAIT", 'V', LockFenceAndWaitQueue, [.. Extend.Arguments, Ticket, Waited])
+        "AWAIT", 'V', LockFenceAndWaitQueue, [.. Extension, Ticket, Waited])
     {
         Name = nameof(Await),
         Answers = Extend.Answers,
@@ -120,11 +122,14 @@ internal static class LeaseVerbs
     };
 
     /// <summary>Like <see cref="PassOn"/>, for a lease that another instance may count as held.</summary>
-    public static readonly LeaseVerb Release = new("RELEASE", 'M', LockFenceAndWaitQueue, [Lease, Unshared, Channel])
+    public static readonly LeaseVerb Release = new(
+        "RELEASE", 'M', LockFenceAndWaitQueue, [Lease, Unshared, Channel, Epoch])
     {
         Name = nameof(PassOn),
         Answers = PassOn.Answers,
         RunsWhenFull = true,
+        EndedLease = Lease,
+        EndedEpoch = Epoch,
     };
 
     /// <summary>Removes a lease and all that share its lock, so that no holder can restore it.</summary>

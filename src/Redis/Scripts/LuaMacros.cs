@@ -48,8 +48,8 @@ internal static partial class LuaMacros
         ["JOURNAL_ARGUMENTS"] = $"{JournalArguments.Count}",
         ["LETTERS_THAT_RUN_WHEN_FULL"] = Quoted(
             string.Concat(LeaseVerbs.All.Where(static verb => verb.RunsWhenFull).Select(static verb => verb.Letter))),
-        ["ENDED_LEASE_POSITIONS"] = string.Join(", ", LeaseVerbs.All.Where(static verb => verb.EndedLease is not null)
-            .Select(static verb => $"{verb.Letter} = {verb.PositionOf(verb.EndedLease!.Value)}")),
+        ["ENDED_LEASE_POSITIONS"] = PositionsOf(static verb => verb.EndedLease),
+        ["ENDED_EPOCH_POSITIONS"] = PositionsOf(static verb => verb.EndedEpoch),
     };
 
     public static string Expand(string code) => Macro().Replace(code, static match => match.Groups["member"].Success
@@ -67,6 +67,12 @@ internal static partial class LuaMacros
             _ => $"ARGV[{Offset(at, verb.PositionOf(ParseArgument(member)))}]",
         };
     }
+
+    /// <summary>The entries of a table that maps the letters of verbs to the position of an argument.</summary>
+    private static string PositionsOf(Func<LeaseVerb, VerbArgument?> argument) => string.Join(
+        ", ",
+        LeaseVerbs.All.Where(verb => argument(verb) is not null)
+            .Select(verb => $"{verb.Letter} = {verb.PositionOf(argument(verb)!.Value)}"));
 
     private static VerbArgument ParseArgument(string name) =>
         Enum.Parse<VerbArgument>(name.Replace("_", "", StringComparison.Ordinal), ignoreCase: true);

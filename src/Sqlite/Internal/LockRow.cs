@@ -142,7 +142,7 @@ internal sealed class LockRow
 
         var left = own.Term.Left(now);
         var isRenamed = own.Lease != effect.Lease;
-        if ((isRenamed && left > effect.OldLeftAtMost)
+        if ((isRenamed && left > effect.OldLeftAtMost) || (effect.OldEpoch != 0 && effect.OldEpoch != Epoch)
             || effect.Journal?.IsOvertakenBy(own.Lease, own.JournalVersion) == true)
         {
             return Held(left);
@@ -180,7 +180,7 @@ internal sealed class LockRow
             return Missing(now);
         }
 
-        Fence += effect.UnsharedEpoch != 0 && effect.UnsharedEpoch != Epoch ? 1 : 0;
+        Fence += effect.RaisesFenceIn(Epoch) ? 1 : 0;
         Leases = effect.WithOthers ? [] : Leases.FindAll(each => each != own);
         IsChanged = true;
         return Done(process);

@@ -92,7 +92,7 @@ public sealed class UnansweredJoinTests
 
         rig.Advance(3).To(3, AnswerKind.TimedOut);
 
-        rig.Read(2).Only(AnswerKind.Granted);
+        Assert.Contains(rig.Machine.KnownHolders, static holder => holder.Has(Some.Request(2)));
     }
 
     private static Answer[] Acquire(Rig rig, int request, LockMode mode, double wait = 0) =>

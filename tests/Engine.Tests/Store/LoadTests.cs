@@ -92,7 +92,8 @@ public class LoadTests
 
         Assert.Equal((Some.Request(1), Found.Token, true), (granted.Request, granted.Token, granted.Confirmed));
         Assert.True(granted.ValidFor > Drift.GrantorDeadline(TimeSpan.Zero, TimeSpan.FromSeconds(30)));
-        _rig.Acquire(1, scope: "a").Only(AnswerKind.Granted);
+        Assert.Empty(_rig.Acquire(1, scope: "a"));
+        _rig.Placed().Only(AnswerKind.Granted);
     }
 
     [Fact]
@@ -110,7 +111,8 @@ public class LoadTests
         Assert.Equal((StoreVerb.Extend, true), (_rig.Effect.Verb, _rig.Effect.IsReentered));
         Assert.Equal(Found.Token, _rig.Placed().To(3, AnswerKind.Granted).Token);
         Assert.Equal(2, _rig.Snapshot().Holder!.HoldCount);
-        _rig.Acquire(4, scope: "a").Only(AnswerKind.Granted);
+        Assert.Empty(_rig.Acquire(4, scope: "a"));
+        _rig.Placed().Only(AnswerKind.Granted);
     }
 
     [Theory]

@@ -122,7 +122,9 @@ public sealed class CallFilterTests : IAsyncLifetime, IDisposable
 
         await using var next = await waiting.Soon();
         Assert.Equal("bob", Assert.Single(_filter.TenantsOf(nameof(ILockObserver.OnGrantedAsync), "k")));
-        Assert.Equal("bob", Assert.Single(_filter.TenantsOf(nameof(ILockGrain.ConfirmAsync), "k")));
+
+        // This client's clock differs from the silos', so its first grant is provisional too.
+        Assert.Equal<string?>(["ann", "bob"], _filter.TenantsOf(nameof(ILockGrain.ConfirmAsync), "k").AsEnumerable());
     }
 
     [Fact]

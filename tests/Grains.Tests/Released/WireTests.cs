@@ -13,7 +13,7 @@ public sealed class WireTests
         AcquireCall: 0 RequestId, 1 ReentrantOwner, 2 Mode, 3 Ttl, 4 Wait, 5 TokenBlock, 6 Observer, 7 WaitedFor,
           8 Ask, 9 Scope, 10 Hold, 11 Holder, 12 Limit, 13 Permits,
           14 Raises, 15 MayKeep, 16 MayLinger, 17 ApiKeyName, 18 Context, 19 IsExtra, 20 BacklogId, 21 BacklogCount,
-          22 WaitedLocally, 23 CallerSilo, 24 CallingGrain, 25 TraceId, 26 AllowMixedLimits
+          22 WaitedLocally, 23 CallerSilo, 24 CallingGrain, 25 TraceId, 26 AllowMixedLimits, 27 AskedAt, 28 TakesOffer
         AcquireResult: 0 Outcome, 1 Grant, 2 Position, 3 Reason, 4 Field, 5 Message, 6 Details
         AwaitedView: 0 Key, 1 Request, 2 AskedAt
         BacklogView: 0 Process, 1 Count, 2 LongestWait
@@ -31,7 +31,8 @@ public sealed class WireTests
           6 Member, 7 LongestWait, 8 Holders, 9 HolderCount, 10 IsHeldElsewhere, 11 WaitingOnSilos, 12 Backlogs
         ReleaseResult: 0 Outcome, 1 Reason, 2 HoldsLeft, 3 StaysHeldFor, 4 IsRepeated
         RenewCall: 0 Key, 1 LeaseId, 2 Ttl, 3 Context, 4 ValidFor, 5 IsForStandby
-        RenewResult: 0 Outcome, 1 ValidFor, 2 Reason, 3 Field, 4 Message, 5 MayKeep, 6 WasFiltered, 7 Silo, 8 Details
+        RenewResult: 0 Outcome, 1 ValidFor, 2 Reason, 3 Field, 4 Message, 5 MayKeep, 6 WasFiltered, 7 Silo, 8 Details,
+          9 Token
         SiloEvents: 0 Events, 1 Last, 2 Missed, 3 HasMore
         WaiterView: 0 Position, 1 Name, 2 WaitedFor, 3 WaitLeft, 4 Connected, 5 Mode,
           6 Permits

@@ -47,7 +47,7 @@ public sealed class HolderRoundTripTests(RoundTripHosts hosts, ITestOutputHelper
 
         AssertReleased(await Run.RunAsync(Release(leases)));
 
-        AssertAtMost(writes: 2);
+        AssertAtMost(writes: 2, ReadsForLatestHold(mode));
     }
 
     [RedisTheory]
@@ -62,7 +62,7 @@ public sealed class HolderRoundTripTests(RoundTripHosts hosts, ITestOutputHelper
         await Run.DrainAsync();
 
         Assert.All(outcomes, static outcome => Assert.Equal(LetExpireOutcome.Noted, outcome));
-        AssertAtMost(writes: 2);
+        AssertAtMost(writes: 2, ReadsForLatestHold(mode));
     }
 
     [RedisTheory]
@@ -134,4 +134,8 @@ public sealed class HolderRoundTripTests(RoundTripHosts hosts, ITestOutputHelper
         LockMode.Upgradeable => [Request(mode), .. Many(Request(LockMode.Shared), Callers - 1)],
         _ => Many(Request(mode)),
     });
+
+    /// <summary>Only the store knows the latest hold of a scope. The first call loads it, and the rest share a load.
+    /// </summary>
+    private static int ReadsForLatestHold(LockMode mode) => mode == LockMode.Exclusive ? 2 : 1;
 }

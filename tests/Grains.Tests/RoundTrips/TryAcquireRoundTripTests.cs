@@ -81,6 +81,7 @@ public sealed class TryAcquireRoundTripTests(RoundTripHosts hosts, ITestOutputHe
 
         AssertGranted(Callers / 2, await Run.RunAsync(TryAcquire(Many(Request(mode, limit: Callers / 2)))));
 
-        AssertAtMost(writes: 2);
+        // The first caller, the callers that fit, and at a silo the check that no holder has left through a standby.
+        AssertAtMost(writes: host == HostKind.Silo ? 3 : 2);
     }
 }

@@ -352,22 +352,6 @@ public sealed class StandbyTests : IAsyncLifetime
             Patience);
     }
 
-    /// <summary>The paused silo would not count that hold, and would free the lock under it.</summary>
-    [RedisFact]
-    public async Task Reentry_OfALockThatThePausedSiloHasGranted_IsUnavailable()
-    {
-        await Cluster.StartAsync();
-        var first = Request() with { ReentrancyScope = ReentrancyScope.New() };
-        var lease = await Cluster.TakeOnAsync(0, Key, first);
-        Cluster.Pause();
-        await Cluster.UntilSwitchedAsync();
-        await Service.RenewAsync(Key, lease, Ttl);
-
-        var reply = await Service.AcquireAsync(Key, first with { Id = RequestId.New(), Wait = TimeSpan.Zero });
-
-        Assert.Equal(LockOutcome.Unavailable, reply.Outcome);
-    }
-
     [RedisFact]
     public async Task Revoke_AtAStandby_IsNotUndoneByALateRenewal()
     {

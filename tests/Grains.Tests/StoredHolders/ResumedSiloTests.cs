@@ -176,6 +176,9 @@ public sealed class ResumedSiloTests
     {
         var actor = actors.Activate();
         actors.LastTable.OnSilenceEnded();
+
+        // The stores keep real time, so the load that follows a silence must not be in flight when this clock jumps.
+        ((SimClock)actors.LastTable.Time).Advance(2);
         return actor;
     }
 

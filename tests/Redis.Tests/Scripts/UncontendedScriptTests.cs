@@ -45,6 +45,9 @@ public sealed partial class UncontendedScriptTests
     private static readonly string[] Locks = ["a", "b", "c"];
     private static readonly string[] Leases = [new('1', 32), new('2', 32), SharedLease];
 
+    /// <summary>Any epoch, two of a lease without a journal, and one with the known holds of a scope.</summary>
+    private static readonly string[] Epochs = ["0", "1", "2", $"1 {new string('3', 32)}"];
+
     [RedisFact]
     [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Batch_OfAnyCallsOnAnyKeys_HasTheOutcomeThatTheVerbsAloneHave()
@@ -91,8 +94,8 @@ public sealed partial class UncontendedScriptTests
     private static Call Release(string name, string lease, int mostLeft = -1) =>
         new('N', [name, $"{{{name}}}:line"], [lease, mostLeft, "channel"]);
 
-    private static Call ReleaseByGrain(string name, string lease, int unshared) =>
-        new('M', [name, $"{{{name}}}:fence", $"{{{name}}}:line"], [lease, unshared, "channel"]);
+    private static Call ReleaseByGrain(string name, string lease, int unshared, string epoch = "0") =>
+        new('M', [name, $"{{{name}}}:fence", $"{{{name}}}:line"], [lease, unshared, "channel", epoch]);
 
     private static Call AnyCall(Random random)
     {
@@ -104,7 +107,7 @@ public sealed partial class UncontendedScriptTests
             < 8 => Release(name, lease),
             8 => Release(name, lease, mostLeft: 1000),
             9 => new('R', [name, $"{{{name}}}:fence"], [lease, -1, -1, 0]),
-            _ => ReleaseByGrain(name, lease, unshared: random.Next(-1, 3)),
+            _ => ReleaseByGrain(name, lease, unshared: random.Next(-1, 3), Epochs[random.Next(Epochs.Length)]),
         };
     }
 

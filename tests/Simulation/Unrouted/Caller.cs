@@ -75,6 +75,10 @@ internal sealed class Caller
         {
             _run.Holds.OnGranted(hold);
         }
+        else
+        {
+            _run.Holds.LastAbandonedUpgradeAt = _run.Simulator.Now;
+        }
 
         return isUpgraded;
     }

@@ -31,7 +31,7 @@ internal enum FindingKind
     /// <summary>The lease of a scope stays although all of its holds were released.</summary>
     BlockedByScope,
 
-    /// <summary>An upgrade that its caller gave up keeps readers out.</summary>
+    /// <summary>An upgrade that was written after its caller had given up keeps readers out.</summary>
     BlockedByUpgrade,
 
     /// <summary>An exclusive lease stays that no caller has received.</summary>
@@ -42,10 +42,6 @@ internal enum FindingKind
 
     /// <summary>Any other lease stays although its holders have released it.</summary>
     BlockedAfterRelease,
-
-    /// <summary>The lock became free too late, but within the time in which abandoned waiters leave the queue.
-    /// </summary>
-    FreedLate,
 
     /// <summary>An activation refused a try-acquire although the store has no lease.</summary>
     FreeLockRefused,

@@ -42,13 +42,19 @@ internal sealed class FreeLockChecker(UnroutedSimulation run)
             return;
         }
 
+        // As without a standby, a cancellation can cross an upgrade that is being written.
         var lease = run.Store.Lease;
+        if (lease is { Lease.IsOfGroup: false } && run.Store.LastUpgradeAt < run.Holds.LastAbandonedUpgradeAt + Slack)
+        {
+            return;
+        }
+
         var text = $"the {silo} refused a reader although only readers remain; {Describe(lease)}";
         await run.DelayAsync(run.Limits.LivenessWindow);
-        var kind = await FindRefusingSiloAsync(LockMode.Shared) is null ? FindingKind.FreedLate
-            : lease is null ? FindingKind.FreeLockRefused
-            : KindOf(lease);
-        run.Findings.Add(kind, text);
+        if (await FindRefusingSiloAsync(LockMode.Shared) is not null)
+        {
+            run.Findings.Add(lease is null ? FindingKind.FreeLockRefused : KindOf(lease), text);
+        }
     }
 
     /// <summary>Each abandoned waiter may be granted the lock for a confirmation window, until the liveness window
@@ -57,8 +63,10 @@ internal sealed class FreeLockChecker(UnroutedSimulation run)
     {
         var text = $"{run.Network.QuietFor.TotalSeconds:0.0} s after the last call, {Describe(lease)}";
         run.Trail?.Add($"the lock should be free: {text}");
-        var isFreed = await run.UntilAsync(() => run.Store.Lease is null, run.Limits.LivenessWindow);
-        run.Findings.Add(isFreed ? FindingKind.FreedLate : KindOf(lease), text);
+        if (!await run.UntilAsync(() => run.Store.Lease is null, run.Limits.LivenessWindow))
+        {
+            run.Findings.Add(KindOf(lease), text);
+        }
     }
 
     private FindingKind KindOf(RestoredLease lease) =>

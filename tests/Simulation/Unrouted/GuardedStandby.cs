@@ -1,4 +1,5 @@
 using LockActors.Actors;
+using LockActors.Contracts;
 using LockActors.Engine;
 using LockActors.Grains;
 using LockActors.Simulation.Standby;
@@ -12,6 +13,8 @@ internal sealed class GuardedStandby(UnroutedSilo silo, DataLossGuardModel guard
     : LockGrainBase(StandbyContext.On(silo), silo.Services), IActorActivation
 {
     public bool IsStandby => true;
+
+    public bool MayGrant => !guard.MayLackLeases;
 
     protected override LockActor Actor
     {
@@ -40,7 +43,8 @@ internal sealed class GuardedStandby(UnroutedSilo silo, DataLossGuardModel guard
         run.Standby.StoppedUntil = run.Simulator.Now;
         if (!actor.Read(static machine => machine.HasUnclaimedLease) && ConfirmedHolderOf(left) is { } holder)
         {
-            Task confirming = run.Calls.ReferenceFor(node, run.Grain).ConfirmAsync(holder.ToBits()).AsTask();
+            var grain = run.Calls.ReferenceFor(node, run.Grain);
+            Task confirming = ConfirmEncoding.SendAsync(grain, holder, hold: default).AsTask();
             await confirming.ConfigureAwait(
                 ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         }

@@ -8,6 +8,9 @@ internal sealed class HoldChecker(UnroutedSimulation run)
     /// <summary>The number of permits of the semaphore.</summary>
     public const int Limit = 2;
 
+    /// <summary>When a caller last gave up an upgrade.</summary>
+    public TimeSpan LastAbandonedUpgradeAt { get; set; }
+
     /// <summary>A loss this close to the end of the validity is an expiry.</summary>
     private static readonly TimeSpan ExpiryMargin = TimeSpan.FromMilliseconds(100);
 

@@ -18,6 +18,9 @@ internal sealed class UnroutedStore(UnroutedSimulation run)
 
     public TimeSpan LastDataLossAt { get; private set; }
 
+    /// <summary>When a shared lease was last replaced with that of its only reader.</summary>
+    public TimeSpan LastUpgradeAt { get; private set; }
+
     private TimeSpan Now => run.Simulator.Now;
 
     /// <summary>Whether a silo has made the last change, and therefore knows every holder.</summary>
@@ -51,6 +54,7 @@ internal sealed class UnroutedStore(UnroutedSimulation run)
         if (reply.Outcome == StoreOutcome.Done && effect is not { Verb: StoreVerb.Extend, Ttl.Ticks: 0 })
         {
             _lastWriter = silo;
+            LastUpgradeAt = effect.Verb == StoreVerb.Replace && effect.Lease.IsIn(effect.Old) ? Now : LastUpgradeAt;
         }
 
         run.Trail?.Add(

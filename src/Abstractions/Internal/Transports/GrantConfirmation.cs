@@ -27,6 +27,7 @@ internal sealed class GrantConfirmation(
     {
         RenewOutcome.Renewed => new AcquireReply(LockOutcome.Granted, grant with
         {
+            Token = confirm.Token > grant.Token ? confirm.Token : grant.Token,
             ValidFor = confirm.ValidFor,
             CountedFrom = confirm.CountedFrom,
             Confirmed = true,

@@ -50,6 +50,10 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
     /// <summary>Whether the next attempt follows a "queued" reply without a pause. Default: false.</summary>
     protected virtual bool PollsAtOnce => false;
 
+    /// <summary>Whether a confirmation must name the request, which its caller's own could not. Default: false.
+    /// </summary>
+    protected virtual bool NamesItsHold => false;
+
     /// <summary>Whether an attempt's reply can be returned to the caller unchanged.</summary>
     public static bool IsFinal(LockRequest request, in AcquireReply reply, TimeSpan now) =>
         reply.IsGranted
@@ -138,6 +142,10 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
     protected virtual Task PauseAsync(TimeSpan pause, CancellationToken cancellationToken) =>
         Task.Delay(pause, time, cancellationToken);
 
+    /// <summary>Makes one attempt to confirm this request's grant.</summary>
+    protected virtual ValueTask<RenewReply> ConfirmOnceAsync(LeaseId lease) =>
+        service.ConfirmAsync(key, lease, CancellationToken.None);
+
     /// <summary>Notifies the service that no client is currently listening for this request.</summary>
     protected virtual void Detach()
     {
@@ -202,7 +210,8 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
         reply.Outcome switch
         {
             LockOutcome.Queued when _schedule.IsOver(time.Monotonic()) => GiveUpAsync(reply.Cause),
-            LockOutcome.Granted when MustConfirm(request, reply.Grant!, time.Monotonic()) =>
+            LockOutcome.Granted when MustConfirm(request, reply.Grant!, time.Monotonic())
+                || (NamesItsHold && !reply.Grant!.Confirmed) =>
                 new(ConfirmAsync(reply.Grant!, cancellationToken)),
             LockOutcome.Unavailable when MayHaveLeftSomething => new(UndoInBackground(reply)),
             _ => new(reply),
@@ -222,7 +231,7 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
     private Task<AcquireReply> ConfirmAsync(LockGrant grant, CancellationToken cancellationToken) =>
         new GrantConfirmation(
             grant,
-            () => service.ConfirmAsync(key, grant.LeaseId, CancellationToken.None),
+            () => ConfirmOnceAsync(grant.LeaseId),
             () => request.OutlivesCall || cancellationToken.IsCancellationRequested ? Task.CompletedTask : UndoAsync(),
             () => ReleaseUnusedAsync(grant.LeaseId),
             time,

@@ -1,6 +1,19 @@
+using LockActors.Engine;
+
 namespace LockActors.Redis;
 
-/// <summary>The holder journal of a shared lease on one master.</summary>
+/// <summary>The holder journal of a lease on one master.</summary>
 /// <param name="Early">By how much it expires before its lease. A copy keeps that, because it shows that an earlier
 /// release has extended the lease without recording its holders.</param>
-internal sealed record JournalReading(string Text, long Version, TimeSpan Early);
+internal sealed record JournalReading(string Text, long Version, TimeSpan Early)
+{
+    /// <summary>Combines the journals that several masters have of one lease: the latest, which for a scope follows
+    /// all that differ from it.</summary>
+    public static JournalReading? Merge(IEnumerable<JournalReading?> readings)
+    {
+        JournalReading[] all = [.. readings.OfType<JournalReading>().OrderBy(static reading => reading.Version)];
+        return all is [.., var latest] && ScopeJournal.IsOfScope(latest.Text)
+            ? latest with { Text = string.Concat(all.Select(static reading => reading.Text).Distinct()) }
+            : all.LastOrDefault();
+    }
+}

@@ -42,11 +42,12 @@ internal readonly record struct MasterState(string Held, TimeSpan Left, string F
             ? found with { MayHaveEnded = MayHaveEnded }
             : null;
         var state = this;
+        var leases = shares is [] && lease is not null ? [(lease.Lease, Left, 0)] : shares;
         return new StoredState(IsKnown: true, lease, FenceRecord.TokenOf(Fence))
         {
             Readers = [.. shares.Select(static share => share.Lease)],
             Shares = shares,
-            Journals = [.. shares.Select(share => state.JournalOf(share.Lease, share.Left)).OfType<StoredJournal>()],
+            Journals = [.. leases.Select(each => state.JournalOf(each.Lease, each.Left)).OfType<StoredJournal>()],
         };
     }
 

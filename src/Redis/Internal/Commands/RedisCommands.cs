@@ -19,23 +19,37 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         : Placing(key, effect, ArgumentsOfPlace(LeaseVerbs.Place, key, effect));
 
     /// <summary>Extends a lease, or checks that it exists.</summary>
-    public LeaseCommand Extend(LockKey key, in StoreEffect effect, MissingLeasePolicy ifMissing) =>
-        Extending(key, effect, ifMissing, ArgumentsOfExtend(LeaseVerbs.Extend, effect, ifMissing));
+    public LeaseCommand Extend(LockKey key, in StoreEffect effect, MissingLeasePolicy ifMissing)
+    {
+        var arguments = ArgumentsOfExtend(LeaseVerbs.Extend, effect, ifMissing);
+        arguments[Arg.Epoch] = EpochOf(effect.OldEpoch, effect.KnownHolds);
+        return Extending(key, effect, ifMissing, arguments);
+    }
+
+    /// <summary>Removes a lease on the conditions of an effect.</summary>
+    public LeaseCommand Remove(LockKey key, in StoreEffect effect) =>
+        Remove(key, effect.Lease, effect.OldLeftAtMost, epoch: effect.OldEpoch, holds: effect.KnownHolds);
 
     /// <summary>Removes a lease. A master without a vote runs this too.</summary>
     /// <param name="leftAtMost">The most time that the lease may have left.</param>
     /// <param name="lastToken">The last token of the write to undo, so that a later write of the same lease stays.
     /// Default: any.</param>
     /// <param name="epoch">The epoch that the lease must have. Default: 0, for any.</param>
+    /// <param name="holds">See <see cref="StoreEffect.KnownHolds"/>.</param>
     public LeaseCommand Remove(
-        LockKey key, LeaseId lease, TimeSpan leftAtMost, long lastToken = VerbArguments.Any, int epoch = 0)
+        LockKey key,
+        LeaseId lease,
+        TimeSpan leftAtMost,
+        long lastToken = VerbArguments.Any,
+        int epoch = 0,
+        RequestId[]? holds = null)
     {
         VerbArguments arguments = new(LeaseVerbs.Remove)
         {
             [Arg.Lease] = ValueOf(lease),
             [Arg.MostLeft] = LeftAtMost(leftAtMost),
             [Arg.Last] = lastToken,
-            [Arg.Epoch] = epoch,
+            [Arg.Epoch] = EpochOf(epoch, holds),
         };
         var isUnconditional =
             leftAtMost == TimeSpan.MaxValue && lastToken == VerbArguments.Any && epoch == VerbArguments.AnyEpoch;
@@ -86,6 +100,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         {
             [Arg.Lease] = ValueOf(effect.Lease),
             [Arg.Unshared] = effect.UnsharedEpoch,
+            [Arg.Epoch] = EpochOf(effect.OldEpoch, effect.KnownHolds),
             [Arg.Channel] = queue?.Channel ?? RedisValue.EmptyString,
         };
         return Command(key, arguments, effect.Lease, superseded: effect.Lease);
@@ -202,7 +217,9 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
             [Arg.Text] = FenceRecord.Of(effect),
             [Arg.Retention] = Retention(effect),
             [Arg.IfMissing] = (int)ifMissing,
-            [Arg.More] = effect.MoreTokens,
+
+            // A write that depends on its epoch brings a master that lags behind to the same one as the rest.
+            [Arg.More] = effect.OldEpoch == 0 ? effect.MoreTokens : 0,
             [Arg.Longest] = effect.Longest > TimeSpan.Zero ? Milliseconds(effect.Longest) : long.MaxValue,
             [Arg.Old] = ifMissing == MissingLeasePolicy.PutBack ? ValueOf(effect.LastEnded) : RedisValue.EmptyString,
             [Arg.Former] = ValueOf(effect.Old),
@@ -225,7 +242,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         arguments[Arg.Last] = effect.LastToken.Value;
         arguments[Arg.Old] = ValueOf(effect.Old);
         arguments[Arg.OldLeft] = LeftAtMost(effect.OldLeftAtMost);
-        arguments[Arg.OldEpoch] = effect.OldEpoch;
+        arguments[Arg.OldEpoch] = EpochOf(effect.OldEpoch, effect.KnownHolds);
         arguments[Arg.Short] = options.ShortFences ? 1 : 0;
         return arguments;
     }
@@ -242,6 +259,11 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         Invariant.Require(lease.ToBits().TryFormat(digits, out _, "N"));
         return digits;
     }
+
+    /// <summary>An epoch, followed by the known holds of a scope that has a journal.</summary>
+    private static RedisValue EpochOf(int epoch, RequestId[]? holds) => holds is null
+        ? epoch
+        : FormattableString.Invariant($"{epoch} {string.Join(' ', holds.Select(static hold => $"{hold.Value:N}"))}");
 
     /// <summary>The limit of a semaphore, followed by an <c>m</c> if its request allows mixed limits.</summary>
     private static RedisValue LimitOf(in StoreEffect effect) =>

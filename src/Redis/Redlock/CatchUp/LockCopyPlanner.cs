@@ -116,6 +116,6 @@ internal sealed class LockCopyPlanner(string name, int majority, LockReading? ke
         votes.MaxBy(static vote => FenceRecord.TokenOf(vote.Fence))! with
         {
             Left = suspects.Where(suspect => suspect.Identity == votes[0].Identity).Max(static vote => vote.Left),
-            Journal = votes.Select(static vote => vote.Journal).MaxBy(static journal => journal?.Version ?? 0),
+            Journal = JournalReading.Merge(votes.Select(static vote => vote.Journal)),
         };
 }

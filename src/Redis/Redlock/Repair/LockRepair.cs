@@ -80,13 +80,17 @@ internal sealed class LockRepair(QuorumGuard target, QuorumGuard[] others, Redis
         var lease = missed.Lease;
         var latest = votes.MaxBy(static vote => vote.Counter);
         var mayWrite = seen.Held.Length == 0 || seen.Held == latest.Held || isSuperseded;
-        if (!mayWrite || !MayReplaceFence(seen, latest))
+        var journals = Array.ConvertAll(votes, vote => vote.CopyJournalOf(lease));
+
+        // The target may have a hold that is still on its way to the master whose journal differs.
+        var areHoldsInDoubt = !lease.IsOfGroup && journals.DistinctBy(static one => one?.Version).Count() > 1;
+        if (!mayWrite || areHoldsInDoubt || !MayReplaceFence(seen, latest))
         {
             return RepairOutcome.Incomplete;
         }
 
         var left = votes.Select(static vote => vote.Left).OrderDescending().ElementAt(Majority - 1);
-        var journal = votes.Select(vote => vote.CopyJournalOf(lease)).MaxBy(static one => one?.Version ?? 0);
+        var journal = JournalReading.Merge(journals);
         var copy = commands.Repair(missed.Key, lease, seen, latest with { Left = left }, journal);
         var reply = await target.Master.RunAsync(copy, timeout).ConfigureAwait(false);
         return reply.Answer == MasterResultCode.Done ? RepairOutcome.Complete : RepairOutcome.Incomplete;

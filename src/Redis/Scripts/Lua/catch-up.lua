@@ -24,10 +24,9 @@ local function read_lock(lock)
   return value, math.max(1, left)
 end
 
--- The key of the holder journal of a shared lease, or false for any other value (see journals.lua).
+-- The key of the holder journal of a lease, or false for any other value (see journals.lua).
 local function journal_key(lock, value)
-  return #value == 32 and string.sub(value, SHARED_SUFFIX_AT) == 'SHARED_SUFFIX' and not string.find(value, '%X')
-    and '{' .. lock .. '}:holders:' .. string.sub(value, 1, 16)
+  return #value == 32 and not string.find(value, '%X') and '{' .. lock .. '}:holders:' .. string.sub(value, 1, 16)
 end
 
 -- Returns a lease's journal, its version and by how much it expires before the lease, or nothing if there is none.

@@ -17,8 +17,8 @@ local function with_journal(verb, first)
   return function(...) return journal_verbs().write(first, verb, ...) end
 end
 
--- For each verb that removes or replaces a lease, the offset of the argument with its id.
-local ended_lease_at = {ENDED_LEASE_POSITIONS}
+-- For each verb that removes or replaces a lease, the offsets of the arguments with its id and its epoch.
+local ended_lease_at, ended_epoch_at = {ENDED_LEASE_POSITIONS}, {ENDED_EPOCH_POSITIONS}
 
 -- Runs the verb of a letter, whose keys and arguments begin at the given indexes. Returns its reply, and the numbers of
 -- its keys and arguments. After the arguments of a letter in lower case come those of a holder journal.
@@ -63,7 +63,8 @@ return function(letter, key, first)
     if left > 0 and redis.pcall('PEXPIRE', KEYS[key], left) == 1 then reply = run(verb, key, keys, first, last) end
   end
   local ended = ended_lease_at[letter] and ARGV[first + ended_lease_at[letter]]
-  if ended and string.sub(ended, SHARED_SUFFIX_AT) == 'SHARED_SUFFIX' then
+  local names_holds = ended_epoch_at[letter] and string.find(ARGV[first + ended_epoch_at[letter]], ' ')
+  if names_holds or (ended and string.sub(ended, SHARED_SUFFIX_AT) == 'SHARED_SUFFIX') then
     journal_verbs().drop(KEYS[key], ended)
   end
   return reply, keys, values

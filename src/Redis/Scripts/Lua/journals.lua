@@ -1,7 +1,7 @@
--- The holder journals of shared leases (see HolderJournal.cs). A journal is a string that ends with the id of its lease
--- and its version, and expires with the lock. It is a string because the users of earlier releases may run no commands
--- for hashes or lists. For the same reason its key is not declared, and GETRANGE and APPEND are optional. If the key is
--- forbidden, holders are not recorded.
+-- The holder journals of shared leases and of scopes (see HolderJournal.cs and ScopeJournal.cs). A journal is a string
+-- that ends with the id of its lease and its version, and expires with the lock. It is a string because the users of
+-- earlier releases may run no commands for hashes or lists. For the same reason its key is not declared, and GETRANGE
+-- and APPEND are optional. If the key is forbidden, holders are not recorded.
 
 local journal_module
 
@@ -9,9 +9,6 @@ function journal_verbs()
   if journal_module then return journal_module end
   local verbs = {}
   journal_module = verbs
-
-  -- The first 8 digits of a shared lease's id name its lock service, and the first 16 stay when it changes hands.
-  local function key_of(lock, lease) return '{' .. lock .. '}:holders:' .. string.sub(lease, 1, 16) end
 
   -- Maps the id of each shared lease of a lock to the time by which it expires before the key does.
   local function shares_of(lock)
@@ -49,6 +46,16 @@ function journal_verbs()
     return code == true or code == PLACED_AGAIN or code == OTHERS_WAIT or code == JOINED or code == HAS_PERMITS
   end
 
+  -- Runs a verb that writes or extends the lease of a scope, and writes the journal if it succeeds. The verb checks the
+  -- epoch. A journal that is left out, because its key is forbidden or moving, no longer has the version of the lease.
+  local function write_holds(key, text, verb, lock, ...)
+    local reply = verb(lock, ...)
+    if has_succeeded(reply) and not may_be_elsewhere(lock, key) then
+      redis.pcall('SET', key, text, 'PX', string.format('%d', math.max(1, redis.call('PTTL', lock))))
+    end
+    return reply
+  end
+
   -- Runs a verb that writes or extends a shared lease, and writes the journal if it succeeds. Guarantees: a journal is
   -- never replaced by one whose writer did not know it, nor left with a gap; and no lease is written beside another one
   -- that begins with the same prefix.
@@ -59,7 +66,9 @@ function journal_verbs()
   -- is_whole: 1 if text is the whole journal, and 0 if it continues the previous version.
   function verbs.write(first, verb, lock, ...)
     local lease, prefix, former, former_version, version, batch, is_whole, text = unpack(ARGV, first, first + 7)
-    local key, shares = key_of(lock, lease), shares_of(lock)
+    local key = journal_key(lock, lease)
+    if string.sub(lease, SHARED_SUFFIX_AT) ~= 'SHARED_SUFFIX' then return write_holds(key, text, verb, lock, ...) end
+    local shares = shares_of(lock)
     if not shares[lease] and not (#prefix > 8 and shares[former]) then
       for id, early in pairs(shares) do
         if id ~= former and string.sub(id, 1, #prefix) == prefix then
@@ -93,16 +102,24 @@ function journal_verbs()
 
   -- Deletes the journal of a lease, unless the lock still has that lease under any id.
   function verbs.drop(lock, lease)
-    if not string.find(tostring(redis.pcall('GET', lock)), string.sub(lease, 1, 16) .. '%x%x%x%xSHARED_SUFFIX') then
-      redis.pcall('DEL', key_of(lock, lease))
+    local held = tostring(redis.pcall('GET', lock))
+    if held ~= lease and not string.find(held, string.sub(lease, 1, 16) .. '%x%x%x%xSHARED_SUFFIX') then
+      redis.pcall('DEL', journal_key(lock, lease))
     end
+  end
+
+  -- Returns the text and the remaining time of a scope's journal, or an empty list.
+  function verbs.read_holds(lock, lease)
+    local key = journal_key(lock, lease)
+    local text = redis.pcall('GET', key)
+    return type(text) == 'string' and {text, redis.call('PTTL', key)} or {}
   end
 
   -- Returns the text and the remaining time of each journal of a lock, in one flat list.
   function verbs.read(lock)
     local journals = {}
     for id in pairs(shares_of(lock)) do
-      local key = key_of(lock, id)
+      local key = journal_key(lock, id)
       local text = redis.pcall('GET', key)
       require_local(lock, key, text, true)
       if type(text) == 'string' then

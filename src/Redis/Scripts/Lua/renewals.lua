@@ -50,8 +50,9 @@ local function lease_verbs()
   --   process has claimed the lease.
   -- old: a lease that ended before this one and may be replaced, or empty.
   -- former, most_left: the lease's previous id, which is replaced (or empty), and the most time that it may have left.
+  -- epoch: as for is_claimed(), or nothing.
   function verbs.extend(
-      lock, fence, lease, ttl, last, text, retention, if_missing, more, longest, old, former, most_left)
+      lock, fence, lease, ttl, last, text, retention, if_missing, more, longest, old, former, most_left, epoch)
     local held = redis.pcall('GET', lock)
     if is_third_party(held) then return {HELD_BY_OTHER, redis.call('PTTL', lock), 0} end
     -- A placeholder may stand for this very lease, so it does not show that the lease has ended.
@@ -69,6 +70,7 @@ local function lease_verbs()
     end
     if held == lease then
       local left = redis.call('PTTL', lock)
+      if epoch and is_claimed(lock, lease, known, epoch) then return {HELD_BY_OTHER, left, counter} end
       local is_overlong = left > tonumber(longest) and counter <= tonumber(last)
       if tonumber(ttl) > 1 and (left < tonumber(ttl) or is_overlong) then redis.call('PEXPIRE', lock, ttl) end
       local has_changed = string.find(text, '^%d+|%d+|%x+|%x+%+') or (tonumber(ttl) > 1 and is_renamed(known, text))
@@ -111,13 +113,15 @@ local function lease_verbs()
   end
 
   -- Returns the lock's value, its remaining time and the fence record. For shared leases it adds 1 or 0, for whether
-  -- they may have ended, and their journals. It changes nothing.
+  -- they may have ended, and their journals. For a lease with a scope it adds 0 and its journal. It changes nothing.
   function verbs.load(lock, fence)
     local held = redis.pcall('GET', lock)
     if is_third_party(held) then held = '?' end
     local state = {held or '', redis.call('PTTL', lock), redis.call('GET', fence) or ''}
     if held and string.find(held, 'SHARED_SUFFIX') then
       state[4], state[5] = shared_verbs().may_have_ended(lock) and 1 or 0, journal_verbs().read(lock)
+    elseif held and string.find(state[3], '^%d+|%d+|%x+|[%x+]+|%x+|') then
+      state[4], state[5] = 0, journal_verbs().read_holds(lock, held)
     end
     return state
   end

@@ -17,7 +17,7 @@ local function repair(lock, fence, lease, ttl, record, retention, seen, seen_fen
   redis.call('SET', lock, lease, 'PX', ttl)
   redis.call('SET', fence, record, 'PX', fence_ttl(fence, retention))
   local name = 'holders:' .. identity
-  local key = '{' .. lock .. '}:' .. name
+  local key = journal_key(lock, lease)
   if journal ~= '' and not may_be_elsewhere(lock, key) then
     local stored = tonumber(string.match(string.sub(read(name), -64), ' (%d+)\n$') or 0)
     if stored <= tonumber(version) then redis.pcall('SET', key, journal, 'PX', math.max(1, ttl - early)) end

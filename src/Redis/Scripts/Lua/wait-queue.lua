@@ -97,7 +97,7 @@ local function queue_verbs()
     if waited ~= NO_WAIT then enter(others, now, since, ticket) end
     local is_mine = held == old and not is_third_party(held)
       and (old_left == ANY or redis.call('PTTL', lock) <= tonumber(old_left))
-      and not is_claimed(redis.call('GET', fence), old_epoch)
+      and not is_claimed(lock, old, redis.call('GET', fence), old_epoch)
     if held and not is_mine then
       write(wait_queue, others)
       return {HELD_BY_OTHER, redis.call('PTTL', lock), 0}

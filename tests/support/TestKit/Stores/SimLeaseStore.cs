@@ -109,7 +109,7 @@ public sealed class SimLeaseStore
 
     private StoreReply Extend(in StoreEffect effect, TimeSpan now)
     {
-        if (now >= _until && effect.Ttl > TimeSpan.Zero && Fence < effect.Token.Value)
+        if (now >= _until && effect.Ttl > TimeSpan.Zero && Fence < effect.Token.Value && !effect.MustExist)
         {
             LastRestored = effect.Lease;
             return Put(effect, now);
@@ -128,7 +128,7 @@ public sealed class SimLeaseStore
             return StoreReply.Done;
         }
 
-        if (effect.Journal?.IsOvertakenBy(there, _placed.Journal?.Version ?? 0) == true)
+        if (!IsAsLeft(effect) || effect.Journal?.IsOvertakenBy(there, _placed.Journal?.Version ?? 0) == true)
         {
             return Missing(now);
         }
@@ -165,7 +165,7 @@ public sealed class SimLeaseStore
         }
 
         // This tells another instance, which still counts the lease as held, that it did not expire early.
-        Fence += effect.UnsharedEpoch != 0 && effect.UnsharedEpoch != _placed.TokenBlock ? 1 : 0;
+        Fence += effect.RaisesFenceIn(_placed.TokenBlock) ? 1 : 0;
         _until = TimeSpan.Zero;
         return StoreReply.Done;
     }

@@ -1,0 +1,11 @@
+namespace LockActors;
+
+/// <summary>Whether a call has reached a standby, whose grain may still serve the key too.</summary>
+internal enum StandbyKind : byte
+{
+    None,
+    Plain,
+
+    /// <summary>The cluster has a silo of release 0.9, which frees a lock despite the holds in the store.</summary>
+    BesideEarlierRelease,
+}

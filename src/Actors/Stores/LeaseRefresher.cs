@@ -1,0 +1,33 @@
+namespace LockActors.Actors;
+
+/// <summary>Makes the actors of held locks read the store again, after standbys have served their keys. Each would do
+/// so at its next call, but until then the dashboard and the metrics would show released locks as held.</summary>
+internal sealed class LeaseRefresher(ActorIndex index, TimeProvider time)
+{
+    /// <summary>Few enough loads at a time that renewals are not delayed.</summary>
+    private const int BatchSize = 128;
+
+    private int _currentRun;
+
+    /// <summary>Starts a run in the background, which supersedes any earlier one.</summary>
+    public void StartAfter(TimeSpan delay)
+    {
+        var run = Interlocked.Increment(ref _currentRun);
+
+        // An actor reports its faults by itself.
+        BackgroundWork.Watch(BackgroundWork.Detach(() => RunAsync(run, delay)), static _ => { });
+    }
+
+    public void Stop() => Interlocked.Increment(ref _currentRun);
+
+    private async Task RunAsync(int run, TimeSpan delay)
+    {
+        await Task.Delay(delay, time).ConfigureAwait(false);
+        var held = index.All().TakeWhile(_ => run == Volatile.Read(ref _currentRun))
+            .Where(static actor => actor.Tally().Held);
+        foreach (var batch in held.Chunk(BatchSize))
+        {
+            await Task.WhenAll(batch.Select(static actor => actor.InquireAsync(new()).AsTask())).ConfigureAwait(false);
+        }
+    }
+}

@@ -1,0 +1,41 @@
+using LockActors.Engine;
+
+namespace LockActors.Actors;
+
+/// <summary>Guards the writes of a standby. After a data loss, the silent silo may have the only record of a later
+/// lease or of further holders. So a free key proves nothing, and neither does a lease that the standby restores from
+/// its own memory.</summary>
+internal sealed class StandbyWriteGuard
+{
+    private static readonly StoreReply Forbidden = StoreReply.Unanswered("the silo cannot serve as a standby now");
+
+    /// <summary>Whether the store may have lost this actor's lease. From then on it restores, but never grants.
+    /// </summary>
+    private volatile bool _hasSeenLoss;
+
+    public delegate ValueTask<StoreReply> Write(in StoreEffect effect);
+
+    /// <param name="isGrant">Whether the write gives the lock to a caller, or takes it over.</param>
+    /// <param name="write">It is called before this method first returns, or never.</param>
+    public ValueTask<StoreReply> WriteAsync(IActorActivation standby, in StoreEffect effect, bool isGrant, Write write)
+    {
+        _hasSeenLoss |= !standby.MayGrant;
+        if (isGrant ? _hasSeenLoss : effect.Verb == StoreVerb.Remove && !standby.MayGrant)
+        {
+            return new(Forbidden);
+        }
+
+        return _hasSeenLoss ? write(effect) : CheckAsync(standby, effect, write(effect with { MustExist = true }));
+    }
+
+    /// <summary>A loss that shows only during the write makes its outcome unknown.</summary>
+    private async ValueTask<StoreReply> CheckAsync(
+        IActorActivation standby, StoreEffect effect, ValueTask<StoreReply> write)
+    {
+        var reply = await write.ConfigureAwait(false);
+        var showsLoss = effect.Verb == StoreVerb.Extend
+            && reply.Refusal is { Kind: StoreRefusalKind.Absent } refusal && refusal.Fence < effect.Token;
+        _hasSeenLoss |= showsLoss || !standby.MayGrant;
+        return _hasSeenLoss ? Forbidden : reply;
+    }
+}

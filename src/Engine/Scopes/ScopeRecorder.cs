@@ -1,0 +1,234 @@
+namespace LockActors.Engine;
+
+/// <summary>Keeps the holds of a re-entrancy scope in step with the store, where other activations change them too.
+/// Every change starts a new epoch, and every write depends on the epoch that this activation knows.</summary>
+/// <remarks>Without a <see cref="ScopeJournal"/>, the store only learns that the lease has been re-entered. Then just
+/// one activation knows all holds, and no other frees the lock. The recorder outlives its lease, because the store may
+/// refuse the removal.</remarks>
+/// <param name="lease">The exclusive lease.</param>
+internal sealed class ScopeRecorder(LeaseId lease)
+{
+    /// <summary>How far the first re-entry at another activation than the granting one advances the epoch. A claim
+    /// advances it by one. So the granting activation can tell without a journal that it still knows all holds.
+    /// </summary>
+    private const int ReentryStride = 256;
+
+    /// <summary>How many ended holds stay in the journal, so that a late call of theirs does not enter again.</summary>
+    private const int EndedHoldsKept = 32;
+
+    private readonly List<RequestId> _ended = [];
+    private readonly List<(RequestId Request, TimeSpan Until)> _unconfirmed = [];
+
+    /// <summary>The holds that the store has yet to acknowledge, and whose callers have not been answered.</summary>
+    private readonly List<RequestId> _unwritten = [];
+
+    /// <summary>The hold that the lease was granted with as confirmed, although it may be withdrawn here.</summary>
+    private RequestId _first;
+
+    private int _endedInWrite;
+    private int _unwrittenInWrite;
+    private bool _hasChanges;
+    private bool _awaitsAcknowledgement;
+    private bool _hasReentered;
+    private bool _hasAnnouncedReentry;
+
+    /// <summary>Whether a hold was withdrawn, which another activation may have confirmed.</summary>
+    private bool _hasWithdrawn;
+
+    public LeaseId Lease => lease;
+
+    /// <summary>Whether this activation granted the lease, and has taken no holds from the store since.</summary>
+    public bool IsGranter { get; private set; }
+
+    /// <summary>Whether every hold is written to the store.</summary>
+    public bool HasJournal { get; private set; }
+
+    /// <summary>The epoch in which the last hold that is known here was released, or 0.</summary>
+    public int ReleasedIn { get; set; }
+
+    /// <summary>Whether the store has removed the lease, so that it had no other hold.</summary>
+    public bool IsRemoved { get; set; }
+
+    /// <summary>Whether the store may lack a change of the holds.</summary>
+    public bool HasUnwritten => _hasChanges || _awaitsAcknowledgement;
+
+    public bool HasUnconfirmed => _unconfirmed.Count > 0;
+
+    /// <summary>When the next unconfirmed hold is withdrawn.</summary>
+    public TimeSpan NextDue => HasUnconfirmed ? _unconfirmed.Min(static hold => hold.Until) : Never;
+
+    /// <summary>Creates the recorder of a lease that was granted here.</summary>
+    public static ScopeRecorder OfGrant(in StoreEffect grant, bool hasJournal) =>
+        new(grant.Lease) { IsGranter = true, HasJournal = hasJournal, _first = grant.Request };
+
+    public bool HasEnded(RequestId request) => _ended.Contains(request);
+
+    public bool IsUnconfirmed(RequestId request) => _unconfirmed.Exists(hold => hold.Request == request);
+
+    /// <summary>The holds that a write may drop from a journal, or null without one. See
+    /// <see cref="StoreEffect.KnownHolds"/>.</summary>
+    public RequestId[]? KnownHolds(Holder? holder) => HasJournal
+        ? [.. (holder?.Requests ?? []).Concat(_ended).Append(_first).Where(static each => !each.IsNone).Distinct()]
+        : null;
+
+    public void OnReentered(RequestId request)
+    {
+        _hasReentered = true;
+        if (HasJournal || !_hasAnnouncedReentry)
+        {
+            _hasChanges = true;
+            _unwritten.Add(request);
+        }
+    }
+
+    public void OnEnded(RequestId request, EndReason reason)
+    {
+        _unconfirmed.RemoveAll(hold => hold.Request == request);
+        _hasChanges |= HasJournal;
+        _hasWithdrawn |= reason == EndReason.Expired;
+        if (HasJournal && HolderRecorder.IsFinal(reason) && !HasEnded(request))
+        {
+            _ended.Add(request);
+        }
+    }
+
+    /// <summary>Makes a hold provisional, or gives it a new confirm window.</summary>
+    public void AwaitConfirmation(RequestId request, TimeSpan until)
+    {
+        if (HasJournal)
+        {
+            _unconfirmed.RemoveAll(hold => hold.Request == request);
+            _unconfirmed.Add((request, until));
+        }
+    }
+
+    /// <param name="request">The hold to confirm, or null for all.</param>
+    public void Confirm(RequestId? request) =>
+        _hasChanges |= _unconfirmed.RemoveAll(hold => request is null || hold.Request == request) > 0;
+
+    /// <summary>Finds an unconfirmed hold whose window has ended.</summary>
+    public RequestId? FindExpired(TimeSpan now) =>
+        _unconfirmed.FindIndex(hold => hold.Until <= now) is >= 0 and var at ? _unconfirmed[at].Request : null;
+
+    /// <summary>Makes an extension depend on the lease's epoch, and adds the changes of the holds to it.</summary>
+    public StoreEffect Continue(in StoreEffect extension, int epoch, Holder holder, TimeSpan now)
+    {
+        _awaitsAcknowledgement = HasUnwritten;
+        _hasChanges = false;
+        _endedInWrite = _ended.Count;
+        _unwrittenInWrite = _unwritten.Count;
+        var strides = _hasReentered && !_hasAnnouncedReentry && !IsGranter;
+        var write = extension with
+        {
+            OldEpoch = epoch,
+            KnownHolds = KnownHolds(holder),
+            MoreTokens = strides ? ReentryStride : _awaitsAcknowledgement ? 1 : extension.MoreTokens,
+            IsReentered = extension.IsReentered || _hasReentered,
+        };
+        return HasJournal ? write with { Journal = ScopeJournal.Write(StatesOf(holder), write, now) } : write;
+    }
+
+    public void OnWritten(in StoreEffect write)
+    {
+        _awaitsAcknowledgement = false;
+        _hasAnnouncedReentry |= IsGranter ? write.IsReentered : write.MoreTokens == ReentryStride;
+        _unwritten.RemoveRange(0, _unwrittenInWrite);
+        _ended.RemoveRange(0, Math.Max(0, _endedInWrite - EndedHoldsKept));
+        _endedInWrite = 0;
+        _unwrittenInWrite = 0;
+    }
+
+    /// <summary>Gives the holder the holds that a load has found, unless they have ended here.</summary>
+    /// <param name="remembered">The holds that were known in an epoch, or null. They count too if the store has missed
+    /// or lost a write, or has no journal.</param>
+    /// <param name="confirmBy">When the unconfirmed holds of other activations are withdrawn.</param>
+    /// <returns>False if no hold is left.</returns>
+    public bool Load(
+        RestoredLease found,
+        Holder holder,
+        (IEnumerable<RequestId> Holds, int Epoch)? remembered,
+        EndedRequests? outcomes,
+        TimeSpan confirmBy)
+    {
+        var journal = ScopeJournal.Read(found);
+        var holds = ScopeJournal.HoldsOf(found);
+        var isChanged = !(found.TokenBlock <= remembered?.Epoch);
+        var trustsMemory = remembered is { Epoch: var epoch }
+            && (!isChanged || (journal is null && MissesNoHold(epoch, found.TokenBlock)));
+        foreach (var request in trustsMemory ? remembered!.Value.Holds.Except(_unwritten) : [])
+        {
+            var state = !isChanged && IsUnconfirmed(request) ? HoldState.Unconfirmed : HoldState.Held;
+            (holds ??= []).Advance(request, state);
+        }
+
+        HasJournal = journal is not null || (HasJournal && trustsMemory && !isChanged);
+        IsGranter &= trustsMemory;
+        Reset();
+        holder.MayHaveMoreRequests = holds is null && !trustsMemory;
+        if (holder.MayHaveMoreRequests)
+        {
+            _unconfirmed.Clear();
+            holder.SetHolds(found.Request);
+            return true;
+        }
+
+        foreach (var request in holds?.Keys.Where(request => HasEndedHere(request, outcomes)).ToArray() ?? [])
+        {
+            holds!.Advance(request, HoldState.Ended);
+        }
+
+        _hasChanges = HasJournal && (journal is null || holds?.SequenceEqual(journal) != true);
+        return Assign(holds ?? [], holder, confirmBy);
+    }
+
+    /// <summary>Whether the holds of the stored lease have all ended, here or according to its journal.</summary>
+    public bool HaveAllEnded(RestoredLease found, EndedRequests? outcomes) => ScopeJournal.HoldsOf(found) is { } holds
+        ? holds.All(hold => hold.Value == HoldState.Ended || HasEndedHere(hold.Key, outcomes))
+        : outcomes?.LastGivenUp == lease || (ReleasedIn > 0 && MissesNoHold(ReleasedIn, found.TokenBlock));
+
+    /// <summary>Whether no other activation can have added a hold between two epochs.</summary>
+    private bool MissesNoHold(int known, int stored) =>
+        stored <= known || (IsGranter && !_hasWithdrawn && stored - known < ReentryStride);
+
+    private bool HasEndedHere(RequestId request, EndedRequests? outcomes) =>
+        HasEnded(request) || HolderRecorder.IsFinal(outcomes?.ReasonOf(request) ?? EndReason.None);
+
+    /// <summary>Forgets the writes that the load has overtaken.</summary>
+    private void Reset()
+    {
+        _unwritten.Clear();
+        _first = default;
+        _endedInWrite = 0;
+        _unwrittenInWrite = 0;
+        ReleasedIn = 0;
+        _hasChanges = _awaitsAcknowledgement = _hasReentered = _hasAnnouncedReentry = IsRemoved = false;
+    }
+
+    private bool Assign(OrderedDictionary<RequestId, HoldState> holds, Holder holder, TimeSpan confirmBy)
+    {
+        RequestId[] ended = [.. holds.Keys.Where(request => holds[request] == HoldState.Ended)];
+        RequestId[] left = [.. holds.Keys.Except(ended)];
+        RequestId[] done = [.. holder.DoneRequests ?? [], .. left.Where(request => holds[request] == HoldState.Done)];
+        _ended.InsertRange(0, [.. ended.Except(_ended)]);
+        holder.SetHolds(left.Length > 0 ? left : [ended.LastOrDefault()]);
+        Array.ForEach(done, holder.MarkDone);
+
+        _unconfirmed.RemoveAll(hold => holds.GetValueOrDefault(hold.Request, HoldState.Ended) != HoldState.Unconfirmed);
+        foreach (var request in left.Where(each => holds[each] == HoldState.Unconfirmed && !IsUnconfirmed(each)))
+        {
+            AwaitConfirmation(request, confirmBy);
+        }
+
+        return left.Length > 0;
+    }
+
+    private IEnumerable<(RequestId, HoldState)> StatesOf(Holder holder)
+    {
+        var done = holder.DoneRequests ?? [];
+        return holder.Requests
+            .Select(request => (request, IsUnconfirmed(request) ? HoldState.Unconfirmed
+                : done.Contains(request) ? HoldState.Done
+                : HoldState.Held))
+            .Concat(_ended.Select(static request => (request, HoldState.Ended)));
+    }
+}

@@ -1,0 +1,15 @@
+using Orleans.Metadata;
+
+namespace LockActors.Grains;
+
+/// <summary>Announces in the grain manifest that this silo keeps the holds of re-entrancy scopes in the store, and
+/// frees no lock that has a hold there.</summary>
+[AttributeUsage(AttributeTargets.Class)]
+internal sealed class StoredHoldsAttribute : Attribute, IGrainPropertiesProviderAttribute
+{
+    public const string Property = "lockactors.stored-holds";
+
+    public void Populate(
+        IServiceProvider services, Type grainClass, GrainType grainType, Dictionary<string, string> properties) =>
+        properties[Property] = "1";
+}
