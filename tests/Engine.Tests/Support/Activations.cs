@@ -17,6 +17,8 @@ internal sealed class Activations
         return new(limits, manualStore: true, durable: true, recordsHolders: recordsHolders) { Now = Now };
     }
 
+    public void LoseData() => Store = new();
+
     /// <summary>Promotes a replica, and starts an activation that loads its lease.</summary>
     /// <param name="replica">An earlier copy of <see cref="Store"/>.</param>
     /// <param name="storedPermits">The permits that the replica has for the lease; 0 if it does not count them.</param>

@@ -96,8 +96,8 @@ internal sealed class Rig
         return Follow(Machine.Acquire(NextCall(), asked, Some.Lease(lease ?? request), Moment));
     }
 
-    public Answer[] Acquire(LockRequest request) =>
-        Follow(Machine.Acquire(NextCall(), request, Some.LeaseOf(request.Id), Moment));
+    public Answer[] Acquire(LockRequest request, LeaseId? lease = null) =>
+        Follow(Machine.Acquire(NextCall(), request, lease ?? Some.LeaseOf(request.Id), Moment));
 
     public Answer[] Read(int request, double wait = 0, double ttl = 30, string? scope = null) =>
         Acquire(request, wait, ttl: ttl, scope: scope, mode: LockMode.Shared);
@@ -114,7 +114,8 @@ internal sealed class Rig
     public Answer[] Resume(LeaseId lease, HolderName name = default, int limit = 0) =>
         Follow(Machine.Resume(NextCall(), lease, TimeSpan.FromSeconds(30), name, Moment, limit));
 
-    public Answer[] Release(LeaseId lease) => Follow(Machine.Release(NextCall(), lease, null, Moment));
+    public Answer[] Release(LeaseId lease, RequestId? hold = null) =>
+        Follow(Machine.Release(NextCall(), lease, hold, Moment));
 
     public Answer[] Detach(CallId call, int request) => Follow(Machine.Detach(call, Some.Request(request), Moment));
 
@@ -123,6 +124,9 @@ internal sealed class Rig
     public Answer[] Confirm(int lease) => Confirm(Some.Lease(lease));
 
     public Answer[] Confirm(LeaseId lease) => Follow(Machine.Confirm(NextCall(), lease, Moment));
+
+    public Answer[] Confirm(LeaseId lease, RequestId hold) =>
+        Follow(Machine.Confirm(NextCall(), lease, new Confirmation(hold), Moment));
 
     public Answer[] Renew(int lease, double ttl = 30) =>
         Follow(Machine.Renew(NextCall(), Some.Lease(lease), TimeSpan.FromSeconds(ttl), Moment));

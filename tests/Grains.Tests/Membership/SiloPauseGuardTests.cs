@@ -88,6 +88,20 @@ public sealed class SiloPauseGuardTests : IDisposable
         Assert.Equal(RenewOutcome.Renewed, (await Actor.RenewAsync(grant.LeaseId, grant.Ttl).Soon()).Outcome);
     }
 
+    [Fact]
+    public void Silo_IsResumingForTwoSecondsAfterAPause()
+    {
+        var guard = _provider.GetRequiredService<SiloPauseGuard>();
+        Assert.False(guard.IsResuming());
+
+        _clock.Pause(Pause);
+        Assert.True(guard.IsResuming());
+        _clock.Advance(1.9);
+        Assert.True(guard.IsResuming());
+        _clock.Advance(0.2);
+        Assert.False(guard.IsResuming());
+    }
+
     public void Dispose()
     {
         _silo.Dispose();

@@ -165,5 +165,5 @@ public sealed class RedisJournalTests
         return granted;
     }
 
-    private static string KeyOf(LeaseId holder) => $"{{lock:k}}:holders:{holder.Reveal()[..16]}";
+    internal static string KeyOf(LeaseId holder) => $"{{lock:k}}:holders:{holder.Reveal()[..16]}";
 }

@@ -24,6 +24,9 @@ public sealed class SharedLeaseStore(TimeProvider time) : ILeaseStore
     /// <summary>What it knows of a key.</summary>
     public SimLeaseStore this[LockKey key] => _keys.GetOrAdd(key, static _ => new SimLeaseStore());
 
+    /// <summary>Loses all that it knows of a key, without reporting it.</summary>
+    public void Forget(LockKey key) => _keys.TryRemove(key, out _);
+
     /// <inheritdoc/>
     public ValueTask<StoreReply> PlaceAsync(LockKey key, StoreEffect effect) => Apply(key, effect);
 

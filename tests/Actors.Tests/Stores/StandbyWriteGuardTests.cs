@@ -1,0 +1,96 @@
+using LockActors.Actors.Monitoring;
+using LockActors.Engine;
+using LockActors.TestKit;
+
+namespace LockActors.Actors.Tests;
+
+/// <summary>The store loses a lease of which only a silent silo may know, while a standby serves its key.</summary>
+public sealed class StandbyWriteGuardTests : IDisposable
+{
+    private static readonly TimeSpan Ttl = TimeSpan.FromMinutes(5);
+
+    private readonly SimClock _clock = new();
+    private readonly Standby _activation = new();
+    private readonly SharedLeaseStore _store;
+    private readonly ActorTable _grains;
+    private readonly ActorTable _standbys;
+    private readonly LockActor _standby;
+
+    public StandbyWriteGuardTests()
+    {
+        _store = new(_clock);
+        (_grains, _standbys) = (NewTable(), NewTable());
+        _standby = _standbys.Get(Some.Key);
+        _standby.AttachIfUnattached(_activation);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Waiter_ThatIsQueuedDuringTheLoss_IsNotGranted(bool isLossStillReported)
+    {
+        await _grains.Get(Some.Key).AcquireAsync(Request());
+        _store.Forget(Some.Key);
+        _activation.MayGrant = false;
+
+        var waiter = _standby.AcquireAsync(Request() with { Wait = Ttl / 2 }).AsTask();
+        _activation.MayGrant = !isLossStillReported;
+        _clock.Advance(Ttl / 2);
+
+        Assert.Equal(LockOutcome.Unavailable, (await waiter.Soon()).Outcome);
+        Assert.Null((await _store.LoadAsync(Some.Key)).Lease);
+    }
+
+    [Fact]
+    public async Task Lease_ThatTheStandbyRestoresBeforeTheLossIsReported_AdmitsNoFurtherReader()
+    {
+        var lease = (await _standby.AcquireAsync(Request(LockMode.Shared))).Grant!.LeaseId;
+        _store.Forget(Some.Key);
+
+        await _standby.RenewAsync(lease, Ttl);
+        _clock.Advance(1);
+
+        Assert.Equal(RenewOutcome.Renewed, (await _standby.RenewAsync(lease, Ttl).Soon()).Outcome);
+        Assert.Null((await _standby.AcquireAsync(Request(LockMode.Shared)).Soon()).Grant);
+    }
+
+    [Fact]
+    public async Task Release_AfterTheLossHasBeenMended_FreesTheLock()
+    {
+        var lease = (await _standby.AcquireAsync(Request())).Grant!.LeaseId;
+        _activation.MayGrant = false;
+        await _standby.RenewAsync(lease, Ttl);
+        _activation.MayGrant = true;
+
+        await _standby.ReleaseAsync(lease);
+
+        Assert.Null((await _store.LoadAsync(Some.Key)).Lease);
+    }
+
+    public void Dispose()
+    {
+        _grains.Dispose();
+        _standbys.Dispose();
+    }
+
+    private static LockRequest Request(LockMode mode = LockMode.Exclusive) =>
+        new() { Id = RequestId.New(), Mode = mode, Ttl = Ttl };
+
+    private ActorTable NewTable() =>
+        new(LockLimits.Default, _store, LockActor.Memory, _clock, new ProcessMonitor(_clock)) { RecordsHolders = true };
+
+    private sealed class Standby : IActorActivation
+    {
+        public bool IsStandby => true;
+
+        public bool MayGrant { get; set; } = true;
+
+        public void Push(in Answer answer)
+        {
+        }
+
+        public void OnRetired()
+        {
+        }
+    }
+}

@@ -1,0 +1,87 @@
+namespace LockActors.Engine.Tests;
+
+/// <summary>No answer comes from memory that the other activation may have outdated.</summary>
+public sealed class OutdatedMemoryTests : GrainAndStandby
+{
+    public static TheoryData<LockMode> Modes => [.. Enum.GetValues<LockMode>()];
+
+    [Theory]
+    [MemberData(nameof(Modes))]
+    public void Renewal_OfALeaseWhoseRequestTimedOutDuringAPause_Succeeds(LockMode mode)
+    {
+        var request = Request(1, mode) with { Wait = TimeSpan.FromSeconds(3), Hold = TimeSpan.FromSeconds(3) };
+        Grain.Acquire(request);
+        Key.Store.Apply(Grain.Effect, Key.Now);
+        var lease = Hold(Standby, Overdue(request));
+        Key.Now += TimeSpan.FromSeconds(7);
+        Key.Run(Grain, static rig => [.. rig.Failed(), .. rig.Expire()]);
+
+        Renew(Grain, lease);
+    }
+
+    [Theory]
+    [MemberData(nameof(Modes))]
+    public void Confirmation_OfALeaseThatWasRevokedElsewhere_Fails(LockMode mode)
+    {
+        var lease = Hold(Grain, Request(1, mode));
+        Renew(Standby, lease);
+        Key.Run(Standby, static rig => rig.Revoke());
+
+        Assert.Equal(AnswerKind.Lost, Key.Ask(Grain, rig => rig.Confirm(lease)));
+    }
+
+    [Theory]
+    [MemberData(nameof(Modes))]
+    public void Try_AfterAReleaseElsewhere_IsGranted(LockMode mode)
+    {
+        Release(Standby, Hold(Grain, Request(1, mode)), 1);
+
+        Assert.Equal(AnswerKind.Granted, Acquire(Grain, Request(2)).Kind);
+    }
+
+    [Fact]
+    public void Reentry_AfterTheLastReleaseElsewhere_GetsANewLease()
+    {
+        var lease = Hold(Grain, InScope(1));
+        Hold(Grain, InScope(2));
+        Release(Standby, lease, 2);
+        Release(Standby, lease, 1);
+
+        Assert.NotEqual(lease, Hold(Grain, InScope(3)));
+    }
+
+    [Fact]
+    public void Release_OfAHoldThatOnlyTheOtherActivationKnows_EndsIt()
+    {
+        var lease = Hold(Grain, InScope(1));
+        Hold(Standby, InScope(2));
+
+        Assert.Equal(1, Release(Grain, lease, 2).HoldsLeft);
+    }
+
+    [Fact]
+    public void Upgrade_ThatDoesNotWaitForALeaseClaimedElsewhere_IsGranted()
+    {
+        var lease = Hold(Grain, Request(1, LockMode.Upgradeable));
+        Renew(Standby, lease);
+
+        var answer = Acquire(Grain, Request(2, LockMode.Upgradeable) with { Raises = lease });
+
+        Assert.Equal(AnswerKind.Granted, answer.Kind);
+    }
+
+    [Fact]
+    public void Lease_ThatAStandbyHasReturned_IsRestoredEvenIfItsClaimWasNotAnswered()
+    {
+        var lease = Hold(Standby, Request(1));
+        Grain.Confirm(lease, hold: default);
+        Grain.AnswerFrom(Key.Store);
+        Grain.Failed();
+        Key.LoseData();
+        Key.Now += TimeSpan.FromSeconds(1);
+
+        Key.Run(Grain, static rig => rig.Reclaim());
+
+        Assert.Equal(lease, Key.Store.Load(Key.Now).Lease?.Lease);
+    }
+}

@@ -1,0 +1,115 @@
+namespace LockActors.Engine.Tests;
+
+/// <summary>What an overdue call gets is provisional, so its caller need not undo it.</summary>
+public sealed class OverdueCallTests : GrainAndStandby
+{
+    public static TheoryData<LockMode> Modes => [.. Enum.GetValues<LockMode>()];
+
+    [Theory]
+    [MemberData(nameof(Modes))]
+    public void Grant_ThatTheStandbyHasMadeAndEnded_EndsAfterTheConfirmWindow(LockMode mode)
+    {
+        Release(Standby, Hold(Standby, Request(1, mode)), 1);
+
+        var late = Acquire(Grain, Overdue(Request(1, mode)));
+        PassConfirmWindow(Grain);
+
+        Assert.Equal((AnswerKind.Granted, false), (late.Kind, late.Confirmed));
+        Assert.Equal(AnswerKind.Granted, TryAsRival());
+    }
+
+    [Theory]
+    [MemberData(nameof(Modes))]
+    public void Grant_ThatIsConfirmed_Stays(LockMode mode)
+    {
+        Hold(Grain, Overdue(Request(1, mode)));
+
+        PassConfirmWindow(Grain);
+
+        Assert.Equal(AnswerKind.Busy, TryAsRival());
+    }
+
+    [Fact]
+    public void Grant_WhoseWriteIsAnsweredLate_IsProvisional()
+    {
+        Grain.Acquire(Request(1));
+        Key.Now += 2 * LockRequest.OverdueAfter;
+
+        Assert.False(Key.Run(Grain, static _ => []).Only(AnswerKind.Granted).Confirmed);
+    }
+
+    [Fact]
+    public void Grant_ToACallerThatSendsNoConfirmations_IsConfirmedHoweverLate()
+    {
+        Grain.Acquire(Request(1) with { AlwaysConfirms = false });
+        Key.Now += 2 * LockRequest.OverdueAfter;
+
+        Assert.True(Key.Run(Grain, static _ => []).Only(AnswerKind.Granted).Confirmed);
+    }
+
+    [Fact]
+    public void Repeat_OfAProvisionalGrant_DoesNotConfirmIt()
+    {
+        Acquire(Grain, Overdue(Request(1)));
+
+        Acquire(Grain, Request(1));
+        PassConfirmWindow(Grain);
+
+        Assert.Equal(AnswerKind.Granted, TryAsRival());
+    }
+
+    [Fact]
+    public void Reentry_ThatIsNeverConfirmed_DoesNotOutlastTheOtherHolds()
+    {
+        var lease = Hold(Grain, InScope(1));
+        Acquire(Grain, Overdue(InScope(2)));
+
+        Release(Grain, lease, 1);
+        PassConfirmWindow(Grain);
+
+        Assert.Equal(AnswerKind.Granted, TryAsRival());
+    }
+
+    [Fact]
+    public void Confirmation_OfOneHold_DoesNotConfirmAnother()
+    {
+        var lease = Hold(Grain, InScope(1));
+        Acquire(Grain, Overdue(InScope(2)));
+
+        Assert.Equal(AnswerKind.Renewed, Key.Ask(Grain, rig => rig.Confirm(lease, InScope(1).Id)));
+        Release(Grain, lease, 1);
+        PassConfirmWindow(Grain);
+
+        Assert.Equal(AnswerKind.Granted, TryAsRival());
+    }
+
+    [Fact]
+    public void Upgrade_WhoseOfferIsNotTaken_BlocksNoReader()
+    {
+        var lease = Hold(Grain, Request(1, LockMode.Upgradeable));
+
+        var offer = Acquire(Grain, Overdue(Upgrade(lease)));
+
+        Assert.Equal((AnswerKind.Granted, false), (offer.Kind, offer.Confirmed));
+        Assert.Equal(AnswerKind.Granted, TryAsRival(LockMode.Shared));
+    }
+
+    [Fact]
+    public void Upgrade_WhoseOfferIsTaken_ExcludesReaders()
+    {
+        var lease = Hold(Grain, Request(1, LockMode.Upgradeable));
+        var offer = Acquire(Grain, Overdue(Upgrade(lease)));
+
+        var upgrade = Acquire(Grain, Overdue(Upgrade(lease)) with { TakesOffer = true });
+
+        Assert.True(upgrade.Confirmed && upgrade.Token > offer.Token);
+        Assert.Equal(AnswerKind.Busy, TryAsRival(LockMode.Shared));
+    }
+
+    private static LockRequest Upgrade(LeaseId lease) => Request(2, LockMode.Upgradeable) with
+    {
+        Raises = lease,
+        Wait = TimeSpan.FromSeconds(3),
+        Hold = TimeSpan.FromSeconds(3),
+    };
+}
