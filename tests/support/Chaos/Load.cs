@@ -105,7 +105,11 @@ internal sealed class Load(string name, ILockService service, LockClient client,
             options = isHealthy ? HealthyRun.Adapt(options, random) : options;
             var longestHold = isHealthy ? HealthyRun.LongestHoldMs : random.Next(16) == 0 ? 4000 : 60;
             var saving = random.Next(key == RevokedKey ? 2 : 8) == 0 ? SavedLockUse.Resume : SavedLockUse.None;
-            await TakeAsync($"{name}.{worker}", key, options, random.Next(longestHold), saving);
+            var reenters = mode == LockMode.Exclusive && saving == SavedLockUse.None && random.Next(4) == 0;
+            var asked = reenters
+                ? options with { ReentrancyScope = ReentrancyScope.New(), KeepIdle = TimeSpan.Zero }
+                : options;
+            await TakeAsync($"{name}.{worker}", key, asked, random.Next(longestHold), saving);
             await RealTime.PassAsync(random.Next(100));
             if (mode == LockMode.Exclusive && random.Next(3) == 0)
             {
@@ -175,6 +179,13 @@ internal sealed class Load(string name, ILockService service, LockClient client,
                     saved = await handle.DetachAsync();
                     handle = await HoldSavedAsync(call, saved, saving, milliseconds) ?? handle;
                 }
+                else if (!options.ReentrancyScope.IsNone && await TryReenterAsync(call, options, handle) is { } inner)
+                {
+                    // The inner hold alone must keep the lock.
+                    (var outer, handle) = (handle, inner);
+                    call.Failure ??= await DisposeAsync(outer) ? null : "the outer hold may remain";
+                    await (RealTime.Now < call.Until ? KeepAsync(call, inner, milliseconds) : Task.CompletedTask);
+                }
                 else if (call.Verb == Verb.Upgradeable && await TryUpgradeAsync(call, handle) is { } writer)
                 {
                     End(call);
@@ -200,6 +211,23 @@ internal sealed class Load(string name, ILockService service, LockClient client,
         }
 
         return handle is not null;
+    }
+
+    /// <returns>A further handle of the same lease; null if that lease has ended.</returns>
+    private async Task<ILockHandle?> TryReenterAsync(Call call, AcquireOptions options, ILockHandle outer)
+    {
+        var next = new Call(call.Client, call.Key, call.Verb, RealTime.Now) { Ttl = call.Ttl, Instance = Instance };
+        var inner = await client.TryAcquireAsync(call.Key, options with { Wait = TimeSpan.Zero });
+        Xunit.Assert.True(!isHealthy || inner?.Token == outer.Token, $"'{call.Key}' was not re-entered.");
+        if (inner is null || inner.Token == outer.Token)
+        {
+            return inner;
+        }
+
+        await HoldAsync(next, inner, 0);
+        End(next);
+        await ReleaseAsync(next, inner, keepIdle: TimeSpan.Zero);
+        return null;
     }
 
     /// <returns>The resumed handle; null if the lock is left to expire.</returns>
@@ -250,17 +278,22 @@ internal sealed class Load(string name, ILockService service, LockClient client,
 
     private async Task ReleaseAsync(Call call, ILockHandle handle, TimeSpan keepIdle)
     {
-        var (begun, validFor) = (RealTime.Now, handle.ValidFor);
-        await handle.DisposeAsync();
+        var mayHaveFailed = !await DisposeAsync(handle) || call.Failure is not null;
         var now = RealTime.Now;
-
-        // Disposing does not report a store call that timed out. The lease may then stay until it expires. Nor does
-        // it wait for the release of a lease whose validity has just ended.
-        var mayHaveFailed = call.Failure is not null
-            || (!isHealthy && (now - begun >= StoreTimeout || now - begun >= validFor));
         call.Freed = mayHaveFailed ? now + LeaseTtl : now;
         call.CachedUntil = keepIdle > TimeSpan.Zero ? now + keepIdle + StoreTimeout : null;
         Print(call);
+    }
+
+    /// <summary>Disposing does not report a store call that timed out. Nor does it wait for the release of a lease
+    /// whose validity has just ended.</summary>
+    /// <returns>False if the hold may stay until it expires.</returns>
+    private async Task<bool> DisposeAsync(ILockHandle handle)
+    {
+        var (begun, validFor) = (RealTime.Now, handle.ValidFor);
+        await handle.DisposeAsync();
+        var took = RealTime.Now - begun;
+        return isHealthy || (took < StoreTimeout && took < validFor);
     }
 
     private static Task HoldAsync(Call call, ILockHandle handle, int milliseconds)
