@@ -94,13 +94,13 @@ internal sealed class Waiter
     /// </summary>
     public TimeSpan OfferedUntil;
 
-    /// <summary>Until when its latest call shows that the caller waits here.</summary>
+    /// <summary>Whether its latest call may be overdue, or reached a standby.</summary>
+    public bool IsRerouted;
+
+    /// <summary>Until when its calls show that the caller waits here.</summary>
     private TimeSpan _wantedUntil;
 
     private TimeSpan _calledAt;
-
-    /// <summary>Whether its latest call may be overdue, or reached a standby.</summary>
-    private bool _isRerouted;
 
     private string? _name;
 
@@ -152,6 +152,7 @@ internal sealed class Waiter
         waiter.WaitUntil = waits ? waiter.Since + WaitOf(request) : Never;
         waiter.LongPollUntil = waits ? now + LongPollOf(request) : Never;
         waiter.OfferedUntil = waits ? LongAgo : Never;
+        waiter._wantedUntil = LongAgo;
         waiter.OnCall(call, request, now);
         return waiter;
     }
@@ -164,13 +165,14 @@ internal sealed class Waiter
         IsDisconnected = false;
         IsServedElsewhere = false;
         _calledAt = now;
-        _isRerouted = request.IsOverdue || request.FollowsSilence || request.Standby != StandbyKind.None;
+        IsRerouted = request.IsOverdue || request.FollowsSilence || request.Standby != StandbyKind.None;
 
         // A try-acquire does not stay for its offer, so any offer that it takes counts.
-        _wantedUntil = !request.AlwaysConfirms ? Never
+        var wantedUntil = !request.AlwaysConfirms ? Never
             : request.TakesOffer && OfferedUntil > now ? OfferedUntil
             : request.IsOverdue || call.IsNone ? LongAgo
             : now + LockRequest.OverdueAfter;
+        _wantedUntil = Later(_wantedUntil, wantedUntil);
         OfferedUntil = LongAgo;
     }
 
@@ -184,7 +186,7 @@ internal sealed class Waiter
     /// <summary>Whether a standby and its grain may both know the request, because its call took a detour or its polls
     /// have stopped. A wrong guess only costs time.</summary>
     public bool MayBeServedElsewhere(LockLimits limits, TimeSpan now) =>
-        _isRerouted || (HasOpenCall ? IsAnswerOverdue(now) : now - _calledAt > limits.LivenessWindow / 4);
+        IsRerouted || (HasOpenCall ? IsAnswerOverdue(now) : now - _calledAt > limits.LivenessWindow / 4);
 
     /// <summary>The wait that determines its position in the store's wait queue. A try-acquire has none.</summary>
     public TimeSpan? WaitedInStore(TimeSpan now) => NoWait ? null : now - Since;

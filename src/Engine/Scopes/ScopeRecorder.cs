@@ -16,7 +16,12 @@ internal sealed class ScopeRecorder(LeaseId lease)
     /// <summary>How many ended holds stay in the journal, so that a late call of theirs does not enter again.</summary>
     private const int EndedHoldsKept = 32;
 
+    /// <summary>How many further ones are remembered here, in case the store goes back to a journal that has them.
+    /// </summary>
+    private const int EarlierHoldsKept = 4096;
+
     private readonly List<RequestId> _ended = [];
+    private readonly Queue<RequestId> _endedEarlier = new();
     private readonly List<(RequestId Request, TimeSpan Until)> _unconfirmed = [];
 
     /// <summary>The holds that the store has yet to acknowledge, and whose callers have not been answered.</summary>
@@ -133,7 +138,7 @@ internal sealed class ScopeRecorder(LeaseId lease)
         _awaitsAcknowledgement = false;
         _hasAnnouncedReentry |= IsGranter ? write.IsReentered : write.MoreTokens == ReentryStride;
         _unwritten.RemoveRange(0, _unwrittenInWrite);
-        _ended.RemoveRange(0, Math.Max(0, _endedInWrite - EndedHoldsKept));
+        RetireEnded(Math.Max(0, _endedInWrite - EndedHoldsKept));
         _endedInWrite = 0;
         _unwrittenInWrite = 0;
     }
@@ -191,7 +196,19 @@ internal sealed class ScopeRecorder(LeaseId lease)
         stored <= known || (IsGranter && !_hasWithdrawn && stored - known < ReentryStride);
 
     private bool HasEndedHere(RequestId request, EndedRequests? outcomes) =>
-        HasEnded(request) || HolderRecorder.IsFinal(outcomes?.ReasonOf(request) ?? EndReason.None);
+        HasEnded(request) || _endedEarlier.Contains(request)
+        || HolderRecorder.IsFinal(outcomes?.ReasonOf(request) ?? EndReason.None);
+
+    /// <summary>Takes the oldest ended holds out of the journal.</summary>
+    private void RetireEnded(int count)
+    {
+        _ended.GetRange(0, count).ForEach(_endedEarlier.Enqueue);
+        _ended.RemoveRange(0, count);
+        while (_endedEarlier.Count > EarlierHoldsKept)
+        {
+            _endedEarlier.Dequeue();
+        }
+    }
 
     /// <summary>Forgets the writes that the load has overtaken.</summary>
     private void Reset()

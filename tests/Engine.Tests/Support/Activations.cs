@@ -17,7 +17,8 @@ internal sealed class Activations
         return new(limits, manualStore: true, durable: true, recordsHolders: recordsHolders) { Now = Now };
     }
 
-    public void LoseData() => Store = new();
+    /// <summary>Replaces the store with an earlier copy, or an empty one.</summary>
+    public void GoBackTo(SimLeaseStore earlier) => Store = earlier;
 
     /// <summary>Promotes a replica, and starts an activation that loads its lease.</summary>
     /// <param name="replica">An earlier copy of <see cref="Store"/>.</param>

@@ -77,7 +77,7 @@ public sealed class OutdatedMemoryTests : GrainAndStandby
         Grain.Confirm(lease, hold: default);
         Grain.AnswerFrom(Key.Store);
         Grain.Failed();
-        Key.LoseData();
+        Key.GoBackTo(new());
         Key.Now += TimeSpan.FromSeconds(1);
 
         Key.Run(Grain, static rig => rig.Reclaim());

@@ -106,6 +106,29 @@ public sealed class OverdueCallTests : GrainAndStandby
         Assert.Equal(AnswerKind.Busy, TryAsRival(LockMode.Shared));
     }
 
+    [Theory]
+    [InlineData(0.8, true)]
+    [InlineData(2.6, false)]
+    public void Upgrade_WhoseWriteIsSlow_TakesEffectUnlessItsCallerHasBeenSilentForLong(double seconds, bool isFinal)
+    {
+        Grain.Acquire(Upgrade(Hold(Grain, Request(1, LockMode.Upgradeable))));
+        Key.Now += TimeSpan.FromSeconds(seconds);
+
+        Assert.Equal(isFinal, Key.Run(Grain, static _ => []).Only(AnswerKind.Granted).Confirmed);
+    }
+
+    [Fact]
+    public void Upgrade_WhoseOfferIsTaken_IsNotUndoneByALatePoll()
+    {
+        var upgrade = Overdue(Upgrade(Hold(Grain, Request(1, LockMode.Upgradeable))));
+        Acquire(Grain, upgrade);
+        Grain.Acquire(upgrade with { TakesOffer = true });
+
+        Grain.Acquire(upgrade);
+
+        Assert.True(Key.Run(Grain, static _ => []).Only(AnswerKind.Granted).Confirmed);
+    }
+
     private static LockRequest Upgrade(LeaseId lease) => Request(2, LockMode.Upgradeable) with
     {
         Raises = lease,

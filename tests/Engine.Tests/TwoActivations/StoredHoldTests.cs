@@ -1,3 +1,5 @@
+using LockActors.TestKit;
+
 namespace LockActors.Engine.Tests;
 
 /// <summary>The holds of a re-entrancy scope are in the store, and every write depends on what its activation has
@@ -94,6 +96,37 @@ public sealed class StoredHoldTests : GrainAndStandby
         Assert.Equal(AnswerKind.Ended, Acquire(Grain, Overdue(InScope(2))).Kind);
 
         Assert.Equal(0, Release(Grain, lease, 1).HoldsLeft);
+    }
+
+    [Fact]
+    public void Hold_ThatAnOldSnapshotBringsBack_DoesNotKeepTheLock()
+    {
+        var lease = Hold(Grain, InScope(1));
+        Hold(Grain, InScope(2));
+        var snapshot = Key.Store.Copy();
+        Release(Grain, lease, 2);
+        for (var hold = 200; hold < 500; hold++)
+        {
+            Release(Grain, Hold(Grain, InScope(hold)), hold);
+        }
+
+        Key.GoBackTo(snapshot);
+        Key.Run(Grain, static rig => rig.Reclaim());
+        Release(Grain, lease, 1);
+
+        Assert.Equal(AnswerKind.Granted, TryAsRival());
+    }
+
+    [Theory]
+    [InlineData(false, AnswerKind.Busy)]
+    [InlineData(true, AnswerKind.Unavailable)]
+    public void Try_OfAnotherScopeWhileTheStoreFails_IsRefusedUnlessItIsOverdue(bool isOverdue, AnswerKind expected)
+    {
+        Hold(Grain, InScope(1));
+
+        Grain.Acquire(InScope(2) with { ReentrancyScope = Some.Scope("b"), IsOverdue = isOverdue });
+
+        Grain.Failed().Only(expected);
     }
 
     [Fact]
