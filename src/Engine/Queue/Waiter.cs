@@ -186,7 +186,10 @@ internal sealed class Waiter
     /// <summary>Whether a standby and its grain may both know the request, because its call took a detour or its polls
     /// have stopped. A wrong guess only costs time.</summary>
     public bool MayBeServedElsewhere(LockLimits limits, TimeSpan now) =>
-        IsRerouted || (HasOpenCall ? IsAnswerOverdue(now) : now - _calledAt > limits.LivenessWindow / 4);
+        IsRerouted || (HasOpenCall ? IsAnswerOverdue(now) : HasStoppedPolling(limits, now));
+
+    public bool HasStoppedPolling(LockLimits limits, TimeSpan now) =>
+        !HasOpenCall && now - _calledAt > limits.LivenessWindow / 4;
 
     /// <summary>The wait that determines its position in the store's wait queue. A try-acquire has none.</summary>
     public TimeSpan? WaitedInStore(TimeSpan now) => NoWait ? null : now - Since;

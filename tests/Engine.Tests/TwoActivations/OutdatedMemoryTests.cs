@@ -70,6 +70,25 @@ public sealed class OutdatedMemoryTests : GrainAndStandby
         Assert.Equal(AnswerKind.Granted, answer.Kind);
     }
 
+    /// <summary>On grain storage, each claim restarts the time of the holders, so two activations that claimed in turn
+    /// would keep an unconfirmed grant alive.</summary>
+    [Fact]
+    public void Waiter_WhosePollsHaveStopped_DoesNotMakeItsActivationClaimTheLease()
+    {
+        var lease = Hold(Grain, Request(1, LockMode.Semaphore));
+        Key.Run(
+            Standby, static rig => rig.Acquire(2, wait: 20, hold: 0.1, mode: LockMode.Semaphore, limit: 2, permits: 2));
+        Key.Now += TimeSpan.FromSeconds(0.2);
+        Key.Run(Standby, static rig => rig.Expire()).Only(AnswerKind.Queued);
+        Renew(Grain, lease);
+        var claimed = Key.Store.LeaseAt(Key.Now);
+        Key.Now += TimeSpan.FromSeconds(2);
+
+        Key.Run(Standby, static rig => rig.Expire());
+
+        Assert.Equal(claimed, Key.Store.LeaseAt(Key.Now));
+    }
+
     [Fact]
     public void Lease_ThatAStandbyHasReturned_IsRestoredEvenIfItsClaimWasNotAnswered()
     {
