@@ -32,15 +32,7 @@ public sealed class ClusterFailoverTests(ClusterFailoverTests.TwoShards cluster)
             async () => await replica.AskAsync($"KEYS lock:{failing[0]}") == "1",
             "the lease",
             LockRequests.Patience / 2);
-        await Poll.UntilAsync(
-            async () =>
-            {
-                var reply = await other.TryAsync(failing[1]);
-                Assert.Equal(LockOutcome.Unavailable, reply.Outcome);
-                return reply.Cause?.Contains("(GracePeriod)", StringComparison.Ordinal) == true;
-            },
-            "the grace period",
-            LockRequests.Patience);
+        await UntilRefusedByGracePeriodAsync(other, failing[1]);
         await other.TakeSoonAsync(healthy[1]);
         await holder.RenewSoonAsync(grant);
     }
@@ -72,10 +64,20 @@ public sealed class ClusterFailoverTests(ClusterFailoverTests.TwoShards cluster)
             "the old master to step down",
             LockRequests.Patience);
 
-        var reply = await service.TryAsync(keys[1]);
-        Assert.Equal(LockOutcome.Unavailable, reply.Outcome);
-        Assert.Contains("(GracePeriod)", reply.Cause, StringComparison.Ordinal);
+        await UntilRefusedByGracePeriodAsync(service, keys[1]);
     }
+
+    /// <summary>No attempt may be granted. The first ones can fail in StackExchange.Redis, which sends no write to a
+    /// master that it still takes for a replica.</summary>
+    private static Task UntilRefusedByGracePeriodAsync(LocalLockService service, LockKey key) => Poll.UntilAsync(
+        async () =>
+        {
+            var reply = await service.TryAsync(key);
+            Assert.Equal(LockOutcome.Unavailable, reply.Outcome);
+            return reply.Cause?.Contains("(GracePeriod)", StringComparison.Ordinal) == true;
+        },
+        "the grace period",
+        LockRequests.Patience);
 
     private static RedisLeaseOptions WithLongGrace(RedisLeaseOptions options, RedisCluster redis) => options with
     {
