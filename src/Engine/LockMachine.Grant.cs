@@ -231,8 +231,7 @@ public sealed partial class LockMachine
     private bool HasWaiterThatMayHold => RecordsHolders && _queue.All.Any(MayHoldElsewhere);
 
     /// <summary>Whether the lease that has refused a grant may be the waiter's own, or that of its scope.</summary>
-    private bool MayHoldElsewhere(Waiter waiter) => !waiter.HasLoadedAfterRefusal
-        && (MayReenterElsewhere(waiter.Request) || (ConsultsStore && waiter.Request.IsOverdue));
+    private bool MayHoldElsewhere(Waiter waiter) => !waiter.HasLoadedAfterRefusal && MayHoldElsewhere(waiter.Request);
 
     private void LoadAfterRefusal(Waiter granting)
     {

@@ -40,6 +40,8 @@ public class SimulationTests(ITestOutputHelper output)
     [InlineData("201000001-201000110")]
     [InlineData("201000216")]
     [InlineData("201000662")]
+    [InlineData("201002452")]
+    [InlineData("201003473")]
     public async Task Simulation_OfEverySeed_KeepsEveryRule(string usual) =>
         output.WriteLine(await RunAsync(Seeds.AskedForOr(usual)));
 

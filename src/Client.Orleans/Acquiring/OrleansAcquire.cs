@@ -324,10 +324,21 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     {
         if (await asking.ConfigureAwait(false) is { Grant: { } second } && second.LeaseId.ToBits() != pushed)
         {
-            await _transport.SendAsync(Key, grain => grain.ReleaseAsync(second.LeaseId.ToBits(), _call.RequestId))
-                .ConfigureAwait(false);
+            await ReleaseAsync(second.LeaseId.ToBits()).ConfigureAwait(false);
         }
     }
+
+    /// <summary>The cancellation may reach a standby before the grain runs the call.</summary>
+    private async Task ReturnCancelledGrantAsync(Task<AcquireResult> answer)
+    {
+        if (await answer.ConfigureAwait(false) is { Grant: { Confirmed: true } grant })
+        {
+            await ReleaseAsync(grant.LeaseId).ConfigureAwait(false);
+        }
+    }
+
+    private async Task ReleaseAsync(Guid lease) =>
+        await _transport.SendAsync(Key, grain => grain.ReleaseAsync(lease, _call.RequestId)).ConfigureAwait(false);
 
     /// <summary>A pushed grant's validity counts from the last call that its grain received, because the grant came
     /// after that call. It must not count from the last call that was answered, which a newer activation may have
@@ -366,14 +377,20 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
 
         AcquireResult? result = null;
         string? cause;
+        var asking = LockCall.Of(static (grain, it) => grain.AcquireAsync(it.call), (call, owner: this));
+        var answer = _transport.CallAsync(
+            asking with { OnRepeated = static (it, late) => it.owner.OnRepeated(late) },
+            Key,
+            cancellationToken,
+            call.Wait > TimeSpan.Zero ? LongestCall : LongestTry);
         try
         {
-            var asking = LockCall.Of(static (grain, it) => grain.AcquireAsync(it.call), (call, owner: this));
-            (result, cause) = await _transport.CallAsync(
-                asking with { OnRepeated = static (it, late) => it.owner.OnRepeated(late) },
-                Key,
-                cancellationToken,
-                call.Wait > TimeSpan.Zero ? LongestCall : LongestTry);
+            (result, cause) = await answer;
+        }
+        catch (OperationCanceledException) when (!Request.OutlivesCall && Request.Raises.IsNone)
+        {
+            _ = ReturnCancelledGrantAsync(answer.Abandonable!).Observed();
+            throw;
         }
         finally
         {

@@ -8,12 +8,16 @@ namespace LockActors.Client.Orleans;
 /// <param name="answer">Ends with the call, its timeout or its cancellation.</param>
 /// <param name="abandonable">The call itself, if the wait for it may end earlier.</param>
 internal readonly struct GrainCall<T>(
-    ValueTask<T> answer, Task? abandonable, OrleansLifetime? lifetime, CancellationToken cancellationToken)
+    ValueTask<T> answer, Task<T>? abandonable, OrleansLifetime? lifetime, CancellationToken cancellationToken)
     : ICriticalNotifyCompletion
     where T : class
 {
     private readonly ConfiguredValueTaskAwaitable<T>.ConfiguredValueTaskAwaiter _answer =
         answer.ConfigureAwait(false).GetAwaiter();
+
+    /// <summary>The call itself, which goes on after a timeout or a cancellation; null if it can have neither.
+    /// </summary>
+    public Task<T>? Abandonable => abandonable;
 
     public bool IsCompleted => _answer.IsCompleted;
 

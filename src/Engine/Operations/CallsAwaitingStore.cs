@@ -17,6 +17,9 @@ internal struct CallsAwaitingStore<T>
 
     public void Add(in T call) => (_all ??= ListPool<T>.Rent()).Add(call);
 
+    /// <summary>Adds a call that the last store call serves too.</summary>
+    public void AddAsked(in T call) => _all!.Insert(_asked++, call);
+
     public void MarkAsked() => _asked = All.Length;
 
     public void RemoveAsked()

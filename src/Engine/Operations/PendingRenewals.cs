@@ -17,6 +17,21 @@ internal struct PendingRenewals
 
     public void Add(in RenewalRequest renewal) => _calls.Add(renewal);
 
+    /// <summary>Lets the extension in flight serve a repetition of one of its calls.</summary>
+    public bool TryAddRepeated(in RenewalRequest repeated)
+    {
+        foreach (ref readonly var call in _calls.Asked)
+        {
+            if (call with { Call = repeated.Call } == repeated)
+            {
+                _calls.AddAsked(repeated);
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     /// <summary>Requests a write of the lease with its remaining TTL, in case the store lost it.</summary>
     public void RewriteLease() => _calls.Add(default);
 

@@ -12,4 +12,7 @@ public readonly record struct EndedRequest(RequestId Request, LeaseId Lease, End
 {
     /// <summary>How many holds of its re-entrancy scope were left. It does not migrate with the key.</summary>
     internal int HoldsLeft { get; init; }
+
+    /// <summary>Whether it was an upgrade, which has no hold of its own at any activation.</summary>
+    internal bool WasUpgrade { get; init; }
 }

@@ -15,7 +15,12 @@ internal static class ScopeJournal
 {
     private const string StateLetters = "UHDE";
 
-    public static bool IsOfScope(string journal) => journal.StartsWith("S ", StringComparison.Ordinal);
+    /// <summary>Combines the journals that several masters have of one lease. Those of a scope can come from several
+    /// activations, and count together. Of any other, the latest counts.</summary>
+    public static string Merge(IReadOnlyList<string> oldestFirst) =>
+        oldestFirst[^1].StartsWith("S ", StringComparison.Ordinal)
+            ? string.Concat(oldestFirst.Distinct())
+            : oldestFirst[^1];
 
     /// <summary>Creates the journal for a write of the lease.</summary>
     public static HolderJournal Write(

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using LockActors.Actors;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -24,7 +25,9 @@ internal sealed class SiloPauseGuard : IGrantGuard, IDisposable
     private readonly ITimer _timer;
     private volatile Task<bool> _isMember = Task.FromResult(true);
     private long _lastTick;
-    private long? _resumedAt;
+
+    /// <summary>When the last pause ended. It is written before <see cref="_lastTick"/>, and read after it.</summary>
+    private volatile StrongBox<long>? _resumedAt;
 
     public SiloPauseGuard(
         IMembershipTable table,
@@ -52,11 +55,8 @@ internal sealed class SiloPauseGuard : IGrantGuard, IDisposable
     /// <summary>Whether a pause has ended so recently that no other silo may have reported the silence yet.</summary>
     public bool IsResuming()
     {
-        lock (_gate)
-        {
-            var now = _time.GetTimestamp();
-            return IsOverdue(now) || (_resumedAt is { } resumed && _time.GetElapsedTime(resumed, now) < ReportTime);
-        }
+        var now = _time.GetTimestamp();
+        return IsOverdue(now) || (_resumedAt is { } resumed && _time.GetElapsedTime(resumed.Value, now) < ReportTime);
     }
 
     public void Dispose() => _timer.Dispose();
@@ -70,7 +70,7 @@ internal sealed class SiloPauseGuard : IGrantGuard, IDisposable
             var now = _time.GetTimestamp();
             if (IsOverdue(now))
             {
-                _resumedAt = now;
+                _resumedAt = new(now);
                 _isMember = BackgroundWork.Detach(ReadIsMemberAsync);
             }
 

@@ -115,17 +115,16 @@ internal sealed class RedlockReader(
         // The fence record of a shared lease may still have its previous id.
         var id = LeaseId.TryParse(votes[0].Held, out var held) ? held : found.Lease;
 
-        // Any two majorities share a master, so the latest journal has every write that a holder was told of. Those of
-        // a scope can come from several activations, and count together.
+        // Any two majorities share a master, so the latest journal has every write that a holder was told of.
         var journals = votes.Select(vote => vote.JournalOf(id, vote.Left)).OfType<StoredJournal>()
             .OrderBy(static journal => journal.Commit.Version).ToArray();
         return found with
         {
             Lease = id,
             IsReentered = leases.Any(static lease => lease.IsReentered),
-            Journal = id.IsOfGroup || journals is []
-                ? journals.LastOrDefault()
-                : journals[^1] with { Text = string.Concat(journals.Select(static journal => journal.Text)) },
+            Journal = journals is [.., var latest]
+                ? latest with { Text = ScopeJournal.Merge([.. journals.Select(static journal => journal.Text)]) }
+                : null,
         };
     }
 }

@@ -1,3 +1,5 @@
+using LockActors.TestKit;
+
 namespace LockActors.Engine.Tests;
 
 /// <summary>What an overdue call gets is provisional, so its caller need not undo it.</summary>
@@ -127,6 +129,72 @@ public sealed class OverdueCallTests : GrainAndStandby
         Grain.Acquire(upgrade);
 
         Assert.True(Key.Run(Grain, static _ => []).Only(AnswerKind.Granted).Confirmed);
+    }
+
+    [Fact]
+    public void Upgrade_ThatIsOffered_IsWrittenWithoutAnotherStoreCall()
+    {
+        var upgrade = Overdue(Upgrade(Hold(Grain, Request(1, LockMode.Upgradeable))));
+        Key.Now += TimeSpan.FromSeconds(1);
+        Grain.Now = Key.Now;
+
+        Grain.Acquire(upgrade with { Wait = TimeSpan.FromSeconds(0.5) });
+        Grain.Expire();
+        Grain.Acquire(upgrade with { TakesOffer = true });
+
+        Assert.Equal(StoreVerb.Replace, Grain.Effect.Verb);
+    }
+
+    [Fact]
+    public void Upgrade_WhoseTryFollowsATimeoutDuringTheWrite_GetsThatWrite()
+    {
+        var upgrade = Upgrade(Hold(Grain, Request(1, LockMode.Upgradeable)));
+        Grain.Acquire(upgrade with { Wait = TimeSpan.FromSeconds(0.1) });
+        Grain.Now = Key.Now += TimeSpan.FromSeconds(0.2);
+        Grain.Expire();
+        var lastTry = Overdue(upgrade) with { Id = Some.Request(3), Wait = TimeSpan.Zero };
+
+        var offer = Grain.Acquire(lastTry).Only(AnswerKind.Granted);
+        Grain.Acquire(lastTry with { TakesOffer = true });
+
+        Assert.False(offer.Confirmed);
+        Assert.True(Grain.AnswerFrom(Key.Store).Only(AnswerKind.Granted).Confirmed);
+    }
+
+    [Theory]
+    [MemberData(nameof(Modes))]
+    public void Try_ThatTheGrainHasGranted_IsGrantedAtTheStandbyBehindAWaiter(LockMode mode)
+    {
+        Release(Standby, Hold(Standby, Request(3)), 3);
+        var lease = Acquire(Grain, Request(1, mode)).Lease;
+        Acquire(Standby, Request(2) with { Wait = TimeSpan.FromSeconds(5), Hold = TimeSpan.Zero });
+
+        var repeated = Acquire(Standby, Overdue(Request(1, mode)));
+
+        Assert.Equal((AnswerKind.Granted, lease), (repeated.Kind, repeated.Lease));
+    }
+
+    [Fact]
+    public void Cancellation_OfAnUpgradeThatHasTimedOut_DoesNotWaitForTheStore()
+    {
+        var upgrade = Upgrade(Hold(Grain, Request(1, LockMode.Upgradeable))) with { Wait = TimeSpan.FromSeconds(0.1) };
+        Grain.Acquire(upgrade);
+        Grain.Now += TimeSpan.FromSeconds(0.2);
+        Grain.Expire();
+
+        Assert.Equal(AnswerKind.Unknown, Assert.Single(Grain.Cancel(2)).Kind);
+    }
+
+    [Theory]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public void Confirmation_ThatIsRepeatedDuringItsWrite_IsServedByThatWrite(LockMode mode)
+    {
+        var lease = Acquire(Grain, Overdue(Request(1, mode))).Lease;
+        Grain.Confirm(lease);
+        Grain.Confirm(lease);
+
+        Assert.Equal([AnswerKind.Renewed, AnswerKind.Renewed], Grain.AnswerFrom(Key.Store).Select(each => each.Kind));
     }
 
     private static LockRequest Upgrade(LeaseId lease) => Request(2, LockMode.Upgradeable) with

@@ -7,13 +7,12 @@ namespace LockActors.Redis;
 /// release has extended the lease without recording its holders.</param>
 internal sealed record JournalReading(string Text, long Version, TimeSpan Early)
 {
-    /// <summary>Combines the journals that several masters have of one lease: the latest, which for a scope follows
-    /// all that differ from it.</summary>
+    /// <summary>Combines the journals that several masters have of one lease.</summary>
     public static JournalReading? Merge(IEnumerable<JournalReading?> readings)
     {
         JournalReading[] all = [.. readings.OfType<JournalReading>().OrderBy(static reading => reading.Version)];
-        return all is [.., var latest] && ScopeJournal.IsOfScope(latest.Text)
-            ? latest with { Text = string.Concat(all.Select(static reading => reading.Text).Distinct()) }
-            : all.LastOrDefault();
+        return all is [.., var latest]
+            ? latest with { Text = ScopeJournal.Merge([.. all.Select(static reading => reading.Text)]) }
+            : null;
     }
 }
