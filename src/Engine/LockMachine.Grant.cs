@@ -112,7 +112,7 @@ public sealed partial class LockMachine
             _holders.Begin(winner.Request.Mode, SharesReaders ? permits : null, reply.TokensOf(asked));
             _holders.Permits.CheckedLimit = asked.Limit;
             var holder = Admit(winner, _store.Since);
-            BeginScope(effect);
+            OnLeaseWritten(effect);
             if (winner.Request.AlwaysConfirms && !holder.Confirmed)
             {
                 Scope?.AwaitConfirmation(winner.Id, ConfirmDeadline);
@@ -138,9 +138,13 @@ public sealed partial class LockMachine
         Discard(winner);
     }
 
-    private void BeginScope(in StoreEffect grant) => _scope = ConsultsStore && !_lease.Scope.IsNone
-        ? ScopeRecorder.OfGrant(grant, hasJournal: RecordsHolders)
-        : null;
+    private void OnLeaseWritten(in StoreEffect grant)
+    {
+        _tokens.LastOfWriter = grant.Lease.IsOfGroup ? _tokens.LastOfWriter : grant.LastToken;
+        _scope = ConsultsStore && !_lease.Scope.IsNone
+            ? ScopeRecorder.OfGrant(grant, hasJournal: RecordsHolders)
+            : null;
+    }
 
     private void OnGrantRefused(Waiter granting, in StoreEffect effect, in StoreRefusal refusal)
     {

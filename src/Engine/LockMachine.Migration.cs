@@ -164,6 +164,12 @@ public sealed partial class LockMachine
             _lease.Id = _lease.Id.OfNextProcess((ushort)At.UnixMicroseconds);
             _holders.Begin(lease.Mode, reserved: SharesReaders ? 0 : null);
             HolderRecovery.Load(lease, ref _lease, ref _holders, Recorder, Ended, Now);
+            if (lease.Token < _tokens.LastOfWriter && !lease.Lease.IsOfSemaphore)
+            {
+                // A standby has restored the lease from outdated memory. Its new readers come after that writer.
+                _lease.Token = _tokens.Next(At);
+                _lease.Fence = _lease.Token.Value;
+            }
         }
         else
         {
@@ -203,6 +209,16 @@ public sealed partial class LockMachine
                 BackOffIfRepeated();
             }
         }
+        else if (refused == StoreCallPurpose.Renew && Array.Find(leases, IsOutdatedRestore) is { } outdated)
+        {
+            _staleLeases.Clear(outdated.Lease);
+            _staleLeases.Add(new(outdated.Lease, Now + _limits.MaxTtl, Guarded: false));
+        }
+        else if (refused == StoreCallPurpose.Renew
+            && Array.Find(leases, each => IsUndoneUpgrade(each, fence)) is { } readers)
+        {
+            StartAgainFrom(readers, fence);
+        }
         else if (Scope is not null)
         {
             var found = Array.Find(leases, each => each.Lease == _lease.Id && each.Left > TimeSpan.Zero);
@@ -238,7 +254,25 @@ public sealed partial class LockMachine
                 OnSharedLeaseGone(refused, found is null ? fence : default);
             }
         }
+        else if (refused == StoreCallPurpose.Renew)
+        {
+            OnLeaseGone(new(StoreRefusalKind.Absent, Fence: fence));
+        }
     }
+
+    /// <summary>Whether a standby has restored a lease that ended before the present one, which it keeps out of the
+    /// store. If it cannot be removed, the present lease is lost.</summary>
+    private bool IsOutdatedRestore(RestoredLease found) =>
+        _lease.MayBeLost && _store.Refusals <= 2 && found.Token < _lease.Token
+        && (IsReadLockOfWriter(found) || ReasonOf(found.Lease).IsReleaseOrRevoke());
+
+    /// <summary>Whether the activation that wrote this upgrade has undone it, because its caller had left. That raises
+    /// the fencing counter to the upgrade's token, which an outdated lease cannot have.</summary>
+    private bool IsUndoneUpgrade(RestoredLease found, FencingToken fence) =>
+        !_lease.IsGrantedHere && IsReadLockOfWriter(found) && fence >= _lease.Token;
+
+    private bool IsReadLockOfWriter(RestoredLease found) =>
+        _holders.Only is not null && IsOwnSharedLease(found) && _lease.Id.IsIn(found.Lease);
 
     /// <summary>Continues from the stored holds of a scope, and runs the unanswered calls again.</summary>
     private void ReloadScope(RestoredLease found, FencingToken fence)
@@ -319,7 +353,9 @@ public sealed partial class LockMachine
         UndoJoins(isFailure: false);
         var calls = _renewals.TakeAll();
         var granted = Array.FindAll(calls, each => _holders.Find(each.Holder) is { HasValidity: true });
-        var claimedAs = _lease.IsUnclaimed && found is { Lease.IsOfGroup: true } ? _lease.Id : default;
+        var claimedAs = _lease is { IsUnclaimed: true, Id.IsOfGroup: true } && found is { Lease.IsOfGroup: true }
+            ? _lease.Id
+            : default;
         var mayBeLostUntil = _lease.MayBeLost ? _lease.Deadline : LongAgo;
         ForgetLease();
         if (found is not null)

@@ -10,6 +10,8 @@ namespace LockActors.Client.Orleans;
 /// or gateway.</remarks>
 internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
 {
+    private const int MaxOffers = 5;
+
     /// <summary>A call to a crashed silo is never answered, and Orleans only times it out after 30 s. A waiting request
     /// is repeated sooner, which is safe because its calls return within <see cref="LongestPoll"/>.</summary>
     private static readonly TimeSpan LongestCall = TimeSpan.FromSeconds(5);
@@ -39,6 +41,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     private bool _answered;
     private bool _wasEverUnanswered;
     private bool _wasQueued;
+    private long _offeredAt;
 
     /// <summary>The failure of the lease store that the grain reported last, and has counted itself.</summary>
     private string? _storeFailure;
@@ -164,12 +167,17 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     private async ValueTask<AcquireReply> UpgradeAsync(AcquireAttemptTiming times, CancellationToken cancellationToken)
     {
         var reply = await AskAsync(times, cancellationToken).ConfigureAwait(false);
-        while (reply.Grant is { Confirmed: false } && AlwaysConfirms(Request))
+        for (var offers = 1; reply.Grant is { Confirmed: false } && AlwaysConfirms(Request); offers++)
         {
             Notice = null;
+            if (offers > MaxOffers)
+            {
+                return new(LockOutcome.Unavailable, Cause: "the calls of its upgrade keep arriving too late");
+            }
+
             var sent = Time.Monotonic();
             var waitedFor = AcquireSchedule.WaitedFor(Request, sent - _madeAt);
-            var call = _call with { TakesOffer = true, WaitedFor = waitedFor, Hold = LongestPoll };
+            var call = _call with { OfferedAt = _offeredAt, WaitedFor = waitedFor, Hold = LongestPoll };
             reply = await CallGrainAsync(call, sent, cancellationToken).ConfigureAwait(false);
         }
 
@@ -344,7 +352,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     /// after that call. It must not count from the last call that was answered, which a newer activation may have
     /// done.</summary>
     private AcquireReply Pushed() =>
-        new(LockOutcome.Granted, GrantOf(Notice!, _madeAt + Notice!.WaitedFor - Request.WaitedFor));
+        new(LockOutcome.Granted, Receive(Notice!, _madeAt + Notice!.WaitedFor - Request.WaitedFor));
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<AcquireReply> CallGrainAsync(
@@ -418,7 +426,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
 
         var violation = FailureDetails.ViolationOf(result.Field, result.Message, result.Details);
         return result.IsGranted
-            ? new AcquireReply(LockOutcome.Granted, GrantOf(result.Grant, sent))
+            ? new AcquireReply(LockOutcome.Granted, Receive(result.Grant, sent))
             : new AcquireReply(
                 result.Outcome, null, result.Position, result.Reason, violation,
                 violation is null ? result.Message : null)
@@ -427,18 +435,22 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
             };
     }
 
-    private LockGrant GrantOf(GrantNotice notice, TimeSpan countedFrom) => new()
+    private LockGrant Receive(GrantNotice notice, TimeSpan countedFrom)
     {
-        Key = Key,
-        LeaseId = LeaseId.FromBits(notice.LeaseId),
-        Token = new FencingToken(notice.Token),
-        TokenBlock = notice.TokenBlock,
-        Ttl = notice.Ttl,
-        ValidFor = notice.ValidFor,
-        CountedFrom = countedFrom,
-        Confirmed = notice.Confirmed,
-        MayKeep = notice.MayKeep,
-    };
+        _offeredAt = notice.OfferedAt;
+        return new()
+        {
+            Key = Key,
+            LeaseId = LeaseId.FromBits(notice.LeaseId),
+            Token = new FencingToken(notice.Token),
+            TokenBlock = notice.TokenBlock,
+            Ttl = notice.Ttl,
+            ValidFor = notice.ValidFor,
+            CountedFrom = countedFrom,
+            Confirmed = notice.Confirmed,
+            MayKeep = notice.MayKeep,
+        };
+    }
 
     /// <summary>Waits for a signal or a deadline.</summary>
     private async Task SignalledAsync(TimeSpan until, CancellationToken cancellationToken)

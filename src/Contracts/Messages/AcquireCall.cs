@@ -151,7 +151,7 @@ public sealed record AcquireCall
     [Id(27)]
     internal long AskedAt { get; init; }
 
-    /// <summary>See <see cref="LockRequest.TakesOffer"/>.</summary>
-    [Id(28)]
-    internal bool TakesOffer { get; init; }
+    /// <summary>The <see cref="GrantNotice.OfferedAt"/> of the upgrade that this call takes, or 0.</summary>
+    [Id(29)]
+    internal long OfferedAt { get; init; }
 }

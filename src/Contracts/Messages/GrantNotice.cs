@@ -53,4 +53,9 @@ public sealed record GrantNotice
     /// Default: zero, the first call.</summary>
     [Id(8)]
     public TimeSpan WaitedFor { get; init; }
+
+    /// <summary>When a provisional grant was sent, in microseconds since 1970 by the silo's clock. It shows how late
+    /// the call is that takes an offered upgrade, whatever the caller's clock.</summary>
+    [Id(11)]
+    internal long OfferedAt { get; init; }
 }

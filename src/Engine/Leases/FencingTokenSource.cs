@@ -20,6 +20,9 @@ internal struct FencingTokenSource
 
     public readonly FencingToken Last => new(_last);
 
+    /// <summary>The token of the last exclusive lease that was granted here.</summary>
+    public FencingToken LastOfWriter { get; set; }
+
     public readonly FencingToken LastWithinTime => new(Math.Min(_last, _latestTime));
 
     /// <summary>Whether the tokens are exhausted. The store would not recognize a higher value as a token, and could

@@ -220,8 +220,8 @@ internal struct Lease
         var epochTokens = IsUnclaimed && Epoch > 0 ? 1 : 0;
 
         // A claim raises the fencing counter, which shows the previous activation that its lease did not expire early.
-        // It also makes this activation's upgrade token higher than any that the previous one can propose.
-        var fence = IsUnclaimed && Id.IsOfGroup ? Fence + 1 : Fence;
+        // It skips the upgrade token that the previous activation can propose, which would look like its own write.
+        var fence = IsUnclaimed && Id.IsOfGroup ? Fence + 2 : Fence;
         return Verification() with
         {
             Shortens = IsShortening,

@@ -29,6 +29,7 @@ internal static class HolderRecovery
             }
             else
             {
+                outcomes?.Reopen(record.Lease);
                 holders.Add(Holder.Of(record, clockOffset, lease, now));
             }
         }

@@ -197,6 +197,11 @@ internal sealed class Waiter
     /// <summary>Whether its open call must be answered with the queue position, although its wait goes on.</summary>
     public bool IsLongPollOver(TimeSpan now) => HasOpenCall && LongPollUntil <= now && WaitUntil > now;
 
+    /// <summary>Whether its open call has outlasted its long poll by so much that the caller may have repeated it.
+    /// </summary>
+    public bool IsLongPollOverdue(TimeSpan now) =>
+        HasOpenCall && Request.AlwaysConfirms && now - LockRequest.OverdueAfter > Later(LongPollUntil, _calledAt);
+
     /// <summary>Whether it would re-enter the exclusive lock of a scope.</summary>
     public bool Reenters(ReentrancyScope scope) =>
         Request.ReentrancyScope == scope && Request.Mode == LockMode.Exclusive;

@@ -10,6 +10,9 @@ internal static class GrainMessageMapper
     /// <summary>The longest long poll. Grain calls time out after 30 s by default.</summary>
     private static readonly TimeSpan MaxLongPoll = TimeSpan.FromSeconds(20);
 
+    /// <summary>The caller of a later call may have given up its upgrade at a standby.</summary>
+    private static readonly TimeSpan OfferLifetime = TimeSpan.FromSeconds(1);
+
     /// <summary>Converts the waiting calls of a migrated grain, each with the time that it has waited.</summary>
     public static IEnumerable<LockRequest> Read(IEnumerable<AcquireCall> calls, IEnumerable<TimeSpan> waited)
     {
@@ -64,7 +67,7 @@ internal static class GrainMessageMapper
             NeedsConfirm = true,
             AlwaysConfirms = now is not null && call.AskedAt != 0,
             IsOverdue = call.AskedAt != 0 && now is { } arrival && IsOverdue(call, arrival),
-            TakesOffer = call.TakesOffer,
+            TakesOffer = call.OfferedAt != 0 && !(now - OfferLifetime.TotalMicroseconds > call.OfferedAt),
             Caller = call,
             IsExtra = call.IsExtra,
             Backlog = call.BacklogId == 0 ? null : new ReportedBacklog(call.BacklogId, call.BacklogCount),
@@ -133,6 +136,7 @@ internal static class GrainMessageMapper
         ValidFor = Left(grant.CountedFrom, grant.ValidFor, time),
         Confirmed = grant.Confirmed,
         MayKeep = grant.MayKeep,
+        OfferedAt = grant.Confirmed ? 0 : time.UnixMicroseconds(),
     };
 
     /// <summary>A call from the future counts too, because the caller's clock could hide a delay.</summary>

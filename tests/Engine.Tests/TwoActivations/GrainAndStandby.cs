@@ -34,6 +34,13 @@ public abstract class GrainAndStandby
     private protected static LockRequest InScope(int number) =>
         Request(number) with { ReentrancyScope = Some.Scope("a") };
 
+    private protected static LockRequest Upgrade(LeaseId lease) => Request(2, LockMode.Upgradeable) with
+    {
+        Raises = lease,
+        Wait = TimeSpan.FromSeconds(3),
+        Hold = TimeSpan.FromSeconds(3),
+    };
+
     private protected static LockRequest Overdue(LockRequest request) => request with { IsOverdue = true };
 
     /// <summary>Each call brings a new lease id, as at an actor.</summary>

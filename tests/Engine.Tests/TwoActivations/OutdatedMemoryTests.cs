@@ -1,3 +1,5 @@
+using LockActors.TestKit;
+
 namespace LockActors.Engine.Tests;
 
 /// <summary>No answer comes from memory that the other activation may have outdated.</summary>
@@ -102,5 +104,69 @@ public sealed class OutdatedMemoryTests : GrainAndStandby
         Key.Run(Grain, static rig => rig.Reclaim());
 
         Assert.Equal(lease, Key.Store.Load(Key.Now).Lease?.Lease);
+    }
+
+    [Fact]
+    public void Release_OfAnUnknownHoldAfterAFailedWrite_AsksTheStore()
+    {
+        var lease = Hold(Grain, InScope(1));
+        Hold(Standby, InScope(2));
+        Grain.Renew(lease);
+        Grain.Failed();
+
+        Assert.Equal(1, Release(Grain, lease, 2).HoldsLeft);
+    }
+
+    [Fact]
+    public void Renewal_OfANewerLeaseWhileTheOlderOneIsInDoubt_IsNotReportedAsLost()
+    {
+        var older = Hold(Standby, Request(1));
+        Release(Grain, older, 1);
+        var newer = Hold(Grain, Request(2));
+
+        Standby.Renew(newer);
+        Standby.AnswerFrom(Key.Store);
+        var answers = Key.Run(Standby, static rig => rig.Failed());
+
+        Assert.NotEqual(AnswerKind.Lost, Assert.Single(answers).Kind);
+    }
+
+    [Fact]
+    public void Release_OfAnUpgradedLockWhoseGrantHasExpiredHere_FreesIt()
+    {
+        var lease = Acquire(Standby, Overdue(Request(1, LockMode.Upgradeable))).Lease;
+        Renew(Grain, lease);
+        PassConfirmWindow(Standby);
+        Assert.True(Acquire(Grain, Upgrade(lease) with { Wait = TimeSpan.Zero }).Confirmed);
+
+        Release(Standby, lease, 1);
+
+        Assert.Equal(AnswerKind.Granted, TryAsRival());
+    }
+
+    [Fact]
+    public void Renewal_OfAReaderWhoseUpgradeWasUndoneElsewhere_Succeeds()
+    {
+        var lease = Hold(Grain, Request(1, LockMode.Upgradeable));
+        Grain.Acquire(Upgrade(lease));
+        Key.Store.Apply(Grain.Effect, Key.Now);
+        Key.Run(Standby, static rig => rig.Cancel(2));
+        Grain.Cancel(2);
+        Key.Run(Grain, static rig => rig.Failed());
+
+        Renew(Standby, lease);
+    }
+
+    [Fact]
+    public void Try_AfterAFailedUpgradeAndAReleaseElsewhere_IsGranted()
+    {
+        var lease = Hold(Grain, Request(1, LockMode.Upgradeable));
+        Grain.Acquire(Upgrade(lease));
+        Release(Standby, lease, 1);
+        Grain.Cancel(2);
+        Key.Run(Grain, static rig => rig.Failed());
+        Key.Now += TimeSpan.FromSeconds(1);
+
+        Assert.Equal(AnswerKind.Granted, Acquire(Grain, Request(3)).Kind);
     }
 }

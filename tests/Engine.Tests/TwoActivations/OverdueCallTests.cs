@@ -197,10 +197,17 @@ public sealed class OverdueCallTests : GrainAndStandby
         Assert.Equal([AnswerKind.Renewed, AnswerKind.Renewed], Grain.AnswerFrom(Key.Store).Select(each => each.Kind));
     }
 
-    private static LockRequest Upgrade(LeaseId lease) => Request(2, LockMode.Upgradeable) with
+    [Fact]
+    public void Reader_WhoseCallOutlastedAPause_EndsAfterTheConfirmWindowAtEveryActivation()
     {
-        Raises = lease,
-        Wait = TimeSpan.FromSeconds(3),
-        Hold = TimeSpan.FromSeconds(3),
-    };
+        var first = Hold(Standby, Request(1, LockMode.Shared));
+        Grain.Acquire(Request(2, LockMode.Shared) with { Wait = TimeSpan.FromSeconds(3), Hold = TimeSpan.Zero });
+        Key.Now += TimeSpan.FromSeconds(1);
+        Key.Run(Grain, static _ => []);
+
+        Release(Standby, first, 1);
+        PassConfirmWindow(Standby);
+
+        Assert.Equal(AnswerKind.Granted, TryAsRival());
+    }
 }

@@ -44,7 +44,8 @@ internal sealed class FreeLockChecker(UnroutedSimulation run)
 
         // As without a standby, a cancellation can cross an upgrade that is being written.
         var lease = run.Store.Lease;
-        if (lease is { Lease.IsOfGroup: false } && run.Store.LastUpgradeAt < run.Holds.LastAbandonedUpgradeAt + Slack)
+        if (lease is { Lease.IsOfGroup: false }
+            && run.Store.LastUpgradeAt < run.Holds.LastAbandonedUpgradeAt + run.Limits.ConfirmWindow)
         {
             return;
         }

@@ -28,6 +28,7 @@ internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions cl
                 ? CancellationTokenSource.CreateLinkedTokenSource(call.CancellationToken, runtime.Closing)
                 : null;
             var ttlRetries = 0;
+            var hasRepeatedTry = false;
             while (true)
             {
                 ObjectDisposedException.ThrowIf(runtime.IsClosed, typeof(LockClient));
@@ -77,6 +78,10 @@ internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions cl
                         keepsSlot = admission.IsExtra && reply.Violation!.MayPass;
                         throw new LockRejectedException(call.Key, options.Explain(call.Key, reply.Violation!));
                     case LockOutcome.Ended when wait > TimeSpan.Zero:
+                        break;
+                    case LockOutcome.Ended when request.Wait <= TimeSpan.Zero && !hasRepeatedTry:
+                        // Its grant has ended before it was confirmed, which does not mean that the lock is taken.
+                        hasRepeatedTry = true;
                         break;
                     case LockOutcome.TimedOut when request.Wait > TimeSpan.Zero && call.Options.EndsWithATry:
                         wait = TimeSpan.Zero;
