@@ -106,6 +106,7 @@ public sealed partial class LockActor
     private Decision ApplyReply_NeedsTurn(in StoreReply reply, Moment now)
     {
         _hasStoreFailed |= reply.Outcome == StoreOutcome.Failed;
+        _table.HasStoreFailed = reply.Outcome == StoreOutcome.Failed;
         if (_loaded?.Value is { } found)
         {
             // The cause of an earlier failure is kept, because a caller may be about to read it.

@@ -15,7 +15,7 @@ public sealed partial class OrleansLockService : IWaitGraph
     {
         try
         {
-            await OrleansCallerContext.CallAsync(key => _transport.SendAsync(key, SendAsync), held.Key)
+            await OrleansCallerContext.CallAsync(key => _transport.SendWaitsAsync(key, SendAsync), held.Key)
                 .ConfigureAwait(false);
         }
         catch (Exception) when (!cancellationToken.IsCancellationRequested)
@@ -23,10 +23,9 @@ public sealed partial class OrleansLockService : IWaitGraph
             // The next deadlock query records the wait again.
         }
 
-        async ValueTask<bool> SendAsync(ILockGrain grain)
+        async ValueTask<bool> SendAsync(ILockWaitsGrain grain)
         {
-            await _transport.WaitsOf(grain, held.Key).NoteAsync(held.Lease.ToBits(), AwaitedView.Of(awaited), memory)
-                .ConfigureAwait(false);
+            await grain.NoteAsync(held.Lease.ToBits(), AwaitedView.Of(awaited), memory).ConfigureAwait(false);
             return true;
         }
     }
@@ -36,9 +35,8 @@ public sealed partial class OrleansLockService : IWaitGraph
     {
         try
         {
-            var found = await _transport.SendAsync(
-                    awaited.Key,
-                    grain => _transport.WaitsOf(grain, awaited.Key).BlockersOfAsync(request.Value, awaited.Request))
+            var found = await _transport
+                .SendWaitsAsync(awaited.Key, grain => grain.BlockersOfAsync(request.Value, awaited.Request))
                 .AsTask().Observed().WaitAsync(cancellationToken).ConfigureAwait(false);
             return [.. found.Select(static blocker => blocker.ToBlocker())];
         }

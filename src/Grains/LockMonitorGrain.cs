@@ -2,6 +2,7 @@ using System.Text.Json;
 using LockActors.Actors.Monitoring;
 using LockActors.Contracts;
 using LockActors.Monitoring;
+using Microsoft.Extensions.DependencyInjection;
 using Orleans.Concurrency;
 using Orleans.Placement;
 
@@ -57,7 +58,12 @@ internal sealed class LockMonitorGrain(IGrainContext context, ILocalSiloDetails 
 
         var cluster = await services.Table.Monitor.DescribeAsync(
             Silo.SiloAddress.ToString(), Silo.Name, services.Table.Index.All(), services.Table.Store, withMasters);
-        cluster = cluster with { Findings = services.WithMismatches(cluster.Findings) };
+        var whyNot = GrainContext.ActivationServices.GetRequiredService<StandbyAdmission>().WhyNotReady;
+        cluster = cluster with
+        {
+            Members = [cluster.Members[0] with { IsStandbyReady = whyNot is null, WhyNoStandby = whyNot }],
+            Findings = services.WithMismatches(cluster.Findings),
+        };
         return JsonSerializer.SerializeToUtf8Bytes(cluster, MonitorJson.Default.LockCluster);
     }
 

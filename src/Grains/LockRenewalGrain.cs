@@ -72,6 +72,7 @@ internal sealed class LockRenewalGrain(IGrainContext context, LockGrainServices 
             }
 
             ContextEntries.Add(call.Context);
+            RequestContext.Remove(RelayedCall.SourceEntry);
             var grain = standby?.GrainOf(call.Key) ?? services.Locks.Of(call.Key);
             return await grain.RenewAsync(call.LeaseId, call.Ttl);
         }

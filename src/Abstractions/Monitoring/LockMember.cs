@@ -26,4 +26,12 @@ public sealed record LockMember
 
     /// <summary>Up to five of the member's keys with the most waiters; null if it reported none.</summary>
     public IReadOnlyList<string>? BusiestKeys { get; init; }
+
+    /// <summary>Whether the member can serve the keys of a silo that fails; null if it did not respond, is no silo, or
+    /// runs a release before 0.10.</summary>
+    public bool? IsStandbyReady { get; init; }
+
+    /// <summary>Why <see cref="IsStandbyReady"/> is false, for example <c>leases are in memory</c>; otherwise null.
+    /// </summary>
+    public string? WhyNoStandby { get; init; }
 }

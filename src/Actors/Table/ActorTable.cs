@@ -181,6 +181,20 @@ internal sealed class ActorTable : IDisposable
         _refresher.StartAfter(ReturnTime);
     }
 
+    /// <summary>Whether the last store call of any actor has failed.</summary>
+    public bool HasStoreFailed
+    {
+        get;
+        set
+        {
+            // All threads share the field, so an unchanged value is not written.
+            if (field != value)
+            {
+                field = value;
+            }
+        }
+    }
+
     /// <summary>Whether another silo may have served a key of this one since some time. Safety never depends
     /// on it.</summary>
     public bool MayHaveMissedCallsSince(TimeSpan time) =>

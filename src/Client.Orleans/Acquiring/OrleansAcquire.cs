@@ -387,7 +387,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         string? cause;
         var asking = LockCall.Of(static (grain, it) => grain.AcquireAsync(it.call), (call, owner: this));
         var answer = _transport.CallAsync(
-            asking with { OnRepeated = static (it, late) => it.owner.OnRepeated(late) },
+            asking with { AvoidsShedding = false, OnRepeated = static (it, late) => it.owner.OnRepeated(late) },
             Key,
             cancellationToken,
             call.Wait > TimeSpan.Zero ? LongestCall : LongestTry);

@@ -100,6 +100,6 @@ internal sealed class RepeatedCalls(OrleansTransport transport, LockKey key)
             await router.SurveyAsync().ConfigureAwait(false);
             transport.ThrowIfClosed();
         }
-        while (router.View is not null);
+        while (router.Detour is not null);
     }
 }

@@ -11,10 +11,11 @@ internal sealed class OrleansRelease(LeaseId lease, RequestId? hold)
 
     private Task<ReleaseResult>? _firstAttempt;
 
-    public LockCall<OrleansRelease, ReleaseResult> Call => new(static (grain, it) => it.SendAsync(grain), this)
-    {
-        OnRepeated = static (it, late) => it._firstAttempt ??= late,
-    };
+    public LockCall<ILockGrain, OrleansRelease, ReleaseResult> Call =>
+        new(static (grain, it) => it.SendAsync(grain), this)
+        {
+            OnRepeated = static (it, late) => it._firstAttempt ??= late,
+        };
 
     /// <param name="result">The answer to the last attempt, or null if there is none.</param>
     public ReleaseReply ReplyOf(ReleaseResult? result)

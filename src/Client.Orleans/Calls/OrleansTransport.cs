@@ -52,7 +52,7 @@ internal sealed class OrleansTransport : IDisposable
     public DeadlineTimer<OrleansAcquire> Polls { get; }
 
     /// <summary>Whether pushed grants may no longer arrive, so that a waiter needs an open call.</summary>
-    public bool MayMissPushes => _observer.MayBeUnreachable || _router?.View is not null;
+    public bool MayMissPushes => _observer.MayBeUnreachable || _router?.Detour is not null;
 
     public ValueTask<ILockObserver> GetObserverAsync() => _observer.GetAsync();
 
@@ -83,13 +83,7 @@ internal sealed class OrleansTransport : IDisposable
         return _locks.Of(key.Value);
     }
 
-    /// <summary>Returns the deadlock detection interface of a lock's grain or standby.</summary>
-    public ILockWaitsGrain WaitsOf(ILockGrain grain, LockKey key) =>
-        grain is GrainReference { GrainId: var id } && id.Type == LockGrainTypes.StandbyType
-            ? _router!.References.Get<ILockWaitsGrain>(id)
-            : _grains.GetGrain<ILockWaitsGrain>(key.Value);
-
-    /// <summary>Returns the router of this process; null if the cluster has no standbys.</summary>
+    /// <summary>Returns the router of this process; null if no call can take a detour.</summary>
     public LockRouter? RouterOf(IAddressable anyGrain)
     {
         if (_router is null && LockRouter.Of(anyGrain) is { } found
@@ -98,15 +92,21 @@ internal sealed class OrleansTransport : IDisposable
             found.Switched += Grants.SignalAll;
         }
 
-        return _router is { HasStandbys: true } ? _router : null;
+        return _router is { IsActive: true } ? _router : null;
     }
 
     /// <summary>Sends a call to a lock's grain or standby. Use it in an async method, like <see cref="GrainOf"/>.
     /// </summary>
-    public ValueTask<T> SendAsync<TState, T>(LockKey key, LockCall<TState, T> call)
+    public ValueTask<T> SendAsync<TState, T>(LockKey key, LockCall<ILockGrain, TState, T> call) =>
+        Send(GrainOf(key), key, call);
+
+    /// <summary>Sends a call of deadlock detection, like <see cref="SendAsync{TState, T}"/>.</summary>
+    public ValueTask<T> SendWaitsAsync<T>(LockKey key, Func<ILockWaitsGrain, ValueTask<T>> send)
     {
-        var grain = GrainOf(key);
-        return RouterOf(grain) is { } router ? router.CallAsync(grain, key, call) : call.Send(grain, call.State);
+        TracePropagation.Begin();
+        LockCall<ILockWaitsGrain, Func<ILockWaitsGrain, ValueTask<T>>, T> call =
+            new(static (grain, send) => send(grain), send);
+        return Send(_grains.GetGrain<ILockWaitsGrain>(key.Value), key, call);
     }
 
     /// <inheritdoc cref="SendAsync{TState, T}"/>
@@ -119,7 +119,7 @@ internal sealed class OrleansTransport : IDisposable
     /// <summary>Calls a lock grain. Use it in an async method, because it changes the request context.</summary>
     /// <param name="limit">The timeout. Default: null, Orleans' response timeout.</param>
     public GrainCall<T> CallAsync<TState, T>(
-        LockCall<TState, T> call, LockKey key, CancellationToken cancellationToken, TimeSpan? limit = null)
+        LockCall<ILockGrain, TState, T> call, LockKey key, CancellationToken cancellationToken, TimeSpan? limit = null)
         where T : class
     {
         try
@@ -140,4 +140,8 @@ internal sealed class OrleansTransport : IDisposable
             return new(ValueTask.FromException<T>(error), null, Lifetime, cancellationToken);
         }
     }
+
+    private ValueTask<T> Send<TGrain, TState, T>(TGrain grain, LockKey key, LockCall<TGrain, TState, T> call)
+        where TGrain : IAddressable =>
+        RouterOf(grain) is { } router ? router.CallAsync(grain, key, call) : call.Send(grain, call.State);
 }

@@ -88,8 +88,8 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
             // The placement hint flows only with the calls of this method.
             RequestContext.Set(IPlacementDirector.PlacementHintKey, silo);
             var key = silo.ToParsableString();
-            var answer = await RouteAsync(
-                    view => view?.CallSiloAsync(silo, key, ask) ?? ask(grains.GetGrain<TGrain>(key)).AsTask())
+            var answer = await RouteAsync(detour =>
+                    detour?.CallSiloAsync(silo, key, ask) ?? ask(grains.GetGrain<TGrain>(key)).AsTask())
                 .Observed().WaitAsync(SiloTimeout, time, cancellationToken).ConfigureAwait(false);
 
             // Without an answer, Orleans has placed the grain elsewhere. Unless its silo is known to host locks, that
@@ -105,16 +105,16 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
     private static bool HasShutDown(MembershipEntry host) =>
         host is { Status: SiloStatus.Dead, SuspectTimes: [.., var last] } && last.Item1.Equals(host.SiloAddress);
 
-    private bool? IsLockHost(SiloAddress silo) => Manifests?.Current.IsLockHost(silo);
+    private bool? IsLockHost(SiloAddress silo) =>
+        Manifests is null ? null : ClusterFeatures.Of(Manifests.Current).IsHost(silo);
 
-    private Task<T> RouteAsync<T>(Func<StandbyView?, Task<T>> send) => Router is { HasStandbys: true } router
-        ? router.CallAsync(static (view, send) => send(view), send).AsTask()
-        : send(null);
+    private Task<T> RouteAsync<T>(Func<Detour?, Task<T>> send) =>
+        Router is { IsActive: true } router ? router.CallAsync(send).AsTask() : send(null);
 
     private Task<MembershipEntry[]> ReadMembersAsync(CancellationToken cancellationToken) => CallManagementAsync(
         static management => management.GetDetailedHosts(), static members => members, cancellationToken);
 
-    /// <param name="ofMembers">Computes the same answer from the membership table, which a standby reads.</param>
+    /// <param name="ofMembers">Computes the same answer from the membership table, which a detour reads.</param>
     private async Task<T> CallManagementAsync<T>(
         Func<IManagementGrain, Task<T>> ask, Func<MembershipEntry[], T> ofMembers, CancellationToken cancellationToken)
     {
@@ -125,8 +125,8 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
             var key = (first + i) % Keys;
             try
             {
-                var answer = await RouteAsync(
-                        view => view is null ? ask(grains.GetGrain<IManagementGrain>(key)) : AskStandbyAsync(view))
+                var answer = await RouteAsync(detour =>
+                        detour is null ? ask(grains.GetGrain<IManagementGrain>(key)) : AskEntryAsync(detour))
                     .Observed().WaitAsync(ManagementTimeout, time, cancellationToken).ConfigureAwait(false);
                 Volatile.Write(ref _answeredLast, key);
                 return answer;
@@ -140,7 +140,7 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
 
         throw new LockUnavailableException(default, $"the cluster did not list its silos: {cause}");
 
-        async Task<T> AskStandbyAsync(StandbyView view) =>
-            ofMembers((MembershipEntry[])await view.Route.Entry.ReadMembersAsync().ConfigureAwait(false));
+        async Task<T> AskEntryAsync(Detour detour) =>
+            ofMembers((MembershipEntry[])await detour.Route.Entry.ReadMembersAsync().ConfigureAwait(false));
     }
 }

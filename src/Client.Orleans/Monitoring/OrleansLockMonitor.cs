@@ -71,7 +71,7 @@ public sealed partial class OrleansLockMonitor(IGrainFactory grains, TimeProvide
         {
             var grain = grains.GetGrain<ILockGrain>(key.Value);
             var call = LockCall.Of(static (grain, _) => grain.ActivityAsync(), 0);
-            var answer = LockRouter.Of(grain) is { HasStandbys: true } router
+            var answer = LockRouter.Of(grain) is { IsActive: true } router
                 ? router.CallAsync(grain, key, call).AsTask()
                 : grain.ActivityAsync().AsTask();
             var bytes = await answer.Observed().WaitAsync(cancellationToken).ConfigureAwait(false);

@@ -14,12 +14,12 @@ internal sealed class OrleansRenewer(OrleansTransport transport, TimeProvider ti
 
     private static readonly TimeSpan AloneFor = TimeSpan.FromMinutes(1);
 
-    private readonly RenewalRoutes _routes = new(transport, time);
+    private readonly RenewalSender _sender = new(transport, time);
 
     /// <summary>Whether the call filters admit a batch.</summary>
     private readonly SuspendableFeature _batches = new(time);
 
-    public int MaxRenewals => _routes.HasRenewalGrains && _batches.IsAvailable ? MostRenewals : 1;
+    public int MaxRenewals => _sender.HasRenewalGrains && _batches.IsAvailable ? MostRenewals : 1;
 
     /// <param name="sent">When the call was sent, from which the validity counts.</param>
     public static RenewReply Read(RenewResult result, TimeSpan sent) => new(
@@ -39,7 +39,7 @@ internal sealed class OrleansRenewer(OrleansTransport transport, TimeProvider ti
     {
         var sent = time.Monotonic();
         var (result, cause) = await transport.CallAsync(
-            LockCall.Of(_routes.SendAsync, renewal), renewal.Key, cancellationToken);
+            LockCall.Of(_sender.SendAsync, renewal), renewal.Key, cancellationToken);
         OrleansCallerContext.Current?.Silo = result?.Silo;
         return result is null ? new(RenewOutcome.Unavailable, Cause: cause) : Read(result, sent);
     }
@@ -64,7 +64,7 @@ internal sealed class OrleansRenewer(OrleansTransport transport, TimeProvider ti
         {
             results = calls.Length == 0
                 ? []
-                : await (isShared ? SendSharedAsync(calls, renewals[0].Context?.Silo) : _routes.SendBatchAsync(calls))
+                : await (isShared ? SendSharedAsync(calls, renewals[0].Context?.Silo) : _sender.SendBatchAsync(calls))
                     .Observed().WaitAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
@@ -87,14 +87,14 @@ internal sealed class OrleansRenewer(OrleansTransport transport, TimeProvider ti
 
     private static OrleansCallerContext? ContextOf(LeaseRenewal renewal) => renewal.Context as OrleansCallerContext;
 
-    private static RenewCall CallOf(LeaseRenewal renewal, TimeSpan now) => RenewalRoutes.CallOf(
+    private static RenewCall CallOf(LeaseRenewal renewal, TimeSpan now) => RenewalSender.CallOf(
         renewal, ContextOf(renewal) is { StartsEmpty: false } context ? context.Entries : null, now);
 
     private static RenewReply Unavailable(Exception error) =>
         new(RenewOutcome.Unavailable, Cause: GrainCallErrors.CauseOf(error));
 
     private Task<RenewResult[]?> SendSharedAsync(RenewCall[] calls, string? silo) =>
-        EmptyCallContext.Run(batch => _routes.SendBatchAsync(batch, silo), calls);
+        EmptyCallContext.Run(batch => _sender.SendBatchAsync(batch, silo), calls);
 
     /// <summary>Reads a lease's result, or renews it alone. A failure affects only its own reply.</summary>
     /// <param name="result">Null if the lease was not in the batch, or the whole batch was rejected.</param>

@@ -2,115 +2,73 @@ using System.Runtime.CompilerServices;
 using LockActors.Contracts;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
-using Orleans.Configuration;
 
 namespace LockActors.Client.Orleans;
 
-/// <summary>Chooses the way of each call of one Orleans client or silo: to its grain, or through a
-/// <see cref="StandbyView"/> while a silo or a gateway is silent.</summary>
+/// <summary>Chooses the way of each call of one Orleans client or silo: to its grain, or on a <see cref="Detour"/>
+/// while a silo or a gateway is silent, or around a gateway that sheds load.</summary>
 /// <remarks>An overdue call starts a survey, and is repeated only if that finds something silent. A slow store
 /// therefore gets no call twice, and a healthy cluster no further message.</remarks>
-internal sealed class LockRouter
+internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart coldStart, ILogger? log)
 {
+    /// <summary>Through how many other gateways a call is repeated after one has shed it.</summary>
+    private const int MostShedRepeats = 3;
+
     /// <summary>An older call is not repeated, because its caller has retried or given up.</summary>
     private static readonly TimeSpan RepeatWithin = TimeSpan.FromSeconds(4);
 
     private static readonly ConditionalWeakTable<IServiceProvider, LockRouter> Routers = [];
 
-    /// <summary>Silence is a matter of real time, also in a test that controls the clock of its leases.</summary>
-    private static readonly TimeProvider Time = TimeProvider.System;
-
     private readonly Lock _gate = new();
-    private readonly ColdStart _coldStart;
-    private readonly StandbySupport _support;
-    private readonly IGrainContextAccessor? _contexts;
-    private readonly SiloRenewals _renewals;
-    private readonly SilenceSurvey _survey;
-    private readonly ILogger? _log;
-    private volatile StandbyView? _view;
+    private readonly SilenceSurvey _survey = new(routes, time);
+    private volatile Detour? _detour;
     private TaskCompletionSource? _nextSurvey;
     private bool _isSurveying;
-
-    private LockRouter(IServiceProvider services)
-    {
-        References = new(services);
-        _coldStart = services.GetService<ColdStart>() ?? ColdStart.OfProcess;
-        _contexts = services.GetService<IGrainContextAccessor>();
-        _log = services.GetService<ILoggerFactory>()?.CreateLogger("LockActors.Client.Orleans");
-        _support = new(services, _log);
-        var buckets = services.GetService<ILocalSiloDetails>() is not null
-            ? 1
-            : services.GetRequiredService<IOptions<ClientMessagingOptions>>().Value.ClientSenderBuckets;
-        _survey = new(References, buckets, Time);
-        _renewals = new(References, Time);
-    }
 
     /// <summary>Raised when calls take another way, so that waiters can queue there at once.</summary>
     public event Action? Switched;
 
     /// <summary>Null while calls go to their grains.</summary>
-    public StandbyView? View => _view;
+    public Detour? Detour => _detour;
 
-    public StandbyReferences References { get; }
+    /// <summary>Whether calls can take a detour. If not, they need not pass the router.</summary>
+    public bool IsActive => (routes.AreAvailable && !_survey.BacksOff) || _detour is not null;
 
-    public bool HasStandbys => (_support.IsClusterWide && References.IsSupported && !_survey.BacksOff) || _view != null;
+    /// <summary>Whether it avoids every gateway that is silent or sheds load, with or without standbys.</summary>
+    public bool Relays => routes.Relay && !_survey.BacksOff;
+
+    private IGrainContextAccessor? Contexts { get; init; }
+
+    private SiloRenewals? Renewals { get; init; }
 
     /// <summary>The router of the Orleans client or silo that has created a reference; null for a test's own.</summary>
-    public static LockRouter? Of(IAddressable grain) => GrainReferenceServices.Of(grain) is { } services
-        ? Routers.GetValue(services, static services => new(services))
-        : null;
+    public static LockRouter? Of(IAddressable grain) =>
+        GrainReferenceServices.Of(grain) is { } services ? Routers.GetValue(services, Create) : null;
 
     /// <summary>Calls a lock's grain or its standby.</summary>
-    public ValueTask<T> CallAsync<TState, T>(ILockGrain grain, LockKey key, LockCall<TState, T> call) => CallAsync(
-        static (view, it) => view?.CallAsync(it.key, it.call, it.caller)
-            ?? it.call.Send(it.grain, it.call.State).AsTask(),
-        (grain, key, call, caller: new CallingGrain(_contexts?.GrainContext)),
-        call.MayRunTwice,
-        static (it, late) => it.call.OnRepeated?.Invoke(it.call.State, late));
+    public ValueTask<T> CallAsync<TGrain, TState, T>(TGrain grain, LockKey key, LockCall<TGrain, TState, T> call)
+        where TGrain : IAddressable => CallAsync(
+            static (detour, it) => detour is null
+                ? it.call.Send(it.grain, it.call.State).AsTask()
+                : it.call.SendAsync(detour, it.key, it.caller),
+            (grain, key, call, caller: new CallingGrain(Contexts?.GrainContext)),
+            new(call.MayRunTwice, call.AvoidsShedding, grain),
+            static (it, late) => it.call.OnRepeated?.Invoke(it.call.State, late));
 
     /// <summary>Sends a batch of renewals to the silo of its locks, or to their standbys.</summary>
     /// <param name="grain">The renewal grain that forwards them otherwise.</param>
     /// <param name="silo">The silo that has last renewed them; null if it is unknown.</param>
-    public async Task<RenewResult[]> RenewManyAsync(ILockRenewalGrain grain, RenewCall[] calls, string? silo)
+    public ValueTask<RenewResult[]> RenewManyAsync(ILockRenewalGrain grain, RenewCall[] calls, string? silo)
     {
-        var results = await CallAsync(
-                (view, calls) => view?.RenewManyAsync(calls, silo) ?? _renewals.SendAsync(grain, calls, silo), calls)
-            .ConfigureAwait(false);
-        if (Array.Exists(results, static result => result is { Outcome: RenewOutcome.Unavailable, WasFiltered: false }))
-        {
-            // A batch is answered in time even if the silo of a lock is silent.
-            _ = SurveyAsync();
-        }
-
-        return results;
+        var address = silo is null ? null : SiloAddress.FromParsableString(silo);
+        return CallAsync(detour =>
+            detour?.RenewManyAsync(calls, address) ?? Renewals!.SendAsync(grain, calls, address));
     }
 
-    /// <summary>Makes a call, and repeats it if the way changes while it is unanswered.</summary>
-    /// <param name="send">Sends the call through a view, or without one to its grain.</param>
-    /// <param name="onRepeated">Gets each call that was repeated, and that a paused silo may still run.</param>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<T> CallAsync<TState, T>(
-        Func<StandbyView?, TState, Task<T>> send,
-        TState state,
-        bool mayRunTwice = true,
-        Action<TState, Task<T>>? onRepeated = null)
-    {
-        while (true)
-        {
-            var view = _view;
-            var call = send(view, state);
-            await ((Task)call).WaitAsync(LockRequest.OverdueAfter, Time)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (IsAnswered(call) || !await MustRepeatAsync(call, view).ConfigureAwait(false) || !mayRunTwice)
-            {
-                return await call.ConfigureAwait(false);
-            }
-
-            _ = call.Observed();
-            onRepeated?.Invoke(state, call);
-        }
-    }
+    /// <summary>Makes a call that may run twice.</summary>
+    /// <param name="send">Sends the call on a detour, or without one to its grain.</param>
+    public ValueTask<T> CallAsync<T>(Func<Detour?, Task<T>> send) => CallAsync(
+        static (detour, send) => send(detour), send, new(MayRunTwice: true, AvoidsShedding: true), onRepeated: null);
 
     /// <summary>Requests a survey, which all callers share.</summary>
     /// <returns>A task that completes when the next one has ended. It never fails.</returns>
@@ -128,47 +86,109 @@ internal sealed class LockRouter
         }
     }
 
+    /// <summary>Silence is a matter of real time, also in a test that controls the clock of its leases.</summary>
+    private static LockRouter Create(IServiceProvider services)
+    {
+        var log = services.GetService<ILoggerFactory>()?.CreateLogger("LockActors.Client.Orleans");
+        var routes = new ClusterRoutes(services, TimeProvider.System, log);
+        return new(routes, TimeProvider.System, services.GetService<ColdStart>() ?? ColdStart.OfProcess, log)
+        {
+            Contexts = services.GetService<IGrainContextAccessor>(),
+            Renewals = new(routes.References, TimeProvider.System),
+        };
+    }
+
     /// <summary>The rejection of a call filter is an answer.</summary>
     private static bool IsAnswered(Task call) =>
         call.IsCompleted && !(call.Exception?.InnerException is { } error && GrainCallErrors.IsSilence(error));
 
-    private async Task<bool> MustRepeatAsync(Task call, StandbyView? used)
+    /// <summary>Whether a silo has answered that it does not reach the store, or the silo of a lock in a batch.
+    /// </summary>
+    private static bool ShowsOutage<T>(T result) => result switch
     {
-        var until = Time.Monotonic() + RepeatWithin;
-        while (HasStandbys && !IsAnswered(call) && !HasOtherView() && Time.Monotonic() < until)
+        AcquireResult { Message: not null, Field: null, Details: not { IsOverloaded: true } } => true,
+        RenewResult { Outcome: RenewOutcome.Unavailable, WasFiltered: false } => true,
+        RenewResult[] batch => Array.Exists(batch, ShowsOutage),
+        _ => false,
+    };
+
+    /// <summary>Makes a call, and repeats it if the way changes while it is unanswered.</summary>
+    /// <param name="onRepeated">Gets each call that was repeated, and that a paused silo may still run.</param>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<T> CallAsync<TState, T>(
+        Func<Detour?, TState, Task<T>> send, TState state, Policy policy, Action<TState, Task<T>>? onRepeated)
+    {
+        var usual = _detour;
+        var way = usual;
+        for (var sheds = 0; ;)
         {
+            var call = send(way, state);
+            await ((Task)call).WaitAsync(LockRequest.OverdueAfter, time)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (call.Exception?.InnerException is GatewayTooBusyException
+                && policy.AvoidsShedding && Relays && sheds++ < MostShedRepeats)
+            {
+                var others = _survey.RandomRoutes;
+                way = new(others[Random.Shared.Next(others.Length)], usual?.Cluster ?? new(), time);
+                continue;
+            }
+
+            if (IsAnswered(call) || !await MustRepeatAsync(call, usual, policy.Target).ConfigureAwait(false)
+                || !policy.MayRunTwice)
+            {
+                var result = await call.ConfigureAwait(false);
+                _ = ShowsOutage(result) ? SurveyAsync() : null;
+                return result;
+            }
+
+            _ = call.Observed();
+            onRepeated?.Invoke(state, call);
+            way = usual = _detour;
+        }
+    }
+
+    private async Task<bool> MustRepeatAsync(Task call, Detour? used, IAddressable? target)
+    {
+        var until = time.Monotonic() + RepeatWithin;
+        while (IsActive && !IsAnswered(call) && !HasOtherWay() && time.Monotonic() < until)
+        {
+            if (used is null && target is GrainReference { GrainId: var id })
+            {
+                _survey.Suspect(id);
+            }
+
             if (call.IsCompleted)
             {
                 await SurveyAsync().ConfigureAwait(false);
                 break;
             }
 
-            var next = _coldStart.IsInProgress() ? Task.Delay(SilenceProbe.Step, Time) : SurveyAsync();
+            var next = coldStart.IsInProgress() ? Task.Delay(SilenceProbe.Step, time) : SurveyAsync();
             await Task.WhenAny(call, next).ConfigureAwait(false);
         }
 
-        return !IsAnswered(call) && HasOtherView() && Time.Monotonic() < until;
+        return !IsAnswered(call) && HasOtherWay() && time.Monotonic() < until;
 
-        bool HasOtherView() => _view is { } view && view != used;
+        bool HasOtherWay() => _detour is { } detour && detour != used;
     }
 
     private async Task KeepSurveyingAsync()
     {
         while (true)
         {
-            var view = await _survey.RunAsync(_view).ConfigureAwait(false);
-            BackgroundWork.Guard(() => SwitchTo(view), static _ => { });
+            var detour = await _survey.RunAsync(_detour).ConfigureAwait(false);
+            BackgroundWork.Guard(() => SwitchTo(detour), static _ => { });
             lock (_gate)
             {
                 _nextSurvey?.SetResult();
                 _nextSurvey = null;
             }
 
-            var interval = view is null ? _survey.Interval : SilenceSurvey.ShortestInterval;
-            await Task.Delay(interval, Time).ConfigureAwait(false);
+            var interval = detour is null ? _survey.Interval : SilenceSurvey.ShortestInterval;
+            await Task.Delay(interval, time).ConfigureAwait(false);
             lock (_gate)
             {
-                _isSurveying = view is not null || _nextSurvey is not null;
+                _isSurveying = detour is not null || _nextSurvey is not null;
                 if (!_isSurveying)
                 {
                     return;
@@ -177,25 +197,20 @@ internal sealed class LockRouter
         }
     }
 
-    private void SwitchTo(StandbyView? view)
+    private void SwitchTo(Detour? detour)
     {
-        var before = _view;
-        _view = view;
-        if (view == before)
+        var before = _detour;
+        _detour = detour;
+        if (detour == before)
         {
-            view?.ForgetLocations();
+            detour?.ForgetLocations();
             return;
         }
 
         Switched?.Invoke();
-        if (view is null)
-        {
-            _log?.StandbysLeft();
-        }
-        else if (before is null || view.Silent.Except(before.Silent).Any())
-        {
-            _log?.StandbysInUse(
-                view.Silent is [] ? "a gateway" : string.Join(", ", view.Silent.Select(static one => $"silo {one}")));
-        }
+        log?.Switched(before?.Cluster, detour?.Cluster);
     }
+
+    /// <param name="Target">The grain of the call, if it has one.</param>
+    private readonly record struct Policy(bool MayRunTwice, bool AvoidsShedding, IAddressable? Target = null);
 }

@@ -1,11 +1,11 @@
+using System.Collections.Concurrent;
 using LockActors.Contracts;
 
 namespace LockActors.Client.Orleans;
 
-/// <summary>Finds a gateway that answers, and asks its silo which silos are silent. One survey runs at a time.
+/// <summary>Finds a route that answers, and asks its entry which silos are silent. One survey runs at a time.
 /// </summary>
-/// <param name="buckets">See <see cref="GatewayRoute"/>.</param>
-internal sealed class SilenceSurvey(StandbyReferences grains, int buckets, TimeProvider time)
+internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
 {
     /// <summary>How many random routes are tried. With two of three gateways silent, all fail once in 650 surveys.
     /// </summary>
@@ -15,9 +15,12 @@ internal sealed class SilenceSurvey(StandbyReferences grains, int buckets, TimeP
     /// ping, and reads no other call of this client meanwhile.</summary>
     private const int FirstRoutes = 3;
 
+    /// <summary>How many overdue calls get a ping through their own gateway in one survey.</summary>
+    private const int MostOverdue = 4;
+
     public static readonly TimeSpan ShortestInterval = TimeSpan.FromMilliseconds(400);
 
-    /// <summary>A survey that takes longer changes nothing, because its gateway may have fallen silent.</summary>
+    /// <summary>A survey that takes longer changes nothing, because its route may have fallen silent.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
     /// <summary>Applies after a timeout, so that an overloaded cluster completes a survey too.</summary>
@@ -34,131 +37,153 @@ internal sealed class SilenceSurvey(StandbyReferences grains, int buckets, TimeP
     private static readonly TimeSpan LongestBackoff = TimeSpan.FromSeconds(16);
 
     private readonly SlowAnswers _slowAnswers = new(time);
-    private List<GatewayRoute> _routes = [];
-    private TimeSpan _routesExpireAt = TimeSpan.MinValue;
-    private List<SilenceProbe> _silentRoutes = [];
+    private readonly ConcurrentQueue<GrainId> _overdue = new();
+    private volatile RoutePool? _pool;
+    private List<SilenceProbe> _silentWays = [];
+    private bool _hasEntryFailed;
     private TimeSpan _timeout = Timeout;
     private TimeSpan _backoff = FirstBackoff;
     private TimeSpan _backsOffUntil = TimeSpan.MinValue;
 
-    /// <summary>Whether a recent survey has found no gateway, or no standbys. Calls then do without them.</summary>
+    /// <summary>Whether a recent survey has found no route that can be used. Calls then do without.</summary>
     public bool BacksOff => time.Monotonic() < _backsOffUntil;
 
     /// <summary>The pause between surveys that find nothing. It grows in a busy cluster, whose load they add to.
     /// </summary>
-    public TimeSpan Interval => ShortestInterval + (2 * _slowAnswers.Delay);
+    public TimeSpan Interval => ShortestInterval + _slowAnswers.Allowance;
 
-    /// <returns>The current view if it still applies, a new one, or null if calls can go to their grains.</returns>
-    public async Task<StandbyView?> RunAsync(StandbyView? current)
+    /// <summary>A few random routes.</summary>
+    public IRoute[] RandomRoutes =>
+        (_pool is { } pool && time.Monotonic() < pool.Until ? pool : _pool = NewPool()).Routes;
+
+    /// <summary>Lets the next survey also ping the gateway of a grain whose call is overdue.</summary>
+    public void Suspect(GrainId grain)
+    {
+        if (_overdue.Count < MostOverdue)
+        {
+            _overdue.Enqueue(grain);
+        }
+    }
+
+    /// <returns>The current detour if it still applies, a new one, or null if calls can go to their grains.</returns>
+    public async Task<Detour?> RunAsync(Detour? current)
     {
         try
         {
-            (var view, _silentRoutes) = await AskAsync(current).Observed().WaitAsync(_timeout, time)
+            (var detour, _silentWays) = await AskAsync(current).Observed().WaitAsync(_timeout, time)
                 .ConfigureAwait(false);
             (_timeout, _backoff, _backsOffUntil) = (Timeout, FirstBackoff, TimeSpan.MinValue);
-            return view;
+            _hasEntryFailed = false;
+            return detour;
         }
         catch (TimeoutException)
         {
-            (_timeout, _routesExpireAt) = (LongTimeout, TimeSpan.MinValue);
+            (_timeout, _pool) = (LongTimeout, null);
+            return current;
+        }
+        catch (Exception error) when (GrainCallErrors.IsOutage(error) && !_hasEntryFailed)
+        {
+            // The entry has just failed or sheds load, so the next survey tries other routes.
+            _hasEntryFailed = true;
+            _pool = null;
             return current;
         }
         catch (Exception)
         {
             // A call filter may also reject the survey. The calls of locks report their own errors.
-            _backsOffUntil = time.Monotonic() + _backoff;
+            (_backsOffUntil, _pool) = (time.Monotonic() + _backoff, null);
             _backoff = _backoff < LongestBackoff ? 2 * _backoff : _backoff;
             return null;
         }
     }
 
-    private async Task<(StandbyView? View, List<SilenceProbe> SilentRoutes)> AskAsync(StandbyView? current)
+    private static Task<bool> PingAsync(IRoute route) => route.Entry.PingAsync(wasSilent: false).Observed();
+
+    private static bool ShowsNoStandbys(IRoute route, Task<bool> ping) =>
+        ping.Exception?.InnerException is TypeLoadException
+        || (!route.Relays && ping is { IsCompletedSuccessfully: true, Result: false });
+
+    private async Task<(Detour? Detour, List<SilenceProbe> SilentWays)> AskAsync(Detour? current)
     {
         var (route, probes) = current is not null && await AnswersAsync(current.Route).ConfigureAwait(false)
-            ? (current.Route, _silentRoutes)
+            ? (current.Route, _silentWays)
             : await FindRouteAsync(current?.Route).ConfigureAwait(false);
-        var asking = route.Entry.FindSilentSilosAsync();
+        var asking = route.SurveyAsync();
         var choosing = KeepUnlessSilentAsync(current?.Route, route);
         await Task.WhenAll([asking, choosing, .. probes.Select(probe => probe.CheckAsync(() => PingAsync(route)))])
             .ConfigureAwait(false);
         var chosen = await choosing.ConfigureAwait(false);
-        var silentRoutes = probes.FindAll(static probe => probe is { IsSilent: true, HasAnswered: false });
-        var view = await asking.ConfigureAwait(false) switch
+        var cluster = await asking.ConfigureAwait(false);
+        var silentWays = probes.FindAll(static probe => probe is { IsSilent: true, HasAnswered: false });
+        var detour = !cluster.UsesStandbys && silentWays is [] ? null
+            : current?.Route == chosen && current.Cluster.IsSameAs(cluster) ? current
+            : new(chosen, cluster, time);
+        if (current is null && detour is not null && !chosen.Relays)
         {
-            null => throw new NotSupportedException("The cluster has no standbys now."),
-            [] when silentRoutes is [] => null,
-            var silos when current?.Route == chosen && current.Silent.SequenceEqual(silos) => current,
-            var silos => new StandbyView(chosen, silos),
-        };
-        if (current is null && view is not null)
-        {
-            // Call filters do not see the probes, but may reject this call, which every key needs.
+            // The call filters of release 0.9 may reject this call, which every key needs.
             await chosen.Entry.LocateAsync([]).ConfigureAwait(false);
         }
 
-        return (view, silentRoutes);
+        _overdue.Clear();
+        return (detour, silentWays);
     }
 
-    private static Task<bool> PingAsync(GatewayRoute route) => route.Entry.PingAsync(wasSilent: false).Observed();
-
-    private static bool ShowsNoStandbys(Task<bool> ping) =>
-        ping is { IsCompletedSuccessfully: true, Result: false } or { Exception.InnerException: TypeLoadException };
-
-    private GatewayRoute NewRoute() => new(grains, Random.Shared.Next(buckets), buckets);
-
     /// <summary>A route that is merely slow stays, because a switch repeats every unanswered call.</summary>
-    private async Task<GatewayRoute> KeepUnlessSilentAsync(GatewayRoute? current, GatewayRoute answering)
+    private async Task<IRoute> KeepUnlessSilentAsync(IRoute? current, IRoute answering)
     {
         if (current is null || current == answering)
         {
             return answering;
         }
 
-        var probe = new SilenceProbe(_ => PingAsync(current), time, _slowAnswers);
+        var probe = ProbeOf(() => PingAsync(current));
         await probe.CheckAsync(() => PingAsync(answering)).ConfigureAwait(false);
         return probe.IsSilent ? answering : current;
     }
 
-    private async Task<bool> AnswersAsync(GatewayRoute route)
+    private async Task<bool> AnswersAsync(IRoute route)
     {
         Task ping = PingAsync(route);
         await ping.WaitAsync(RouteTimeout, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return ping.IsCompletedSuccessfully;
     }
 
-    /// <returns>The route that answers first, and a probe for each that has not answered yet.</returns>
-    private async Task<(GatewayRoute Route, List<SilenceProbe> Probes)> FindRouteAsync(GatewayRoute? current)
+    private RoutePool NewPool() =>
+        new([.. Enumerable.Range(0, Routes).Select(_ => routes.NewRoute())], time.Monotonic() + RouteLifetime);
+
+    private SilenceProbe ProbeOf(Func<Task> ping) => new(_ => ping(), time, _slowAnswers);
+
+    /// <returns>The route that answers first, and a probe for each way that has not answered yet.</returns>
+    private async Task<(IRoute Route, List<SilenceProbe> Probes)> FindRouteAsync(IRoute? current)
     {
-        if (buckets == 1)
+        var pool = RandomRoutes;
+        if (routes.IsEntry)
         {
-            return (current ?? NewRoute(), []);
+            return (current ?? pool[0], []);
         }
 
-        if (time.Monotonic() > _routesExpireAt)
-        {
-            _routes = [.. Enumerable.Range(0, Routes).Select(_ => NewRoute())];
-            _routesExpireAt = time.Monotonic() + RouteLifetime;
-        }
-
-        var pings = _routes[..FirstRoutes].ConvertAll(static route => (Route: route, Answer: PingAsync(route)));
+        var pings = pool[..FirstRoutes].Select(static route => (Route: route, Answer: PingAsync(route))).ToList();
         Task first = Task.WhenAny(pings.Select(static ping => ping.Answer));
-        await first.WaitAsync(RouteTimeout, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (pings.Find(static ping => ShowsNoStandbys(ping.Answer)).Route is { } refusing)
+        await first.WaitAsync(RouteTimeout / 4, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (pings.Find(static ping => ShowsNoStandbys(ping.Route, ping.Answer)).Route is { } refusing)
         {
             return (refusing, []);
         }
 
-        pings.AddRange(_routes[FirstRoutes..].Select(static route => (route, PingAsync(route))));
+        pings.AddRange(pool[FirstRoutes..].Select(static route => (route, PingAsync(route))));
         await foreach (var answer in Task.WhenEach(pings.Select(static ping => ping.Answer)).ConfigureAwait(false))
         {
             if (answer.IsCompletedSuccessfully)
             {
-                var probes = pings.FindAll(static ping => !ping.Answer.IsCompletedSuccessfully)
-                    .ConvertAll(ping => new SilenceProbe(_ => PingAsync(ping.Route), time, _slowAnswers));
-                return (pings.Find(ping => ping.Answer == answer).Route, probes);
+                var unanswered = pings.Where(static ping => !ping.Answer.IsCompletedSuccessfully)
+                    .Select(static ping => (Func<Task>)(() => PingAsync(ping.Route)));
+                var probes = unanswered.Concat(routes.PingsBeside([.. _overdue])).Select(ProbeOf);
+                return (pings.Find(ping => ping.Answer == answer).Route, [.. probes]);
             }
         }
 
         throw new IOException("No gateway answers.");
     }
+
+    private sealed record RoutePool(IRoute[] Routes, TimeSpan Until);
 }

@@ -6,11 +6,11 @@ namespace LockActors.Client.Orleans;
 /// silo forwards the renewals of grains that have migrated.</summary>
 internal sealed class SiloRenewals(StandbyReferences references, TimeProvider time)
 {
-    /// <summary>Suspended after a gateway has shed such a batch, or a call filter has rejected it.</summary>
+    /// <summary>Suspended after a call filter has rejected such a batch.</summary>
     private readonly SuspendableFeature _direct = new(time);
 
     /// <inheritdoc cref="LockRouter.RenewManyAsync"/>
-    public async Task<RenewResult[]> SendAsync(ILockRenewalGrain grain, RenewCall[] calls, string? silo)
+    public async Task<RenewResult[]> SendAsync(ILockRenewalGrain grain, RenewCall[] calls, SiloAddress? silo)
     {
         if (silo is null || !_direct.IsAvailable)
         {
@@ -20,11 +20,11 @@ internal sealed class SiloRenewals(StandbyReferences references, TimeProvider ti
         try
         {
             // The renewal grain's number spreads the batches over gateways and activations.
-            var id = GrainId.Create(LockGrainTypes.SiloStandbyType, $"{silo}/{grain.GetGrainId().Key}");
-            return await references.GetOn<ILockRenewalGrain>(SiloAddress.FromParsableString(silo), id)
-                .RenewManyAsync(calls).ConfigureAwait(false);
+            var key = $"{silo.ToParsableString()}/{grain.GetGrainId().Key}";
+            var id = GrainId.Create(LockGrainTypes.SiloStandbyType, key);
+            return await references.GetOn<ILockRenewalGrain>(silo, id).RenewManyAsync(calls).ConfigureAwait(false);
         }
-        catch (Exception error) when (!GrainCallErrors.IsSilence(error))
+        catch (Exception error) when (!GrainCallErrors.IsOutage(error))
         {
             _direct.Suspend();
             throw;

@@ -1,5 +1,3 @@
-using Orleans.Metadata;
-
 namespace LockActors.Contracts;
 
 /// <summary>The grain types of LockActors. They are part of every grain id, so they never change. Only a silo that
@@ -23,13 +21,5 @@ internal static class LockGrainTypes
 
     public static GrainType SiloStandbyType { get; } = GrainType.Create(SiloStandby);
 
-    /// <summary>Whether a silo is known to have the standby grains.</summary>
-    public static bool IsStandby(this ClusterManifest cluster, SiloAddress silo) =>
-        cluster.Silos.TryGetValue(silo, out var manifest) && manifest.Grains.ContainsKey(StandbyType);
-
     public static bool Contains(GrainType type) => All.Contains(type);
-
-    /// <summary>Whether a silo hosts lock grains; null if its manifest has not arrived yet.</summary>
-    public static bool? IsLockHost(this ClusterManifest cluster, SiloAddress silo) =>
-        cluster.Silos.TryGetValue(silo, out var manifest) ? manifest.Grains.ContainsKey(LockType) : null;
 }

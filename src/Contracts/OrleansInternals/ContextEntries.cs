@@ -8,9 +8,9 @@ internal static class ContextEntries
     public const string PlacementHint = "PlacementHintKey";
 
     /// <summary>The entries that describe a single call instead of its caller: the trace, Orleans' placement hint, its
-    /// id for call chain reentrancy, and a resume.</summary>
+    /// id for call chain reentrancy, a resume, and the source of a relayed call.</summary>
     private static readonly string[] OfOneCall =
-        ["traceparent", "tracestate", PlacementHint, "#CCR", ResumeEncoding.Entry];
+        ["traceparent", "tracestate", PlacementHint, "#CCR", ResumeEncoding.Entry, RelayedCall.SourceEntry];
 
     /// <summary>Returns the application's entries in the current request context; null if there are none.</summary>
     public static Dictionary<string, object>? Capture()

@@ -1,3 +1,5 @@
+using Orleans.Serialization;
+
 namespace LockActors.Contracts;
 
 /// <summary>Classifies the exceptions of grain calls as infrastructure failures or programming errors.</summary>
@@ -31,14 +33,14 @@ internal static class GrainCallErrors
         OperationCanceledException => !cancellationToken.IsCancellationRequested,
         TimeoutException or OrleansException or IOException or ObjectDisposedException => true,
         InvariantViolationException => false,
-        _ => error is InvalidOperationException or System.Net.Sockets.SocketException,
+        _ => error is InvalidOperationException or System.Net.Sockets.SocketException || IsPlacementTimeout(error),
     };
 
     /// <summary>Whether an exception is one with which Orleans itself fails a call. Any other may come from the
     /// application, whose call filters may treat each caller differently, and may throw timeouts too.</summary>
-    public static bool IsOutage(Exception error) => error is TimeoutException
+    public static bool IsOutage(Exception error) => IsPlacementTimeout(error) || (error is TimeoutException
         ? error.Message.StartsWith("Response did not arrive on time", StringComparison.Ordinal)
-        : TransportExceptions.Contains(error.GetType().FullName);
+        : TransportExceptions.Contains(error.GetType().FullName));
 
     /// <summary>Whether a call may have failed because a silo is down. One that sheds load has answered.</summary>
     public static bool IsSilence(Exception error) => IsOutage(error) && error is not GatewayTooBusyException;
@@ -54,4 +56,13 @@ internal static class GrainCallErrors
         ? NoLockGrains
         : $"{error.GetType().Name}: {error.Message.Split(["Request [", "OneWay [", "\n"], 2, default)[0]}"
             .TrimEnd(' ', '.', ':', '"');
+
+    /// <summary>Whether the grain directory has not answered. A gateway cannot serialize that exception, and reports
+    /// its own failure instead.</summary>
+    private static bool IsPlacementTimeout(Exception error) => error switch
+    {
+        TimeoutException => error.Message.StartsWith("Grain placement operation timed out", StringComparison.Ordinal),
+        CodecNotFoundException => error.Message.Contains("TimeoutRejectedException", StringComparison.Ordinal),
+        _ => false,
+    };
 }

@@ -3,9 +3,9 @@ using Orleans.Serialization.Invocation;
 
 namespace LockActors.Contracts;
 
-/// <summary>A call to a standby grain, as call filters see it: addressed to the grain for which it stands in. A filter
-/// that selects calls by their grain type must not miss it.</summary>
-internal abstract class StandInCall(IGrainCallContext call) : IGrainCallContext
+/// <summary>A call on a detour, as call filters see it: from its original caller, to the grain for which a standby
+/// stands in. A filter that selects calls by their grain type or their source must not miss it.</summary>
+internal abstract class StandInCall(IGrainCallContext call, GrainId? source) : IGrainCallContext
 {
     public GrainId TargetId { get; } = OriginalOf(call);
 
@@ -13,7 +13,7 @@ internal abstract class StandInCall(IGrainCallContext call) : IGrainCallContext
 
     public IInvokable Request => call.Request;
 
-    public GrainId? SourceId => call.SourceId;
+    public GrainId? SourceId => source;
 
     public GrainInterfaceType InterfaceType => call.InterfaceType;
 
@@ -27,11 +27,13 @@ internal abstract class StandInCall(IGrainCallContext call) : IGrainCallContext
 
     public Response? Response { get => call.Response; set => call.Response = value; }
 
-    /// <summary>Whether a call only asks who answers. Filters do not see it, because a slow filter must not make its
-    /// silo silent. It neither reads nor changes a lock.</summary>
-    public static bool IsProbe(IGrainCallContext call) =>
-        call.Request.GetInterfaceType() == typeof(ISiloStandbyGrain)
-        && call.MethodName is nameof(ISiloStandbyGrain.PingAsync) or nameof(ISiloStandbyGrain.FindSilentSilosAsync);
+    /// <summary>Whether a call only finds the way for other calls. Filters do not see it: it belongs to no caller, and
+    /// a slow filter must not make its silo silent. It neither reads nor changes a lock.</summary>
+    public static bool IsForRouting(IGrainCallContext call) =>
+        call.Request.GetInterfaceType() == typeof(ISiloRouterGrain)
+        || (call.Request.GetInterfaceType() == typeof(ISiloStandbyGrain)
+            && call.MethodName is nameof(ISiloStandbyGrain.PingAsync) or nameof(ISiloStandbyGrain.FindSilentSilosAsync)
+                or nameof(ISiloStandbyGrain.LocateAsync) or nameof(ISiloStandbyGrain.RankActorsAsync));
 
     public virtual Task Invoke() => call.Invoke();
 

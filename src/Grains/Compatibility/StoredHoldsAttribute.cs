@@ -1,3 +1,4 @@
+using LockActors.Contracts;
 using Orleans.Metadata;
 
 namespace LockActors.Grains;
@@ -7,9 +8,7 @@ namespace LockActors.Grains;
 [AttributeUsage(AttributeTargets.Class)]
 internal sealed class StoredHoldsAttribute : Attribute, IGrainPropertiesProviderAttribute
 {
-    public const string Property = "lockactors.stored-holds";
-
     public void Populate(
         IServiceProvider services, Type grainClass, GrainType grainType, Dictionary<string, string> properties) =>
-        properties[Property] = "1";
+        properties[ClusterFeatures.StoredHolds] = "1";
 }

@@ -49,15 +49,15 @@ internal static partial class GrainLog
 
     [LoggerMessage(1017, LogLevel.Warning,
         "After a silo crashes, the distributed grain directory blocks its locks for up to {Duration} "
-        + "(GrainDirectoryOptions.RangeLeaseDuration). Where no standby can serve them, held leases with the default "
-        + "TTL can expire. Use a TTL of twice that time, or the default directory. A shorter duration also weakens the "
-        + "guard against duplicate activations of all other grains.",
+        + "(GrainDirectoryOptions.RangeLeaseDuration, less the longest time of the probes). Where no standby can serve "
+        + "them, held leases with the default TTL can expire. Use a TTL of twice that time, or the default directory. "
+        + "A shorter duration also weakens the guard against duplicate activations of all other grains.",
         EventName = nameof(DirectoryBlocksLocks))]
     public static partial void DirectoryBlocksLocks(this ILogger log, TimeSpan duration);
 
     [LoggerMessage(1018, LogLevel.Information,
-        "The lock settings were not compared with those of silo {Silo}, so there are no standbys. If a call filter "
-        + "rejected the call, let it accept calls for which IsLockActorsCall is true. {Cause}",
+        "The lock settings were not compared with those of silo {Silo}. If a call filter rejected the call, "
+        + "let it accept calls for which IsLockActorsCall is true. {Cause}",
         EventName = nameof(SettingsNotCompared))]
     public static partial void SettingsNotCompared(this ILogger log, IPEndPoint silo, string cause);
 
@@ -104,6 +104,17 @@ internal static partial class GrainLog
         + "Add {Patterns} to the ACL of its Redis user. {Cause}",
         EventName = nameof(StoreProbeForbidden))]
     public static partial void StoreProbeForbidden(this ILogger log, string patterns, string cause);
+
+    [LoggerMessage(1035, LogLevel.Warning,
+        "A silo that hangs or crashes will block its locks. There are no standbys, because {Reason}.",
+        EventName = nameof(StandbysRuledOut))]
+    public static partial void StandbysRuledOut(this ILogger log, string reason);
+
+    [LoggerMessage(1036, LogLevel.Warning,
+        "This version of Orleans does not let LockActors ping a silo that has no lock grains, or is shutting down. If "
+        + "such a silo hangs, it can block locks until it is declared dead. Update the LockActors packages.",
+        EventName = nameof(RuntimePingUnsupported))]
+    public static partial void RuntimePingUnsupported(this ILogger log);
 
     [LoggerMessage(1026, LogLevel.Warning, "{Problem}", EventName = nameof(DurationMisread))]
     public static partial void DurationMisread(this ILogger log, string problem);

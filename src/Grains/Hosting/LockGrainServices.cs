@@ -22,7 +22,7 @@ internal sealed class LockGrainServices : IDisposable
     private readonly ILocalSiloDetails _silo;
     private readonly MembershipWatch? _watch;
     private readonly StoreMismatches? _mismatches;
-    private readonly PeerVersions? _versions;
+    private readonly SiloPauseGuard? _pauses;
 
     public LockGrainServices(
         IOptions<LockGrainOptions> options,
@@ -36,7 +36,6 @@ internal sealed class LockGrainServices : IDisposable
         Runtime = runtime;
         _membership = membership;
         _manifests = services.GetService<IClusterManifestProvider>();
-        _versions = _manifests is null ? null : new(_manifests);
         _grains = services.GetService<IGrainFactory>();
         _silo = silo;
         _watch = services.GetService<MembershipWatch>();
@@ -55,7 +54,7 @@ internal sealed class LockGrainServices : IDisposable
                 : TimeSpan.Zero,
         };
         monitor.Contention.Tenants.Add(services.GetService<TenantPrefixes>()?.All ?? []);
-        var pauses = options.Value.Store.IsDurable ? services.GetService<SiloPauseGuard>() : null;
+        var pauses = _pauses = options.Value.Store.IsDurable ? services.GetService<SiloPauseGuard>() : null;
         var hasStandbys = options.Value.Store.IsDurable && StandbyOptions.AreEnabled(services);
         RenewalAddress = hasStandbys ? silo.SiloAddress.ToParsableString() : null;
         Table = new ActorTable(options.Value.Limits, options.Value.Store, options.Value.IdleAfter, time, monitor)
@@ -88,7 +87,7 @@ internal sealed class LockGrainServices : IDisposable
 
     /// <summary>The kind of this silo's standbys.</summary>
     public StandbyKind StandbyKind =>
-        _versions?.HaveHoldsInMemory == true ? StandbyKind.BesideEarlierRelease : StandbyKind.Plain;
+        Features?.HasHoldsInMemory == true ? StandbyKind.BesideEarlierRelease : StandbyKind.Plain;
 
     public TimeProvider Time => Table.Time;
 
@@ -101,6 +100,11 @@ internal sealed class LockGrainServices : IDisposable
 
     /// <inheritdoc cref="MembershipWatch.IsSuperseded"/>
     public bool IsSuperseded => _watch is { IsSuperseded: true };
+
+    private ClusterFeatures? Features => _manifests is null ? null : ClusterFeatures.Of(_manifests.Current);
+
+    /// <summary>False if the silo has resumed after it was declared dead, and is about to exit.</summary>
+    public Task<bool> IsMemberAsync() => _pauses?.MayGrantAsync() ?? Task.FromResult(true);
 
     /// <summary>Reads the findings about the lease store, the other silos and the membership table.</summary>
     public async ValueTask<IReadOnlyList<StoreFinding>?> ReadFindingsAsync(CancellationToken cancellationToken)
@@ -120,7 +124,7 @@ internal sealed class LockGrainServices : IDisposable
         [.. _membership.CurrentSnapshot.Members.Values
             .Where(member => member.Status == SiloStatus.Active && !member.SiloAddress.Equals(_silo.SiloAddress))
             .Select(member => member.SiloAddress)
-            .Where(silo => _manifests?.Current.IsLockHost(silo) != false)];
+            .Where(silo => Features?.IsHost(silo) != false)];
 
     public void Dispose() => Table.Dispose();
 }

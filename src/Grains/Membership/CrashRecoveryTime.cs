@@ -14,10 +14,13 @@ internal sealed class CrashRecoveryTime(IServiceProvider services)
 
     public TimeSpan Detection => ProbeTimeout * _probes.NumMissedProbesLimit;
 
-    /// <summary>For how long the grain directory then blocks the silo's keys. Only the distributed directory does.
-    /// </summary>
+    /// <summary>For how long the grain directory then blocks the silo's keys. Only the distributed directory does,
+    /// and it subtracts the longest time that the probes can have taken.</summary>
     public TimeSpan RangeLease => OrleansProviders.HasDistributedDirectory(services)
-        ? services.GetRequiredService<IOptions<GrainDirectoryOptions>>().Value.RangeLeaseDuration
+        ? TimeSpan.FromSeconds(Math.Max(
+            0,
+            services.GetRequiredService<IOptions<GrainDirectoryOptions>>().Value.RangeLeaseDuration.TotalSeconds
+                - (_probes.MaxProbeTimeout.TotalSeconds * _probes.NumMissedProbesLimit)))
         : TimeSpan.Zero;
 
     /// <summary>The shortest TTL with which a lease survives. A crash can come just after a probe, and just before a

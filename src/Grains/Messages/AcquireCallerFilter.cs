@@ -20,11 +20,18 @@ internal sealed class AcquireCallerFilter : IIncomingGrainCallFilter
 
     public Task Invoke(IIncomingGrainCallContext context)
     {
+        if (context.Grain is not (LockGrainBase or IStandIn))
+        {
+            return context.Invoke();
+        }
+
+        var relayedSource = StandInFilter.RelayedSourceOf(context);
         if (context is { Grain: LockGrainBase, MethodName: nameof(ILockGrain.AcquireAsync) }
             && context.Request.GetArgument(0) is AcquireCall call)
         {
             var entries = ContextEntries.Capture();
-            var grain = GrainMessageMapper.HolderOf(call) is null && context.SourceId is { } id && !id.IsClient()
+            var grain = GrainMessageMapper.HolderOf(call) is null
+                && (relayedSource ?? context.SourceId) is { } id && !id.IsClient()
                 ? GrainHolderName.Of(id).Value
                 : null;
             if (entries != call.Context || grain is not null)
@@ -33,8 +40,9 @@ internal sealed class AcquireCallerFilter : IIncomingGrainCallFilter
             }
         }
 
-        return context.Grain is IStandIn standIn
-            ? context.TargetContext.ActivationServices.GetRequiredService<StandInFilter>().InvokeAsync(context, standIn)
+        return context.Grain is IStandIn || relayedSource is not null
+            ? context.TargetContext.ActivationServices.GetRequiredService<StandInFilter>()
+                .InvokeAsync(context, relayedSource)
             : context.Invoke();
     }
 }

@@ -12,6 +12,7 @@ internal sealed class SiloComparer(
     IOptions<LockGrainOptions> options,
     IClusterManifestProvider manifests,
     IGrainFactory grains,
+    StandbyReferences references,
     SharedStoreProbe probe,
     StoreMismatches mismatches,
     ILoggerFactory logs,
@@ -26,7 +27,7 @@ internal sealed class SiloComparer(
     /// <summary>Keeps a silo that hangs from delaying the probes of the other silos.</summary>
     private static readonly TimeSpan FindTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>A filter may reject calls only while its silo starts, and standbys need the comparison.</summary>
+    /// <summary>A filter may reject calls only while its silo starts.</summary>
     private static readonly TimeSpan[] PausesAfterRejection =
         [TimeSpan.FromSeconds(5), TimeSpan.FromSeconds(30), TimeSpan.FromMinutes(5)];
 
@@ -73,6 +74,8 @@ internal sealed class SiloComparer(
             {
                 _log.SettingsNotCompared(other.Endpoint, error.Message);
             }
+
+            await CompareStoreAloneAsync(other, cancellationToken).ConfigureAwait(false);
 
             return false;
         }
@@ -125,6 +128,31 @@ internal sealed class SiloComparer(
             MarkSharing(other, cancellationToken);
         }
     }
+
+    /// <summary>Standbys need only the store to be the same, and call filters do not see its comparison.</summary>
+    private async Task CompareStoreAloneAsync(SiloAddress other, CancellationToken cancellationToken)
+    {
+        if (!HasRouter(other) || SharesStoreWith(other))
+        {
+            return;
+        }
+
+        if (options.Value.IsInTestCluster)
+        {
+            MarkSharing(other, cancellationToken);
+        }
+        else if (options.Value.Store.IsDurable)
+        {
+            await ProbeUntilSharedAsync(other, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private bool HasRouter(SiloAddress other) => ClusterFeatures.Of(manifests.Current).HasRouter(other);
+
+    private async Task<LeaseSighting?> FindLeaseAsync(SiloAddress other, string key, Guid lease) =>
+        WasRejected && HasRouter(other)
+            ? await references.ServiceOn<ISiloRouterGrain>(other).FindTestLeaseAsync(key, lease).ConfigureAwait(false)
+            : await GrainOf(other).FindLeaseAsync(key, lease).ConfigureAwait(false);
 
     private void MarkSharing(SiloAddress other, CancellationToken cancellationToken)
     {
@@ -180,7 +208,7 @@ internal sealed class SiloComparer(
 
         async Task<LeaseSighting?> FindAsync(LockKey key, LeaseId lease)
         {
-            var sighting = await TryCallAsync(() => GrainOf(other).FindLeaseAsync(key.Value, lease.ToBits())
+            var sighting = await TryCallAsync(() => FindLeaseAsync(other, key.Value, lease.ToBits())
                 .Observed().WaitAsync(FindTimeout, time, cancellationToken)).ConfigureAwait(false);
             if (2 * sighting?.With > sighting?.Masters)
             {

@@ -29,8 +29,28 @@ internal sealed class CrashedSilos(IServiceProvider services)
         }
         else if (_active.TryRemove(updatedSilo, out _) && status == SiloStatus.Dead)
         {
-            _blockedUntil.Keys.Except(Blocked).ToList().ForEach(past => _blockedUntil.TryRemove(past, out _));
-            _blockedUntil[updatedSilo] = Time.Monotonic() + _blockedFor;
+            Block(updatedSilo);
+        }
+        else if (status == SiloStatus.Dead && _blockedFor > DirectoryRecovery)
+        {
+            _ = BackgroundWork.Detach(() => Task.Run(() => BlockIfDeclaredDeadAsync(updatedSilo))).Observed();
+        }
+    }
+
+    private void Block(SiloAddress silo)
+    {
+        _blockedUntil.Keys.Except(Blocked).ToList().ForEach(past => _blockedUntil.TryRemove(past, out _));
+        _blockedUntil[silo] = Time.Monotonic() + _blockedFor;
+    }
+
+    /// <summary>A silo that was joining or shutting down has crashed unless it has declared itself dead, which only its
+    /// row in the membership table shows.</summary>
+    private async Task BlockIfDeclaredDeadAsync(SiloAddress silo)
+    {
+        var rows = await services.GetRequiredService<IMembershipTable>().ReadRowAsync(silo).ConfigureAwait(false);
+        if (rows.TryGet(silo)?.Item1.SuspectTimes is [.., var last] && !last.Item1.Equals(silo))
+        {
+            Block(silo);
         }
     }
 

@@ -70,13 +70,20 @@ internal sealed class DataLossGuard(IServiceProvider services) : ILifecycleParti
     private async Task<bool> AllAnswerAsync()
     {
         var peers = services.GetRequiredService<PeerSilos>();
-        if (!peers.CanAllBePinged || peers.Stopping.Any())
+        if (peers.WithoutStandbys is not null || peers.Stopping.Any())
         {
             return false;
         }
 
-        var pings = Task.WhenAll(peers.Active.Select(other => peers.PingAsync(other)));
-        await pings.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return pings.IsCompletedSuccessfully;
+        var answers = Task.WhenAll(peers.Active.Select(CanRestoreAsync));
+        await ((Task)answers).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return answers.IsCompletedSuccessfully && !(await answers.ConfigureAwait(false)).Contains(false);
+
+        async Task<bool> CanRestoreAsync(SiloAddress other)
+        {
+            await peers.PingAsync(other).ConfigureAwait(false);
+            return !peers.Features.HasRouter(other)
+                || await peers.ReachesStoreAsync(other, mustRead: true).ConfigureAwait(false);
+        }
     }
 }

@@ -3,15 +3,15 @@ namespace LockActors.Grains;
 /// <summary>Chooses the responsive silo that serves a key: one that has its actor, or else its standby.</summary>
 internal sealed class KeyLocator(LockGrainServices silo, PeerSilos peers, StandbyActors actors)
 {
-    /// <summary>A silo without lock grains is not pinged, but its part of the grain directory may hang.</summary>
+    /// <summary>A silo may just have fallen silent, with its part of the grain directory.</summary>
     private static readonly TimeSpan ActivationTimeout = TimeSpan.FromMilliseconds(400);
 
     public async Task<SiloAddress[]> LocateAsync(string[] keys)
     {
         var places = await RankAsync(keys).ConfigureAwait(false);
-        if (!peers.IsAnySilent && places.Where(static place => place.Rank == 0).ToList() is [_, ..] inactive)
+        if (!peers.IsAnyFailing && places.Where(static place => place.Rank == 0).ToList() is [_, ..] inactive)
         {
-            // Only the caller's gateway is silent. A standby would split the queue of a grain that is migrating.
+            // At most the caller's gateway is silent. A standby would split the queue of a grain that is migrating.
             await Task.WhenAll(inactive.Select(place => ActivateAsync(place.Key))).Observed()
                 .WaitAsync(ActivationTimeout, TimeProvider.System)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -47,11 +47,11 @@ internal abstract class LockStandbyGrain(IGrainContext context, LockGrainService
     public async Task ServeAsync(Func<Task> invoke)
     {
         _deactivator.OnCall();
-        actors.RequireServing();
+        actors.Admission.RequireServing();
         await invoke();
 
         // The store may have lost data during the call.
-        actors.RequireServing();
+        actors.Admission.RequireServing();
     }
 
     public void Dispose() => _deactivator.Dispose();

@@ -3,12 +3,18 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace LockActors.Grains;
 
-/// <summary>The standby service of a silo. It also stands in for the silo's renewal, index and monitor grains, which
-/// cannot be found while a part of the grain directory is silent. Unlike a renewal grain, it can be called on a chosen
-/// silo, so it also takes the renewals of that silo's locks.</summary>
+/// <summary>The routing and standby service of a silo. It also stands in for its renewal, index and monitor grains,
+/// which cannot be found while a part of the grain directory is silent. Unlike a renewal grain, it can be called on a
+/// chosen silo, so it also takes the renewals of that silo's locks.</summary>
 internal abstract class SiloStandbyGrain(
-    IGrainContext context, LockGrainServices silo, StandbyActors actors, PeerSilos peers)
-    : IGrainBase, ISiloStandbyGrain, ILockRenewalGrain, ILockIndexGrain, ILockMonitorGrain, IStandIn, IDisposable
+    IGrainContext context,
+    LockGrainServices silo,
+    StandbyActors actors,
+    PeerSilos peers,
+    CallRelay relay,
+    StoreReach store)
+    : IGrainBase, ISiloStandbyGrain, ISiloRouterGrain, ILockRenewalGrain, ILockIndexGrain, ILockMonitorGrain, IStandIn,
+        IDisposable
 {
     private readonly IdleDeactivator _deactivator = new(context);
 
@@ -41,25 +47,45 @@ internal abstract class SiloStandbyGrain(
     public Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken) =>
         Monitor.OnDeactivateAsync(reason, cancellationToken);
 
-    public Task<bool> PingAsync(bool wasSilent)
+    public async Task<bool> PingAsync(bool wasSilent)
     {
+        if (!await silo.IsMemberAsync())
+        {
+            throw new SiloUnavailableException("The silo was declared dead during a pause.");
+        }
+
         if (wasSilent)
         {
             silo.Table.OnSilenceEnded();
         }
 
-        return Task.FromResult(actors.MayServe);
+        return actors.Admission.MayServe;
     }
 
-    public async Task<SiloAddress[]?> FindSilentSilosAsync()
+    public async Task<ClusterSurvey> SurveyAsync() => await peers.Health.CheckAsync() with
     {
-        var silent = peers.CanAllBePinged ? await peers.FindSilentAsync() : null;
-        return actors.MayServe && peers.MayAllServe ? silent : null;
-    }
+        WhyNoStandbys = actors.Admission.WhyNotInCluster,
+        CanRelay = peers.Features.CanRelay && relay.IsSupported,
+    };
+
+    public async Task<SiloAddress[]?> FindSilentSilosAsync() =>
+        peers.WithoutStandbys is null && await SurveyAsync() is { WhyNoStandbys: null } survey
+            ? [.. survey.Silent, .. survey.CutOff]
+            : null;
+
+    public Task<object?> RelayAsync(RelayedCall call) => relay.RelayAsync(call);
+
+    public Task<bool> ReachesStoreAsync(bool mustRead) => store.CheckAsync(mustRead);
+
+    public async Task<LeaseSighting?> FindTestLeaseAsync(string key, Guid leaseId) =>
+        key.StartsWith(LockKey.SiloProbePrefix, StringComparison.Ordinal)
+        && context.GrainId.Key.ToString() == peers.Self.ToParsableString()
+            ? await SharedStoreProbe.FindAsync(silo.Table.Store, LockKey.Parse(key), LeaseId.FromBits(leaseId))
+            : null;
 
     public Task<SiloAddress[]> LocateAsync(string[] keys)
     {
-        actors.RequireServing();
+        actors.Admission.RequireServing();
         return new KeyLocator(silo, peers, actors).LocateAsync(keys);
     }
 
@@ -80,9 +106,9 @@ internal abstract class SiloStandbyGrain(
             return await Renewals.RenewManyAsync(calls);
         }
 
-        actors.RequireServing();
+        actors.Admission.RequireServing();
         var results = await Renewals.RenewManyAsync(calls);
-        actors.RequireServing();
+        actors.Admission.RequireServing();
         return results;
     }
 

@@ -10,12 +10,7 @@ namespace LockActors.Grains;
 /// <summary>The actors that this silo runs without their grains. It returns their keys once no silo is silent.
 /// </summary>
 internal sealed class StandbyActors(
-    LockGrainServices silo,
-    PeerSilos peers,
-    DataLossGuard dataLoss,
-    StoreMismatches mismatches,
-    StandInFilter filter,
-    StandbyReferences references) : IDisposable
+    LockGrainServices silo, PeerSilos peers, StandbyAdmission admission, StandbyReferences references) : IDisposable
 {
     /// <summary>How many keys return at a time, so that renewals are not delayed.</summary>
     private const int ReturnsAtOnce = 32;
@@ -27,20 +22,7 @@ internal sealed class StandbyActors(
     private readonly CancellationTokenSource _stopping = new();
     private bool _isWatching;
 
-    public bool MayServe => HasSafeStore && peers.CanAllBePinged && peers.AdmitOwnCalls && filter.IsFirst;
-
-    /// <summary>Whether the store excludes the holders of all silos, and has all of their leases.</summary>
-    private bool HasSafeStore => silo.Table.Store.IsDurable
-        && mismatches.Findings.Count == 0 && peers.SharesStoreWithSilent && !dataLoss.MayLackLeases;
-
-    /// <exception cref="SiloUnavailableException">This silo must not serve as a standby.</exception>
-    public void RequireServing()
-    {
-        if (!MayServe)
-        {
-            throw new SiloUnavailableException("The silo cannot serve as a standby now.");
-        }
-    }
+    public StandbyAdmission Admission => admission;
 
     /// <summary>Gets this silo's actor of a key, which may be that of its grain.</summary>
     public LockActor Get(LockKey key)
@@ -111,9 +93,9 @@ internal sealed class StandbyActors(
             return;
         }
 
-        var silent = await peers.FindSilentAsync().ConfigureAwait(false);
+        await peers.Health.CheckAsync().ConfigureAwait(false);
         var relaying = _endings.SendAsync();
-        if (silent is [])
+        if (!peers.IsAnyFailing)
         {
             await relaying.ConfigureAwait(false);
             var parallelism = new ParallelOptions { MaxDegreeOfParallelism = ReturnsAtOnce };
@@ -181,7 +163,7 @@ internal sealed class StandbyActors(
     {
         public bool IsStandby => true;
 
-        public bool MayGrant => owner.HasSafeStore;
+        public bool MayGrant => owner.Admission.HasSafeStore;
 
         public void Push(in Answer answer) => owner.Push(answer, key);
 

@@ -23,15 +23,22 @@ internal sealed class StandbyGrainClasses : IGrainPropertiesProvider, IGrainDire
         }
 
         services.AddSingleton<StandbyActors>();
+        services.AddSingleton<StandbyAdmission>();
         services.AddSingleton<PeerSilos>();
+        services.AddSingleton<RuntimePing>();
+        services.AddSingleton<CallRelay>();
+        services.AddSingleton<StoreReach>();
         services.AddSingleton<StandbyReferences>();
         services.AddSingleton<StandInFilter>();
         AddParticipant<DataLossGuard>(services);
         AddParticipant<CrashedSilos>(services);
+        AddParticipant<StandbyReport>(services);
         services.AddSingleton<IGrainPropertiesProvider, StandbyGrainClasses>();
         services.Insert(0, ServiceDescriptor.Singleton<IGrainDirectoryResolver, StandbyGrainClasses>());
         services.AddOptions<GrainTypeOptions>().Configure<IServiceProvider>(static (types, provider) =>
-            types.Classes.UnionWith(StandbyOptions.AreEnabled(provider) ? [typeof(OfLock), typeof(OfSilo)] : []));
+            types.Classes.UnionWith(StandbyOptions.AreEnabled(provider)
+                ? [typeof(OfLock), typeof(OfSilo)]
+                : [typeof(OfSilo)]));
     }
 
     public void Populate(Type grainClass, GrainType grainType, Dictionary<string, string> properties)
@@ -69,8 +76,13 @@ internal sealed class StandbyGrainClasses : IGrainPropertiesProvider, IGrainDire
     [Reentrant]
     [Immovable]
     [PreferLocalPlacement]
-    private sealed class OfSilo(IGrainContext context, LockGrainServices silo, StandbyActors actors, PeerSilos peers)
-        : SiloStandbyGrain(context, silo, actors, peers);
+    private sealed class OfSilo(
+        IGrainContext context,
+        LockGrainServices silo,
+        StandbyActors actors,
+        PeerSilos peers,
+        CallRelay relay,
+        StoreReach store) : SiloStandbyGrain(context, silo, actors, peers, relay, store);
 
     /// <summary>A stateless worker would not do: Orleans looks it up in the directory too, a part of which is on the
     /// silent silo.</summary>

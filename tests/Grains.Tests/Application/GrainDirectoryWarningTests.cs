@@ -8,10 +8,11 @@ namespace LockActors.Grains.Tests;
 
 public sealed class GrainDirectoryWarningTests
 {
+    /// <summary>Orleans subtracts three probes of up to 20 s.</summary>
     [Theory]
-    [InlineData(true, 30, 1)]
-    [InlineData(true, 10, 0)]
-    [InlineData(false, 30, 0)]
+    [InlineData(true, 80, 1)]
+    [InlineData(true, 79, 0)]
+    [InlineData(false, 80, 0)]
     public void Validate_WarnsOnlyIfARangeLeaseCanOutlastALease(bool isDistributed, int seconds, int expected)
     {
         var warnings = new LogLines(LogLevel.Warning);

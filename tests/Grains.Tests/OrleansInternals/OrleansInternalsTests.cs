@@ -6,12 +6,13 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Orleans.Runtime.Messaging;
 using Orleans.Runtime.Placement;
+using Orleans.Serialization;
 using Orleans.Storage;
 
 namespace LockActors.Grains.Tests;
 
 /// <summary>Checks what the folders named <c>OrleansInternals</c> assume, against the real Orleans.</summary>
-/// <remarks>Five assumptions need a scenario, and are tested with it: <see cref="GatewayRoute"/> in
+/// <remarks>Five assumptions need a scenario, and are tested with it: <see cref="GatewayBuckets"/> in
 /// <see cref="StandbyTests"/>, <see cref="CallingGrain"/> in <see cref="StandbyFilterTests"/>,
 /// <see cref="CurrentActivationFinder"/> in <see cref="ActivationEndTests"/>, <see cref="FieldLookahead"/> in
 /// <see cref="SurrogateShapeTests"/>, and <see cref="MissingTableError"/> in <see cref="LostMembershipTests"/>, which
@@ -19,6 +20,32 @@ namespace LockActors.Grains.Tests;
 public sealed class OrleansInternalsTests(OneSilo silo) : IClassFixture<OneSilo>
 {
     private readonly IInternalsProbeGrain _probe = silo.Grains.GetGrain<IInternalsProbeGrain>(Guid.NewGuid());
+
+    [Fact]
+    public async Task RuntimePing_ReachesTheSiloControl()
+    {
+        var self = silo.Services.GetRequiredService<ILocalSiloDetails>().SiloAddress;
+
+        Assert.True(await Assert.IsAssignableFrom<Task<int>>(new RuntimePing(silo.Services).SendAsync(self)) >= 0);
+    }
+
+    [Fact]
+    public void PlacementTimeout_IsAnOutageAlsoBehindAGateway()
+    {
+        var rejected = new Polly.Timeout.TimeoutRejectedException();
+        var unserializable = Record.Exception(() => silo.Services.GetRequiredService<Serializer>()
+            .SerializeToArray<object>(rejected));
+
+        Assert.True(GrainCallErrors.IsOutage(unserializable) && GrainCallErrors.IsTransient(unserializable, default));
+    }
+
+    [Fact]
+    public void Manifest_NamesTheInterfacesOfLockActors()
+    {
+        var cluster = ClusterFeatures.Of(silo.Services.GetRequiredService<IClusterManifestProvider>().Current);
+
+        Assert.Equal((1, 1, true), (cluster.Callers.Length, cluster.Routers.Length, cluster.CanRelay));
+    }
 
     [Fact]
     public async Task ResponseTimeout_IsAnOutage_WhoseCauseOmitsTheRequest()
@@ -91,7 +118,7 @@ public sealed class OrleansInternalsTests(OneSilo silo) : IClassFixture<OneSilo>
     {
         using var host = BuildSilo(static builder => builder.AddOutgoingGrainCallFilter(static call => call.Invoke()));
 
-        Assert.True(new StandbyReferences(host.Services).IsSupported);
+        Assert.True(new StandbyReferences(host.Services).CanRelay);
     }
 
     [Fact]

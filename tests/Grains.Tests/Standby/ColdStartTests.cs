@@ -58,7 +58,7 @@ public sealed class ColdStartTests
         await Poll.UntilAsync(
             () => acquiring.IsCompleted || Volatile.Read(ref _reads) > enoughForASurvey, "the checks", Patience);
 
-        Assert.Null(cluster.Router.View);
+        Assert.Null(cluster.Router.Detour);
         _clock.Advance(ColdStart.Longest);
         Assert.Equal(LockOutcome.Granted, (await acquiring).Outcome);
     }

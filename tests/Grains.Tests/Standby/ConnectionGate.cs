@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using System.Net;
 using Microsoft.AspNetCore.Connections;
 
 namespace LockActors.Grains.Tests;
@@ -13,9 +14,16 @@ internal sealed class ConnectionGate
 
     public void Open() => Interlocked.Exchange(ref _closed, null)?.SetResult();
 
-    public void AddTo(IConnectionBuilder pipeline) => pipeline.Use(next => connection =>
+    public void AddTo(IConnectionBuilder pipeline) => AddTo(pipeline, only: null);
+
+    /// <param name="only">The other end of the connections to gate, or null for any.</param>
+    public void AddTo(IConnectionBuilder pipeline, EndPoint? only) => pipeline.Use(next => connection =>
     {
-        connection.Transport = new GatedPipe(connection.Transport, this);
+        if (only?.Equals(connection.RemoteEndPoint) != false)
+        {
+            connection.Transport = new GatedPipe(connection.Transport, this);
+        }
+
         return next(connection);
     });
 

@@ -23,12 +23,17 @@ internal sealed class PausingCluster : IAsyncDisposable
 
     private readonly ConnectionGate _gateway = new();
     private readonly ConnectionGate _peers = new();
+    private readonly ConnectionGate _replies = new();
     private readonly RowStorage _rows = new();
     private InProcessTestCluster? _cluster;
 
     public int SilosWithStandbys { get; set; } = 3;
 
-    public int SilosWithLockGrains { get; set; } = 3;
+    /// <summary>The silo without lock grains, like a web front end. Default: none.</summary>
+    public int? Web { get; set; }
+
+    /// <summary>False hides the routers from the manifests, as in release 0.9.</summary>
+    public bool Relays { get; set; } = true;
 
     public bool AwaitsComparison { get; set; } = true;
 
@@ -53,6 +58,11 @@ internal sealed class PausingCluster : IAsyncDisposable
     public OrleansLockService Service { get; private set; } = null!;
 
     public LockRouter Router => LockRouter.Of(Client.GetGrain<ILockGrain>("any"))!;
+
+    /// <summary>Whether the first silo's calls to grain storage fail.</summary>
+    public bool IsStoreCut { get; set; }
+
+    private IEnumerable<int> Hosts => Enumerable.Range(0, 3).Where(silo => silo != Web);
 
     public static LockRequest Request(LockMode mode = LockMode.Exclusive) => new()
     {
@@ -88,6 +98,9 @@ internal sealed class PausingCluster : IAsyncDisposable
             builder.ConfigureClient(client => client.AddOutgoingGrainCallFilter(filter));
         }
 
+        builder.ConfigureClient(client => client.Configure<ClientConnectionOptions>(options =>
+            options.ConfigureConnection(pipeline => _replies.AddTo(pipeline, Silos[0].GatewayAddress.Endpoint))));
+
         // The directory of a test cluster is one dictionary, which no pause affects. Its option is internal.
         typeof(InProcessTestClusterOptions)
             .GetProperty("UseTestClusterGrainDirectory", BindingFlags.Instance | BindingFlags.NonPublic)!
@@ -103,8 +116,8 @@ internal sealed class PausingCluster : IAsyncDisposable
                 silo.ServiceProvider.GetRequiredService<IClusterManifestProvider>().Current.Silos.Count == 3),
             "the grain manifests",
             Patience);
-        var peers = Silos.Take(AwaitsComparison ? SilosWithLockGrains : 0)
-            .Select(static silo => silo.ServiceProvider.GetRequiredService<PeerSilos>());
+        var peers = Hosts.Where(_ => AwaitsComparison)
+            .Select(silo => Silos[silo].ServiceProvider.GetRequiredService<PeerSilos>());
         await Poll.UntilAsync(
             () => peers.All(static silo => silo.Active.All(silo.SharesStoreWith)), "the compared stores", Patience);
         await _cluster.InitializeClientAsync();
@@ -127,6 +140,13 @@ internal sealed class PausingCluster : IAsyncDisposable
 
     public void PauseGateway() => _gateway.Close();
 
+    /// <summary>Cuts the client off from the first silo, in both directions.</summary>
+    public void CutClient()
+    {
+        _gateway.Close();
+        _replies.Close();
+    }
+
     public void Pause()
     {
         _gateway.Close();
@@ -138,7 +158,7 @@ internal sealed class PausingCluster : IAsyncDisposable
         async () =>
         {
             await Router.SurveyAsync();
-            return Router.View is not null;
+            return Router.Detour is not null;
         },
         "the switch to standbys",
         Patience);
@@ -147,8 +167,10 @@ internal sealed class PausingCluster : IAsyncDisposable
     {
         _gateway.Open();
         _peers.Open();
+        _replies.Open();
+        IsStoreCut = false;
         return Poll.UntilAsync(
-            () => Router.View is null && Enumerable.Range(0, SilosWithLockGrains)
+            () => Router.Detour is null && Hosts
                 .All(silo => TableOf(silo).Index.All().All(static actor => actor.Activation?.IsStandby != true)),
             "the return to the grains",
             Patience);
@@ -158,6 +180,7 @@ internal sealed class PausingCluster : IAsyncDisposable
     {
         _gateway.Open();
         _peers.Open();
+        _replies.Open();
         Service?.Dispose();
         await (_cluster?.DisposeAsync() ?? default);
         await Task.WhenAll(Masters.Select(static master => master.DisposeAsync().AsTask()));
@@ -175,7 +198,8 @@ internal sealed class PausingCluster : IAsyncDisposable
 
         if (Masters.Count == 0)
         {
-            silo.Services.AddKeyedSingleton<IGrainStorage>("leases", _rows);
+            silo.Services.AddKeyedSingleton<IGrainStorage>(
+                "leases", Silos.Count == 0 ? new CuttableStorage(_rows, () => IsStoreCut) : _rows);
             grains.StoreIn("leases");
         }
         else
@@ -187,9 +211,15 @@ internal sealed class PausingCluster : IAsyncDisposable
 
     private void Configure(ISiloBuilder silo)
     {
-        if (Silos.Count < SilosWithLockGrains)
+        if (Silos.Count != Web)
         {
             AddLockGrains(silo);
+        }
+
+        if (!Relays)
+        {
+            silo.Services.PostConfigure<GrainTypeOptions>(static types =>
+                types.Interfaces.Remove(typeof(ISiloRouterGrain)));
         }
 
         silo.Services.PostConfigure<ClusterMembershipOptions>(static options => options.LivenessEnabled = false);
@@ -197,7 +227,8 @@ internal sealed class PausingCluster : IAsyncDisposable
         {
             if (call.InterfaceMethod?.DeclaringType == typeof(ILockGrain))
             {
-                Calls.Enqueue((call is StandInCall, call.MethodName, call.SourceId));
+                var isAtStandby = call.TargetContext is StandInContext;
+                Calls.Enqueue((isAtStandby, call.MethodName, call.SourceId));
             }
 
             return call.Invoke();

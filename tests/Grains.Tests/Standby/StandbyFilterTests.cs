@@ -87,32 +87,49 @@ public sealed class StandbyFilterTests : IAsyncLifetime
     }
 
     [RedisFact]
-    public async Task Filters_ThatRejectTheLocationOfKeys_LeaveCallsWithTheirGrains()
+    public async Task Filters_ThatDemandATenant_LeaveStandbysToCallersWithOne()
     {
-        ConcurrentQueue<string> rejected = new();
+        Cluster.ClientFilter = DemandTenant;
+        await Cluster.StartAsync(configure: static silo =>
+            silo.AddIncomingGrainCallFilter(DemandTenant).AddOutgoingGrainCallFilter(DemandTenant));
+        RequestContext.Set("tenant", "shop");
+        var lease = await Cluster.TakeOnAsync(0, Key);
+
+        Cluster.Pause();
+        await Cluster.UntilSwitchedAsync();
+
+        Assert.Equal(RenewOutcome.Renewed, (await Service.RenewAsync(Key, lease, Ttl)).Outcome);
+        RequestContext.Clear();
+        await Assert.ThrowsAsync<UnauthorizedAccessException>(() => Service.AcquireAsync("other", Request()).AsTask());
+
+        static Task DemandTenant(IGrainCallContext call) =>
+            call.IsLockActorsCall() && RequestContext.Get("tenant") is null
+                ? throw new UnauthorizedAccessException()
+                : call.Invoke();
+    }
+
+    [RedisFact]
+    public async Task Filters_OfARelayedCall_SeeItOnceFromItsCaller()
+    {
+        ConcurrentQueue<(GrainId? Source, Type Grain, string Entries)> seen = new();
         await StartAsync(call =>
         {
-            if (call.InterfaceMethod.DeclaringType != typeof(ISiloStandbyGrain))
+            if (call.MethodName is nameof(ILockGrain.RenewAsync))
             {
-                return call.Invoke();
+                seen.Enqueue((call.SourceId, call.Grain.GetType(), string.Join(',', RequestContext.Keys)));
             }
 
-            rejected.Enqueue(call.MethodName);
-            throw new UnauthorizedAccessException();
+            return call.Invoke();
         });
-        Cluster.Pause();
+        var lease = await Cluster.TakeOnAsync(0, Key);
+        await Cluster.Client.GetGrain<ILockGrain>(Key).RenewAsync(lease.ToBits(), Ttl);
+        Cluster.CutClient();
+        await Cluster.UntilSwitchedAsync();
 
-        await Poll.UntilAsync(
-            async () =>
-            {
-                await Cluster.Router.SurveyAsync();
-                Assert.Null(Cluster.Router.View);
-                return !rejected.IsEmpty;
-            },
-            "the rejection",
-            Patience);
+        RequestContext.Set(RelayedCall.SourceEntry, GrainId.Create("another", "caller"));
+        await Service.RenewAsync(Key, lease, Ttl);
 
-        Assert.All(rejected, static method => Assert.Equal(nameof(ISiloStandbyGrain.LocateAsync), method));
+        Assert.Equal([seen.First(), seen.First()], seen);
     }
 
     [RedisFact]
@@ -137,7 +154,8 @@ public sealed class StandbyFilterTests : IAsyncLifetime
         await Cluster.StartAsync(configure: static silo =>
             silo.Services.Insert(0, ServiceDescriptor.Singleton<IIncomingGrainCallFilter>(new PassingFilter())));
 
-        Assert.False(Cluster.Silos[1].ServiceProvider.GetRequiredService<StandbyActors>().MayServe);
+        Assert.False(Cluster.Silos[1].ServiceProvider.GetRequiredService<StandbyAdmission>().MayServe);
+        Assert.Contains(Cluster.Log.All, static line => line.Contains("add it before AddLockGrains()"));
     }
 
     private Task StartAsync(IncomingGrainCallFilterDelegate filter) =>

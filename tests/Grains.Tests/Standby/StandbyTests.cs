@@ -3,6 +3,7 @@ using LockActors.Contracts;
 using LockActors.Grains.Tests.StoredHolders;
 using LockActors.TestKit;
 using Microsoft.Extensions.DependencyInjection;
+using Orleans.Configuration;
 using static LockActors.Grains.Tests.PausingCluster;
 
 namespace LockActors.Grains.Tests;
@@ -22,12 +23,16 @@ public sealed class StandbyTests : IAsyncLifetime
     public Task DisposeAsync() => Cluster.DisposeAsync().AsTask();
 
     [RedisTheory]
-    [InlineData(StoreKind.Redis, false)]
-    [InlineData(StoreKind.Redis, true)]
-    [InlineData(StoreKind.Redlock, false)]
-    [InlineData(StoreKind.GrainStorage, false)]
-    public async Task Locks_OfASilentSilo_AreServedInEveryModeAndReturn(StoreKind store, bool isCallerInSilo)
+    [InlineData(StoreKind.Redis, false, true)]
+    [InlineData(StoreKind.Redis, true, true)]
+    [InlineData(StoreKind.Redlock, false, true)]
+    [InlineData(StoreKind.GrainStorage, false, true)]
+    [InlineData(StoreKind.Redis, false, false)]
+    [InlineData(StoreKind.Redis, true, false)]
+    public async Task Locks_OfASilentSilo_AreServedInEveryModeAndReturn(
+        StoreKind store, bool isCallerInSilo, bool relays)
     {
+        Cluster.Relays = relays;
         await Cluster.StartAsync(store);
         var grains = isCallerInSilo
             ? Cluster.GrainsOf(1)
@@ -64,9 +69,12 @@ public sealed class StandbyTests : IAsyncLifetime
         }
     }
 
-    [RedisFact]
-    public async Task Calls_BesideASilentGateway_ReachTheActorsOfTheirGrains()
+    [RedisTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Calls_BesideASilentGateway_ReachTheActorsOfTheirGrains(bool relays)
     {
+        Cluster.Relays = relays;
         await Cluster.StartAsync();
         var keys = Enumerable.Range(0, 30).Select(static number => (LockKey)$"k{number}").ToList();
         var leases = await Task.WhenAll(keys.Select(key => Cluster.TakeOnAsync(0, key)));
@@ -81,8 +89,9 @@ public sealed class StandbyTests : IAsyncLifetime
     }
 
     [RedisFact]
-    public async Task Acquire_OfANewKeyBesideASilentGateway_FirstActivatesItsGrain()
+    public async Task Acquire_OfANewKeyBesideASilentGatewayOfRelease09_FirstActivatesItsGrain()
     {
+        Cluster.Relays = false;
         await Cluster.StartAsync();
 
         // Orleans itself gives up a gateway that is paused before the client has connected to it.
@@ -102,20 +111,40 @@ public sealed class StandbyTests : IAsyncLifetime
     }
 
     [RedisTheory]
-    [InlineData(SiloStatus.Active, true)]
-    [InlineData(SiloStatus.ShuttingDown, false)]
-    public async Task Silo_ThatDiedUnnoticed_IsSilentWhileTheDirectoryBlocksItsKeys(SiloStatus last, bool isSilent)
+    [InlineData(SiloStatus.Active, false, true)]
+    [InlineData(SiloStatus.ShuttingDown, false, true)]
+    [InlineData(SiloStatus.Joining, false, true)]
+    [InlineData(SiloStatus.ShuttingDown, true, false)]
+    public async Task Silo_ThatWasDeclaredDead_IsSilentWhileTheDirectoryBlocksItsKeys(
+        SiloStatus last, bool hasShutDown, bool isSilent)
     {
-        await Cluster.StartAsync(configure: static silo => silo.AddDistributedGrainDirectory());
+        await Cluster.StartAsync(configure: static silo => silo.AddDistributedGrainDirectory()
+            .Configure<GrainDirectoryOptions>(static directory => directory.RangeLeaseDuration = TimeSpan.FromDays(1)));
         var services = Cluster.Silos[1].ServiceProvider;
-        var dead = SiloAddress.FromParsableString("127.0.0.1:1@1");
+        var dead = await DieAsync(port: 1, last, hasShutDown);
 
-        foreach (var status in new[] { SiloStatus.Active, last, SiloStatus.Dead })
+        // The row of a silo is read in the background, so a later one shows that it has been.
+        var later = await DieAsync(port: 2, SiloStatus.Joining, declaresItself: false);
+        await UntilSilentAsync(isSilent ? dead : later);
+
+        Assert.Equal(isSilent, services.GetRequiredService<CrashedSilos>().Blocked.Contains(dead));
+
+        Task UntilSilentAsync(SiloAddress silo) => Poll.UntilAsync(
+            async () => (await services.GetRequiredService<PeerSilos>().Health.CheckAsync()).Silent.Contains(silo),
+            "the blocked silo",
+            Patience);
+
+        async Task<SiloAddress> DieAsync(int port, SiloStatus before, bool declaresItself)
         {
-            services.GetRequiredService<CrashedSilos>().SiloStatusChangeNotification(dead, status);
+            var silo = SiloAddress.FromParsableString($"127.0.0.1:{port}@1");
+            MembershipEntry row = new() { SiloAddress = silo, Status = SiloStatus.Dead, SiloName = "", HostName = "" };
+            row.AddSuspector(declaresItself ? silo : Cluster.Silos[0].SiloAddress, DateTime.UnixEpoch);
+            var table = services.GetRequiredService<IMembershipTable>();
+            Assert.True(await table.InsertRowAsync(row, (await table.ReadAllAsync()).Version.Next()));
+            services.GetRequiredService<CrashedSilos>().SiloStatusChangeNotification(silo, before);
+            services.GetRequiredService<CrashedSilos>().SiloStatusChangeNotification(silo, SiloStatus.Dead);
+            return silo;
         }
-
-        Assert.Equal(isSilent, (await services.GetRequiredService<PeerSilos>().FindSilentAsync()).Contains(dead));
     }
 
     [RedisFact]
@@ -125,7 +154,7 @@ public sealed class StandbyTests : IAsyncLifetime
         await Task.WhenAll(Enumerable.Range(0, 3).Select(silo => Cluster.TakeOnAsync(silo, $"k{silo}")));
         Cluster.Pause();
         await Cluster.UntilSwitchedAsync();
-        var view = Cluster.Router.View!;
+        var detour = Cluster.Router.Detour!;
 
         // A paused process restores nothing.
         Cluster.TableOf(0).Dispose();
@@ -133,8 +162,9 @@ public sealed class StandbyTests : IAsyncLifetime
 
         var acquire = LockCall.Of(static (grain, call) => grain.AcquireAsync(call), new AcquireCall());
         await Assert.ThrowsAsync<SiloUnavailableException>(
-            () => view.CallAsync("k0", acquire, caller: default));
-        await Poll.UntilAsync(() => Cluster.Router.View is null, "the end of the standbys", Patience);
+            () => acquire.SendAsync(detour, "k0", caller: default));
+        await Poll.UntilAsync(
+            () => Cluster.Router.Detour?.Cluster.UsesStandbys != true, "the end of the standbys", Patience);
     }
 
     [RedisTheory]
@@ -146,8 +176,9 @@ public sealed class StandbyTests : IAsyncLifetime
 
         await Cluster.StartAsync();
 
-        var grains = Cluster.GrainsOf(0);
-        Assert.False(LockRouter.Of(grains.GetGrain<ILockGrain>(Key))!.HasStandbys);
+        var members = (await new OrleansLockMonitor(Cluster.Client).ClusterAsync()).Members;
+        Assert.Equal(3, members.Count(static member => member.IsStandbyReady == false));
+        Assert.Equal(3 - silosWithStandbys, members.Count(static member => member.WhyNoStandby!.Contains("Disable")));
     }
 
     [RedisTheory]
@@ -398,9 +429,10 @@ public sealed class StandbyTests : IAsyncLifetime
     }
 
     [RedisFact]
-    public async Task Standbys_BesideASiloWithoutLockGrains_ServeOnlyCallsThatAvoidIt()
+    public async Task Standbys_OfRelease09BesideASiloWithoutLockGrains_ServeOnlyCallsThatAvoidIt()
     {
-        Cluster.SilosWithLockGrains = 2;
+        Cluster.Web = 2;
+        Cluster.Relays = false;
         await Cluster.StartAsync();
         using var service = new OrleansLockService(Cluster.GrainsOf(1));
         await service.ReleaseAsync(Key, await Cluster.TakeOnAsync(0, Key));
@@ -408,8 +440,8 @@ public sealed class StandbyTests : IAsyncLifetime
         Cluster.Pause();
 
         Assert.Equal(LockOutcome.Granted, (await service.AcquireAsync(Key, Request())).Outcome);
-        Assert.False(LockRouter.Of(Cluster.GrainsOf(2).GetGrain<ILockGrain>(Key))!.HasStandbys);
-        Assert.False(Cluster.Router.HasStandbys);
+        Assert.False(LockRouter.Of(Cluster.GrainsOf(2).GetGrain<ILockGrain>(Key))!.IsActive);
+        Assert.False(Cluster.Router.IsActive);
         Assert.Contains(Cluster.Log.All, static line => line.Contains("uses no standbys", StringComparison.Ordinal));
     }
 

@@ -16,7 +16,13 @@ internal static class ApplicationSilo
     /// <param name="redis">The Redis of the membership table.</param>
     /// <param name="role">The first argument of the program.</param>
     public static async Task RunAsync(
-        string redis, RedisLeaseOptions store, string clusterId, int port, int gatewayPort, string role)
+        string redis,
+        RedisLeaseOptions store,
+        string clusterId,
+        int port,
+        int gatewayPort,
+        string role,
+        ApplicationSetup setup)
     {
         using var host = new HostBuilder()
             .UseConsoleLifetime()
@@ -30,26 +36,32 @@ internal static class ApplicationSilo
                 .AddSerializer(static serializer => serializer
                     .AddAssembly(Assembly.Load("LockActors.Contracts"))
                     .AddAssembly(Assembly.Load("LockActors.Grains"))))
-            .UseOrleans(silo => silo
+            .UseOrleans(silo => setup.AddFilter(silo)
                 .UseRedisClustering(redis)
                 .Configure<ClusterOptions>(
                     options => (options.ClusterId, options.ServiceId) = (clusterId, "lockactors"))
                 .ConfigureEndpoints(IPAddress.Loopback, port, gatewayPort)
-                .AddLocks(store, inGrainStorage: role == "storage-silo"))
+                .AddLocks(setup.HasLockGrains ? store : null, inGrainStorage: role == "storage-silo"))
             .Build();
         await host.StartAsync();
         Console.WriteLine("ready");
         if (role == "steady-silo")
         {
             await Input.ReadLineAsync();
+            setup.EnterTenant();
             await GrainLocks.RunSteadyLoadAsync(host.Services.GetRequiredService<IGrainFactory>());
         }
 
         await host.WaitForShutdownAsync();
     }
 
-    private static ISiloBuilder AddLocks(this ISiloBuilder silo, RedisLeaseOptions store, bool inGrainStorage)
+    private static ISiloBuilder AddLocks(this ISiloBuilder silo, RedisLeaseOptions? store, bool inGrainStorage)
     {
+        if (store is null)
+        {
+            return silo;
+        }
+
         var limits = new LockLimits { MaxTtl = store.MaxTtl };
 #if GRAIN_STORAGE
         if (inGrainStorage)

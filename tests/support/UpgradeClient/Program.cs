@@ -12,7 +12,11 @@ using LockActors.UpgradeClient;
 // hold REDIS CLUSTER-ID LOCKS | busy REDIS CLUSTER-ID LOCKS LONG-TTL: a client of it.
 // steady REDIS CLUSTER-ID | steady-silo, with the arguments of silo: a plain client or a silo with a steady load.
 // renewing REDIS CLUSTER-ID LOCKS: a plain client that only holds locks. These three wait for a line before they begin.
+// burst, with the arguments of steady: a plain client that asks for many locks of one silo at once.
+// After those arguments, --web leaves lock grains out of a silo, and --tenants makes every call need a tenant.
 #if SAVED_LOCKS
+var setup = new ApplicationSetup(HasLockGrains: !args.Contains("--web"), HasTenants: args.Contains("--tenants"));
+args = Array.FindAll(args, static argument => argument is not ("--web" or "--tenants"));
 if (args[0] is "silo" or "storage-silo" or "steady-silo")
 {
     var store = args is [_, _, _, _, _, var masters, var young, var maxTtl]
@@ -23,16 +27,20 @@ if (args[0] is "silo" or "storage-silo" or "steady-silo")
             MaxTtl = Duration(maxTtl),
         }
         : new RedisLeaseOptions { Masters = [args[1]] };
-    await ApplicationSilo.RunAsync(args[1], store, args[2], Number(args[3]), Number(args[4]), role: args[0]);
+    await ApplicationSilo.RunAsync(args[1], store, args[2], Number(args[3]), Number(args[4]), role: args[0], setup);
     return;
 }
 
-if (args[0] is "steady" or "renewing")
+if (args[0] is "steady" or "renewing" or "burst")
 {
     await using var cluster = await Connection.OverOrleansAsync(args[1], args[2], hasDefaults: true);
-    await (args[0] == "steady"
-        ? GrainLocks.RunSteadyLoadAsync(cluster.Grains)
-        : GrainLocks.RunRenewingLoadAsync(cluster.Grains, Number(args[3])));
+    setup.EnterTenant();
+    await (args[0] switch
+    {
+        "steady" => GrainLocks.RunSteadyLoadAsync(cluster.Grains),
+        "burst" => new BurstLoad(cluster.Grains).RunAsync(),
+        _ => GrainLocks.RunRenewingLoadAsync(cluster.Grains, Number(args[3])),
+    });
     return;
 }
 

@@ -13,14 +13,14 @@ public sealed class DataLossGuardTests
         List<bool> servedAtPings = [];
         rig.First.OnPing = () =>
         {
-            servedAtPings.Add(rig.Actors.MayServe);
+            servedAtPings.Add(rig.Admission.MayServe);
             return Task.FromResult(true);
         };
         await rig.StartDataLossGuardAsync();
 
         rig.ReportDataLoss();
 
-        await Poll.UntilAsync(() => rig.Actors.MayServe, "the end of the refusal", StandbyRig.Patience);
+        await Poll.UntilAsync(() => rig.Admission.MayServe, "the end of the refusal", StandbyRig.Patience);
         Assert.Equal([false, false], servedAtPings);
     }
 
@@ -29,6 +29,7 @@ public sealed class DataLossGuardTests
     public Task Serve_AfterADataLossBesideASiloThatCannotAnswer_IsRefusedForMaxTtl() => Task.WhenAll(
         AssertRefusedForMaxTtlAsync(static silo => silo.OnPing = FakePeer.Unreachable),
         AssertRefusedForMaxTtlAsync(static silo => silo.Status = SiloStatus.ShuttingDown),
+        AssertRefusedForMaxTtlAsync(static silo => silo.ReachesStore = false),
         AssertRefusedForMaxTtlAsync(static silo => silo.GrainTypes = null));
 
     private static async Task AssertRefusedForMaxTtlAsync(Action<FakePeer> disturb)

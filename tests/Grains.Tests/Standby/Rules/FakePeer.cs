@@ -4,7 +4,7 @@ using LockActors.Contracts;
 namespace LockActors.Grains.Tests;
 
 /// <summary>Another silo, whose answers a test chooses.</summary>
-internal sealed class FakePeer(int port) : ISiloStandbyGrain, ISiloSettingsGrain
+internal sealed class FakePeer(int port) : ISiloStandbyGrain, ISiloRouterGrain, ISiloSettingsGrain
 {
     public SiloAddress Address { get; } = SiloAddress.FromParsableString($"127.0.0.1:{port}@1");
 
@@ -25,6 +25,11 @@ internal sealed class FakePeer(int port) : ISiloStandbyGrain, ISiloSettingsGrain
 
     public byte Rank { get; set; }
 
+    /// <summary>False for release 0.9.</summary>
+    public bool HasRouter { get; set; } = true;
+
+    public bool ReachesStore { get; set; } = true;
+
     public bool RejectsComparison { get; set; }
 
     public static Task<bool> Unreachable() => Task.FromException<bool>(new SiloUnavailableException());
@@ -43,6 +48,14 @@ internal sealed class FakePeer(int port) : ISiloStandbyGrain, ISiloSettingsGrain
         RejectsComparison ? throw new UnauthorizedAccessException() : new(result: []);
 
     public async Task<SiloAddress[]?> FindSilentSilosAsync() => await OnSurvey() ? [] : null;
+
+    public Task<bool> ReachesStoreAsync(bool mustRead) => Task.FromResult(ReachesStore);
+
+    public async Task<ClusterSurvey> SurveyAsync() => new() { CanRelay = await OnSurvey() };
+
+    public Task<object?> RelayAsync(RelayedCall call) => throw new NotSupportedException();
+
+    public Task<LeaseSighting?> FindTestLeaseAsync(string key, Guid leaseId) => throw new NotSupportedException();
 
     public Task<SiloAddress[]> LocateAsync(string[] keys) => throw new NotSupportedException();
 

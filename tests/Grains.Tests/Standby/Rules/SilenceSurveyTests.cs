@@ -12,15 +12,19 @@ public sealed class SilenceSurveyTests : IDisposable
 {
     private readonly ServiceProvider _services;
     private readonly SilenceSurvey _survey;
+    private readonly FakeRoutes _routes;
     private Task<bool> _answer = Task.FromResult(true);
     private int _pings;
 
     public SilenceSurveyTests()
     {
         var grains = Substitute.For<IGrainFactory>();
-        grains.ReturnsForAll<ISiloStandbyGrain>(new FakePeer(1) { OnPing = OnPingAsync, OnSurvey = () => _answer });
+        var entry = new FakePeer(1) { OnPing = OnPingAsync, OnSurvey = () => _answer };
+        grains.ReturnsForAll<ISiloStandbyGrain>(entry);
+        grains.ReturnsForAll<ISiloRouterGrain>(entry);
         _services = new ServiceCollection().AddSingleton(grains).BuildServiceProvider();
-        _survey = new(new(_services), buckets: 8, new SimClock());
+        _routes = new(new(_services));
+        _survey = new(_routes, new SimClock());
     }
 
     public void Dispose() => _services.Dispose();
@@ -45,9 +49,35 @@ public sealed class SilenceSurveyTests : IDisposable
         Assert.Equal((16, false), (_pings, _survey.BacksOff));
     }
 
+    [Fact]
+    public async Task Survey_OfAClusterThatNoLongerRelays_FallsBackToHints()
+    {
+        _routes.Relay = true;
+        _answer = Task.FromResult(false);
+
+        Assert.Null(await _survey.RunAsync(current: null));
+
+        Assert.All(_survey.RandomRoutes, static route => Assert.False(route.Relays));
+    }
+
     private Task<bool> OnPingAsync()
     {
         _pings++;
         return _answer;
+    }
+
+    private sealed class FakeRoutes(StandbyReferences grains) : IRoutes
+    {
+        public bool AreAvailable => true;
+
+        public bool Relay { get; set; }
+
+        public bool IsEntry => false;
+
+        public IRoute NewRoute() => Relay
+            ? new RelayedRoute(grains, GrainId.Create("entry", "0"), () => Relay = false)
+            : new HintedRoute(grains, new(Count: 8));
+
+        public IEnumerable<Func<Task>> PingsBeside(IReadOnlyCollection<GrainId> overdue) => [];
     }
 }

@@ -1,6 +1,4 @@
 using LockActors.Contracts;
-using NSubstitute;
-using NSubstitute.Extensions;
 
 namespace LockActors.Grains.Tests;
 
@@ -16,17 +14,17 @@ public sealed class StandbyAdmissionTests : IDisposable
     {
         using var rig = new StandbyRig(isDurable: false);
 
-        Assert.Throws<SiloUnavailableException>(rig.Actors.RequireServing);
+        Assert.Throws<SiloUnavailableException>(rig.Admission.RequireServing);
     }
 
     [Fact]
     public void Serve_WhileASiloHasAnotherStore_IsRefused()
     {
-        _rig.Actors.RequireServing();
+        _rig.Admission.RequireServing();
 
         _rig.Get<StoreMismatches>().Add(_rig.First.Address, "another prefix");
 
-        Assert.False(_rig.Actors.MayServe);
+        Assert.False(_rig.Admission.MayServe);
     }
 
     [Theory]
@@ -37,42 +35,65 @@ public sealed class StandbyAdmissionTests : IDisposable
     {
         _rig.Second.GrainTypes = grainType is null ? null : [grainType];
 
-        Assert.Equal(mayServe, _rig.Actors.MayServe);
+        Assert.Equal(mayServe, _rig.Admission.MayServe);
     }
 
     [Fact]
     public async Task Serve_ForASilentSilo_NeedsProofThatItSharesTheStore()
     {
         await _rig.SilenceAsync(_rig.First);
-        Assert.False(_rig.Actors.MayServe);
+        Assert.False(_rig.Admission.MayServe);
 
         _rig.Compare(_rig.First);
 
-        Assert.True(_rig.Actors.MayServe);
+        Assert.True(_rig.Admission.MayServe);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Serve_AfterARejectedComparison_NeedsARouterThatComparesTheStores(bool hasRouter)
+    {
+        _rig.First.RejectsComparison = true;
+        _rig.First.HasRouter = hasRouter;
+        _rig.Compare(_rig.First);
+
+        await _rig.SilenceAsync(_rig.First);
+
+        Assert.Equal(hasRouter, _rig.Admission.MayServe);
     }
 
     [Fact]
-    public void Serve_AfterARejectedComparison_NeedsOneThatSucceeded()
+    public void Readiness_NamesTheSiloWhoseStoreIsNotKnownYet()
     {
-        _rig.First.RejectsComparison = true;
         _rig.Compare(_rig.First);
-        Assert.False(_rig.Actors.MayServe);
+        Assert.Contains($"{_rig.Second.Address.Endpoint}", _rig.Admission.WhyNotReady, StringComparison.Ordinal);
 
         _rig.Compare(_rig.Second);
 
-        Assert.True(_rig.Actors.MayServe);
+        Assert.Null(_rig.Admission.WhyNotReady);
+    }
+
+    [Fact]
+    public async Task Silo_WithoutLockGrains_IsFoundSilentToo()
+    {
+        _rig.First.GrainTypes = ["application"];
+
+        await _rig.SilenceAsync(_rig.First);
+
+        Assert.True(_rig.Admission.MayServe);
     }
 
     [Fact]
     public async Task Refusal_OfAnotherSilo_CountsUntilItIsSilent()
     {
         _rig.First.OnPing = static () => Task.FromResult(false);
-        await _rig.Peers.FindSilentAsync();
-        Assert.False(_rig.Peers.MayAllServe);
+        await _rig.FindSilentAsync();
+        Assert.Equal(_rig.First.Address, _rig.Peers.Refusing);
 
         await _rig.SilenceAsync(_rig.First);
 
-        Assert.True(_rig.Peers.MayAllServe);
+        Assert.Null(_rig.Peers.Refusing);
     }
 
     [Theory]
@@ -93,14 +114,11 @@ public sealed class StandbyAdmissionTests : IDisposable
     [Fact]
     public async Task Silo_ThatHangsDuringItsShutdown_IsFoundSilent()
     {
-        var management = Substitute.For<IManagementGrain>();
-        management.ReturnsForAll(new TaskCompletionSource<SiloRuntimeStatistics[]>().Task);
-        _rig.Get<IGrainFactory>().ReturnsForAll(management);
         _rig.Compare(_rig.First);
 
         _rig.First.Status = SiloStatus.ShuttingDown;
 
-        Assert.Empty(await _rig.Peers.FindSilentAsync());
+        Assert.Empty(await _rig.FindSilentAsync());
         await _rig.SilenceAsync(_rig.First);
     }
 
@@ -109,7 +127,7 @@ public sealed class StandbyAdmissionTests : IDisposable
     {
         _rig.Self.OnPing = _rig.First.OnPing = static () => new TaskCompletionSource<bool>().Task;
 
-        Assert.Same(_rig.Peers.FindSilentAsync(), _rig.Peers.FindSilentAsync());
-        Assert.True(_rig.Peers.MayAllServe);
+        Assert.Same(_rig.Peers.Health.CheckAsync(), _rig.Peers.Health.CheckAsync());
+        Assert.Null(_rig.Peers.Refusing);
     }
 }

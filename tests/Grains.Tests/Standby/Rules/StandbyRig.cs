@@ -32,7 +32,8 @@ internal sealed class StandbyRig : IDisposable
             .AddSingleton(all => SiloServices.Create(Substitute.For<IGrainRuntime>(), _clock, store, all))
             .AddSingleton<StandbyReferences>().AddSingleton<StoreMismatches>().AddSingleton<CrashedSilos>()
             .AddSingleton<PeerSilos>().AddSingleton<DataLossGuard>().AddSingleton<StandInFilter>()
-            .AddSingleton<StandbyActors>().AddSingleton<KeyLocator>();
+            .AddSingleton<StandbyActors>().AddSingleton<StandbyAdmission>().AddSingleton<KeyLocator>()
+            .AddSingleton<RuntimePing>(all => new FakeRuntimePing(all, this));
         AcquireCallerFilter.AddTo(services);
         _services = services.BuildServiceProvider();
     }
@@ -50,6 +51,8 @@ internal sealed class StandbyRig : IDisposable
 
     public StandbyActors Actors => Get<StandbyActors>();
 
+    public StandbyAdmission Admission => Get<StandbyAdmission>();
+
     public ActorTable Table => Get<LockGrainServices>().Table;
 
     private FakePeer[] All => [Self, First, Second];
@@ -64,8 +67,10 @@ internal sealed class StandbyRig : IDisposable
     public Task SilenceAsync(FakePeer peer)
     {
         peer.OnPing = FakePeer.Unreachable;
-        return Poll.UntilAsync(async () => (await Peers.FindSilentAsync()).Contains(peer.Address), "silence", Patience);
+        return Poll.UntilAsync(async () => (await FindSilentAsync()).Contains(peer.Address), "silence", Patience);
     }
+
+    public async Task<SiloAddress[]> FindSilentAsync() => (await Peers.Health.CheckAsync()).Silent;
 
     public Task StartDataLossGuardAsync()
     {
@@ -82,7 +87,11 @@ internal sealed class StandbyRig : IDisposable
         silo.GrainTypes!.ToImmutableDictionary(
             GrainType.Create,
             static _ => new GrainProperties(ImmutableDictionary.Create<string, string>(StringComparer.Ordinal))),
-        []);
+        silo.HasRouter
+            ? ImmutableDictionary<GrainInterfaceType, GrainInterfaceProperties>.Empty.Add(
+                new(ISiloRouterGrain.InterfaceType),
+                new(ImmutableDictionary.Create<string, string>(StringComparer.Ordinal)))
+            : []);
 
     private IClusterMembershipService CreateMembership()
     {
@@ -109,6 +118,7 @@ internal sealed class StandbyRig : IDisposable
         var grains = Substitute.For<IGrainFactory>();
         grains.ReturnsForAll(Grain);
         grains.ReturnsForAll<ISiloStandbyGrain>(call => Find(call.Arg<GrainId>().Key.ToString()));
+        grains.ReturnsForAll<ISiloRouterGrain>(call => Find(call.Arg<GrainId>().Key.ToString()));
         grains.ReturnsForAll<ISiloSettingsGrain>(call => Find(call.ArgAt<string>(0)));
         return grains;
 
@@ -120,8 +130,14 @@ internal sealed class StandbyRig : IDisposable
         Get<IOptions<LockGrainOptions>>(),
         Get<IClusterManifestProvider>(),
         Get<IGrainFactory>(),
+        Get<StandbyReferences>(),
         probe: null!,
         Get<StoreMismatches>(),
         Get<ILoggerFactory>(),
         _clock);
+
+    private sealed class FakeRuntimePing(IServiceProvider services, StandbyRig rig) : RuntimePing(services)
+    {
+        public override Task SendAsync(SiloAddress silo) => rig.All.Single(peer => peer.Address.Equals(silo)).OnPing();
+    }
 }

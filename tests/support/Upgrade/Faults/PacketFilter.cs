@@ -1,6 +1,6 @@
 namespace LockActors.Upgrade.Faults;
 
-/// <summary>Drops all packets to and from one member of a cluster, in the <see cref="PrivateNetwork"/>.</summary>
+/// <summary>Drops packets to and from one member of a cluster, in the <see cref="PrivateNetwork"/>.</summary>
 /// <remarks>All processes have the same address. So each member runs with a group id of its own, by which nftables
 /// marks the connections that it opens. Its ports identify the connections that it accepts. Packets are dropped on
 /// arrival, because the sender would get an error for one that is dropped on departure.</remarks>
@@ -39,15 +39,26 @@ internal sealed class PacketFilter : IAsyncDisposable
     public Task DropAsync(Member member)
     {
         var ports = $"{{ {string.Join(',', member.Ports)} }}";
-        string[] matches = [$"ct mark {FirstGroup + member.Number}", $"tcp dport {ports}", $"tcp sport {ports}"];
-        return ApplyAsync(
-            string.Join(';', matches.Select(static match => $"add rule {Table} received {match} counter drop")));
+        return DropAsync($"ct mark {FirstGroup + member.Number}", $"tcp dport {ports}", $"tcp sport {ports}");
+    }
+
+    /// <summary>Drops the packets between a silo's gateway and its clients.</summary>
+    public Task DropGatewayAsync(Member silo) => DropAsync($"tcp dport {silo.Ports[1]}", $"tcp sport {silo.Ports[1]}");
+
+    /// <summary>Drops the packets of the connections that a member opens to anything but the members.</summary>
+    public Task DropOutsideAsync(Member member, IEnumerable<Member> all)
+    {
+        var ports = $"{{ {string.Join(',', all.SelectMany(static each => each.Ports))} }}";
+        return DropAsync($"ct mark {FirstGroup + member.Number} tcp dport != {ports} tcp sport != {ports}");
     }
 
     /// <summary>Returns the rules, with the number of packets that each has dropped.</summary>
     public Task<string> DescribeAsync() => ApplyAsync($"list chain {Table} received");
 
     public async ValueTask DisposeAsync() => await ApplyAsync($"delete table {Table}");
+
+    private static Task<string> DropAsync(params string[] matches) =>
+        ApplyAsync(string.Join(';', matches.Select(static match => $"add rule {Table} received {match} counter drop")));
 
     private static string[] AsGroup(int member) => ["setpriv", $"--regid={FirstGroup + member}", "--keep-groups"];
 

@@ -16,7 +16,9 @@ internal sealed class SiloFaultTrial(TrialSettings settings, TimeSpan duration, 
     /// <returns>Whether every run ended, and the last build kept its promises.</returns>
     public async Task<bool> RunAsync(Build[] builds)
     {
-        _whyNoDrop = settings.Faults.Contains(FaultNames.Drop) ? await PrivateNetwork.TryEnterAsync() : null;
+        _whyNoDrop = settings.Faults.Intersect(FaultNames.WithPacketFilter).Any()
+            ? await PrivateNetwork.TryEnterAsync()
+            : null;
         Console.WriteLine("| fault | system | runs | acquires failed | locks lost | second holders | longest call "
             + "| switches to standbys | renewal warnings |");
         Console.WriteLine("|---|---|---|---|---|---|---|---|---|");
@@ -28,7 +30,10 @@ internal sealed class SiloFaultTrial(TrialSettings settings, TimeSpan duration, 
             }
 
             Judge(fault, await MeasureRowAsync(fault, builds[^1], settings.Runs));
-            await MeasureRowAsync(fault, build: null, settings.EtcdRuns ?? settings.PeerRuns);
+            if (FaultNames.OfAnySystem.Contains(fault))
+            {
+                await MeasureRowAsync(fault, build: null, settings.EtcdRuns ?? settings.PeerRuns);
+            }
         }
 
         _problems.ForEach(Console.Error.WriteLine);
@@ -79,26 +84,22 @@ internal sealed class SiloFaultTrial(TrialSettings settings, TimeSpan duration, 
         return total;
     }
 
-    private string? WhyNotRun(string fault, Build? build) => (fault, build) switch
-    {
-        (FaultNames.HangBesideCallers, null) => "callers do not run in etcd",
-        (_, null) when !EtcdCluster.IsInstalled => "etcd is not on PATH",
-        (FaultNames.Drop, _) => _whyNoDrop,
-        _ => null,
-    };
+    private string? WhyNotRun(string fault, Build? build) =>
+        build is null && !EtcdCluster.IsInstalled ? "etcd is not on PATH"
+        : FaultNames.WithPacketFilter.Contains(fault) ? _whyNoDrop
+        : null;
 
     private async Task<FaultResult?> TryRunAsync(string fault, Build? build, string logFile)
     {
-        await using var filter = fault == FaultNames.Drop ? await PacketFilter.CreateAsync() : null;
+        await using var filter = FaultNames.WithPacketFilter.Contains(fault) ? await PacketFilter.CreateAsync() : null;
         await using var deployment = new Deployment(logFile);
         try
         {
             deployment.Note("The run begins.");
             await deployment.StartRedisAsync(build is null ? 0 : settings.Masters, latency);
-            string[] client = fault == FaultNames.HangBesideCallers ? [] : ["steady"];
             var cluster = build is null
                 ? EtcdCluster.Start(deployment, filter)
-                : await ApplicationCluster.StartAsync(deployment, build, client, filter);
+                : await ApplicationCluster.StartAsync(deployment, build, ClusterShape.For(fault), filter);
             return await new FaultRun(fault, deployment, filter).RunAsync(cluster, duration);
         }
         catch (Exception error) when (error is InvalidOperationException or TimeoutException or IOException)

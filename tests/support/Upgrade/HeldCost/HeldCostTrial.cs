@@ -66,7 +66,7 @@ internal sealed class HeldCostTrial(TrialSettings settings, TimeSpan duration, T
     {
         await using var deployment = new Deployment($"held-cost-{build.Name}-{run}.log");
         await deployment.StartRedisAsync(settings.Masters, latency);
-        var cluster = await ApplicationCluster.StartAsync(deployment, build, ["renewing", $"{settings.HeldLocks}"]);
+        var cluster = await ApplicationCluster.StartAsync(deployment, build, new("renewing", $"{settings.HeldLocks}"));
         await cluster.Caller.HearAsync("ready");
         await WarmUpAsync(deployment, cluster, _window);
         var idle = await ProcessorShares.MeasureAsync(cluster, deployment.Masters, _window / 2);

@@ -33,6 +33,7 @@ const countsOf = locks => ({
 function memberCard({ name, address }) {
   const status = h("span", { class: "pill" });
   const [held, waiting, started] = [h("dd"), h("dd"), h("dd")];
+  const [standbyLabel, standby] = [h("dt", {}, "Standby"), h("dd", { class: "standby" })];
   const list = h("ul", { class: "list grains" });
   const all = h("a", { class: "small all", href: hrefOfMember(address) },
     isSilo(address) ? "All lock grains in use on this silo" : "All locks of this process");
@@ -40,7 +41,8 @@ function memberCard({ name, address }) {
     h("header", {}, h("h3", { title: name }, name), status),
     h("dl", { class: "facts" },
       h("dt", {}, "Address"), h("dd", { class: "mono", title: address }, endpointOf(address)),
-      h("dt", {}, "Locks held"), held, h("dt", {}, "Waiters"), waiting, h("dt", {}, "Started"), started),
+      h("dt", {}, "Locks held"), held, h("dt", {}, "Waiters"), waiting, h("dt", {}, "Started"), started,
+      standbyLabel, standby),
     all, list);
   return {
     element,
@@ -51,6 +53,8 @@ function memberCard({ name, address }) {
       text(waiting, member.waiting === undefined ? "–" : number(member.waiting));
       text(started, member.since ? ago(member.since) : "–");
       started.title = member.since ? full(member.since) : "";
+      standbyLabel.hidden = standby.hidden = member.isStandbyReady === undefined;
+      text(standby, member.isStandbyReady ? "Ready" : `No, because ${member.whyNoStandby}`);
       all.hidden = list.hidden = !member.answered;
       const busiest = locks.sort((a, b) => b.waiterCount - a.waiterCount).slice(0, MOST);
       const known = new Map([...list.children].map(row => [row.dataset.key, row]));

@@ -35,7 +35,7 @@ internal sealed class SilenceProbe(Func<bool, Task> ping, TimeProvider time, Slo
             return;
         }
 
-        var steps = Steps + (int)(2 * _slowAnswers.Delay / Step);
+        var steps = Steps + (int)(_slowAnswers.Allowance / Step);
         do
         {
             PingUnlessPending();

@@ -5,11 +5,17 @@ internal sealed class SlowAnswers(TimeProvider time)
 {
     public static readonly TimeSpan Memory = TimeSpan.FromSeconds(20);
 
+    /// <summary>A silo that hangs after repeated pauses must still be found while its callers wait.</summary>
+    public static readonly TimeSpan LongestAllowance = TimeSpan.FromMilliseconds(1200);
+
     private readonly Lock _gate = new();
     private volatile Answer[] _answers = [];
 
     /// <summary>The second longest recent delay. A pause causes one delay, and an overload many.</summary>
     public TimeSpan Delay => Recent.Select(static answer => answer.Duration).OrderDescending().ElementAtOrDefault(1);
+
+    /// <summary>The further time that a target gets.</summary>
+    public TimeSpan Allowance => new(Math.Min(2 * Delay.Ticks, LongestAllowance.Ticks));
 
     private IEnumerable<Answer> Recent => _answers.Where(answer => time.Monotonic() < answer.At + Memory);
 

@@ -1,0 +1,95 @@
+using LockActors.Contracts;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using Orleans.Configuration;
+using Orleans.Metadata;
+
+namespace LockActors.Client.Orleans;
+
+/// <summary>The routes of an Orleans client or silo, of the kind that its cluster supports.</summary>
+internal sealed class ClusterRoutes : IRoutes
+{
+    /// <summary>How many silos of a large cluster one survey pings from a client.</summary>
+    private const int MostSiloPings = 32;
+
+    private readonly IClusterManifestProvider? _manifests;
+    private readonly SiloAddress? _self;
+    private readonly GatewayBuckets _buckets;
+    private readonly SuspendableFeature _relaying;
+    private readonly ILogger? _log;
+    private Support? _support;
+    private bool _hasLoggedObstacle;
+
+    public ClusterRoutes(IServiceProvider services, TimeProvider time, ILogger? log)
+    {
+        References = new(services);
+        _manifests = services.GetService<IClusterManifestProvider>();
+        _self = services.GetService<ILocalSiloDetails>()?.SiloAddress;
+        _buckets = new(_self is null
+            ? services.GetRequiredService<IOptions<ClientMessagingOptions>>().Value.ClientSenderBuckets
+            : 1);
+        _relaying = new(time);
+        _log = log;
+        if (!References.CanRelay)
+        {
+            log?.OrleansUnsupported();
+        }
+    }
+
+    public StandbyReferences References { get; }
+
+    public bool AreAvailable => Relay || Current?.HasHintedRoutes == true;
+
+    public bool Relay => Current?.HasRelays == true && _relaying.IsAvailable;
+
+    public bool IsEntry => _self is not null && Current?.Cluster.IsHost(_self) == true;
+
+    private Support? Current => _manifests?.Current is { } manifest && _support?.Manifest != manifest
+        ? _support = SupportOf(manifest)
+        : _support;
+
+    public IRoute NewRoute() => Relay
+        ? new RelayedRoute(References, EntryOf($"{Random.Shared.Next()}"), _relaying.Suspend)
+        : new HintedRoute(References, _buckets);
+
+    /// <summary>A silo sends its replies through its own gateway, whichever one the call has passed. So a client pings
+    /// the gateways of its overdue calls, and each silo.</summary>
+    public IEnumerable<Func<Task>> PingsBeside(IReadOnlyCollection<GrainId> overdue)
+    {
+        if (_self is not null || !Relay)
+        {
+            return [];
+        }
+
+        var gateways = overdue.Select(grain => _buckets.FindBeside(grain, static n => EntryOf($"{n}")))
+            .Select(id => (Func<Task>)(() => References.Get<ISiloStandbyGrain>(id).PingAsync(wasSilent: false)));
+        var silos = Current!.Cluster.Hosts.Shuffle().Take(MostSiloPings)
+            .Select(silo => (Func<Task>)(() => PingAsync(silo)));
+        return gateways.Concat(silos);
+    }
+
+    private static GrainId EntryOf(string key) => GrainId.Create(LockGrainTypes.SiloStandbyType, key);
+
+    private async Task PingAsync(SiloAddress silo) =>
+        await References.ServiceOn<ISiloStandbyGrain>(silo).PingAsync(wasSilent: false).ConfigureAwait(false);
+
+    /// <summary>A client learns of further silos up to a minute late, so one is enough.</summary>
+    private Support SupportOf(ClusterManifest manifest)
+    {
+        var cluster = ClusterFeatures.Of(manifest);
+        var hasRelays = cluster.CanRelay && References.CanRelay && cluster.Silos.Any(silo => !silo.Equals(_self));
+        var hasStandbys = References.CanCallStandbys && cluster.Standbys.Any(silo => !silo.Equals(_self));
+        var obstacle = HintedRoute.FindObstacle(cluster, _self);
+        var blocking = hasRelays ? cluster.Hosts.Except(cluster.Standbys).FirstOrDefault() : obstacle;
+        if (hasStandbys && blocking is not null && !Interlocked.Exchange(ref _hasLoggedObstacle, true))
+        {
+            _log?.StandbysUnavailable(blocking);
+        }
+
+        return new(manifest, cluster, hasRelays, HasHintedRoutes: hasStandbys && obstacle is null);
+    }
+
+    private sealed record Support(
+        ClusterManifest Manifest, ClusterFeatures Cluster, bool HasRelays, bool HasHintedRoutes);
+}

@@ -1,0 +1,65 @@
+using LockActors.Contracts;
+
+namespace LockActors.Client.Orleans;
+
+/// <summary>Sends calls through a route that answers. While a silo is silent, each key is served by the silo that has
+/// its actor, or else by its standby. Otherwise, and in a cluster without standbys, it is served by its grain.
+/// </summary>
+internal sealed class Detour(IRoute route, ClusterSurvey cluster, TimeProvider time)
+{
+    private readonly KeyLocations _locations = new(route, time);
+
+    public IRoute Route => route;
+
+    public ClusterSurvey Cluster => cluster;
+
+    private bool LocatesKeys => cluster.UsesStandbys || !route.Relays;
+
+    /// <inheritdoc cref="KeyLocations.Forget"/>
+    public void ForgetLocations() => _locations.Forget();
+
+    /// <summary>Calls the grain or the standby of a lock.</summary>
+    public async Task<T> CallAsync<TGrain, T>(LockKey key, Func<TGrain, ValueTask<T>> call, CallingGrain caller)
+        where TGrain : IAddressable
+    {
+        var grain = LocatesKeys
+            ? route.Reach<TGrain>(
+                LockGrainTypes.StandbyType, key.Value, await _locations.OfAsync(key).ConfigureAwait(false))
+            : route.Reach<TGrain>(LockGrainTypes.LockType, key.Value, silo: null);
+        return await caller.SendAsync(() => call(grain).AsTask()).ConfigureAwait(false);
+    }
+
+    /// <summary>Calls the grain that represents one silo.</summary>
+    public async Task<T> CallSiloAsync<TGrain, T>(SiloAddress silo, string key, Func<TGrain, ValueTask<T>> call)
+        where TGrain : IAddressable => cluster.Silent.Contains(silo)
+        ? throw new TimeoutException($"The silo {silo} is silent.")
+        : await call(route.Reach<TGrain>(LockGrainTypes.SiloStandbyType, key, silo)).ConfigureAwait(false);
+
+    /// <summary>Sends each silo its own renewals.</summary>
+    /// <param name="silo">The silo that has last renewed them; null if it is unknown.</param>
+    public async Task<RenewResult[]> RenewManyAsync(RenewCall[] calls, SiloAddress? silo)
+    {
+        if (!cluster.UsesStandbys && (route.Relays || silo is not null))
+        {
+            var answering = silo is not null && cluster.Silent.Contains(silo) ? null : silo;
+            return await RenewalGrainOn(answering).RenewManyAsync(calls).ConfigureAwait(false);
+        }
+
+        var silos = await _locations.OfAsync(Array.ConvertAll(calls, static call => call.Key)).ConfigureAwait(false);
+        var results = new RenewResult[calls.Length];
+        var marked = calls.Select(static call => call with { IsForStandby = true });
+        await Task.WhenAll(marked.Index().GroupBy(call => silos[call.Index]).Select(async batch =>
+        {
+            var grain = RenewalGrainOn(batch.Key);
+            var answers = await grain.RenewManyAsync([.. batch.Select(static call => call.Item)]).ConfigureAwait(false);
+            foreach (var (call, answer) in batch.Zip(answers))
+            {
+                results[call.Index] = answer;
+            }
+        })).ConfigureAwait(false);
+        return results;
+    }
+
+    private ILockRenewalGrain RenewalGrainOn(SiloAddress? silo) =>
+        route.Reach<ILockRenewalGrain>(LockGrainTypes.SiloStandbyType, "0", silo);
+}

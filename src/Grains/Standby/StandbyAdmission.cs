@@ -1,0 +1,64 @@
+using LockActors.Contracts;
+
+namespace LockActors.Grains;
+
+/// <summary>Decides whether this silo may serve a key without its grain. Each reason against that completes the
+/// sentence "There are no standbys, because".</summary>
+internal sealed class StandbyAdmission(
+    IServiceProvider services,
+    LockGrainServices silo,
+    PeerSilos peers,
+    DataLossGuard dataLoss,
+    StoreMismatches mismatches,
+    StandInFilter filter,
+    StandbyReferences references)
+{
+    private readonly bool _isEnabled = StandbyOptions.AreEnabled(services);
+
+    public bool MayServe => WhyNotHere is null;
+
+    /// <summary>Whether the store excludes the holders of all silos, and has all of their leases.</summary>
+    public bool HasSafeStore => WhyStoreIsUnsafe is null;
+
+    /// <summary>What keeps all silos from serving standbys now, as far as this one knows; null if nothing does.
+    /// </summary>
+    public string? WhyNotInCluster =>
+        WhyNotHere ?? (peers.Refusing is { } other ? $"silo {other.Endpoint} refuses to be one" : null);
+
+    /// <summary>What would keep a standby from serving the keys of the next silo that fails; null if nothing would.
+    /// </summary>
+    public string? WhyNotReady => WhyNotHere
+        ?? (peers.Active.Any() ? null : "no other silo has lock grains")
+        ?? WhyUnproven(peers.Active.FirstOrDefault(other => !peers.SharesStoreWith(other)));
+
+    /// <summary>What the silo's setup does that rules standbys out, although they are enabled; null if nothing does.
+    /// </summary>
+    public string? SetupProblem => !_isEnabled || !silo.Table.Store.IsDurable ? null
+        : !references.CanCallStandbys ? "this version of Orleans is not supported; update the LockActors packages"
+        : !filter.IsFirst ? "a call filter was inserted ahead of that of LockActors; add it before AddLockGrains()"
+        : null;
+
+    private string? WhyNotHere => (_isEnabled ? null : "DisableStandbys() has turned them off")
+        ?? WhyStoreIsUnsafe
+        ?? SetupProblem
+        ?? (peers.WithoutStandbys is { } other
+            ? $"silo {other.Endpoint} is starting, has turned them off, or runs a release before 0.9"
+            : null);
+
+    private string? WhyStoreIsUnsafe => !silo.Table.Store.IsDurable ? "leases are in memory"
+        : mismatches.Findings.Count > 0 ? "the silos use different lease stores"
+        : dataLoss.MayLackLeases ? "the lease store may have lost data, which not every silo has restored yet"
+        : WhyUnproven(peers.FailingOnUnknownStore);
+
+    /// <exception cref="SiloUnavailableException">This silo must not serve as a standby.</exception>
+    public void RequireServing()
+    {
+        if (WhyNotHere is { } reason)
+        {
+            throw new SiloUnavailableException($"The silo cannot serve as a standby now, because {reason}.");
+        }
+    }
+
+    private static string? WhyUnproven(SiloAddress? other) =>
+        other is null ? null : $"no test lease has shown yet that silo {other.Endpoint} uses the same lease store";
+}

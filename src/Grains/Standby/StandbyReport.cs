@@ -1,0 +1,38 @@
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace LockActors.Grains;
+
+/// <summary>Tells operators whether this silo is ready to be a standby: with a gauge, and with a warning at startup if
+/// its setup rules that out.</summary>
+internal sealed class StandbyReport(IServiceProvider services) : ILifecycleParticipant<ISiloLifecycle>, IDisposable
+{
+    private IDisposable? _gauge;
+
+    public void Participate(ISiloLifecycle lifecycle) =>
+        lifecycle.Subscribe(nameof(StandbyReport), ServiceLifecycleStage.Active, StartAsync);
+
+    public void Dispose() => _gauge?.Dispose();
+
+    private Task StartAsync(CancellationToken cancellationToken)
+    {
+        var admission = services.GetRequiredService<StandbyAdmission>();
+        var log = services.GetRequiredService<LockGrainServices>().Log;
+        if (admission.SetupProblem is { } problem)
+        {
+            log.StandbysRuledOut(problem);
+        }
+
+        if (!RuntimePing.IsSupported)
+        {
+            log.RuntimePingUnsupported();
+        }
+
+        _gauge = LockMeter.Of(services.GetService<IMeterFactory>()).CreateObservableGauge(
+            "lockactors.standbys.ready",
+            () => admission.WhyNotReady is null ? 1 : 0,
+            "{silo}",
+            "1 if this silo can serve the keys of one that fails, otherwise 0.");
+        return Task.CompletedTask;
+    }
+}
