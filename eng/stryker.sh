@@ -49,7 +49,8 @@ case $part in
     # The tests with real clusters would take minutes for each mutant.
     project=Grains tests=Grains.Tests left_out='**/*.cs;../../samples/**/*.cs'
     kept='Standby/Rules/*.cs;Support/SiloServices.cs'
-    files=(Standby/{DataLossGuard,KeyLocator,LeaseEndingRelay,PeerSilos,StandbyActors}.cs)
+    files=(Standby/{DataLossGuard,KeyLocator,PeerSilos,StandbyActors,StandbyAdmission}.cs
+      Compatibility/LeaseEndingRelay.cs)
     ;;
   jobs) project=Jobs tests=Client.Tests filter=Tests.Jobs ;;
   leases)

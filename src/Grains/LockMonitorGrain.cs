@@ -31,8 +31,7 @@ internal sealed class LockMonitorGrain(IGrainContext context, ILocalSiloDetails 
         var monitor = services.Table.Monitor;
         if (HistoryHandOverEncoding.Current is { } intervals)
         {
-            // A silo that is leaving too has handed over its own history already.
-            return new(services.Table.IsLeaving ? null : Take(intervals));
+            return new(HistoryHandOver.TryTake(services, intervals) ? HistoryHandOverEncoding.Taken : null);
         }
 
         var actors = services.Table.Index.All();
@@ -85,12 +84,6 @@ internal sealed class LockMonitorGrain(IGrainContext context, ILocalSiloDetails 
             Missed = missed,
             HasMore = events.Count == ProcessMonitor.MaxEventsAtOnce,
         });
-    }
-
-    private byte[] Take(HistoryInterval[] intervals)
-    {
-        services.Table.Monitor.Contention.Add(intervals);
-        return HistoryHandOverEncoding.Taken;
     }
 
     /// <summary>Records events for a minute after each read, because readers do not say when they stop.</summary>

@@ -1,5 +1,6 @@
 using LockActors.Simulation.CatchingUp;
 using LockActors.Simulation.Jobs;
+using LockActors.Simulation.Routing;
 using LockActors.Simulation.Sharing;
 using LockActors.Simulation.Unrouted;
 using LockActors.TestKit.Histories;
@@ -17,6 +18,7 @@ internal static class Program
         var seeds = Seeds.Parse(args[^1]);
         var first = seeds.First % SimulationRun.WithStandbys;
         return Task.Run(() => args is ["jobs", _] ? RunJobsAsync(seeds)
+            : seeds.First >= RoutingSimulation.FirstSeed ? RunRoutingAsync(seeds)
             : seeds.First >= UnroutedSettings.FirstSeed ? UnroutedReport.RunAsync(seeds, listsAll: args is ["all", _])
             : first >= CatchUpSimulation.FirstSeed ? RunCatchUpAsync(seeds)
             : first >= SharingSimulation.FirstSeed ? RunSharingAsync(seeds)
@@ -46,6 +48,26 @@ internal static class Program
         Console.WriteLine($"{seeds.Count} runs, {failures} failed, {tally}");
         var didEnough = tally.Admissions > seeds.Count && tally.Copied > seeds.Count;
         return failures == 0 && (didEnough || seeds.Count == 1) ? 0 : 1;
+    }
+
+    private static async Task<int> RunRoutingAsync(Seeds seeds)
+    {
+        var (calls, detoured, failures) = (0, 0, 0);
+        for (var seed = seeds.First; seed <= seeds.Last; seed++)
+        {
+            var run = new RoutingSimulation(seed);
+            if (await run.RunAsync() is { } finding)
+            {
+                Console.WriteLine($"{Seeds.Repeat(seed)}, {run}: {finding}");
+                failures++;
+            }
+
+            calls += run.Calls;
+            detoured += run.Cluster.RelayedCalls;
+        }
+
+        Console.WriteLine($"{seeds.Count} runs, {failures} failed, {calls:N0} calls, {detoured:N0} on a detour");
+        return failures == 0 && (detoured > 10 * seeds.Count || seeds.Count == 1) ? 0 : 1;
     }
 
     private static async Task<int> RunSharingAsync(Seeds seeds)

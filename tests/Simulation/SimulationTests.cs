@@ -6,8 +6,8 @@ namespace LockActors.Simulation;
 
 /// <summary>Seeded runs of the code that ships: clients, transport, grains and actors, with faults or, from seed
 /// 20,000,001 on, without. Seeds from 30,000,001 on run <see cref="Sharing.SharingSimulation"/>, from
-/// 60,000,001 on <see cref="CatchingUp.CatchUpSimulation"/>, and from 200,000,001 on
-/// <see cref="Unrouted.UnroutedSimulation"/>.
+/// 60,000,001 on <see cref="CatchingUp.CatchUpSimulation"/>, from 200,000,001 on
+/// <see cref="Unrouted.UnroutedSimulation"/>, and from 300,000,001 on <see cref="Routing.RoutingSimulation"/>.
 /// LOCKACTORS_SEEDS=FROM-TO or =SEED runs other seeds. Each range runs in a process of its own;
 /// see <see cref="Program"/>.</summary>
 public class SimulationTests(ITestOutputHelper output)
@@ -54,6 +54,7 @@ public class SimulationTests(ITestOutputHelper output)
     [InlineData("201008372")]
     [InlineData("201008747")]
     [InlineData("201008759")]
+    [InlineData("300000001-300000200")]
     public async Task Simulation_OfEverySeed_KeepsEveryRule(string usual) =>
         output.WriteLine(await RunAsync(Seeds.AskedForOr(usual)));
 

@@ -55,14 +55,15 @@ internal sealed class ClusterRoutes : IRoutes
 
     /// <summary>A silo sends its replies through its own gateway, whichever one the call has passed. So a client pings
     /// the gateways of its overdue calls, and each silo.</summary>
-    public IEnumerable<Func<Task>> PingsBeside(IReadOnlyCollection<GrainId> overdue)
+    public IEnumerable<Func<Task>> PingsBeside(IReadOnlyCollection<IAddressable> overdue)
     {
         if (_self is not null || !Relay)
         {
             return [];
         }
 
-        var gateways = overdue.Select(grain => _buckets.FindBeside(grain, static n => EntryOf($"{n}")))
+        var gateways = overdue
+            .Select(grain => _buckets.FindBeside(grain.GetGrainId(), static number => EntryOf($"{number}")))
             .Select(id => (Func<Task>)(() => References.Get<ISiloStandbyGrain>(id).PingAsync(wasSilent: false)));
         var silos = Current!.Cluster.Hosts.Shuffle().Take(MostSiloPings)
             .Select(silo => (Func<Task>)(() => PingAsync(silo)));

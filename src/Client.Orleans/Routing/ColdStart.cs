@@ -10,8 +10,13 @@ internal sealed class ColdStart(TimeProvider time, Func<ColdStart.Usage> readUsa
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
+    /// <summary>How long a verdict about a longer time than two intervals lasts. It says little about the present.
+    /// </summary>
+    private static readonly TimeSpan ShortInterval = TimeSpan.FromMilliseconds(200);
+
     private readonly Lock _gate = new();
     private TimeSpan _endsAt = time.Monotonic() + Longest;
+    private TimeSpan _interval = Interval;
     private (TimeSpan At, Usage Usage, bool WasStarved) _last = (time.Monotonic(), readUsage(), false);
 
     /// <summary>Begins when it is first read.</summary>
@@ -33,8 +38,9 @@ internal sealed class ColdStart(TimeProvider time, Func<ColdStart.Usage> readUsa
             var usage = readUsage();
             var (elapsed, compiling) = (now - _last.At, usage.Compiling - _last.Usage.Compiling);
             var isStarved = compiling > elapsed / 3 && compiling > usage.Cpu - _last.Usage.Cpu;
-            if (elapsed >= Interval)
+            if (elapsed >= _interval)
             {
+                _interval = elapsed > 2 * Interval ? ShortInterval : Interval;
                 _last = (now, usage, isStarved);
                 _endsAt = isStarved ? _endsAt : now;
             }

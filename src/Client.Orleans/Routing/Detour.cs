@@ -7,7 +7,7 @@ namespace LockActors.Client.Orleans;
 /// </summary>
 internal sealed class Detour(IRoute route, ClusterSurvey cluster, TimeProvider time)
 {
-    private readonly KeyLocations _locations = new(route, time);
+    private readonly KeyLocations _locations = new(keys => route.Entry.LocateAsync(keys), time);
 
     public IRoute Route => route;
 

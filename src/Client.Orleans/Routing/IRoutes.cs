@@ -17,5 +17,5 @@ internal interface IRoutes
 
     /// <summary>Creates pings for the ways that random routes may miss among many gateways.</summary>
     /// <param name="overdue">Grains whose calls have not been answered.</param>
-    IEnumerable<Func<Task>> PingsBeside(IReadOnlyCollection<GrainId> overdue);
+    IEnumerable<Func<Task>> PingsBeside(IReadOnlyCollection<IAddressable> overdue);
 }

@@ -4,7 +4,7 @@ namespace LockActors.Client.Orleans;
 
 /// <summary>Asks an entry which silos serve keys, and remembers its answers until the next survey. Keys that are asked
 /// for together share a call, because each call makes the entry ask all silos.</summary>
-internal sealed class KeyLocations(IRoute route, TimeProvider time)
+internal sealed class KeyLocations(Func<string[], Task<SiloAddress[]>> locate, TimeProvider time)
 {
     private const int MostKeys = 1000;
 
@@ -19,7 +19,7 @@ internal sealed class KeyLocations(IRoute route, TimeProvider time)
 
     public Task<SiloAddress> OfAsync(LockKey key) => _known.GetOrAdd(key, key => AskAsync(key).Observed());
 
-    public Task<SiloAddress[]> OfAsync(string[] keys) => EmptyCallContext.Run(route.Entry.LocateAsync, keys).Observed();
+    public Task<SiloAddress[]> OfAsync(string[] keys) => EmptyCallContext.Run(locate, keys).Observed();
 
     private async Task<SiloAddress> AskAsync(LockKey key)
     {

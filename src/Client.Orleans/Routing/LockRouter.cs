@@ -14,6 +14,9 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
     /// <summary>Through how many other gateways a call is repeated after one has shed it.</summary>
     private const int MostShedRepeats = 3;
 
+    /// <summary>A silo that is cut off from the store is found within a few surveys.</summary>
+    private const int MostSurveysForRelease = 10;
+
     /// <summary>An older call is not repeated, because its caller has retried or given up.</summary>
     private static readonly TimeSpan RepeatWithin = TimeSpan.FromSeconds(4);
 
@@ -21,6 +24,7 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
 
     private readonly Lock _gate = new();
     private readonly SilenceSurvey _survey = new(routes, time);
+    private readonly RepeatTurns _repeats = new();
     private volatile Detour? _detour;
     private TaskCompletionSource? _nextSurvey;
     private bool _isSurveying;
@@ -102,48 +106,100 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
     private static bool IsAnswered(Task call) =>
         call.IsCompleted && !(call.Exception?.InnerException is { } error && GrainCallErrors.IsSilence(error));
 
+    /// <summary>Separate methods, so that only a call that is followed allocates closures.</summary>
+    private static Func<Detour?, Task<T>> Bind<TState, T>(Func<Detour?, TState, Task<T>> send, TState state) =>
+        detour => send(detour, state);
+
+    private static Action<Task<T>> Bind<TState, T>(Action<TState, Task<T>>? onRepeated, TState state) =>
+        late => onRepeated?.Invoke(state, late);
+
     /// <summary>Whether a silo has answered that it does not reach the store, or the silo of a lock in a batch.
     /// </summary>
     private static bool ShowsOutage<T>(T result) => result switch
     {
         AcquireResult { Message: not null, Field: null, Details: not { IsOverloaded: true } } => true,
         RenewResult { Outcome: RenewOutcome.Unavailable, WasFiltered: false } => true,
+        ReleaseResult { AwaitsStore: true } => true,
         RenewResult[] batch => Array.Exists(batch, ShowsOutage),
         _ => false,
     };
 
-    /// <summary>Makes a call, and repeats it if the way changes while it is unanswered.</summary>
+    /// <summary>Makes a call. Only one that is overdue or has failed leaves this method.</summary>
     /// <param name="onRepeated">Gets each call that was repeated, and that a paused silo may still run.</param>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<T> CallAsync<TState, T>(
         Func<Detour?, TState, Task<T>> send, TState state, Policy policy, Action<TState, Task<T>>? onRepeated)
     {
-        var usual = _detour;
-        var way = usual;
-        for (var sheds = 0; ;)
+        var way = _detour;
+        var call = send(way, state);
+        await UntilOverdueAsync(call);
+        var result = call.IsCompletedSuccessfully
+            ? await call.ConfigureAwait(false)
+            : await FollowAsync(call, way, Bind(send, state), policy, Bind(onRepeated, state)).ConfigureAwait(false);
+        if (ShowsOutage(result))
         {
-            var call = send(way, state);
-            await ((Task)call).WaitAsync(LockRequest.OverdueAfter, time)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            _ = result is ReleaseResult && policy.MayRunTwice
+                ? RepeatAtStandbyAsync(way, Bind(send, state)).Observed()
+                : SurveyAsync();
+        }
+
+        return result;
+    }
+
+    private ConfiguredTaskAwaitable UntilOverdueAsync(Task call) =>
+        call.WaitAsync(LockRequest.OverdueAfter, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    /// <summary>Repeats a call whenever the way changes while it is unanswered, and after a gateway has shed it.
+    /// </summary>
+    private async Task<T> FollowAsync<T>(
+        Task<T> call, Detour? way, Func<Detour?, Task<T>> send, Policy policy, Action<Task<T>> onRepeated)
+    {
+        TimeSpan? sent = way is null && !call.IsCompleted ? time.Monotonic() - LockRequest.OverdueAfter : null;
+        for (var sheds = 0; ; sent = null)
+        {
             if (call.Exception?.InnerException is GatewayTooBusyException
                 && policy.AvoidsShedding && Relays && sheds++ < MostShedRepeats)
             {
                 var others = _survey.RandomRoutes;
-                way = new(others[Random.Shared.Next(others.Length)], usual?.Cluster ?? new(), time);
-                continue;
+                call = send(new(others[Random.Shared.Next(others.Length)], way?.Cluster ?? new(), time));
+                await UntilOverdueAsync(call);
             }
-
-            if (IsAnswered(call) || !await MustRepeatAsync(call, usual, policy.Target).ConfigureAwait(false)
-                || !policy.MayRunTwice)
+            else if (await MustRepeatAsync(call, way, policy.Target).ConfigureAwait(false) && policy.MayRunTwice)
+            {
+                using var turn = _repeats.Request();
+                await Task.WhenAny(turn.Begins, call).ConfigureAwait(false);
+                if (!IsAnswered(call))
+                {
+                    onRepeated(call.Observed());
+                    call = send(way = _detour);
+                    await UntilOverdueAsync(call);
+                }
+            }
+            else
             {
                 var result = await call.ConfigureAwait(false);
-                _ = ShowsOutage(result) ? SurveyAsync() : null;
+                if (sent is { } at && !ShowsOutage(result))
+                {
+                    _survey.LateAnswers.Add(at);
+                }
+
                 return result;
             }
+        }
+    }
 
-            _ = call.Observed();
-            onRepeated?.Invoke(state, call);
-            way = usual = _detour;
+    /// <summary>Repeats a release that a silo could not write, if that silo turns out to be cut off from the store.
+    /// </summary>
+    private async Task RepeatAtStandbyAsync<T>(Detour? used, Func<Detour?, Task<T>> send)
+    {
+        for (var surveys = 0; surveys < MostSurveysForRelease; surveys++)
+        {
+            await SurveyAsync().ConfigureAwait(false);
+            if (_detour is { Cluster.UsesStandbys: true } detour && detour != used)
+            {
+                await send(detour).ConfigureAwait(false);
+                return;
+            }
         }
     }
 
@@ -152,9 +208,9 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
         var until = time.Monotonic() + RepeatWithin;
         while (IsActive && !IsAnswered(call) && !HasOtherWay() && time.Monotonic() < until)
         {
-            if (used is null && target is GrainReference { GrainId: var id })
+            if (used is null && target is not null)
             {
-                _survey.Suspect(id);
+                _survey.Suspect(target);
             }
 
             if (call.IsCompleted)

@@ -20,8 +20,9 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
 
     public static readonly TimeSpan ShortestInterval = TimeSpan.FromMilliseconds(400);
 
-    /// <summary>A survey that takes longer changes nothing, because its route may have fallen silent.</summary>
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
+    /// <summary>A survey that takes longer changes nothing, because its route may have fallen silent. It
+    /// exceeds the longest time that a silent target is given.</summary>
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2.4);
 
     /// <summary>Applies after a timeout, so that an overloaded cluster completes a survey too.</summary>
     private static readonly TimeSpan LongTimeout = TimeSpan.FromSeconds(8);
@@ -37,7 +38,7 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
     private static readonly TimeSpan LongestBackoff = TimeSpan.FromSeconds(16);
 
     private readonly SlowAnswers _slowAnswers = new(time);
-    private readonly ConcurrentQueue<GrainId> _overdue = new();
+    private readonly ConcurrentQueue<IAddressable> _overdue = new();
     private volatile RoutePool? _pool;
     private List<SilenceProbe> _silentWays = [];
     private bool _hasEntryFailed;
@@ -50,14 +51,16 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
 
     /// <summary>The pause between surveys that find nothing. It grows in a busy cluster, whose load they add to.
     /// </summary>
-    public TimeSpan Interval => ShortestInterval + _slowAnswers.Allowance;
+    public TimeSpan Interval => ShortestInterval + (_slowAnswers.Allowance / 2);
+
+    public LateAnswers LateAnswers { get; } = new(time);
 
     /// <summary>A few random routes.</summary>
     public IRoute[] RandomRoutes =>
         (_pool is { } pool && time.Monotonic() < pool.Until ? pool : _pool = NewPool()).Routes;
 
     /// <summary>Lets the next survey also ping the gateway of a grain whose call is overdue.</summary>
-    public void Suspect(GrainId grain)
+    public void Suspect(IAddressable grain)
     {
         if (_overdue.Count < MostOverdue)
         {
@@ -115,7 +118,9 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
         var chosen = await choosing.ConfigureAwait(false);
         var cluster = await asking.ConfigureAwait(false);
         var silentWays = probes.FindAll(static probe => probe is { IsSilent: true, HasAnswered: false });
-        var detour = !cluster.UsesStandbys && silentWays is [] ? null
+        var isSilent = cluster.UsesStandbys || silentWays is not [];
+        var isInDoubt = LateAnswers.RaiseDoubt(isSilent) && current is null;
+        var detour = !isSilent || isInDoubt ? null
             : current?.Route == chosen && current.Cluster.IsSameAs(cluster) ? current
             : new(chosen, cluster, time);
         if (current is null && detour is not null && !chosen.Relays)

@@ -8,6 +8,9 @@ public sealed record ReleaseResult
     [NonSerialized]
     private UncomparedFlag _repeated;
 
+    [NonSerialized]
+    private UncomparedFlag _awaitsStore;
+
     /// <summary>The outcome of the release.</summary>
     [Id(0)]
     public required ReleaseOutcome Outcome { get; init; }
@@ -30,5 +33,13 @@ public sealed record ReleaseResult
     {
         get => _repeated.IsSet;
         set => _repeated = new(value);
+    }
+
+    /// <inheritdoc cref="ReleaseReply.AwaitsStore"/>
+    [Id(5)]
+    internal bool AwaitsStore
+    {
+        get => _awaitsStore.IsSet;
+        set => _awaitsStore = new(value);
     }
 }

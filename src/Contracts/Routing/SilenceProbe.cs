@@ -29,6 +29,12 @@ internal sealed class SilenceProbe(Func<bool, Task> ping, TimeProvider time, Slo
     {
         if (IsSilent)
         {
+            if (HasAnswered && !_reportsSilence)
+            {
+                PingUnlessPending();
+                await Task.WhenAny(_ping!, Task.Delay(Step, time)).ConfigureAwait(false);
+            }
+
             var hasReturned = HasAnswered && _reportsSilence;
             PingUnlessPending();
             IsSilent = !hasReturned;

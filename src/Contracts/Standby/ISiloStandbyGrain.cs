@@ -34,4 +34,11 @@ internal interface ISiloStandbyGrain : IGrainWithStringKey
     /// </summary>
     [Alias("ReadMembers")]
     Task<object> ReadMembersAsync();
+
+    /// <summary>Gives this silo a part of the contention history of one that is shutting down. Only a silo that
+    /// <see cref="ClusterFeatures.HasRouter"/> has this method.</summary>
+    /// <param name="intervals">The history, as JSON.</param>
+    /// <returns>False if this silo is shutting down too.</returns>
+    [Alias("TakeHistory")]
+    Task<bool> TakeHistoryAsync(byte[] intervals);
 }

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using LockActors.Contracts;
 using LockActors.Monitoring;
 using Orleans.Runtime.Placement;
@@ -37,6 +38,29 @@ internal static class HistoryHandOver
         {
             await StartAsync(silo, grains).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+    }
+
+    /// <summary>Adds another silo's history to this one's.</summary>
+    /// <returns>False if this silo is leaving too, and has handed over its own history already.</returns>
+    public static bool TryTake(LockGrainServices silo, HistoryInterval[] intervals)
+    {
+        var stays = !silo.Table.IsLeaving;
+        if (stays)
+        {
+            silo.Table.Monitor.Contention.Add(intervals);
+        }
+
+        return stays;
+    }
+
+    private static Task<bool> SendAsync(
+        LockGrainServices silo, IGrainFactory grains, SiloAddress other, HistoryInterval[] intervals)
+    {
+        var key = other.ToParsableString();
+        return silo.Features?.HasRouter(other) == true
+            ? grains.GetGrain<ISiloStandbyGrain>(GrainId.Create(LockGrainTypes.SiloStandbyType, key)).TakeHistoryAsync(
+                JsonSerializer.SerializeToUtf8Bytes(intervals, MonitorJson.Default.HistoryIntervalArray))
+            : HistoryHandOverEncoding.SendAsync(grains.GetGrain<ILockMonitorGrain>(key), intervals);
     }
 
     private static Task StartAsync(LockGrainServices silo, IGrainFactory grains)
@@ -80,8 +104,7 @@ internal static class HistoryHandOver
             while (others.TryPeek(out var other))
             {
                 RequestContext.Set(IPlacementDirector.PlacementHintKey, other);
-                var grain = grains.GetGrain<ILockMonitorGrain>(other.ToParsableString());
-                if (await HistoryHandOverEncoding.SendAsync(grain, intervals).Observed()
+                if (await SendAsync(silo, grains, other, intervals).Observed()
                     .WaitAsync(CallTimeout, silo.Time).ConfigureAwait(false))
                 {
                     break;

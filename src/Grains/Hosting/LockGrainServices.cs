@@ -101,7 +101,7 @@ internal sealed class LockGrainServices : IDisposable
     /// <inheritdoc cref="MembershipWatch.IsSuperseded"/>
     public bool IsSuperseded => _watch is { IsSuperseded: true };
 
-    private ClusterFeatures? Features => _manifests is null ? null : ClusterFeatures.Of(_manifests.Current);
+    public ClusterFeatures? Features => _manifests is null ? null : ClusterFeatures.Of(_manifests.Current);
 
     /// <summary>False if the silo has resumed after it was declared dead, and is about to exit.</summary>
     public Task<bool> IsMemberAsync() => _pauses?.MayGrantAsync() ?? Task.FromResult(true);

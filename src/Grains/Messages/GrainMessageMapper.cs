@@ -106,6 +106,7 @@ internal static class GrainMessageMapper
         Reason = reply.Reason,
         HoldsLeft = reply.HoldsLeft,
         IsRepeated = reply.IsRepeated,
+        AwaitsStore = reply.AwaitsStore,
         StaysHeldFor = reply.StaysHeldFor,
     };
 

@@ -3,21 +3,32 @@ namespace LockActors.Grains;
 /// <summary>Tells other silos whether this one reaches its lease store.</summary>
 internal sealed class StoreReach(LockGrainServices silo)
 {
+    /// <summary>A read that takes longer counts as failed, so a store that is slow for all silos cuts none off.
+    /// </summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(400);
+
     private readonly Lock _gate = new();
     private Task<bool>? _read;
 
     /// <inheritdoc cref="Contracts.ISiloRouterGrain.ReachesStoreAsync"/>
-    public Task<bool> CheckAsync(bool mustRead)
+    public async Task<bool> CheckAsync(bool mustRead)
     {
         if (!mustRead && !silo.Table.HasStoreFailed)
         {
-            return Task.FromResult(true);
+            return true;
         }
 
+        Task<bool> read;
         lock (_gate)
         {
-            return _read is { IsCompleted: false } ? _read : _read = BackgroundWork.Detach(() => Task.Run(ReadAsync));
+            read = _read = _read is { IsCompleted: false }
+                ? _read
+                : BackgroundWork.Detach(() => Task.Run(ReadAsync)).Observed();
         }
+
+        await ((Task)read).WaitAsync(Patience, TimeProvider.System)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return read.IsCompletedSuccessfully && await read.ConfigureAwait(false);
     }
 
     private async Task<bool> ReadAsync()

@@ -2,12 +2,8 @@ namespace LockActors.Grains;
 
 /// <summary>Decides whether a silo is cut off from a lease store that another silo reaches. It never makes a survey
 /// wait, and reads the store only after one of the silo's store calls has failed.</summary>
-internal sealed class StoreReachProbe(SiloAddress silo, IPeerPings peers, TimeProvider time)
+internal sealed class StoreReachProbe(SiloAddress silo, IPeerPings peers)
 {
-    /// <summary>A read that takes longer counts as failed, so a store that is slow for all silos cuts none off.
-    /// </summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(400);
-
     private Task _check = Task.CompletedTask;
     private volatile bool _isCutOff;
 
@@ -18,31 +14,25 @@ internal sealed class StoreReachProbe(SiloAddress silo, IPeerPings peers, TimePr
     {
         if (_check.IsCompleted)
         {
-            _check = CheckAsync([.. answering.Where(other => !other.Equals(silo))]).Observed();
+            _check = CheckAsync(answering.Shuffle().First(other => !other.Equals(silo))).Observed();
         }
 
         return _isCutOff;
     }
 
-    /// <summary>The silo must fail before and after another one succeeds, or the store may just have returned.
-    /// </summary>
-    private async Task CheckAsync(SiloAddress[] others)
+    /// <summary>The silo must fail before and after another one succeeds, or the store may just have returned. A
+    /// call without an answer changes nothing.</summary>
+    private async Task CheckAsync(SiloAddress witness)
     {
-        var isCutOff = !await ReachesAsync(silo, mustRead: false).ConfigureAwait(false)
-            && await ReachesAsync(others[Random.Shared.Next(others.Length)], mustRead: true).ConfigureAwait(false)
-            && (_isCutOff || !await ReachesAsync(silo, mustRead: false).ConfigureAwait(false));
-        if (_isCutOff && !isCutOff)
+        var isCutOff = !await peers.ReachesStoreAsync(silo, mustRead: false).ConfigureAwait(false)
+            && await peers.ReachesStoreAsync(witness, mustRead: true).ConfigureAwait(false)
+            && (_isCutOff || !await peers.ReachesStoreAsync(silo, mustRead: false).ConfigureAwait(false));
+        if (_isCutOff || isCutOff)
         {
+            // The silo must not report the expiry of leases that standbys renew, and must read them again later.
             _ = peers.PingAsync(silo, wasSilent: true).Observed();
         }
 
         _isCutOff = isCutOff;
-    }
-
-    private async Task<bool> ReachesAsync(SiloAddress reader, bool mustRead)
-    {
-        var answer = peers.ReachesStoreAsync(reader, mustRead).Observed();
-        await ((Task)answer).WaitAsync(Patience, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return answer.IsCompletedSuccessfully && await answer.ConfigureAwait(false);
     }
 }

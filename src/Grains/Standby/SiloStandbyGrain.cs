@@ -1,4 +1,6 @@
+using System.Text.Json;
 using LockActors.Contracts;
+using LockActors.Monitoring;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace LockActors.Grains;
@@ -98,6 +100,9 @@ internal abstract class SiloStandbyGrain(
         var table = await context.ActivationServices.GetRequiredService<IMembershipTable>().ReadAllAsync();
         return table.Members.Select(static row => row.Item1).ToArray();
     }
+
+    public Task<bool> TakeHistoryAsync(byte[] intervals) => Task.FromResult(HistoryHandOver.TryTake(
+        silo, JsonSerializer.Deserialize(intervals, MonitorJson.Default.HistoryIntervalArray)!));
 
     public async ValueTask<RenewResult[]> RenewManyAsync(RenewCall[] calls)
     {

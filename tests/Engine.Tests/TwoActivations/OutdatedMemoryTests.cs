@@ -1,5 +1,3 @@
-using LockActors.TestKit;
-
 namespace LockActors.Engine.Tests;
 
 /// <summary>No answer comes from memory that the other activation may have outdated.</summary>

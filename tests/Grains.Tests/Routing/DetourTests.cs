@@ -112,6 +112,19 @@ public sealed class DetourTests : IAsyncLifetime
         Assert.Equal(ReleaseOutcome.Released, (await Service.ReleaseAsync(Key, lease)).Outcome);
     }
 
+    [Fact]
+    public async Task Release_AtASiloThatIsCutOffFromTheStore_IsRepeatedAtAStandby()
+    {
+        await Cluster.StartAsync(StoreKind.GrainStorage);
+        var request = Request();
+        var lease = await Cluster.TakeOnAsync(0, Key, request);
+        Cluster.IsStoreCut = true;
+
+        Assert.Equal(ReleaseOutcome.Released, (await Service.ReleaseAsync(Key, lease, request.Id)).Outcome);
+
+        Assert.Equal(LockOutcome.Granted, (await Service.AcquireAsync(Key, Request())).Outcome);
+    }
+
     [RedisFact]
     public async Task Store_ThatNoSiloReaches_StartsNoDetour()
     {

@@ -43,6 +43,18 @@ public sealed class ColdStartTests
         Assert.False(start.IsInProgress());
     }
 
+    [Fact]
+    public void IsInProgress_ThatOnlyAnOldMeasurementShows_EndsAfterAShortOne()
+    {
+        var start = Begin();
+        Pass(7, compiling: 4, cpu: 3);
+        Assert.True(start.IsInProgress());
+
+        Pass(0.2, compiling: 0, cpu: 0);
+
+        Assert.False(start.IsInProgress());
+    }
+
     [RedisFact]
     [Trait(TestLength.Name, TestLength.Medium)]
     public async Task OverdueCall_MovesToAStandbyOnlyAfterIt()

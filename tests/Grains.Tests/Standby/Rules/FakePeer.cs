@@ -59,6 +59,8 @@ internal sealed class FakePeer(int port) : ISiloStandbyGrain, ISiloRouterGrain, 
 
     public Task<SiloAddress[]> LocateAsync(string[] keys) => throw new NotSupportedException();
 
+    public Task<bool> TakeHistoryAsync(byte[] intervals) => throw new NotSupportedException();
+
     public Task<object> ReadMembersAsync() => throw new NotSupportedException();
 
     public Task<LeaseSighting?> FindLeaseAsync(string key, Guid leaseId) => throw new NotSupportedException();

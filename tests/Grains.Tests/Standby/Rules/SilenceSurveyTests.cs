@@ -78,6 +78,6 @@ public sealed class SilenceSurveyTests : IDisposable
             ? new RelayedRoute(grains, GrainId.Create("entry", "0"), () => Relay = false)
             : new HintedRoute(grains, new(Count: 8));
 
-        public IEnumerable<Func<Task>> PingsBeside(IReadOnlyCollection<GrainId> overdue) => [];
+        public IEnumerable<Func<Task>> PingsBeside(IReadOnlyCollection<IAddressable> overdue) => [];
     }
 }

@@ -17,8 +17,8 @@ internal sealed class FaultRun(string fault, Deployment deployment, PacketFilter
     /// <summary>Orleans has declared a silo that hangs dead by then.</summary>
     private static readonly TimeSpan UntilDead = TimeSpan.FromSeconds(90);
 
-    /// <summary>Every lock has been renewed by then.</summary>
-    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(5);
+    /// <summary>Every lock has been renewed by then, and the caller's cold start is over.</summary>
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(10);
 
     /// <param name="duration">How long the load runs after the fault.</param>
     public async Task<FaultResult> RunAsync(RunningCluster cluster, TimeSpan duration)

@@ -3,8 +3,8 @@ using LockActors.Monitoring;
 
 namespace LockActors.Contracts;
 
-/// <summary>Gives a silo a part of another silo's contention history, as a request for its own history with a further
-/// request context entry. A silo of an earlier release ignores that entry.</summary>
+/// <summary>Carries a part of a silo's contention history to or from a silo of release 0.9 or earlier, as a request for
+/// its own history with a further request context entry. A silo that does not know that entry ignores it.</summary>
 internal static class HistoryHandOverEncoding
 {
     private const string Entry = "lockactors.history";

@@ -1,0 +1,99 @@
+using LockActors.Client.Orleans;
+using LockActors.TestKit;
+
+namespace LockActors.Grains.Tests;
+
+/// <summary>What keeps a detour from adding to the load of a busy cluster.</summary>
+public sealed class RouterPartsTests
+{
+    private readonly SimClock _clock = new();
+
+    [Theory]
+    [InlineData(1.1, 0.5, true)]
+    [InlineData(0.9, 0.5, false)] // A slow store explains that answer.
+    [InlineData(1.1, 0.7, false)] // It came before the silence.
+    public void Silence_IsInDoubt_WhileOldCallsAreAnswered(double took, double ago, bool isInDoubt)
+    {
+        var answers = new LateAnswers(_clock);
+        AnswerAfter(answers, took);
+
+        _clock.Advance(ago);
+
+        Assert.Equal(isInDoubt, answers.RaiseDoubt(isSilent: true));
+    }
+
+    [Fact]
+    public void Silence_ThatLasts_EndsTheDoubt()
+    {
+        var answers = new LateAnswers(_clock);
+        List<bool> doubts = [];
+
+        foreach (var isSilent in new[] { true, true, true, false, true })
+        {
+            AnswerAfter(answers, 2);
+            doubts.Add(answers.RaiseDoubt(isSilent));
+        }
+
+        Assert.Equal([true, true, false, false, true], doubts);
+    }
+
+    [Fact]
+    public void Turn_ThatIsGivenUp_PassesToTheNextThatStillWaits()
+    {
+        var turns = new RepeatTurns();
+        var running = Enumerable.Range(0, RepeatTurns.AtOnce).Select(_ => turns.Request()).ToList();
+        var (answered, next, last) = (turns.Request(), turns.Request(), turns.Request());
+        answered.Dispose();
+        Assert.False(next.Begins.IsCompleted);
+
+        running[0].Dispose();
+
+        Assert.Equal((true, false), (next.Begins.IsCompletedSuccessfully, last.Begins.IsCompleted));
+    }
+
+    [Fact]
+    public async Task Keys_ThatAreLocatedTogether_ShareOneCall()
+    {
+        var calls = 0;
+        var locations = new KeyLocations(
+            keys =>
+            {
+                calls++;
+                return Task.FromResult(Array.ConvertAll(keys, SiloOf));
+            },
+            _clock);
+
+        var silos = Task.WhenAll(locations.OfAsync("1"), locations.OfAsync("2"), locations.OfAsync("1"));
+        _clock.Advance(1);
+
+        Assert.Equal([SiloOf("1"), SiloOf("2"), SiloOf("1")], await silos.Soon());
+        Assert.Equal(1, calls);
+    }
+
+    [Fact]
+    public void Id_BesideAGrain_IsInItsBucket()
+    {
+        var grain = GrainId.Create("lock", "k");
+
+        var found = new GatewayBuckets(Count: 64).FindBeside(grain, static number => GrainId.Create("a", $"{number}"));
+
+        Assert.Equal(grain.GetHashCode() & 63, found.GetHashCode() & 63);
+    }
+
+    [Fact]
+    public void Search_ForABucketThatNoIdHas_Ends()
+    {
+        var only = GrainId.Create("a", "0");
+
+        Assert.Equal(only, new GatewayBuckets(Count: 2).FindIn(~only.GetHashCode() & 1, _ => only));
+    }
+
+    private static SiloAddress SiloOf(string key) => SiloAddress.FromParsableString($"127.0.0.1:{key}@1");
+
+    private void AnswerAfter(LateAnswers answers, double seconds)
+    {
+        var sent = _clock.Monotonic();
+        _clock.Advance(seconds);
+        answers.Add(sent);
+    }
+}

@@ -1,0 +1,27 @@
+namespace LockActors.Simulation.Routing;
+
+/// <summary>What happens to the victim of a <see cref="RoutingSimulation"/>.</summary>
+internal enum RoutingFault
+{
+    None,
+
+    /// <summary>No silo fails, but every store call takes longer than a call may.</summary>
+    SlowStore,
+    Hang,
+
+    /// <summary>Two pauses of 3 s come before the hang.</summary>
+    HangAfterPauses,
+
+    /// <summary>A second silo hangs while the first still does.</summary>
+    HangTwo,
+
+    /// <summary>The client's packets to the victim are dropped.</summary>
+    CutRequests,
+
+    /// <summary>The victim's packets to the client are dropped.</summary>
+    CutReplies,
+    CutStore,
+
+    /// <summary>The victim's gateway rejects every call.</summary>
+    Shedding,
+}
