@@ -4,6 +4,7 @@ using LockActors.Contracts;
 using LockActors.Monitoring;
 using LockActors.TestKit;
 using Microsoft.Extensions.DependencyInjection;
+using Orleans.Configuration;
 using Orleans.TestingHost;
 
 namespace LockActors.Grains.Tests;
@@ -152,14 +153,22 @@ public sealed class CallerContentionTests : IAsyncLifetime
     }
 
     /// <summary>A busy silo may have time for only one round trip before it stops.</summary>
-    [Fact]
-    public async Task History_OfManySmallIntervals_IsHandedOverInOneMessage()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task History_OfManySmallIntervals_IsHandedOverInOneMessage(bool toRelease09)
     {
-        _cluster = await ApplicationCluster.StartAsync([true, true], silo => silo.AddIncomingGrainCallFilter(call =>
-        {
-            Interlocked.Add(ref _reports, RequestContext.Get("lockactors.history") is null ? 0 : 1);
-            return call.Invoke();
-        }));
+        _cluster = await ApplicationCluster.StartAsync([true, true], silo => silo
+            .ConfigureServices(services => services.PostConfigure<GrainTypeOptions>(types =>
+                types.Interfaces.RemoveWhere(type => toRelease09 && type == typeof(ISiloRouterGrain))))
+            .AddIncomingGrainCallFilter(call =>
+            {
+                var isHandOver = toRelease09
+                    ? RequestContext.Get("lockactors.history") is not null
+                    : call.MethodName == nameof(ISiloStandbyGrain.TakeHistoryAsync);
+                Interlocked.Add(ref _reports, isHandOver ? 1 : 0);
+                return call.Invoke();
+            }));
         var table = _cluster.Silos[0].ServiceProvider.GetRequiredService<LockGrainServices>().Table;
         var minute = new KeyFamilyTable();
         minute.Of("stock/*").AddFailedWait(TimeSpan.FromSeconds(1), isTimeout: true);

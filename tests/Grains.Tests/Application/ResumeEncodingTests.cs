@@ -1,6 +1,8 @@
 using LockActors.Client.Orleans;
 using LockActors.Contracts;
 using LockActors.TestKit;
+using Microsoft.Extensions.DependencyInjection;
+using Orleans.Configuration;
 
 namespace LockActors.Grains.Tests;
 
@@ -9,13 +11,16 @@ public sealed class ResumeEncodingTests
 {
     private static readonly TimeSpan Ttl = TimeSpan.FromMinutes(9);
 
-    /// <summary>The second attempt avoids the gateway of the first, by way of a renewal grain.</summary>
+    /// <summary>Where silos cannot relay, the second attempt avoids the gateway of the first by way of a renewal grain.
+    /// </summary>
     [Fact]
     public async Task Resume_WhoseFirstAttemptHangs_IsStillAResume()
     {
         var gate = new TaskCompletionSource();
         await using var cluster = await ApplicationCluster.StartAsync(
             [true],
+            static silo => silo.Services.PostConfigure<GrainTypeOptions>(static types =>
+                types.Interfaces.Remove(typeof(ISiloRouterGrain))),
             client: client => client.AddOutgoingGrainCallFilter(async call =>
             {
                 await (call.MethodName == nameof(ILockGrain.RenewAsync) ? gate.Task : Task.CompletedTask);
