@@ -31,7 +31,7 @@ public sealed record LockMember
     /// runs a release before 0.10.</summary>
     public bool? IsStandbyReady { get; init; }
 
-    /// <summary>Why <see cref="IsStandbyReady"/> is false, for example <c>leases are in memory</c>; otherwise null.
+    /// <summary>Why the member is not ready to be a standby, for example <c>leases are in memory</c>; otherwise null.
     /// </summary>
     public string? WhyNoStandby { get; init; }
 }

@@ -1,4 +1,5 @@
 using LockActors.Actors;
+using LockActors.Contracts;
 using LockActors.TestKit;
 using Microsoft.Extensions.DependencyInjection;
 using NSubstitute;
@@ -49,6 +50,18 @@ public sealed class SiloPauseGuardTests : IDisposable
 
         Assert.Equal(LockOutcome.Unavailable, (await late).Outcome);
         Assert.Null((await _store.LoadAsync("key")).Lease);
+    }
+
+    [Fact]
+    public async Task Ping_OfASiloThatWasDeclaredDeadMeanwhile_CountsAsSilence()
+    {
+        using var service = new Service(Substitute.For<IGrainContext>(), _silo);
+        _clock.Pause(Pause);
+
+        var ping = service.PingAsync(wasSilent: true);
+        ListAs(SiloStatus.Dead);
+
+        Assert.True(GrainCallErrors.IsSilence(await Assert.ThrowsAsync<SiloUnavailableException>(() => ping)));
     }
 
     [Fact]
@@ -113,4 +126,7 @@ public sealed class SiloPauseGuardTests : IDisposable
 
     private void ListAs(SiloStatus status) => _read.SetResult(
         new(Tuple.Create(new MembershipEntry { SiloAddress = Address, Status = status }, "tag"), new(1, "tag")));
+
+    private sealed class Service(IGrainContext context, LockGrainServices silo)
+        : SiloStandbyGrain(context, silo, actors: null!, peers: null!, relay: null!, store: null!);
 }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
 using System.Reflection;
 using LockActors.Actors;
 using LockActors.Client.Orleans;
@@ -127,6 +128,25 @@ internal sealed class PausingCluster : IAsyncDisposable
     public IGrainFactory GrainsOf(int silo) => Silos[silo].ServiceProvider.GetRequiredService<IGrainFactory>();
 
     public ActorTable TableOf(int silo) => Silos[silo].ServiceProvider.GetRequiredService<LockGrainServices>().Table;
+
+    /// <summary>The values of the gauge that says whether a silo is ready to be a standby.</summary>
+    public List<int> ReadyGaugeOf(int silo)
+    {
+        var meters = Silos[silo].ServiceProvider.GetRequiredService<IMeterFactory>();
+        List<int> values = [];
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (instrument.Name == "lockactors.standbys.ready" && instrument.Meter.Scope == meters)
+            {
+                listener.EnableMeasurementEvents(instrument);
+            }
+        };
+        listener.SetMeasurementEventCallback<int>((_, value, _, _) => values.Add(value));
+        listener.Start();
+        listener.RecordObservableInstruments();
+        return values;
+    }
 
     /// <summary>Takes a lock whose grain is on a chosen silo.</summary>
     public async Task<LeaseId> TakeOnAsync(int silo, LockKey key, LockRequest? request = null)

@@ -176,9 +176,21 @@ public sealed class StandbyTests : IAsyncLifetime
 
         await Cluster.StartAsync();
 
-        var members = (await new OrleansLockMonitor(Cluster.Client).ClusterAsync()).Members;
+        Assert.Equal([0], Cluster.ReadyGaugeOf(0));
+        var members = (await new OrleansLockMonitor(Cluster.Client, new SimClock()).ClusterAsync()).Members;
         Assert.Equal(3, members.Count(static member => member.IsStandbyReady == false));
         Assert.Equal(3 - silosWithStandbys, members.Count(static member => member.WhyNoStandby!.Contains("Disable")));
+    }
+
+    [RedisFact]
+    public async Task Standbys_OfAHealthyCluster_AreReportedAsReady()
+    {
+        await Cluster.StartAsync();
+
+        var members = (await new OrleansLockMonitor(Cluster.Client, new SimClock()).ClusterAsync()).Members;
+
+        Assert.Equal(3, members.Count(static member => member is { IsStandbyReady: true, WhyNoStandby: null }));
+        Assert.Equal([1], Cluster.ReadyGaugeOf(0));
     }
 
     [RedisTheory]

@@ -198,6 +198,21 @@ public sealed class ClusterPageTests(Browser browser)
         Assert.Equal(isOffered, await open.Find("a[href=orleans]").IsVisibleAsync());
     }
 
+    [ChromiumFact]
+    public async Task Card_SaysWhetherItsSiloIsReadyToBeAStandby()
+    {
+        using var local = new LocalLockService();
+        LockMember old = new() { Name = "old", Address = "S10.0.0.1:11111:1", Status = "Active", Answered = true };
+        var ready = old with { Name = "ready", Address = "S10.0.0.2:11111:1", IsStandbyReady = true };
+        var off = old with { Name = "off", Address = "S10.0.0.3:11111:1", IsStandbyReady = false, WhyNoStandby = "X" };
+        await using var server = await StartAsync(local, new() { Members = [old, ready, off] });
+        await using var open = await OpenPage.OpenAsync(browser, server.Address, "#/cluster");
+
+        await open.Expect("[aria-label=ready] .standby").ToHaveTextAsync("Ready");
+        await open.Expect("[aria-label=off] .standby").ToHaveTextAsync("No, because X");
+        await open.Expect("[aria-label=old] .standby").ToBeHiddenAsync();
+    }
+
     private static Task<RunningServer> StartAsync(LocalLockService local, LockCluster cluster) =>
         RunningServer.StartAsync(
             local, services: services => services.AddSingleton<ILockMonitor>(new FixedCluster(local, cluster)));
