@@ -4,8 +4,9 @@ using LockActors.Contracts;
 namespace LockActors.Client.Orleans;
 
 /// <summary>Steers renewals around a gateway that hangs or sheds load, in a cluster with silos of release 0.9 or
-/// earlier, which relay no calls. Orleans sends all messages for one grain through the same gateway, so the only way to
-/// another gateway is another grain: one of several renewal grains.</summary>
+/// earlier, which relay no calls. It also applies while a silent silo has no standbys. Orleans sends all messages
+/// for one grain through the same gateway, so the only way to another gateway is another grain: one of several renewal
+/// grains.</summary>
 internal sealed class RenewalDetours(TimeProvider time)
 {
     private const int RenewalGrains = 16;

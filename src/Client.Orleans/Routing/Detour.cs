@@ -3,8 +3,7 @@ using LockActors.Contracts;
 namespace LockActors.Client.Orleans;
 
 /// <summary>Sends calls through a route that answers. While a silo is silent, each key is served by the silo that has
-/// its actor, or else by its standby. Otherwise, and in a cluster without standbys, it is served by its grain.
-/// </summary>
+/// its actor, or else by its standby. Otherwise it is served by its grain.</summary>
 internal sealed class Detour(IRoute route, ClusterSurvey cluster, TimeProvider time)
 {
     private readonly KeyLocations _locations = new(keys => route.Entry.LocateAsync(keys), time);
@@ -41,8 +40,7 @@ internal sealed class Detour(IRoute route, ClusterSurvey cluster, TimeProvider t
     {
         if (!cluster.UsesStandbys && (route.Relays || silo is not null))
         {
-            var answering = silo is not null && cluster.Silent.Contains(silo) ? null : silo;
-            return await RenewalGrainOn(answering).RenewManyAsync(calls).ConfigureAwait(false);
+            return await RenewalGrainOn(silo).RenewManyAsync(calls).ConfigureAwait(false);
         }
 
         var silos = await _locations.OfAsync(Array.ConvertAll(calls, static call => call.Key)).ConfigureAwait(false);

@@ -38,8 +38,8 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
     /// <summary>Whether calls can take a detour. If not, they need not pass the router.</summary>
     public bool IsActive => (routes.AreAvailable && !_survey.BacksOff) || _detour is not null;
 
-    /// <summary>Whether it avoids every gateway that is silent or sheds load, with or without standbys.</summary>
-    public bool Relays => routes.Relay && !_survey.BacksOff;
+    /// <summary>Whether it avoids every gateway that is silent or sheds load now.</summary>
+    public bool Relays => routes.Relay && !_survey.BacksOff && _survey.Blocked is null;
 
     private IGrainContextAccessor? Contexts { get; init; }
 
@@ -232,8 +232,14 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
     {
         while (true)
         {
+            var wasBlocked = _survey.Blocked is not null;
             var detour = await _survey.RunAsync(_detour).ConfigureAwait(false);
             BackgroundWork.Guard(() => SwitchTo(detour), static _ => { });
+            if (!wasBlocked && _survey.Blocked is { } blocked)
+            {
+                BackgroundWork.Guard(() => log?.Blocked(blocked), static _ => { });
+            }
+
             lock (_gate)
             {
                 _nextSurvey?.SetResult();

@@ -16,21 +16,20 @@ internal static partial class RouterLog
         else if (before is null || Avoided(now).Except(Avoided(before)).Any()
             || now.UsesStandbys != before.UsesStandbys)
         {
-            var avoided = string.Join(", ", Avoided(now).DefaultIfEmpty("a gateway"));
             if (now.UsesStandbys)
             {
-                log.StandbysInUse(avoided);
-            }
-            else if (now.Silent is [] && now.CutOff is [])
-            {
-                log.GatewayAvoided();
+                log.StandbysInUse(string.Join(", ", Avoided(now)));
             }
             else
             {
-                log.StandbysRefused(avoided, now.WhyNoStandbys);
+                log.GatewayAvoided();
             }
         }
     }
+
+    /// <inheritdoc cref="SilenceSurvey.Blocked"/>
+    public static void Blocked(this ILogger log, ClusterSurvey cluster) =>
+        log.StandbysRefused(string.Join(", ", Avoided(cluster)), cluster.WhyNoStandbys);
 
     [LoggerMessage(7001, LogLevel.Warning,
         "There is no answer from {Silent}. Other silos serve the locks of this process as standbys.",

@@ -40,6 +40,7 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
     private readonly SlowAnswers _slowAnswers = new(time);
     private readonly ConcurrentQueue<IAddressable> _overdue = new();
     private volatile RoutePool? _pool;
+    private volatile Blockage? _blocked;
     private List<SilenceProbe> _silentWays = [];
     private bool _hasEntryFailed;
     private TimeSpan _timeout = Timeout;
@@ -52,6 +53,10 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
     /// <summary>The pause between surveys that find nothing. It grows in a busy cluster, whose load they add to.
     /// </summary>
     public TimeSpan Interval => ShortestInterval + (_slowAnswers.Allowance / 2);
+
+    /// <summary>A recent survey that has found a silent silo, but no standbys. Calls then keep their ways, because an
+    /// entry would have to look their grains up in the directory, a part of which is on that silo.</summary>
+    public ClusterSurvey? Blocked => _blocked is var (cluster, until) && time.Monotonic() < until ? cluster : null;
 
     public LateAnswers LateAnswers { get; } = new(time);
 
@@ -118,7 +123,9 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
         var chosen = await choosing.ConfigureAwait(false);
         var cluster = await asking.ConfigureAwait(false);
         var silentWays = probes.FindAll(static probe => probe is { IsSilent: true, HasAnswered: false });
-        var isSilent = cluster.UsesStandbys || silentWays is not [];
+        var isBlocked = cluster is { Silent: not [], UsesStandbys: false };
+        _blocked = isBlocked ? new(cluster, time.Monotonic() + LongestBackoff) : null;
+        var isSilent = cluster.UsesStandbys || (silentWays is not [] && !isBlocked);
         var isInDoubt = LateAnswers.RaiseDoubt(isSilent) && current is null;
         var detour = !isSilent || isInDoubt ? null
             : current?.Route == chosen && current.Cluster.IsSameAs(cluster) ? current
@@ -189,6 +196,8 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
 
         throw new IOException("No gateway answers.");
     }
+
+    private sealed record Blockage(ClusterSurvey Cluster, TimeSpan Until);
 
     private sealed record RoutePool(IRoute[] Routes, TimeSpan Until);
 }

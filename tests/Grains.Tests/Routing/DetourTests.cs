@@ -75,6 +75,27 @@ public sealed class DetourTests : IAsyncLifetime
         Assert.DoesNotContain(Cluster.Calls, static call => call.IsAtStandby);
     }
 
+    /// <summary>An entry would look their grains up in the directory, a part of which hangs.</summary>
+    [RedisFact]
+    public async Task Calls_BesideASilentSiloWithoutStandbys_KeepTheirWays()
+    {
+        Cluster.SilosWithStandbys = 0;
+        await Cluster.StartAsync();
+        await Task.WhenAll(Enumerable.Range(0, 30).Select(key => Service.GetAsync($"{key}").AsTask()));
+
+        Cluster.Pause();
+
+        await Poll.UntilAsync(
+            async () =>
+            {
+                await Cluster.Router.SurveyAsync();
+                return Cluster.Log.All.Any(static line => line.Contains("because DisableStandbys()"));
+            },
+            "the warning",
+            Patience);
+        Assert.Null(Cluster.Router.Detour);
+    }
+
     [RedisFact]
     public async Task DeadlockDetection_OnADetour_ReachesTheGrain()
     {
