@@ -38,14 +38,14 @@ internal sealed class Detour(IRoute route, ClusterSurvey cluster, TimeProvider t
     /// <param name="silo">The silo that has last renewed them; null if it is unknown.</param>
     public async Task<RenewResult[]> RenewManyAsync(RenewCall[] calls, SiloAddress? silo)
     {
-        if (!cluster.UsesStandbys && (route.Relays || silo is not null))
+        if (cluster is { UsesStandbys: false, Silent: [] } && (route.Relays || silo is not null))
         {
             return await RenewalGrainOn(silo).RenewManyAsync(calls).ConfigureAwait(false);
         }
 
         var silos = await _locations.OfAsync(Array.ConvertAll(calls, static call => call.Key)).ConfigureAwait(false);
         var results = new RenewResult[calls.Length];
-        var marked = calls.Select(static call => call with { IsForStandby = true });
+        var marked = calls.Select(call => call with { IsForStandby = LocatesKeys });
         await Task.WhenAll(marked.Index().GroupBy(call => silos[call.Index]).Select(async batch =>
         {
             var grain = RenewalGrainOn(batch.Key);

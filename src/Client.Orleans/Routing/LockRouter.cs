@@ -66,7 +66,7 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
     {
         var address = silo is null ? null : SiloAddress.FromParsableString(silo);
         return CallAsync(detour =>
-            detour?.RenewManyAsync(calls, address) ?? Renewals!.SendAsync(grain, calls, address));
+            (detour ?? _survey.Blocked)?.RenewManyAsync(calls, address) ?? Renewals!.SendAsync(grain, calls, address));
     }
 
     /// <summary>Makes a call that may run twice.</summary>
@@ -237,7 +237,7 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
             BackgroundWork.Guard(() => SwitchTo(detour), static _ => { });
             if (!wasBlocked && _survey.Blocked is { } blocked)
             {
-                BackgroundWork.Guard(() => log?.Blocked(blocked), static _ => { });
+                BackgroundWork.Guard(() => log?.Blocked(blocked.Cluster), static _ => { });
             }
 
             lock (_gate)

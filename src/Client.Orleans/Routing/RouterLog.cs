@@ -27,7 +27,7 @@ internal static partial class RouterLog
         }
     }
 
-    /// <inheritdoc cref="SilenceSurvey.Blocked"/>
+    /// <summary>Logs a silent silo that has no standbys.</summary>
     public static void Blocked(this ILogger log, ClusterSurvey cluster) =>
         log.StandbysRefused(string.Join(", ", Avoided(cluster)), cluster.WhyNoStandbys);
 

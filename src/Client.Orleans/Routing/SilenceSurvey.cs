@@ -54,9 +54,10 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
     /// </summary>
     public TimeSpan Interval => ShortestInterval + (_slowAnswers.Allowance / 2);
 
-    /// <summary>A recent survey that has found a silent silo, but no standbys. Calls then keep their ways, because an
-    /// entry would have to look their grains up in the directory, a part of which is on that silo.</summary>
-    public ClusterSurvey? Blocked => _blocked is var (cluster, until) && time.Monotonic() < until ? cluster : null;
+    /// <summary>The detour of a recent survey that has found a silent silo, but no standbys. Only batches of renewals
+    /// take it, which a silo gives straight to its actors. Other calls keep their ways, because an entry would have to
+    /// look their grains up in the directory, a part of which is on the silent silo.</summary>
+    public Detour? Blocked => _blocked is var (detour, until) && time.Monotonic() < until ? detour : null;
 
     public LateAnswers LateAnswers { get; } = new(time);
 
@@ -67,7 +68,7 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
     /// <summary>Lets the next survey also ping the gateway of a grain whose call is overdue.</summary>
     public void Suspect(IAddressable grain)
     {
-        if (_overdue.Count < MostOverdue)
+        if (_overdue.Count < MostOverdue && !_overdue.Contains(grain))
         {
             _overdue.Enqueue(grain);
         }
@@ -124,7 +125,7 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
         var cluster = await asking.ConfigureAwait(false);
         var silentWays = probes.FindAll(static probe => probe is { IsSilent: true, HasAnswered: false });
         var isBlocked = cluster is { Silent: not [], UsesStandbys: false };
-        _blocked = isBlocked ? new(cluster, time.Monotonic() + LongestBackoff) : null;
+        _blocked = isBlocked ? new(new(chosen, cluster, time), time.Monotonic() + LongestBackoff) : null;
         var isSilent = cluster.UsesStandbys || (silentWays is not [] && !isBlocked);
         var isInDoubt = LateAnswers.RaiseDoubt(isSilent) && current is null;
         var detour = !isSilent || isInDoubt ? null
@@ -197,7 +198,7 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
         throw new IOException("No gateway answers.");
     }
 
-    private sealed record Blockage(ClusterSurvey Cluster, TimeSpan Until);
+    private sealed record Blockage(Detour Detour, TimeSpan Until);
 
     private sealed record RoutePool(IRoute[] Routes, TimeSpan Until);
 }

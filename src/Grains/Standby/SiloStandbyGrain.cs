@@ -85,11 +85,7 @@ internal abstract class SiloStandbyGrain(
             ? await SharedStoreProbe.FindAsync(silo.Table.Store, LockKey.Parse(key), LeaseId.FromBits(leaseId))
             : null;
 
-    public Task<SiloAddress[]> LocateAsync(string[] keys)
-    {
-        actors.Admission.RequireServing();
-        return new KeyLocator(silo, peers, actors).LocateAsync(keys);
-    }
+    public Task<SiloAddress[]> LocateAsync(string[] keys) => new KeyLocator(silo, peers, actors).LocateAsync(keys);
 
     public Task<byte[]> RankActorsAsync(string[] keys) => Task.FromResult(Array.ConvertAll(keys, actors.RankOf));
 

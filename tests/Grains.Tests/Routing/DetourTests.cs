@@ -77,10 +77,12 @@ public sealed class DetourTests : IAsyncLifetime
 
     /// <summary>An entry would look their grains up in the directory, a part of which hangs.</summary>
     [RedisFact]
-    public async Task Calls_BesideASilentSiloWithoutStandbys_KeepTheirWays()
+    public async Task Calls_BesideASilentSiloWithoutStandbys_KeepTheirWaysExceptForBatches()
     {
         Cluster.SilosWithStandbys = 0;
         await Cluster.StartAsync();
+        var held = await Task.WhenAll(Enumerable.Range(0, 30).Select(async number =>
+            new LeaseRenewal($"k{number}", await Cluster.TakeOnAsync(1 + (number % 2), $"k{number}"), Ttl)));
         await Task.WhenAll(Enumerable.Range(0, 30).Select(key => Service.GetAsync($"{key}").AsTask()));
 
         Cluster.Pause();
@@ -94,6 +96,7 @@ public sealed class DetourTests : IAsyncLifetime
             "the warning",
             Patience);
         Assert.Null(Cluster.Router.Detour);
+        Assert.All(await Service.RenewManyAsync(held), static one => Assert.Equal(RenewOutcome.Renewed, one.Outcome));
     }
 
     [RedisFact]
