@@ -94,8 +94,10 @@ public sealed class AppliedSettingsTests
     {
         await using var app = Build($"--Silo:Standby {isOn}");
 
-        var classes = OptionsOf<GrainTypeOptions>(app).Classes;
-        Assert.Equal(isOn, classes.Any(static type => type.DeclaringType?.Name == "StandbyGrainClasses"));
+        // The service of the silo also relays calls, so it stays.
+        var classes = OptionsOf<GrainTypeOptions>(app).Classes
+            .Where(static type => type.DeclaringType?.Name == "StandbyGrainClasses").Select(static type => type.Name);
+        Assert.Equal(isOn ? ["OfLock", "OfSilo"] : ["OfSilo"], classes.Order());
     }
 
     [Fact]
