@@ -11,26 +11,32 @@ internal sealed class LateAnswers(TimeProvider time)
 
     private static readonly TimeSpan Silence = SilenceProbe.Steps * SilenceProbe.Step;
 
-    private long _lastAt = TimeSpan.MinValue.Ticks;
+    private readonly Lock _gate = new();
+    private TimeSpan _lastAt = TimeSpan.MinValue;
     private TimeSpan? _doubtsSince;
 
     /// <summary>Records the answer to a call that went to its grain. It counts if it has taken as long as it takes to
     /// find a silo silent.</summary>
     public void Add(TimeSpan sent)
     {
-        var now = time.Monotonic();
-        if (now - sent > LockRequest.OverdueAfter + Silence)
+        lock (_gate)
         {
-            Volatile.Write(ref _lastAt, now.Ticks);
+            var now = time.Monotonic();
+            _lastAt = now - sent > LockRequest.OverdueAfter + Silence ? now : _lastAt;
         }
     }
 
-    /// <summary>Whether a silence that a survey has just found should not begin a detour yet.</summary>
-    /// <param name="isSilent">Whether the survey has found one.</param>
+    /// <summary>Whether calls should go to their grains, although a survey has found a silence. That is so while late
+    /// answers arrive, but only once in each silence.</summary>
+    /// <param name="isSilent">False ends the silence.</param>
     public bool RaiseDoubt(bool isSilent)
     {
-        var now = time.Monotonic();
-        _doubtsSince = isSilent ? _doubtsSince ?? now : null;
-        return isSilent && (now - Silence).Ticks < Volatile.Read(ref _lastAt) && now < _doubtsSince + LongestDoubt;
+        lock (_gate)
+        {
+            var now = time.Monotonic();
+            var areArriving = now - Silence < _lastAt;
+            _doubtsSince = !isSilent ? null : areArriving ? _doubtsSince ?? now : _doubtsSince;
+            return areArriving && now < _doubtsSince + LongestDoubt;
+        }
     }
 }

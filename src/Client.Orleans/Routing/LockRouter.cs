@@ -41,6 +41,9 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
     /// <summary>Whether it avoids every gateway that is silent or sheds load now.</summary>
     public bool Relays => routes.Relay && !_survey.BacksOff && _survey.Blocked is null;
 
+    /// <summary>The detour that a call takes now.</summary>
+    private Detour? Way => UnlessInDoubt(_detour);
+
     private IGrainContextAccessor? Contexts { get; init; }
 
     private SiloRenewals? Renewals { get; init; }
@@ -65,8 +68,8 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
     public ValueTask<RenewResult[]> RenewManyAsync(ILockRenewalGrain grain, RenewCall[] calls, string? silo)
     {
         var address = silo is null ? null : SiloAddress.FromParsableString(silo);
-        return CallAsync(detour =>
-            (detour ?? _survey.Blocked)?.RenewManyAsync(calls, address) ?? Renewals!.SendAsync(grain, calls, address));
+        return CallAsync(detour => (detour ?? UnlessInDoubt(_survey.Blocked))?.RenewManyAsync(calls, address)
+            ?? Renewals!.SendAsync(grain, calls, address));
     }
 
     /// <summary>Makes a call that may run twice.</summary>
@@ -130,7 +133,7 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
     private async ValueTask<T> CallAsync<TState, T>(
         Func<Detour?, TState, Task<T>> send, TState state, Policy policy, Action<TState, Task<T>>? onRepeated)
     {
-        var way = _detour;
+        var way = Way;
         var call = send(way, state);
         await UntilOverdueAsync(call);
         var result = call.IsCompletedSuccessfully
@@ -146,6 +149,9 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
         return result;
     }
 
+    private Detour? UnlessInDoubt(Detour? detour) =>
+        detour is null || _survey.LateAnswers.RaiseDoubt(isSilent: true) ? null : detour;
+
     private ConfiguredTaskAwaitable UntilOverdueAsync(Task call) =>
         call.WaitAsync(LockRequest.OverdueAfter, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
@@ -155,23 +161,25 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
         Task<T> call, Detour? way, Func<Detour?, Task<T>> send, Policy policy, Action<Task<T>> onRepeated)
     {
         TimeSpan? sent = way is null && !call.IsCompleted ? time.Monotonic() - LockRequest.OverdueAfter : null;
-        for (var sheds = 0; ; sent = null)
+        for (var sheds = 0; ;)
         {
             if (call.Exception?.InnerException is GatewayTooBusyException
                 && policy.AvoidsShedding && Relays && sheds++ < MostShedRepeats)
             {
                 var others = _survey.RandomRoutes;
                 call = send(new(others[Random.Shared.Next(others.Length)], way?.Cluster ?? new(), time));
+                sent = null;
                 await UntilOverdueAsync(call);
             }
             else if (await MustRepeatAsync(call, way, policy.Target).ConfigureAwait(false) && policy.MayRunTwice)
             {
                 using var turn = _repeats.Request();
                 await Task.WhenAny(turn.Begins, call).ConfigureAwait(false);
-                if (!IsAnswered(call))
+                if (!IsAnswered(call) && Way is { } other)
                 {
                     onRepeated(call.Observed());
-                    call = send(way = _detour);
+                    call = send(way = other);
+                    sent = null;
                     await UntilOverdueAsync(call);
                 }
             }
@@ -225,21 +233,23 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
 
         return !IsAnswered(call) && HasOtherWay() && time.Monotonic() < until;
 
-        bool HasOtherWay() => _detour is { } detour && detour != used;
+        bool HasOtherWay() => Way is { } detour && detour != used;
     }
 
     private async Task KeepSurveyingAsync()
     {
+        var hasLoggedBlockage = false;
         while (true)
         {
-            var wasBlocked = _survey.Blocked is not null;
             var detour = await _survey.RunAsync(_detour).ConfigureAwait(false);
             BackgroundWork.Guard(() => SwitchTo(detour), static _ => { });
-            if (!wasBlocked && _survey.Blocked is { } blocked)
+            var blocked = _survey.StaysBlocked ? _survey.Blocked : null;
+            if (blocked is not null && !hasLoggedBlockage)
             {
                 BackgroundWork.Guard(() => log?.Blocked(blocked.Cluster), static _ => { });
             }
 
+            hasLoggedBlockage = blocked is not null;
             lock (_gate)
             {
                 _nextSurvey?.SetResult();
@@ -250,7 +260,7 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
             await Task.Delay(interval, time).ConfigureAwait(false);
             lock (_gate)
             {
-                _isSurveying = detour is not null || _nextSurvey is not null;
+                _isSurveying = detour is not null || _survey.Blocked is not null || _nextSurvey is not null;
                 if (!_isSurveying)
                 {
                     return;

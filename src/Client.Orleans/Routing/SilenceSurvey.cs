@@ -54,10 +54,13 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
     /// </summary>
     public TimeSpan Interval => ShortestInterval + (_slowAnswers.Allowance / 2);
 
-    /// <summary>The detour of a recent survey that has found a silent silo, but no standbys. Only batches of renewals
-    /// take it, which a silo gives straight to its actors. Other calls keep their ways, because an entry would have to
-    /// look their grains up in the directory, a part of which is on the silent silo.</summary>
-    public Detour? Blocked => _blocked is var (detour, until) && time.Monotonic() < until ? detour : null;
+    /// <summary>The detour of the last survey, if that has found a silent silo, but no standbys. Only batches of
+    /// renewals take it, which a silo gives straight to its actors. Other calls keep their ways, because an entry would
+    /// have to look their grains up in the directory, a part of which is on the silent silo.</summary>
+    public Detour? Blocked => _blocked?.Detour;
+
+    /// <summary>Whether <see cref="Blocked"/> has lasted for longer than a busy silo misses its pings.</summary>
+    public bool StaysBlocked => time.Monotonic() >= _blocked?.Since + LateAnswers.LongestDoubt;
 
     public LateAnswers LateAnswers { get; } = new(time);
 
@@ -102,6 +105,7 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
             // A call filter may also reject the survey. The calls of locks report their own errors.
             (_backsOffUntil, _pool) = (time.Monotonic() + _backoff, null);
             _backoff = _backoff < LongestBackoff ? 2 * _backoff : _backoff;
+            _blocked = null;
             return null;
         }
     }
@@ -125,9 +129,9 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
         var cluster = await asking.ConfigureAwait(false);
         var silentWays = probes.FindAll(static probe => probe is { IsSilent: true, HasAnswered: false });
         var isBlocked = cluster is { Silent: not [], UsesStandbys: false };
-        _blocked = isBlocked ? new(new(chosen, cluster, time), time.Monotonic() + LongestBackoff) : null;
+        _blocked = isBlocked ? new(new(chosen, cluster, time), _blocked?.Since ?? time.Monotonic()) : null;
         var isSilent = cluster.UsesStandbys || (silentWays is not [] && !isBlocked);
-        var isInDoubt = LateAnswers.RaiseDoubt(isSilent) && current is null;
+        var isInDoubt = LateAnswers.RaiseDoubt(isSilent || isBlocked) && current is null;
         var detour = !isSilent || isInDoubt ? null
             : current?.Route == chosen && current.Cluster.IsSameAs(cluster) ? current
             : new(chosen, cluster, time);
@@ -198,7 +202,7 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
         throw new IOException("No gateway answers.");
     }
 
-    private sealed record Blockage(Detour Detour, TimeSpan Until);
+    private sealed record Blockage(Detour Detour, TimeSpan Since);
 
     private sealed record RoutePool(IRoute[] Routes, TimeSpan Until);
 }

@@ -57,7 +57,7 @@ internal sealed class SiloHealth(IPeerPings peers, TimeProvider time)
                 .Union(peers.Crashed).Order(),
         ];
         var answering = peers.OnStore.Except(silent).ToArray();
-        Update(_storeProbes, answering.Length > 1 ? answering : [], silo => new(silo, peers));
+        Update(_storeProbes, answering.Length > 1 ? answering : [], silo => new(silo, peers, time));
         SiloAddress[] cutOff =
             [.. _storeProbes.Where(each => each.Value.Check(answering)).Select(static each => each.Key).Order()];
 

@@ -38,14 +38,23 @@ public sealed class DetourTests : IAsyncLifetime
 
         Cluster.Pause();
 
-        var replies = await Task.WhenAll(
-            Enumerable.Range(0, 30).Select(number => service.AcquireAsync($"new/{number}", Request()).AsTask()));
-        Assert.All(replies, static reply => Assert.Equal(LockOutcome.Granted, reply.Outcome));
+        // The paused silo's part of the grain directory has a random size, so a few keys can all miss it.
+        var router = LockRouter.Of(grains.GetGrain<ILockGrain>(Key))!;
+        await Poll.UntilAsync(
+            async () =>
+            {
+                var replies = await Task.WhenAll(Enumerable.Range(0, 100)
+                    .Select(_ => service.AcquireAsync($"new/{Guid.NewGuid()}", Request()).AsTask()));
+                Assert.All(replies, static reply => Assert.Equal(LockOutcome.Granted, reply.Outcome));
+                return router.Detour is not null;
+            },
+            "a key that needs a standby",
+            Patience);
         await Poll.UntilAsync(
             async () => await service.RenewManyAsync([new(Key, lease, Ttl)]) is [{ Outcome: RenewOutcome.Renewed }],
             "the renewal",
             Patience);
-        Assert.True(LockRouter.Of(grains.GetGrain<ILockGrain>(Key))!.Detour?.Cluster.UsesStandbys);
+        Assert.True(router.Detour?.Cluster.UsesStandbys);
     }
 
     [RedisTheory]

@@ -9,6 +9,8 @@ internal sealed class RoutingSimulation
 {
     public const int FirstSeed = 300_000_001;
 
+    private const int Burst = 1000;
+
     private static readonly TimeSpan Load = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(200);
@@ -29,7 +31,8 @@ internal sealed class RoutingSimulation
         _fault = _simulator.Random.GetItems(Enum.GetValues<RoutingFault>(), 1)[0];
         var isLarge = _fault == RoutingFault.HangTwo || _simulator.Chance(0.5);
         Cluster = new(_simulator, isLarge ? 20 : 3, webs: _simulator.Chance(0.5) ? 0 : isLarge ? 6 : 1);
-        var silos = (_fault == RoutingFault.CutStore ? Cluster.Hosts : Cluster.Silos).ToArray();
+        var silos = (_fault is RoutingFault.CutStore or RoutingFault.PauseInBurst ? Cluster.Hosts : Cluster.Silos)
+            .ToArray();
         _simulator.Random.Shuffle(silos);
         _victims = silos[..2];
         var own = _simulator.Chance(0.6) || (isLarge && _victims.Contains(silos[^1])) ? null : silos[^1];
@@ -47,6 +50,7 @@ internal sealed class RoutingSimulation
     private TimeSpan Limit => TimeSpan.FromSeconds(_fault switch
     {
         RoutingFault.HangAfterPauses or RoutingFault.CutStore or RoutingFault.HangTwo => 4.5,
+        RoutingFault.PauseInBurst => 3.5,
         _ => 2,
     });
 
@@ -100,6 +104,9 @@ internal sealed class RoutingSimulation
             case RoutingFault.Hang:
                 victim.Node.Freeze(hang);
                 break;
+            case RoutingFault.PauseInBurst:
+                PauseInBurst(victim);
+                break;
             case RoutingFault.HangTwo:
                 victim.Node.Freeze(hang);
                 _simulator.After(_simulator.Between(0, 4), () => _victims[1].Node.Freeze(hang));
@@ -109,6 +116,29 @@ internal sealed class RoutingSimulation
                 _simulator.After(2 * Pause, () => victim.Node.Freeze(Pause));
                 _simulator.After(4 * Pause, () => victim.Node.Freeze(hang));
                 break;
+        }
+    }
+
+    /// <summary>The store is too slow for standbys to serve the burst during the pause. Once the victim answers the
+    /// rest, a detour would only add to its backlog.</summary>
+    private void PauseInBurst(ModelSilo victim)
+    {
+        Cluster.StoreLatency = TimeSpan.FromMilliseconds(200);
+        victim.Node.Freeze(Pause);
+        var keys = Enumerable.Range(0, int.MaxValue).Select(static number => $"burst {number}");
+        foreach (var key in keys.Where(key => Cluster.HostOf(key) == victim).Take(Burst))
+        {
+            _ = CallTwiceAsync(key);
+        }
+
+        var relayed = 0;
+        _simulator.After(Pause + (1.2 * Cluster.StoreLatency), () => relayed = Cluster.RelayedCalls);
+        _simulator.After(Load, () => Require(Cluster.RelayedCalls == relayed, "a silo that answers was avoided"));
+
+        async Task CallTwiceAsync(string key)
+        {
+            await CallAsync(key);
+            await CallAsync(key);
         }
     }
 
