@@ -26,6 +26,9 @@ internal sealed class ModelCluster
     /// <summary>The calls of locks that have taken a detour.</summary>
     public int RelayedCalls { get; set; }
 
+    /// <summary>The keys of those calls.</summary>
+    public HashSet<string> RelayedKeys { get; } = [];
+
     /// <summary>The pings and surveys of the caller.</summary>
     public int RoutingCalls { get; set; }
 

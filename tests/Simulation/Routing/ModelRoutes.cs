@@ -59,6 +59,7 @@ internal sealed class ModelRoutes(ModelCluster cluster, ModelCluster.Caller call
             where T : IAddressable => (T)Reference.To<ILockGrain>(async _ =>
             {
                 cluster.RelayedCalls++;
+                cluster.RelayedKeys.Add(key);
                 return await SendAsync(entry => silo is null
                     ? cluster.RenewAtGrainAsync(new(entry.Node, entry), key)
                     : entry.CallAsync(silo, static standby => standby.RenewAsync()));

@@ -131,14 +131,12 @@ internal sealed class RoutingSimulation
             _ = CallTwiceAsync(key);
         }
 
-        var relayed = 0;
-        _simulator.After(Pause + (1.2 * Cluster.StoreLatency), () => relayed = Cluster.RelayedCalls);
-        _simulator.After(Load, () => Require(Cluster.RelayedCalls == relayed, "a silo that answers was avoided"));
-
         async Task CallTwiceAsync(string key)
         {
             await CallAsync(key);
+            var wasRelayed = Cluster.RelayedKeys.Contains(key);
             await CallAsync(key);
+            Require(wasRelayed || !Cluster.RelayedKeys.Contains(key), "a grain that had just answered was avoided");
         }
     }
 
