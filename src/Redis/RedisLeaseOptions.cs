@@ -193,12 +193,12 @@ public sealed record RedisLeaseOptions
     }
 
     /// <summary>Creates the connection source of each master.</summary>
-    /// <param name="watchesRole">Whether a failover must be detected even while nothing is written.</param>
-    internal IReadOnlyList<ConnectionSource> Sources(TimeProvider time, bool watchesRole = false) =>
+    internal IReadOnlyList<ConnectionSource> Sources(TimeProvider time) =>
     [
         .. Masters.Select(master => new ConnectionSource(
-            ConnectionStrings.Read(master, CommandTimeout > NodeTimeout ? CommandTimeout : NodeTimeout, watchesRole),
-            time)),
+            ConnectionStrings.Read(master, CommandTimeout > NodeTimeout ? CommandTimeout : NodeTimeout),
+            time,
+            watchesReplicas: !ConnectionStrings.SetsRoleCheck(master))),
         .. Connections.Select(connection => new ConnectionSource(new ApplicationConnection(connection), time)),
     ];
 

@@ -3,7 +3,7 @@ namespace LockActors.Actors;
 /// <summary>Makes every actor rewrite its lease after the store may have lost data, and repeats the writes that fail.
 /// If one batch does not restore everything, it extends the store's grace period until it has finished.</summary>
 /// <remarks>Without batches, that extension would wait behind all the writes.</remarks>
-internal sealed class LeaseRestorer(ActorIndex index, IHasGracePeriod? store, TimeProvider time)
+internal sealed class LeaseRestorer(ActorIndex index, IHasGracePeriod? store, TimeProvider time) : IDataLossListener
 {
     /// <summary>All leases at once would time out, and would delay the extension of the grace period.</summary>
     public const int BatchSize = 2048;
@@ -18,6 +18,9 @@ internal sealed class LeaseRestorer(ActorIndex index, IHasGracePeriod? store, Ti
     private static readonly TimeSpan RetryFor = TimeSpan.FromMinutes(1);
 
     private int _currentRun;
+
+    /// <summary>The actor of a free key counts too, because it repeats its last release.</summary>
+    public bool HasDataToRestore => index.Count > 0;
 
     /// <summary>Starts a run in the background, which supersedes any earlier one.</summary>
     public void Start() => ThreadPool.UnsafeQueueUserWorkItem(

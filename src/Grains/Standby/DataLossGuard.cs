@@ -1,3 +1,4 @@
+using LockActors.Actors;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 
@@ -5,7 +6,8 @@ namespace LockActors.Grains;
 
 /// <summary>Keeps this silo from being a standby after the store may have lost data, until every other silo has had the
 /// chance to restore its leases. A silent silo may have the only record of a held lock.</summary>
-internal sealed class DataLossGuard(IServiceProvider services) : ILifecycleParticipant<ISiloLifecycle>, IDisposable
+internal sealed class DataLossGuard(IServiceProvider services)
+    : ILifecycleParticipant<ISiloLifecycle>, IDataLossListener, IDisposable
 {
     /// <summary>A silo that answers before and after this time has run for a default grace period.</summary>
     private static readonly TimeSpan RestoreTime = TimeSpan.FromSeconds(3);
@@ -18,6 +20,9 @@ internal sealed class DataLossGuard(IServiceProvider services) : ILifecycleParti
     private int _settledLosses;
 
     public bool MayLackLeases => Volatile.Read(ref _settledLosses) != Volatile.Read(ref _losses);
+
+    /// <summary>A standby asks again after each write, which has detected any earlier loss.</summary>
+    public bool HasDataToRestore => false;
 
     public void Participate(ISiloLifecycle lifecycle) =>
         lifecycle.Subscribe(nameof(DataLossGuard), ServiceLifecycleStage.ApplicationServices, StartAsync);

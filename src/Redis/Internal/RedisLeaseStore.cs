@@ -12,7 +12,7 @@ namespace LockActors.Redis;
 /// <remarks>A failover to a replica may lose the newest leases. docs/reference/SAFETY.md has the details.</remarks>
 internal sealed class RedisLeaseStore
     : ILeaseStore, ILeaseStoreHealth, IHasKeyPrefix, IListableLeaseStore, IHasThirdPartyKeys, ILeaseRecallChannel,
-        IMayLoseData, IHasGracePeriod, IHasMasterChecks, IAsyncDisposable, IDisposable
+        IMayLoseData, IHasGracePeriod, IHasMasterChecks, IDataLossListener, IAsyncDisposable, IDisposable
 {
     private readonly RecallChannel _recalls;
     private readonly RedisLeaseOptions _options;
@@ -59,6 +59,8 @@ internal sealed class RedisLeaseStore
     public IStoreListing Listing { get; }
 
     public ThirdPartyKeys ThirdPartyKeys => new([_master], _options, _time);
+
+    public bool HasDataToRestore => _revokes.Current() is not [];
 
     public bool IsDurable => true;
 

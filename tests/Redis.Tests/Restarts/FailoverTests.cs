@@ -107,6 +107,40 @@ public sealed class FailoverTests : FailoverTestBase
         await UntilPutBackAsync();
     }
 
+    /// <summary>The grace period shows that the call has reached the new master.</summary>
+    [RedisTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Master_ThatWasDemotedWhileTheProcessWasIdle_DoesNotFailItsNextGrant(bool namesBoth)
+    {
+        var store = (RedisLeaseStore)Rig.Store(options => Over(options, 0, namesBoth ? Pair.EndPoints : null));
+        await store.PlaceAsync(Key, LeaseWrites.Of(1));
+        await Poll.UntilAsync(
+            () => store.Grace!.Monitor.Periods.All[0].IsUnwatched, "a skipped poll", LockRequests.Patience);
+
+        await SwitchOverAsync();
+
+        Assert.Contains("(GracePeriod)", (await store.PlaceAsync(Key, LeaseWrites.Of(2))).Cause);
+        Assert.Contains(
+            store.Grace!.Monitor.Periods.All[0].Marker.Split(' ')[0], await Pair.Master.AskAsync("INFO server"));
+    }
+
+    [RedisFact]
+    public async Task Replica_ThatIsPromotedWithoutAnyOtherSign_IsNoticed()
+    {
+        var store = (RedisLeaseStore)Rig.Store(
+            options => Over(options, replicas: 0) with { Masters = [$"{Pair.EndPoints},{PatientRedis.Words}"] });
+        store.MayHaveForgotten += static () => { };
+        var connection = await store.Master.Link.ConnectAsync();
+
+        await Pair.Replica.AskAsync("REPLICAOF NO ONE");
+
+        await Poll.UntilAsync(
+            () => !connection.GetServers().Any(static server => server.IsReplica),
+            "the new role",
+            LockRequests.Patience / 2);
+    }
+
     [RedisFact]
     public async Task Master_OfAQuorum_ThatIsAReplicaNow_IsLeft()
     {

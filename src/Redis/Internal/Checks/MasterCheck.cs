@@ -4,7 +4,8 @@ using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
-/// <summary>Runs the store check on one master: when it connects, on request, and from time to time.</summary>
+/// <summary>Runs the store check on one master: when it connects, on request, and from time to time while it is in
+/// use.</summary>
 internal sealed class MasterCheck : IDisposable
 {
     private static readonly TimeSpan UsualInterval = TimeSpan.FromMinutes(1);
@@ -25,6 +26,8 @@ internal sealed class MasterCheck : IDisposable
     private volatile ShardFindings[] _shards;
     private Task? _running;
     private bool _hasConnected;
+    private volatile bool _wasCalled;
+    private volatile bool _isOverdue;
 
     public MasterCheck(RedisMaster master, RedisLeaseOptions options, TimeProvider time, ILogger log)
     {
@@ -37,17 +40,14 @@ internal sealed class MasterCheck : IDisposable
         _proxy = new ProxyCheck(master.Link, Reported);
         _shards = [new(master.Name, options, time, log)];
         _timer = BackgroundWork.Detach(() => time.CreateTimer(
-            _ => BackgroundWork.Run(ConnectAndCheckAsync, static _ => { }),
-            null,
-            Timeout.InfiniteTimeSpan,
-            Timeout.InfiniteTimeSpan));
+            _ => OnDue(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan));
         master.Link.Reached += OnReached;
     }
 
     public ReportedFindings Reported { get; }
 
     /// <summary>Whether a new lease must pass <see cref="WhyRefusedAsync"/>.</summary>
-    public bool MayRefuse => _options.RequireNoEviction && Refusal is not null;
+    public bool MayRefuse => _options.RequireNoEviction && (_isOverdue || Refusal is not null);
 
     /// <summary>Whether the script of a lock is known to be unable to read the restart marker.</summary>
     public bool HidesMarker => Array.Exists(_shards, static shard => shard.HidesMarker);
@@ -85,9 +85,35 @@ internal sealed class MasterCheck : IDisposable
         return Refusal;
     }
 
+    /// <summary>Reports a call of a lock, and starts the check that an idle process has left out.</summary>
+    public void OnCall()
+    {
+        if (!_wasCalled)
+        {
+            _wasCalled = true;
+            if (_isOverdue)
+            {
+                _timer.Change(TimeSpan.Zero, UsualInterval);
+            }
+        }
+    }
+
     public void Dispose() => _timer.Dispose();
 
     private static bool IsFirstCheck(ShardFindings[] shards) => Array.Exists(shards, static shard => shard.IsNew);
+
+    private void OnDue()
+    {
+        if (_wasCalled)
+        {
+            _wasCalled = false;
+            BackgroundWork.Run(ConnectAndCheckAsync, static _ => { });
+        }
+        else
+        {
+            _isOverdue = true;
+        }
+    }
 
     /// <summary>Sends the check's script ahead of the first lease command, which does not wait for the reply.</summary>
     private void OnReached(IConnectionMultiplexer connection, bool wasLost)
@@ -148,6 +174,7 @@ internal sealed class MasterCheck : IDisposable
             _shards = [.. servers.Select(server => FindingsOf(server.Name))];
             await Task.WhenAll(_shards.Zip(servers, (shard, server) => CheckShardAsync(connection, shard, server)))
                 .ConfigureAwait(false);
+            _isOverdue = false;
             var isUrgent = Array.Exists(_shards, static shard => shard.MayEvict || shard.Failure is not null);
             _timer.Change(isUrgent ? ShortInterval : UsualInterval, UsualInterval);
         }

@@ -11,7 +11,8 @@ internal sealed class ConnectionSource : IAsyncDisposable
     private readonly ConfigurationOptions? _configuration;
 
     /// <summary>Creates a source that opens its own connections.</summary>
-    public ConnectionSource(ConfigurationOptions configuration, TimeProvider time)
+    /// <param name="watchesReplicas">See <see cref="MasterRediscovery.CheckReplicas"/>.</param>
+    public ConnectionSource(ConfigurationOptions configuration, TimeProvider time, bool watchesReplicas = false)
     {
         configuration.SetDefaultPorts();
 
@@ -33,7 +34,7 @@ internal sealed class ConnectionSource : IAsyncDisposable
         _sentinel = configuration.Tunnel as SentinelTunnel;
         Name = NameOf(_sentinel?.EndPoints ?? configuration.EndPoints);
         ConnectTimeout = TimeSpan.FromMilliseconds(configuration.ConnectTimeout);
-        Search = new MasterRediscovery(configuration, time);
+        Search = new MasterRediscovery(configuration, time) { WatchesReplicas = watchesReplicas };
         _connect = () => BackgroundWork.Detach(Search.ConnectAsync);
     }
 

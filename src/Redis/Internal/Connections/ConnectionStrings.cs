@@ -44,7 +44,7 @@ internal static class ConnectionStrings
             options.AsyncTimeout = (int)limit.TotalMilliseconds - 1;
         }
 
-        if (watchesRole && !Names(text, "configCheckSeconds"))
+        if (watchesRole && !SetsRoleCheck(text))
         {
             options.ConfigCheckSeconds = 1;
         }
@@ -53,6 +53,9 @@ internal static class ConnectionStrings
         SentinelTunnel.Install(options);
         return options;
     }
+
+    /// <summary>Whether a connection string says how often the client library checks the role of each server.</summary>
+    public static bool SetsRoleCheck(string text) => Names(text, "configCheckSeconds");
 
     /// <summary>Validates a connection string.</summary>
     /// <returns>The problem as the end of a sentence, or null if there is none.</returns>

@@ -31,6 +31,9 @@ internal sealed class MasterRediscovery
     /// <summary>Raised when another server of the connection string has become the master.</summary>
     public event Action? Found;
 
+    /// <summary>Whether <see cref="CheckReplicas"/> has an effect.</summary>
+    public bool WatchesReplicas { get; init; }
+
     /// <summary>Whether one of the connections reaches only replicas.</summary>
     public bool HasNoMaster => Connected.Any(static connection => !MastersOf(connection).Any());
 
@@ -71,6 +74,26 @@ internal sealed class MasterRediscovery
         if (!Interlocked.Exchange(ref _isUnderWay, true))
         {
             _ = BackgroundWork.Detach(SearchAsync);
+        }
+    }
+
+    /// <summary>Starts a search if a replica has been promoted, which it does not announce. The client library asks
+    /// only once a minute.</summary>
+    public void CheckReplicas()
+    {
+        var servers = WatchesReplicas ? Connected.FirstOrDefault()?.GetServers() : null;
+        foreach (var replica in servers?.Where(static server => server is { IsConnected: true, IsReplica: true }) ?? [])
+        {
+            BackgroundWork.Run(() => CheckAsync(replica), static _ => { });
+        }
+
+        async Task CheckAsync(IServer replica)
+        {
+            var roles = await replica.InfoRawAsync("replication").ConfigureAwait(false);
+            if (roles?.Contains("role:master", StringComparison.Ordinal) == true)
+            {
+                Begin();
+            }
         }
     }
 

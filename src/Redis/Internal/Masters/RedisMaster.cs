@@ -38,12 +38,7 @@ internal sealed class RedisMaster : IAsyncDisposable
 
     /// <summary>Creates a single Redis.</summary>
     public RedisMaster(RedisLeaseOptions options, TimeProvider time, ILogger log)
-        : this(
-            options.Sources(time, watchesRole: options.EffectiveGracePeriod > TimeSpan.Zero)[0],
-            options,
-            toleratedTimeouts: TimeSpan.Zero,
-            time,
-            log)
+        : this(options.Sources(time)[0], options, toleratedTimeouts: TimeSpan.Zero, time, log)
     {
         if (options.YoungMasters != YoungMasters.Allow)
         {
@@ -130,6 +125,7 @@ internal sealed class RedisMaster : IAsyncDisposable
         Changes.Begin();
         BeginTrace(call);
         Link.ForgetIfDisposed();
+        Check.OnCall();
         if (Guard is null)
         {
             Send(call);

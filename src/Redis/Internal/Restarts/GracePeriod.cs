@@ -17,6 +17,7 @@ internal sealed class GracePeriod(string tag, TimeSpan length, TimeProvider time
     private TimeSpan? _until;
     private TimeSpan _regularEnd;
     private volatile bool _isEndConfirmed;
+    private volatile bool _isUnwatched;
     private bool _isReplicated;
     private long _generation;
     private Task? _probe;
@@ -30,7 +31,11 @@ internal sealed class GracePeriod(string tag, TimeSpan length, TimeProvider time
 
     /// <summary>Whether a new lease may be written now: a probe has found the grace period over, and not extended.
     /// </summary>
-    public bool AdmitsLeases => IsOver && _isEndConfirmed;
+    public bool AdmitsLeases => IsOver && _isEndConfirmed && !_isUnwatched;
+
+    /// <summary>Whether a poll has been left out since the last report, so that a new lease needs a probe first.
+    /// </summary>
+    public bool IsUnwatched => _isUnwatched;
 
     /// <summary>Whether the configured length has passed, and only an extension remains.</summary>
     public bool IsExtended
@@ -106,6 +111,8 @@ internal sealed class GracePeriod(string tag, TimeSpan length, TimeProvider time
         }
     }
 
+    public void OnPollSkipped() => _isUnwatched = true;
+
     /// <summary>Returns the probe in flight, or starts one.</summary>
     public Task ProbeOnce(Func<GracePeriod, Task> probe)
     {
@@ -140,20 +147,21 @@ internal sealed class GracePeriod(string tag, TimeSpan length, TimeProvider time
             if (!isNew && _until is { } known)
             {
                 SetEnd(known, report);
+                _isUnwatched = false;
                 return false;
             }
 
             var left = length - new TimeSpan(Math.Clamp(report.Elapsed.Ticks, 0, length.Ticks));
             _regularEnd = time.Monotonic() + left;
             SetEnd(_regularEnd, report);
-            if (!isNew)
+            var isAnother = isNew && _marker.Length > 0;
+            if (isNew)
             {
-                return false;
+                _marker = report.Marker;
+                _expected = NewExpected();
             }
 
-            var isAnother = _marker.Length > 0;
-            _marker = report.Marker;
-            _expected = NewExpected();
+            _isUnwatched = false;
             return isAnother;
         }
     }

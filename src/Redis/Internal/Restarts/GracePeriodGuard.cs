@@ -11,6 +11,8 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
     /// extended, the request fails with the reason.</summary>
     private static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(3);
 
+    private static readonly TimeSpan SearchStep = TimeSpan.FromMilliseconds(20);
+
     public RestartMonitor Monitor => monitor;
 
     /// <inheritdoc cref="RedisLeaseOptions.RealClock"/>
@@ -134,6 +136,26 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
         return true;
     }
 
+    /// <summary>A master that was demoted while this process was idle does not fail the call, because a poll would
+    /// have found its successor by now.</summary>
+    private async Task ProbeForAsync(LeaseCall call)
+    {
+        var grace = PeriodOf(call);
+        var wasIdle = grace is { IsUnwatched: true, IsKnown: true };
+        try
+        {
+            await monitor.ProbeAsync(grace).ConfigureAwait(false);
+        }
+        catch (Exception error) when (wasIdle && RedisErrorParser.IsOfReplica(error))
+        {
+            monitor.Invalidate(grace);
+            while (!call.IsOver && !PeriodOf(call).IsKnown)
+            {
+                await Task.Delay(SearchStep, time).ConfigureAwait(false);
+            }
+        }
+    }
+
     private async Task SendInTimeAsync(LeaseCall call, RestartMarker? missed = null)
     {
         master.SetTimeout(call, call.Timeout);
@@ -147,7 +169,7 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
         if (master.Check.HidesMarker)
         {
             // The call's own script would not notice that the data was lost since the last poll.
-            await monitor.ProbeAsync(PeriodOf(call)).ConfigureAwait(false);
+            await ProbeForAsync(call).ConfigureAwait(false);
         }
 
         while (!call.IsOver)
@@ -155,7 +177,7 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
             var grace = PeriodOf(call);
             if (grace.Left() is not { } left || (left == TimeSpan.Zero && !grace.AdmitsLeases))
             {
-                await monitor.ProbeAsync(grace).ConfigureAwait(false);
+                await ProbeForAsync(call).ConfigureAwait(false);
             }
             else if (left > MaxDelay || grace.IsExtended)
             {

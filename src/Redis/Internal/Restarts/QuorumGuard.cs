@@ -171,9 +171,10 @@ internal sealed class QuorumGuard(
         }
 
         var status = Status;
-        if (status == VoterStatus.Unknown)
+        var recording = members.Lineups.OnVote();
+        if (status == VoterStatus.Unknown || recording is not null)
         {
-            master.Follow(call, ProbeAndVoteAsync(call));
+            master.Follow(call, ProbeAndVoteAsync(call, recording));
         }
         else
         {
@@ -225,8 +226,9 @@ internal sealed class QuorumGuard(
 
     private static TimeSpan ProbeTimeout(TimeSpan timeout) => timeout > MinProbeTimeout ? timeout : MinProbeTimeout;
 
-    private async Task ProbeAndVoteAsync(LeaseCall call)
+    private async Task ProbeAndVoteAsync(LeaseCall call, Task? recording)
     {
+        await (recording ?? Task.CompletedTask).ConfigureAwait(false);
         var status = await GetStatusAsync(call.Timeout).ConfigureAwait(false);
         Vote(call, status, Interlocked.Read(ref _generation));
     }

@@ -1,3 +1,4 @@
+using LockActors.Actors;
 using LockActors.Monitoring;
 using LockActors.Redis.Scripts;
 using Microsoft.Extensions.Logging;
@@ -7,6 +8,7 @@ namespace LockActors.Redis;
 
 /// <summary>Detects that a Redis outside a quorum has restarted, lost its data or been replaced by a replica. It probes
 /// the server whenever a connection changes, and once a second: a proxy keeps its connections open meanwhile.</summary>
+/// <remarks>A process that has nothing to restore does not poll. It probes before its next new lease instead.</remarks>
 internal sealed class RestartMonitor : IDisposable
 {
     /// <summary>A process that sends nothing learns of a new shard only by asking.</summary>
@@ -57,6 +59,9 @@ internal sealed class RestartMonitor : IDisposable
     /// <summary>Whether the server may have leases that were removed, because it lost the removal.</summary>
     public bool MayHaveEndedLeases =>
         Volatile.Read(ref _changedAt) is > long.MinValue and var at && _time.Monotonic().Ticks - at < _maxTtl.Ticks;
+
+    private bool HasDataToRestore => MayHaveForgotten?.GetInvocationList()
+        .Any(static handler => handler.Target is not IDataLossListener { HasDataToRestore: false }) == true;
 
     /// <summary>Forgets all servers, because any of them may have changed, and probes each until it answers.</summary>
     public void Invalidate()
@@ -117,18 +122,26 @@ internal sealed class RestartMonitor : IDisposable
             return;
         }
 
-        ProbeInBackground(grace => grace.Marker.Length > 0 || (Periods.IsCluster && !grace.IsKnown));
-        if (Periods.IsCluster)
+        foreach (var grace in Periods.IsCluster ? Periods.All : [])
         {
-            foreach (var grace in Periods.All)
+            grace.ExpectAgain();
+        }
+
+        if (!HasDataToRestore)
+        {
+            foreach (var grace in Periods.All.Where(static grace => grace.Marker.Length > 0))
             {
-                grace.ExpectAgain();
+                grace.OnPollSkipped();
             }
 
-            if (Interlocked.Increment(ref _polls) % PollsPerRefresh == 0)
-            {
-                Topology.Refresh(connection);
-            }
+            return;
+        }
+
+        ProbeInBackground(grace => grace.Marker.Length > 0 || (Periods.IsCluster && !grace.IsKnown));
+        _search.CheckReplicas();
+        if (Periods.IsCluster && Interlocked.Increment(ref _polls) % PollsPerRefresh == 0)
+        {
+            Topology.Refresh(connection);
         }
     }
 
@@ -232,7 +245,7 @@ internal sealed class RestartMonitor : IDisposable
         try
         {
             var report = await asking.ConfigureAwait(false);
-            if (Periods.IsCluster && report.Marker != grace.Marker)
+            if (Periods.IsCluster && (report.Marker != grace.Marker || grace.IsUnwatched))
             {
                 await Topology.RefreshFromMasterAsync(connection, grace).ConfigureAwait(false);
             }

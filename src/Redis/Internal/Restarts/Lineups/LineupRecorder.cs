@@ -14,13 +14,21 @@ internal sealed class LineupRecorder(RedisLeaseOptions options, TimeProvider tim
     /// <summary>How long a lineup may still have voted after it was last recorded.</summary>
     public static readonly TimeSpan Tolerance = 2 * Interval;
 
+    /// <summary>Recording pauses after this time without a vote. It outlasts the usual pause between two renewals.
+    /// </summary>
+    public static readonly TimeSpan IdleAfter = TimeSpan.FromSeconds(30);
+
     /// <summary>How long a survey waits for the remaining masters once a majority has answered.</summary>
     private static readonly TimeSpan MinorityTimeout = TimeSpan.FromMilliseconds(250);
 
     private readonly RedisKey[] _keys = [RedisKeys.OfQuorum(options.KeyPrefix, "lineups")];
     private readonly string? _admittedKey = new QuorumRecord(options.KeyPrefix).AdmittedKey;
     private readonly CancellationTokenSource _stopping = new();
+    private readonly Lock _gate = new();
     private bool _isRecording;
+    private volatile bool _hasVoted;
+    private volatile bool _isPaused;
+    private Task? _resuming;
 
     public RedisMaster[] Masters { get; set; } = [];
 
@@ -57,15 +65,53 @@ internal sealed class LineupRecorder(RedisLeaseOptions options, TimeProvider tim
             : null;
     }
 
+    /// <summary>Reports that a master is about to vote.</summary>
+    /// <returns>Null if it may, or else a task that records the lineup after a pause. It never fails.</returns>
+    public Task? OnVote()
+    {
+        // All threads share the field, so an unchanged value is not written.
+        if (!_hasVoted)
+        {
+            _hasVoted = true;
+        }
+
+        if (!_isPaused)
+        {
+            return null;
+        }
+
+        lock (_gate)
+        {
+            return _resuming is { IsCompleted: false } ? _resuming
+                : _resuming = BackgroundWork.Detach(() => Task.Run(ResumeAsync)).Observed();
+        }
+    }
+
     public void Dispose() => _stopping.Cancel();
 
     private async Task KeepRecordingAsync()
     {
         using var timer = new PeriodicTimer(Interval, time);
+        var idleAt = time.Monotonic() + IdleAfter;
         while (await timer.WaitForNextTickAsync(_stopping.Token).ConfigureAwait(false))
         {
-            Record(await SurveyAsync(probed: null, Interval).ConfigureAwait(false));
+            idleAt = Interlocked.Exchange(ref _hasVoted, false) ? time.Monotonic() + IdleAfter : idleAt;
+            if (time.Monotonic() < idleAt)
+            {
+                Record(await SurveyAsync(probed: null, Interval).ConfigureAwait(false));
+            }
+            else
+            {
+                // A vote at this very moment is within the tolerance of the last record.
+                _isPaused = true;
+            }
         }
+    }
+
+    private async Task ResumeAsync()
+    {
+        Record(await SurveyAsync(probed: null, Interval).ConfigureAwait(false));
+        _isPaused = false;
     }
 
     /// <param name="probed">The index of the master whose answer is needed, or null.</param>

@@ -1,0 +1,9 @@
+namespace LockActors.Actors;
+
+/// <summary>The target of a handler of <see cref="ILeaseStore.MayHaveForgotten"/>. A store stops polling its server
+/// while every handler has such a target, and none has anything to restore.</summary>
+internal interface IDataLossListener
+{
+    /// <summary>False if it is enough to learn of a data loss before the next grant.</summary>
+    bool HasDataToRestore { get; }
+}

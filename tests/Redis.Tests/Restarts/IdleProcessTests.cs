@@ -1,0 +1,129 @@
+using LockActors.Actors;
+using LockActors.TestKit;
+
+namespace LockActors.Redis.Tests;
+
+/// <summary>A process without locks leaves Redis alone, and still notices what has happened before it grants again.
+/// </summary>
+public sealed class IdleProcessTests : IAsyncLifetime
+{
+    private const string Lineups = "{lock:}:lineups";
+
+    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(10);
+
+    private readonly SimClock _clock = new();
+    private RedisRig _rig = null!;
+    private ILeaseStore _store = null!;
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => _rig?.DisposeAsync().AsTask() ?? Task.CompletedTask;
+
+    [RedisFact]
+    public async Task Grant_AfterADataLossInAnIdleTime_WaitsForTheGracePeriod()
+    {
+        using var service = await StartAsync(masters: 1);
+        await service.ReleaseAsync(await service.TakeAsync("before"));
+        await UntilQuietAsync();
+
+        await _rig.FlushAsync();
+
+        Assert.Contains("(GracePeriod)", (await service.TryAsync("after")).Cause, StringComparison.Ordinal);
+    }
+
+    [RedisTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Polls_GoOn_ForAHeldLockOrAnUnknownListener(bool isHeld)
+    {
+        using var service = await StartAsync(masters: 1);
+        await UntilQuietAsync();
+        var noticed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        if (isHeld)
+        {
+            await service.TakeAsync("held", TimeSpan.FromMinutes(10));
+        }
+        else
+        {
+            _store.MayHaveForgotten += () => noticed.TrySetResult();
+        }
+
+        await _rig.FlushAsync();
+        _clock.Advance(1);
+
+        await Poll.UntilAsync(
+            async () => noticed.Task.IsCompleted || await _rig.Server.AskAsync("EXISTS lock:held") == "1",
+            "the detection",
+            LockRequests.Patience);
+    }
+
+    [RedisFact]
+    public async Task Vote_AfterAnIdleTime_FollowsARecordOfTheMasters()
+    {
+        using var service = await StartAsync(masters: 3);
+        await service.ReleaseAsync(await service.TakeAsync("before"));
+        await UntilQuietAsync();
+        await Task.WhenAll(_rig.Servers.Select(static server => server.AskAsync($"DEL {Lineups}")));
+
+        await service.TakeAsync("after");
+
+        var found = await Task.WhenAll(_rig.Servers.Select(static server => server.AskAsync($"EXISTS {Lineups}")));
+        Assert.InRange(found.Count(static exists => exists == "1"), 2, 3);
+    }
+
+    [RedisFact]
+    public async Task Grant_AfterThePolicyHasChangedInAnIdleTime_IsRefused()
+    {
+        using var service = await StartAsync(masters: 1, requiresNoEviction: true);
+        await UntilQuietAsync();
+
+        await _rig.Server.AskAsync("CONFIG SET maxmemory 1gb");
+        await _rig.Server.AskAsync("CONFIG SET maxmemory-policy allkeys-lru");
+
+        Assert.Contains("allkeys-lru", (await service.TryAsync("after")).Cause, StringComparison.Ordinal);
+    }
+
+    private async Task<LocalLockService> StartAsync(int masters, bool requiresNoEviction = false)
+    {
+        _rig = await RedisRig.StartAsync(masters);
+        await Task.WhenAll(_rig.Servers.Where(_ => masters > 1).Select(static server => server.AdmitAsync()));
+        _store = _rig.Store(
+            options => options with
+            {
+                YoungMasters = YoungMasters.Exclude,
+                GracePeriod = Grace,
+                RequireNoEviction = requiresNoEviction,
+            },
+            time: _clock);
+        var service = new LocalLockService(new() { Store = _store }, _clock);
+        if (_store is RedisLeaseStore { Grace: { } guard })
+        {
+            await guard.Monitor.ProbeAsync(guard.Monitor.Periods.All[0]).Soon();
+            await Poll.UntilAsync(() => guard.Monitor.Periods.All[0].IsKnown, "the server", LockRequests.Patience);
+            _clock.Advance(Grace);
+        }
+
+        return service;
+    }
+
+    /// <summary>Passes the time until no script has run for over a minute.</summary>
+    private async Task UntilQuietAsync()
+    {
+        var plain = await _rig.PlainAsync();
+        await Poll.UntilAsync(
+            async () =>
+            {
+                await plain.ExecuteAsync("CONFIG", "RESETSTAT");
+                for (var second = 0; second < 70; second++)
+                {
+                    _clock.Advance(1);
+                    await plain.PingAsync();
+                }
+
+                var counts = await CommandCounts.ReadAsync(plain);
+                return counts.Of("eval") + counts.Of("evalsha") == 0;
+            },
+            "a quiet minute",
+            LockRequests.Patience);
+    }
+}
