@@ -49,5 +49,10 @@ public sealed class ReadmeSiloTests(Packed packed)
 
         Assert.Matches(@"^orders/42 is held with fencing token \d+\.$", first);
         Assert.NotEqual(first, second);
+
+        // The log is written in the background, until the process ends.
+        silo.Process.Terminate();
+        await silo.Process.WaitForExitAsync().Soon();
+        Assert.DoesNotContain(silo.Lines, static line => line.Contains("Polly", StringComparison.Ordinal));
     }
 }
