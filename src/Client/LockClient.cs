@@ -16,6 +16,7 @@ public sealed class LockClient : ILockClient, IDisposable, IAsyncDisposable
     private readonly ClientRuntime _runtime;
     private readonly LocalAdmission _admission;
     private readonly LeaseResumer _resumer;
+    private volatile bool _hasLookedUpHolder;
 
     /// <summary>Creates a lock client.</summary>
     /// <param name="service">The lock service, in process or remote. The client does not dispose it.</param>
@@ -99,11 +100,18 @@ public sealed class LockClient : ILockClient, IDisposable, IAsyncDisposable
     }
 
     /// <summary>Creates the exception for a wait that ended without the lock.</summary>
-    internal async ValueTask<LockTimeoutException> ExplainAsync(LockKey key, TimeSpan waited, AmbientLocks flow) =>
-        flow.Deadlock is { } cycle
-            ? new LockDeadlockException(key, waited, cycle)
-            : await LockTimeoutException.ExplainAsync(_service, key, waited, _time, flow.AdviceFor(key))
-                .ConfigureAwait(false);
+    internal async ValueTask<LockTimeoutException> ExplainAsync(LockKey key, TimeSpan waited, AmbientLocks flow)
+    {
+        if (flow.Deadlock is { } cycle)
+        {
+            return new LockDeadlockException(key, waited, cycle);
+        }
+
+        var timeout = await LockTimeoutException
+            .ExplainAsync(_service, key, waited, _time, !_hasLookedUpHolder, flow.AdviceFor(key)).ConfigureAwait(false);
+        _hasLookedUpHolder = true;
+        return timeout;
+    }
 
     /// <summary>Stops renewing leases, and fails every wait with <see cref="ObjectDisposedException"/>. Locks that are
     /// still held expire, and their holders are notified; release them first.</summary>

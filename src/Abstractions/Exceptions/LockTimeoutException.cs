@@ -50,16 +50,19 @@ public class LockTimeoutException : LockException
     /// known.</summary>
     public TimeSpan? HeldOutsideFor { get => Received?.HeldOutsideFor ?? field; internal init; }
 
-    /// <summary>Creates the exception and looks up the current holder for its message. The lookup takes at most 250 ms;
-    /// if it fails or is not authorized, the holder is omitted.</summary>
+    /// <summary>Creates the exception and looks up the current holder for its message. If the lookup fails, is not
+    /// authorized or takes over 250 ms, the holder is omitted.</summary>
+    /// <param name="isFirst">Whether no lookup has ended before. It then gets 1 s, because both sides have yet to
+    /// compile its code.</param>
     /// <param name="advice">A sentence to append if the caller already held the lock that it requested.</param>
     internal static async ValueTask<LockTimeoutException> ExplainAsync(
-        ILockService service, LockKey key, TimeSpan waited, TimeProvider time, string? advice = null)
+        ILockService service, LockKey key, TimeSpan waited, TimeProvider time, bool isFirst, string? advice = null)
     {
+        var patience = isFirst ? TimeSpan.FromSeconds(1) : BestEffortRetry.Courtesy;
         try
         {
             var snapshot = await service.GetAsync(key, CancellationToken.None).AsTask()
-                .Observed().WaitAsync(BestEffortRetry.Courtesy, time).ConfigureAwait(false);
+                .Observed().WaitAsync(patience, time).ConfigureAwait(false);
             return new(key, waited, snapshot.Holder, snapshot.HeldOutsideFor, snapshot.Holder is null ? null : advice);
         }
         catch (Exception error) when (error is not OutOfMemoryException)
