@@ -26,7 +26,7 @@ public sealed partial class LockActor
             request = request with { TraceId = trace };
         }
 
-        return ActorInstruments.IsTraced
+        return ActorInstruments.IsTraced && request.WaitedFor <= Untraced.After
             ? TraceAsync(request, owner, cancellationToken)
             : AcquireCoreAsync(request, owner, null, cancellationToken);
     }

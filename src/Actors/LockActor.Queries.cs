@@ -107,6 +107,7 @@ public sealed partial class LockActor
         {
             var now = _table.Time.Monotonic();
             var (held, waited) = _machine.Ages(now);
+            waited = waited > TimeSpan.Zero ? _recorder.Plausible(waited, _machine, now) : waited;
             return (held, TimeMath.Later(waited, _recorder.BacklogsOf(_machine, now)?.LongestWait ?? TimeSpan.Zero));
         }
     }

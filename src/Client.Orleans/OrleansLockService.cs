@@ -10,14 +10,14 @@ namespace LockActors.Client.Orleans;
 /// <remarks>Failed calls are retried with the same request id until the wait timeout.</remarks>
 public sealed partial class OrleansLockService
     : ILockService, IDetectsCallingGrain, ILeaseDurabilityInfo, IHasStoreReader, IHasStoreFindings, ILocalWaitRecorder,
-        ICallerSummaryRecorder, IReportsTimeouts, IStopsWithHost, IHasOwnClock, IDisposable
+        ICallerSummaryRecorder, IHasWaitReporter, IReportsTimeouts, IStopsWithHost, IHasOwnClock, IDisposable
 {
     private readonly OrleansTransport _transport;
     private readonly OrleansRenewer _renewer;
     private readonly TimeProvider _time;
     private readonly ClusterSilos _silos;
     private readonly OrleansLockMonitor _monitor;
-    private readonly CallerReporter _reporter;
+    private readonly WaitReporter _reporter;
     private readonly RunningWork _work = new();
     private bool _isAttached;
     private TimeProvider? _ownClock;
@@ -39,7 +39,7 @@ public sealed partial class OrleansLockService
         _monitor = new OrleansLockMonitor(grains, _time);
         _transport = new OrleansTransport(grains, options, _time);
         _renewer = new OrleansRenewer(_transport, _time);
-        _reporter = new CallerReporter(new OrleansSummarySender(_transport), _time, OrleansCallerContext.Capture);
+        _reporter = new(WaitReport.EachTo(this), _time, OrleansCallerContext.Capture);
     }
 
     /// <inheritdoc/>
@@ -207,6 +207,8 @@ public sealed partial class OrleansLockService
             LockCall.Of(static (grain, _) => Describe(grain), 0), key, cancellationToken);
         return view?.ToSnapshot() ?? throw new LockUnavailableException(key, cause);
     }
+
+    WaitReporter IHasWaitReporter.Reporter => _reporter;
 
     /// <summary>Releases the idle cached leases of this service's clients, and stops polling. Waiting requests are
     /// cancelled and throw <see cref="ObjectDisposedException"/>.</summary>

@@ -14,7 +14,7 @@ public sealed class BatchBody
     /// <summary>The calls, which run at the same time. Required. 1 to 100.</summary>
     public IReadOnlyList<BatchCall>? Calls { get; init; }
 
-    /// <summary>Validates the number of calls, and that each is either an acquire or a release.</summary>
+    /// <summary>Validates the number of calls, and that each has exactly one body.</summary>
     /// <returns>The invalid field, or null if all fields are valid.</returns>
     public LimitViolation? Check()
     {
@@ -25,9 +25,11 @@ public sealed class BatchBody
 
         for (var i = 0; i < Calls.Count; i++)
         {
-            if (Calls[i] is not { } call || call.Acquire is null == call.Release is null)
+            if (Calls[i] is not ({ Acquire: not null, Release: null, Waits: null }
+                or { Acquire: null, Release: not null, Waits: null }
+                or { Acquire: null, Release: null, Waits: not null }))
             {
-                return new("calls", $"calls[{i}] must have either acquire or release.");
+                return new("calls", $"calls[{i}] must have either acquire or release, or else waits.");
             }
         }
 

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace LockActors.Wire;
 
-/// <summary>One call in the body of <c>POST /v1/batch</c>: an acquire or a release.</summary>
+/// <summary>One call in the body of <c>POST /v1/batch</c>: an acquire, a release or a report of waits.</summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BatchCall
@@ -17,4 +17,7 @@ public sealed class BatchCall
 
     /// <summary>The body of a release.</summary>
     public ReleaseBody? Release { get; init; }
+
+    /// <summary>The body of a report of the waits inside the client.</summary>
+    public WaitsBody? Waits { get; init; }
 }

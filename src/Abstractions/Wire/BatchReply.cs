@@ -22,6 +22,9 @@ public sealed record BatchReply
     /// <summary>The response to a release.</summary>
     public ReleaseAnswer? Release { get; init; }
 
+    /// <summary>The response to a report of waits.</summary>
+    public WaitsAnswer? Waits { get; init; }
+
     /// <summary>Why the call was refused.</summary>
     public WireProblem? Problem { get; init; }
 

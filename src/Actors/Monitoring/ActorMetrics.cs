@@ -149,10 +149,12 @@ internal sealed class ActorMetrics(LockMeter meter)
     public bool IsMeasured => Source.HasListeners() || _storeDuration.Enabled || _storeErrors.Enabled;
 
     public async ValueTask<StoreReply> MeasureAsync(
-        LockKey key, StoreVerb verb, TimeProvider time, Func<ValueTask<StoreReply>> change)
+        LockKey key, StoreVerb verb, bool isTraced, TimeProvider time, Func<ValueTask<StoreReply>> change)
     {
         var name = NameOf(verb);
-        using var activity = Source.StartActivity($"lockactors.store.{name}")?.SetTag("lock.key", key.Value);
+        using var activity = isTraced ? Source.StartActivity($"lockactors.store.{name}")?.SetTag("lock.key", key.Value)
+            : Source.HasListeners() ? Untraced.Begin()
+            : null;
         var begun = time.GetTimestamp();
         var outcome = StoreOutcome.Failed;
         try

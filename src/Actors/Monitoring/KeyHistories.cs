@@ -32,6 +32,14 @@ internal sealed class KeyHistories
         }
     }
 
+    public bool Contains(LockKey key)
+    {
+        lock (_gate)
+        {
+            return _byKey.ContainsKey(key);
+        }
+    }
+
     public LockActivity? Describe(LockKey key)
     {
         lock (_gate)

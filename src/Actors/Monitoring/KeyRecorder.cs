@@ -27,6 +27,15 @@ internal struct KeyRecorder
     /// <inheritdoc cref="WaitTracker.BacklogsOf"/>
     public readonly ReportedBacklogs? BacklogsOf(LockMachine machine, TimeSpan now) => _waits?.BacklogsOf(machine, now);
 
+    /// <summary>Cuts a wait that a client claims to the time for which this actor has seen the lock held or awaited.
+    /// A client's first report may come a little later than its first waiter.</summary>
+    public readonly TimeSpan Plausible(TimeSpan claimed, LockMachine machine, TimeSpan now)
+    {
+        var awaited = now - (_waits?.AwaitedSince(machine) ?? machine.At.Monotonic);
+        var seen = TimeMath.Later(machine.Ages(now).Held, awaited) + BacklogReport.Lifetime;
+        return TimeMath.Earlier(claimed, seen);
+    }
+
     public void Record(ActorTable table, LockKey key, LockMachine machine, BacklogReport report, Moment now)
     {
         _waits ??= new(table.Monitor, key);
@@ -36,7 +45,8 @@ internal struct KeyRecorder
         }
         else
         {
-            _waits.Charge(machine, report, now);
+            var longest = Plausible(report.LongestWait, machine, now.Monotonic);
+            _waits.Charge(machine, report with { LongestWait = longest }, now);
         }
     }
 

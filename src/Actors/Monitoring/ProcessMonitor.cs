@@ -197,6 +197,9 @@ public sealed class ProcessMonitor
     public (IReadOnlyList<LockEvent> Events, long Last, long Missed) Read(
         long? after, int max = MaxEventsAtOnce) => _events.Read(after, Math.Min(max, MaxEventsAtOnce));
 
+    /// <summary>Whether a key without an actor has been in use lately.</summary>
+    internal bool Remembers(LockKey key) => _saved.Contains(key);
+
     internal KeyHistory Begin(LockKey key) => _saved.Take(key) ?? new KeyHistory(_budget);
 
     internal void Save(LockKey key, KeyHistory history) => _saved.Save(key, history);

@@ -11,7 +11,12 @@ internal static class LeaseStoreDispatcher
 
     /// <summary>A separate method, so that only measured calls allocate the closure.</summary>
     private static ValueTask<StoreReply> MeasureAsync(ActorTable table, LockKey key, StoreEffect effect) =>
-        table.Monitor.Metrics.MeasureAsync(key, effect.Verb, table.Time, () => CallAsync(table.Store, key, effect));
+        table.Monitor.Metrics.MeasureAsync(
+            key, effect.Verb, isTraced: !IsLatePoll(effect), table.Time, () => CallAsync(table.Store, key, effect));
+
+    /// <summary>Whether a waiter asks again for a lock that another process has held for a while.</summary>
+    private static bool IsLatePoll(in StoreEffect effect) =>
+        effect.Verb != StoreVerb.Replace && effect.WaitedFor > Untraced.After;
 
     private static ValueTask<StoreReply> CallAsync(ILeaseStore store, LockKey key, in StoreEffect effect) =>
         effect.Verb switch

@@ -31,7 +31,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     private readonly OrleansTransport _transport;
     private readonly TimeSpan _madeAt;
     private readonly bool _mayBeRecalled;
-    private AcquireCall _call;
+    private readonly AcquireCall _call;
 
     // Created lazily, because most requests are granted at once.
     private Lock? _gate;
@@ -80,7 +80,6 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
             TokenBlock = request.TokenBlock,
             MayKeep = request is { MayKeep: true, Keeper: not null },
             IsExtra = request.IsExtra,
-            BacklogId = request.Backlog?.Id ?? 0,
             Ask = Random.Shared.NextInt64(1, long.MaxValue),
             AskedAt = AlwaysConfirms(request) ? time.UnixMicroseconds() - (long)request.WaitedFor.TotalMicroseconds : 0,
         };
@@ -189,11 +188,6 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     private ValueTask<AcquireReply> AskAsync(AcquireAttemptTiming times, CancellationToken cancellationToken)
     {
         _transport.ThrowIfClosed();
-        if (Request.Backlog?.Count is { } backlog && backlog != _call.BacklogCount)
-        {
-            _call = _call with { BacklogCount = backlog };
-        }
-
         var sent = Time.Monotonic();
         var waits = _call.Wait > TimeSpan.Zero && times.Hold > TimeSpan.Zero;
         if (!_listens && !(waits && (_wasQueued || _mayBeRecalled || _transport.Hints.IsLikely(Key, sent))))

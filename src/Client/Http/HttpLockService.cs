@@ -9,18 +9,15 @@ namespace LockActors.Client.Http;
 /// <remarks>A lease's validity is counted from before the request that returned it was sent.</remarks>
 public sealed partial class HttpLockService
     : ILockService, ILeaseDurabilityInfo, IHasStoreFindings, ILocalWaitRecorder, ICallerSummaryRecorder,
-        IReportsTimeouts, IDisposable
+        IHasWaitReporter, IReportsTimeouts, IDisposable
 {
     private readonly HttpLockOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
     private readonly HttpSender _calls;
     private readonly HttpBatcher _batches;
-    private readonly CallerReporter _reporter;
+    private readonly WaitReporter _reporter;
     private readonly HttpSummarySender _summaries;
-
-    /// <summary>A sender of their own, because a server of release 0.8 refuses backlogs and takes summaries.</summary>
-    private readonly HttpSummarySender _backlogs;
 
     /// <summary>Creates a lock service that calls a lock server.</summary>
     /// <param name="server">The server's address, for example <c>http://127.0.0.1:8080</c>.</param>
@@ -46,8 +43,7 @@ public sealed partial class HttpLockService
         _calls = new HttpSender(server, _options, _time);
         _batches = new HttpBatcher(_calls, _options, _time);
         _summaries = new HttpSummarySender(_calls, _options, _time);
-        _backlogs = new HttpSummarySender(_calls, _options, _time);
-        _reporter = new CallerReporter(_summaries, _time);
+        _reporter = new WaitReporter(_summaries.Send, _time);
         NewAcquires = new(_time, AcquireGate.TransportStallTimeout);
     }
 
@@ -55,6 +51,8 @@ public sealed partial class HttpLockService
     internal AcquireGate NewAcquires { get; }
 
     bool ILeaseDurabilityInfo.LeasesOutliveProcess => true;
+
+    WaitReporter IHasWaitReporter.Reporter => _reporter;
 
     /// <summary>The failure of the most recent request; null if it succeeded.</summary>
     internal HttpFailure? LastFailure => _calls.LastFailure;
@@ -72,5 +70,5 @@ public sealed partial class HttpLockService
     bool ILocalWaitRecorder.Record(in LocalWait wait) => _reporter.Record(wait);
 
     ValueTask<bool> ICallerSummaryRecorder.RecordAsync(LockKey key, CallerSummary summary) =>
-        (summary.Backlog is null ? _summaries : _backlogs).RecordAsync(key, summary);
+        new(_summaries.Send([new(key, summary)])[0]);
 }

@@ -43,7 +43,7 @@ internal readonly record struct HttpResult(TimeSpan Sent, int Status, byte[] Bod
     {
         if (Part is { } part)
         {
-            return part.Acquire as T ?? part.Release as T ?? part.Problem as T;
+            return part.Acquire as T ?? part.Release as T ?? part.Waits as T ?? part.Problem as T;
         }
 
         try

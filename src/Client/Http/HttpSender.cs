@@ -92,6 +92,12 @@ internal sealed class HttpSender : IDisposable
             HttpMethod.Post, url, name, ContentOf(body, type), limit, CancellationToken.None, isNoted: false);
     }
 
+    /// <summary>Sends such a request for several locks, and streams its response to a callback.</summary>
+    public ValueTask<HttpResult> ReportAsync<T>(
+        string path, T body, JsonTypeInfo<T> type, TimeSpan limit, StreamingBodyReader read) =>
+        SendAsync(
+            HttpMethod.Post, Server + path, "", ContentOf(body, type), limit, CancellationToken.None, read, false);
+
     public static HttpContent ContentOf<T>(T body, JsonTypeInfo<T> type)
     {
         var content = new ResendDetectingContent(JsonSerializer.SerializeToUtf8Bytes(body, type));

@@ -1,74 +1,151 @@
-using LockActors.Monitoring;
 using LockActors.Wire;
 
 namespace LockActors.Client.Http;
 
-/// <summary>Sends a <see cref="CallerSummary"/> to a lock server, and pauses if the server does not take them.
-/// </summary>
+/// <summary>Sends the reports of a <see cref="WaitReporter"/> to a lock server, and pauses if the server does not take
+/// them. Reports that are due together, or while a request is in flight, share the next request.</summary>
 internal sealed class HttpSummarySender(HttpSender calls, HttpLockOptions options, TimeProvider time)
-    : ICallerSummaryRecorder
 {
     private const int Ok = 200;
     private const int TooManyRequests = 429;
+    private const int BadGateway = 502;
 
-    private readonly SuspendableFeature _waitsEndpoint = new(time);
+    private readonly SuspendableFeature _summaries = new(time);
+
+    /// <summary>A server of release 0.8 refuses backlogs, and takes summaries.</summary>
+    private readonly SuspendableFeature _backlogs = new(time);
+
+    /// <summary>A server of release 0.9 refuses a batch with reports.</summary>
+    private readonly SuspendableFeature _batches = new(time);
+
     private readonly Lock _gate = new();
-
-    /// <summary>The last of the summaries that are sent one after another.</summary>
-    private Task _last = Task.CompletedTask;
-
+    private List<Queued> _queued = [];
+    private bool _isSending;
     private volatile bool _wasAccepted;
 
-    /// <remarks>A server of release 0.7 counts each summary against the API key's rate limit. So they go one at a time
-    /// until one is accepted, and such a server gets only the first.</remarks>
-    public ValueTask<bool> RecordAsync(LockKey key, CallerSummary summary)
+    /// <summary>The application's own handler may add data to each request that depends on its key.</summary>
+    private bool MayBatch => options.CreateHandler is null && _batches.IsAvailable;
+
+    /// <inheritdoc cref="WaitReport.Sender"/>
+    public Task<bool>[] Send(WaitReport[] reports)
     {
-        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var previous = Task.CompletedTask;
+        var queued = Array.ConvertAll(reports, static report => new Queued(report));
+        bool wasSending;
         lock (_gate)
         {
-            if (!_wasAccepted)
+            _queued.AddRange(queued);
+            wasSending = Interlocked.Exchange(ref _isSending, true);
+        }
+
+        _ = wasSending ? null : KeepSendingAsync().Observed();
+        return Array.ConvertAll(queued, static each => each.Done.Task);
+    }
+
+    private async Task KeepSendingAsync()
+    {
+        while (TakeQueued() is [_, ..] round)
+        {
+            // Only a client that is disposed of fails here.
+            await SendAsync(round).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            round.ForEach(static each => each.Done.TrySetResult(true));
+        }
+    }
+
+    private List<Queued> TakeQueued()
+    {
+        lock (_gate)
+        {
+            var round = _queued;
+            _queued = [];
+            _isSending = round.Count > 0;
+            return round;
+        }
+    }
+
+    private async Task SendAsync(List<Queued> round)
+    {
+        if (MayBatch && round.FindAll(IsDue) is { Count: > 1 } several)
+        {
+            await Task.WhenAll(several.Chunk(BatchBody.MaxCount).Select(SendBatchAsync)).ConfigureAwait(false);
+        }
+
+        // A server of release 0.7 counts each report against the API key's rate limit. So they go one at a time until
+        // one is accepted, and such a server gets only the first.
+        while (!_wasAccepted && round.Find(IsDue) is { } next)
+        {
+            if (!await SendAloneAsync(next).ConfigureAwait(false))
             {
-                (previous, _last) = (_last, done.Task);
+                round.ForEach(static each => each.Done.TrySetResult(false));
             }
         }
 
-        return SendAfterAsync(previous, done, key, summary);
+        await Task.WhenAll(round.FindAll(IsDue).Select(SendAloneAsync)).ConfigureAwait(false);
     }
 
-    private async ValueTask<bool> SendAfterAsync(
-        Task previous, TaskCompletionSource done, LockKey key, CallerSummary summary)
+    private SuspendableFeature FeatureOf(Queued each) => each.Report.Summary.Backlog is null ? _summaries : _backlogs;
+
+    private bool IsDue(Queued each) => !each.Done.Task.IsCompleted && FeatureOf(each).IsAvailable;
+
+    private async Task SendBatchAsync(Queued[] batch)
     {
-        try
+        var body = new BatchBody { Calls = Array.ConvertAll(batch, static each => each.ToCall()) };
+        var answer = await calls.ReportAsync("/v1/batch", body, WireJson.Default.BatchBody, options.Timeout, ReadAsync)
+            .ConfigureAwait(false);
+        if (answer.Status is 0 or >= BadGateway)
         {
-            await previous.ConfigureAwait(false);
-            return !_waitsEndpoint.IsAvailable || await SendAsync(key, summary).ConfigureAwait(false);
+            Array.ForEach(batch, static each => each.Done.TrySetResult(false));
         }
-        finally
+        else if (Array.Exists(batch, static each => !each.Done.Task.IsCompleted))
         {
-            done.SetResult();
+            _batches.Suspend();
+        }
+
+        async Task ReadAsync(Stream lines, TimeSpan sent, CancellationToken cancellationToken)
+        {
+            await foreach (var reply in BatchReplyReader.ReadAsync(lines, cancellationToken).ConfigureAwait(false))
+            {
+                if (reply.Call >= 0 && reply.Call < batch.Length)
+                {
+                    OnAnswer(batch[reply.Call], new(sent, reply.Status, []) { Part = reply });
+                }
+            }
         }
     }
 
-    private async ValueTask<bool> SendAsync(LockKey key, CallerSummary summary)
+    private async Task<bool> SendAloneAsync(Queued each)
     {
-        var answer = await calls.ReportAsync(
-            key, "waits", WaitsBody.Of(summary), WireJson.Default.WaitsBody, options.Timeout).ConfigureAwait(false);
+        var body = WaitsBody.Of(each.Report.Summary);
+        return OnAnswer(
+            each,
+            await calls.ReportAsync(each.Report.Key, "waits", body, WireJson.Default.WaitsBody, options.Timeout)
+                .ConfigureAwait(false));
+    }
+
+    /// <returns>False after an outage.</returns>
+    private bool OnAnswer(Queued each, in HttpResult answer)
+    {
+        var isOutage = answer is { IsTransient: true, Status: not TooManyRequests };
         if (answer.Status == Ok && answer.Read(WireJson.Default.WaitsAnswer)?.Status == WireStatus.Noted)
         {
             _wasAccepted = true;
         }
-        else if (answer is { IsTransient: true, Status: not TooManyRequests })
+        else if (!isOutage && answer.Read(WireJson.Default.WireProblem)?.Field != "key")
         {
-            return false;
-        }
-        else if (answer.Read(WireJson.Default.WireProblem)?.Field != "key")
-        {
-            // Only a refusal of this key says nothing about the summaries of other keys.
+            // Only a refusal of this key says nothing about the reports of other keys.
             _wasAccepted = false;
-            _waitsEndpoint.Suspend();
+            FeatureOf(each).Suspend();
         }
 
-        return true;
+        each.Done.TrySetResult(!isOutage);
+        return !isOutage;
+    }
+
+    private sealed class Queued(WaitReport report)
+    {
+        public WaitReport Report => report;
+
+        public TaskCompletionSource<bool> Done { get; } = new();
+
+        public BatchCall ToCall() => new() { Key = report.Key.Value, Waits = WaitsBody.Of(report.Summary) };
     }
 }

@@ -9,6 +9,9 @@ internal sealed class ClientRuntime : IDisposable
 {
     private readonly CancellationTokenSource _closing = new();
 
+    /// <summary>For a lock service in this process, which has no reporter.</summary>
+    private readonly WaitReporter? _ownReporter;
+
     public ClientRuntime(
         ILockService service, LockClientOptions options, TimeProvider time, ILogger log, IMeterFactory? meters)
     {
@@ -25,7 +28,13 @@ internal sealed class ClientRuntime : IDisposable
         DefaultTtl = new DefaultTtl(service);
         Batch = new RenewalBatch(this);
         UnansweredReleases = new UnansweredReleases(this);
-        Backlogs = service.Find<ICallerSummaryRecorder>() is { } recorder ? new(recorder, options.Holder, time) : null;
+        Reporting = new ReportingClient(options.Holder, time);
+        Reporter = service.Find<IHasWaitReporter>()?.Reporter;
+        if (Reporter is null && service.Find<ICallerSummaryRecorder>() is { } recorder)
+        {
+            Reporter = _ownReporter = new(WaitReport.EachTo(recorder), time);
+        }
+
         Expiries = new ExpiryBatch(log.BackgroundWorkFailed);
         Cache = new LeaseCache(service, Instruments, log.BackgroundWorkFailed);
         LongestIdle = service.Find<IStoreBackedLockService>() is not null
@@ -65,7 +74,9 @@ internal sealed class ClientRuntime : IDisposable
     public UnansweredReleases UnansweredReleases { get; }
 
     /// <summary>Null if the service takes no reports.</summary>
-    public BacklogReporter? Backlogs { get; }
+    public WaitReporter? Reporter { get; }
+
+    public ReportingClient Reporting { get; }
 
     public ExpiryBatch Expiries { get; }
 
@@ -94,6 +105,6 @@ internal sealed class ClientRuntime : IDisposable
     public void Dispose()
     {
         _ = _closing.CancelAsync();
-        Backlogs?.Dispose();
+        _ownReporter?.Dispose();
     }
 }

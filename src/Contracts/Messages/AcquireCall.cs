@@ -121,7 +121,7 @@ public sealed record AcquireCall
     [Id(19)]
     internal bool IsExtra { get; init; }
 
-    /// <summary>The <see cref="IClientBacklog.Id"/> of the caller's silo; 0 if the caller reports no backlog.</summary>
+    /// <summary>The <see cref="IClientBacklog.Id"/> of the caller's silo. It is 0 from release 0.10 on.</summary>
     [Id(20)]
     internal long BacklogId { get; init; }
 

@@ -10,7 +10,9 @@ internal static class RedisTracing
 
     public static Activity? Start(string verb, string master, LockKey key)
     {
-        var activity = Source.StartActivity("EVALSHA", ActivityKind.Client);
+        var activity = Source.HasListeners() && !Untraced.IsCurrent
+            ? Source.StartActivity("EVALSHA", ActivityKind.Client)
+            : null;
         if (activity is not null)
         {
             activity.SetTag("db.system.name", "redis");

@@ -34,7 +34,7 @@ internal static class JsonErrorMessages
         ["held"] = "a list of objects with key and leaseId",
         ["acquire"] = "an object with the fields of an acquire",
         ["release"] = "an object with the fields of a release",
-        ["calls"] = "a list of objects with key and either acquire or release",
+        ["calls"] = "a list of objects with key and either acquire or release, or else waits",
         ["renewals"] = "a list of objects with key, leaseId and ttlMs",
         ["scope"] = "a string: key, family or all",
         ["timeouts"] = $"a whole number from 0 to {WaitsBody.MaxCount}",

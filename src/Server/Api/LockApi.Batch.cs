@@ -78,6 +78,7 @@ internal sealed partial class LockApi
         {
             return call.Acquire is { } acquire
                 ? await AcquireAsync(caller, key, acquire, TimeSpan.Zero, CancellationToken.None).ConfigureAwait(false)
+                : call.Waits is { } waits ? await ReportWaitsAsync(caller, key, waits).ConfigureAwait(false)
                 : await ReleaseAsync(caller, key, call.Release!).ConfigureAwait(false);
         }
         catch (Exception error)
@@ -100,6 +101,7 @@ internal sealed partial class LockApi
             context.Response.WriteAsync(reply.Status, acquire, WireJson.Default.AcquireAnswer),
         { Release: { } release } =>
             context.Response.WriteAsync(reply.Status, release, WireJson.Default.ReleaseAnswer),
+        { Waits: { } waits } => context.Response.WriteAsync(reply.Status, waits, WireJson.Default.WaitsAnswer),
         _ => context.Response.WriteProblemAsync(reply.Problem!),
     };
 }

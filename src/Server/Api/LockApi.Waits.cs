@@ -8,6 +8,8 @@ namespace LockActors.Server.Api;
 
 internal sealed partial class LockApi
 {
+    private const int RetryAfterSeconds = 60;
+
     private static readonly ApiError TooMuchWaiting = new(
         StatusCodes.Status429TooManyRequests,
         $"The API key has reported more waiting than that of {ReportedWaitBudget.MaxWaiters} callers at a time.",
@@ -25,30 +27,38 @@ internal sealed partial class LockApi
             return;
         }
 
-        if (body.Check() is { } violation)
+        var reply = await ReportWaitsAsync(Admission.CallerOf(context), key, body).ConfigureAwait(false);
+        if (reply.Status == StatusCodes.Status429TooManyRequests)
         {
-            await context.Response.WriteProblemAsync(violation).ConfigureAwait(false);
-            return;
+            context.Response.Headers.RetryAfter = $"{RetryAfterSeconds}";
         }
 
-        var caller = Admission.CallerOf(context);
-        var summary = body.Read(ReportedFamilyResolver.NameOf(caller, key, body.Scope));
+        await WriteAsync(context, reply).ConfigureAwait(false);
+    }
+
+    private async Task<BatchReply> ReportWaitsAsync(ApiKeyEntry caller, LockKey key, WaitsBody body)
+    {
+        if (body.Check() is { } violation)
+        {
+            return Refuse(ApiError.Of(violation));
+        }
+
+        var summary = body.Read(ReportedFamilyResolver.NameOf(caller, key, body.Scope)) with
+        {
+            IsOfTenant = !caller.Prefixes.IsEmpty,
+        };
         if (!_reported.TryTake(caller, summary))
         {
-            context.Response.Headers.RetryAfter = "60";
-            await context.Response.WriteProblemAsync(TooMuchWaiting).ConfigureAwait(false);
-            return;
+            return Refuse(TooMuchWaiting) with { RetryAfterMs = RetryAfterSeconds * TimeSpan.MillisecondsPerSecond };
         }
 
         var history = service.Find<ICallerSummaryRecorder>();
         if (history is not null && !await history.RecordAsync(key, summary).ConfigureAwait(false))
         {
-            await context.Response.WriteProblemAsync(NotRecorded).ConfigureAwait(false);
-            return;
+            return Refuse(NotRecorded);
         }
 
-        var answer = new WaitsAnswer { Status = history is null ? WireStatus.Unsupported : WireStatus.Noted };
-        await context.Response.WriteAsync(StatusCodes.Status200OK, answer, WireJson.Default.WaitsAnswer)
-            .ConfigureAwait(false);
+        var status = history is null ? WireStatus.Unsupported : WireStatus.Noted;
+        return new() { Status = StatusCodes.Status200OK, Waits = new() { Status = status } };
     }
 }

@@ -56,7 +56,7 @@ internal static class LockRoutes
             .Requires(AccessRule.Read)
             .WithMetadata(new LockListEndpointMarker());
         routes.Api(HttpMethods.Post, "/v1/batch", locks.RunBatchAsync)
-            .Describe("batch", Tag, "Runs several acquires and releases at the same time; each gets its own answer.")
+            .Describe("batch", Tag, "Runs several acquires, releases and reports at once; each gets its own answer.")
             .Takes<BatchBody>()
             .WithMetadata(RequestRateLimit.Exempt)
             .Answers<BatchReply>(200, "A line of JSON for each call, as soon as it is answered.", BatchReply.MediaType)

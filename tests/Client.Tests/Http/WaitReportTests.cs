@@ -111,6 +111,39 @@ public sealed class WaitReportTests : IAsyncLifetime, IDisposable
             async () => isShown(await _service.GetAsync("stock/lamp")), "the waiters", RunningServer.Patience);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Timeout_OfTheLastWaiter_WaitsBrieflyUntilItIsNoLongerShown(bool isAnswered)
+    {
+        var (sent, answer) = (new TaskCompletionSource(), new TaskCompletionSource());
+        _trip.On = async (verb, number, next) =>
+        {
+            if ((verb, number) == (Waits, 2))
+            {
+                sent.SetResult();
+                await answer.Task;
+            }
+
+            return await next();
+        };
+        var options = new AcquireOptions { DetectDeadlocks = false, Wait = TimeSpan.FromSeconds(1.5) };
+        await using var held = await _client.AcquireAsync("stock/lamp", options);
+        var wait = _client.TryAcquireAsync("stock/lamp", options).AsTask();
+        _clock.Advance(1.5);
+        await sent.Task.Soon();
+        await Poll.UntilAsync(
+            () => wait.IsCompleted || _clock.IsTimerDueWithin(BestEffortRetry.Courtesy),
+            "the timeout",
+            RunningServer.Patience);
+        Assert.False(wait.IsCompleted);
+
+        (isAnswered ? answer.SetResult : (Action)(() => _clock.Advance(BestEffortRetry.Courtesy)))();
+
+        Assert.Null(await wait.Soon());
+        Assert.Equal(isAnswered ? 0 : 1, (await _local.GetAsync("stock/lamp")).WaiterCount);
+    }
+
     [Fact]
     public async Task Lock_WithoutContention_IsNotReported()
     {
@@ -259,7 +292,7 @@ public sealed class WaitReportTests : IAsyncLifetime, IDisposable
     public void Report_ThatIsSentAgain_IsUnchangedAndFollowedByLaterWaits()
     {
         var sender = new SenderThatFailsOnce();
-        using var reporter = new CallerReporter(sender, _clock);
+        using var reporter = new WaitReporter(WaitReport.EachTo(sender), _clock);
 
         for (var round = 0; round < 3; round++)
         {

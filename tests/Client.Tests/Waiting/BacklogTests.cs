@@ -101,6 +101,34 @@ public sealed class BacklogTests : IDisposable
     }
 
     [Fact]
+    public async Task Backlog_ThatClaimsADay_IsCutToWhatTheServiceHasSeen()
+    {
+        await using var held = await _client.AcquireAsync(Key);
+        _clock.Advance(2);
+
+        await ReportAsync(new(1, "tenant", 1, TimeSpan.FromDays(1)));
+
+        Assert.Equal(5, (await _service.GetAsync(Key)).LongestWait?.TotalSeconds);
+    }
+
+    [Fact]
+    public async Task Backlog_ThatOutlastsManyHolders_KeepsItsLongestWait()
+    {
+        var held = await _client.AcquireAsync(Key, new() { Holder = "0" });
+        for (var second = 1; second <= 10; second++)
+        {
+            var next = _client.AcquireAsync(Key, new() { Holder = $"{second}" }).AsTask();
+            _clock.Advance(1);
+            await held.DisposeAsync();
+            held = await next.Soon();
+            await ReportAsync(new(1, "patient", 1, TimeSpan.FromSeconds(second)));
+        }
+
+        Assert.Equal(10, (await _service.GetAsync(Key)).LongestWait?.TotalSeconds);
+        GC.KeepAlive(held);
+    }
+
+    [Fact]
     public async Task Hold_AfterTheFailuresAndAmongBriefWaits_IsNoIncident()
     {
         await using var held = await _client.AcquireAsync(Key);
@@ -128,7 +156,7 @@ public sealed class BacklogTests : IDisposable
     public async Task Keys_BeyondTheLimit_AreThoseWithTheFewestWaiters()
     {
         var held = new List<ILockHandle>();
-        for (var i = 0; i <= BacklogReporter.MaxKeys; i++)
+        for (var i = 0; i <= WaitReporter.MaxBacklogs; i++)
         {
             held.Add(await _client.AcquireAsync($"stock/{i}"));
             _ = UseAsync($"stock/{i}", i == 0 ? 1 : 2).Observed();
@@ -136,7 +164,7 @@ public sealed class BacklogTests : IDisposable
 
         _clock.Advance(1);
 
-        Assert.Equal(2 * BacklogReporter.MaxKeys, (await _service.OverviewAsync()).Waiting);
+        Assert.Equal(2 * WaitReporter.MaxBacklogs, (await _service.OverviewAsync()).Waiting);
         GC.KeepAlive(held);
     }
 

@@ -40,6 +40,24 @@ public sealed class BatchTests
     }
 
     [Fact]
+    public async Task Reports_AreAnsweredAsTheyWouldBeByThemselves()
+    {
+        using var local = new LocalLockService();
+        await using var server = await RunningServer.StartAsync(local, settings: _keys.Settings);
+        var waits = new WaitsBody { WaitedMs = 1000, Timeouts = 1 };
+
+        var replies = await RunAsync(
+            server,
+            new() { Key = "a/1", Waits = waits },
+            new() { Key = "b/1", Waits = waits },
+            new() { Key = "a/2", Waits = new() { WaitedMs = -1 } });
+
+        Assert.Equal([200, 403, 400], replies.Select(reply => reply.Status));
+        Assert.Equal(("noted", "waitedMs"), (replies[0].Waits!.Status, replies[2].Problem!.Field));
+        Assert.Equal(1, Assert.Single((await local.ContentionAsync()).Families).Timeouts);
+    }
+
+    [Fact]
     public async Task Acquire_ThatHasToWait_IsQueued_AndHoldsUpNoOther()
     {
         await using var server = await RunningServer.StartAsync(settings: _keys.Settings);
@@ -105,6 +123,7 @@ public sealed class BatchTests
     [InlineData("{\"calls\":[7]}", "\"calls must be a list")]
     [InlineData("{\"calls\":[{\"key\":7}]}", "calls[0].key must be a string")]
     [InlineData("{\"calls\":[null]}", "calls[0]")]
+    [InlineData("{\"calls\":[{\"key\":\"a\",\"release\":{},\"waits\":{}}]}", "or else waits")]
     [InlineData("{\"calls\":[{\"key\":\"a\"}]}", "calls[0] must have either acquire or release")]
     [InlineData("{\"calls\":[{\"key\":\"a\",\"acquire\":{},\"release\":{}}]}", "either acquire or release")]
     [InlineData("{\"calls\":[{\"key\":\"a\",\"acquire\":{\"tlMs\":1}}]}", "calls[0].acquire.tlMs is not a field")]

@@ -95,6 +95,29 @@ public sealed class WaitsApiTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
+    [InlineData(true, false, 10_000_000, 0)]
+    [InlineData(true, true, 10_000_000, 1024)]
+    [InlineData(true, true, 20, 20)]
+    [InlineData(false, false, 20, 10_000_000)]
+    public async Task Timeouts_OfATenant_CountForTheServiceOnlyIfTheyArePlausible(
+        bool isTenant, bool wasHeld, int waitedMs, int counted)
+    {
+        await StartAsync();
+        if (wasHeld)
+        {
+            var grant = (await _service.AcquireAsync("a/1", Some.LockRequest(1))).Grant!;
+            await _service.ReleaseAsync(grant.Key, grant.LeaseId);
+            _clock.Advance(60);
+        }
+
+        await ReportAsync(
+            isTenant ? _keys.TenantA : _keys.Locker, "a/1", $$"""{"waitedMs":{{waitedMs}},"timeouts":10000000}""");
+
+        Assert.Equal(new(counted, 0, 0, 0), (await _service.OverviewAsync()).Failures);
+        Assert.Equal(10_000_000, Assert.Single(await ReadAsync(_keys.Reader)).Timeouts);
+    }
+
+    [Theory]
     [InlineData("tenants/42")]
     [InlineData("tenants/421/orders/1")]
     [InlineData("Tenants/42/orders/1")]

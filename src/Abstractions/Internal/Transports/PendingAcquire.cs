@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Runtime.CompilerServices;
 
 namespace LockActors;
@@ -71,6 +72,7 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
     public async ValueTask<AcquireReply> RunAsync(CancellationToken cancellationToken)
     {
         LockGrant? returned = null;
+        Activity? untraced = null;
         try
         {
             _schedule = new AcquireSchedule(request, MaxAttemptTime, Pauses, Start);
@@ -82,8 +84,9 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
                 }
 
                 cancellationToken.ThrowIfCancellationRequested();
-                var reply = await AttemptAsync(_schedule.Next(time.Monotonic()), cancellationToken)
-                    .ConfigureAwait(false);
+                var times = _schedule.Next(time.Monotonic());
+                untraced ??= times.WaitedFor > Untraced.After ? Untraced.Begin() : null;
+                var reply = await AttemptAsync(times, cancellationToken).ConfigureAwait(false);
                 if (DetachIfCancelled(cancellationToken))
                 {
                     returned = reply.Grant;
@@ -92,6 +95,7 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
 
                 if (PauseAfter(reply) is not { } pause)
                 {
+                    untraced?.Stop();
                     reply = await ConcludeAsync(reply, cancellationToken).ConfigureAwait(false);
                     cancellationToken.ThrowIfCancellationRequested();
                     if (reply.Outcome == LockOutcome.Unavailable)
@@ -129,6 +133,7 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
         }
         finally
         {
+            untraced?.Dispose();
             End(returned);
         }
     }

@@ -15,5 +15,9 @@ internal sealed record CallerSummary(FamilyContention Totals, long Id = 0)
     /// <summary>The callers of the key itself that are still waiting, or null. Release 0.8 ignores it.</summary>
     public BacklogReport? Backlog { get; init; }
 
+    /// <summary>Whether its sender may use only some keys, and so must not distort the figures of the whole service.
+    /// </summary>
+    public bool IsOfTenant { get; init; }
+
     public static CallerSummary Of(BacklogReport backlog) => new(new() { Name = "" }, Id: 0) { Backlog = backlog };
 }

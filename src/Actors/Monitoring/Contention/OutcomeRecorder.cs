@@ -51,12 +51,20 @@ internal readonly struct OutcomeRecorder(ActorTable table)
             : totals.Name != CallerSummary.AnyFamily && LockKey.TryParse(totals.Name, out var pattern, out _) ? pattern
             : default;
         var cancelled = totals.FailedWait.Count - totals.Timeouts - (totals.Failures?.Unavailable ?? 0);
-        table.Monitor.CountFailures(place, LockEventKind.TimedOut, totals.Timeouts);
-        table.Monitor.CountFailures(place, LockEventKind.Cancelled, cancelled);
+        var most = summary.IsOfTenant ? MostFailuresOf(key, totals) : long.MaxValue;
+        table.Monitor.CountFailures(place, LockEventKind.TimedOut, Math.Min(totals.Timeouts, most));
+        table.Monitor.CountFailures(place, LockEventKind.Cancelled, Math.Min(cancelled, most));
         if (!table.IsHeldForLong(key))
         {
             using var edit = table.Monitor.Contention.Edit(place, table.Now(), out var family);
             family.Import(totals);
         }
     }
+
+    /// <summary>How many failed waits of a tenant's report count for the whole service. Callers wait only for a lock
+    /// that has been in use, each for some time, and the lock's own queue would not have taken more of them.</summary>
+    private long MostFailuresOf(LockKey key, FamilyContention totals) =>
+        table.Find(key) is null && !table.Monitor.Remembers(key)
+            ? 0
+            : Math.Min((long)totals.TimeWaited.TotalMilliseconds, table.Limits.MaxWaiters);
 }

@@ -12,6 +12,7 @@ internal sealed class WaitTracker(ProcessMonitor monitor, LockKey key)
     private static readonly TimeSpan ShortestChargePerHolder = TimeSpan.FromMicroseconds(20);
 
     private TimeSpan _seenUntil;
+    private TimeSpan? _awaitedSince;
     private TimeSpan _uncharged;
     private TimeSpan _loggedAt = TimeSpan.MinValue;
     private BlockingHold _blocking;
@@ -23,10 +24,17 @@ internal sealed class WaitTracker(ProcessMonitor monitor, LockKey key)
     public ReportedBacklogs? BacklogsOf(LockMachine machine, TimeSpan now) =>
         machine.HasCallers && _backlogs?.At(now).Callers > 0 ? _backlogs : null;
 
+    /// <summary>Since when the lock has had waiters without a notable gap. The first may have come with the machine's
+    /// last command.</summary>
+    public TimeSpan AwaitedSince(LockMachine machine) =>
+        machine.At.Monotonic < _seenUntil + BacklogReport.Lifetime ? _awaitedSince ?? machine.At.Monotonic
+            : machine.At.Monotonic;
+
     /// <summary>Accounts for the time since the machine's last command. Call it before the next one.</summary>
     public void Charge(LockMachine machine, Moment now)
     {
         var elapsed = now.Monotonic - TimeMath.Later(machine.At.Monotonic, _seenUntil);
+        _awaitedSince = AwaitedSince(machine);
         _seenUntil = now.Monotonic;
         var holders = machine.KnownHolders;
         var callers = machine.WaitingRequests + machine.Backlog;

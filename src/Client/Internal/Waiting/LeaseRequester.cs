@@ -152,7 +152,6 @@ internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions cl
             MayKeep = mayCache,
             Keeper = mayCache ? runtime.Cache : null,
             IsExtra = admission.IsExtra,
-            Backlog = admission.Queue is { IsPolled: true } queue ? queue : null,
 
             // Only a local lock service sees these. Transports do not send them.
             IsInProcess = true,

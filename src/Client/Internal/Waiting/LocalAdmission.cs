@@ -161,6 +161,13 @@ internal sealed class LocalAdmission(ClientRuntime runtime, LockClientOptions cl
                     handle = tries ? await _requester.RequestAsync(call, TimeSpan.Zero).ConfigureAwait(false) : handle;
                     timer?.Stop(
                         handle is null ? LockEventKind.TimedOut : tries ? LockEventKind.Queued : LockEventKind.Granted);
+                    if (handle is null && timer is not null)
+                    {
+                        // A caller that has timed out may look at the lock next.
+                        await timer.Hidden.WaitAsync(BestEffortRetry.Courtesy, runtime.Time, CancellationToken.None)
+                            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                    }
+
                     return handle;
                 }
 
@@ -229,9 +236,7 @@ internal sealed class LocalAdmission(ClientRuntime runtime, LockClientOptions cl
     {
         using var ask = CancellationTokenSource.CreateLinkedTokenSource(call.CancellationToken);
         var asked = _requester.RequestAsync(call with { CancellationToken = ask.Token }, WaitLeft(call)).AsTask();
-        queue.AddAlsoAtService(1);
         var first = await Task.WhenAny(waiter.Task, asked).ConfigureAwait(false);
-        queue.AddAlsoAtService(-1);
         if (waiter is { IsFollower: true, Task.IsCompleted: false } && queue.HasHadWriters && !HasTimedOut(call)
             && asked is { IsCompletedSuccessfully: true, Result: not null })
         {

@@ -4,7 +4,7 @@ namespace LockActors.Client;
 /// requests the lock, and unless it is a follower also while it holds it. Callers without a slot wait here in FIFO
 /// order. An idle cached lease keeps the slot of its last holder.</summary>
 /// <remarks>The queue is removed when its last slot is freed; a later caller creates a new one.</remarks>
-internal sealed class LocalQueue(LocalQueues.Shard shard, LocalQueues.QueueKey queueKey, int slots) : IClientBacklog
+internal sealed class LocalQueue(LocalQueues.Shard shard, LocalQueues.QueueKey queueKey, int slots)
 {
     /// <summary>The slots of a key's common queue over Orleans, where each waiter polls once a second.</summary>
     public const int PollingSlots = 32;
@@ -27,13 +27,7 @@ internal sealed class LocalQueue(LocalQueues.Shard shard, LocalQueues.QueueKey q
     private TimeSpan? _heldSince;
     private TimeSpan _heldBefore;
 
-    /// <summary>How many of the waiters also have a request at the service.</summary>
-    private int _alsoAtService;
-
     public bool IsCommon => queueKey.IsCommon;
-
-    /// <summary>Whether its requests poll the service, and so keep it informed of the local waiters.</summary>
-    public bool IsPolled => slots == PollingSlots;
 
     /// <summary>Whether any caller has asked for the lock exclusively.</summary>
     public bool HasHadWriters { get; private set; }
@@ -53,9 +47,7 @@ internal sealed class LocalQueue(LocalQueues.Shard shard, LocalQueues.QueueKey q
         }
     }
 
-    long IClientBacklog.Id { get; } = slots == PollingSlots ? Random.Shared.NextInt64(1, long.MaxValue) : 0;
-
-    int IClientBacklog.Count => Math.Max(0, Count - Volatile.Read(ref _alsoAtService));
+    private bool IsPolled => slots == PollingSlots;
 
     private bool IsFollowerNext => _waiting?.First?.Value.IsFollower == true;
 
@@ -185,9 +177,6 @@ internal sealed class LocalQueue(LocalQueues.Shard shard, LocalQueues.QueueKey q
             return true;
         }
     }
-
-    /// <summary>Keeps the service from counting a waiter twice, while it waits in both queues.</summary>
-    public void AddAlsoAtService(int change) => Interlocked.Add(ref _alsoAtService, change);
 
     /// <summary>Records that a caller holds a cacheable lease.</summary>
     public void SetCacheable(LeaseReuse lease)

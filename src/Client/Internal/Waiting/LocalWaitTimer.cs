@@ -24,8 +24,12 @@ internal sealed class LocalWaitTimer
         _mode = call.Options.Mode;
         _since = runtime.Time.Monotonic();
         _heldAtStart = queue.TimeHeld(_since);
-        _backlog = queue.IsPolled ? null : runtime.Backlogs?.Add(_key, this, call.Options.Context);
+        _backlog = runtime.Reporter?.Add(runtime.Reporting, _key, this, call.Options.Context);
     }
+
+    /// <summary>After <see cref="Stop"/>, completes when the service no longer shows this waiter as the only one of its
+    /// client.</summary>
+    public Task Hidden { get; private set; } = Task.CompletedTask;
 
     /// <summary>Describes the wait so far.</summary>
     public LocalWait Read(TimeSpan now) => new(_key, _waiter, _mode, LockEventKind.Queued, now - _since)
@@ -47,7 +51,7 @@ internal sealed class LocalWaitTimer
         var isKnownToActor = Record(wait);
         if (_backlog is not null)
         {
-            _runtime.Backlogs!.Remove(_backlog, this, wait, isKnownToActor);
+            Hidden = _runtime.Reporter!.Remove(_backlog, this, wait, isKnownToActor);
         }
 
         return wait.Waited;

@@ -1,0 +1,7 @@
+namespace LockActors.Client;
+
+/// <summary>A transport whose clients share its reporter.</summary>
+internal interface IHasWaitReporter
+{
+    WaitReporter Reporter { get; }
+}
