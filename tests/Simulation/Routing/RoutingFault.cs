@@ -12,7 +12,7 @@ internal enum RoutingFault
     /// <summary>Two pauses of 3 s come before the hang.</summary>
     HangAfterPauses,
 
-    /// <summary>The victim pauses for 3 s with a burst of calls, each of which is followed by another.</summary>
+    /// <summary>The victim pauses for up to 3 s with a burst of calls, each of which is followed by another.</summary>
     PauseInBurst,
 
     /// <summary>A second silo hangs while the first still does.</summary>

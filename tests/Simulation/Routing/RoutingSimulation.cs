@@ -124,7 +124,7 @@ internal sealed class RoutingSimulation
     private void PauseInBurst(ModelSilo victim)
     {
         Cluster.StoreLatency = TimeSpan.FromMilliseconds(200);
-        victim.Node.Freeze(Pause);
+        victim.Node.Freeze(Pause - _simulator.Between(0, 0.5));
         var keys = Enumerable.Range(0, int.MaxValue).Select(static number => $"burst {number}");
         foreach (var key in keys.Where(key => Cluster.HostOf(key) == victim).Take(Burst))
         {
