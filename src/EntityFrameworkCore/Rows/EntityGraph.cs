@@ -30,11 +30,10 @@ internal static class EntityGraph
     /// <summary>Sets the original and the current value of a property, without a change of state.</summary>
     public static void SetUnmodified(this EntityEntry entry, IProperty property, object? value)
     {
-        var tracked = entry.GetInfrastructure();
-        tracked.SetProperty(property, value, isMaterialization: false, setModified: false);
+        entry.GetInfrastructure().SetProperty(property, value, isMaterialization: false, setModified: false);
         if (entry.HasOriginalValues())
         {
-            tracked.SetOriginalValue(property, value);
+            entry.AsUpdateEntry().SetOriginalValue(property, value);
         }
     }
 
