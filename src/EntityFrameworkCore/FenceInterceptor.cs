@@ -31,7 +31,7 @@ internal sealed class FenceInterceptor(FenceTable table)
     {
         if (Find(context) is not { } fences)
         {
-            fences = new DbContextFenceTracker(context);
+            fences = new DbContextFenceTracker(context, table);
             _contexts.AddOrUpdate(context, fences);
         }
 
@@ -75,7 +75,7 @@ internal sealed class FenceInterceptor(FenceTable table)
             var hasRetired = SyncCall.Run(fences.BeginSaveAsync(isAsync: false, CancellationToken.None));
             if (hasRetired && context.Database.CurrentTransaction is { } open)
             {
-                Raise(context, open.GetDbTransaction());
+                Check(context, open.GetDbTransaction());
             }
         }
 
@@ -91,7 +91,7 @@ internal sealed class FenceInterceptor(FenceTable table)
             var hasRetired = await fences.BeginSaveAsync(isAsync: true, cancellationToken).ConfigureAwait(false);
             if (hasRetired && context.Database.CurrentTransaction is { } open)
             {
-                await RaiseAsync(context, open.GetDbTransaction(), cancellationToken).ConfigureAwait(false);
+                await CheckAsync(context, open.GetDbTransaction(), cancellationToken).ConfigureAwait(false);
             }
         }
 
@@ -113,7 +113,8 @@ internal sealed class FenceInterceptor(FenceTable table)
     {
         try
         {
-            Raise(eventData.Context, result, isBeginning: true);
+            NoteTransaction(connection, eventData, isGiven: false);
+            Check(eventData.Context, result, isBeginning: true);
             return result;
         }
         catch
@@ -132,7 +133,8 @@ internal sealed class FenceInterceptor(FenceTable table)
     {
         try
         {
-            await RaiseAsync(eventData.Context, result, cancellationToken, isBeginning: true).ConfigureAwait(false);
+            NoteTransaction(connection, eventData, isGiven: false);
+            await CheckAsync(eventData.Context, result, cancellationToken, isBeginning: true).ConfigureAwait(false);
             return result;
         }
         catch
@@ -145,8 +147,8 @@ internal sealed class FenceInterceptor(FenceTable table)
     public override DbTransaction TransactionUsed(
         DbConnection connection, TransactionEventData eventData, DbTransaction result)
     {
-        (Find(eventData.Context) as LifetimeFences)?.WasGivenTransaction = true;
-        Raise(eventData.Context, result);
+        NoteTransaction(connection, eventData, isGiven: true);
+        Check(eventData.Context, result);
         return result;
     }
 
@@ -156,18 +158,18 @@ internal sealed class FenceInterceptor(FenceTable table)
         DbTransaction result,
         CancellationToken cancellationToken = default)
     {
-        (Find(eventData.Context) as LifetimeFences)?.WasGivenTransaction = true;
-        await RaiseAsync(eventData.Context, result, cancellationToken).ConfigureAwait(false);
+        NoteTransaction(connection, eventData, isGiven: true);
+        await CheckAsync(eventData.Context, result, cancellationToken).ConfigureAwait(false);
         return result;
     }
 
     // Rolling back to a savepoint also undoes any fence raised after it.
     public override void RolledBackToSavepoint(DbTransaction transaction, TransactionEventData eventData) =>
-        Raise(eventData.Context, transaction);
+        Check(eventData.Context, transaction);
 
     public override Task RolledBackToSavepointAsync(
         DbTransaction transaction, TransactionEventData eventData, CancellationToken cancellationToken = default) =>
-        RaiseAsync(eventData.Context, transaction, cancellationToken);
+        CheckAsync(eventData.Context, transaction, cancellationToken);
 
     public InterceptionResult<DbCommand> CommandCreating(
         CommandCorrelatedEventData eventData, InterceptionResult<DbCommand> result)
@@ -176,25 +178,40 @@ internal sealed class FenceInterceptor(FenceTable table)
         return result;
     }
 
+    // SqlClient drops a transaction that the server has ended, as after a deadlock, and commits the command by itself.
+    public DbCommand CommandInitialized(CommandEndEventData eventData, DbCommand result)
+    {
+        if (eventData.Context is { } context && Find(context) is { } fences && eventData.CommandSource.MayWrite()
+            && HasLostTransaction(context, result) && fences.HasTokens)
+        {
+            result.Dispose();
+            throw new InvalidOperationException(
+                $"The transaction of {context.GetType().Name} has ended, for example in a deadlock, so its fencing "
+                + "tokens no longer protect this command. Dispose of the transaction, and begin another.");
+        }
+
+        return result;
+    }
+
     public InterceptionResult<int> NonQueryExecuting(
         DbCommand command, CommandEventData eventData, InterceptionResult<int> result) =>
-        RaiseBeforeCommand(eventData, result);
+        CheckBeforeCommand(eventData, result);
 
     public ValueTask<InterceptionResult<int>> NonQueryExecutingAsync(
         DbCommand command,
         CommandEventData eventData,
         InterceptionResult<int> result,
-        CancellationToken cancellationToken = default) => RaiseBeforeCommandAsync(eventData, result, cancellationToken);
+        CancellationToken cancellationToken = default) => CheckBeforeCommandAsync(eventData, result, cancellationToken);
 
     public InterceptionResult<DbDataReader> ReaderExecuting(
         DbCommand command, CommandEventData eventData, InterceptionResult<DbDataReader> result) =>
-        RaiseBeforeCommand(eventData, result);
+        CheckBeforeCommand(eventData, result);
 
     public ValueTask<InterceptionResult<DbDataReader>> ReaderExecutingAsync(
         DbCommand command,
         CommandEventData eventData,
         InterceptionResult<DbDataReader> result,
-        CancellationToken cancellationToken = default) => RaiseBeforeCommandAsync(eventData, result, cancellationToken);
+        CancellationToken cancellationToken = default) => CheckBeforeCommandAsync(eventData, result, cancellationToken);
 
     public override InterceptionResult TransactionCommitting(
         DbTransaction transaction, TransactionEventData eventData, InterceptionResult result)
@@ -209,22 +226,22 @@ internal sealed class FenceInterceptor(FenceTable table)
         InterceptionResult result,
         CancellationToken cancellationToken = default) => new(TransactionCommitting(transaction, eventData, result));
 
-    private T RaiseBeforeCommand<T>(CommandEventData command, T result)
+    private T CheckBeforeCommand<T>(CommandEventData command, T result)
     {
         if (TransactionToCheck(command) is { } transaction)
         {
-            Raise(command.Context, transaction);
+            Check(command.Context, transaction);
         }
 
         return result;
     }
 
-    private async ValueTask<T> RaiseBeforeCommandAsync<T>(
+    private async ValueTask<T> CheckBeforeCommandAsync<T>(
         CommandEventData command, T result, CancellationToken cancellationToken)
     {
         if (TransactionToCheck(command) is { } transaction)
         {
-            await RaiseAsync(command.Context, transaction, cancellationToken).ConfigureAwait(false);
+            await CheckAsync(command.Context, transaction, cancellationToken).ConfigureAwait(false);
         }
 
         return result;
@@ -235,36 +252,30 @@ internal sealed class FenceInterceptor(FenceTable table)
             ? command.Command.Transaction
             : null;
 
-    private void Raise(DbContext? context, DbTransaction transaction, bool isBeginning = false)
+    private void Check(DbContext? context, DbTransaction transaction, bool isBeginning = false)
     {
-        foreach (var (key, token) in Find(context)?.Due ?? [])
+        if (Find(context) is { } fences)
         {
-            try
-            {
-                table.Raise(transaction, key, token);
-            }
-            catch (LockLostException)
-            {
-                Find(context)!.OnStaleToken(key, isBeginning);
-            }
+            SyncCall.Run(fences.CheckAsync(transaction, isBeginning, isAsync: false, CancellationToken.None));
         }
     }
 
-    public async Task RaiseAsync(
-        DbContext? context, DbTransaction transaction, CancellationToken cancellationToken, bool isBeginning = false)
+    private Task CheckAsync(
+        DbContext? context, DbTransaction transaction, CancellationToken cancellationToken, bool isBeginning = false) =>
+        Find(context)?.CheckAsync(transaction, isBeginning, isAsync: true, cancellationToken).AsTask()
+            ?? Task.CompletedTask;
+
+    private void NoteTransaction(DbConnection connection, TransactionEventData transaction, bool isGiven)
     {
-        foreach (var (key, token) in Find(context)?.Due ?? [])
+        if (Find(transaction.Context) is LifetimeFences fences)
         {
-            try
-            {
-                await table.RaiseAsync(transaction, key, token, cancellationToken).ConfigureAwait(false);
-            }
-            catch (LockLostException)
-            {
-                Find(context)!.OnStaleToken(key, isBeginning);
-            }
+            fences.WasGivenTransaction |= isGiven;
+            fences.OnTransaction(connection, transaction.TransactionId);
         }
     }
+
+    private static bool HasLostTransaction(DbContext context, DbCommand command) =>
+        context.Database.CurrentTransaction is not null && command.Transaction?.Connection is null;
 
     private static void RequireTransaction(DbContext context)
     {

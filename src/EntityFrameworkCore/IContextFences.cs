@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 
@@ -9,8 +10,8 @@ internal interface IContextFences
     /// <summary>The use of the context that these fences belong to. A pooled context has a new id each time.</summary>
     DbContextId Id { get; }
 
-    /// <summary>The tokens to check now, sorted by key so that two transactions cannot deadlock.</summary>
-    IEnumerable<(LockKey Key, FencingToken Token)> Due { get; }
+    /// <summary>Whether a transaction has any token to check now.</summary>
+    bool HasTokens { get; }
 
     /// <summary>Whether only a concurrency conflict keeps the current save from writing a stale change.</summary>
     bool NeedsConflictToFail { get; }
@@ -19,9 +20,11 @@ internal interface IContextFences
     /// <returns>Whether tokens are due that an open transaction may not have checked.</returns>
     ValueTask<bool> BeginSaveAsync(bool isAsync, CancellationToken cancellationToken);
 
-    /// <summary>Throws for a token that the fence table has refused, unless a later step will.</summary>
+    /// <summary>Checks the tokens in a transaction, and locks their rows. Throws for a stale token, unless a later step
+    /// will.</summary>
     /// <param name="isBeginning">Whether the context is beginning the transaction.</param>
-    void OnStaleToken(LockKey key, bool isBeginning);
+    ValueTask CheckAsync(
+        DbTransaction transaction, bool isBeginning, bool isAsync, CancellationToken cancellationToken);
 
     /// <summary>Throws if the context may not run a command now.</summary>
     void CheckCommand(CommandSource source);

@@ -1,4 +1,3 @@
-using System.Data.Common;
 using LockActors;
 using LockActors.Client;
 using LockActors.EntityFrameworkCore;
@@ -23,7 +22,8 @@ public static class LockFenceFactoryExtensions
     /// <exception cref="LockLostException">A later holder has already stored a higher token.</exception>
     /// <exception cref="InvalidOperationException">The context is not new or lacks
     /// <see cref="LockFenceOptionsExtensions.UseLockFences"/>, a lock is a semaphore, or the call is inside a
-    /// <c>TransactionScope</c>.</exception>
+    /// <c>TransactionScope</c>. Or the lock was upgraded while the caller's earlier context has an open transaction.
+    /// </exception>
     public static Task<TContext> CreateFencedAsync<TContext>(
         this IDbContextFactory<TContext> factory, ILockHandle handle, CancellationToken cancellationToken = default)
         where TContext : DbContext
@@ -41,24 +41,32 @@ public static class LockFenceFactoryExtensions
     /// <param name="cancellationToken">Cancels the wait for the database.</param>
     /// <exception cref="ArgumentException">There is no handle, or two handles of one lock have different tokens.
     /// </exception>
-    public static async Task<TContext> CreateFencedAsync<TContext>(
+    public static Task<TContext> CreateFencedAsync<TContext>(
         this IDbContextFactory<TContext> factory,
         IEnumerable<ILockHandle> handles,
         CancellationToken cancellationToken = default)
+        where TContext : DbContext => CreateAsync(factory, handles, AmbientContext.Enter(), cancellationToken);
+
+    private static async Task<TContext> CreateAsync<TContext>(
+        IDbContextFactory<TContext> factory,
+        IEnumerable<ILockHandle> handles,
+        AmbientContext ambient,
+        CancellationToken cancellationToken)
         where TContext : DbContext
     {
         ArgumentNullException.ThrowIfNull(factory);
-        var tokens = SortedTokensOf(handles);
+        var sorted = SortedFencesOf(handles);
+        var enclosing = AmbientContext.OpenTransactions();
         var context = await factory.CreateDbContextAsync(cancellationToken).ConfigureAwait(false);
         try
         {
             var interceptor = FenceInterceptor.Of(context);
             FenceInterceptor.RefuseAmbientTransaction(context);
-            interceptor.AddToNewContext(context, new LifetimeFences(context, tokens));
-            await ConnectionTransaction.RunAsync(context, RaiseAsync, cancellationToken).ConfigureAwait(false);
+            var fences = new LifetimeFences(context, interceptor.Table, sorted, enclosing);
+            interceptor.AddToNewContext(context, fences);
+            await fences.StoreAsync(cancellationToken).ConfigureAwait(false);
+            ambient.Fences = fences;
             return context;
-
-            Task RaiseAsync(DbTransaction own) => interceptor.RaiseAsync(context, own, cancellationToken);
         }
         catch
         {
@@ -67,19 +75,20 @@ public static class LockFenceFactoryExtensions
         }
     }
 
-    private static (LockKey Key, FencingToken Token)[] SortedTokensOf(IEnumerable<ILockHandle> handles)
+    private static LifetimeFence[] SortedFencesOf(IEnumerable<ILockHandle> handles)
     {
         ArgumentNullException.ThrowIfNull(handles);
-        var tokens = handles
+        var fences = handles
             .Select(handle => handle ?? throw new ArgumentException("A lock handle is null.", nameof(handles)))
-            .Select(static handle => (handle.Key, handle.TokenThatFences()))
-            .Distinct().Order().ToArray();
-        if (tokens.GroupBy(static one => one.Key).FirstOrDefault(static same => same.Count() > 1) is { } repeated)
+            .Select(static handle => new LifetimeFence(handle))
+            .OrderBy(static one => one.Key).ThenByDescending(static one => one.WasUpgradeable)
+            .DistinctBy(static one => (one.Key, one.Token)).ToArray();
+        if (fences.GroupBy(static one => one.Key).FirstOrDefault(static same => same.Count() > 1) is { } repeated)
         {
             throw new ArgumentException(
                 $"The handles of '{repeated.Key}' have different tokens. Pass only the latest.", nameof(handles));
         }
 
-        return tokens.Length > 0 ? tokens : throw new ArgumentException("Pass at least one handle.", nameof(handles));
+        return fences.Length > 0 ? fences : throw new ArgumentException("Pass at least one handle.", nameof(handles));
     }
 }

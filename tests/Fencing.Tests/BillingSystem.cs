@@ -55,6 +55,9 @@ internal sealed class BillingSystem : IDisposable
 
     public ValueTask<ILockHandle> LockAsync(int id) => _locks.AcquireAsync($"invoices/{id}", Manual);
 
+    public ValueTask<ILockHandle> LockUpgradeableAsync(int id) =>
+        _locks.AcquireAsync($"invoices/{id}", Manual with { Mode = LockMode.Upgradeable });
+
     public async Task<ILockHandle> FenceAsync(Billing billing, int id)
     {
         var handle = await LockAsync(id);

@@ -186,6 +186,110 @@ public abstract class FencedFactorySuite(Database database, ITestOutputHelper ou
         Assert.Equal(isOvertaken ? 100 : 0, await SumAsync());
     }
 
+    [SkippableTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Save_OfAContextFromBeforeAnUpgrade_IsAcceptedUntilALaterHolderStarts(bool isSynchronous)
+    {
+        await using var handle = await _system.LockUpgradeableAsync(1);
+        await using var first = await _pool.CreateFencedAsync(handle);
+        var invoice = await first.ReadAsync(1);
+        Assert.True(await handle.TryUpgradeAsync());
+        await using var second = await _pool.CreateFencedAsync(handle);
+
+        await SaveAsync();
+        await using var later = await CreateAsync(1);
+        await Assert.ThrowsAsync<LockLostException>(SaveAsync);
+
+        Assert.Equal(1, (await _system.StoredAsync(1)).Total);
+
+        Task SaveAsync()
+        {
+            invoice.Total++;
+            return isSynchronous ? Task.FromResult(first.SaveChanges()) : first.SaveChangesAsync();
+        }
+    }
+
+    [SkippableFact]
+    public async Task Save_AfterAnUpgrade_LeavesTheEarlierTokenValidAsInRelease09()
+    {
+        await using var handle = await _system.LockUpgradeableAsync(1);
+        await using var created = await _pool.CreateFencedAsync(handle);
+        await using var fenced = _system.Open();
+        await fenced.FenceAsync(handle);
+        Assert.True(await handle.TryUpgradeAsync());
+
+        foreach (var billing in new[] { created, fenced })
+        {
+            (await billing.ReadAsync(1)).Total++;
+            await billing.SaveChangesAsync();
+        }
+
+        Assert.Equal(2, (await _system.StoredAsync(1)).Total);
+    }
+
+    [SkippableFact]
+    public async Task Save_AfterItsHandleHasAcquiredTheLockAgain_IsRefused()
+    {
+        var handle = new ReacquiringHandle { Current = await _system.LockAsync(1) };
+        await using var stale = await _pool.CreateFencedAsync(handle);
+        (await stale.ReadAsync(1)).Total++;
+        _system.ExpireLocks();
+        handle.Current = await _system.LockAsync(1);
+        await using var latest = await _pool.CreateFencedAsync(handle);
+
+        await Assert.ThrowsAsync<LockLostException>(() => stale.SaveChangesAsync());
+    }
+
+    [SkippableFact]
+    public async Task Create_InsideATransactionOfTheSameHandle_ReadsAtOnceAndSavesAfterwards()
+    {
+        await using var handle = await _system.LockAsync(1);
+        await using var outer = await _pool.CreateFencedAsync(handle);
+        Billing? inner = null;
+
+        await outer.InTransactionAsync(isSynchronous: false, async () =>
+        {
+            inner = await _pool.CreateFencedAsync(handle);
+            (await inner.ReadAsync(1)).Total++;
+        });
+
+        await using var nested = inner!;
+        await nested.SaveChangesAsync();
+        Assert.Equal(1, (await _system.StoredAsync(1)).Total);
+    }
+
+    [SkippableFact]
+    public async Task Create_AfterAnUpgradeInsideATransaction_FailsAtOnceAndSaysWhy()
+    {
+        await using var handle = await _system.LockUpgradeableAsync(1);
+        await using var outer = await _pool.CreateFencedAsync(handle);
+
+        await outer.InTransactionAsync(isSynchronous: false, async () =>
+        {
+            Assert.True(await handle.TryUpgradeAsync());
+            var error = await Assert.ThrowsAsync<InvalidOperationException>(() => _pool.CreateFencedAsync(handle));
+            Assert.Contains("has an open transaction", error.Message, StringComparison.Ordinal);
+        });
+
+        await using var afterwards = await _pool.CreateFencedAsync(handle);
+    }
+
+    [SkippableFact]
+    public async Task Save_AfterItsFenceRowWasDeleted_StoresTheTokenAgain()
+    {
+        await using var stale = await CreateAsync(1);
+        await using var latest = await CreateAsync(1);
+        await using var connection = await database.OpenAsync();
+        await Database.ExecuteAsync(connection, "DELETE FROM lock_fences");
+
+        (await stale.ReadAsync(1)).Total = 1;
+        (await latest.ReadAsync(1)).Total = 2;
+        await latest.SaveChangesAsync();
+
+        await Assert.ThrowsAsync<LockLostException>(() => stale.SaveChangesAsync());
+    }
+
     [SkippableFact]
     public async Task Context_ThatReturnsToItsPool_ForgetsItsLock()
     {

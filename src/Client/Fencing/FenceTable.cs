@@ -1,5 +1,6 @@
 using System.Data;
 using System.Data.Common;
+using LockActors.Client;
 
 namespace LockActors.Fencing;
 
@@ -104,16 +105,8 @@ public sealed class FenceTable
     /// <exception cref="LockLostException">A later holder has already stored a higher token.</exception>
     public void Raise(DbTransaction transaction, LockKey key, FencingToken token)
     {
-        using var command = NewRaise(transaction, key, token);
-        try
-        {
-            _ = command.ExecuteScalar() ?? throw new LockLostException(key, EndReason.None);
-        }
-        catch (DbException error) when (MissingFenceTableAdvice.IsCauseOf(error))
-        {
-            MissingFenceTableAdvice.AddAdvice(error, Name);
-            throw;
-        }
+        _ = SyncCall.Run(RunAsync(NewRaise(transaction, key, token), isAsync: false, CancellationToken.None))
+            ?? throw new LockLostException(key, EndReason.None);
     }
 
     /// <summary>Raises the lock's row, unless it has a higher token.</summary>
@@ -138,11 +131,14 @@ public sealed class FenceTable
 
     internal SqlDialect DialectOf(DbConnection connection) => Dialect ?? FenceSql.DialectOf(connection);
 
-    private async Task<bool> ReturnsRowAsync(DbCommand command, CancellationToken cancellationToken)
+    /// <summary>Runs and disposes of a command on this table. Returns its first value, or null without a row.</summary>
+    internal async ValueTask<object?> RunAsync(DbCommand command, bool isAsync, CancellationToken cancellationToken)
     {
         try
         {
-            return await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false) is not null;
+            return isAsync
+                ? await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false)
+                : command.ExecuteScalar();
         }
         catch (DbException error) when (MissingFenceTableAdvice.IsCauseOf(error))
         {
@@ -151,9 +147,19 @@ public sealed class FenceTable
         }
         finally
         {
-            await command.DisposeAsync().ConfigureAwait(false);
+            if (isAsync)
+            {
+                await command.DisposeAsync().ConfigureAwait(false);
+            }
+            else
+            {
+                command.Dispose();
+            }
         }
     }
+
+    private async Task<bool> ReturnsRowAsync(DbCommand command, CancellationToken cancellationToken) =>
+        await RunAsync(command, isAsync: true, cancellationToken).ConfigureAwait(false) is not null;
 
     private async Task<bool> ExistsAsync(DbCommand probe, CancellationToken cancellationToken)
     {
@@ -177,15 +183,20 @@ public sealed class FenceTable
         command.Parameters.Add(parameter);
     }
 
-    private DbCommand NewRaise(DbTransaction transaction, LockKey key, FencingToken token)
+    internal static DbConnection ConnectionOf(DbTransaction transaction)
     {
         ArgumentNullException.ThrowIfNull(transaction);
-        var connection = transaction.Connection
+        return transaction.Connection
             ?? throw new InvalidOperationException("The transaction has ended; raise the fence before that.");
+    }
+
+    internal DbCommand NewRaise(DbTransaction transaction, LockKey key, FencingToken token)
+    {
+        var connection = ConnectionOf(transaction);
         return NewCommand(connection, transaction, SqlFor(connection).Raise, key, token);
     }
 
-    private DbCommand NewCommand(
+    internal DbCommand NewCommand(
         DbConnection connection, DbTransaction? transaction, string text, LockKey key, FencingToken token)
     {
         var command = connection.CreateCommand();
@@ -204,5 +215,5 @@ public sealed class FenceTable
 
     private FenceSql SqlFor(DbConnection connection) => FenceSql.For(DialectOf(connection), NameFor(connection));
 
-    private string NameFor(DbConnection connection) => ParsedName.InSql(DialectOf(connection));
+    internal string NameFor(DbConnection connection) => ParsedName.InSql(DialectOf(connection));
 }

@@ -1,4 +1,6 @@
+using System.Data.Common;
 using System.Runtime.CompilerServices;
+using LockActors.Fencing;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Diagnostics;
@@ -13,11 +15,13 @@ internal sealed class DbContextFenceTracker : IContextFences
 {
     private readonly Dictionary<LockKey, FencedAcquisition> _active = [];
     private readonly ConditionalWeakTable<object, EntityHistory> _histories = [];
+    private readonly FenceTable _table;
     private FencedSave? _save;
     private bool _hasRetired;
 
-    public DbContextFenceTracker(DbContext context)
+    public DbContextFenceTracker(DbContext context, FenceTable table)
     {
+        _table = table;
         Context = context;
         Id = context.ContextId;
         Deleted = new(context);
@@ -38,16 +42,32 @@ internal sealed class DbContextFenceTracker : IContextFences
 
     public IReadOnlyDictionary<LockKey, FencedAcquisition> Active => _active;
 
+    /// <summary>The tokens to check now, sorted by key so that two transactions cannot deadlock.</summary>
     public IEnumerable<(LockKey Key, FencingToken Token)> Due =>
         _active.Values.Select(static fence => (fence.Key, fence.Token)).Union(_save?.RetiredTokens ?? []).Order();
+
+    public bool HasTokens => Due.Any();
 
     public bool NeedsConflictToFail => _save is { NeedsConflictToFail: true };
 
     public EntityHistory HistoryOf(object entity) => _histories.GetOrCreateValue(entity);
 
+    public async ValueTask CheckAsync(
+        DbTransaction transaction, bool isBeginning, bool isAsync, CancellationToken cancellationToken)
+    {
+        foreach (var (key, token) in Due)
+        {
+            var row = new FenceRow(_table, transaction, key, isAsync, cancellationToken);
+            if (!await row.TryRaiseAsync(token).ConfigureAwait(false))
+            {
+                OnStaleToken(key, isBeginning);
+            }
+        }
+    }
+
     /// <summary>Lets a transaction begin although a released lock is stale, because its first step may be to fence the
     /// next lock. <see cref="ThrowIfRefused"/> stops any other step.</summary>
-    public void OnStaleToken(LockKey key, bool isBeginning)
+    private void OnStaleToken(LockKey key, bool isBeginning)
     {
         if (!isBeginning || _save is { Entries.Count: > 0 }
             || _active.GetValueOrDefault(key) is not { IsReleased: true } fence)
