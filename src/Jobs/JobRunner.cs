@@ -15,6 +15,7 @@ internal sealed class JobRunner(
     ILogger<JobService> log) : IDisposable
 {
     private readonly CancellationTokenSource _stopping = new();
+    private readonly CancellationTokenSource _transportStopping = new();
     private int _running;
 
     public JobLocks Locks => locks;
@@ -25,16 +26,21 @@ internal sealed class JobRunner(
     /// <summary>Cancels the current run and all later ones.</summary>
     public void Dispose() => _ = _stopping.CancelAsync();
 
-    /// <summary>Until the result is disposed of, a transport that stops cancels the job and waits.</summary>
-    public IDisposable? DelayTransportStop() => RunningWork.Register(locks.Client, Dispose);
+    /// <summary>Until the result is disposed of, a transport that stops cancels the scheduled runs and waits.</summary>
+    public IDisposable? DelayTransportStop() => RunningWork.Register(locks.Client, OnTransportStopping);
 
-    /// <summary>Runs the job. It never throws: the result contains the job's exception.</summary>
-    public async Task<JobResult> RunAsync(JobRun run, CancellationToken cancellationToken = default)
+    /// <summary>Runs an occurrence of the job. It never throws: the result contains the job's exception.</summary>
+    public Task<JobResult> RunAsync(JobRun run) => RunAsync(run, _transportStopping.Token, CancellationToken.None);
+
+    private void OnTransportStopping() => _ = _transportStopping.CancelAsync();
+
+    private async Task<JobResult> RunAsync(JobRun run, CancellationToken transportStopping, CancellationToken caller)
     {
         var begunAt = time.GetUtcNow();
         var begun = time.GetTimestamp();
         var lost = run.Handle.LostToken;
-        using var any = CancellationTokenSource.CreateLinkedTokenSource(lost, _stopping.Token, cancellationToken);
+        using var any =
+            CancellationTokenSource.CreateLinkedTokenSource(lost, _stopping.Token, transportStopping, caller);
         Interlocked.Increment(ref _running);
 
         // On the thread pool, because a job may block before its first await.
@@ -63,7 +69,8 @@ internal sealed class JobRunner(
     public async Task<bool> TryRunNowAsync(CancellationToken cancellationToken)
     {
         _stopping.Token.ThrowIfCancellationRequested();
-        using var running = DelayTransportStop();
+        _transportStopping.Token.ThrowIfCancellationRequested();
+        using var running = RunningWork.RegisterManualRun(locks.Client, OnTransportStopping);
         var now = time.GetUtcNow();
         var known = status.Problems;
         var next = new JobOccurrence(job, job.Schedule.After(now));
@@ -79,7 +86,10 @@ internal sealed class JobRunner(
         await using (handle.ConfigureAwait(false))
         {
             var run = new JobRun(handle, TimeZoneInfo.ConvertTime(now, job.Options.TimeZone));
-            result = await RunAsync(run, cancellationToken).ConfigureAwait(false);
+
+            // A caller that cannot cancel the run may be a service that awaits its end, and stops after the transport.
+            var transportStopping = cancellationToken.CanBeCanceled ? _transportStopping.Token : CancellationToken.None;
+            result = await RunAsync(run, transportStopping, cancellationToken).ConfigureAwait(false);
         }
 
         status.Count(result, known);

@@ -1,3 +1,4 @@
+using LockActors.Client;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -11,7 +12,7 @@ internal sealed class JobService(
     JobHealthAndMetrics status,
     TimeProvider time,
     ILogger<JobService> log,
-    IHostApplicationLifetime? host = null) : BackgroundService
+    IHostApplicationLifetime? host = null) : BackgroundService, IJobService
 {
     /// <summary>An attempt that begins this long after its due time is late.</summary>
     private static readonly TimeSpan OnTime = TimeSpan.FromSeconds(1);
@@ -30,6 +31,16 @@ internal sealed class JobService(
         _startedAt = time.GetUtcNow();
         _clock = new ScheduleTimer(job.Schedule, _startedAt, time);
         return base.StartAsync(cancellationToken);
+    }
+
+    public Task StopEarlyAsync(RunningWork transport)
+    {
+        if (RunningWork.Of(runner.Locks.Client) == transport)
+        {
+            runner.Dispose();
+        }
+
+        return ExecuteTask ?? Task.CompletedTask;
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)

@@ -54,6 +54,7 @@ public static class OrleansLockClientExtensions
         var services = builder.Services;
         services.TryAddSingleton(TimeProvider.System);
         services.TryAddTransient(static _ => new ShutdownHook());
+        services.TryAddSingleton(provider => new HostedServices(provider, services));
         if (builder.Name is null)
         {
             services.TryAddSingleton<ILockMonitor>(static provider => new OrleansLockMonitor(

@@ -30,7 +30,7 @@ internal sealed class ShutdownDrain(IServiceProvider application, RunningWork wo
         var defaults = new HostOptions();
         var options = _options?.Value ?? defaults;
         var timeout = options.ShutdownTimeout < TimeSpan.Zero ? defaults.ShutdownTimeout : options.ShutdownTimeout;
-        var holders = work.HasServices && !options.ServicesStopConcurrently
+        var holders = (work.HasServices || work.HasManualRuns) && !options.ServicesStopConcurrently
             ? StopHoldersAsync(cancellationToken)
             : Task.CompletedTask;
         await Task.WhenAll(holders, work.StopAsync(options.ServicesStopConcurrently)).Observed()
@@ -38,6 +38,9 @@ internal sealed class ShutdownDrain(IServiceProvider application, RunningWork wo
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private async Task StopHoldersAsync(CancellationToken timeout) =>
-        await StopOrder.StopHoldersAsync(application.GetServices<IHostedService>(), timeout).ConfigureAwait(false);
+    private async Task StopHoldersAsync(CancellationToken timeout)
+    {
+        var services = application.GetService<HostedServices>() ?? new(application, []);
+        await StopOrder.StopHoldersAsync(services, work, timeout).ConfigureAwait(false);
+    }
 }

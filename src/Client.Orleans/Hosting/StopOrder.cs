@@ -1,33 +1,32 @@
 using LockActors.Hosting;
-using Microsoft.Extensions.Hosting;
 
 namespace LockActors.Client.Orleans;
 
-/// <summary>Stops the <see cref="LockBackgroundService"/>s that the host would stop right after Orleans, in the host's
-/// order. It overtakes no other service of the application, which may rely on them until it has stopped.</summary>
+/// <summary>Stops the <see cref="LockBackgroundService"/>s and jobs that the host would stop right after Orleans, in
+/// the host's order. It overtakes no other service of the application, which may rely on them until it has stopped.
+/// </summary>
 internal static class StopOrder
 {
     /// <summary>The namespaces of the hosted services that do not rely on an application's services.</summary>
     private static readonly string[] Infrastructure =
     [
-        "Microsoft.Extensions.", "Microsoft.AspNetCore.DataProtection.", "OpenTelemetry.", "Orleans.",
+        "Microsoft.Extensions.", "Microsoft.AspNetCore.DataProtection.", "OpenTelemetry.",
         "LockActors.Server.Security.",
     ];
 
-    /// <param name="services">All hosted services, in the order of their registration.</param>
-    public static async Task StopHoldersAsync(IEnumerable<IHostedService> services, CancellationToken timeout)
+    public static async Task StopHoldersAsync(HostedServices services, RunningWork work, CancellationToken timeout)
     {
-        foreach (var service in services.Reverse().SkipWhile(static each => !OrleansServices.IsSiloOrClient(each)))
+        var stopsServices = work.HasServices;
+        var afterOrleans = services.InStartOrder().Reverse()
+            .SkipWhile(static each => !OrleansServices.IsSiloOrClient(each));
+        foreach (var service in afterOrleans)
         {
-            var name = service.GetType().FullName ?? "";
             var stopped = service switch
             {
-                LockBackgroundService holder => holder.StopEarlyAsync(timeout),
-
-                // ApplicationStopping has already cancelled a job.
-                BackgroundService job when name == "LockActors.Jobs.JobService" => job.ExecuteTask,
-                _ when Array.Exists(Infrastructure, prefix => name.StartsWith(prefix, StringComparison.Ordinal)) =>
-                    Task.CompletedTask,
+                LockBackgroundService holder when stopsServices && !services.IsTransient(holder) =>
+                    holder.StopEarlyAsync(timeout),
+                IJobService job => job.StopEarlyAsync(work),
+                _ when IsInfrastructure(service.GetType()) => Task.CompletedTask,
                 _ => null,
             };
             if (stopped is null)
@@ -39,4 +38,12 @@ internal static class StopOrder
             await stopped.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
+
+    private static bool IsInfrastructure(Type service) =>
+        OrleansServices.IsPartOfOrleans(service) || Array.Exists(Infrastructure, prefix => IsFrom(service, prefix));
+
+    /// <summary>An application can use a library's namespace, so the assembly must be from the same vendor.</summary>
+    private static bool IsFrom(Type service, string prefix) =>
+        service.FullName?.StartsWith(prefix, StringComparison.Ordinal) == true
+        && service.Assembly.GetName().Name?.Split('.')[0] == prefix.Split('.')[0];
 }

@@ -8,7 +8,8 @@ namespace LockActors.Hosting;
 /// <summary>A hosted service that runs only while it holds a lock, so that one instance of an application is active at
 /// a time. If the lock is lost, its work is cancelled and it waits for the lock again.</summary>
 /// <remarks>If the host is about to stop the Orleans client or silo that the release needs, the service is stopped
-/// first, unless another service of the application is registered between the two.</remarks>
+/// first, unless it has <see cref="KeepsStopOrder"/>, or another service of the application is registered between the
+/// two.</remarks>
 /// <param name="client">The lock client.</param>
 /// <param name="key">The lock key.</param>
 /// <param name="options">The acquire options. Their wait is ignored: the service waits until the lock is granted.
@@ -36,6 +37,11 @@ public abstract class LockBackgroundService(
     /// </summary>
     private EarlyStop? _earlyStop;
 
+    /// <summary>Whether the service stops only when the host reaches it, even if Orleans has stopped by then. Override
+    /// it if the service must outlast the grains. Its lock then stays held until the lease expires. Default: false.
+    /// </summary>
+    protected virtual bool KeepsStopOrder => false;
+
     Task IHostedService.StartAsync(CancellationToken cancellationToken)
     {
         // A derived class may implement the interface again.
@@ -48,7 +54,8 @@ public abstract class LockBackgroundService(
         _earlyStop?.StopForHostAsync(cancellationToken) ?? StopAsync(cancellationToken);
 
     /// <summary>Stops the service before the host does. Returns null if only the host may stop it.</summary>
-    internal Task? StopEarlyAsync(CancellationToken cancellationToken) => _earlyStop?.StopAsync(cancellationToken);
+    internal Task? StopEarlyAsync(CancellationToken cancellationToken) =>
+        KeepsStopOrder ? null : _earlyStop?.StopAsync(cancellationToken);
 
     /// <summary>Does the service's work while the lock is held. If it returns while the lock is held, the service is
     /// finished and another instance gets the lock. An exception reaches the host, as with any

@@ -114,6 +114,11 @@ public sealed class OrleansInternalsTests(OneSilo silo) : IClassFixture<OneSilo>
         static services => Assert.Single(services.GetServices<IHostedService>(), OrleansServices.IsSiloOrClient));
 
     [Fact]
+    public void Classes_OfOrleansPackages_AreRecognized() => Assert.Equal(
+        [true, true, false],
+        new[] { typeof(Silo), typeof(IClusterClient), GetType() }.Select(OrleansServices.IsPartOfOrleans));
+
+    [Fact]
     public void ReferenceRuntime_TakesOtherFilters()
     {
         using var host = BuildSilo(static builder => builder.AddOutgoingGrainCallFilter(static call => call.Invoke()));

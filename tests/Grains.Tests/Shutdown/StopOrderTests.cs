@@ -1,3 +1,5 @@
+using System.Reflection;
+using System.Reflection.Emit;
 using LockActors.Client;
 using LockActors.TestKit;
 using Microsoft.Extensions.DependencyInjection;
@@ -57,7 +59,67 @@ public sealed class StopOrderTests(ShutdownCluster cluster) : IClassFixture<Shut
         await Task.WhenAll(cluster.UntilFreeAsync(_work.Key), cluster.UntilFreeAsync(later.Key));
     }
 
-    private sealed class DependentService(GatedWork work) : IHostedService
+    [Theory]
+    [InlineData("Orleans.ShoppingCart", "Orleans.ShoppingCart")]
+    [InlineData("Shop", "Orleans.ShoppingCart")]
+    [InlineData("Shop", "Microsoft.Extensions.DependencyInjection")]
+    [InlineData("Shop", "OpenTelemetry.Shop")]
+    public async Task Stop_OfALaterServiceInALibrarysNamespace_FindsTheHolderRunning(string assembly, string space)
+    {
+        var dependent = DependentServiceIn(assembly, space);
+        using var host = await cluster.StartAsync(Role.Client, Order.OrleansStopsFirst, services =>
+        {
+            _work.AddTo(services, Kind.Service);
+            services.AddSingleton<IHostedService>(dependent);
+        });
+        await _work.Begun.Task.Soon();
+        _work.MayEnd.SetResult();
+
+        await host.StopAsync().Soon();
+
+        Assert.True(dependent.WasHolderRunning);
+    }
+
+    [Theory]
+    [InlineData(Role.Client)]
+    [InlineData(Role.Silo)]
+    public async Task Stop_WithATransientService_ConstructsItOnceAndReleases(Role role)
+    {
+        var constructed = 0;
+        using var host = await cluster.StartAsync(role, Order.OrleansStopsFirst, services =>
+        {
+            services.AddTransient<IHostedService>(_ =>
+            {
+                constructed++;
+                return new DependentService(_work);
+            });
+            _work.AddTo(services, Kind.Service);
+        });
+        await _work.Begun.Task.Soon();
+        _work.MayEnd.SetResult();
+
+        await host.StopAsync().Soon();
+
+        Assert.Equal(1, constructed);
+        await cluster.UntilFreeAsync(_work.Key);
+    }
+
+    /// <summary>Creates the service of an application that has the given names.</summary>
+    private DependentService DependentServiceIn(string assembly, string space)
+    {
+        var type = AssemblyBuilder.DefineDynamicAssembly(new(assembly), AssemblyBuilderAccess.Run)
+            .DefineDynamicModule(assembly)
+            .DefineType($"{space}.Service", TypeAttributes.Public, typeof(DependentService));
+        var code = type.DefineConstructor(MethodAttributes.Public, CallingConventions.HasThis, [typeof(GatedWork)])
+            .GetILGenerator();
+        code.Emit(OpCodes.Ldarg_0);
+        code.Emit(OpCodes.Ldarg_1);
+        code.Emit(OpCodes.Call, typeof(DependentService).GetConstructors().Single());
+        code.Emit(OpCodes.Ret);
+        return (DependentService)Activator.CreateInstance(type.CreateType(), _work)!;
+    }
+
+    public class DependentService(GatedWork work) : IHostedService
     {
         public bool WasHolderRunning { get; private set; }
 

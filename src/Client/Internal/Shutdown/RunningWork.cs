@@ -6,10 +6,24 @@ namespace LockActors.Client;
 /// <remarks>It releases nothing. Each holder does that itself, after its work has ended.</remarks>
 internal sealed class RunningWork
 {
-    /// <summary>The value says whether the work is a <see cref="Hosting.LockBackgroundService"/>.</summary>
-    private readonly ConcurrentDictionary<Entry, bool> _entries = new();
+    private readonly ConcurrentDictionary<Entry, Kind> _entries = new();
 
-    public bool HasServices => _entries.Any(static entry => entry.Value);
+    private enum Kind
+    {
+        Other,
+        Service,
+        ManualRun,
+    }
+
+    /// <summary>Whether a <see cref="Hosting.LockBackgroundService"/> is running.</summary>
+    public bool HasServices => _entries.Values.Contains(Kind.Service);
+
+    /// <summary>Whether a job is running on demand.</summary>
+    public bool HasManualRuns => _entries.Values.Contains(Kind.ManualRun);
+
+    /// <summary>Returns the work of a client's transport; null if that outlives all hosted services.</summary>
+    public static RunningWork? Of(ILockClient client) =>
+        client.Find<LockClient>()?.Service.Find<IStopsWithHost>()?.Work;
 
     /// <summary>Registers work until the result is disposed of. Returns null if the client's transport outlives all
     /// hosted services.</summary>
@@ -17,21 +31,25 @@ internal sealed class RunningWork
     /// <param name="cancellationToken">The token with which its caller ends the work.</param>
     public static IDisposable? Register(
         ILockClient client, Action? stop, CancellationToken cancellationToken = default) =>
-        Add(client, stop, isService: false, cancellationToken);
+        Add(client, stop, Kind.Other, cancellationToken);
 
     /// <summary>Registers a <see cref="Hosting.LockBackgroundService"/>; see <see cref="Register"/>.</summary>
     public static IDisposable? RegisterService(ILockClient client, CancellationToken stoppingToken) =>
-        Add(client, stop: null, isService: true, stoppingToken);
+        Add(client, stop: null, Kind.Service, stoppingToken);
 
-    private static Entry? Add(ILockClient client, Action? stop, bool isService, CancellationToken cancellationToken)
+    /// <summary>Registers a job's run on demand; see <see cref="Register"/>.</summary>
+    public static IDisposable? RegisterManualRun(ILockClient client, Action stop) =>
+        Add(client, stop, Kind.ManualRun, CancellationToken.None);
+
+    private static Entry? Add(ILockClient client, Action? stop, Kind kind, CancellationToken cancellationToken)
     {
-        if (client.Find<LockClient>()?.Service.Find<IStopsWithHost>()?.Work is not { } work)
+        if (Of(client) is not { } work)
         {
             return null;
         }
 
         var entry = new Entry(work, stop, cancellationToken);
-        work._entries[entry] = isService;
+        work._entries[entry] = kind;
         return entry;
     }
 
