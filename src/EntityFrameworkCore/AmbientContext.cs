@@ -1,7 +1,7 @@
 namespace LockActors.EntityFrameworkCore;
 
-/// <summary>A fenced context that the async flow has created. A later context is nested in its open transaction, which
-/// cannot end while the flow waits. The contexts of parallel tasks belong to other flows.</summary>
+/// <summary>A fenced context that the async flow has created. It explains why a later one waits, because its open
+/// transaction cannot end while the flow waits. The contexts of parallel tasks belong to other flows.</summary>
 /// <remarks>Code sees the contexts of its own method and of its callers. An AsyncLocal value set in an async method is
 /// not visible to its caller, so <see cref="Enter"/> must be called from a non-async method.</remarks>
 internal sealed class AmbientContext

@@ -25,4 +25,9 @@ internal static partial class FenceLog
     [LoggerMessage(3203, LogLevel.Information,
         "Another holder has had the lock {Key}, and reloading has changed tracked entities of the types {Entities}.")]
     public static partial void EntitiesReloaded(this ILogger log, string key, string entities);
+
+    [LoggerMessage(3204, LogLevel.Warning,
+        "CreateFencedAsync waits for a transaction of the lock {Key} that its caller has open. If that transaction "
+        + "awaits the new context, it blocks until the command timeout. Use CreateNestedFencedAsync there.")]
+    public static partial void WaitsForOwnTransaction(this ILogger log, string key);
 }

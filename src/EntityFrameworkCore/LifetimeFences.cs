@@ -10,13 +10,16 @@ namespace LockActors.EntityFrameworkCore;
 /// <summary>The fences of a context that was created for its locks. It writes only in transactions, and each of them
 /// checks the same locks.</summary>
 /// <param name="fences">Sorted by key, so that two transactions cannot deadlock.</param>
-/// <param name="enclosing">The transactions that the creator of the context had open.</param>
-internal sealed class LifetimeFences(
-    DbContext context, FenceTable table, LifetimeFence[] fences, FencedTransaction[] enclosing) : IContextFences
+/// <param name="isNested">Whether its transactions run alongside those of the holder's other contexts.</param>
+internal sealed class LifetimeFences(DbContext context, FenceTable table, LifetimeFence[] fences, bool isNested)
+    : IContextFences
 {
     /// <summary>A context with more locks writes its rows instead of sharing them. Each shared row takes an advisory
     /// lock, of which PostgreSQL reserves 64 for each connection.</summary>
     private const int SharedRowLimit = 64;
+
+    /// <summary>A task that its caller does not await may wait for that caller's transaction on purpose.</summary>
+    private static readonly TimeSpan WarnAfter = TimeSpan.FromSeconds(1);
 
     private FencedTransaction? _transaction;
 
@@ -35,17 +38,17 @@ internal sealed class LifetimeFences(
 
     /// <summary>Commits the tokens that the table does not have yet, so that earlier holders can no longer write.
     /// </summary>
-    public Task StoreAsync(CancellationToken cancellationToken) => ConnectionTransaction.WhileOpenAsync(
-        context, connection => StoreAsync(connection, cancellationToken), cancellationToken);
+    /// <param name="enclosing">The transactions that the creator of the context has open.</param>
+    public Task StoreAsync(FencedTransaction[] enclosing, CancellationToken cancellationToken) =>
+        ConnectionTransaction.WhileOpenAsync(
+            context, connection => StoreOrExplainAsync(connection, enclosing, cancellationToken), cancellationToken);
 
     public async ValueTask CheckAsync(
         DbTransaction transaction, bool isBeginning, bool isAsync, CancellationToken cancellationToken)
     {
-        var connection = FenceTable.ConnectionOf(transaction);
         foreach (var fence in fences)
         {
             var row = new FenceRow(table, transaction, fence.Key, isAsync, cancellationToken);
-            var isNested = EnclosingLocks(connection, fence).Any(outer => outer.IsOfHolder(fence.Token));
             var stored = fences.Length <= SharedRowLimit ? await row.LockAsync(isNested).ConfigureAwait(false) : null;
             if (!await fence.IsLatestAsync(row, stored).ConfigureAwait(false))
             {
@@ -82,7 +85,25 @@ internal sealed class LifetimeFences(
         // The transaction has kept the fence rows locked since it checked them.
     }
 
-    private async Task StoreAsync(DbConnection connection, CancellationToken cancellationToken)
+    private async Task StoreOrExplainAsync(
+        DbConnection connection, FencedTransaction[] enclosing, CancellationToken cancellationToken)
+    {
+        LifetimeFence[] locked =
+        [
+            .. fences.SelectMany(fence => enclosing.Select(outer => outer.LockOn(connection, table, fence.Key))
+                .OfType<LifetimeFence>().Where(outer => outer.IsOfHolder(fence.Token))),
+        ];
+        var log = isNested || locked is [] ? null : FenceLog.Of(context);
+        using var warning = log is null ? null : TimeProvider.System.CreateTimer(
+            _ => BackgroundWork.Guard(() => log.WaitsForOwnTransaction(locked[0].Key.Value), static _ => { }),
+            null,
+            WarnAfter,
+            Timeout.InfiniteTimeSpan);
+        await StoreAsync(connection, locked, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <param name="locked">The fences of this holder whose rows the creator's open transactions lock.</param>
+    private async Task StoreAsync(DbConnection connection, LifetimeFence[] locked, CancellationToken cancellationToken)
     {
         List<LifetimeFence> missing = [];
         foreach (var fence in fences)
@@ -91,7 +112,7 @@ internal sealed class LifetimeFences(
             if (!await table.HasTokenAsync(connection, null, fence.Key, fence.Token, cancellationToken)
                 .ConfigureAwait(false))
             {
-                RefuseUpgradeInTransaction(connection, fence);
+                RefuseUpgradeInTransaction(locked, fence);
                 missing.Add(fence);
             }
         }
@@ -101,6 +122,15 @@ internal sealed class LifetimeFences(
             await ConnectionTransaction.CommitAsync(connection, StoreMissingAsync, cancellationToken)
                 .ConfigureAwait(false);
         }
+
+        if (!isNested && missing.Count < fences.Length)
+        {
+            // The context's first read must see what the holder's open transactions are writing.
+            await ConnectionTransaction.CommitAsync(connection, WaitAsync, cancellationToken).ConfigureAwait(false);
+        }
+
+        Task WaitAsync(DbTransaction transaction) =>
+            CheckAsync(transaction, isBeginning: true, isAsync: true, cancellationToken).AsTask();
 
         async Task StoreMissingAsync(DbTransaction transaction)
         {
@@ -115,16 +145,13 @@ internal sealed class LifetimeFences(
         }
     }
 
-    private void RefuseUpgradeInTransaction(DbConnection connection, LifetimeFence fence)
+    private void RefuseUpgradeInTransaction(LifetimeFence[] locked, LifetimeFence fence)
     {
-        if (EnclosingLocks(connection, fence).Any(outer => outer.UpgradedToken == fence.Token))
+        if (isNested && Array.Exists(locked, outer => outer.Key == fence.Key && outer.UpgradedToken == fence.Token))
         {
             throw new InvalidOperationException(
                 $"The token of the upgrade of '{fence.Key}' cannot be stored, because an earlier context of the caller "
                 + "has an open transaction that locks its row. End it first, or keep using that context.");
         }
     }
-
-    private IEnumerable<LifetimeFence> EnclosingLocks(DbConnection connection, LifetimeFence fence) =>
-        enclosing.Select(outer => outer.LockOn(connection, table, fence.Key)).OfType<LifetimeFence>();
 }

@@ -9,7 +9,8 @@ namespace Microsoft.EntityFrameworkCore;
 public static class LockFenceFactoryExtensions
 {
     /// <summary>Creates a context whose every write checks a lock's fencing token, until you dispose of the context.
-    /// Earlier holders can no longer write. The context takes no other lock.</summary>
+    /// Earlier holders can no longer write. The context takes no other lock. It waits for the open transactions of the
+    /// holder's other contexts, so inside one of them, use <c>CreateNestedFencedAsync</c>.</summary>
     /// <remarks><c>SaveChanges</c>, and each transaction that the context begins or is given, throws
     /// <see cref="LockLostException"/> if a later holder has stored its token. <c>ExecuteUpdate</c>,
     /// <c>ExecuteDelete</c> and raw SQL throw <see cref="InvalidOperationException"/> outside such a transaction.
@@ -22,8 +23,7 @@ public static class LockFenceFactoryExtensions
     /// <exception cref="LockLostException">A later holder has already stored a higher token.</exception>
     /// <exception cref="InvalidOperationException">The context is not new or lacks
     /// <see cref="LockFenceOptionsExtensions.UseLockFences"/>, a lock is a semaphore, or the call is inside a
-    /// <c>TransactionScope</c>. Or the lock was upgraded while the caller's earlier context has an open transaction.
-    /// </exception>
+    /// <c>TransactionScope</c>.</exception>
     public static Task<TContext> CreateFencedAsync<TContext>(
         this IDbContextFactory<TContext> factory, ILockHandle handle, CancellationToken cancellationToken = default)
         where TContext : DbContext
@@ -45,11 +45,37 @@ public static class LockFenceFactoryExtensions
         this IDbContextFactory<TContext> factory,
         IEnumerable<ILockHandle> handles,
         CancellationToken cancellationToken = default)
-        where TContext : DbContext => CreateAsync(factory, handles, AmbientContext.Enter(), cancellationToken);
+        where TContext : DbContext =>
+        CreateAsync(factory, handles, isNested: false, AmbientContext.Enter(), cancellationToken);
+
+    /// <summary>Creates a fenced context that does not wait for the open transactions of the holder's other contexts,
+    /// so that you can use it inside one. It does not see their uncommitted writes, and commits by itself.</summary>
+    /// <inheritdoc cref="CreateFencedAsync{TContext}(IDbContextFactory{TContext}, ILockHandle, CancellationToken)"/>
+    /// <exception cref="InvalidOperationException">As for <c>CreateFencedAsync</c>. Or the lock was upgraded while the
+    /// caller's earlier context has an open transaction.</exception>
+    public static Task<TContext> CreateNestedFencedAsync<TContext>(
+        this IDbContextFactory<TContext> factory, ILockHandle handle, CancellationToken cancellationToken = default)
+        where TContext : DbContext
+    {
+        ArgumentNullException.ThrowIfNull(handle);
+        return factory.CreateNestedFencedAsync([handle], cancellationToken);
+    }
+
+    /// <summary>Creates a context that is fenced by several locks, and does not wait for the open transactions of their
+    /// holder's other contexts.</summary>
+    /// <inheritdoc
+    ///     cref="CreateFencedAsync{T}(IDbContextFactory{T}, IEnumerable{ILockHandle}, CancellationToken)"/>
+    public static Task<TContext> CreateNestedFencedAsync<TContext>(
+        this IDbContextFactory<TContext> factory,
+        IEnumerable<ILockHandle> handles,
+        CancellationToken cancellationToken = default)
+        where TContext : DbContext =>
+        CreateAsync(factory, handles, isNested: true, AmbientContext.Enter(), cancellationToken);
 
     private static async Task<TContext> CreateAsync<TContext>(
         IDbContextFactory<TContext> factory,
         IEnumerable<ILockHandle> handles,
+        bool isNested,
         AmbientContext ambient,
         CancellationToken cancellationToken)
         where TContext : DbContext
@@ -62,9 +88,9 @@ public static class LockFenceFactoryExtensions
         {
             var interceptor = FenceInterceptor.Of(context);
             FenceInterceptor.RefuseAmbientTransaction(context);
-            var fences = new LifetimeFences(context, interceptor.Table, sorted, enclosing);
+            var fences = new LifetimeFences(context, interceptor.Table, sorted, isNested);
             interceptor.AddToNewContext(context, fences);
-            await fences.StoreAsync(cancellationToken).ConfigureAwait(false);
+            await fences.StoreAsync(enclosing, cancellationToken).ConfigureAwait(false);
             ambient.Fences = fences;
             return context;
         }

@@ -250,7 +250,7 @@ public abstract class FencedFactorySuite(Database database, ITestOutputHelper ou
 
         await outer.InTransactionAsync(isSynchronous: false, async () =>
         {
-            inner = await _pool.CreateFencedAsync(handle);
+            inner = await _pool.CreateNestedFencedAsync(handle);
             (await inner.ReadAsync(1)).Total++;
         });
 
@@ -268,7 +268,8 @@ public abstract class FencedFactorySuite(Database database, ITestOutputHelper ou
         await outer.InTransactionAsync(isSynchronous: false, async () =>
         {
             Assert.True(await handle.TryUpgradeAsync());
-            var error = await Assert.ThrowsAsync<InvalidOperationException>(() => _pool.CreateFencedAsync(handle));
+            var error = await Assert.ThrowsAsync<InvalidOperationException>(
+                () => _pool.CreateNestedFencedAsync(handle));
             Assert.Contains("has an open transaction", error.Message, StringComparison.Ordinal);
         });
 

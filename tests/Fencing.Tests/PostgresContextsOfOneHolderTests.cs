@@ -3,6 +3,7 @@ using LockActors.Client;
 using LockActors.TestKit;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.Extensions.Logging;
 
 namespace LockActors.Fencing.Tests;
 
@@ -42,7 +43,7 @@ public sealed class PostgresContextsOfOneHolderTests(PostgresDatabase database)
         await using var otherLock = await _system.LockAsync(2);
         for (var round = 0; round < 20; round++)
         {
-            await using var inner = await _pool.CreateFencedAsync([_handle, otherLock]);
+            await using var inner = await _pool.CreateNestedFencedAsync([_handle, otherLock]);
             (await inner.ReadAsync(2)).Total++;
             _ = isSynchronous ? inner.SaveChanges() : await inner.SaveChangesAsync();
         }
@@ -59,7 +60,7 @@ public sealed class PostgresContextsOfOneHolderTests(PostgresDatabase database)
         await using var given = await outer.Database.GetDbConnection().BeginTransactionAsync();
         await using var used = await outer.Database.UseTransactionAsync(given);
 
-        await using var inner = await _pool.CreateFencedAsync(_handle);
+        await using var inner = await _pool.CreateNestedFencedAsync(_handle);
         await AddOneAsync(inner, 2);
 
         Assert.Equal((0, 1), await TotalsAsync());
@@ -74,7 +75,7 @@ public sealed class PostgresContextsOfOneHolderTests(PostgresDatabase database)
         var later = _pool.CreateFencedAsync(await _system.LockAsync(1));
         await UntilBlockedAsync(later);
 
-        await using var inner = await _pool.CreateFencedAsync(_handle);
+        await using var inner = await _pool.CreateNestedFencedAsync(_handle);
         await using var innerTransaction = await inner.Database.BeginTransactionAsync();
         await outerTransaction.CommitAsync();
         await UntilBlockedAsync(later);
@@ -86,15 +87,32 @@ public sealed class PostgresContextsOfOneHolderTests(PostgresDatabase database)
         await Assert.ThrowsAsync<LockLostException>(() => AddOneAsync(inner, 1));
     }
 
-    [SkippableTheory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Transactions_ThatAreNotNested_RunOneAtATimeAsInRelease09(bool wasNestedBefore)
+    [SkippableFact]
+    public async Task Task_ThatIsStartedInsideATransaction_SeesItsWritesAsInRelease09AndIsExplained()
+    {
+        using var log = new LogLines(LogLevel.Warning);
+        var pool = NewPool(FenceTable.Default, log);
+        await using var first = await pool.CreateFencedAsync(_handle);
+        await using var transaction = await first.Database.BeginTransactionAsync();
+        await AddOneAsync(first, 1);
+
+        var creation = pool.CreateFencedAsync(_handle);
+        await UntilBlockedAsync(creation);
+        await Poll.UntilAsync(
+            () => log.All.Any(static line => line.Contains("Use CreateNestedFencedAsync", StringComparison.Ordinal)),
+            "the warning",
+            ChildProcess.Patience);
+        await transaction.CommitAsync();
+
+        await using var second = await creation;
+        Assert.Equal(1, (await second.ReadAsync(1)).Total);
+    }
+
+    [SkippableFact]
+    public async Task Transactions_ThatAreNotNested_RunOneAtATimeAsInRelease09()
     {
         await using var first = await _pool.CreateFencedAsync(_handle);
-        var earlier = wasNestedBefore ? await first.Database.BeginTransactionAsync() : null;
         await using var second = await _pool.CreateFencedAsync(_handle);
-        earlier?.Dispose();
         await using var transaction = await first.Database.BeginTransactionAsync();
 
         var parallel = second.InTransactionAsync(isSynchronous: false, () => AddOneAsync(second, 1));
@@ -210,10 +228,10 @@ public sealed class PostgresContextsOfOneHolderTests(PostgresDatabase database)
         await billing.SaveChangesAsync();
     }
 
-    private PooledDbContextFactory<Billing> NewPool(FenceTable table)
+    private PooledDbContextFactory<Billing> NewPool(FenceTable table, ILoggerFactory? log = null)
     {
         var options = new DbContextOptionsBuilder<Billing>();
-        options.UseNpgsql(database.Server.Connection).UseLockFences(table);
+        options.UseNpgsql(database.Server.Connection).UseLockFences(table).UseLoggerFactory(log);
         return new(options.Options);
     }
 

@@ -106,10 +106,11 @@ public sealed class SqlServerContextTests(SqliteDatabase database) : IClassFixtu
         // At this level, SQLite itself locks nothing.
         await using var outer = await factory.CreateFencedAsync(handle);
         await using var outerTransaction = await outer.Database.BeginTransactionAsync(IsolationLevel.ReadUncommitted);
-        await using var inner = await factory.CreateFencedAsync(handle);
+        await using var inner = await factory.CreateNestedFencedAsync(handle);
         await using var innerTransaction = await inner.Database.BeginTransactionAsync(IsolationLevel.ReadUncommitted);
 
-        Assert.Equal(["WITH (UPDLOCK)"], ConnectionOf(outer).Hints);
+        // The first is that of its creation.
+        Assert.Equal(["WITH (UPDLOCK)", "WITH (UPDLOCK)"], ConnectionOf(outer).Hints);
         Assert.Equal(["WITH (REPEATABLEREAD)"], ConnectionOf(inner).Hints);
     }
 
