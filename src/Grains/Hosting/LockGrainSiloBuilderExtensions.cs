@@ -60,7 +60,8 @@ public static class LockGrainSiloBuilderExtensions
     /// <remarks>The section's <c>ProviderType</c> is <c>Memory</c>, <c>Redis</c>, <c>Redlock</c> or
     /// <c>GrainStorage</c>. Redis takes a <c>ConnectionString</c>, a <c>ConnectionName</c> or a <c>ServiceKey</c>, and
     /// Redlock a list of those in <c>Masters</c>. Both need the package <c>LockActors.Redis</c>. For grain storage,
-    /// <c>ServiceKey</c> is the name of the storage. The other keys are the properties of
+    /// <c>ServiceKey</c> is the name of the storage. Setting <c>Standby</c> to false has the effect of
+    /// <see cref="LockGrainsBuilder.DisableStandbys"/>. The other keys are the properties of
     /// <see cref="LockGrainOptions"/> and of the store's options.</remarks>
     /// <param name="builder">The silo builder.</param>
     /// <param name="section">The section, such as <c>builder.Configuration.GetSection("Leases")</c>.</param>

@@ -30,6 +30,8 @@ internal sealed class LockGrainsSection(IConfigurationSection section)
 
     private IConfigurationSection KeyFamilies => section.GetSection(nameof(LockGrainOptions.KeyFamilies));
 
+    private IConfigurationSection Standby => section.GetSection("Standby");
+
     public void ApplyTo(LockGrainsBuilder grains)
     {
         // A misspelt ProviderType is reported as an unknown key, and a missing package before its unknown keys.
@@ -40,6 +42,11 @@ internal sealed class LockGrainsSection(IConfigurationSection section)
 
         AddStore(grains, (ProviderType)Provider.Parse(typeof(ProviderType)));
         RequireKnownKeys();
+        if (Standby.Text() is not null && Standby.Parse(typeof(bool)) is false)
+        {
+            grains.DisableStandbys();
+        }
+
         grains.Services.Configure<LockGrainOptions>(Configure);
         grains.Services.AddSingleton<IConfigurationValidator>(
             services => new MisreadDurationWarning(Durations(), services.GetRequiredService<ILoggerFactory>()));
@@ -101,7 +108,7 @@ internal sealed class LockGrainsSection(IConfigurationSection section)
         List<string> limits = [.. StrictBinder.KeysOf(typeof(LockLimits))];
         List<string> keys =
         [
-            Provider.Key, Limits.Key, LongHeld.Key, KeyFamilies.Key, .. RedisMasterSettings.Keys,
+            Provider.Key, Limits.Key, LongHeld.Key, KeyFamilies.Key, Standby.Key, .. RedisMasterSettings.Keys,
             .. StrictBinder.KeysOf(typeof(LockGrainOptions)),
             .. StrictBinder.KeysOf(typeof(GrainStorageOptions)),
             .. _redis is null ? [] : StrictBinder.KeysOf(_redis.OptionsType).Except(limits),

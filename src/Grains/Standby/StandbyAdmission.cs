@@ -38,7 +38,7 @@ internal sealed class StandbyAdmission(
         : !filter.IsFirst ? "a call filter was inserted ahead of that of LockActors; add it before AddLockGrains()"
         : null;
 
-    private string? WhyNotHere => (_isEnabled ? null : "DisableStandbys() has turned them off")
+    private string? WhyNotHere => (_isEnabled ? null : "DisableStandbys() or the setting Standby has turned them off")
         ?? WhyStoreIsUnsafe
         ?? SetupProblem
         ?? (peers.WithoutStandbys is { } other

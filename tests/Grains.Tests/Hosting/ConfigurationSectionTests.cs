@@ -1,5 +1,6 @@
 using LockActors.Actors;
 using LockActors.Client;
+using LockActors.Contracts;
 using LockActors.Redis;
 using LockActors.TestKit;
 using Microsoft.Extensions.Configuration;
@@ -51,6 +52,8 @@ public sealed class ConfigurationSectionTests : IDisposable
     [InlineData($"{Redis} Limits:MaxTll=1m", "Limits:MaxTll is not a setting; the nearest one is Leases:Limits:MaxTtl")]
     [InlineData($"{Redis} Limits:MaxTtl=30", "Limits:MaxTtl is '30'; it must be a time")]
     [InlineData($"{Redis} ShortFences=yes", "ShortFences is 'yes'; it must be true or false")]
+    [InlineData($"{Redis} Standby=off", "Standby is 'off'; it must be true or false")]
+    [InlineData($"{Redis} Standbys=false", "Standbys is not a setting; the nearest one is Leases:Standby")]
     [InlineData($"{Redis} KeyPrefix:0=a", "KeyPrefix must be a single value")]
     [InlineData($"{Redis} Masters:0=127.0.0.1:2", "Masters is for a quorum; set Leases:ProviderType to Redlock")]
     [InlineData($"{Redis} ConnectionName=secret", "ConnectionName names no entry")]
@@ -116,6 +119,21 @@ public sealed class ConfigurationSectionTests : IDisposable
             is { Limits.MaxTtl.TotalHours: 2, MaxRecurringKeys: 7, LongHeld: ["leader/"], KeyFamilies: ["shop7/*"] });
         Assert.True(OptionsOf<RedisLeaseOptions>(host)
             is { MaxTtl.TotalHours: 2, FenceRetention.TotalHours: 2, KeyPrefix: "", ShortFences: true });
+    }
+
+    [Theory]
+    [InlineData("Standby=false", false, false)]
+    [InlineData("Standby=true", false, true)]
+    [InlineData("Standby=", false, true)]
+    [InlineData("Standby=true", true, false)]
+    public void Section_TurnsStandbysOff_ButNotOnAgainstTheCode(string setting, bool isOffInCode, bool hasStandbys)
+    {
+        using var host = Build(
+            $"{Redis} {setting}", silo => _ = isOffInCode ? silo.AddLockGrains().DisableStandbys() : null);
+
+        var grains = host.Services.GetRequiredService<IClusterManifestProvider>().LocalGrainManifest.Grains;
+
+        Assert.Equal(hasStandbys, grains.ContainsKey(LockGrainTypes.StandbyType));
     }
 
     [Fact]
