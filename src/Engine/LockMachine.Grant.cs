@@ -206,6 +206,8 @@ public sealed partial class LockMachine
     /// <summary>Tries the ways in which the stored lease may be no obstacle, and otherwise waits for it.</summary>
     private void OnGrantMetLease(Waiter granting, in StoreEffect effect, in StoreRefusal refusal)
     {
+        _presumedExpiries = null;
+
         // Another activation may have claimed the replaced lease, and still list the holders that have ended here.
         var mayBeClaimed = MayHaveOtherHolders(effect.Old);
         var isWorthLoading = mayBeClaimed || (_recorder is not null && refusal.HasMetLeaseOf(Service));
@@ -406,6 +408,8 @@ public sealed partial class LockMachine
         holder.IsWithinLimits = _limits.Allows(waiter.Request.Ttl);
         holder.HasAskedBefore = HasAskedBefore(waiter, servedAt);
         holder.Confirmed = !IsProvisional(waiter, servedAt);
+        _presumedExpiries?.Confirm(_decision, Now);
+        _presumedExpiries = null;
         _decision.Note(LockEventKind.Granted, waiter.Request, Now - waiter.Since, token);
         return holder;
     }

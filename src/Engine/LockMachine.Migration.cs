@@ -156,6 +156,7 @@ public sealed partial class LockMachine
     /// <summary>Adopts a stored lease as held, until its holder calls or it expires.</summary>
     private void Adopt(RestoredLease lease, FencingToken fence, TimeSpan askedAt)
     {
+        _presumedExpiries = null;
         _lease = new(lease, fence, _limits, askedAt, At);
         _tokens.RaiseTo(_lease.Fence);
         if (IsOwnSharedLease(lease))
@@ -338,6 +339,11 @@ public sealed partial class LockMachine
             : MayBeTakenOver && !_lease.MayBeLost && fence.Value > _lease.StoredFence;
         if (refused == StoreCallPurpose.Verify || hasEndedElsewhere)
         {
+            foreach (var holder in _holders.Known.Where(_ => _lease.HasRunOut(Now)))
+            {
+                PresumeExpiry(holder);
+            }
+
             StartAgainFrom(null, fence);
         }
         else

@@ -54,6 +54,12 @@ internal struct KeyRecorder
                 continue;
             }
 
+            if (fact.GrantedElsewhereAt is { } granted && !table.MayHaveInheritedFrom(granted))
+            {
+                // Its holder uses the store directly, and reports its own losses.
+                continue;
+            }
+
             var entry = new HistoryEntry(
                 fact.IsFailure
                     ? fact with { EndedDuringStoreFailure = isStoreFailing, IsOfLongHeldKey = table.IsHeldForLong(key) }

@@ -28,6 +28,9 @@ internal sealed class ActorTable : IDisposable
     /// <summary>Until when standbys may have renewed or released the leases of this silo.</summary>
     private TimeSpan _silentUntil = TimeSpan.MinValue;
 
+    /// <summary>When another silo last failed, or else when this one started, perhaps in place of another.</summary>
+    private TimeSpan _inheritsUntil;
+
     /// <param name="memory">How long the outcomes of finished requests are remembered.</param>
     /// <param name="monitor">Receives the events of all actors.</param>
     public ActorTable(
@@ -37,6 +40,7 @@ internal sealed class ActorTable : IDisposable
         Store = store;
         Memory = memory;
         Time = time;
+        _inheritsUntil = time.Monotonic();
         Monitor = monitor;
         Gate = store.IsDurable ? new(time, AcquireGate.StoreStallTimeout) : null;
         Renewals = new(time);
@@ -180,6 +184,12 @@ internal sealed class ActorTable : IDisposable
         _silentUntil = Time.Monotonic() + ReturnTime;
         _refresher.StartAfter(ReturnTime);
     }
+
+    /// <summary>Reports that another silo is silent or has crashed, so that this one may inherit its leases.</summary>
+    public void OnSiloFailed() => _inheritsUntil = Time.Monotonic();
+
+    /// <summary>Whether a lease that was granted elsewhere at some time may be that of a failed silo.</summary>
+    public bool MayHaveInheritedFrom(TimeSpan grantedAt) => grantedAt <= _inheritsUntil;
 
     /// <summary>Whether the last store call of any actor has failed.</summary>
     public bool HasStoreFailed

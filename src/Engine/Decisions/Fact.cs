@@ -45,9 +45,13 @@ public readonly record struct Fact
     /// <summary>Whether the lease was provisional: its caller had not yet confirmed the grant.</summary>
     internal bool IsUnconfirmed { get; init; }
 
-    /// <summary>For an expiry or a loss: when the lease was last written here. It may have been renewed or released
-    /// elsewhere since. Null for an event that a call has caused.</summary>
+    /// <summary>For an expiry or a loss: when the lease was last written or polled here. It may have been renewed or
+    /// released elsewhere since. Null for an event that a call has caused.</summary>
     internal TimeSpan? InferredFrom { get; init; }
+
+    /// <summary>For the expiry of a lease that was only loaded from the store: when it was granted. Otherwise null.
+    /// </summary>
+    internal TimeSpan? GrantedElsewhereAt { get; init; }
 
     /// <summary>Whether the lease was renewed in the second half of its hold, as any regular renewal is.</summary>
     internal bool WasRenewed { get; init; }

@@ -167,6 +167,9 @@ internal struct Lease
 
     public readonly TimeSpan Left(TimeSpan now) => CountedFrom + Ttl - now;
 
+    /// <summary>Whether the lease may have expired in the store, whose clock may be faster.</summary>
+    public readonly bool HasRunOut(TimeSpan now) => Left(now) <= Drift.Of(Ttl);
+
     /// <summary>Creates the change that writes a waiter's lease, replacing a stale lease if there is one.</summary>
     public static StoreEffect Write(
         Waiter waiter, FencingToken token, in StaleLeases.Entry old, LeaseId lastGivenUp, LockLimits limits,

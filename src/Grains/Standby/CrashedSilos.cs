@@ -14,6 +14,7 @@ internal sealed class CrashedSilos(IServiceProvider services)
     private readonly ConcurrentDictionary<SiloAddress, bool> _active = new();
     private readonly ConcurrentDictionary<SiloAddress, TimeSpan> _blockedUntil = new();
     private TimeSpan _blockedFor;
+    private LockGrainServices? _silo;
 
     public IEnumerable<SiloAddress> Blocked =>
         _blockedUntil.Where(static one => Time.Monotonic() < one.Value).Select(static one => one.Key);
@@ -41,6 +42,7 @@ internal sealed class CrashedSilos(IServiceProvider services)
     {
         _blockedUntil.Keys.Except(Blocked).ToList().ForEach(past => _blockedUntil.TryRemove(past, out _));
         _blockedUntil[silo] = Time.Monotonic() + _blockedFor;
+        _silo?.Table.OnSiloFailed();
     }
 
     /// <summary>A silo that was joining or shutting down has crashed unless it has declared itself dead, which only its
@@ -57,6 +59,7 @@ internal sealed class CrashedSilos(IServiceProvider services)
     private Task StartAsync(CancellationToken cancellationToken)
     {
         _blockedFor = new CrashRecoveryTime(services).RangeLease + DirectoryRecovery;
+        _silo = services.GetRequiredService<LockGrainServices>();
         var oracle = services.GetRequiredService<ISiloStatusOracle>();
         oracle.SubscribeToSiloStatusEvents(this);
         foreach (var silo in oracle.GetActiveSilos())

@@ -32,6 +32,7 @@ internal sealed class StandbyActors(
         if (actor.Activation is Activation)
         {
             _keys[key] = true;
+            silo.Table.OnSiloFailed();
             if (!Interlocked.Exchange(ref _isWatching, true))
             {
                 _ = BackgroundWork.Detach(() => Task.Run(WatchAsync)).Observed();

@@ -1,0 +1,27 @@
+namespace LockActors.Engine;
+
+/// <summary>The expiries of holders that another activation has granted, until the store confirms them. It does so by
+/// accepting the next grant, which it would refuse if a holder had renewed elsewhere.</summary>
+internal sealed class PresumedExpiries
+{
+    private readonly List<Fact> _ends = [];
+
+    /// <summary>A later grant shows nothing, because a holder may have renewed and released meanwhile.</summary>
+    private TimeSpan _confirmableUntil;
+
+    public void Add(in Fact end, TimeSpan leaseDeadline, TimeSpan now)
+    {
+        // The polls of the store have shown whatever happened before the last one.
+        _ends.Add(end with { GrantedElsewhereAt = now - end.Lasted, InferredFrom = now - Backoff.Last });
+        _confirmableUntil = Later(leaseDeadline, now) + Backoff.Last;
+    }
+
+    /// <summary>Reports the expiries, because the store has accepted a grant.</summary>
+    public void Confirm(Decision decision, TimeSpan now)
+    {
+        foreach (var end in now <= _confirmableUntil ? _ends : [])
+        {
+            decision.Note(end with { Lasted = now - end.GrantedElsewhereAt!.Value });
+        }
+    }
+}
