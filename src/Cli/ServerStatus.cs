@@ -111,7 +111,8 @@ internal sealed record ServerStatus
             ? string.Create(
                 CultureInfo.InvariantCulture,
                 $"{member.Name} is {status}, {member.Held ?? 0} held, {member.Waiting ?? 0} waiting")
-            : $"{member.Name} is {status} and did not answer";
+            : $"{member.Name} is {status} and did not answer"
+                + (MemberAdvice.For(member) is { } advice ? $". {advice}" : "");
     }
 
     private static string Describe(LockCluster cluster)

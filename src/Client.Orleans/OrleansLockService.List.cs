@@ -21,7 +21,7 @@ public sealed partial class OrleansLockService
         var silos = await _silos.ActiveAsync(cancellationToken).ConfigureAwait(false);
         var view = LockQueryView.Of(query);
         var answers = await _silos.CallEachAsync<ILockIndexGrain, LockPageView>(
-            silos, (grain, _) => grain.QueryAsync(view), cancellationToken).ConfigureAwait(false);
+            silos, (grain, _) => grain.QueryAsync(view), cancellationToken, query.IsHealthCheck).ConfigureAwait(false);
         var pages = answers.Values();
 
         // A truncated page may omit keys after its last one, so no later key can be returned yet.

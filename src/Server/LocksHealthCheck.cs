@@ -7,7 +7,7 @@ internal sealed class LocksHealthCheck(ILockService service, ILocalSilo? silo = 
 {
     /// <summary>Reaches every member but matches no lock, so nothing is sorted: no key starts with a control
     /// character.</summary>
-    private static readonly LockQuery Nothing = new() { Prefix = "\0", Limit = 1 };
+    private static readonly LockQuery Nothing = new() { Prefix = "\0", Limit = 1, IsHealthCheck = true };
 
     public async Task<HealthCheckResult> CheckHealthAsync(
         HealthCheckContext context, CancellationToken cancellationToken = default)

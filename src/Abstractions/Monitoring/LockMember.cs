@@ -34,4 +34,18 @@ public sealed record LockMember
     /// <summary>Why the member is not ready to be a standby, for example <c>leases are in memory</c>; otherwise null.
     /// </summary>
     public string? WhyNoStandby { get; init; }
+
+    /// <summary>Whether standbys serve the locks of this active member, which did not respond; null for any other
+    /// member, and if that is unknown.</summary>
+    public bool? IsServedByStandbys { get; init; }
+
+    /// <summary>Why no standby serves the locks of this member, which did not respond; otherwise null.</summary>
+    public string? WhyUnserved { get; init; }
+
+    /// <summary>When other silos declared the member dead; null if they have not.</summary>
+    public DateTimeOffset? DeclaredDeadAt { get; init; }
+
+    /// <summary>Whether a silo that started later has taken the place of this dead member, so that the cluster has
+    /// regained its size; null if the member is not dead.</summary>
+    public bool? IsReplaced { get; init; }
 }

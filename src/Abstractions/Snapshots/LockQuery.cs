@@ -37,6 +37,9 @@ public sealed partial record LockQuery
     /// knows.</summary>
     public bool IncludeStore { get; init; }
 
+    /// <summary>Whether a prompt answer matters more than the locks of a slow silo.</summary>
+    internal bool IsHealthCheck { get; init; }
+
     /// <summary>Whether a lock matches the query's filters, ignoring the filters on its key.</summary>
     /// <param name="found">The lock.</param>
     public bool Matches(LockSnapshot found)

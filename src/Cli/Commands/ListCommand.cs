@@ -118,7 +118,7 @@ internal static class ListCommand
 
             foreach (var member in page.Unreachable)
             {
-                session.Say($"{member} did not answer; its locks are not listed");
+                session.Say($"{member} did not answer; its locks are not listed unless a standby has loaded them");
             }
 
             if (page.Next is null)

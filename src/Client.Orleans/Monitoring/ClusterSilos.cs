@@ -1,5 +1,7 @@
 using LockActors.Contracts;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+using Orleans.Configuration;
 using Orleans.Runtime.Placement;
 
 namespace LockActors.Client.Orleans;
@@ -14,13 +16,18 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
     /// <summary>The timeout of one call to the management grain.</summary>
     private static readonly TimeSpan ManagementTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>A silo that takes longer than this is reported as unreachable.</summary>
-    private static readonly TimeSpan SiloTimeout = TimeSpan.FromSeconds(2);
-
     private int _answeredLast;
 
-    private IClusterManifestProvider? Manifests => field ??=
-        GrainReferenceServices.Of(grains.GetGrain<IManagementGrain>(0))?.GetService<IClusterManifestProvider>();
+    /// <inheritdoc cref="LockRouter.Findings"/>
+    public ClusterSurvey? Survey => Router?.Findings;
+
+    private IServiceProvider? Services => field ??= GrainReferenceServices.Of(grains.GetGrain<IManagementGrain>(0));
+
+    private IClusterManifestProvider? Manifests => field ??= Services?.GetService<IClusterManifestProvider>();
+
+    /// <summary>Whether a slow silo can be told from a silent one: by pings, or because there is no other.</summary>
+    private bool DetectsSilence => Router is { IsActive: true }
+        || (Services?.GetService<ILocalSiloDetails>() is not null && Manifests?.Current.Silos.Count == 1);
 
     private LockRouter? Router => field ??= LockRouter.Of(grains.GetGrain<IManagementGrain>(0));
 
@@ -39,16 +46,16 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
 
     /// <summary>Returns the newest membership entry for each endpoint, including stopping and dead silos. A silo that
     /// shut down gracefully, and so declared itself dead, is omitted.</summary>
-    public async ValueTask<IReadOnlyList<MembershipEntry>> AllAsync(CancellationToken cancellationToken)
+    /// <returns>Those entries, and the history of all silos.</returns>
+    public async ValueTask<(IReadOnlyList<MembershipEntry> Hosts, MembershipHistory History)> AllAsync(
+        CancellationToken cancellationToken)
     {
-        var hosts = await ReadMembersAsync(cancellationToken).ConfigureAwait(false);
-        return
-        [
-            .. hosts.GroupBy(host => host.SiloAddress.Endpoint)
-                .Select(same => same.MaxBy(host => host.SiloAddress.Generation)!)
-                .Where(host => IsLockHost(host.SiloAddress) != false)
-                .Where(static host => !HasShutDown(host)),
-        ];
+        var rows = await ReadMembersAsync(cancellationToken).ConfigureAwait(false);
+        var hosts = rows.GroupBy(host => host.SiloAddress.Endpoint)
+            .Select(same => same.MaxBy(host => host.SiloAddress.Generation)!)
+            .Where(host => IsLockHost(host.SiloAddress) != false)
+            .Where(static host => !MembershipHistory.HasShutDown(host));
+        return ([.. hosts], new(rows, Services?.GetService<IOptions<ClusterMembershipOptions>>()?.Value ?? new()));
     }
 
     /// <summary>The silos that have left the cluster, as far as the membership table shows.</summary>
@@ -61,10 +68,8 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
         [
             .. hosts.Where(static host => host.Status.IsTerminating()).Select(static host => (
                 host.SiloAddress,
-                new DateTimeOffset(
-                    (host.SuspectTimes ?? []).Select(vote => vote.Item2).Append(host.IAmAliveTime).Max().Ticks,
-                    TimeSpan.Zero),
-                host.Status == SiloStatus.Dead && !HasShutDown(host))),
+                MembershipHistory.LeftAt(host),
+                host.Status == SiloStatus.Dead && !MembershipHistory.HasShutDown(host))),
         ];
     }
 
@@ -72,14 +77,15 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
     public Task<SiloAnswer<T>[]> CallEachAsync<TGrain, T>(
         IEnumerable<SiloAddress> silos,
         Func<TGrain, SiloAddress, ValueTask<T?>> ask,
-        CancellationToken cancellationToken)
+        CancellationToken cancellationToken,
+        bool isUrgent = false)
         where TGrain : IGrainWithStringKey
-        where T : class =>
-        Task.WhenAll(silos.Select(silo => CallAsync<TGrain, T>(silo, grain => ask(grain, silo), cancellationToken)));
+        where T : class => Task.WhenAll(silos.Select(silo =>
+            CallAsync<TGrain, T>(silo, grain => ask(grain, silo), cancellationToken, isUrgent)));
 
     /// <summary>Calls a per-silo grain on its silo.</summary>
     public async Task<SiloAnswer<T>> CallAsync<TGrain, T>(
-        SiloAddress silo, Func<TGrain, ValueTask<T?>> ask, CancellationToken cancellationToken)
+        SiloAddress silo, Func<TGrain, ValueTask<T?>> ask, CancellationToken cancellationToken, bool isUrgent = false)
         where TGrain : IGrainWithStringKey
         where T : class
     {
@@ -88,9 +94,12 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
             // The placement hint flows only with the calls of this method.
             RequestContext.Set(IPlacementDirector.PlacementHintKey, silo);
             var key = silo.ToParsableString();
-            var answer = await RouteAsync(detour =>
-                    detour?.CallSiloAsync(silo, key, ask) ?? ask(grains.GetGrain<TGrain>(key)).AsTask())
-                .Observed().WaitAsync(SiloTimeout, time, cancellationToken).ConfigureAwait(false);
+            var patience = DetectsSilence && !isUrgent ? SiloPatience.Full : SiloPatience.Brief;
+            var answer = await RouteAsync(
+                detour => detour?.CallSiloAsync(silo, key, ask) ?? ask(grains.GetGrain<TGrain>(key)).AsTask(),
+                () => Router?.Silences.Of(silo) >= patience.Silence,
+                patience.Timeout,
+                cancellationToken).ConfigureAwait(false);
 
             // Without an answer, Orleans has placed the grain elsewhere. Unless its silo is known to host locks, that
             // means that it has none: a client gets the manifest of a new silo only up to a minute later.
@@ -102,14 +111,25 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
         }
     }
 
-    private static bool HasShutDown(MembershipEntry host) =>
-        host is { Status: SiloStatus.Dead, SuspectTimes: [.., var last] } && last.Item1.Equals(host.SiloAddress);
-
     private bool? IsLockHost(SiloAddress silo) =>
         Manifests is null ? null : ClusterFeatures.Of(Manifests.Current).IsHost(silo);
 
-    private Task<T> RouteAsync<T>(Func<Detour?, Task<T>> send) =>
-        Router is { IsActive: true } router ? router.CallAsync(send).AsTask() : send(null);
+    private async Task<T> RouteAsync<T>(
+        Func<Detour?, Task<T>> send, Func<bool> isHopeless, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        using var abandoned = new CancellationTokenSource();
+        try
+        {
+            var call = Router is { IsActive: true } router
+                ? MonitoringCall.SendAsync(router, send, isHopeless, abandoned.Token)
+                : send(null);
+            return await call.Observed().WaitAsync(timeout, time, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            await abandoned.CancelAsync().ConfigureAwait(false);
+        }
+    }
 
     private Task<MembershipEntry[]> ReadMembersAsync(CancellationToken cancellationToken) => CallManagementAsync(
         static management => management.GetDetailedHosts(), static members => members, cancellationToken);
@@ -125,9 +145,12 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
             var key = (first + i) % Keys;
             try
             {
-                var answer = await RouteAsync(detour =>
-                        detour is null ? ask(grains.GetGrain<IManagementGrain>(key)) : AskEntryAsync(detour))
-                    .Observed().WaitAsync(ManagementTimeout, time, cancellationToken).ConfigureAwait(false);
+                // If no key has answered in time, the cluster is probably just busy.
+                var answer = await RouteAsync(
+                    detour => detour is null ? ask(grains.GetGrain<IManagementGrain>(key)) : AskEntryAsync(detour),
+                    static () => false,
+                    i == Keys - 1 && DetectsSilence ? SiloPatience.Full.Timeout : ManagementTimeout,
+                    cancellationToken).ConfigureAwait(false);
                 Volatile.Write(ref _answeredLast, key);
                 return answer;
             }

@@ -86,7 +86,7 @@ public sealed partial class OrleansLockMonitor(IGrainFactory grains, TimeProvide
     /// <inheritdoc/>
     public async ValueTask<LockCluster> ClusterAsync(CancellationToken cancellationToken = default)
     {
-        var hosts = await _silos.AllAsync(cancellationToken).ConfigureAwait(false);
+        var (hosts, history) = await _silos.AllAsync(cancellationToken).ConfigureAwait(false);
         var active = hosts.Where(host => host.Status == SiloStatus.Active).ToList();
         var answers = await Task.WhenAll(active.Select(
             (host, at) => DescribeAsync(host, withMasters: at < AskedForMasters, cancellationToken)))
@@ -104,7 +104,7 @@ public sealed partial class OrleansLockMonitor(IGrainFactory grains, TimeProvide
         var members = hosts
             .Where(host => !bySilo.TryGetValue(host.SiloAddress, out var answer)
                 || answer is not { Value: null, IsUnreachable: false })
-            .Select(host => MemberOf(host, bySilo.GetValueOrDefault(host.SiloAddress).Value));
+            .Select(host => MemberOf(host, bySilo.GetValueOrDefault(host.SiloAddress).Value, history));
         var asked = first < 0 ? null : answers[first].Value;
         return new LockCluster
         {
@@ -128,13 +128,26 @@ public sealed partial class OrleansLockMonitor(IGrainFactory grains, TimeProvide
             : throw new LockUnavailableException(default, $"the silo {answer.Silo} did not answer");
     }
 
-    private static LockMember MemberOf(MembershipEntry silo, LockCluster? answer) =>
-        (answer?.Members[0] ?? new LockMember { Address = "", Name = "", Status = "" }) with
+    private LockMember MemberOf(MembershipEntry silo, LockCluster? answer, MembershipHistory history) =>
+        (answer?.Members[0] ?? WithoutAnswer(silo, history)) with
         {
             Address = silo.SiloAddress.ToString(),
             Name = silo.SiloName,
             Status = silo.Status.ToString(),
         };
+
+    private LockMember WithoutAnswer(MembershipEntry silo, MembershipHistory history)
+    {
+        LockMember member = new() { Address = "", Name = "", Status = "" };
+        return silo.Status switch
+        {
+            SiloStatus.Dead =>
+                member with { DeclaredDeadAt = MembershipHistory.LeftAt(silo), IsReplaced = history.IsReplaced(silo) },
+            SiloStatus.Active when _silos.Survey is { } survey && survey.Silent.Contains(silo.SiloAddress) =>
+                member with { IsServedByStandbys = survey.UsesStandbys, WhyUnserved = survey.WhyNoStandbys },
+            _ => member,
+        };
+    }
 
     private Task<SiloAnswer<LockCluster>> DescribeAsync(
         MembershipEntry silo, bool withMasters, CancellationToken cancellationToken) =>

@@ -30,9 +30,8 @@ internal sealed class Detour(IRoute route, ClusterSurvey cluster, TimeProvider t
 
     /// <summary>Calls the grain that represents one silo.</summary>
     public async Task<T> CallSiloAsync<TGrain, T>(SiloAddress silo, string key, Func<TGrain, ValueTask<T>> call)
-        where TGrain : IAddressable => cluster.Silent.Contains(silo)
-        ? throw new TimeoutException($"The silo {silo} is silent.")
-        : await call(route.Reach<TGrain>(LockGrainTypes.SiloStandbyType, key, silo)).ConfigureAwait(false);
+        where TGrain : IAddressable =>
+        await call(route.Reach<TGrain>(LockGrainTypes.SiloStandbyType, key, silo)).ConfigureAwait(false);
 
     /// <summary>Sends each silo its own renewals.</summary>
     /// <param name="silo">The silo that has last renewed them; null if it is unknown.</param>

@@ -35,6 +35,14 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
     /// <summary>Null while calls go to their grains.</summary>
     public Detour? Detour => _detour;
 
+    /// <inheritdoc cref="SilenceSurvey.Blocked"/>
+    public Detour? Blocked => _survey.Blocked;
+
+    /// <summary>What the last survey has found; null if nothing needs a detour.</summary>
+    public ClusterSurvey? Findings => (_detour ?? Blocked)?.Cluster;
+
+    public SilenceDurations Silences { get; } = new(time);
+
     /// <summary>Whether calls can take a detour. If not, they need not pass the router.</summary>
     public bool IsActive => (routes.AreAvailable && !_survey.BacksOff) || _detour is not null;
 
@@ -243,6 +251,7 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
         {
             var detour = await _survey.RunAsync(_detour).ConfigureAwait(false);
             BackgroundWork.Guard(() => SwitchTo(detour), static _ => { });
+            Silences.Update(Findings);
             var blocked = _survey.StaysBlocked ? _survey.Blocked : null;
             if (blocked is not null && !hasLoggedBlockage)
             {

@@ -55,8 +55,8 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
     public TimeSpan Interval => ShortestInterval + (_slowAnswers.Allowance / 2);
 
     /// <summary>The detour of the last survey, if that has found a silent silo, but no standbys. Only batches of
-    /// renewals take it, which a silo gives straight to its actors. Other calls keep their ways, because an entry would
-    /// have to look their grains up in the directory, a part of which is on the silent silo.</summary>
+    /// renewals and monitoring calls take it, which a silo serves itself. Other calls keep their ways, because an entry
+    /// would have to look their grains up in the directory, a part of which is on the silent silo.</summary>
     public Detour? Blocked => _blocked?.Detour;
 
     /// <summary>Whether <see cref="Blocked"/> has lasted for longer than a busy silo misses its pings.</summary>

@@ -63,16 +63,20 @@ internal sealed class ServiceProblemFinder(
         }
     }
 
-    /// <summary>Describes dead and unresponsive silos. A dead silo that has restarted under the same name is
-    /// omitted.</summary>
+    /// <summary>Describes dead and unresponsive silos. A dead silo that has been replaced, or has restarted under
+    /// the same name, is omitted.</summary>
     private static IEnumerable<string> Silos(IReadOnlyList<LockMember> members)
     {
         var active = members.Where(static member => member.Status == "Active").ToList();
         var back = active.Select(static member => member.Name).ToHashSet(StringComparer.Ordinal);
-        return members.Where(member => member.Status == "Dead" && !back.Contains(member.Name))
-            .Select(static member => $"{member.Name} ({member.Address}) is dead")
+        return members
+            .Where(member => member is { Status: "Dead", IsReplaced: not true } && !back.Contains(member.Name))
+            .Select(static member => Describe(member, "is dead"))
             .Concat(active.Where(static member => !member.Answered)
-                .Select(static member => $"{member.Name} ({member.Address}) does not answer; its locks are missing"));
+                .Select(static member => Describe(member, "does not answer")));
+
+        static string Describe(LockMember member, string state) =>
+            $"{member.Name} ({member.Address}) {state}. {MemberAdvice.For(member)}";
     }
 
     private static string Why(StoreMaster master) => master switch

@@ -124,6 +124,8 @@ public sealed class StatusTests
                 [
                     new LockMember { Address = "1", Name = "one", Status = "Active", Answered = true, Held = 3 },
                     new LockMember { Address = "2", Name = "two", Status = "Dead" },
+                    new LockMember { Address = "3", Name = "old", Status = "Dead", IsReplaced = true },
+                    new LockMember { Address = "4", Name = "hung", Status = "Active", IsServedByStandbys = true },
                 ],
                 Masters =
                 [
@@ -149,7 +151,9 @@ public sealed class StatusTests
             state    not ready: locks (the lock service does not answer), store (r5: OOM)
             locks    3 held, 5 waiting (2 locks have waiters) below team/
             silos    one is active, 3 held, 0 waiting
-                     two is dead and did not answer
+                     two is dead and did not answer. Other silos take over its locks. Start a silo in its place.
+                     old is dead and did not answer. Another silo has replaced it.
+                     hung is active and did not answer. Standbys serve its locks. Restart it, or repair its network.
             store    redlock, 2 of 6 masters vote
             masters  r1 answers within 1.0 ms
                      r2 answers, and votes in 1m30s: it has just started

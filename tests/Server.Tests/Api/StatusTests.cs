@@ -21,6 +21,9 @@ public sealed class StatusTests
             new() { Name = "silo-2", Address = "S2:1", Status = "Active" },
             new() { Name = "silo-3", Address = "S3:1", Status = "Dead" },
             new() { Name = "silo-1", Address = "S0:1", Status = "Dead" },
+            new() { Name = "silo-5", Address = "S5:1", Status = "Active", IsServedByStandbys = true },
+            new() { Name = "off", Address = "S6:1", Status = "Active", IsServedByStandbys = false, WhyUnserved = "X" },
+            new() { Name = "silo-7", Address = "S7:1", Status = "Dead", IsReplaced = true },
             new() { Name = "silo-4", Address = "S4:1", Status = "Joining" },
         ],
         Store = "redlock",
@@ -56,8 +59,12 @@ public sealed class StatusTests
 
         Assert.Equal(
             [
-                "silo: silo-3 (S3:1) is dead",
-                "silo: silo-2 (S2:1) does not answer; its locks are missing",
+                "silo: silo-3 (S3:1) is dead. Other silos take over its locks. Start a silo in its place.",
+                "silo: silo-2 (S2:1) does not answer. Its locks may be unavailable. Kill it if that lasts, and start "
+                    + "it again.",
+                "silo: silo-5 (S5:1) does not answer. Standbys serve its locks. Restart it, or repair its network.",
+                "silo: off (S6:1) does not answer. No standby serves its locks, because X. Kill it, so that other "
+                    + "silos take them over sooner.",
                 "master: redis-2:6379 does not answer, so it has no vote",
                 "master: redis-3:6379 refuses writes, because it is a replica, so it has no vote",
                 "master: redis-4:6379 started recently and may have lost leases, so it votes in 1 min 35 s",

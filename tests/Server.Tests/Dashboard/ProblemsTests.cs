@@ -28,7 +28,10 @@ public sealed class ProblemsTests(Browser browser)
         await using var open = await OpenPage.OpenAsync(browser, server.Address);
 
         await open.Expect("#problems li").ToHaveTextAsync(
-            [$"store {Cause}", "silo silo-2 (S10.0.0.2:11111:1) is dead"]);
+        [
+            $"store {Cause}",
+            "silo silo-2 (S10.0.0.2:11111:1) is dead. Other silos take over its locks. Start a silo in its place.",
+        ]);
         foreach (var width in new[] { 1440, 390 })
         {
             await open.ResizeAsync(width);
