@@ -44,4 +44,8 @@ public sealed partial record HolderSnapshot
 
     /// <summary>The W3C trace id of the acquire that took the lease, if it was recorded.</summary>
     public string? TraceId { get; init; }
+
+    /// <summary>The address of the silo in which the holder runs. Null for a holder outside the silos, and for a lease
+    /// that was loaded from the lease store, which does not record it.</summary>
+    public string? Silo { get; init; }
 }

@@ -62,6 +62,10 @@ public sealed record HolderItem
     /// <summary>The W3C trace id of the acquire that took the lease, if it was recorded.</summary>
     public string? TraceId { get; init; }
 
+    /// <summary>The address of the silo in which the holder runs, if it is known. Only sent to callers that may read
+    /// all locks.</summary>
+    public string? Silo { get; init; }
+
     internal static HolderItem Of(HolderSnapshot holder) => new()
     {
         Name = holder.Name,
@@ -73,6 +77,7 @@ public sealed record HolderItem
         HoldCount = holder.HoldCount,
         ApiKeyName = holder.ApiKeyName,
         TraceId = holder.TraceId,
+        Silo = holder.Silo,
         TtlMs = WireDurations.Ceiling(holder.Ttl),
         HeldForMs = WireDurations.Floor(holder.HeldFor),
         ExpiresInMs = WireDurations.Floor(holder.ExpiresIn),
@@ -91,6 +96,7 @@ public sealed record HolderItem
         HoldCount = HoldCount,
         ApiKeyName = ApiKeyName,
         TraceId = TraceId,
+        Silo = Silo,
         Ttl = WireDurations.Read(TtlMs),
         HeldFor = WireDurations.Read(HeldForMs),
         ExpiresIn = WireDurations.Read(ExpiresInMs),

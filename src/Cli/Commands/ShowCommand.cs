@@ -60,6 +60,11 @@ internal static class ShowCommand
                 rows.Add(["waits for", NamesOf(holder.WaitsFor)]);
             }
 
+            if (holder.Silo is { } silo)
+            {
+                rows.Add(["on silo", silo]);
+            }
+
             if (holder.TraceId is { } trace)
             {
                 rows.Add(["trace", trace]);

@@ -69,6 +69,10 @@ public sealed record HolderView
     [Id(12)]
     public string? TraceId { get; init; }
 
+    /// <summary>The address of the silo in which the holder runs, if it is known.</summary>
+    [Id(13)]
+    public string? Silo { get; init; }
+
     internal static HolderView Of(HolderSnapshot holder) => new()
     {
         Name = holder.Name,
@@ -77,6 +81,7 @@ public sealed record HolderView
         HoldCount = holder.HoldCount,
         ApiKeyName = holder.ApiKeyName,
         TraceId = holder.TraceId,
+        Silo = holder.Silo,
         Ttl = holder.Ttl,
         HeldFor = holder.HeldFor,
         ExpiresIn = holder.ExpiresIn,
@@ -94,6 +99,7 @@ public sealed record HolderView
         HoldCount = HoldCount,
         ApiKeyName = ApiKeyName,
         TraceId = TraceId,
+        Silo = Silo,
         Ttl = Ttl,
         HeldFor = HeldFor,
         ExpiresIn = ExpiresIn,

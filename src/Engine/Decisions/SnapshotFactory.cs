@@ -8,6 +8,7 @@ internal static class SnapshotFactory
         Name = NameOf(holder.Name, holder.Request),
         ApiKeyName = holder.ApiKeyName,
         TraceId = holder.TraceId,
+        Silo = holder.Silo,
         Token = holder.Token,
         Mode = mode,
         Permits = mode == LockMode.Semaphore ? holder.Lease.Permits : 0,

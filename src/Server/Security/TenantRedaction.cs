@@ -19,7 +19,7 @@ internal static class TenantRedaction
         };
 
     private static HolderSnapshot For(this HolderSnapshot holder, ApiKeyEntry reader) =>
-        holder with { ApiKeyName = null, WaitsFor = [.. holder.WaitsFor.Where(reader.Covers)] };
+        holder with { ApiKeyName = null, Silo = null, WaitsFor = [.. holder.WaitsFor.Where(reader.Covers)] };
 
     public static LockPage For(this LockPage page, ApiKeyEntry reader) => reader.Prefixes.IsEmpty ? page : page with
     {

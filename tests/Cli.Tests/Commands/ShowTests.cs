@@ -29,6 +29,16 @@ public sealed class ShowTests
     }
 
     [Fact]
+    public void Describe_OfAHolderInASilo_NamesThatSilo()
+    {
+        HolderSnapshot holder = new() { Token = new(7), Silo = "S10.0.0.2:11111:1" };
+
+        var said = ShowCommand.Describe(new() { Key = "k", State = LockState.Held, Holder = holder });
+
+        Assert.Matches("on silo +S10.0.0.2:11111:1\n", said);
+    }
+
+    [Fact]
     public void Describe_OfASharedLock_NamesAllHolders()
     {
         HolderSnapshot Reader(string name, int seconds) => new()

@@ -23,7 +23,7 @@ public sealed class WireTests
         GrantNotice: 0 Key, 1 RequestId, 2 LeaseId, 3 Token, 4 TokenBlock, 5 Ttl, 6 ValidFor, 7 Confirmed,
           8 WaitedFor, 9 MayKeep, 10 KeepFor, 11 OfferedAt
         HolderView: 0 Name, 1 Token, 2 Mode, 3 HoldCount, 4 Ttl, 5 HeldFor, 6 ExpiresIn, 7 Confirmed,
-          8 Permits, 9 WaitsFor, 10 Kept, 11 ApiKeyName, 12 TraceId
+          8 Permits, 9 WaitsFor, 10 Kept, 11 ApiKeyName, 12 TraceId, 13 Silo
         LockPageView: 0 Locks, 1 HasMore, 2 Total
         LockQueryView: 0 Prefix, 1 After, 2 Limit, 3 State, 4 Holder, 5 HeldLongerThan, 6 Count,
           7 Waiter

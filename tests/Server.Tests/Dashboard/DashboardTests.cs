@@ -13,6 +13,7 @@ public sealed class DashboardTests(Browser browser)
     [ChromiumFact]
     public async Task Lists_ThatLackASilo_SaySo()
     {
+        const string Gap = "no answer from silo-3, whose locks are missing unless a standby has loaded them";
         using var local = new LocalLockService();
         var service = Interposed.Before(local, (method, arguments) => method == nameof(ILockService.ListAsync)
             ? new ValueTask<LockPage>(WithoutOneAsync(local, (LockQuery)arguments[0]!))
@@ -21,10 +22,10 @@ public sealed class DashboardTests(Browser browser)
             service, services: services => services.AddSingleton<ILockMonitor>(local));
         await using var open = await OpenPage.OpenAsync(browser, server.Address, "#/locks");
 
-        await open.Expect("#count").ToContainTextAsync("no answer from silo-3, whose locks are missing");
+        await open.Expect("#count").ToContainTextAsync(Gap);
         await open.Expect("main").ToContainTextAsync("No lock to show");
         await server.TakeAsync("orders/1");
-        await open.Expect("#count").ToHaveTextAsync("1 lock · no answer from silo-3, whose locks are missing");
+        await open.Expect("#count").ToHaveTextAsync($"1 lock · {Gap}");
         open.HasNoComplaints();
 
         static async Task<LockPage> WithoutOneAsync(LocalLockService local, LockQuery query) =>

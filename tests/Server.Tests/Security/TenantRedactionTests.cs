@@ -15,9 +15,13 @@ public sealed class TenantRedactionTests
     {
         var reader = new ApiKeyEntry { Name = "reader", Prefixes = isTenant ? ["a/"] : [] };
         var page = new LockPage([], null, [Address]) { StoreProblem = Address }.For(reader);
+        HolderSnapshot holder = new() { Token = new(1), Silo = Address };
+        var held = new LockSnapshot { Key = "a/1", State = LockState.Held, Holder = holder }.For(reader);
 
         string?[] shown =
         [
+            LockItem.Of(held).ToSnapshot().Holder!.Silo ?? "",
+            held.Holders[0].Silo ?? "",
             new AcquireReply(LockOutcome.Unavailable) { Cause = Address }.For(reader).Cause,
             new RenewReply(RenewOutcome.Unavailable) { Cause = Address }.For(reader).Cause,
             new LockUnavailableException("a/1", Address).For(reader).Message,

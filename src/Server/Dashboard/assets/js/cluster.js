@@ -45,7 +45,7 @@ export function clusterPage(main) {
       if (page?.next !== undefined) page.locks.push(...await busiestBeyond(page, cluster.members, stop.signal));
       const answered = cluster.members.filter(member => member.answered).length;
       const votes = cluster.masters.filter(master => master.votes).length;
-      const all = cluster.members.length;
+      const all = cluster.members.filter(member => !member.isReplaced).length;
       const dead = cluster.members.filter(isDead).length;
       text(trouble, `${dead} dead`);
       trouble.hidden = dead === 0;
@@ -87,7 +87,7 @@ async function busiestBeyond(page, members, signal) {
   return answers.map(answer => answer.value).filter(Boolean);
 }
 
-const isDead = member => !member.answered && member.status === "Dead";
+const isDead = member => !member.answered && member.status === "Dead" && !member.isReplaced;
 
 function masterCard(master, store) {
   const isQuorum = store === "redlock";

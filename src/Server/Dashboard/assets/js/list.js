@@ -25,7 +25,8 @@ export async function loadAll(signal, onFirst, filter = "") {
   }
 
   const gaps = [
-    silent.size > 0 && `no answer from ${[...silent].join(", ")}, whose locks are missing`,
+    silent.size > 0
+      && `no answer from ${[...silent].join(", ")}, whose locks are missing unless a standby has loaded them`,
     store.problem && `locks of other processes are missing: ${store.problem}`,
     unlisted > 0 && `third-party keys that are not listed, because their names are not valid lock keys: ${unlisted}`,
     store.age >= 1000 && `locks that other processes took in the last ${span(store.age)} may be missing`,

@@ -2,6 +2,7 @@ import { card, empty, h, replace, skeleton, text } from "./dom.js";
 import { clock, holderOf, isSilo, memberOf, modeOf, plural, shown, span, stateOf } from "./format.js";
 import { get, keep, last, oneAtATime, pathOf, session } from "./api.js";
 import { chart, drawHistogram } from "./charts.js";
+import { failedHoldersWarning } from "./failedHolders.js";
 import { copyTrace, hrefOf, line } from "./feed.js";
 import { isDown, listen } from "./live.js";
 import { askToRevoke } from "./revoke.js";
@@ -22,12 +23,14 @@ export function lockPage(main, key) {
   const member = h("a", { class: "muted small", id: "member" });
   const seen = h("span", { class: "muted small", id: "seen" });
   const events = h("ol", { class: "list feed", "aria-label": "Recent events", tabindex: "0" });
+  const failedHolders = failedHoldersWarning(stop.signal);
   const holds = timing("Hold times");
   const hint = h("p", { class: "hint", id: "suggestion" });
   holds.element.querySelector(".body").append(hint);
   main.append(
     h("p", { class: "small muted" }, h("a", { href: lastList() }, "Locks"), " /"),
     h("div", { class: "head" }, h("h1", { class: "lock-title" }, shown(key)), state, member, seen, h("span", { class: "end" }, revoke)),
+    failedHolders.element,
     holder,
     h("div", { class: "grid wide" },
       card("Queue", queueTitle, queue),
@@ -47,6 +50,7 @@ export function lockPage(main, key) {
     text(seen, isDown() ? `as of ${clock(Date.now() - performance.now() + lock.at)}` : "");
     const past = isDown() ? 0 : performance.now() - lock.at;
     if (lock.holder) parts.tick(lock.holder, past);
+    failedHolders.paint(lock, past);
     for (const row of queue.querySelectorAll("[data-waited]")) {
       text(row.querySelector("b"), span(Number(row.dataset.waited) + past));
     }

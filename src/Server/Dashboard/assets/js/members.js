@@ -2,6 +2,7 @@
 import { h, rearrange, skeleton, text } from "./dom.js";
 import { ago, endpointOf, full, holderOf, isSilo, number, shown, stateOf } from "./format.js";
 import { hrefOf } from "./feed.js";
+import { adviceFor } from "./silos.js";
 import { hrefOfMember } from "./view.js";
 
 const MOST = 5;
@@ -34,11 +35,13 @@ function memberCard({ name, address }) {
   const status = h("span", { class: "pill" });
   const [held, waiting, started] = [h("dd"), h("dd"), h("dd")];
   const [standbyLabel, standby] = [h("dt", {}, "Standby"), h("dd", { class: "standby" })];
+  const advice = h("p", { class: "advice" });
   const list = h("ul", { class: "list grains" });
   const all = h("a", { class: "small all", href: hrefOfMember(address) },
     isSilo(address) ? "All lock grains in use on this silo" : "All locks of this process");
   const element = h("section", { class: "card member", "aria-label": name },
     h("header", {}, h("h3", { title: name }, name), status),
+    advice,
     h("dl", { class: "facts" },
       h("dt", {}, "Address"), h("dd", { class: "mono", title: address }, endpointOf(address)),
       h("dt", {}, "Locks held"), held, h("dt", {}, "Waiters"), waiting, h("dt", {}, "Started"), started,
@@ -47,8 +50,11 @@ function memberCard({ name, address }) {
   return {
     element,
     paint(member, locks) {
-      element.dataset.tone = status.dataset.state = member.answered ? "up" : "bad";
-      text(status, !member.answered && member.status === "Active" ? "No answer" : member.status);
+      element.dataset.tone = status.dataset.state = member.answered ? "up" : member.isReplaced ? "" : "bad";
+      text(status, member.isReplaced ? "Dead, replaced"
+        : !member.answered && member.status === "Active" ? "No answer" : member.status);
+      text(advice, adviceFor(member));
+      advice.hidden = !advice.textContent;
       text(held, member.held === undefined ? "–" : number(member.held));
       text(waiting, member.waiting === undefined ? "–" : number(member.waiting));
       text(started, member.since ? ago(member.since) : "–");

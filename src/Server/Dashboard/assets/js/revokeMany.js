@@ -52,7 +52,9 @@ export function askToRevokeMany(begin, onDone, filter = "") {
       if (mine !== round) return;
       found = page.locks.filter(lock => lock.holder);
       const all = page.next === undefined ? found.length : page.total;
-      const gaps = (page.unreachable ? `; no answer from ${page.unreachable.join(", ")}, whose locks are missing` : "")
+      const gaps = (page.unreachable
+        ? `; no answer from ${page.unreachable.join(", ")}, whose locks are missing unless a standby has loaded them`
+        : "")
         + (page.storeProblem ? `; locks of other processes are missing: ${page.storeProblem}` : "");
       text(hits, (all > found.length ? `${number(all)} locks are held, of which this revokes the first ${number(MOST)}`
         : `${plural(found.length, "lock is", "locks are")} held`) + gaps);
