@@ -62,7 +62,7 @@ public sealed class StoreMasterStatusTests : IAsyncLifetime
                 context.MethodName == nameof(ILockMonitorGrain.DescribeAsync)
                     && context.Request.GetArgument(0) is true
                     && Interlocked.Exchange(ref _failures, 0) > 0
-                        ? throw new TimeoutException()
+                        ? throw new SiloUnavailableException()
                         : context.Invoke())
             .AddLockGrains(static options => options.Store = new StoreOfOne());
     }
