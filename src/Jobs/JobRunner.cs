@@ -70,7 +70,12 @@ internal sealed class JobRunner(
     {
         _stopping.Token.ThrowIfCancellationRequested();
         _transportStopping.Token.ThrowIfCancellationRequested();
-        using var running = RunningWork.RegisterManualRun(locks.Client, OnTransportStopping);
+
+        // A caller that cannot cancel the run may be a service that awaits its end, and stops after the transport. The
+        // transport does not wait for such a run, because it cannot know that.
+        var endsWithTransport = cancellationToken.CanBeCanceled;
+        using var running = RunningWork.RegisterManualRun(
+            locks.Client, endsWithTransport ? OnTransportStopping : null, _stopping.Token);
         var now = time.GetUtcNow();
         var known = status.Problems;
         var next = new JobOccurrence(job, job.Schedule.After(now));
@@ -86,9 +91,7 @@ internal sealed class JobRunner(
         await using (handle.ConfigureAwait(false))
         {
             var run = new JobRun(handle, TimeZoneInfo.ConvertTime(now, job.Options.TimeZone));
-
-            // A caller that cannot cancel the run may be a service that awaits its end, and stops after the transport.
-            var transportStopping = cancellationToken.CanBeCanceled ? _transportStopping.Token : CancellationToken.None;
+            var transportStopping = endsWithTransport ? _transportStopping.Token : CancellationToken.None;
             result = await RunAsync(run, transportStopping, cancellationToken).ConfigureAwait(false);
         }
 

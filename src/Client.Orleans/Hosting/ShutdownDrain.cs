@@ -42,5 +42,8 @@ internal sealed class ShutdownDrain(IServiceProvider application, RunningWork wo
     {
         var services = application.GetService<HostedServices>() ?? new(application, []);
         await StopOrder.StopHoldersAsync(services, work, timeout).ConfigureAwait(false);
+
+        // That has cancelled the runs on demand of the jobs among them.
+        await work.StopAsync(areCallersStopping: false).ConfigureAwait(false);
     }
 }

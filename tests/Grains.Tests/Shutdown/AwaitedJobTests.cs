@@ -37,7 +37,23 @@ public sealed class AwaitedJobTests(ShutdownCluster cluster) : IClassFixture<Shu
         await stop.Soon();
 
         Assert.True(await caller.Run);
-        await cluster.UntilFreeAsync(job.Key);
+    }
+
+    /// <summary>Orleans would wait for a third of the shutdown timeout, which is longer than the test waits.</summary>
+    [Fact]
+    public async Task Run_ThatNoServiceAwaits_DoesNotDelayTheStopAsInRelease09()
+    {
+        var job = new Export();
+        using var host = await cluster.StartAsync(Role.Client, Order.OrleansStopsFirst, services => services
+            .PostConfigure<HostOptions>(static options => options.ShutdownTimeout = TimeSpan.FromHours(1))
+            .AddSingleton(job).AddLockedJob<Export>(job.Key, "0 0 29 2 *", new() { Enabled = false })
+            .AddSingleton<IHostedService>(new Caller()));
+        var run = host.Services.GetRequiredService<ILockedJobRunner>().TryRunAsync(job.Key);
+        await job.Begun.Task.Soon();
+
+        await host.StopAsync().Soon();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => run.Soon());
     }
 
     [Theory]

@@ -38,8 +38,8 @@ internal sealed class RunningWork
         Add(client, stop: null, Kind.Service, stoppingToken);
 
     /// <summary>Registers a job's run on demand; see <see cref="Register"/>.</summary>
-    public static IDisposable? RegisterManualRun(ILockClient client, Action stop) =>
-        Add(client, stop, Kind.ManualRun, CancellationToken.None);
+    public static IDisposable? RegisterManualRun(ILockClient client, Action? stop, CancellationToken jobStopping) =>
+        Add(client, stop, Kind.ManualRun, jobStopping);
 
     private static Entry? Add(ILockClient client, Action? stop, Kind kind, CancellationToken cancellationToken)
     {
