@@ -28,6 +28,7 @@ internal static partial class FenceLog
 
     [LoggerMessage(3204, LogLevel.Warning,
         "CreateFencedAsync waits for a transaction of the lock {Key} that its caller has open. If that transaction "
-        + "awaits the new context, it blocks until the command timeout. Use CreateNestedFencedAsync there.")]
+        + "awaits the new context, it blocks until the command timeout. Create both with "
+        + "CreateConcurrentFencedAsync.")]
     public static partial void WaitsForOwnTransaction(this ILogger log, string key);
 }

@@ -10,6 +10,9 @@ internal sealed class FencedTransaction(
 {
     private readonly (string, string, string) _table = AddressOf(connection, table);
 
+    /// <summary>Whether other transactions of the holder can lock the rows meanwhile.</summary>
+    public bool SharesRows { get; init; }
+
     public bool IsOpen => context.CurrentTransaction?.TransactionId == id;
 
     /// <summary>Returns the fence whose row this transaction locks now for a key, if that is in the given table.

@@ -10,14 +10,11 @@ namespace LockActors.EntityFrameworkCore;
 /// <summary>The fences of a context that was created for its locks. It writes only in transactions, and each of them
 /// checks the same locks.</summary>
 /// <param name="fences">Sorted by key, so that two transactions cannot deadlock.</param>
-/// <param name="isNested">Whether its transactions run alongside those of the holder's other contexts.</param>
-internal sealed class LifetimeFences(DbContext context, FenceTable table, LifetimeFence[] fences, bool isNested)
+/// <param name="isConcurrent">Whether its transactions share the rows with those of the holder's other such contexts.
+/// Otherwise each writes them, so that they run one at a time, and none keeps an outdated snapshot.</param>
+internal sealed class LifetimeFences(DbContext context, FenceTable table, LifetimeFence[] fences, bool isConcurrent)
     : IContextFences
 {
-    /// <summary>A context with more locks writes its rows instead of sharing them. Each shared row takes an advisory
-    /// lock, of which PostgreSQL reserves 64 for each connection.</summary>
-    private const int SharedRowLimit = 64;
-
     /// <summary>A task that its caller does not await may wait for that caller's transaction on purpose.</summary>
     private static readonly TimeSpan WarnAfter = TimeSpan.FromSeconds(1);
 
@@ -36,12 +33,15 @@ internal sealed class LifetimeFences(DbContext context, FenceTable table, Lifeti
     /// </summary>
     public bool WasGivenTransaction { get; set; }
 
-    /// <summary>Commits the tokens that the table does not have yet, so that earlier holders can no longer write.
-    /// </summary>
+    /// <summary>Commits the tokens, so that earlier holders can no longer write.</summary>
     /// <param name="enclosing">The transactions that the creator of the context has open.</param>
     public Task StoreAsync(FencedTransaction[] enclosing, CancellationToken cancellationToken) =>
         ConnectionTransaction.WhileOpenAsync(
-            context, connection => StoreOrExplainAsync(connection, enclosing, cancellationToken), cancellationToken);
+            context,
+            connection => isConcurrent
+                ? StoreMissingAsync(connection, enclosing, cancellationToken)
+                : RaiseAsync(connection, enclosing, cancellationToken),
+            cancellationToken);
 
     public async ValueTask CheckAsync(
         DbTransaction transaction, bool isBeginning, bool isAsync, CancellationToken cancellationToken)
@@ -49,7 +49,7 @@ internal sealed class LifetimeFences(DbContext context, FenceTable table, Lifeti
         foreach (var fence in fences)
         {
             var row = new FenceRow(table, transaction, fence.Key, isAsync, cancellationToken);
-            var stored = fences.Length <= SharedRowLimit ? await row.LockAsync(isNested).ConfigureAwait(false) : null;
+            var stored = isConcurrent ? await row.ShareAsync().ConfigureAwait(false) : null;
             if (!await fence.IsLatestAsync(row, stored).ConfigureAwait(false))
             {
                 throw new LockLostException(fence.Key, EndReason.None);
@@ -59,7 +59,10 @@ internal sealed class LifetimeFences(DbContext context, FenceTable table, Lifeti
 
     /// <summary>Records the transaction that the context is about to use.</summary>
     public void OnTransaction(DbConnection connection, Guid id) =>
-        _transaction = new(context.GetService<IDbContextTransactionManager>(), id, connection, table, fences);
+        _transaction = new(context.GetService<IDbContextTransactionManager>(), id, connection, table, fences)
+        {
+            SharesRows = isConcurrent,
+        };
 
     public ValueTask<bool> BeginSaveAsync(bool isAsync, CancellationToken cancellationToken) =>
         new(WasGivenTransaction);
@@ -85,54 +88,43 @@ internal sealed class LifetimeFences(DbContext context, FenceTable table, Lifeti
         // The transaction has kept the fence rows locked since it checked them.
     }
 
-    private async Task StoreOrExplainAsync(
+    private async Task RaiseAsync(
         DbConnection connection, FencedTransaction[] enclosing, CancellationToken cancellationToken)
     {
-        LifetimeFence[] locked =
-        [
-            .. fences.SelectMany(fence => enclosing.Select(outer => outer.LockOn(connection, table, fence.Key))
-                .OfType<LifetimeFence>().Where(outer => outer.IsOfHolder(fence.Token))),
-        ];
-        var log = isNested || locked is [] ? null : FenceLog.Of(context);
+        var awaited = Array.Find(fences, fence => enclosing.Any(outer => OwnLockOf(outer, connection, fence) is { }));
+        var log = awaited is null ? null : FenceLog.Of(context);
         using var warning = log is null ? null : TimeProvider.System.CreateTimer(
-            _ => BackgroundWork.Guard(() => log.WaitsForOwnTransaction(locked[0].Key.Value), static _ => { }),
+            _ => BackgroundWork.Guard(() => log.WaitsForOwnTransaction(awaited!.Key.Value), static _ => { }),
             null,
             WarnAfter,
             Timeout.InfiniteTimeSpan);
-        await StoreAsync(connection, locked, cancellationToken).ConfigureAwait(false);
+        await ConnectionTransaction.CommitAsync(
+            connection,
+            own => CheckAsync(own, isBeginning: true, isAsync: true, cancellationToken).AsTask(),
+            cancellationToken).ConfigureAwait(false);
     }
 
-    /// <param name="locked">The fences of this holder whose rows the creator's open transactions lock.</param>
-    private async Task StoreAsync(DbConnection connection, LifetimeFence[] locked, CancellationToken cancellationToken)
+    private async Task StoreMissingAsync(
+        DbConnection connection, FencedTransaction[] enclosing, CancellationToken cancellationToken)
     {
         List<LifetimeFence> missing = [];
         foreach (var fence in fences)
         {
             // Outside a transaction, this read does not wait for the holder's other transactions.
+            Array.ForEach(enclosing, outer => RefuseIfBlockedBy(outer, connection, fence));
             if (!await table.HasTokenAsync(connection, null, fence.Key, fence.Token, cancellationToken)
                 .ConfigureAwait(false))
             {
-                RefuseUpgradeInTransaction(locked, fence);
                 missing.Add(fence);
             }
         }
 
         if (missing.Count > 0)
         {
-            await ConnectionTransaction.CommitAsync(connection, StoreMissingAsync, cancellationToken)
-                .ConfigureAwait(false);
+            await ConnectionTransaction.CommitAsync(connection, StoreAllAsync, cancellationToken).ConfigureAwait(false);
         }
 
-        if (!isNested && missing.Count < fences.Length)
-        {
-            // The context's first read must see what the holder's open transactions are writing.
-            await ConnectionTransaction.CommitAsync(connection, WaitAsync, cancellationToken).ConfigureAwait(false);
-        }
-
-        Task WaitAsync(DbTransaction transaction) =>
-            CheckAsync(transaction, isBeginning: true, isAsync: true, cancellationToken).AsTask();
-
-        async Task StoreMissingAsync(DbTransaction transaction)
+        async Task StoreAllAsync(DbTransaction transaction)
         {
             foreach (var fence in missing)
             {
@@ -145,13 +137,21 @@ internal sealed class LifetimeFences(DbContext context, FenceTable table, Lifeti
         }
     }
 
-    private void RefuseUpgradeInTransaction(LifetimeFence[] locked, LifetimeFence fence)
+    /// <summary>Returns the fence of the same acquisition whose row a transaction locks, if any.</summary>
+    private LifetimeFence? OwnLockOf(FencedTransaction outer, DbConnection connection, LifetimeFence fence) =>
+        outer.LockOn(connection, table, fence.Key) is { } locked && locked.IsOfHolder(fence.Token) ? locked : null;
+
+    private void RefuseIfBlockedBy(FencedTransaction outer, DbConnection connection, LifetimeFence fence)
     {
-        if (isNested && Array.Exists(locked, outer => outer.Key == fence.Key && outer.UpgradedToken == fence.Token))
+        var remedy = OwnLockOf(outer, connection, fence) is not { } locked ? null
+            : !outer.SharesRows ? "Create that context with CreateConcurrentFencedAsync too"
+            : locked.Token != fence.Token ? "The token of an upgrade can be stored only after it has ended"
+            : null;
+        if (remedy is not null)
         {
             throw new InvalidOperationException(
-                $"The token of the upgrade of '{fence.Key}' cannot be stored, because an earlier context of the caller "
-                + "has an open transaction that locks its row. End it first, or keep using that context.");
+                $"An earlier context of the caller has an open transaction that locks the row of '{fence.Key}'. "
+                + $"{remedy}.");
         }
     }
 }

@@ -10,7 +10,7 @@ public static class LockFenceFactoryExtensions
 {
     /// <summary>Creates a context whose every write checks a lock's fencing token, until you dispose of the context.
     /// Earlier holders can no longer write. The context takes no other lock. It waits for the open transactions of the
-    /// holder's other contexts, so inside one of them, use <c>CreateNestedFencedAsync</c>.</summary>
+    /// holder's other contexts, unlike <c>CreateConcurrentFencedAsync</c>.</summary>
     /// <remarks><c>SaveChanges</c>, and each transaction that the context begins or is given, throws
     /// <see cref="LockLostException"/> if a later holder has stored its token. <c>ExecuteUpdate</c>,
     /// <c>ExecuteDelete</c> and raw SQL throw <see cref="InvalidOperationException"/> outside such a transaction.
@@ -46,36 +46,37 @@ public static class LockFenceFactoryExtensions
         IEnumerable<ILockHandle> handles,
         CancellationToken cancellationToken = default)
         where TContext : DbContext =>
-        CreateAsync(factory, handles, isNested: false, AmbientContext.Enter(), cancellationToken);
+        CreateAsync(factory, handles, isConcurrent: false, AmbientContext.Enter(), cancellationToken);
 
-    /// <summary>Creates a fenced context that does not wait for the open transactions of the holder's other contexts,
-    /// so that you can use it inside one. It does not see their uncommitted writes, and commits by itself.</summary>
+    /// <summary>Creates a fenced context whose transactions can be open at the same time as those of the holder's other
+    /// contexts from this method, for example one inside another. Only the database isolates them from each other.
+    /// </summary>
     /// <inheritdoc cref="CreateFencedAsync{TContext}(IDbContextFactory{TContext}, ILockHandle, CancellationToken)"/>
-    /// <exception cref="InvalidOperationException">As for <c>CreateFencedAsync</c>. Or the lock was upgraded while the
-    /// caller's earlier context has an open transaction.</exception>
-    public static Task<TContext> CreateNestedFencedAsync<TContext>(
+    /// <exception cref="InvalidOperationException">As for <c>CreateFencedAsync</c>. Or the caller has an open
+    /// transaction of a context from that method, or of one from before the lock's upgrade.</exception>
+    public static Task<TContext> CreateConcurrentFencedAsync<TContext>(
         this IDbContextFactory<TContext> factory, ILockHandle handle, CancellationToken cancellationToken = default)
         where TContext : DbContext
     {
         ArgumentNullException.ThrowIfNull(handle);
-        return factory.CreateNestedFencedAsync([handle], cancellationToken);
+        return factory.CreateConcurrentFencedAsync([handle], cancellationToken);
     }
 
-    /// <summary>Creates a context that is fenced by several locks, and does not wait for the open transactions of their
-    /// holder's other contexts.</summary>
+    /// <summary>Creates a context that is fenced by several locks, and whose transactions can be open at the same time
+    /// as those of their holder's other contexts from this method.</summary>
     /// <inheritdoc
     ///     cref="CreateFencedAsync{T}(IDbContextFactory{T}, IEnumerable{ILockHandle}, CancellationToken)"/>
-    public static Task<TContext> CreateNestedFencedAsync<TContext>(
+    public static Task<TContext> CreateConcurrentFencedAsync<TContext>(
         this IDbContextFactory<TContext> factory,
         IEnumerable<ILockHandle> handles,
         CancellationToken cancellationToken = default)
         where TContext : DbContext =>
-        CreateAsync(factory, handles, isNested: true, AmbientContext.Enter(), cancellationToken);
+        CreateAsync(factory, handles, isConcurrent: true, AmbientContext.Enter(), cancellationToken);
 
     private static async Task<TContext> CreateAsync<TContext>(
         IDbContextFactory<TContext> factory,
         IEnumerable<ILockHandle> handles,
-        bool isNested,
+        bool isConcurrent,
         AmbientContext ambient,
         CancellationToken cancellationToken)
         where TContext : DbContext
@@ -88,7 +89,7 @@ public static class LockFenceFactoryExtensions
         {
             var interceptor = FenceInterceptor.Of(context);
             FenceInterceptor.RefuseAmbientTransaction(context);
-            var fences = new LifetimeFences(context, interceptor.Table, sorted, isNested);
+            var fences = new LifetimeFences(context, interceptor.Table, sorted, isConcurrent);
             interceptor.AddToNewContext(context, fences);
             await fences.StoreAsync(enclosing, cancellationToken).ConfigureAwait(false);
             ambient.Fences = fences;

@@ -245,12 +245,12 @@ public abstract class FencedFactorySuite(Database database, ITestOutputHelper ou
     public async Task Create_InsideATransactionOfTheSameHandle_ReadsAtOnceAndSavesAfterwards()
     {
         await using var handle = await _system.LockAsync(1);
-        await using var outer = await _pool.CreateFencedAsync(handle);
+        await using var outer = await _pool.CreateConcurrentFencedAsync(handle);
         Billing? inner = null;
 
         await outer.InTransactionAsync(isSynchronous: false, async () =>
         {
-            inner = await _pool.CreateNestedFencedAsync(handle);
+            inner = await _pool.CreateConcurrentFencedAsync(handle);
             (await inner.ReadAsync(1)).Total++;
         });
 
@@ -263,13 +263,13 @@ public abstract class FencedFactorySuite(Database database, ITestOutputHelper ou
     public async Task Create_AfterAnUpgradeInsideATransaction_FailsAtOnceAndSaysWhy()
     {
         await using var handle = await _system.LockUpgradeableAsync(1);
-        await using var outer = await _pool.CreateFencedAsync(handle);
+        await using var outer = await _pool.CreateConcurrentFencedAsync(handle);
 
         await outer.InTransactionAsync(isSynchronous: false, async () =>
         {
             Assert.True(await handle.TryUpgradeAsync());
             var error = await Assert.ThrowsAsync<InvalidOperationException>(
-                () => _pool.CreateNestedFencedAsync(handle));
+                () => _pool.CreateConcurrentFencedAsync(handle));
             Assert.Contains("has an open transaction", error.Message, StringComparison.Ordinal);
         });
 
@@ -277,10 +277,25 @@ public abstract class FencedFactorySuite(Database database, ITestOutputHelper ou
     }
 
     [SkippableFact]
+    public async Task Create_OfAConcurrentContextInsideAnOrdinaryOne_FailsAtOnceAndSaysWhy()
+    {
+        await using var handle = await _system.LockAsync(1);
+        await using var outer = await _pool.CreateFencedAsync(handle);
+
+        await outer.InTransactionAsync(isSynchronous: false, async () =>
+        {
+            var error = await Assert.ThrowsAsync<InvalidOperationException>(
+                () => _pool.CreateConcurrentFencedAsync(handle));
+            Assert.EndsWith("CreateConcurrentFencedAsync too.", error.Message, StringComparison.Ordinal);
+        });
+    }
+
+    [SkippableFact]
     public async Task Save_AfterItsFenceRowWasDeleted_StoresTheTokenAgain()
     {
-        await using var stale = await CreateAsync(1);
-        await using var latest = await CreateAsync(1);
+        await using var stale = await _pool.CreateConcurrentFencedAsync(await _system.LockAsync(1));
+        _system.ExpireLocks();
+        await using var latest = await _pool.CreateConcurrentFencedAsync(await _system.LockAsync(1));
         await using var connection = await database.OpenAsync();
         await Database.ExecuteAsync(connection, "DELETE FROM lock_fences");
 

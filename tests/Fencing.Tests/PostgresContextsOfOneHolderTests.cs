@@ -1,4 +1,5 @@
 using System.Data;
+using System.Data.Common;
 using LockActors.Client;
 using LockActors.TestKit;
 using Microsoft.EntityFrameworkCore;
@@ -36,14 +37,14 @@ public sealed class PostgresContextsOfOneHolderTests(PostgresDatabase database)
     [InlineData(false)]
     public async Task NestedContexts_InsideOpenTransactions_Save(bool isSynchronous)
     {
-        await using var outer = await _pool.CreateFencedAsync(_handle);
+        await using var outer = await _pool.CreateConcurrentFencedAsync(_handle);
         await using var transaction = await outer.Database.BeginTransactionAsync();
         await AddOneAsync(outer, 1);
 
         await using var otherLock = await _system.LockAsync(2);
         for (var round = 0; round < 20; round++)
         {
-            await using var inner = await _pool.CreateNestedFencedAsync([_handle, otherLock]);
+            await using var inner = await _pool.CreateConcurrentFencedAsync([_handle, otherLock]);
             (await inner.ReadAsync(2)).Total++;
             _ = isSynchronous ? inner.SaveChanges() : await inner.SaveChangesAsync();
         }
@@ -55,12 +56,12 @@ public sealed class PostgresContextsOfOneHolderTests(PostgresDatabase database)
     [SkippableFact]
     public async Task NestedContext_InsideAGivenTransaction_Saves()
     {
-        await using var outer = await _pool.CreateFencedAsync(_handle);
+        await using var outer = await _pool.CreateConcurrentFencedAsync(_handle);
         await outer.Database.OpenConnectionAsync();
         await using var given = await outer.Database.GetDbConnection().BeginTransactionAsync();
         await using var used = await outer.Database.UseTransactionAsync(given);
 
-        await using var inner = await _pool.CreateNestedFencedAsync(_handle);
+        await using var inner = await _pool.CreateConcurrentFencedAsync(_handle);
         await AddOneAsync(inner, 2);
 
         Assert.Equal((0, 1), await TotalsAsync());
@@ -69,13 +70,13 @@ public sealed class PostgresContextsOfOneHolderTests(PostgresDatabase database)
     [SkippableFact]
     public async Task LaterHolder_DuringNestedTransactions_WaitsForBothAndBlocksNeither()
     {
-        await using var outer = await _pool.CreateFencedAsync(_handle);
+        await using var outer = await _pool.CreateConcurrentFencedAsync(_handle);
         await using var outerTransaction = await outer.Database.BeginTransactionAsync();
         _system.ExpireLocks();
         var later = _pool.CreateFencedAsync(await _system.LockAsync(1));
         await UntilBlockedAsync(later);
 
-        await using var inner = await _pool.CreateNestedFencedAsync(_handle);
+        await using var inner = await _pool.CreateConcurrentFencedAsync(_handle);
         await using var innerTransaction = await inner.Database.BeginTransactionAsync();
         await outerTransaction.CommitAsync();
         await UntilBlockedAsync(later);
@@ -99,7 +100,7 @@ public sealed class PostgresContextsOfOneHolderTests(PostgresDatabase database)
         var creation = pool.CreateFencedAsync(_handle);
         await UntilBlockedAsync(creation);
         await Poll.UntilAsync(
-            () => log.All.Any(static line => line.Contains("Use CreateNestedFencedAsync", StringComparison.Ordinal)),
+            () => log.All.Any(static line => line.Contains("with CreateConcurrent", StringComparison.Ordinal)),
             "the warning",
             ChildProcess.Patience);
         await transaction.CommitAsync();
@@ -154,7 +155,7 @@ public sealed class PostgresContextsOfOneHolderTests(PostgresDatabase database)
         var tenant = NewPool(new FenceTable("\"tenant's fences\""));
         await using var setup = await tenant.CreateDbContextAsync();
         await setup.CreateLockFencesAsync();
-        await using var outer = await _pool.CreateFencedAsync(_handle);
+        await using var outer = await _pool.CreateConcurrentFencedAsync(_handle);
         await using var outerTransaction = await outer.Database.BeginTransactionAsync();
         await using var first = await tenant.CreateFencedAsync(_handle);
         await using var second = await tenant.CreateFencedAsync(_handle);
@@ -173,16 +174,14 @@ public sealed class PostgresContextsOfOneHolderTests(PostgresDatabase database)
     [InlineData(IsolationLevel.Serializable)]
     public async Task Transactions_WithSnapshots_BothSave(IsolationLevel level)
     {
-        await using var first = await _pool.CreateFencedAsync(_handle);
-        await using var second = await _pool.CreateFencedAsync(_handle);
+        await using var first = await _pool.CreateConcurrentFencedAsync(_handle);
+        await using var second = await _pool.CreateConcurrentFencedAsync(_handle);
         await using var firstTransaction = await first.Database.BeginTransactionAsync(level);
-        var beginning = second.Database.BeginTransactionAsync(level);
-        await UntilBlockedAsync(beginning);
+        await using var secondTransaction = await second.Database.BeginTransactionAsync(level);
 
         first.Add(new Billing.Progress { Day = 1 });
         await first.SaveChangesAsync();
         await firstTransaction.CommitAsync();
-        await using var secondTransaction = await beginning;
         second.Add(new Billing.Progress { Day = 2 });
         await second.SaveChangesAsync();
         await secondTransaction.CommitAsync();
@@ -199,7 +198,7 @@ public sealed class PostgresContextsOfOneHolderTests(PostgresDatabase database)
         await _handle.FenceAsync(storing);
         var stored = await Database.ExecuteAsync(connection, Version, storing);
 
-        var creation = _pool.CreateFencedAsync(_handle);
+        var creation = _pool.CreateConcurrentFencedAsync(_handle);
         await UntilBlockedAsync(creation);
         await storing.CommitAsync();
         await using var created = await creation;
@@ -207,19 +206,22 @@ public sealed class PostgresContextsOfOneHolderTests(PostgresDatabase database)
         Assert.Equal(stored, await Database.ExecuteAsync(connection, Version));
     }
 
+    /// <summary>With its snapshot from before the wait, it would repeat what the first has done.</summary>
     [SkippableTheory]
-    [InlineData(64, 64)]
-    [InlineData(65, 0)]
-    public async Task Transaction_OfManyLocks_StaysWithinItsShareOfTheLockTable(int locks, long advisoryLocks)
+    [InlineData(IsolationLevel.ReadCommitted)]
+    [InlineData(IsolationLevel.RepeatableRead)]
+    public async Task Snapshot_ThatHasWaitedForAnotherTransaction_FailsAsInRelease09(IsolationLevel levelOfFirst)
     {
-        var handles = await Task.WhenAll(Enumerable.Range(100, locks).Select(id => _system.LockAsync(id).AsTask()));
-        await using var billing = await _pool.CreateFencedAsync(handles);
+        await using var first = await _pool.CreateFencedAsync(_handle);
+        await using var second = await _pool.CreateFencedAsync(_handle);
+        await using var transaction = await first.Database.BeginTransactionAsync(levelOfFirst);
+        var beginning = second.Database.BeginTransactionAsync(IsolationLevel.RepeatableRead);
+        await UntilBlockedAsync(beginning);
 
-        await using var transaction = await billing.Database.BeginTransactionAsync();
+        await transaction.CommitAsync();
 
-        Assert.Equal(advisoryLocks, await Database.ExecuteAsync(
-            billing.Database.GetDbConnection(),
-            "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND pid = pg_backend_pid()"));
+        var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => beginning);
+        Assert.Equal("40001", Assert.IsAssignableFrom<DbException>(failure.InnerException).SqlState);
     }
 
     private static async Task AddOneAsync(Billing billing, int id)

@@ -7,7 +7,7 @@ namespace LockActors.Fencing.Tests;
 /// has ended, and then commit by themselves. SQLite runs them, without SQL Server's table hints.</summary>
 internal sealed class SqlClientLikeConnection(string connectionString) : SqliteConnection(connectionString)
 {
-    private static readonly string[] TableHints = [" WITH (UPDLOCK)", " WITH (REPEATABLEREAD)"];
+    private static readonly string[] TableHints = [" WITH (REPEATABLEREAD)"];
 
     /// <summary>The table hints of the commands so far.</summary>
     public List<string> Hints { get; } = [];

@@ -95,22 +95,21 @@ public sealed class SqlServerContextTests(SqliteDatabase database) : IClassFixtu
         Assert.Empty((await _system.StoredAsync(1)).Lines);
     }
 
-    /// <summary>An update lock excludes another and a later holder's write, but admits a shared lock.</summary>
+    /// <summary>A shared lock admits another, and excludes a later holder's write.</summary>
     [Fact]
-    public async Task Transactions_OfAContextAndOfANestedOne_TakeAnUpdateLockAndASharedLock()
+    public async Task Transactions_OfConcurrentContexts_TakeSharedLocks()
     {
         await using var handle = await _system.LockAsync(1);
         await using var storing = await OpenAsync(Origin.CreateFenced, handle);
         var factory = new Factory(_connection, new(dialect: SqlDialect.SqlServer));
 
         // At this level, SQLite itself locks nothing.
-        await using var outer = await factory.CreateFencedAsync(handle);
+        await using var outer = await factory.CreateConcurrentFencedAsync(handle);
         await using var outerTransaction = await outer.Database.BeginTransactionAsync(IsolationLevel.ReadUncommitted);
-        await using var inner = await factory.CreateNestedFencedAsync(handle);
+        await using var inner = await factory.CreateConcurrentFencedAsync(handle);
         await using var innerTransaction = await inner.Database.BeginTransactionAsync(IsolationLevel.ReadUncommitted);
 
-        // The first is that of its creation.
-        Assert.Equal(["WITH (UPDLOCK)", "WITH (UPDLOCK)"], ConnectionOf(outer).Hints);
+        Assert.Equal(["WITH (REPEATABLEREAD)"], ConnectionOf(outer).Hints);
         Assert.Equal(["WITH (REPEATABLEREAD)"], ConnectionOf(inner).Hints);
     }
 
