@@ -125,19 +125,24 @@ public sealed class FailoverTests : FailoverTestBase
             store.Grace!.Monitor.Periods.All[0].Marker.Split(' ')[0], await Pair.Master.AskAsync("INFO server"));
     }
 
-    [RedisFact]
-    public async Task Replica_ThatIsPromotedWithoutAnyOtherSign_IsNoticed()
+    /// <summary>The client library's own check would come after a minute.</summary>
+    [RedisTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Replica_ThatIsPromotedBesideItsMaster_StopsTheGrants(bool isIdle)
     {
         var store = (RedisLeaseStore)Rig.Store(
             options => Over(options, replicas: 0) with { Masters = [$"{Pair.EndPoints},{PatientRedis.Words}"] });
-        store.MayHaveForgotten += static () => { };
-        var connection = await store.Master.Link.ConnectAsync();
+        store.MayHaveForgotten += isIdle ? null : static () => { };
+        await store.PlaceAsync(Key, LeaseWrites.Of(1));
+        var grace = store.Grace!.Monitor.Periods.All[0];
+        await Poll.UntilAsync(() => !isIdle || grace.IsUnwatched, "a skipped poll", LockRequests.Patience);
 
         await Pair.Replica.AskAsync("REPLICAOF NO ONE");
 
         await Poll.UntilAsync(
-            () => !connection.GetServers().Any(static server => server.IsReplica),
-            "the new role",
+            async () => (await store.PlaceAsync(Key, LeaseWrites.Of(2))).Cause?.Contains("several masters") == true,
+            "the refusal",
             LockRequests.Patience / 2);
     }
 

@@ -3,7 +3,7 @@ using LockActors.TestKit;
 
 namespace LockActors.Redis.Tests;
 
-/// <summary>A process without locks leaves Redis alone, and still notices what has happened before it grants again.
+/// <summary>A process without locks rarely calls Redis, and still notices what has happened before it grants again.
 /// </summary>
 public sealed class IdleProcessTests : IAsyncLifetime
 {
@@ -58,10 +58,30 @@ public sealed class IdleProcessTests : IAsyncLifetime
     }
 
     [RedisFact]
+    public async Task GracePeriod_AfterADataLossInAnIdleTime_BeginsWithoutACaller()
+    {
+        using var service = await StartAsync(masters: 1);
+        await UntilQuietAsync();
+        await _rig.FlushAsync();
+
+        await Poll.UntilAsync(
+            async () =>
+            {
+                _clock.Advance(1);
+                return await _rig.Server.AskAsync("EXISTS {lock:}:server") == "1";
+            },
+            "the new marker",
+            LockRequests.Patience);
+    }
+
+    [RedisFact]
     public async Task Vote_AfterAnIdleTime_FollowsARecordOfTheMasters()
     {
         using var service = await StartAsync(masters: 3);
         await service.ReleaseAsync(await service.TakeAsync("before"));
+
+        // On a busy machine, the first round may look quiet only because the surveys are late.
+        await UntilQuietAsync();
         await UntilQuietAsync();
         await Task.WhenAll(_rig.Servers.Select(static server => server.AskAsync($"DEL {Lineups}")));
 
@@ -75,6 +95,7 @@ public sealed class IdleProcessTests : IAsyncLifetime
     public async Task Grant_AfterThePolicyHasChangedInAnIdleTime_IsRefused()
     {
         using var service = await StartAsync(masters: 1, requiresNoEviction: true);
+        await ((RedisLeaseStore)_store).CheckMastersAsync(LockRequests.Patience);
         await UntilQuietAsync();
 
         await _rig.Server.AskAsync("CONFIG SET maxmemory 1gb");
@@ -106,7 +127,7 @@ public sealed class IdleProcessTests : IAsyncLifetime
         return service;
     }
 
-    /// <summary>Passes the time until no script has run for over a minute.</summary>
+    /// <summary>Passes the time until at most one script runs in 6 s, where 0.9 ran one a second.</summary>
     private async Task UntilQuietAsync()
     {
         var plain = await _rig.PlainAsync();
@@ -114,14 +135,14 @@ public sealed class IdleProcessTests : IAsyncLifetime
             async () =>
             {
                 await plain.ExecuteAsync("CONFIG", "RESETSTAT");
-                for (var second = 0; second < 70; second++)
+                for (var second = 0; second < 72; second++)
                 {
                     _clock.Advance(1);
                     await plain.PingAsync();
                 }
 
                 var counts = await CommandCounts.ReadAsync(plain);
-                return counts.Of("eval") + counts.Of("evalsha") == 0;
+                return counts.Of("eval") + counts.Of("evalsha") <= 12;
             },
             "a quiet minute",
             LockRequests.Patience);

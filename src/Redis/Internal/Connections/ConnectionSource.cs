@@ -11,7 +11,7 @@ internal sealed class ConnectionSource : IAsyncDisposable
     private readonly ConfigurationOptions? _configuration;
 
     /// <summary>Creates a source that opens its own connections.</summary>
-    /// <param name="watchesReplicas">See <see cref="MasterRediscovery.CheckReplicas"/>.</param>
+    /// <param name="watchesReplicas">See <see cref="MasterRediscovery.CheckReplicasAsync"/>.</param>
     public ConnectionSource(ConfigurationOptions configuration, TimeProvider time, bool watchesReplicas = false)
     {
         configuration.SetDefaultPorts();

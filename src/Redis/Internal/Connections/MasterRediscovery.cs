@@ -9,7 +9,12 @@ namespace LockActors.Redis;
 /// address.</summary>
 internal sealed class MasterRediscovery
 {
+    private const int MostConfigureTries = 5;
+
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+
+    /// <summary>A replica that hangs must not fail the grant that waits for its check.</summary>
+    private static readonly TimeSpan ReplicaTimeout = TimeSpan.FromMilliseconds(400);
 
     private readonly ConfigurationOptions? _options;
     private readonly TimeProvider _time;
@@ -31,7 +36,7 @@ internal sealed class MasterRediscovery
     /// <summary>Raised when another server of the connection string has become the master.</summary>
     public event Action? Found;
 
-    /// <summary>Whether <see cref="CheckReplicas"/> has an effect.</summary>
+    /// <summary>Whether <see cref="CheckReplicasAsync"/> has an effect.</summary>
     public bool WatchesReplicas { get; init; }
 
     /// <summary>Whether one of the connections reaches only replicas.</summary>
@@ -77,29 +82,38 @@ internal sealed class MasterRediscovery
         }
     }
 
-    /// <summary>Starts a search if a replica has been promoted, which it does not announce. The client library asks
-    /// only once a minute.</summary>
-    public void CheckReplicas()
-    {
-        var servers = WatchesReplicas ? Connected.FirstOrDefault()?.GetServers() : null;
-        foreach (var replica in servers?.Where(static server => server is { IsConnected: true, IsReplica: true }) ?? [])
-        {
-            BackgroundWork.Run(() => CheckAsync(replica), static _ => { });
-        }
-
-        async Task CheckAsync(IServer replica)
-        {
-            var roles = await replica.InfoRawAsync("replication").ConfigureAwait(false);
-            if (roles?.Contains("role:master", StringComparison.Ordinal) == true)
-            {
-                Begin();
-            }
-        }
-    }
+    /// <summary>Makes the client library notice a replica that has been promoted, which it would do only within a
+    /// minute. If the old master still answers, both would grant locks meanwhile.</summary>
+    public Task CheckReplicasAsync(IConnectionMultiplexer connection) => !WatchesReplicas
+        ? Task.CompletedTask
+        : Task.WhenAll(connection.GetServers().Where(static server => server is { IsConnected: true, IsReplica: true })
+            .Select(replica => CheckReplicaAsync(connection, replica)));
 
     private static IEnumerable<EndPoint> MastersOf(IConnectionMultiplexer connection) => connection.GetServers()
         .Where(static server => server is { IsConnected: true, IsReplica: false })
         .Select(static server => server.EndPoint);
+
+    private async Task CheckReplicaAsync(IConnectionMultiplexer connection, IServer replica)
+    {
+        var roles = replica.InfoRawAsync("replication").Observed();
+        await ((Task)roles).WaitAsync(ReplicaTimeout, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!roles.IsCompletedSuccessfully
+            || (await roles.ConfigureAwait(false))?.Contains("role:master", StringComparison.Ordinal) != true)
+        {
+            return;
+        }
+
+        // The call has no effect while another one is under way.
+        await connection.ConfigureAsync().ConfigureAwait(false);
+        for (var tries = 1; replica is { IsConnected: true, IsReplica: true } && tries < MostConfigureTries; tries++)
+        {
+            await Task.Delay(ReplicaTimeout / MostConfigureTries, _time).ConfigureAwait(false);
+            await connection.ConfigureAsync().ConfigureAwait(false);
+        }
+
+        Found?.Invoke();
+        Begin();
+    }
 
     private async Task SearchAsync()
     {

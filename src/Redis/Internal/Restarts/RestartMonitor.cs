@@ -8,11 +8,15 @@ namespace LockActors.Redis;
 
 /// <summary>Detects that a Redis outside a quorum has restarted, lost its data or been replaced by a replica. It probes
 /// the server whenever a connection changes, and once a second: a proxy keeps its connections open meanwhile.</summary>
-/// <remarks>A process that has nothing to restore does not poll. It probes before its next new lease instead.</remarks>
+/// <remarks>A process that has nothing to restore polls less often, and probes before its next new lease.</remarks>
 internal sealed class RestartMonitor : IDisposable
 {
     /// <summary>A process that sends nothing learns of a new shard only by asking.</summary>
     private const int PollsPerRefresh = 5;
+
+    /// <summary>An idle process still polls, or its next caller would pay for a failover or a dead connection.
+    /// </summary>
+    private const int TicksPerIdlePoll = 6;
 
     private static readonly TimeSpan PollEvery = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryAfter = TimeSpan.FromMilliseconds(250);
@@ -29,6 +33,7 @@ internal sealed class RestartMonitor : IDisposable
     private volatile bool _disposed;
     private bool _isRetrying;
     private uint _polls;
+    private uint _idleTicks;
     private bool _hasWarned;
     private long _changedAt = long.MinValue;
 
@@ -127,20 +132,27 @@ internal sealed class RestartMonitor : IDisposable
             grace.ExpectAgain();
         }
 
-        if (!HasDataToRestore)
+        if (HasDataToRestore)
+        {
+            BackgroundWork.Watch(_search.CheckReplicasAsync(connection), static _ => { });
+        }
+        else
         {
             foreach (var grace in Periods.All.Where(static grace => grace.Marker.Length > 0))
             {
                 grace.OnPollSkipped();
             }
 
-            return;
+            if (Interlocked.Increment(ref _idleTicks) % TicksPerIdlePoll != 0)
+            {
+                return;
+            }
         }
 
         ProbeInBackground(grace => grace.Marker.Length > 0 || (Periods.IsCluster && !grace.IsKnown));
-        _search.CheckReplicas();
         if (Periods.IsCluster && Interlocked.Increment(ref _polls) % PollsPerRefresh == 0)
         {
+            using var untraced = Untraced.Begin();
             Topology.Refresh(connection);
         }
     }
@@ -185,8 +197,14 @@ internal sealed class RestartMonitor : IDisposable
 
     private async Task ProbeServerAsync(GracePeriod grace)
     {
+        using var untraced = Untraced.Begin();
         var generation = grace.Generation;
         var connection = await _master.Link.ConnectAsync().ConfigureAwait(false);
+        if (grace.IsUnwatched)
+        {
+            await _search.CheckReplicasAsync(connection).ConfigureAwait(false);
+        }
+
         MasterConnection.RequireOneMaster(connection);
 
         // The client library computes no hash slots for a lone cluster node that does not know its own address. That

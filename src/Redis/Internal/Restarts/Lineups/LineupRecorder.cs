@@ -18,6 +18,9 @@ internal sealed class LineupRecorder(RedisLeaseOptions options, TimeProvider tim
     /// </summary>
     public static readonly TimeSpan IdleAfter = TimeSpan.FromSeconds(30);
 
+    /// <summary>A pause still has these surveys, which keep the connections in use.</summary>
+    private static readonly TimeSpan IdleInterval = 10 * Interval;
+
     /// <summary>How long a survey waits for the remaining masters once a majority has answered.</summary>
     private static readonly TimeSpan MinorityTimeout = TimeSpan.FromMilliseconds(250);
 
@@ -93,17 +96,22 @@ internal sealed class LineupRecorder(RedisLeaseOptions options, TimeProvider tim
     {
         using var timer = new PeriodicTimer(Interval, time);
         var idleAt = time.Monotonic() + IdleAfter;
+        var recordedAt = time.Monotonic();
         while (await timer.WaitForNextTickAsync(_stopping.Token).ConfigureAwait(false))
         {
             idleAt = Interlocked.Exchange(ref _hasVoted, false) ? time.Monotonic() + IdleAfter : idleAt;
-            if (time.Monotonic() < idleAt)
-            {
-                Record(await SurveyAsync(probed: null, Interval).ConfigureAwait(false));
-            }
-            else
+            var isIdle = time.Monotonic() >= idleAt;
+            if (isIdle)
             {
                 // A vote at this very moment is within the tolerance of the last record.
                 _isPaused = true;
+            }
+
+            if (!isIdle || time.Monotonic() >= recordedAt + IdleInterval)
+            {
+                recordedAt = time.Monotonic();
+                using var untraced = Untraced.Begin();
+                Record(await SurveyAsync(probed: null, Interval).ConfigureAwait(false));
             }
         }
     }
