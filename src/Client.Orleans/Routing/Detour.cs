@@ -12,6 +12,9 @@ internal sealed class Detour(IRoute route, ClusterSurvey cluster, TimeProvider t
 
     public ClusterSurvey Cluster => cluster;
 
+    /// <summary>Whether more calls have been unanswered than are repeated at once.</summary>
+    public bool HasBacklog { get; set; }
+
     private bool LocatesKeys => cluster.UsesStandbys || !route.Relays;
 
     /// <inheritdoc cref="KeyLocations.Forget"/>

@@ -49,8 +49,9 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
     /// <summary>Whether it avoids every gateway that is silent or sheds load now.</summary>
     public bool Relays => routes.Relay && !_survey.BacksOff && _survey.Blocked is null;
 
-    /// <summary>The detour that a call takes now.</summary>
-    private Detour? Way => UnlessInDoubt(_detour);
+    /// <summary>The detour that a call takes now. Only a backlog is worth suspending it for, because that divides a
+    /// lock's waiters between its grain and its standby, which can change their order.</summary>
+    private Detour? Way => _detour is var detour && detour is { HasBacklog: true } ? UnlessInDoubt(detour) : detour;
 
     private IGrainContextAccessor? Contexts { get; init; }
 
@@ -182,6 +183,11 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
             else if (await MustRepeatAsync(call, way, policy.Target).ConfigureAwait(false) && policy.MayRunTwice)
             {
                 using var turn = _repeats.Request();
+                if (!turn.Begins.IsCompleted)
+                {
+                    _detour?.HasBacklog = true;
+                }
+
                 await Task.WhenAny(turn.Begins, call).ConfigureAwait(false);
                 if (!IsAnswered(call) && Way is { } other)
                 {

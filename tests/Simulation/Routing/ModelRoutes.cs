@@ -15,9 +15,13 @@ internal sealed class ModelRoutes(ModelCluster cluster, ModelCluster.Caller call
 
     public bool IsEntry => caller.Silo is { IsHost: true };
 
-    public ILockGrain GrainOf(string key)
+    public ILockGrain GrainOf(string key, Action onCall)
     {
-        var grain = Reference.To<ILockGrain>(async _ => await cluster.RenewAtGrainAsync(caller, key));
+        var grain = Reference.To<ILockGrain>(async _ =>
+        {
+            onCall();
+            return await cluster.RenewAtGrainAsync(caller, key);
+        });
         _keys[grain] = key;
         return grain;
     }

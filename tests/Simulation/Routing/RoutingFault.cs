@@ -15,6 +15,9 @@ internal enum RoutingFault
     /// <summary>The victim pauses for up to 3 s with a burst of calls, each of which is followed by another.</summary>
     PauseInBurst,
 
+    /// <summary>The victim pauses for about as long as it takes to find it silent.</summary>
+    BriefPause,
+
     /// <summary>A second silo hangs while the first still does.</summary>
     HangTwo,
 

@@ -107,6 +107,9 @@ internal sealed class RoutingSimulation
             case RoutingFault.PauseInBurst:
                 PauseInBurst(victim);
                 break;
+            case RoutingFault.BriefPause:
+                victim.Node.Freeze(_simulator.Between(1, 1.6));
+                break;
             case RoutingFault.HangTwo:
                 victim.Node.Freeze(hang);
                 _simulator.After(_simulator.Between(0, 4), () => _victims[1].Node.Freeze(hang));
@@ -166,7 +169,13 @@ internal sealed class RoutingSimulation
         {
             try
             {
-                return await _router.CallAsync(_routes.GrainOf(key), key, renewal) is { Outcome: RenewOutcome.Renewed };
+                var isOnDetour = _router.Detour is not null;
+                var hasCalledGrain = false;
+                var answer = _router.CallAsync(_routes.GrainOf(key, () => hasCalledGrain = true), key, renewal);
+
+                // The waiters of a lock must all take the same way, or they lose their order.
+                Require(_fault is RoutingFault.PauseInBurst || !(isOnDetour && hasCalledGrain), "a detour was skipped");
+                return await answer is { Outcome: RenewOutcome.Renewed };
             }
             catch (GatewayTooBusyException)
             {
