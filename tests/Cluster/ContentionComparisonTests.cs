@@ -156,7 +156,7 @@ public sealed class ContentionComparisonTests(ContentionCluster shared, ITestOut
     /// <summary>A busy machine makes clients repeat some requests, and those may count twice.</summary>
     private static bool IsNear(long? reported, long counted) => reported >= counted && reported <= 1.1 * counted;
 
-    private Task EachAsync(int count, Func<int, LockCall> call) =>
+    private Task EachAsync(int count, Func<int, CallerSilo.LockCall> call) =>
         Task.WhenAll(Enumerable.Range(0, count).SelectMany(n => _callers.Select(each => each.CallAsync(call(n)))));
 
     /// <summary>Holds the first keys of each family. A server activates a lock's grain on its own silo.</summary>

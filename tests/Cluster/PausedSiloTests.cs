@@ -1,3 +1,4 @@
+using LockActors.Client.Orleans;
 using LockActors.TestKit;
 
 namespace LockActors.Cluster;
@@ -57,6 +58,21 @@ public sealed class PausedSiloTests(SilosOnRedis cluster) : ClusterTestBase(clus
         await host.ThawAsync();
 
         Assert.Equal(RenewOutcome.Renewed, (await RenewAsync(key, holder.LeaseId)).Outcome);
+
+        // A standby promises no order, but the grain has kept its queue.
+        await Poll.UntilAsync(
+            async () => await UsesGrainsAsync(App) && await UsesGrainsAsync(OtherApp)
+                && (await App.Service.GetAsync(key)).Waiters is [{ Connected: true }, { Connected: true }],
+            "the waiters' return to the grain",
+            Long);
         await ServeInOrderAsync(key, holder, waiters);
+    }
+
+    /// <summary>Whether a new survey finds nothing silent, so that a client's calls go to their grains.</summary>
+    private static async Task<bool> UsesGrainsAsync(ClusterClient client)
+    {
+        var router = LockRouter.Of(client.Cluster.GetGrain<IManagementGrain>(0))!;
+        await router.SurveyAsync();
+        return router.Detour is null;
     }
 }

@@ -49,7 +49,7 @@ internal sealed class Load(string name, ILockService service, LockClient client,
     {
         var isHealthy = way is [HealthyRun.Flag, ..];
         way = isHealthy ? way[1..] : way;
-        using var errors = new LogLines(isHealthy ? LogLevel.Warning : LogLevel.Critical);
+        using var errors = new LogLines(isHealthy ? LogLevel.Warning : LogLevel.Critical) { HasTimes = true };
         var service = await ClientRoute.ConnectAsync(way, errors, isHealthy);
         var modes = ClientRoute.ModesOf(way);
         using var client = new LockClient(service, log: new Logger<LockClient>(errors));

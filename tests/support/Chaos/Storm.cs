@@ -44,6 +44,7 @@ internal sealed class Storm(Setup setup, int seed, TimeSpan latency)
             : new ServerFleet(store, membership, random, setup);
         store.LockServer = fleet.Servers.FirstOrDefault();
         LockContention? contention = null;
+        var reportTime = (From: TimeSpan.Zero, Until: TimeSpan.Zero);
         try
         {
             await fleet.StartAsync();
@@ -55,7 +56,9 @@ internal sealed class Storm(Setup setup, int seed, TimeSpan latency)
                     HarmAsync(fleet.Harms, new Random(random.Next()), until),
                     HarmAsync(fleet.FrequentHarms, new Random(random.Next()), until)));
             await Task.WhenAll(fleet.Clients.Select(static client => client.EndAsync()));
+            reportTime.From = RealTime.Now;
             contention = await ContentionCheck.ReadAsync(fleet);
+            reportTime.Until = RealTime.Now;
             _problems.AddRange(await store.CheckForeignKeysAsync());
             _problems.AddRange(await ForeignKeys.FindProblemsAsync(besideMembership));
 
@@ -84,7 +87,9 @@ internal sealed class Storm(Setup setup, int seed, TimeSpan latency)
         var refusals = RefusalChecker.Review(
             isHealthy ? promised : promised.Select(WithoutTimeout),
             new() { Faults = [.. injected, .. stalls], HasStoreQueue = true });
-        var promises = isHealthy ? HealthyRun.Promise(fleet.Warnings, stalls) : null;
+        var silences = new BriefSilences(calls, reportTime);
+        var warnings = fleet.Warnings.Where(warning => !silences.Explain(warning));
+        var promises = isHealthy ? HealthyRun.Promise(warnings, stalls) : null;
         var findings = HistoryChecker.Check(promised, promises).Concat(refusals.Findings);
         _problems.AddRange(findings.Select(static finding => $"{finding}"));
         var jobs = new JobHistory(

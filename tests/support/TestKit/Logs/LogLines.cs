@@ -10,6 +10,9 @@ public sealed class LogLines(LogLevel least) : ILoggerFactory, ILoggerProvider, 
     /// <summary>Called for each line, where it is written.</summary>
     public Action? OnLine { get; set; }
 
+    /// <summary>Whether each line begins with its time, as in the log of a server.</summary>
+    public bool HasTimes { get; init; }
+
     /// <summary>The lines, each with its exception if there was one.</summary>
     public ConcurrentQueue<string> All { get; } = new();
 
@@ -38,6 +41,7 @@ public sealed class LogLines(LogLevel least) : ILoggerFactory, ILoggerProvider, 
         if (IsEnabled(logLevel))
         {
             var text = formatter(state, exception);
+            text = HasTimes ? $"{TimeProvider.System.GetUtcNow().UtcDateTime:O} {text}" : text;
             OnLine?.Invoke();
             All.Enqueue(exception is null ? text : $"{text} {exception}");
         }
