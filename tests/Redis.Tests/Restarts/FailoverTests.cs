@@ -127,15 +127,22 @@ public sealed class FailoverTests : FailoverTestBase
 
     /// <summary>The client library's own check would come after a minute.</summary>
     [RedisTheory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Replica_ThatIsPromotedBesideItsMaster_StopsTheGrants(bool isIdle)
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public async Task Replica_ThatIsPromotedBesideItsMaster_StopsTheGrants(bool isIdle, bool forbidsMarker)
     {
+        if (forbidsMarker)
+        {
+            await Pair.Master.AskAsync($"ACL SETUSER default resetkeys ~{Lock} ~{{{Lock}}}:* ~[^{{]*");
+        }
+
         var store = (RedisLeaseStore)Rig.Store(
             options => Over(options, replicas: 0) with { Masters = [$"{Pair.EndPoints},{PatientRedis.Words}"] });
         store.MayHaveForgotten += isIdle ? null : static () => { };
         await store.PlaceAsync(Key, LeaseWrites.Of(1));
         var grace = store.Grace!.Monitor.Periods.All[0];
+        Assert.Equal(forbidsMarker, grace.Marker.Length == 0);
         await Poll.UntilAsync(() => !isIdle || grace.IsUnwatched, "a skipped poll", LockRequests.Patience);
 
         await Pair.Replica.AskAsync("REPLICAOF NO ONE");
@@ -144,6 +151,7 @@ public sealed class FailoverTests : FailoverTestBase
             async () => (await store.PlaceAsync(Key, LeaseWrites.Of(2))).Cause?.Contains("several masters") == true,
             "the refusal",
             LockRequests.Patience / 2);
+        await Pair.Master.AskAsync("ACL SETUSER default allkeys");
     }
 
     [RedisFact]

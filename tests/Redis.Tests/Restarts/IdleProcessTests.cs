@@ -104,6 +104,41 @@ public sealed class IdleProcessTests : IAsyncLifetime
         Assert.Contains("allkeys-lru", (await service.TryAsync("after")).Cause, StringComparison.Ordinal);
     }
 
+    /// <summary>Only a grant needs the roles of the replicas and the slot map of each shard.</summary>
+    [RedisFact]
+    [Trait(TestLength.Name, TestLength.Medium)]
+    public async Task Polls_OfAClusterWithAReplica_OnlyRunTheScriptOfEachShard()
+    {
+        const int IdlePolls = 12;
+        await using var cluster = await RedisCluster.StartAsync(masters: 2);
+        await cluster.AddReplicaAsync(0);
+        _rig = new() { Servers = [] };
+        var store = (RedisLeaseStore)_rig.Store(
+            options => options with
+            {
+                Masters = [$"{cluster.ConnectionString},{PatientRedis.Words}"],
+                YoungMasters = YoungMasters.Exclude,
+                GracePeriod = Grace,
+            },
+            time: _clock);
+        var monitor = store.Grace!.Monitor;
+        await monitor.ProbeAsync(monitor.Periods.All[0]).Soon();
+        await Poll.UntilAsync(
+            () => monitor.Periods.All is [{ IsKnown: true }, { IsKnown: true }], "both shards", LockRequests.Patience);
+        await Task.WhenAll(cluster.Servers.Select(static server => server.AskAsync("CONFIG RESETSTAT")));
+
+        for (var poll = 0; poll < IdlePolls; poll++)
+        {
+            await Task.WhenAll(monitor.Periods.All.Select(static grace => grace.ProbeOnce(_ => Task.CompletedTask)));
+            _clock.Advance(6);
+        }
+
+        var counts = await Task.WhenAll(cluster.Servers.Select(CommandCounts.ReadAsync));
+        Assert.All(counts[..2], static master => Assert.InRange(master.Scripts, IdlePolls / 2, 2 * IdlePolls));
+        Assert.InRange(counts[2].Of("info"), 0, IdlePolls / 2);
+        Assert.InRange(counts.Sum(static server => server.Of("cluster|nodes")), 0, IdlePolls);
+    }
+
     private async Task<LocalLockService> StartAsync(int masters, bool requiresNoEviction = false)
     {
         _rig = await RedisRig.StartAsync(masters);
@@ -142,7 +177,7 @@ public sealed class IdleProcessTests : IAsyncLifetime
                 }
 
                 var counts = await CommandCounts.ReadAsync(plain);
-                return counts.Of("eval") + counts.Of("evalsha") <= 12;
+                return counts.Scripts <= 12;
             },
             "a quiet minute",
             LockRequests.Patience);

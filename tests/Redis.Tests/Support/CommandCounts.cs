@@ -1,4 +1,5 @@
 using System.Globalization;
+using LockActors.TestKit;
 using StackExchange.Redis;
 
 namespace LockActors.Redis.Tests;
@@ -10,14 +11,18 @@ internal sealed class CommandCounts(Dictionary<string, int> calls)
 
     public int Total => calls.Values.Sum();
 
-    public static async Task<CommandCounts> ReadAsync(IDatabase plain)
-    {
-        var statistics = (string)(await plain.ExecuteAsync("INFO", "commandstats"))!;
-        return new(statistics.Split('\n')
-            .Where(static line => line.StartsWith(Prefix, StringComparison.Ordinal))
-            .Select(static line => line[Prefix.Length..].Split(':', '=', ','))
-            .ToDictionary(static words => words[0], static words => int.Parse(words[2], CultureInfo.InvariantCulture)));
-    }
+    public int Scripts => Of("eval") + Of("evalsha");
+
+    public static async Task<CommandCounts> ReadAsync(IDatabase plain) =>
+        Parse((string)(await plain.ExecuteAsync("INFO", "commandstats"))!);
+
+    public static async Task<CommandCounts> ReadAsync(RedisServer server) =>
+        Parse(await server.AskAsync("INFO commandstats"));
 
     public int Of(string command) => calls.GetValueOrDefault(command);
+
+    private static CommandCounts Parse(string statistics) => new(statistics.Split('\n')
+        .Where(static line => line.StartsWith(Prefix, StringComparison.Ordinal))
+        .Select(static line => line[Prefix.Length..].Split(':', '=', ','))
+        .ToDictionary(static words => words[0], static words => int.Parse(words[2], CultureInfo.InvariantCulture)));
 }

@@ -84,14 +84,18 @@ internal sealed class MasterRediscovery
 
     /// <summary>Makes the client library notice a replica that has been promoted, which it would do only within a
     /// minute. If the old master still answers, both would grant locks meanwhile.</summary>
-    public Task CheckReplicasAsync(IConnectionMultiplexer connection) => !WatchesReplicas
-        ? Task.CompletedTask
-        : Task.WhenAll(connection.GetServers().Where(static server => server is { IsConnected: true, IsReplica: true })
-            .Select(replica => CheckReplicaAsync(connection, replica)));
+    public Task CheckReplicasAsync(IConnectionMultiplexer connection) =>
+        Task.WhenAll(WatchedReplicasOf(connection).Select(replica => CheckReplicaAsync(connection, replica)));
+
+    public bool WatchesReplicasOf(IConnectionMultiplexer connection) => WatchedReplicasOf(connection).Any();
 
     private static IEnumerable<EndPoint> MastersOf(IConnectionMultiplexer connection) => connection.GetServers()
         .Where(static server => server is { IsConnected: true, IsReplica: false })
         .Select(static server => server.EndPoint);
+
+    private IEnumerable<IServer> WatchedReplicasOf(IConnectionMultiplexer connection) => WatchesReplicas
+        ? connection.GetServers().Where(static server => server is { IsConnected: true, IsReplica: true })
+        : [];
 
     private async Task CheckReplicaAsync(IConnectionMultiplexer connection, IServer replica)
     {

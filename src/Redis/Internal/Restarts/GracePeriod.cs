@@ -33,7 +33,7 @@ internal sealed class GracePeriod(string tag, TimeSpan length, TimeProvider time
     /// </summary>
     public bool AdmitsLeases => IsOver && _isEndConfirmed && !_isUnwatched;
 
-    /// <summary>Whether a poll has been left out since the last report, so that a new lease needs a probe first.
+    /// <summary>Whether a poll has been skipped and not made up for, so that a new lease needs a probe first.
     /// </summary>
     public bool IsUnwatched => _isUnwatched;
 
@@ -113,6 +113,9 @@ internal sealed class GracePeriod(string tag, TimeSpan length, TimeProvider time
 
     public void OnPollSkipped() => _isUnwatched = true;
 
+    /// <summary>Notes that a probe has checked everything that the skipped polls would have.</summary>
+    public void OnSkippedPollsMadeUp() => _isUnwatched = false;
+
     /// <summary>Returns the probe in flight, or starts one.</summary>
     public Task ProbeOnce(Func<GracePeriod, Task> probe)
     {
@@ -147,7 +150,6 @@ internal sealed class GracePeriod(string tag, TimeSpan length, TimeProvider time
             if (!isNew && _until is { } known)
             {
                 SetEnd(known, report);
-                _isUnwatched = false;
                 return false;
             }
 
@@ -161,7 +163,6 @@ internal sealed class GracePeriod(string tag, TimeSpan length, TimeProvider time
                 _expected = NewExpected();
             }
 
-            _isUnwatched = false;
             return isAnother;
         }
     }

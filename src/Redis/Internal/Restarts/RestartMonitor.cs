@@ -87,7 +87,7 @@ internal sealed class RestartMonitor : IDisposable
     }
 
     /// <summary>Asks a server when its grace period began. Concurrent callers share one probe.</summary>
-    public Task ProbeAsync(GracePeriod grace) => grace.ProbeOnce(ProbeServerAsync);
+    public Task ProbeAsync(GracePeriod grace) => grace.ProbeOnce(grace => ProbeServerAsync(grace, isIdlePoll: false));
 
     /// <summary>Extends the grace periods that have begun lately, until the result is disposed of.</summary>
     public IDisposable Extend()
@@ -132,13 +132,15 @@ internal sealed class RestartMonitor : IDisposable
             grace.ExpectAgain();
         }
 
-        if (HasDataToRestore)
+        var isIdle = !HasDataToRestore;
+        if (!isIdle)
         {
             BackgroundWork.Watch(_search.CheckReplicasAsync(connection), static _ => { });
         }
         else
         {
-            foreach (var grace in Periods.All.Where(static grace => grace.Marker.Length > 0))
+            var hasReplicas = _search.WatchesReplicasOf(connection);
+            foreach (var grace in Periods.All.Where(grace => hasReplicas || grace.Marker.Length > 0))
             {
                 grace.OnPollSkipped();
             }
@@ -149,7 +151,7 @@ internal sealed class RestartMonitor : IDisposable
             }
         }
 
-        ProbeInBackground(grace => grace.Marker.Length > 0 || (Periods.IsCluster && !grace.IsKnown));
+        ProbeInBackground(grace => grace.Marker.Length > 0 || (Periods.IsCluster && !grace.IsKnown), isIdle);
         if (Periods.IsCluster && Interlocked.Increment(ref _polls) % PollsPerRefresh == 0)
         {
             using var untraced = Untraced.Begin();
@@ -178,11 +180,11 @@ internal sealed class RestartMonitor : IDisposable
         RetryUntilKnown();
     }
 
-    private void ProbeInBackground(Func<GracePeriod, bool> isDue)
+    private void ProbeInBackground(Func<GracePeriod, bool> isDue, bool isIdlePoll = false)
     {
         foreach (var grace in _disposed ? [] : Periods.All.Where(isDue))
         {
-            BackgroundWork.Watch(ProbeAsync(grace), OnProbeFailed);
+            BackgroundWork.Watch(grace.ProbeOnce(grace => ProbeServerAsync(grace, isIdlePoll)), OnProbeFailed);
         }
     }
 
@@ -195,12 +197,15 @@ internal sealed class RestartMonitor : IDisposable
         }
     }
 
-    private async Task ProbeServerAsync(GracePeriod grace)
+    /// <param name="isIdlePoll">Whether to leave out the checks of replicas and slots, which only a grant needs.
+    /// </param>
+    private async Task ProbeServerAsync(GracePeriod grace, bool isIdlePoll)
     {
         using var untraced = Untraced.Begin();
         var generation = grace.Generation;
         var connection = await _master.Link.ConnectAsync().ConfigureAwait(false);
-        if (grace.IsUnwatched)
+        var makesUpForPolls = grace.IsUnwatched && !isIdlePoll;
+        if (makesUpForPolls)
         {
             await _search.CheckReplicasAsync(connection).ConfigureAwait(false);
         }
@@ -234,8 +239,8 @@ internal sealed class RestartMonitor : IDisposable
             await Topology.RefreshUntilAnsweredAsync(connection, asking).ConfigureAwait(false);
         }
 
-        if (await UnlessMovedAsync(connection, grace, asking).ConfigureAwait(false) is not { } report
-            || (Periods.IsCluster && generation != grace.Generation))
+        var report = await UnlessMovedAsync(connection, grace, asking, makesUpForPolls).ConfigureAwait(false);
+        if (report is null || (Periods.IsCluster && generation != grace.Generation))
         {
             // The map has changed meanwhile, and holders have no time to wait for the next poll.
             RetryUntilKnown();
@@ -243,7 +248,13 @@ internal sealed class RestartMonitor : IDisposable
         }
 
         WarnOnceIfFailoversAreUndetected(report);
-        if (grace.Update(report, generation))
+        var hasChanged = grace.Update(report, generation);
+        if (makesUpForPolls)
+        {
+            grace.OnSkippedPollsMadeUp();
+        }
+
+        if (hasChanged)
         {
             OnServerChanged(grace, report);
         }
@@ -258,12 +269,12 @@ internal sealed class RestartMonitor : IDisposable
     /// <summary>The report of a probe; null if the <see cref="RestartMarker"/>'s slot is leaving its shard or has left
     /// it. A new value is then no sign of a failover.</summary>
     private async Task<RestartProbeResult?> UnlessMovedAsync(
-        IConnectionMultiplexer connection, GracePeriod grace, Task<RestartProbeResult> asking)
+        IConnectionMultiplexer connection, GracePeriod grace, Task<RestartProbeResult> asking, bool refreshesSlots)
     {
         try
         {
             var report = await asking.ConfigureAwait(false);
-            if (Periods.IsCluster && (report.Marker != grace.Marker || grace.IsUnwatched))
+            if (Periods.IsCluster && (report.Marker != grace.Marker || refreshesSlots))
             {
                 await Topology.RefreshFromMasterAsync(connection, grace).ConfigureAwait(false);
             }
