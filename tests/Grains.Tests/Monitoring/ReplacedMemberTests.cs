@@ -36,6 +36,7 @@ public sealed class ReplacedMemberTests
     [Theory]
     [InlineData(1000, 1020)]
     [InlineData(0, 40)]
+    [InlineData(300, 320)]
     public async Task Silo_WhosePeersStartedJustAfterIt_IsNotReplaced(int alive, int voted)
     {
         Add("killed", started: 0, alive, voted);
@@ -43,12 +44,28 @@ public sealed class ReplacedMemberTests
         Assert.False(Assert.Single(await DeadAsync()).IsReplaced);
     }
 
-    [Fact]
-    public async Task TwoSilos_WithOneSuccessor_LeaveOneToReplace()
+    /// <summary>A rollout starts the successor first. A silo that has joined long before is no successor.</summary>
+    [Theory]
+    [InlineData(970, true)]
+    [InlineData(710, true)]
+    [InlineData(690, false)]
+    public async Task Silo_ThatIsKilledAfterAnotherHasJoined_IsReplacedIfThatWasRecent(int started, bool isReplaced)
+    {
+        Add("killed", started: 0, alive: 1000, voted: 1020);
+        Add("successor", started);
+
+        Assert.Equal(isReplaced, Assert.Single(await DeadAsync()).IsReplaced);
+    }
+
+    [Theory]
+    [InlineData(1100, 1000)]
+    [InlineData(950, 1000)]
+    [InlineData(950, 1030)]
+    public async Task TwoSilos_WithOneSuccessor_LeaveOneToReplace(int started, int secondAlive)
     {
         Add("first", started: 0, alive: 1000, voted: 1020);
-        Add("second", started: 0, alive: 1000, voted: 1020);
-        Add("successor", started: 1100);
+        Add("second", started: 0, secondAlive, voted: secondAlive + 20);
+        Add("successor", started);
 
         Assert.Single(await DeadAsync(), static member => member.IsReplaced == false);
     }
