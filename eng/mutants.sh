@@ -16,7 +16,7 @@ declare -A catchers=()
 # The test projects that reach a file, the nearest first.
 layers_of() { # PATCH
   case $(sed -nE 's#^\+\+\+ b/src/(Client/Fencing|[^/]*)/.*#\1#p' "$1") in
-    Engine | Abstractions) echo Engine.Tests Actors.Tests Simulation Redis.Tests Silo.Tests ;;
+    Engine | Abstractions | Runtime) echo Engine.Tests Actors.Tests Simulation Redis.Tests Silo.Tests ;;
     Actors) echo Actors.Tests Redis.Tests Grains.Tests Simulation Conformance ;;
     Redis) echo Redis.Tests Silo.Tests Conformance ;;
     Client) echo Client.Tests Redis.Tests Conformance Simulation ;;

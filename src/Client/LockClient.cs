@@ -107,8 +107,9 @@ public sealed class LockClient : ILockClient, IDisposable, IAsyncDisposable
             return new LockDeadlockException(key, waited, cycle);
         }
 
-        var timeout = await LockTimeoutException
-            .ExplainAsync(_service, key, waited, _time, !_hasLookedUpHolder, flow.AdviceFor(key)).ConfigureAwait(false);
+        var timeout = await HolderLookup
+            .ExplainTimeoutAsync(_service, key, waited, _time, !_hasLookedUpHolder, flow.AdviceFor(key))
+            .ConfigureAwait(false);
         _hasLookedUpHolder = true;
         return timeout;
     }

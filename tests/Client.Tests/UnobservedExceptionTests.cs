@@ -22,7 +22,7 @@ public sealed class UnobservedExceptionTests
         // Several calls, because the task of the last one may still be referenced.
         for (var i = 0; i < 10; i++)
         {
-            var explaining = LockTimeoutException.ExplainAsync(service, Some.Key, TimeSpan.Zero, _clock, isFirst: false)
+            var explaining = HolderLookup.ExplainTimeoutAsync(service, Some.Key, TimeSpan.Zero, _clock, isFirst: false)
                 .AsTask();
             _clock.Advance(BestEffortRetry.Courtesy);
             Assert.Null((await explaining.Soon()).Holder);

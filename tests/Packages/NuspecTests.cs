@@ -21,6 +21,7 @@ public sealed class NuspecTests(Packed packed)
           Microsoft.Extensions.DependencyInjection.Abstractions 10.0.0
         LockActors.Actors
           LockActors.Engine
+          LockActors.Runtime
           Microsoft.Extensions.DependencyInjection.Abstractions 10.0.0
           Microsoft.Extensions.Logging.Abstractions 10.0.0
         LockActors.Aspire.Client
@@ -32,7 +33,7 @@ public sealed class NuspecTests(Packed packed)
           Aspire.Hosting 13.6.0
           LockActors.Wire
         LockActors.Client
-          LockActors.Abstractions
+          LockActors.Runtime
           Microsoft.Extensions.DependencyInjection.Abstractions 10.0.0
           Microsoft.Extensions.Diagnostics.HealthChecks 10.0.0
           Microsoft.Extensions.Hosting.Abstractions 10.0.0
@@ -47,7 +48,7 @@ public sealed class NuspecTests(Packed packed)
           LockActors.Contracts
           Microsoft.Orleans.Core.Abstractions 10.4.2
         LockActors.Contracts
-          LockActors.Abstractions
+          LockActors.Runtime
           Microsoft.Orleans.Core.Abstractions 10.4.2
         LockActors.DistributedLock
           DistributedLock.Core 1.0.9
@@ -81,7 +82,10 @@ public sealed class NuspecTests(Packed packed)
         LockActors.Redis.Recipes
           LockActors.Client
           StackExchange.Redis 3.4.31
+        LockActors.Runtime
+          LockActors.Abstractions
         LockActors.Server
+          LockActors.Runtime
           LockActors.Wire
           Microsoft.AspNetCore.OpenApi 10.0.0
           Microsoft.OpenApi 2.7.5

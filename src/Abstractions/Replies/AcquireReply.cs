@@ -36,7 +36,7 @@ public readonly record struct AcquireReply(
     [MemberNotNullWhen(true, nameof(Grant))]
     public bool IsGranted => Outcome == LockOutcome.Granted;
 
-    /// <summary>Whether the request waited at an <see cref="AcquireGate"/>, and was never started. Before 0.9, only
+    /// <summary>Whether the request waited at an <c>AcquireGate</c>, and was never started. Before 0.9, only
     /// the cause says so.</summary>
     internal bool IsOverloaded { get => field || Cause == ReleasedMessages.AcquireOverload; init; }
 

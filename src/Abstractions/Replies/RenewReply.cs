@@ -36,7 +36,7 @@ public readonly record struct RenewReply(
     /// grant if the lease was written again after an activation had loaded and reported it.</summary>
     internal FencingToken Token { get; init; }
 
-    /// <summary>Whether the renewal waited at a <see cref="RenewalGate"/>, and was never started. Before 0.9, only
+    /// <summary>Whether the renewal waited at a <c>RenewalGate</c>, and was never started. Before 0.9, only
     /// the cause says so.</summary>
     internal bool IsOverloaded { get => field || Cause == ReleasedMessages.RenewalOverload; init; }
 

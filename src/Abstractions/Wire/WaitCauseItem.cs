@@ -25,7 +25,7 @@ public sealed class WaitCauseItem
         [
             .. holders.Take(MaxItems).Select(static holder => new WaitCauseItem
             {
-                Name = CheckName(holder.Name) is null ? holder.Name : HolderGroup.Other,
+                Name = CheckName(holder.Name) is null ? holder.Name : HolderContention.OtherHolders,
                 WaitCausedMs = Math.Min(WireDurations.Floor(holder.WaitCaused), WaitsBody.MaxWaitedMs),
             }),
         ];

@@ -101,7 +101,7 @@ internal static class AcquireCommand
             Output.Write(session.Output, json, answer, WireJson.Default.AcquireAnswer, "");
         }
 
-        throw await LockTimeoutException.ExplainAsync(service, key, request.Wait, session.Time, isFirst: true)
+        throw await HolderLookup.ExplainTimeoutAsync(service, key, request.Wait, session.Time, isFirst: true)
             .ConfigureAwait(false);
     }
 

@@ -19,6 +19,6 @@ internal sealed record BacklogReport(long Id, string Process, int Count, TimeSpa
     public int Failed { get; init; }
 
     /// <summary>How long callers have waited since the previous report, in all, for holders that only the lock service
-    /// knows. The client charges the rest to its own holders; see <see cref="LocalWait.BehindHolder"/>.</summary>
+    /// knows. The client charges the rest to its own holders.</summary>
     public TimeSpan WaitedForOthers { get; init; }
 }

@@ -5,6 +5,8 @@ namespace LockActors.Monitoring;
 /// hour, and otherwise to quarters of an hour.</remarks>
 public sealed record ContentionQuery
 {
+    internal static readonly TimeSpan Retention = TimeSpan.FromHours(24);
+
     /// <summary>The start of the period, which must be before its end. Default: one hour before its end.</summary>
     public DateTimeOffset? From { get; init; }
 
@@ -19,7 +21,7 @@ public sealed record ContentionQuery
     internal IReadOnlyList<string>? Tenants { get; init; }
 
     internal LimitViolation? Check(DateTimeOffset now) =>
-        To <= now - ContentionWindow.Retention ? new("to", "to must be within the last 24 hours.")
+        To <= now - Retention ? new("to", "to must be within the last 24 hours.")
         : From >= now ? new("from", "from must be in the past.")
         : From >= To ? new("from", "from must be before to.")
         : null;

@@ -13,4 +13,8 @@ public sealed record HolderContention(
     string Name,
     double WaitShare,
     [property: JsonPropertyName("waitCausedMs")] TimeSpan WaitCaused,
-    [property: JsonPropertyName("timeHeldMs")] TimeSpan TimeHeld);
+    [property: JsonPropertyName("timeHeldMs")] TimeSpan TimeHeld)
+{
+    /// <summary>The name of the holders that have no group of their own.</summary>
+    internal const string OtherHolders = "(other)";
+}

@@ -180,8 +180,8 @@ internal sealed class KeyFamilyTotals
         return family with
         {
             AllWaits = allWaits.Summarize(),
-            Problems = ContentionProblem.Find(_points, family.Failures!, _incidents, window),
-            Slowdown = name == KeyFamily.Other ? null : HoldSlowdown.Find(_points, window),
+            Problems = ProblemFinder.Find(_points, family.Failures!, _incidents, window),
+            Slowdown = name == KeyFamily.Other ? null : SlowdownFinder.Find(_points, window),
             Points = _points,
         };
     }

@@ -4,7 +4,7 @@ namespace LockActors.Monitoring;
 /// </summary>
 internal sealed record ContentionWindow(DateTimeOffset From, TimeSpan Step, int Steps, IReadOnlyList<string> Prefixes)
 {
-    public static readonly TimeSpan Retention = TimeSpan.FromHours(24);
+    public static readonly TimeSpan Retention = ContentionQuery.Retention;
     public static readonly TimeSpan FineStep = TimeSpan.FromMinutes(1);
     public static readonly TimeSpan CoarseStep = TimeSpan.FromMinutes(15);
 

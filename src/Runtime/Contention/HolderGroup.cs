@@ -4,7 +4,7 @@ namespace LockActors.Monitoring;
 /// <c>billing@node-7/4242</c> in <c>billing</c>, and <c>worker-3</c> in <c>worker</c>.</summary>
 internal static class HolderGroup
 {
-    public const string Other = "(other)";
+    public const string Other = HolderContention.OtherHolders;
     public const string Unknown = "(no known holder)";
     public const string Unnamed = "(unnamed)";
 
