@@ -25,8 +25,8 @@ source "$root/eng/tests.sh"
 quiet=(-v q)
 
 build_today() {
-  local project projects=(tests/support/Upgrade tests/support/UpgradeClient)
-  [[ $kind == faults || $kind == held-cost ]] || projects+=(src/Silo src/Cli)
+  local project projects=(tests/support/Upgrade tests/support/UpgradeClient src/Silo src/Cli)
+  [[ $program == Upgrade ]] || projects=(bench/LockActors.SiloBench tests/support/UpgradeClient)
   for project in "${projects[@]}"; do
     dotnet_build "$root/$project" "${quiet[@]}" || return 1
   done
@@ -37,16 +37,16 @@ if [[ ${1:-} == --delay-ms ]] && (($# > 1)); then
   delay=$2
   shift 2
 fi
-kind=load count=1 launcher=()
+program=Upgrade kind=load count=1 launcher=()
 if [[ ${1:-} == --held ]]; then
   kind=held count=20000 launcher=(taskset -c 0)
   command -v taskset >/dev/null || give_up "taskset is not on PATH."
   shift
 elif [[ ${1:-} == --held-cost ]]; then
-  kind=held-cost count=60
+  program=SiloBench kind=held-cost count=60
   shift
 elif [[ ${1:-} == --faults ]]; then
-  kind=faults count=120
+  program=SiloBench kind=faults count=120
   shift
 elif [[ ${1:-} == --patch || ${1:-} == --patch-kill ]]; then
   kind=${1#--} count=3
@@ -69,7 +69,7 @@ client=bin/LockActors.UpgradeClient/release/LockActors.UpgradeClient.dll
 run() { # NAME SILO CLIENT SAVES_LOCKS
   local logs=${LOCKACTORS_RUN_FOLDER:-$artifacts/upgrade/$1/run}
   mkdir -p "$logs" && cd "$logs" || exit 69
-  "${launcher[@]}" dotnet "$(executable Upgrade LockActors.Upgrade)" "$kind" "$count" "$delay" "$@" \
+  "${launcher[@]}" dotnet "$(executable "$program" "LockActors.$program")" "$kind" "$count" "$delay" "$@" \
     "$silo" "$artifacts/$client" "$artifacts/bin/LockActors.Cli/release/lockctl.dll"
 }
 

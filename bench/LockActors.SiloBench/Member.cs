@@ -1,6 +1,6 @@
 using LockActors.TestKit;
 
-namespace LockActors.Upgrade;
+namespace LockActors.SiloBench;
 
 /// <summary>A silo, or a member of an etcd cluster.</summary>
 /// <param name="Number">Its number in the cluster, from 0.</param>

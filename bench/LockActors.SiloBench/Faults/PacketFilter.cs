@@ -1,4 +1,4 @@
-namespace LockActors.Upgrade.Faults;
+namespace LockActors.SiloBench.Faults;
 
 /// <summary>Drops packets to and from one member of a cluster, in the <see cref="PrivateNetwork"/>.</summary>
 /// <remarks>All processes have the same address. So each member runs with a group id of its own, by which nftables

@@ -1,7 +1,7 @@
 using LockActors.TestKit;
-using LockActors.Upgrade.Faults;
+using LockActors.SiloBench.Faults;
 
-namespace LockActors.Upgrade;
+namespace LockActors.SiloBench;
 
 /// <summary>Starts an application's three silos, which have Orleans' default settings, and their caller.</summary>
 internal static class ApplicationCluster

@@ -1,7 +1,7 @@
 using LockActors.Bench.Harness;
 using LockActors.TestKit;
 
-namespace LockActors.Upgrade.HeldCost;
+namespace LockActors.SiloBench.HeldCost;
 
 /// <summary>The share of one core that each process of a system has used.</summary>
 /// <param name="Compiling">The part of the total that JIT compilers have used.</param>

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace LockActors.Upgrade.HeldCost;
+namespace LockActors.SiloBench.HeldCost;
 
 /// <summary>The processor time of the background JIT compilers of some .NET processes on Linux.</summary>
 internal sealed class CompilerTime(int[] processIds)

@@ -1,4 +1,4 @@
-namespace LockActors.Upgrade.HeldCost;
+namespace LockActors.SiloBench.HeldCost;
 
 /// <summary>Compares the processor time of held exclusive locks: with DistributedLock.Redis, and with a plain Orleans
 /// client of an application's three silos. The systems run one after the other.</summary>

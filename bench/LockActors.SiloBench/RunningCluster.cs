@@ -1,6 +1,6 @@
 using LockActors.TestKit;
 
-namespace LockActors.Upgrade;
+namespace LockActors.SiloBench;
 
 /// <summary>The servers of a system, and the process that runs the load.</summary>
 internal class RunningCluster(Member[] members, ChildProcess caller)

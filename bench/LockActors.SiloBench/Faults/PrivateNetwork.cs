@@ -2,7 +2,7 @@ using System.ComponentModel;
 using System.Runtime.InteropServices;
 using LockActors.TestKit;
 
-namespace LockActors.Upgrade.Faults;
+namespace LockActors.SiloBench.Faults;
 
 /// <summary>Moves this program into a new network namespace that has only a loopback interface. The namespace has its
 /// own firewall rules, and ends with its last process.</summary>

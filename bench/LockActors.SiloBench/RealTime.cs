@@ -1,4 +1,4 @@
-namespace LockActors.Upgrade;
+namespace LockActors.SiloBench;
 
 /// <summary>Paces the measurements, whose other processes have no clock that could be advanced.</summary>
 internal static class RealTime

@@ -1,6 +1,6 @@
 using LockActors.TestKit;
 
-namespace LockActors.Upgrade;
+namespace LockActors.SiloBench;
 
 /// <summary>The processes of one run of a measurement. Disposing it ends them, and writes their output to a file.
 /// </summary>

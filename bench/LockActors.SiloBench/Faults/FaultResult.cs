@@ -1,4 +1,4 @@
-namespace LockActors.Upgrade.Faults;
+namespace LockActors.SiloBench.Faults;
 
 /// <summary>The result of one run, or the total of several.</summary>
 /// <param name="LongestMs">The longest uncontended acquire or release.</param>

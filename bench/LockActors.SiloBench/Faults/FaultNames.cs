@@ -1,4 +1,4 @@
-namespace LockActors.Upgrade.Faults;
+namespace LockActors.SiloBench.Faults;
 
 /// <summary>The values of <c>LOCKACTORS_FAULTS</c>.</summary>
 internal static class FaultNames

@@ -2,7 +2,7 @@ using LockActors.UpgradeClient;
 using Medallion.Threading.Redis;
 using StackExchange.Redis;
 
-namespace LockActors.Upgrade.HeldCost;
+namespace LockActors.SiloBench.HeldCost;
 
 /// <summary>Runs a <see cref="RenewingLoad"/> on DistributedLock.Redis, with the default TTL and renewal interval of
 /// LockActors.</summary>

@@ -2,7 +2,7 @@ using Etcdserverpb;
 using Grpc.Core;
 using Grpc.Net.Client;
 
-namespace LockActors.Upgrade.Etcd;
+namespace LockActors.SiloBench.Etcd;
 
 /// <summary>Sends calls to the leader of etcd, and repeats unanswered ones as soon as there is a new leader.</summary>
 /// <remarks>Trying the members in turn would be unfair to etcd. A long timeout outlasts the election, and a short one

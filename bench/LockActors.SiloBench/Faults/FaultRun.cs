@@ -1,7 +1,7 @@
 using System.Globalization;
 using LockActors.TestKit;
 
-namespace LockActors.Upgrade.Faults;
+namespace LockActors.SiloBench.Faults;
 
 /// <summary>Injects one fault into a new cluster under a steady load.</summary>
 internal sealed class FaultRun(string fault, Deployment deployment, PacketFilter? filter)

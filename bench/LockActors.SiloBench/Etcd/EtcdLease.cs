@@ -3,7 +3,7 @@ using Grpc.Core;
 using Grpc.Net.Client;
 using LockActors.UpgradeClient;
 
-namespace LockActors.Upgrade.Etcd;
+namespace LockActors.SiloBench.Etcd;
 
 /// <summary>A lease of etcd, which is renewed after each third of its TTL. Disposing revokes it, which deletes its
 /// keys.</summary>

@@ -1,6 +1,6 @@
 using LockActors.TestKit;
 
-namespace LockActors.Upgrade.Faults;
+namespace LockActors.SiloBench.Faults;
 
 /// <summary>Runs a short command of the operating system.</summary>
 internal static class Command

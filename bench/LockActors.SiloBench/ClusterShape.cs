@@ -1,6 +1,6 @@
-using LockActors.Upgrade.Faults;
+using LockActors.SiloBench.Faults;
 
-namespace LockActors.Upgrade;
+namespace LockActors.SiloBench;
 
 /// <summary>How an application's cluster differs from three equal silos.</summary>
 /// <param name="Client">The role of a plain Orleans client, and its further arguments. Without one, the last silo runs

@@ -2,7 +2,7 @@ using Etcdserverpb;
 using Google.Protobuf;
 using LockActors.UpgradeClient;
 
-namespace LockActors.Upgrade.Etcd;
+namespace LockActors.SiloBench.Etcd;
 
 /// <summary>Exclusive locks by etcd's recipe: each caller writes a key with its lease under the lock's prefix, and the
 /// oldest key holds the lock.</summary>

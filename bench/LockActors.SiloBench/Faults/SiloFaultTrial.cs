@@ -1,6 +1,6 @@
-using LockActors.Upgrade.Etcd;
+using LockActors.SiloBench.Etcd;
 
-namespace LockActors.Upgrade.Faults;
+namespace LockActors.SiloBench.Faults;
 
 /// <summary>Compares what the faults of servers cost their callers: on an application's three silos, which have
 /// Orleans' default settings, and on three members of etcd.</summary>

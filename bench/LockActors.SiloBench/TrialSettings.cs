@@ -1,7 +1,7 @@
 using System.Globalization;
-using LockActors.Upgrade.Faults;
+using LockActors.SiloBench.Faults;
 
-namespace LockActors.Upgrade;
+namespace LockActors.SiloBench;
 
 /// <summary>The environment variables of the measurements, which bench/README.md lists. A wrong value causes a
 /// <see cref="FormatException"/>.</summary>

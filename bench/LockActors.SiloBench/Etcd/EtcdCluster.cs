@@ -1,8 +1,8 @@
 using System.Net;
 using LockActors.TestKit;
-using LockActors.Upgrade.Faults;
+using LockActors.SiloBench.Faults;
 
-namespace LockActors.Upgrade.Etcd;
+namespace LockActors.SiloBench.Etcd;
 
 /// <summary>Three members of etcd with its default settings, and a client with a steady load.</summary>
 internal sealed class EtcdCluster(Member[] members, ChildProcess caller) : RunningCluster(members, caller)
