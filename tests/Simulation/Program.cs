@@ -9,12 +9,37 @@ namespace LockActors.Simulation;
 
 /// <summary>Runs a range of seeds of the simulation in a process whose thread pool has one thread, and names the
 /// first that fail. One seed alone tells what happened last. After the word "jobs", it simulates scheduled
-/// jobs. After the word "all", it does not stop at the fifth failure.</summary>
+/// jobs. After the word "all", it does not stop at the fifth failure. Without arguments, it reads them from each
+/// line of its input, until a range fails.</summary>
 internal static class Program
 {
-    public static Task<int> Main(string[] args)
+    /// <summary>The line that follows the report of a range from the input.</summary>
+    public const string Passed = "passed";
+
+    /// <summary>The main thread waits, because the pool's only thread must not block on the input.</summary>
+    public static int Main(string[] args)
     {
         QuietPool.Narrow();
+        if (args is not [])
+        {
+            return RunAsync(args).GetAwaiter().GetResult();
+        }
+
+        while (Console.ReadLine() is { } line)
+        {
+            if (RunAsync(line.Split(' ')).GetAwaiter().GetResult() is not 0 and var code)
+            {
+                return code;
+            }
+
+            Console.WriteLine(Passed);
+        }
+
+        return 0;
+    }
+
+    private static Task<int> RunAsync(string[] args)
+    {
         var seeds = Seeds.Parse(args[^1]);
         var first = seeds.First % SimulationRun.WithStandbys;
         return Task.Run(() => args is ["jobs", _] ? RunJobsAsync(seeds)

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using LockActors.TestKit;
 using Xunit.Abstractions;
 
@@ -8,9 +7,8 @@ namespace LockActors.Simulation;
 /// 20,000,001 on, without. Seeds from 30,000,001 on run <see cref="Sharing.SharingSimulation"/>, from
 /// 60,000,001 on <see cref="CatchingUp.CatchUpSimulation"/>, from 200,000,001 on
 /// <see cref="Unrouted.UnroutedSimulation"/>, and from 300,000,001 on <see cref="Routing.RoutingSimulation"/>.
-/// LOCKACTORS_SEEDS=FROM-TO or =SEED runs other seeds. Each range runs in a process of its own;
-/// see <see cref="Program"/>.</summary>
-public class SimulationTests(ITestOutputHelper output)
+/// LOCKACTORS_SEEDS=FROM-TO or =SEED runs other seeds.</summary>
+public class SimulationTests(SimulationProcess process, ITestOutputHelper output) : IClassFixture<SimulationProcess>
 {
     [Theory]
     [InlineData("1-200")]
@@ -100,13 +98,17 @@ public class SimulationTests(ITestOutputHelper output)
     public async Task Simulation_OfFurtherSeeds_KeepsEveryRule(string usual) =>
         output.WriteLine(await RunAsync(Seeds.AskedForOr(usual)));
 
-    /// <summary>The output counts events, grants and refusals.</summary>
+    /// <summary>The output counts events, grants and refusals. It must not depend on what a process ran before.</summary>
     [Theory]
     [InlineData("1-10")]
     [InlineData("61000001-61000030")]
     [Trait(TestLength.Name, TestLength.Medium)]
-    public async Task Simulation_OfTheSameSeeds_IsTheSame(string seeds) =>
-        Assert.Equal(await RunAsync(Seeds.Parse(seeds)), await RunAsync(Seeds.Parse(seeds)));
+    public async Task Simulation_OfTheSameSeeds_IsTheSame(string seeds)
+    {
+        using var fresh = new SimulationProcess();
+
+        Assert.Equal(await fresh.RunAsync(seeds), await process.RunAsync(seeds));
+    }
 
     [Theory]
     [InlineData("1-15")]
@@ -115,14 +117,5 @@ public class SimulationTests(ITestOutputHelper output)
     public async Task Job_UnderFaults_RunsEachOccurrenceOnceOrReportsIt(string usual) =>
         output.WriteLine(await RunAsync(Seeds.AskedForOr(usual), "jobs"));
 
-    private static async Task<string> RunAsync(Seeds seeds, params string[] kind)
-    {
-        using var process = Process.Start(Executables.OfThisBuild("LockActors.Simulation", [.. kind, $"{seeds}"]))!;
-        var errors = process.StandardError.ReadToEndAsync();
-        var said = await process.StandardOutput.ReadToEndAsync() + await errors;
-        await process.WaitForExitAsync();
-
-        Assert.True(process.ExitCode == 0, said);
-        return said;
-    }
+    private Task<string> RunAsync(Seeds seeds, params string[] kind) => process.RunAsync([.. kind, $"{seeds}"]);
 }
