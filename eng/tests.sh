@@ -35,10 +35,12 @@ fail() {
   failed=$((failed + 1))
 }
 
-# The test projects, one a line.
+# The test projects, one a line. A quick run leaves out those whose whole assembly has a length.
 projects() {
-  local all
-  all=$(printf '%s\n' tests/*/*.csproj | sed -E 's|.*/LockActors\.(.*)\.csproj|\1|')
+  local all project
+  all=$(for project in tests/*/*.csproj; do
+    [[ -n $short ]] && grep -qs 'AssemblyTrait(TestLength.Name' "${project%/*}/AssemblyInfo.cs" || echo "$project"
+  done | sed -E 's|.*/LockActors\.(.*)\.csproj|\1|')
   printf '%s\n' "${first[@]}" | grep -xF "$all"
   grep -vxF "$(printf '%s\n' "${first[@]}")" <<<"$all"
 }
@@ -89,10 +91,17 @@ run_project() { # PROJECT COUNT FILTER
   test_project "$1" "$3" --logger "trx;LogFileName=$1.trx" >"$log" 2>&1 || code=$?
   rm "$results/running/$1"
   echo "$1" >>"$results/ended"
-  printf '[%2d/%d] %-20s %s in %d s%s\n' "$(wc -l <"$results/ended")" "$2" "$1" "$(summary "$results/$1.trx")" \
-    "$SECONDS" "$(cd "$results/running" && printf '%s' "$(ls -m)" | sed 's/^./; still running: &/')"
+  times >"$results/$1.times"
+  printf '[%2d/%d] %-20s %s in %d s (%d s of CPU)%s\n' "$(wc -l <"$results/ended")" "$2" "$1" \
+    "$(summary "$results/$1.trx")" "$SECONDS" "$(cpu_seconds "$results/$1.times")" \
+    "$(cd "$results/running" && printf '%s' "$(ls -m)" | sed 's/^./; still running: &/')"
   ((code == 0)) || tell_failures "$log"
   ((code == 0)) || has_failed_test "$results/$1.trx" || echo "$1 ended with exit code $code" >>"$results/broken"
+}
+
+# The second line from bash's times has the user and the system time of the child processes that have ended.
+cpu_seconds() { # TIMES
+  awk -F '[ms ]+' 'NR == 2 { printf "%d", 60 * ($1 + $3) + $2 + $4 }' "$1"
 }
 
 # The results of a run that has hung or crashed list only the tests that had ended.
